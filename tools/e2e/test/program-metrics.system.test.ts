@@ -6,11 +6,11 @@ import { connect, open, openLazily, openMemory } from "@aspenjs/embedded";
 import { metricsText } from "@aspenjs/prometheus";
 import { freePorts } from "@aspenjs/workspace/free-ports";
 import { Counter, Registry } from "prom-client";
-import { expect, onTestFinished, test } from "vitest";
+import { assert, expect, onTestFinished, test } from "vitest";
 import { expositionProblems } from "../../../packages/prometheus/test/exposition-rules.ts";
 
 const PATIENT = { timeout: 60_000 };
-const textOf = (...given) => expect.poll(() => metricsText(...given), PATIENT);
+const textOf = (...given: Parameters<typeof metricsText>) => expect.poll(() => metricsText(...given), PATIENT);
 
 test("each of three instances reports its own node and the queues, also in an outage", async () => {
   const root = await mkdtemp(join(tmpdir(), "aspen-metrics-"));
@@ -25,7 +25,7 @@ test("each of three instances reports its own node and the queues, also in an ou
         handOverMs: 1_000,
       });
       onTestFinished(() => aspen.close());
-      await aspen.ready?.();
+      if ("ready" in aspen) await aspen.ready();
       await aspen.queue("mails").add(n);
       return aspen;
     }),
@@ -38,6 +38,7 @@ test("each of three instances reports its own node and the queues, also in an ou
     }
   }
   const [survivor, ...others] = instances;
+  assert(survivor);
   await Promise.all(others.map((aspen) => aspen.close()));
   await textOf(survivor).toMatch(/node_up\{node="\d+"\} 1\n.+aspen_coordination_up\{part="queues"\} 0\n/s);
   await survivor.close();
@@ -66,6 +67,6 @@ test("the text can follow that of prom-client, and its counters outlast a worker
 test("wrong arguments are refused with an example", async () => {
   await using aspen = await openMemory();
   for (const given of [[], [aspen.namespace("a")], [aspen, { prefix: 1 }], [aspen, { queue: "a" }]]) {
-    await expect(metricsText(...given)).rejects.toThrow("metricsText(aspen, {");
+    await expect(Reflect.apply(metricsText, undefined, given)).rejects.toThrow("metricsText(aspen, {");
   }
 });
