@@ -81,7 +81,7 @@ function assertTicketAccepted(failure: Unreachable): Unreachable {
  * Waits at most `durationMs` for the work, and returns `undefined` if it takes longer. Calls have deadlines of their
  * own, but closing a connection has none.
  */
-export async function within<Value>(host: Host, durationMs: number, work: Promise<Value>): Promise<Value | undefined> {
+async function within<Value>(host: Host, durationMs: number, work: Promise<Value>): Promise<Value | undefined> {
   const done = new AbortController();
   try {
     return await Promise.race([work, host.wait(durationMs, done.signal).then(() => undefined)]);
