@@ -42,7 +42,7 @@ export async function copySchedulers(run: Run, base: string, queue: Queue<unknow
     await putReceipt(earliestMs);
     report.count("schedulers");
     for (const how of translated.differences) report.differs(label, how);
-    const offsetMs = "everyMs" in times ? nextMs % times.everyMs : 0;
+    const offsetMs = times.everyMs === undefined ? 0 : nextMs % times.everyMs;
     if (offsetMs > 0) report.differs(label, `it runs at the multiples of its interval, not ${offsetMs} ms after them`);
   };
   for await (const page of pagesOfSet(redis, `${base}:repeat`)) {
