@@ -10,7 +10,7 @@ type Methods = Record<string, (...given: unknown[]) => unknown>;
 
 /** They take no arguments, or are not public. */
 const UNCHECKED = new Set(
-  "constructor close text bytes coder requestCoder keyValueStore connect disconnect reconnect".split(" "),
+  "constructor close text bytes coder requestCoder keyValueStore traceCalls connect disconnect reconnect".split(" "),
 );
 
 function methodsOf(target: object): string[] {
