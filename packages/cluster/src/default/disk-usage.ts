@@ -10,14 +10,19 @@ import type { DiskUsage } from "../core/space/space-budget.ts";
  */
 export async function measureDataDirectory(directory: string): Promise<DiskUsage> {
   const { log, state, blobs, documents } = dataPaths(directory);
-  const snapshots = await fileSizes(join(state, "snapshots"));
-  const parts = await Promise.all([log, state, blobs, documents].map((part) => ifPresent(diskSpace(part))));
-  let fullest = await diskSpace(directory);
+  // The calls are made together, so that their answers wake this thread once or twice, and not once each.
+  const [snapshots, walBytes = 0, whole, ...parts] = await Promise.all([
+    fileSizes(join(state, "snapshots")),
+    fileLength(join(state, "state.sqlite-wal")),
+    diskSpace(directory),
+    ...[log, state, blobs, documents].map((part) => ifPresent(diskSpace(part))),
+  ]);
+  let fullest = whole;
   for (const part of parts) if (part && part.availableBytes < fullest.availableBytes) fullest = part;
   if (fullest.totalBytes === 0) throw new Error(`the file system of ${directory} does not report its size`);
   return {
     ...fullest,
-    walBytes: (await fileLength(join(state, "state.sqlite-wal"))) ?? 0,
+    walBytes,
     snapshotBytes: totalOf(snapshots, () => true),
     incomingBytes: totalOf(snapshots, (name) => name.startsWith("incoming")),
     // Documents are not measured here, because the index of documents knows their sizes.

@@ -1,13 +1,14 @@
 import { AspenError, type Clock, type NodeId, type NodeRecord, type NodeSpace, type Transport } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
+import { quotaRoomOf } from "./space-budget.ts";
 import type { LedgerMark, SpaceLedger } from "./space-ledger.ts";
 import { decodeSpaceReport } from "./space-report.ts";
 
 export interface MemberSpaceDeps {
   readonly nodeId: NodeId;
   readonly transport: Pick<Transport, "connectedPeers" | "request">;
-  readonly directory: { readonly members: readonly NodeRecord[] };
+  readonly directory: { readonly membership: { readonly nodes: readonly NodeRecord[] } };
   readonly ledger: SpaceLedger;
   readonly clock: Clock;
 }
@@ -17,6 +18,9 @@ export interface MemberReading {
   readonly mark: LedgerMark;
 }
 
+/** This much room counts as plenty, and a report of it is trusted for this long. */
+const PLENTY_BYTES = 2 ** 30;
+const PLENTY_MS = 5_000;
 const ANSWER_MS = 3_000;
 /** A member that does not know the protocol is asked again after this time. */
 const REFUSED_MS = 30_000;
@@ -34,18 +38,24 @@ export class MemberSpace {
     this.#deps = deps;
   }
 
-  /** Asks each connected member that is not being asked already. */
-  refresh(): void {
+  /**
+   * Asks each connected member that is not being asked already.
+   * @param isUrgent whether to ask also those that have recently reported plenty of room
+   */
+  refresh(isUrgent: boolean): void {
     const { nodeId, transport, directory, clock } = this.#deps;
     const connected = new Set(transport.connectedPeers);
-    const others = directory.members.filter((member) => member.nodeId !== nodeId && connected.has(member.peerId));
+    const others = directory.membership.nodes.filter(
+      (member) => member.nodeId !== nodeId && connected.has(member.peerId),
+    );
     for (const known of this.#askAgainAtMs.keys()) {
       if (others.some((member) => member.nodeId === known)) continue;
       this.readings.delete(known);
       this.#askAgainAtMs.delete(known);
     }
     for (const member of others) {
-      if ((this.#askAgainAtMs.get(member.nodeId) ?? -Infinity) <= clock.nowMs()) void this.#ask(member);
+      const pauseMs = !isUrgent && hasPlenty(this.readings.get(member.nodeId)?.space) ? PLENTY_MS : 0;
+      if ((this.#askAgainAtMs.get(member.nodeId) ?? -Infinity) + pauseMs <= clock.nowMs()) void this.#ask(member);
     }
   }
 
@@ -66,4 +76,8 @@ export class MemberSpace {
       this.#askAgainAtMs.set(nodeId, clock.nowMs() + pauseMs);
     }
   }
+}
+
+function hasPlenty(space: NodeSpace | undefined): boolean {
+  return space?.status === "ok" && Math.min(space.roomBytes, quotaRoomOf(space)) >= PLENTY_BYTES;
 }

@@ -127,7 +127,7 @@ export function keyBytesOf(state: StateUsage | undefined): number {
   return state === undefined ? 0 : Math.max(0, state.usedBytes + state.pendingBytes - (state.historyBytes ?? 0));
 }
 
-function quotaRoomOf({ quota }: Pick<NodeSpace, "quota">): number {
+export function quotaRoomOf({ quota }: Pick<NodeSpace, "quota">): number {
   return quota === undefined ? Infinity : quota.quotaBytes - quota.usedBytes;
 }
 

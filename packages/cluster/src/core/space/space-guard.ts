@@ -69,6 +69,8 @@ export class SpaceGuard {
   #headroom: Headroom | undefined;
   #refreshedBytes = 0;
   #refreshedMs = -Infinity;
+  /** Whether this node has measured its disk for another member since its timer last fired. */
+  #hasReported = false;
   #isRefreshDue = false;
   #isRunning = false;
   #isDropping = false;
@@ -258,19 +260,25 @@ export class SpaceGuard {
 
   #plan(delayMs: number): void {
     if (!this.#isRunning) return;
-    const { clock } = this.#deps;
     this.#cancelTimer();
-    this.#cancelTimer = clock.setTimer(delayMs, () => {
-      this.#isRefreshDue = false;
-      this.#refreshedMs = clock.nowMs();
-      this.#refreshedBytes = this.#ledger.logBytes + this.#ledger.fileBytes;
-      this.#plan(PERIOD_MS);
-      this.#members.refresh();
-      void this.#own?.refresh();
-    });
+    this.#cancelTimer = this.#deps.clock.setTimer(delayMs, () => this.#refresh());
+  }
+
+  #refresh(): void {
+    // A follower judges only large values and documents by the figures of the others, so older ones do for it.
+    const isUrgent = this.#isRefreshDue || this.#consensus?.view.role === "leader";
+    const mustMeasure = isUrgent || !this.#hasReported;
+    this.#isRefreshDue = false;
+    this.#hasReported = false;
+    this.#refreshedMs = this.#deps.clock.nowMs();
+    this.#refreshedBytes = this.#ledger.logBytes + this.#ledger.fileBytes;
+    this.#plan(PERIOD_MS);
+    this.#members.refresh(isUrgent);
+    if (mustMeasure) void this.#own?.refresh();
   }
 
   async #report(): Promise<Uint8Array> {
+    this.#hasReported = true;
     await this.#own?.refresh();
     const reading = this.#own?.reading;
     if (reading === undefined) throw new AspenError("unavailable", "this node cannot measure its disk");

@@ -44,7 +44,7 @@ async function start(availableBytes, members = []) {
     encodeSpaceReport({ appliedIndex: 1, space: { status: "ok", limit: "reserve", reserveBytes: RESERVE, ...fields } });
   const transport = {
     connectedPeers: records.map(({ peerId }) => peerId),
-    request: async (peerId) => reportOf(members[transport.connectedPeers.indexOf(peerId)]),
+    request: mockFunction(async (peerId) => reportOf(members[transport.connectedPeers.indexOf(peerId)])),
     handle: mockFunction(),
   };
   const measureDisk = mockFunction(async () => ({ ...disk }));
@@ -52,7 +52,7 @@ async function start(availableBytes, members = []) {
   const deps = {
     nodeId: 1,
     config: { reserveBytes: RESERVE },
-    directory: { members: records },
+    directory: { membership: { nodes: records } },
     logStore,
     logger: SILENT_LOGGER,
   };
@@ -335,4 +335,16 @@ test("a backup's copies of the documents must fit the disk as it is now", async 
   const { clock, disk, guard } = await start(RESERVE + 70 * MIB);
   disk.documentBytes = 200 * MIB;
   await expect(clock.settle(guard.content.admitDocumentCopies())).rejects.toMatchObject({ code: "resource_exhausted" });
+});
+
+test.each([
+  ["leader", 2 ** 35, 20],
+  ["follower", 2 ** 35, 4],
+  ["follower", 2 ** 28, 20],
+])("a %s asks a member with %d bytes of room %d times in 20 s", async (role, roomBytes, count) => {
+  const { clock, consensus, transport } = await start(2 ** 35, [{ roomBytes }]);
+  consensus.view.role = role;
+  transport.request.mockClear();
+  await clock.advance(20_000);
+  expect(transport.request).toHaveBeenCalledTimes(count);
 });
