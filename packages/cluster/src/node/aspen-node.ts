@@ -264,6 +264,7 @@ export class AspenNode {
   /** Raft calls it after every change of role, term and leader. @internal */
   noteRole(role: NodeRole, term: Term, leader: NodeId | undefined): void {
     this.#loneLeader?.noteChange();
+    this.#node.pollScheduler.noteChange();
     this.#node.time.noteRole(role === "leader", term);
     this.#node.leaderTerms.setLeading(role === "leader");
     this.#node.clients.activity.noteLeader(term, leader);
@@ -272,6 +273,7 @@ export class AspenNode {
   /** Raft calls it after every change of the members, before the node knows how to reach a new one. @internal */
   noteMembership(): void {
     this.#loneLeader?.noteChange();
+    this.#node.pollScheduler.noteChange();
   }
 
   /** Raft calls it after entries were applied. @internal */

@@ -25,6 +25,7 @@ export interface BlobKeeperDeps {
   readonly underWay: BlobsUnderWay;
   readonly replicas: BlobReplicas;
   readonly lost: Pick<LostValues, "fetch">;
+  readonly pollScheduler?: Pick<Clock, "setTimer">;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly faults: BackgroundFaults;
@@ -54,7 +55,7 @@ export class BlobKeeper {
   }
 
   start(): void {
-    this.#rounds.start(this.#deps.clock, limits.blobKeepMs, () => this.#work());
+    this.#rounds.start(this.#deps.pollScheduler ?? this.#deps.clock, limits.blobKeepMs, () => this.#work());
   }
 
   async stop(): Promise<void> {

@@ -14,6 +14,7 @@ import { asAspenError, type BackgroundFaults } from "../../tasks/background-faul
 
 export interface BlobScrubDeps {
   readonly store: Pick<BlobStore, "list" | "verify">;
+  readonly pollScheduler?: Pick<Clock, "setTimer">;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly faults: BackgroundFaults;
@@ -102,7 +103,7 @@ export class BlobScrub {
         passAtMs = (await this.#pass()) ? startMs + limits.blobScrubMs : clock.nowMs() + RETRY_MS;
       }
       await this.#verifyDoubtful();
-      await this.#pause(SECOND_MS);
+      await this.#pause(SECOND_MS, this.#deps.pollScheduler);
     }
   }
 
@@ -203,10 +204,10 @@ export class BlobScrub {
     this.#allowedBytes = (bytesPerSecond * PACE_MS) / SECOND_MS;
   }
 
-  #pause(delayMs: number): Promise<void> {
+  #pause(delayMs: number, timers: Pick<Clock, "setTimer"> = this.#deps.clock): Promise<void> {
     return new Promise((resolve) => {
       if (this.#stopping.signal.aborted) return resolve();
-      const cancelTimer = this.#deps.clock.setTimer(delayMs, resolve);
+      const cancelTimer = timers.setTimer(delayMs, resolve);
       this.#wake = () => {
         cancelTimer();
         resolve();

@@ -17,6 +17,7 @@ import { SerialQueue, waitAtMost } from "@aspenjs/runtime/internal";
 import type { PeerClient } from "../../core/network/peer-client.ts";
 import type { PeerDirectory } from "../../core/network/peer-directory.ts";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
+import type { PollScheduler } from "../../core/replication/poll-scheduler.ts";
 import type { SpaceGuard } from "../../core/space/space-guard.ts";
 import type { StorageWatch } from "../../core/space/storage-watch.ts";
 import type { DocumentFiles, TemporaryFiles } from "../../foundation/document-files.ts";
@@ -61,7 +62,7 @@ export interface NodeDocumentsDeps extends Pick<DocumentRevocationsDeps, "revoke
   readonly transport: Transport;
   readonly directory: PeerDirectory;
   readonly peers: Pick<PeerClient, "listFeatures" | "hasDocumentContent" | "request">;
-  readonly pollScheduler?: Pick<Clock, "setTimer">;
+  readonly pollScheduler?: PollScheduler;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -338,7 +339,10 @@ export class NodeDocuments implements MemberDocuments {
     return this.#reviews.run(async () => {
       if (this.#rounds.isStopped) return;
       this.catalog.refresh();
-      if (this.catalog.isUsed) await this.keeper.review();
+      if (!this.catalog.isUsed) return;
+      // A node with documents is never steady, because they change without log entries.
+      this.#deps.pollScheduler?.noteChange();
+      await this.keeper.review();
     });
   }
 

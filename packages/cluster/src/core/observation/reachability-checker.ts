@@ -40,7 +40,8 @@ export class ReachabilityChecker {
     const addresses = addressesToCheck(transport.addresses);
     const connected = others.filter(({ peerId }) => transport.connectedPeers.includes(peerId));
     const asked = connected[this.#turn % Math.max(1, connected.length)];
-    const isDue = clock.nowMs() >= this.#dueAtMs || (this.#latest !== undefined && !this.#isCurrent(this.#latest));
+    const isDue =
+      clock.nowMs() >= this.#dueAtMs || (this.#latest !== undefined && !this.#isCurrent(this.#latest, addresses));
     if (asked === undefined || addresses.length === 0 || !isDue) return;
     this.#turn += 1;
     this.#dueAtMs = clock.nowMs() + limits.reachPeriodMs;
@@ -57,10 +58,8 @@ export class ReachabilityChecker {
     }
   }
 
-  #isCurrent({ addresses }: Check): boolean {
-    return (
-      addresses.map(({ address }) => address).join("\n") === addressesToCheck(this.#deps.transport.addresses).join("\n")
-    );
+  #isCurrent({ addresses }: Check, current = addressesToCheck(this.#deps.transport.addresses)): boolean {
+    return addresses.map(({ address }) => address).join("\n") === current.join("\n");
   }
 }
 

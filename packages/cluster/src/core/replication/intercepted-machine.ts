@@ -14,7 +14,8 @@ export class InterceptedMachine<Result> implements StateMachine<Result> {
     apply: StateMachine<Result>["apply"],
     openSnapshot: StateMachine<Result>["openSnapshot"] = () => machine.openSnapshot(),
   ) {
-    this.#machine = machine;
+    // Another wrapper would only pass the remaining members on, so it is skipped.
+    this.#machine = machine instanceof InterceptedMachine ? (machine as InterceptedMachine<Result>).#machine : machine;
     this.apply = apply;
     this.openSnapshot = openSnapshot;
   }

@@ -36,7 +36,7 @@ export class LeaderTerm {
     this.#set(this.#clock, delayMs, callback);
   }
 
-  /** Like `setTimer`, but the callback may come later while the node is alone and idle (see `PollScheduler`). */
+  /** Like `setTimer`, but the callback may come later while the node is steady (see `PollScheduler`). */
   setPoll(delayMs: number, callback: () => void): void {
     this.#set(this.#pollScheduler, delayMs, callback);
   }

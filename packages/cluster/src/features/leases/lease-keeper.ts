@@ -30,6 +30,7 @@ import { afterInputIfLate, DeadlineTimer } from "@aspenjs/runtime/internal";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import type { LeaderTerm } from "../../core/replication/leader-terms.ts";
 import type { LogClock } from "../../core/replication/log-clock.ts";
+import type { NextApply } from "../../core/replication/next-apply.ts";
 import { limits } from "../../limits.ts";
 import { RetryLog } from "../../tasks/retry-log.ts";
 import {
@@ -57,6 +58,7 @@ const RENEWING_BATCHES_MAX = 16;
 export interface LeaseKeeperDeps {
   readonly state: ConsensusGateway;
   readonly logClock: LogClock;
+  readonly nextApply?: Pick<NextApply, "wait">;
   readonly clock: Clock;
   /**
    * Ends leases exactly on time, without grace. It is for a single node in a test, where no answer is in flight and no
@@ -278,13 +280,16 @@ export class LeaseKeeper {
     const poll = (): void => {
       if (!term.isOver) void this.#poll(term, start);
     };
-    if (delayMs === Infinity) return term.setPoll(limits.leasePollMs, () => clock.defer(poll));
     // If the timer fires late, pending input is read first, so that keep-alives that arrived during the pause save
     // their leases (KL7).
     term.setTimer(delayMs, () => afterInputIfLate(clock, dueAtMs, poll));
   }
 
   async #poll(term: LeaderTerm, start: TermStart): Promise<void> {
+    const { clock, nextApply } = this.#deps;
+    const nextPollMs = clock.nowMs() + limits.leasePollMs;
+    // The wait begins before the look, so that it misses no entry.
+    const applied = nextApply?.wait();
     let delayMs: number = limits.leasePollMs;
     try {
       if (this.#deps.isExact === true) await this.expireAllDue();
@@ -294,7 +299,10 @@ export class LeaseKeeper {
       if (!(error instanceof AspenError)) throw error;
       this.#retries.noteFailure(error);
     }
-    this.#pollLater(term, start, delayMs);
+    if (delayMs !== Infinity) return this.#pollLater(term, start, delayMs);
+    // There are no leases, and only a log entry can add one.
+    await applied;
+    this.#pollLater(term, start, Math.max(0, nextPollMs - clock.nowMs()));
   }
 
   /**

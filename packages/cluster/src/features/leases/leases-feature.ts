@@ -3,7 +3,7 @@ import type { Needs } from "../../foundation/feature.ts";
 import { LeaseKeeper, type LeaseKeeperDeps } from "./lease-keeper.ts";
 
 export function leasesFeature(
-  node: Needs<"state" | "logClock" | "testClock" | "clientLoad" | "clock" | "logger">,
+  node: Needs<"state" | "nextApply" | "logClock" | "testClock" | "clientLoad" | "clock" | "logger">,
   { outage }: Required<Pick<LeaseKeeperDeps, "outage">>,
 ) {
   const leases = new LeaseKeeper({

@@ -1,4 +1,4 @@
-import { AspenError, limits as apiLimits, type NodeRecord } from "@aspenjs/api";
+import { AspenError, limits as apiLimits, type Clock, type NodeRecord } from "@aspenjs/api";
 import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import type { Needs } from "../../foundation/feature.ts";
 import { limits } from "../../limits.ts";
@@ -19,6 +19,7 @@ import type { OtherClusters } from "./other-clusters.ts";
 import { AGREED, type Announcement } from "./voter-plan.ts";
 
 export interface ClusterFormationDeps extends Needs<"raft" | "nextApply" | "config" | "clock" | "logger"> {
+  readonly pollScheduler?: Pick<Clock, "setTimer">;
   readonly survey: MemberSurvey;
   readonly view: () => FormationView;
   readonly calls: Pick<LeaderCalls, "announce">;
@@ -203,9 +204,9 @@ export class ClusterFormation {
    * has removed it during a partition then adds it again.
    */
   async #keepAnnouncing(): Promise<void> {
-    const { raft, clock, logger } = this.#deps;
+    const { raft, clock, pollScheduler: polls = clock, logger } = this.#deps;
     const { signal } = this.#stopping;
-    for (let last = { text: "", untilMs: 0 }; !signal.aborted; await sleep(clock, limits.formationPeriodMs, signal)) {
+    for (let last = { text: "", untilMs: 0 }; !signal.aborted; await sleep(polls, limits.formationPeriodMs, signal)) {
       const { leader, hardState } = raft.view;
       const text = `${leader} ${hardState.term} ${this.#fetch.state.kind}`;
       if (text === last.text && clock.nowMs() < last.untilMs) continue;

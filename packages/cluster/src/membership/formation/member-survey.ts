@@ -143,7 +143,7 @@ export class MemberSurvey {
    */
   async #resolve(name: string): Promise<readonly string[]> {
     const resolving = this.#deps.resolve?.(name) ?? Promise.resolve([name]);
-    if (!this.#isOwn(name)) return resolving;
+    if (name.startsWith("/ip") || !this.#isOwn(name)) return resolving;
     const addresses = await resolving.catch(() => []);
     return new Set(addresses.map((address) => familyOf({ address }))).size < addresses.length ? addresses : [name];
   }

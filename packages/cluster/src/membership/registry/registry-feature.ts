@@ -15,7 +15,11 @@ export function registryFeature(
     ...node,
     software: node.software,
     isInvited: (nodeId) => node.roster.isInvited(nodeId),
-    consensus: () => node.raft.metrics(),
+    consensus: () => {
+      const { role, hardState, leader } = node.raft.view;
+      return { role, term: hardState.term, leader };
+    },
+    followers: () => node.raft.metrics().peers,
     logger: node.logger.child({ part: "registry" }),
     onAddressesChanged: node.dialMembers,
   });

@@ -46,7 +46,7 @@ function member(nodeId: NodeId): Member {
 }
 
 /** As in a node's metrics: for a member that has not answered since the election, contact counts from there. */
-function consensusOf(nodeId: NodeId): ReturnType<ConstructorParameters<typeof RegistryKeeper>[0]["consensus"]> {
+function consensusOf(nodeId: NodeId) {
   const { leader, term, sinceMs } = leadership;
   if (nodeId === isolated) return { role: "follower", term, leader: undefined, peers: [] };
   if (leader !== nodeId) return { role: "follower", term, leader, peers: [] };
@@ -80,6 +80,7 @@ function startNode(nodeId: NodeId, hasSoftware = true): Member {
     nodeId,
     software: hasSoftware ? SOFTWARE : undefined,
     consensus: () => consensusOf(nodeId),
+    followers: () => consensusOf(nodeId).peers,
     state: consensus.state,
     directory,
     transport: {

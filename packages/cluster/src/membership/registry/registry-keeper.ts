@@ -64,7 +64,8 @@ export interface RegistryKeeperDeps {
    * nor writes it.
    */
   readonly software: NodeSoftware | undefined;
-  readonly consensus: () => Pick<NodeMetrics, "role" | "term" | "leader" | "peers">;
+  readonly consensus: () => Pick<NodeMetrics, "role" | "term" | "leader">;
+  readonly followers: () => NodeMetrics["peers"];
   /** Whether the roster invites this instance. It then joins again by itself, so it does not count as removed. */
   readonly isInvited?: (nodeId: NodeId) => boolean;
   readonly state: ConsensusGateway;
@@ -308,9 +309,9 @@ export class RegistryKeeper {
   }
 
   #viewOf({ term, sinceMs, reports }: LedTerm): ClusterView {
-    const { consensus, directory, clock, nodeId } = this.#deps;
+    const { followers, directory, clock, nodeId } = this.#deps;
     const contactAgesMs = new Map<NodeId, number>([[nodeId, 0]]);
-    for (const { nodeId: peer, matchIndex, lastContactMs } of consensus().peers) {
+    for (const { nodeId: peer, matchIndex, lastContactMs } of followers()) {
       // Skip a member that has not answered in this term, because its `lastContactMs` only counts from the election.
       if (matchIndex > 0 && lastContactMs !== undefined) contactAgesMs.set(peer, lastContactMs);
     }

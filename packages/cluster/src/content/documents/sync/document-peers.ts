@@ -191,6 +191,7 @@ export class DocumentPeers {
   #askMembers(sync: DocumentSync): void {
     const { transport, directory } = this.#deps;
     const connected = transport.connectedPeers;
+    if (connected.every((peerId) => this.#members.has(peerId) || !directory.isMember(peerId))) return;
     for (const member of directory.members) {
       if (this.#members.has(member.peerId) || !connected.includes(member.peerId)) continue;
       this.knowsDocuments(sync, member).catch((error: unknown) => {
