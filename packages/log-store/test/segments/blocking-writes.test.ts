@@ -3,6 +3,7 @@ import type * as FileSystem from "node:fs";
 import type { LogStore } from "@aspenjs/api";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { FAST_WRITES_MIN } from "../../src/segments/disk-speed.ts";
+import { DURABLE_END_OFFSET } from "../../src/segments/segment-format.ts";
 import { commandEntry } from "../../src/testing/sample-entries.ts";
 import { STORE_ID, storeOf, withDirectory } from "../temporary-log.ts";
 
@@ -26,6 +27,8 @@ vi.mock("node:fs", async (original) => {
   return {
     ...fs,
     write(...call: Parameters<typeof fs.write>): void {
+      // No commit waits for the record of the durable end, which a timer writes.
+      if (call[4] === DURABLE_END_OFFSET) return fs.write(...call);
       system.nowMs += system.writeMs;
       system.calls.push("pool");
       fs.write(...call);

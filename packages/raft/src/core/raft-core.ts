@@ -49,6 +49,11 @@ export class RaftCore {
     return (this.#view ??= describeRaft(this.#raft));
   }
 
+  /** Whether the cluster has no other member. @internal */
+  get isAlone(): boolean {
+    return this.#raft.membership.nodes.length === 1;
+  }
+
   /** The number of ticks, at least 1, after which a timeout makes this node act, unless an event comes first. */
   get ticksUntilDue(): number {
     return Math.max(1, dueTick(this.#raft) - this.#raft.now);
@@ -64,9 +69,7 @@ export class RaftCore {
   /** Whether this message would make this node act. If not, the caller may hold it back until the next event. */
   isAwaiting(from: NodeId, message: Message): boolean {
     const { role } = this.#raft;
-    return (
-      role.kind !== "leader" || message.kind !== "appendResponse" || !isLateAnswer(this.#raft, role, from, message)
-    );
+    return role.kind !== "leader" || !isLateAnswer(this.#raft, role, from, message);
   }
 
   /**
@@ -86,10 +89,10 @@ export class RaftCore {
     emitApply(raft);
     const persists = raft.writes.take();
     if (persists.length > 0) raft.writeStalledSinceTick ??= raft.now;
-    const effects = [...persists, ...raft.takeEffects()];
+    const effects = raft.takeEffects();
     assertRaft(raft);
     this.#isInStep = false;
-    return effects;
+    return persists.length === 0 ? effects : [...persists, ...effects];
   }
 }
 

@@ -155,7 +155,7 @@ export class RaftNode<Result> {
       protocol: timing.snapshotProtocol,
       applier: this.#applier,
       isOvertaken: (meta) => this.#compactor.isOvertaken(meta),
-      nextToken: () => this.#nextToken(),
+      nextToken: this.#nextToken,
       onEvent: (event) => this.#enqueue(event),
       onInstalled: (meta) => this.#noteSnapshotInstalled(meta),
       onRepaired: ({ lastIncluded }) => this.#noteApplied(lastIncluded.index),
@@ -371,25 +371,25 @@ export class RaftNode<Result> {
       events.unshift({ kind: "tick", elapsedTicks, graceTicks });
       this.#compactor.noteElapsed(elapsedTicks * this.#timing.tickMs, this.#applier.applied);
     }
-    events.push(...this.#damage.takeEvents(this.#core));
-    const proposals = this.#proposing.take(this.#applier.applied, this.#isAlone);
-    if (proposals.length > 0) events.push({ kind: "propose", proposals });
-    for (const mode of ["quorum", "lease"] as const) {
-      const token = this.#reads.ask(mode, () => this.#nextToken());
-      if (token !== undefined) events.push({ kind: "readIndex", token, mode });
+    this.#damage.addEvent(events, this.#core);
+    if (!this.#proposing.isEmpty) {
+      const proposals = this.#proposing.take(this.#applier.applied, this.#core.isAlone);
+      if (proposals.length > 0) events.push({ kind: "propose", proposals });
     }
-    events.push(...this.#transfers.takeEvents(() => this.#nextToken()));
+    if (this.#reads.size > 0) {
+      for (const mode of ["quorum", "lease"] as const) {
+        const token = this.#reads.ask(mode, this.#nextToken);
+        if (token !== undefined) events.push({ kind: "readIndex", token, mode });
+      }
+    }
+    if (this.#transfers.hasNew) events.push(...this.#transfers.takeEvents(this.#nextToken));
     return events;
-  }
-
-  get #isAlone(): boolean {
-    return this.#core.view.membership.membership.nodes.length === 1;
   }
 
   #perform(effect: Effect): void {
     switch (effect.kind) {
       case "persist":
-        return this.#pipeline.persist(effect, { isAlone: this.#isAlone, isBusy: this.#proposing.isPipelining });
+        return this.#pipeline.persist(effect, { isAlone: this.#core.isAlone, isBusy: this.#proposing.isPipelining });
       case "send":
         return this.#pipeline.send(effect);
       case "apply":
@@ -481,10 +481,7 @@ export class RaftNode<Result> {
     this.#transfers.rejectAll(error);
   }
 
-  #nextToken(): Token {
-    this.#tokens += 1;
-    return this.#tokens;
-  }
+  readonly #nextToken = (): Token => (this.#tokens += 1);
 
   #assertRunning(): void {
     if (this.#state !== "running") throw new AspenError("shutting_down", "this node does not run");

@@ -15,10 +15,10 @@ export class StateDamage {
     this.#logger = logger;
   }
 
-  takeEvents(core: Pick<RaftCore, "view">): readonly RaftEvent[] {
+  addEvent(events: RaftEvent[], core: Pick<RaftCore, "view">): void {
     const { damage } = this.#stateMachine;
     const isDamaged = damage !== undefined;
-    if (isDamaged === this.#isReported) return [];
+    if (isDamaged === this.#isReported) return;
     this.#isReported = isDamaged;
     if (isDamaged) {
       const message =
@@ -28,7 +28,7 @@ export class StateDamage {
             "check its disk";
       this.#logger.log("error", message, { reason: damage.message });
     } else this.#logger.log("info", "a snapshot has replaced the damaged state");
-    return [{ kind: "stateDamaged", isDamaged, isBehindLog: this.#isBehindLog() }];
+    events.push({ kind: "stateDamaged", isDamaged, isBehindLog: this.#isBehindLog() });
   }
 }
 

@@ -2,14 +2,7 @@ import type { LogEntry, Term } from "@aspenjs/api";
 import { unreachable } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow, type Cell, type Row, type RowReader } from "@aspenjs/codec";
 import { encodeRowPieces, logEntryToRow, logIdToRow, readLogEntry, readLogId } from "@aspenjs/codec/internal";
-import type {
-  AppendOutcome,
-  AppendRequest,
-  AppendResponse,
-  HeartbeatResponse,
-  Message,
-  MessageKind,
-} from "../core/message.ts";
+import type { AppendOutcome, AppendResponse, HeartbeatResponse, Message, MessageKind } from "../core/message.ts";
 
 /** The bounds on a received message. They fit one command of the largest size, or a batch of smaller ones. */
 export const messageLimits = {
@@ -66,26 +59,18 @@ const READERS: ReadonlyMap<number, Reader> = new Map(
     }),
     voteResponse: (row, term) => ({ kind: "voteResponse", term, isGranted: row.boolean("isGranted") }),
     appendRequest: readAppendRequest,
-    appendResponse: (row, term) => ({
-      kind: "appendResponse",
-      term,
-      sequence: row.integer("sequence"),
-      ...readRound(row),
-      outcome: readAppendOutcome(row.row("outcome")),
-      ...readPromise(row),
-    }),
-    heartbeatRequest: (row, term) => ({
-      kind: "heartbeatRequest",
-      term,
-      committed: row.integer("committed"),
-      ...readRound(row),
-    }),
-    heartbeatResponse: (row, term) => ({
-      kind: "heartbeatResponse",
-      term,
-      ...readRound(row),
-      ...readPromise(row),
-    }),
+    appendResponse: (row, term) =>
+      withPromise(row, {
+        kind: "appendResponse",
+        term,
+        sequence: row.integer("sequence"),
+        round: row.integer("round"),
+        outcome: readAppendOutcome(row.row("outcome")),
+      }),
+    heartbeatRequest: (row, term) =>
+      withFlag({ kind: "heartbeatRequest", term, committed: row.integer("committed"), round: row.integer("round") }),
+    heartbeatResponse: (row, term) =>
+      withPromise(row, { kind: "heartbeatResponse", term, round: row.integer("round") }),
     timeoutNowRequest: (_row, term) => ({ kind: "timeoutNowRequest", term }),
     readIndexRequest: (row, term) => ({ kind: "readIndexRequest", term, requestId: row.integer("requestId") }),
     readIndexResponse: (row, term) => ({
@@ -109,10 +94,6 @@ export function encodeMessagePieces(message: Message): readonly Uint8Array[] {
   return encodeRowPieces(rowOf(message));
 }
 
-function rowOf(message: Message): Row {
-  return [KIND_NUMBERS[message.kind], message.term, ...cellsOf(message)];
-}
-
 /**
  * Reads a message that another node has sent.
  * @param sharesBytes the commands of entries are views of the given bytes, which must not change; by default they are
@@ -129,18 +110,22 @@ export function decodeMessage(bytes: Uint8Array, sharesBytes = false): Message {
   return message;
 }
 
-function cellsOf(message: Message): readonly Cell[] {
+function rowOf(message: Message): Row {
+  const kind = KIND_NUMBERS[message.kind];
+  const { term } = message;
   switch (message.kind) {
     case "preVoteRequest":
-      return [message.campaign, logIdToRow(message.last)];
+      return [kind, term, message.campaign, logIdToRow(message.last)];
     case "preVoteResponse":
-      return [message.campaign, message.isGranted];
+      return [kind, term, message.campaign, message.isGranted];
     case "voteRequest":
-      return [logIdToRow(message.last), message.isTransfer];
+      return [kind, term, logIdToRow(message.last), message.isTransfer];
     case "voteResponse":
-      return [message.isGranted];
+      return [kind, term, message.isGranted];
     case "appendRequest":
       return [
+        kind,
+        term,
         message.sequence,
         logIdToRow(message.previous),
         message.committed,
@@ -148,17 +133,20 @@ function cellsOf(message: Message): readonly Cell[] {
         message.entries.map(logEntryToRow),
       ];
     case "appendResponse":
-      return [message.sequence, roundCell(message), outcomeCells(message.outcome), ...promiseCells(message)];
+      return withPromiseCell(
+        [kind, term, message.sequence, roundCell(message), outcomeCells(message.outcome)],
+        message,
+      );
     case "heartbeatRequest":
-      return [message.committed, roundCell(message)];
+      return [kind, term, message.committed, roundCell(message)];
     case "heartbeatResponse":
-      return [roundCell(message), ...promiseCells(message)];
+      return withPromiseCell([kind, term, roundCell(message)], message);
     case "timeoutNowRequest":
-      return [];
+      return [kind, term];
     case "readIndexRequest":
-      return [message.requestId];
+      return [kind, term, message.requestId];
     case "readIndexResponse":
-      return [message.requestId, message.readIndex ?? null];
+      return [kind, term, message.requestId, message.readIndex ?? null];
     default:
       return unreachable(message);
   }
@@ -168,27 +156,28 @@ function roundCell({ round, isPromiseWanted }: Extract<Message, { readonly round
   return isPromiseWanted === true ? PROMISE_WANTED + round : round;
 }
 
-function readRound(row: RowReader): Pick<AppendRequest, "round" | "isPromiseWanted"> {
-  const cell = row.integer("round");
-  return cell < PROMISE_WANTED ? { round: cell } : { round: cell - PROMISE_WANTED, isPromiseWanted: true };
+/** Takes the flag `PROMISE_WANTED` out of a round that was read from the wire. */
+function withFlag<Read extends Extract<Message, { readonly round: number }>>(message: Read): Read {
+  const { round } = message;
+  return round < PROMISE_WANTED ? message : { ...message, round: round - PROMISE_WANTED, isPromiseWanted: true };
 }
 
-function promiseCells({ promisedMs }: AppendResponse | HeartbeatResponse): readonly Cell[] {
-  return promisedMs === undefined ? [] : [promisedMs];
+function withPromiseCell(row: Row, { promisedMs }: AppendResponse | HeartbeatResponse): Row {
+  return promisedMs === undefined ? row : [...row, promisedMs];
 }
 
-function readPromise(row: RowReader): { readonly promisedMs?: number } {
-  return row.remaining === 0 ? {} : { promisedMs: row.integer("promisedMs") };
+function withPromise(row: RowReader, answer: AppendResponse | HeartbeatResponse): Message {
+  return withFlag(row.remaining === 0 ? answer : { ...answer, promisedMs: row.integer("promisedMs") });
 }
 
 function readAppendRequest(row: RowReader, term: Term): Message {
   const sequence = row.integer("sequence");
   const previous = readLogId(row.row("previous"));
   const committed = row.integer("committed");
-  const round = readRound(row);
+  const round = row.integer("round");
   const entries = row.list("entries", messageLimits.entriesMax, (items) => readLogEntry(items.row("entry")));
   assertContiguous(entries, previous.index, term);
-  return { kind: "appendRequest", term, sequence, previous, entries, committed, ...round };
+  return withFlag({ kind: "appendRequest", term, sequence, previous, entries, committed, round });
 }
 
 /** Refuses a message whose entries do not follow each other in index and term, because the core relies on that. */

@@ -12,8 +12,8 @@ import type { Raft } from "../raft.ts";
 export function promiseTo(
   { config }: Raft,
   request: AppendRequest | HeartbeatRequest,
-): { readonly isPromiseWanted?: true; readonly promisedMs?: number } {
-  if (request.isPromiseWanted !== true) return {};
+): { readonly isPromiseWanted?: true; readonly promisedMs?: number } | undefined {
+  if (request.isPromiseWanted !== true) return undefined;
   if (config.lease.kind === "disabled") return { isPromiseWanted: true };
   // A node counts whole ticks, so it may wait up to one tick less than it counts.
   const promisedMs = Math.min((config.electionTicksMin - 1) * config.tickMs, config.promiseMsMax);

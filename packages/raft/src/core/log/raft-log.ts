@@ -14,14 +14,6 @@ import { assert, TermRuns } from "@aspenjs/runtime/internal";
 /** The part of the log store through which the core reads back entries that it has handed to the store. */
 export type LogReader = Pick<LogStore, "read">;
 
-interface FreshPart {
-  readonly log: readonly LogEntry[];
-  readonly from: number;
-  readonly to: number;
-  readonly bytesMax: number;
-  readonly entries: readonly LogEntry[];
-}
-
 /**
  * The core's view of the log: ids are in memory, entries in the store. Entries that were appended in the current step
  * stay here until the step's effects hand them to the store.
@@ -31,11 +23,6 @@ export class RaftLog {
   #terms: TermRuns;
   /** Entries that the store does not have yet, contiguous up to `last`. */
   #fresh: LogEntry[] = [];
-  /**
-   * The last result of `#freshPart`. It is cached so that all followers that are up to date get the same list of
-   * entries.
-   */
-  #shared: FreshPart | undefined;
   #purged: LogId;
   #last: LogId;
 
@@ -58,6 +45,7 @@ export class RaftLog {
    * Returns the term of the entry at this index, or `undefined` before the purge point and beyond the end of the log.
    */
   termAt(index: LogIndex): Term | undefined {
+    if (index === this.#last.index) return this.#last.term;
     if (index === this.#purged.index) return this.#purged.term;
     if (index < this.#purged.index || index > this.#last.index) return undefined;
     return this.#terms.termAt(index);
@@ -114,7 +102,6 @@ export class RaftLog {
   takeFresh(): readonly LogEntry[] {
     const fresh = this.#fresh;
     this.#fresh = [];
-    this.#shared = undefined;
     return fresh;
   }
 
@@ -128,22 +115,9 @@ export class RaftLog {
     if (from >= to) return { kind: "entries", entries: [] };
     const freshStart = this.#fresh[0]?.index ?? this.#last.index + 1;
     if (from >= freshStart) {
-      return { kind: "entries", entries: this.#freshPart(from - freshStart, to - freshStart, bytesMax) };
+      return { kind: "entries", entries: boundedByBytes(this.#fresh, from - freshStart, to - freshStart, bytesMax) };
     }
     return this.#reader.read(from, Math.min(to, freshStart), bytesMax);
-  }
-
-  /**
-   * Returns a range of the entries that the store does not have yet. The same request twice gives the same array, so
-   * that it is encoded only once for all followers.
-   */
-  #freshPart(from: number, to: number, bytesMax: number): readonly LogEntry[] {
-    const shared = this.#shared;
-    const isSame = shared?.log === this.#fresh && shared.from === from && shared.to === to;
-    if (isSame && shared.bytesMax === bytesMax) return shared.entries;
-    const entries = boundedByBytes(this.#fresh, from, to, bytesMax);
-    this.#shared = { log: this.#fresh, from, to, bytesMax, entries };
-    return entries;
   }
 
   /**

@@ -115,12 +115,12 @@ export class WriteQueue {
 
   #gather(): void {
     if (!this.isDirty) return;
-    const batch: LogWriteBatch = {
+    const batch: { -readonly [Field in keyof LogWriteBatch]: LogWriteBatch[Field] } = {
       entries: this.#log.takeFresh(),
-      ...(this.#hardState === undefined ? {} : { hardState: this.#hardState }),
-      ...(this.#truncateFrom === undefined ? {} : { truncateFrom: this.#truncateFrom }),
-      ...(this.#committed === undefined ? {} : { committed: this.#committed }),
     };
+    if (this.#hardState !== undefined) batch.hardState = this.#hardState;
+    if (this.#truncateFrom !== undefined) batch.truncateFrom = this.#truncateFrom;
+    if (this.#committed !== undefined) batch.committed = this.#committed;
     if (this.#hardState !== undefined) this.#hardStateSequence = this.#sequence + 1;
     this.#hardState = undefined;
     this.#truncateFrom = undefined;

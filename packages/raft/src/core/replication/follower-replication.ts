@@ -1,7 +1,13 @@
 import type { NodeId } from "@aspenjs/api";
 import { promiseTo } from "../election/promise.ts";
 import { followLeader } from "../leadership/stepping-down.ts";
-import { isCommitNotice, type AppendRequest, type HeartbeatRequest } from "../message.ts";
+import {
+  isCommitNotice,
+  type AppendOutcome,
+  type AppendRequest,
+  type AppendResponse,
+  type HeartbeatRequest,
+} from "../message.ts";
 import type { Raft } from "../raft.ts";
 import { commitTo } from "./commit.ts";
 
@@ -16,23 +22,16 @@ export function acceptAppend(raft: Raft, from: NodeId, request: AppendRequest): 
     if (raft.log.has(previous)) commitTo(raft, Math.min(request.committed, previous.index));
     return;
   }
-  const answer = {
-    kind: "appendResponse",
-    term: raft.term,
-    sequence: request.sequence,
-    round: request.round,
-    ...promiseTo(raft, request),
-  } as const;
   if (previous.index < raft.committed) {
     // The append is late, or the leader does not know this log yet. Answering with the commit index is safe, because
     // every leader's log has the entries that are committed here.
-    raft.sendOnceLogIsDurable(from, { ...answer, outcome: { kind: "matched", index: raft.committed } });
+    raft.sendOnceLogIsDurable(from, answerTo(raft, request, { kind: "matched", index: raft.committed }));
     return;
   }
   if (!raft.log.has(previous)) {
     const hint = raft.log.lastPossibleMatch(previous);
     const outcome = { kind: "conflict", previousIndex: previous.index, hint } as const;
-    raft.sendOnceTermIsDurable(from, { ...answer, outcome });
+    raft.sendOnceTermIsDurable(from, answerTo(raft, request, outcome));
     return;
   }
   for (const entry of entries) {
@@ -44,7 +43,12 @@ export function acceptAppend(raft: Raft, from: NodeId, request: AppendRequest): 
   }
   const matched = previous.index + entries.length;
   commitTo(raft, Math.min(request.committed, matched));
-  raft.sendOnceLogIsDurable(from, { ...answer, outcome: { kind: "matched", index: matched } });
+  raft.sendOnceLogIsDurable(from, answerTo(raft, request, { kind: "matched", index: matched }));
+}
+
+function answerTo(raft: Raft, request: AppendRequest, outcome: AppendOutcome): AppendResponse {
+  const { sequence, round } = request;
+  return { kind: "appendResponse", term: raft.term, sequence, round, outcome, ...promiseTo(raft, request) };
 }
 
 /**

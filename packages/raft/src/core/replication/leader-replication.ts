@@ -3,7 +3,7 @@ import { assert } from "@aspenjs/runtime/internal";
 import { continueTransfer } from "../leadership/transfer.ts";
 import { entryByteLength } from "../log/raft-log.ts";
 import { forgetRemovedMembers } from "../membership/membership-change.ts";
-import { NOTICE_SEQUENCE, type AppendResponse, type HeartbeatResponse } from "../message.ts";
+import { NOTICE_SEQUENCE, type AppendResponse, type HeartbeatResponse, type Message } from "../message.ts";
 import type { Raft } from "../raft.ts";
 import { notePromise, promiseRequest } from "../reads/leader-lease.ts";
 import { confirmRound } from "../reads/leader-reads.ts";
@@ -137,16 +137,18 @@ export function onAppendResponse(raft: Raft, leader: Leader, from: NodeId, respo
 }
 
 /**
- * Whether an answer only updates the leader's record of a follower, because a faster quorum has already committed its
- * entries.
+ * Whether a message only updates the leader's record of a follower. That holds for the answer to an append that a faster
+ * quorum has already committed, and for the answer to a heartbeat from a follower that lacks nothing.
  */
-export function isLateAnswer(raft: Raft, leader: Leader, from: NodeId, response: AppendResponse): boolean {
+export function isLateAnswer(raft: Raft, leader: Leader, from: NodeId, message: Message): boolean {
   const progress = leader.progress.get(from);
+  if (message.term !== raft.term || progress?.flow.kind !== "replicate") return false;
+  const confirmsNothingNew =
+    message.kind === "appendResponse"
+      ? message.outcome.kind === "matched" && message.outcome.index <= raft.committed
+      : message.kind === "heartbeatResponse" && progress.matchIndex === raft.log.last.index;
   return (
-    response.term === raft.term &&
-    response.outcome.kind === "matched" &&
-    response.outcome.index <= raft.committed &&
-    progress?.flow.kind === "replicate" &&
+    confirmsNothingNew &&
     progress.nextIndex > raft.log.last.index &&
     progress.removedAt === undefined &&
     leader.reads.length === 0 &&

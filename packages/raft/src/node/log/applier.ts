@@ -74,7 +74,7 @@ export class Applier<Result> {
   }
 
   get isStuck(): boolean {
-    return this.#isPaused || this.#stuckAt === this.applied || this.isBehindLog;
+    return this.#isPaused || (this.#stuckAt !== undefined && this.#stuckAt === this.applied) || this.isBehindLog;
   }
 
   /** Whether the state is damaged and ends before the log starts, so that only a snapshot can repair it (RS6). */
@@ -111,7 +111,7 @@ export class Applier<Result> {
     this.#through = Math.max(this.#through, index);
     if (this.#isRunning || this.#isStopped || this.isStuck) return;
     this.#isRunning = true;
-    void this.exclusive(() => this.#run());
+    this.#tail = this.#tail.then(this.#run);
   }
 
   /** Runs `task` while no entry is applied: for installing a snapshot. */
@@ -129,31 +129,34 @@ export class Applier<Result> {
     await this.#tail;
   }
 
-  async #run(): Promise<void> {
+  readonly #run = async (): Promise<void> => {
+    const { stateMachine, clock, refusals } = this.#deps;
     try {
-      while (!this.#isStopped && !this.#isPaused && this.applied < this.#through) {
-        const isApplied = await this.#applySlice();
-        if (!isApplied) return;
-        if (this.applied < this.#through) await new Promise<void>((resolve) => this.#deps.clock.defer(resolve));
+      for (let { applied } = this; !this.#isStopped && !this.#isPaused && applied < this.#through;) {
+        let entries = this.#readSlice(applied);
+        if (entries === undefined) return;
+        const startMs = clock.nowMs();
+        let outcome = await stateMachine.apply(entries);
+        const refusable = outcome.kind === "damaged" && this.applied === applied && outcome.refusable;
+        if (refusable && refusals?.isAllowed(refusable.index) === true) {
+          await refusable.prepare();
+          entries = entries.slice(0, refusable.index - applied);
+          outcome = await this.#applyWithout(refusable.index, entries);
+        }
+        if (!this.#noteOutcome(entries, outcome, clock.nowMs() - startMs)) return;
+        applied = this.applied;
+        this.#deps.onApplied(applied);
+        if (applied < this.#through) await new Promise<void>((resolve) => clock.defer(resolve));
       }
     } catch (cause) {
       this.#fail({ code: "io_failed", message: "the state machine failed unexpectedly", cause });
     } finally {
       this.#isRunning = false;
     }
-  }
+  };
 
-  async #applySlice(): Promise<boolean> {
-    let entries = this.#readSlice();
-    if (entries === undefined) return false;
-    const startMs = this.#deps.clock.nowMs();
-    let outcome = await this.#deps.stateMachine.apply(entries);
-    const refusable = outcome.kind === "damaged" && entries[0]?.index === this.applied + 1 && outcome.refusable;
-    if (refusable && this.#deps.refusals?.isAllowed(refusable.index) === true) {
-      await refusable.prepare();
-      entries = entries.slice(0, refusable.index - this.applied);
-      outcome = await this.#applyWithout(refusable.index, entries);
-    }
+  /** @returns whether the entries were applied */
+  #noteOutcome(entries: readonly LogEntry[], outcome: ApplyOutcome<Result>, durationMs: number): boolean {
     if (outcome.kind === "fault") {
       this.#fail(outcome.fault);
       return false;
@@ -163,12 +166,10 @@ export class Applier<Result> {
       this.#deps.onStuck();
       return false;
     }
-    const durationMs = this.#deps.clock.nowMs() - startMs;
     this.#deps.latency.record(durationMs);
     this.#adaptSlice(entries.length, durationMs);
     assert(outcome.results.length === entries.length, "the state machine returns a result for every entry");
     this.#deps.onResults(entries, outcome.results);
-    this.#deps.onApplied(this.applied);
     return true;
   }
 
@@ -191,10 +192,10 @@ export class Applier<Result> {
     return outcome;
   }
 
-  #readSlice(): readonly LogEntry[] | undefined {
-    const from = this.applied + 1;
+  #readSlice(applied: LogIndex): readonly LogEntry[] | undefined {
+    const from = applied + 1;
     const sliceEntries = globalThis.aspenFaultPoint?.("raft/apply-one-entry") === true ? 1 : this.#sliceEntries;
-    const to = Math.min(this.#through, this.applied + sliceEntries) + 1;
+    const to = Math.min(this.#through, applied + sliceEntries) + 1;
     const outcome = this.#deps.logStore.read(from, to, limits.applyBytesMax);
     switch (outcome.kind) {
       case "entries":

@@ -18,6 +18,11 @@ export class TransferTable {
   /** The requests that the core has taken in an earlier step, by token. */
   readonly #underWay = new Map<Token, Waiter>();
 
+  /** Whether `takeEvents` has anything to do. */
+  get hasNew(): boolean {
+    return this.#fresh.size > 0 || this.#waiting.length > 0;
+  }
+
   add(target: NodeId | undefined): Promise<NodeId> {
     return new Promise((resolve, reject) => this.#waiting.push({ target, resolve, reject }));
   }
@@ -27,7 +32,6 @@ export class TransferTable {
    * step's other events is not mistaken for their result.
    */
   takeEvents(nextToken: () => Token): readonly RaftEvent[] {
-    if (this.#fresh.size === 0 && this.#waiting.length === 0) return [];
     for (const [token, waiter] of this.#fresh) this.#underWay.set(token, waiter);
     this.#fresh = new Map(this.#waiting.map((waiter) => [nextToken(), waiter]));
     this.#waiting = [];
