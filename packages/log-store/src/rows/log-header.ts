@@ -8,10 +8,12 @@
  */
 import { LOG_ID_ZERO, HARD_STATE_ZERO, type LogState } from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
+import { SlabAllocator } from "@aspenjs/codec/internal";
 import { CHAIN_GENESIS, HASH_BYTES, isSameHash, type ChainHasher } from "./chain-hasher.ts";
 import { limits } from "../limits.ts";
 
 const HEADER_VERSION = 1;
+const slabs = new SlabAllocator(8_192);
 
 /** What a disk keeps besides the rows. It is written in the same transaction as they are. */
 export interface LogHeader {
@@ -44,7 +46,7 @@ export function encodeHeader(hasher: ChainHasher, header: LogHeader): Uint8Array
     last.index,
     header.tip,
   ]);
-  const bytes = new Uint8Array(1 + row.byteLength + HASH_BYTES);
+  const bytes = slabs.take(1 + row.byteLength + HASH_BYTES);
   bytes[0] = HEADER_VERSION;
   bytes.set(row, 1);
   bytes.set(hasher.digest(bytes.subarray(0, 1 + row.byteLength)), 1 + row.byteLength);

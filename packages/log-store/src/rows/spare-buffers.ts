@@ -9,7 +9,6 @@ const SPARE_BYTES_MAX = 1_048_576;
  * entries.
  */
 export class SpareBuffers {
-  /** The buffers that are free for reuse, the smallest first. */
   readonly #spare: ArrayBuffer[] = [];
 
   /**
@@ -17,17 +16,14 @@ export class SpareBuffers {
    * @returns memory of at least this size, with any content
    */
   take(byteLength: number): ArrayBuffer {
-    const position = this.#spare.findIndex((buffer) => buffer.byteLength >= byteLength);
-    const spare = position === -1 ? undefined : this.#spare.splice(position, 1)[0];
+    const spare = this.#spare.pop();
+    if (spare !== undefined && spare.byteLength >= byteLength) return spare;
     // A new buffer is rounded up to a power of two, so that it also fits a later write that is slightly larger.
-    return spare ?? new ArrayBuffer(byteLength > SPARE_BYTES_MAX ? byteLength : 2 ** (32 - Math.clz32(byteLength - 1)));
+    return new ArrayBuffer(byteLength > SPARE_BYTES_MAX ? byteLength : 2 ** (32 - Math.clz32(byteLength - 1)));
   }
 
   /** Returns a buffer to the pool. The caller must not use it afterwards. */
   giveBack(buffer: ArrayBuffer): void {
-    if (buffer.byteLength > SPARE_BYTES_MAX) return;
-    const position = this.#spare.findLastIndex((spare) => spare.byteLength < buffer.byteLength);
-    this.#spare.splice(position + 1, 0, buffer);
-    if (this.#spare.length > SPARE_COUNT_MAX) this.#spare.shift();
+    if (buffer.byteLength <= SPARE_BYTES_MAX && this.#spare.length < SPARE_COUNT_MAX) this.#spare.push(buffer);
   }
 }

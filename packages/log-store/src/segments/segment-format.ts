@@ -105,11 +105,12 @@ export function writeFrame(
   header: Uint8Array,
   rows: readonly StoredRow[],
 ): void {
+  const fields = new DataView(target.buffer, target.byteOffset, target.byteLength);
   target.set(header, FRAME_HEAD_BYTES);
   let at = FRAME_HEAD_BYTES + header.byteLength;
   for (const { index, bytes } of rows) {
-    target.writeDoubleLE(index, at);
-    target.writeUInt32LE(bytes.byteLength, at + 8);
+    fields.setFloat64(at, index, true);
+    fields.setUint32(at + 8, bytes.byteLength, true);
     target.set(bytes, at + ROW_HEAD_BYTES);
     at += ROW_HEAD_BYTES + bytes.byteLength;
   }
@@ -143,14 +144,16 @@ function writeFrameHead(
   offset: number,
   { kind, headerBytes, count }: { readonly kind: FrameKind; readonly headerBytes: number; readonly count: number },
 ): void {
-  frame.writeUInt32LE(frame.byteLength, 4);
-  frame.writeDoubleLE(position + offset, 8);
-  frame.writeUInt32LE(crc32(frame.subarray(FRAME_HEAD_BYTES)), 16);
-  frame.writeUInt16LE(headerBytes, 20);
-  frame.writeUInt16LE(KINDS.indexOf(kind) + 1, 22);
-  frame.writeUInt32LE(count, 24);
-  frame.writeUInt32LE(zeroSectorCount(frame, offset), 28);
-  frame.writeUInt32LE(crc32(frame.subarray(4, FRAME_HEAD_BYTES), salt), 0);
+  const { buffer, byteOffset, byteLength } = frame;
+  const head = new DataView(buffer, byteOffset, FRAME_HEAD_BYTES);
+  head.setUint32(4, byteLength, true);
+  head.setFloat64(8, position + offset, true);
+  head.setUint32(16, crc32(new Uint8Array(buffer, byteOffset + FRAME_HEAD_BYTES, byteLength - FRAME_HEAD_BYTES)), true);
+  head.setUint16(20, headerBytes, true);
+  head.setUint16(22, KINDS.indexOf(kind) + 1, true);
+  head.setUint32(24, count, true);
+  head.setUint32(28, zeroSectorCount(frame, offset), true);
+  head.setUint32(0, crc32(new Uint8Array(buffer, byteOffset + 4, FRAME_HEAD_BYTES - 4), salt), true);
 }
 
 /**

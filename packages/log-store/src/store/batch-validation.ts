@@ -18,8 +18,8 @@ export function assertLogWriteBatch(state: LogState, batch: LogWriteBatch): void
     expectedIndex += 1;
   }
   if (batch.committed !== undefined) {
-    assert(batch.committed >= state.committed, `committed goes back from ${state.committed} to ${batch.committed}`);
-    assert(batch.committed < expectedIndex, `committed ${batch.committed} is beyond the last entry`);
+    assert(batch.committed >= state.committed, "committed goes back");
+    assert(batch.committed < expectedIndex, "committed is beyond the last entry");
   }
 }
 

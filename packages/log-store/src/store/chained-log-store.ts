@@ -110,10 +110,7 @@ export class ChainedLogStore implements LogStore {
     if (this.#closing !== undefined) return { kind: "fault", fault: CLOSED };
     const { purged, last } = this.state;
     if (from <= purged.index) return { kind: "purged", purged };
-    assert(
-      from <= to && to <= last.index + 1,
-      `range ${from}..${to} is not within the log, which ends at ${last.index}`,
-    );
+    assert(from <= to && to <= last.index + 1, "the range is not within the log");
     const entries: LogEntry[] = [];
     let bytesLeft = bytesMax;
     const diskEnd = Math.min(to, this.#image.recent.firstIndex);

@@ -87,7 +87,7 @@ export class LogImage {
     const before = this.#header;
     const keptThrough = this.anchorOf(batch);
     const { rows, tip } = sealRows(this.#hasher, anchor, batch.entries, buffers);
-    const kept = this.#logIdAt(keptThrough);
+    const kept = keptThrough === before.state.last.index ? before.state.last : this.#logIdAt(keptThrough);
     let lastTerm = kept.term;
     for (const { term } of batch.entries) {
       assert(term >= lastTerm, "the term of an entry is not older than that of its predecessor");
@@ -95,10 +95,9 @@ export class LogImage {
     }
     const last = { term: lastTerm, index: kept.index + batch.entries.length };
     // All checks come before this point and all changes after it, so a refused batch has no effect.
-    this.#runs.truncateFrom(keptThrough + 1);
-    this.#sizes.truncateFrom(keptThrough + 1);
-    this.#memberships.truncateFrom(keptThrough + 1);
-    if (keptThrough < before.state.last.index) this.#recent.truncateFrom(keptThrough + 1);
+    if (keptThrough < before.state.last.index) {
+      for (const part of [this.#runs, this.#sizes, this.#memberships, this.#recent]) part.truncateFrom(keptThrough + 1);
+    }
     let rowBytes = 0;
     for (let position = 0; position < rows.length; position += 1) {
       const entry = batch.entries[position];

@@ -1,0 +1,44 @@
+import { stat } from "node:fs";
+import { isMainThread } from "node:worker_threads";
+
+const PATIENCE_MS = 10;
+
+/**
+ * Notices that a write is stuck in a full thread pool (see `pool-bypass.ts`). That shows when a trivial `stat` call,
+ * which needs no disk, gets no answer either. All writes share one timer, because nearly all of them end long before it
+ * fires.
+ */
+export class PoolWatch {
+  #timer: NodeJS.Timeout | undefined;
+  #write: { readonly resolve: (hasEnded: boolean) => void; isAsking: boolean; hasEnded: boolean } | undefined;
+
+  /** Resolves with `true` when the write ends, or earlier with `false` if the pool is full. It takes one write at a time. */
+  endsInPool(writing: Promise<void>): Promise<boolean> {
+    if (isMainThread) return writing.then(() => true);
+    this.#timer = this.#timer?.refresh() ?? setTimeout(() => this.#check(), PATIENCE_MS);
+    return new Promise((resolve, reject) => {
+      const write = { resolve, isAsking: false, hasEnded: false };
+      this.#write = write;
+      writing.then(
+        () => {
+          write.hasEnded = true;
+          resolve(true);
+        },
+        (error: unknown) => {
+          write.hasEnded = true;
+          reject(error);
+        },
+      );
+    });
+  }
+
+  #check(): void {
+    const write = this.#write;
+    if (write === undefined || write.hasEnded) return;
+    this.#timer?.refresh();
+    // Wait one more turn before giving up: if only this thread was busy, the answer to `stat` arrives in that turn.
+    if (write.isAsking) return void setImmediate(() => write.isAsking && write.resolve(false));
+    write.isAsking = true;
+    stat("", () => (write.isAsking = false));
+  }
+}
