@@ -17,7 +17,11 @@ const writer = new CellWriter();
  * Encodes a row. Short rows share one `ArrayBuffer`, so the result's buffer must not be transferred to another thread.
  */
 export function encodeRow(row: Row): Uint8Array {
-  const bytes = slabs.take(cellLength(row));
+  return encodeMeasured(row, cellLength(row));
+}
+
+function encodeMeasured(row: Row, byteLength: number): Uint8Array {
+  const bytes = slabs.take(byteLength);
   writeRow(row, bytes, 0);
   assert(writer.offset === bytes.byteLength, "a row has the computed length");
   return bytes;
@@ -30,7 +34,7 @@ export function encodeRow(row: Row): Uint8Array {
 export function encodeRowPieces(row: Row): readonly Uint8Array[] {
   const byteLength = cellLength(row);
   const long = byteLength < limits.pieceBytesMin ? [] : longBytesOf(row);
-  if (long.length === 0) return [encodeRow(row)];
+  if (long.length === 0) return [encodeMeasured(row, byteLength)];
   const rest = new Uint8Array(long.reduce((left, bytes) => left - bytes.byteLength, byteLength));
   const pieces: Uint8Array[] = [];
   let start = 0;

@@ -85,11 +85,16 @@ export class FrameDecoder {
   }
 
   /**
-   * Like `keepBody`, returns the body in memory that stays valid after the frame's delivery. It is for requests and
-   * responses, which are short-lived, so short ones can share a buffer.
+   * Like `keepBody`, for a whole message, whose memory is never freed explicitly. If the message makes up most of the
+   * received chunk, as is usual, it stays there.
    */
+  keepMessage(body: Uint8Array): Uint8Array {
+    return this.#mayStay(body) ? body : copyBytes(body);
+  }
+
+  /** Like `keepMessage`, for requests and responses. These are short-lived, so short ones can share a buffer. */
   keepCallBody(body: Uint8Array): Uint8Array {
-    if (this.#isJoined) return body;
+    if (this.#mayStay(body)) return body;
     const own = callBodies.take(body.byteLength);
     own.set(body);
     return own;
@@ -122,6 +127,11 @@ export class FrameDecoder {
     const state = this.#state;
     if (mayFree && state.kind === "in_frame" && state.parts.at(-1)?.buffer === chunk.buffer) state.spent.push(chunk);
     return state.kind === "failed" ? state.fault : undefined;
+  }
+
+  /** A chunk with such a body is not freed either: `addPart` keeps a part of it only if that is half of it or more. */
+  #mayStay(body: Uint8Array): boolean {
+    return this.#isJoined || (this.#isChunkLasting && 2 * body.byteLength > body.buffer.byteLength);
   }
 
   /** Reads a length, and the frame if the chunk has all of it. Returns the offset after the bytes it used. */
@@ -208,7 +218,8 @@ export class FrameDecoder {
     const id = this.#cursor.varint();
     if (id < 0) return violation("frame id is malformed");
     this.#framesDecoded += 1;
-    return this.#receive(kind, id, bytes.subarray(this.#cursor.offset, end));
+    const { offset } = this.#cursor;
+    return this.#receive(kind, id, new Uint8Array(bytes.buffer, bytes.byteOffset + offset, end - offset));
   }
 
   #fail(fault: ProtocolViolation): ProtocolViolation {

@@ -26,6 +26,8 @@ export interface SessionContext {
   readonly cursor: ByteCursor;
   /** Returns a body from the current frame in memory that stays valid after the frame has been handled. */
   readonly keepBody: (body: Uint8Array) => Uint8Array;
+  /** Like `keepBody`, for a whole message. Its memory must not be freed. */
+  readonly keepMessage: (body: Uint8Array) => Uint8Array;
   /** Like `keepBody`, for the body of a request or response. These are short-lived, so short ones share a buffer. */
   readonly keepCallBody: (body: Uint8Array) => Uint8Array;
 }

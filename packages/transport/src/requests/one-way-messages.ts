@@ -30,33 +30,25 @@ export class OneWayMessages {
 
   /** Queues a copy of the message, so the caller may reuse the bytes afterwards. */
   send(protocol: string, body: Uint8Array): SendOutcome {
-    return this.#send([body], () => this.#context.outgoingNames.numberOf(protocol), copyBytes);
+    return this.#send(protocol, [body], false);
   }
 
   /**
    * Queues one message that consists of the pieces. They are not copied, so the caller must not change them any more.
    */
   sendBulk(protocol: string, pieces: readonly Uint8Array[]): SendOutcome {
-    return this.#send(
-      pieces,
-      () => this.#context.outgoingNames.bulkNumberOf(protocol),
-      (piece) => piece,
-    );
+    return this.#send(protocol, pieces, true);
   }
 
-  #send(
-    pieces: readonly Uint8Array[],
-    numberOf: () => number | undefined,
-    keep: (piece: Uint8Array) => Uint8Array,
-  ): SendOutcome {
-    const { limits, queue } = this.#context;
+  #send(protocol: string, pieces: readonly Uint8Array[], isBulk: boolean): SendOutcome {
+    const { limits, queue, outgoingNames } = this.#context;
     const byteLength = pieces.reduce((sum, piece) => sum + piece.byteLength, 0);
     if (byteLength > limits.bodyBytesMax) throw tooLarge("a message", byteLength, limits.bodyBytesMax);
     if (!queue.hasRoom(byteLength)) return "overloaded";
-    const number = numberOf();
+    const number = isBulk ? outgoingNames.bulkNumberOf(protocol) : outgoingNames.numberOf(protocol);
     if (number === undefined) return "overloaded";
     const lane = this.#lanes.get(number);
-    const [first] = pieces;
+    const first = pieces[0];
     if (
       first !== undefined &&
       pieces.length === 1 &&
@@ -71,7 +63,12 @@ export class OneWayMessages {
     const filled = this.#laneOf(number, lane);
     for (const [position, piece] of pieces.entries()) {
       const finalKind = position === pieces.length - 1 ? FRAME_KINDS.message : FRAME_KINDS.messagePart;
-      filled.push({ partKind: FRAME_KINDS.messagePart, finalKind, id: number, body: keep(piece) });
+      filled.push({
+        partKind: FRAME_KINDS.messagePart,
+        finalKind,
+        id: number,
+        body: isBulk ? piece : copyBytes(piece),
+      });
     }
     return "queued";
   }
@@ -85,7 +82,7 @@ export class OneWayMessages {
       return undefined;
     }
     if (isLast && partial === undefined) {
-      this.#deliver(lookup.protocol, lookup.handler, this.#context.keepBody(fragment));
+      this.#deliver(lookup.protocol, lookup.handler, this.#context.keepMessage(fragment));
       return undefined;
     }
     const fault = this.#addFragment(number, partial, fragment);

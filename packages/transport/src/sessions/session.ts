@@ -269,6 +269,7 @@ export class Session {
       }),
       cursor: new ByteCursor(),
       keepBody: (body) => this.#decoder.keepBody(body),
+      keepMessage: (body) => this.#decoder.keepMessage(body),
       keepCallBody: (body) => this.#decoder.keepCallBody(body),
     });
   }
