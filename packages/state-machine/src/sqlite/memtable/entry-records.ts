@@ -4,7 +4,7 @@ import { SlabAllocator } from "@aspenjs/codec/internal";
 import { stateMachineLimits } from "../../limits.ts";
 import { HashIndex, type NewWords } from "./hash-index.ts";
 import { wordCountOf, wordsOf, type KeyWords } from "./key-hash.ts";
-import { HEAD_WORDS, type RecordMemory } from "./record-memory.ts";
+import { HEAD_WORDS, UNIT_BYTES, WORDS_PER_UNIT, type RecordMemory } from "./record-memory.ts";
 
 /** Positions in a record, counted in 32-bit words. */
 export const KEY_LENGTH = HEAD_WORDS;
@@ -67,9 +67,11 @@ export class EntryRecords<Memory extends RecordMemory> {
 
   /** Returns the entry of a record with a copy of its value, which the caller may keep. */
   read(position: number, key: string): KeyValueEntry {
-    const value = this.#values.take(this.memory.word(position, VALUE_LENGTH));
-    const start = this.#valueStartAt(position);
-    this.memory.bytesOf(position).copy(value, 0, start, start + value.byteLength);
+    const { words, bytes } = this.memory.pieceOf(position);
+    const unit = this.memory.unitOf(position);
+    const value = this.#values.take(words[unit * WORDS_PER_UNIT + VALUE_LENGTH] as number);
+    const start = valueStartIn(words, unit);
+    bytes.copy(value, 0, start, start + value.byteLength);
     return this.#entryWith(position, key, value);
   }
 
@@ -77,7 +79,10 @@ export class EntryRecords<Memory extends RecordMemory> {
    * Returns the entry of a record without copying its value, which therefore changes when the record is overwritten.
    */
   view(position: number, key: string): KeyValueEntry {
-    return this.#entryWith(position, key, this.#valueAt(position));
+    const { words, memory } = this.memory.pieceOf(position);
+    const unit = this.memory.unitOf(position);
+    const value = new Uint8Array(memory, valueStartIn(words, unit), words[unit * WORDS_PER_UNIT + VALUE_LENGTH]);
+    return this.#entryWith(position, key, value);
   }
 
   withoutValue(position: number, key: string): KeyValueEntry {
@@ -85,8 +90,8 @@ export class EntryRecords<Memory extends RecordMemory> {
   }
 
   keyAt(position: number): string {
-    const bytes = this.memory.bytesOf(position);
-    const start = this.memory.byteOffsetOf(position) + RECORD_HEAD_BYTES;
+    const { bytes } = this.memory.pieceOf(position);
+    const start = this.memory.unitOf(position) * UNIT_BYTES + RECORD_HEAD_BYTES;
     const keyLength = this.memory.word(position, KEY_LENGTH);
     return this.hasFlag(position, IS_WIDE)
       ? bytes.toString("utf16le", start, start + 2 * keyLength)
@@ -116,17 +121,19 @@ export class EntryRecords<Memory extends RecordMemory> {
 
   /** Overwrites a record with another entry of the same key. The record must have room for the new value. */
   replace(position: number, { value, createRevision, modRevision, version, leaseId }: KeyValueEntry): void {
-    const { memory } = this;
-    const flags = memory.word(position, FLAGS) & ~(HAS_LEASE | IS_DELETED);
-    memory.setWord(position, VALUE_LENGTH, value.byteLength);
-    memory.setWord(position, FLAGS, leaseId === undefined ? flags : flags | HAS_LEASE);
-    memory.setNumber(position, CREATE_REVISION, createRevision);
-    memory.setNumber(position, MOD_REVISION, modRevision);
-    memory.setNumber(position, VERSION, version);
-    if (leaseId !== undefined) memory.setNumber(position, LEASE_ID, leaseId);
-    const start = this.#valueStartAt(position);
-    if (value.byteLength < FILLED_BYTES_MIN) memory.bytesOf(position).set(value, start);
-    else memory.bytesOf(position).fill(value, start, start + value.byteLength);
+    const { words, numbers, bytes } = this.memory.pieceOf(position);
+    const unit = this.memory.unitOf(position);
+    const word = unit * WORDS_PER_UNIT;
+    const flags = (words[word + FLAGS] as number) & ~(HAS_LEASE | IS_DELETED);
+    words[word + VALUE_LENGTH] = value.byteLength;
+    words[word + FLAGS] = leaseId === undefined ? flags : flags | HAS_LEASE;
+    numbers[unit + CREATE_REVISION] = createRevision;
+    numbers[unit + MOD_REVISION] = modRevision;
+    numbers[unit + VERSION] = version;
+    if (leaseId !== undefined) numbers[unit + LEASE_ID] = leaseId;
+    const start = valueStartIn(words, unit);
+    if (value.byteLength < FILLED_BYTES_MIN) bytes.set(value, start);
+    else bytes.fill(value, start, start + value.byteLength);
   }
 
   /** Removes a record from the index, so that `find` no longer returns it. */
@@ -141,29 +148,32 @@ export class EntryRecords<Memory extends RecordMemory> {
   }
 
   #entryWith(position: number, key: string, value: Uint8Array): KeyValueEntry {
-    const { memory } = this;
-    const createRevision = memory.number(position, CREATE_REVISION);
-    const modRevision = memory.number(position, MOD_REVISION);
-    const version = memory.number(position, VERSION);
+    const { numbers } = this.memory.pieceOf(position);
+    const unit = this.memory.unitOf(position);
+    const createRevision = numbers[unit + CREATE_REVISION] as number;
+    const modRevision = numbers[unit + MOD_REVISION] as number;
+    const version = numbers[unit + VERSION] as number;
     if (!this.hasFlag(position, HAS_LEASE)) return { key, value, createRevision, modRevision, version };
-    return { key, value, createRevision, modRevision, version, leaseId: memory.number(position, LEASE_ID) };
+    return { key, value, createRevision, modRevision, version, leaseId: numbers[unit + LEASE_ID] as number };
   }
 
-  #valueAt(position: number): Uint8Array {
-    return this.memory.viewOf(position, this.#valueStartAt(position), this.memory.word(position, VALUE_LENGTH));
+  #hasKey(position: number, keyLength: number, key: KeyWords): boolean {
+    const { words } = this.memory.pieceOf(position);
+    const word = this.memory.unitOf(position) * WORDS_PER_UNIT;
+    if (words[word + KEY_LENGTH] !== keyLength || isWideAt(words, word) !== key.isWide) return false;
+    for (let at = 0; at < key.count; at += 1) if (words[word + KEY_WORDS + at] !== key.words[at]) return false;
+    return true;
   }
+}
 
-  #valueStartAt(position: number): number {
-    const { memory } = this;
-    const keyLength = memory.word(position, KEY_LENGTH);
-    return valueStart(memory.byteOffsetOf(position), keyLength, this.hasFlag(position, IS_WIDE));
-  }
+function isWideAt(words: Uint32Array, word: number): boolean {
+  return ((words[word + FLAGS] as number) & IS_WIDE) !== 0;
+}
 
-  #hasKey(position: number, keyLength: number, { words, count, isWide }: KeyWords): boolean {
-    const { memory } = this;
-    if (memory.word(position, KEY_LENGTH) !== keyLength || this.hasFlag(position, IS_WIDE) !== isWide) return false;
-    return memory.hasWords(position, KEY_WORDS, words, count);
-  }
+/** Returns the byte offset of the value of the record that begins at this unit. */
+function valueStartIn(words: Uint32Array, unit: number): number {
+  const word = unit * WORDS_PER_UNIT;
+  return valueStart(unit * UNIT_BYTES, words[word + KEY_LENGTH] as number, isWideAt(words, word));
 }
 
 export function recordBytes({ key, value }: KeyValueEntry): number {

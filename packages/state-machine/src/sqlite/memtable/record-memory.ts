@@ -76,47 +76,22 @@ export abstract class RecordMemory {
   }
 
   word(position: number, index: number): number {
-    return this.#pieceOf(position).words[this.#unitOf(position) * WORDS_PER_UNIT + index] as number;
+    return this.pieceOf(position).words[this.unitOf(position) * WORDS_PER_UNIT + index] as number;
   }
 
   setWord(position: number, index: number, word: number): void {
-    this.#pieceOf(position).words[this.#unitOf(position) * WORDS_PER_UNIT + index] = word;
+    this.pieceOf(position).words[this.unitOf(position) * WORDS_PER_UNIT + index] = word;
   }
 
   /** Copies the first `count` words to the record, from `index` on. */
   setWords(position: number, index: number, words: Uint32Array, count: number): void {
-    const own = this.#pieceOf(position).words;
-    const start = this.#unitOf(position) * WORDS_PER_UNIT + index;
+    const own = this.pieceOf(position).words;
+    const start = this.unitOf(position) * WORDS_PER_UNIT + index;
     for (let at = 0; at < count; at += 1) own[start + at] = words[at] as number;
   }
 
-  hasWords(position: number, index: number, words: Uint32Array, count: number): boolean {
-    const own = this.#pieceOf(position).words;
-    const start = this.#unitOf(position) * WORDS_PER_UNIT + index;
-    for (let at = 0; at < count; at += 1) if (own[start + at] !== words[at]) return false;
-    return true;
-  }
-
   number(position: number, index: number): number {
-    return this.#pieceOf(position).numbers[this.#unitOf(position) + index] as number;
-  }
-
-  setNumber(position: number, index: number, number: number): void {
-    this.#pieceOf(position).numbers[this.#unitOf(position) + index] = number;
-  }
-
-  /** Returns the whole buffer that contains the record. `byteOffsetOf` tells where the record begins in it. */
-  bytesOf(position: number): Buffer {
-    return this.#pieceOf(position).bytes;
-  }
-
-  /** Returns a view into the buffer that contains the record. This is faster than `subarray` of a `Buffer`. */
-  viewOf(position: number, byteOffset: number, byteLength: number): Uint8Array {
-    return new Uint8Array(this.#pieceOf(position).memory, byteOffset, byteLength);
-  }
-
-  byteOffsetOf(position: number): number {
-    return this.#unitOf(position) * UNIT_BYTES;
+    return this.pieceOf(position).numbers[this.unitOf(position) + index] as number;
   }
 
   /** Allocates a record at the end of a piece of memory, which must have room for it. Returns the record's position. */
@@ -133,11 +108,12 @@ export abstract class RecordMemory {
     return ((pieceIndex << this.unitsBits) | unit) >>> 0;
   }
 
-  #pieceOf(position: number): Piece {
+  pieceOf(position: number): Piece {
     return this.pieces[position >>> this.unitsBits] as Piece;
   }
 
-  #unitOf(position: number): number {
+  /** Returns where the record begins in its piece, in units. */
+  unitOf(position: number): number {
     return position & this.#unitMask;
   }
 }
