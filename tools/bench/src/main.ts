@@ -5,6 +5,7 @@ import { browserCommand } from "./browser/command.ts";
 import { exitOnSignals } from "./clean-up.ts";
 import { compareCommand } from "./compare/compare.ts";
 import { coordinationCommand } from "./coordination/compare.ts";
+import { costsCommand } from "./costs/command.ts";
 import { documentsCommand } from "./documents.ts";
 import { embeddedCommand } from "./embedded/command.ts";
 import { failoverCommand } from "./failover.ts";
@@ -26,6 +27,7 @@ await program
   .addCommand(throughputCommand, { isDefault: true })
   .addCommand(compareCommand)
   .addCommand(instancesCommand)
+  .addCommand(costsCommand)
   .addCommand(pairedCommand)
   .addCommand(serviceCommand)
   .addCommand(backupsCommand)
@@ -44,7 +46,9 @@ await program
   // The benchmarks run bundled programs, as users do. From the sources, a node needs 30 MiB more and starts half as
   // fast.
   .hook("preAction", (_, command) =>
-    ["backups", "browser", "build", "embedded", "instances", "jobs", "paired", "service"].includes(command.name())
+    ["backups", "browser", "build", "costs", "embedded", "instances", "jobs", "paired", "service"].includes(
+      command.name(),
+    )
       ? undefined
       : bundlePrograms(),
   )

@@ -3,6 +3,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { sum } from "./statistics.ts";
 
 const CLOCK_TICK_US = 10_000;
+/** The name of the thread in which an embedded node runs. */
+export const NODE_THREAD_NAME = "aspen-node";
 
 /** User and system time of all threads of the processes. */
 export function cpuUsOf(pids: readonly number[]): number {
@@ -46,6 +48,8 @@ export async function costOf(pids: readonly number[], task: () => Promise<unknow
 export interface Usage {
   readonly elapsedMs: number;
   readonly cpuUs: number;
+  /** The part of `cpuUs` that the threads of embedded nodes have used. */
+  readonly nodeCpuUs: number;
   /** How often the scheduler has given a core to a thread. */
   readonly wakeUps: number;
   /** The system calls that write to files, to sockets, or to the descriptors by which threads wake each other. */
@@ -69,6 +73,7 @@ export function watchUsage(pids: readonly number[]): () => Usage {
     return {
       elapsedMs: after.atMs - before.atMs,
       cpuUs: grown("cpuUs"),
+      nodeCpuUs: grown("nodeCpuUs"),
       wakeUps: grown("wakeUps"),
       writeCalls: after.calls - before.calls,
       writtenBytes: after.bytes - before.bytes,
@@ -76,7 +81,7 @@ export function watchUsage(pids: readonly number[]): () => Usage {
   };
 }
 
-type ThreadUsage = Pick<Usage, "cpuUs" | "wakeUps">;
+type ThreadUsage = Pick<Usage, "cpuUs" | "nodeCpuUs" | "wakeUps">;
 
 function threadsOf(pids: readonly number[]): Map<string, ThreadUsage> {
   const threads = new Map<string, ThreadUsage>();
@@ -84,7 +89,9 @@ function threadsOf(pids: readonly number[]): Map<string, ThreadUsage> {
     for (const id of readdirSync(`/proc/${pid}/task`)) {
       try {
         const [cpuNs, , wakeUps] = readFileSync(`/proc/${pid}/task/${id}/schedstat`, "utf8").split(" ");
-        threads.set(id, { cpuUs: Number(cpuNs) / 1_000, wakeUps: Number(wakeUps) });
+        const isNode = readFileSync(`/proc/${pid}/task/${id}/comm`, "utf8").trim() === NODE_THREAD_NAME;
+        const cpuUs = Number(cpuNs) / 1_000;
+        threads.set(id, { cpuUs, nodeCpuUs: isNode ? cpuUs : 0, wakeUps: Number(wakeUps) });
       } catch (error) {
         // Any thread but the main one may have ended since the listing.
         const { code } = error as NodeJS.ErrnoException;

@@ -26,9 +26,7 @@ export function commandWithProjects(name: string): Command {
 /** Returns the folders of both projects, and makes those that the flags do not name. */
 export async function prepareProjects(flags: ProjectFlags): Promise<{ current: string; release: string }> {
   for (const project of [flags.installed, flags.release]) {
-    if (project !== undefined && !hasAspen(project)) {
-      program.error(`aspen is not installed in ${project}`);
-    }
+    if (project !== undefined) requireAspen(project);
   }
   return {
     current: flags.installed ?? (await builtTree()),
@@ -47,6 +45,11 @@ export async function prepareVersion(version: string): Promise<string> {
   if (version === "current") return builtTree();
   const release = RELEASES.find((known) => known.version === version);
   return release === undefined ? version : installedRelease(release);
+}
+
+/** Returns the project, or ends the program if Aspen is not installed in it. */
+export function requireAspen(project: string): string {
+  return hasAspen(project) ? project : program.error(`aspen is not installed in ${project}`);
 }
 
 function hasAspen(project: string): boolean {

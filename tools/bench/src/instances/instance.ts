@@ -6,6 +6,7 @@ import { inBatches, inParallel } from "../callers.ts";
 import { answerOrders } from "../child-worker.ts";
 import { HOST } from "../servers.ts";
 import type { Stop } from "./backend.ts";
+import { inspectNodeThread, type Inspect } from "./node-inspector.ts";
 
 export type Target =
   | { readonly kind: "aspen"; readonly project: string; readonly options: object }
@@ -27,6 +28,7 @@ const backend =
 
 /** Ends the subscription, the worker or the hold of the lock, whichever this instance has begun last. */
 let stop: Stop = () => {};
+let inspect: Inspect | undefined;
 let arrival = Promise.withResolvers<number>();
 
 const CALLS = {
@@ -69,6 +71,10 @@ const ORDERS = {
   },
   stop: () => startOf(stop),
   serve,
+  async inspect(method: string, parameters: object) {
+    inspect ??= await inspectNodeThread();
+    return inspect(method, parameters);
+  },
 };
 
 answerOrders(([name, ...parts]: Order) => Reflect.apply(ORDERS[name], undefined, parts) as Promise<unknown>);

@@ -10,6 +10,7 @@ import type { Order, Orders, Target } from "./instance.ts";
 
 export interface Instance {
   readonly pid: number;
+  stop(): Promise<void>;
   ask<Name extends keyof Orders>(name: Name, ...parts: Parameters<Orders[Name]>): ReturnType<Orders[Name]>;
 }
 
@@ -21,6 +22,8 @@ export interface Service {
   readonly sender: Instance;
   /** The processes of the instances and of their servers. */
   readonly pids: readonly number[];
+  /** Ends the three instances. */
+  readonly stop: () => Promise<unknown>;
 }
 
 /** Returns the port through which other processes reach the given one. */
@@ -58,14 +61,15 @@ async function startService(serverPids: readonly number[], targetOf: (place: num
   const start = (place: number): Promise<Instance> => startInstance(targetOf(place));
   const [leader, follower, sender] = await Promise.all([start(0), start(1), start(2)]);
   await untilReady({ isRunning: true, log: "" }, () => leader.ask("lead").then(() => true));
-  return { leader, follower, sender, pids: [...serverPids, leader.pid, follower.pid, sender.pid] };
+  const stop = () => Promise.all([leader.stop(), follower.stop(), sender.stop()]);
+  return { leader, follower, sender, stop, pids: [...serverPids, leader.pid, follower.pid, sender.pid] };
 }
 
 async function startInstance(target: Target): Promise<Instance> {
   const worker = startWorker<Order, unknown>(new URL("instance.ts", import.meta.url), JSON.stringify(target));
   const ask = (...order: Order): Promise<unknown> => worker.ask(order, ORDER_MS_MAX);
   await ask("ready");
-  return { pid: Number(worker.process.pid), ask: ask as Instance["ask"] };
+  return { pid: Number(worker.process.pid), stop: () => worker.stop(), ask: ask as Instance["ask"] };
 }
 
 function startWorker<Asked extends object, Answer>(script: URL, word: string): ChildWorker<Asked, Answer> {
