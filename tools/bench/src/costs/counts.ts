@@ -1,51 +1,30 @@
-/** Counts calls and allocated bytes, which depend far less than time on what else the machine does. */
+/**
+ * Counts calls and allocated bytes, which depend far less than time on what else the machine does. On a busy machine a
+ * load lasts longer, and more timers fire during it. So the figures of a put leave out what the cluster would have done
+ * at rest in the same time. Each figure is the median of several windows, which leaves out rare work such as a flush.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
-import { createRoute, startOnAspen, type Service } from "../instances/service.ts";
-import { mean, sum } from "../statistics.ts";
+import { createRoute, startOnAspen } from "../instances/service.ts";
+import { mean, quantile, sum } from "../statistics.ts";
 import { printTable } from "../table.ts";
 import { inTurns } from "../turns.ts";
-import { watchBytes, watchCalls } from "./probes.ts";
+import { watchBytes, watchCalls, type Count } from "./probes.ts";
 
-export const LOADS = ["one", "many", "idle"] as const;
+const METRICS = ["calls", "allocated bytes"] as const;
+type Window = Record<(typeof METRICS)[number], Count>;
 
-export interface CountsPlan {
-  readonly rows: readonly (typeof LOADS)[number][];
-  readonly runs: number;
-  readonly puts: number;
-}
+/** In a wave, all callers start one put together. That keeps the size of batches the same from run to run. */
+const LOADS = [
+  { title: "one put, 1 caller", callers: 1, waves: 80 },
+  { title: "one put, 64 callers", callers: 64, waves: 12 },
+];
+const WINDOWS = 5;
+const IDLE_WINDOW_MS = 2_000;
 
-/** The figures of one cluster, by the title of their row. */
-type Counts = Record<string, number>;
-
-const MANY_CALLERS = 64;
-/** This outlasts the 10 s for which a node may put off a flush. */
-const SETTLE_MS = 12_000;
-const IDLE_MS = 10_000;
-
-/** Many callers share the cost of a round of messages, so they need more puts for a steady figure. */
-export function putsOf(callers: number, putsOfOne: number): number {
-  return Math.round(putsOfOne * Math.sqrt(callers));
-}
-
-export async function printCounts(projects: readonly string[], plan: CountsPlan): Promise<void> {
-  const hasIdle = plan.rows.includes("idle");
-  const clusters = await inTurns(projects, plan.runs, async (project) => {
-    console.error(`counting: ${project}`);
-    const service = await startOnAspen(project, createRoute(undefined));
-    const counts: Counts = {
-      ...(plan.rows.includes("one") && (await countPuts(service, "one put, 1 caller", 1, plan))),
-      ...(plan.rows.includes("many") && (await countPuts(service, "one put, 64 callers", MANY_CALLERS, plan))),
-    };
-    if (!hasIdle) await service.stop();
-    return { service, counts };
-  });
-  // All clusters rest at the same time, which does not change their counts.
-  if (hasIdle)
-    await Promise.all(
-      clusters.flat().map(async ({ service, counts }) => Object.assign(counts, await countIdle(service))),
-    );
-  const rows = Object.keys(clusters[0]?.[0]?.counts ?? {}).map((title) => {
-    const figures = clusters.map((runs) => runs.map(({ counts }) => Number(counts[title])));
+export async function printCounts(projects: readonly string[], runCount: number): Promise<void> {
+  const results = await inTurns(projects, runCount, countCluster);
+  const rows = Object.keys(results[0]?.[0] ?? {}).map((title) => {
+    const figures = results.map((runs) => runs.map((run) => Number(run[title])));
     const [first = Number.NaN, ...others] = figures.map(mean);
     const ratios = others.map((other) => (other / first).toFixed(3));
     return [title, ...figures.flatMap((runs) => [mean(runs), spreadOf(runs)]), ...ratios];
@@ -59,25 +38,41 @@ function spreadOf(runs: readonly number[]): string | undefined {
   return `${((100 * (Math.max(...runs) - Math.min(...runs))) / mean(runs)).toFixed(1)} %`;
 }
 
-async function countPuts(service: Service, title: string, callers: number, plan: CountsPlan): Promise<Counts> {
-  const puts = putsOf(callers, plan.puts);
-  // The first puts also open a session and compile functions.
-  await service.follower.ask("sweep", "put", callers, Math.ceil(puts / 5));
-  await service.leader.ask("lead");
-  return count(service, title, puts, () => service.follower.ask("sweep", "put", callers, puts));
-}
-
-async function countIdle(service: Service): Promise<Counts> {
-  await sleep(SETTLE_MS);
-  return count(service, "one idle second", IDLE_MS / 1_000, () => sleep(IDLE_MS));
-}
-
-async function count(service: Service, title: string, units: number, task: () => Promise<void>): Promise<Counts> {
-  const instances = [service.leader, service.follower, service.sender];
+/** Returns the figures of a new cluster, by the title of their row. */
+async function countCluster(project: string): Promise<Record<string, number>> {
+  console.error(`counting: ${project}`);
+  const { leader, follower, sender, stop } = await startOnAspen(project, createRoute(undefined));
+  const instances = [leader, follower, sender];
   const callWatches = await Promise.all(instances.map(watchCalls));
-  const byteWatches = await Promise.all(instances.map(watchBytes));
-  await task();
-  const bytes = sum(await Promise.all(byteWatches.map((end) => end())));
-  const calls = sum(await Promise.all(callWatches.map((end) => end())));
-  return { [`${title}: calls`]: calls / units, [`${title}: allocated bytes`]: bytes / units };
+  const observe = async (task: () => Promise<void>): Promise<Window[]> => {
+    await leader.ask("lead");
+    const windows: Window[] = [];
+    while (windows.length < WINDOWS) {
+      const byteWatches = await Promise.all(instances.map(watchBytes));
+      await task();
+      windows.push({ "allocated bytes": await totalOf(byteWatches), calls: await totalOf(callWatches) });
+    }
+    return windows;
+  };
+  const idle = await observe(() => sleep(IDLE_WINDOW_MS));
+  const idleRateOf = (metric: keyof Window): number =>
+    quantile(
+      idle.map(({ [metric]: { amount, seconds } }) => amount / seconds),
+      0.5,
+    );
+  const figures = Object.fromEntries(METRICS.map((metric) => [`one idle second: ${metric}`, idleRateOf(metric)]));
+  for (const { title, callers, waves } of LOADS) {
+    const windows = await observe(() => follower.ask("waves", callers, waves));
+    for (const metric of METRICS) {
+      const amounts = windows.map(({ [metric]: { amount, seconds } }) => amount - seconds * idleRateOf(metric));
+      figures[`${title}: ${metric}`] = quantile(amounts, 0.5) / (callers * waves);
+    }
+  }
+  await stop();
+  return figures;
+}
+
+async function totalOf(watches: readonly (() => Promise<Count>)[]): Promise<Count> {
+  const counts = await Promise.all(watches.map((read) => read()));
+  return { amount: sum(counts.map(({ amount }) => amount)), seconds: mean(counts.map(({ seconds }) => seconds)) };
 }

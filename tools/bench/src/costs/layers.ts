@@ -1,6 +1,7 @@
 /**
  * Divides the CPU time of the nodes' threads among the layers. Sampling slows a thread down, so the total comes from a
  * load without it, and the samples only give the shares. The time of V8's built-in functions counts for their caller.
+ * On a busy machine the share of system calls is too high, because a thread often loses its core in one.
  */
 import type { Runtime } from "node:inspector";
 import { createRoute, startOnAspen, type Instance } from "../instances/service.ts";
@@ -98,5 +99,5 @@ async function placeOf(frame: Runtime.CallFrame, instance: Instance, bundles: Ma
   if (!url.startsWith("aspen[")) return url;
   const fileAt = bundles.get(url) ?? mapBundle(await sourceOf(instance, scriptId), declarations);
   bundles.set(url, fileAt);
-  return fileAt(lineNumber, columnNumber) ?? "a bundled library";
+  return fileAt(lineNumber, columnNumber) ?? "unknown file";
 }

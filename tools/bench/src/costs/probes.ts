@@ -1,38 +1,56 @@
-/** Measures the thread of one node through V8's inspector. Each `watch` returns a function that ends it. */
+/** Measures the thread of one node through V8's inspector. Each `watch` returns a function that reads it. */
 import type { Debugger, Profiler, Runtime } from "node:inspector";
 import type { Instance } from "../instances/service.ts";
 import { sum } from "../statistics.ts";
 
+export interface Count {
+  readonly amount: number;
+  /** The time in which the amount has come together, by the clock of the node's thread. */
+  readonly seconds: number;
+}
+
+type Coverage = Profiler.TakePreciseCoverageReturnType & { readonly timestamp: number };
+
 const SAMPLE_INTERVAL_US = 500;
 
-/** Counts function calls. V8 optimizes nothing from then on, so calls that it would have inlined count too. */
-export async function watchCalls(instance: Instance): Promise<() => Promise<number>> {
+/** Counts the function calls since the last reading. V8 stops optimizing, so calls that it would inline count too. */
+export async function watchCalls(instance: Instance): Promise<() => Promise<Count>> {
   await inspect(instance, "Profiler.enable");
-  await inspect(instance, "Profiler.startPreciseCoverage", { callCount: true, detailed: false });
+  let last = await inspect<Pick<Coverage, "timestamp">>(instance, "Profiler.startPreciseCoverage", {
+    callCount: true,
+    detailed: false,
+  });
   return async () => {
-    const { result } = await inspect<Profiler.TakePreciseCoverageReturnType>(instance, "Profiler.takePreciseCoverage");
-    return sum(result.flatMap(({ functions }) => functions.map(({ ranges }) => ranges[0]?.count ?? 0)));
+    const { result, timestamp } = await inspect<Coverage>(instance, "Profiler.takePreciseCoverage");
+    const seconds = timestamp - last.timestamp;
+    last = { timestamp };
+    return {
+      seconds,
+      amount: sum(result.flatMap(({ functions }) => functions.map(({ ranges }) => ranges[0]?.count ?? 0))),
+    };
   };
 }
 
 /** Counts the bytes that are allocated on V8's heap, which leaves out the contents of all but the smallest buffers. */
-export async function watchBytes(instance: Instance): Promise<() => Promise<number>> {
+export async function watchBytes(instance: Instance): Promise<() => Promise<Count>> {
   await evaluate(instance, `void (globalThis.allocatedBytes = (${watchOwnHeap.toString()})())`);
-  return async () => Number(await evaluate(instance, "allocatedBytes()"));
+  return () => evaluate(instance, "allocatedBytes()") as Promise<Count>;
 }
 
 /** The node's thread gets this function as text, so it must use nothing of this module. */
-function watchOwnHeap(): () => number {
+function watchOwnHeap(): () => Count {
   const { GCProfiler, getHeapStatistics } = process.getBuiltinModule("node:v8");
   const collections = new GCProfiler();
   collections.start();
+  const startMs = performance.now();
   const usedBytes = getHeapStatistics().used_heap_size;
   return () => {
+    const seconds = (performance.now() - startMs) / 1_000;
     let bytes = getHeapStatistics().used_heap_size - usedBytes;
     for (const { beforeGC, afterGC } of collections.stop().statistics) {
       bytes += beforeGC.heapStatistics.usedHeapSize - afterGC.heapStatistics.usedHeapSize;
     }
-    return bytes;
+    return { amount: bytes, seconds };
   };
 }
 
@@ -54,7 +72,10 @@ export async function sourceOf(instance: Instance, scriptId: string): Promise<st
 }
 
 async function evaluate(instance: Instance, expression: string): Promise<unknown> {
-  const answer = await inspect<Runtime.EvaluateReturnType>(instance, "Runtime.evaluate", { expression });
+  const answer = await inspect<Runtime.EvaluateReturnType>(instance, "Runtime.evaluate", {
+    expression,
+    returnByValue: true,
+  });
   if (answer.exceptionDetails !== undefined) throw new Error(`a probe has failed: ${answer.result.description}`);
   return answer.result.value;
 }

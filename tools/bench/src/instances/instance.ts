@@ -45,6 +45,11 @@ const ORDERS = {
   /** Makes the call once for each key. */
   sweep: (call: Call, callers: number, keys: number) =>
     inBatches({ count: keys, size: 1, callers }, ([index = 0]) => CALLS[call](keyOf(index))),
+  /** Starts a put for each caller at once, and waits for all of them before the next wave. */
+  waves: (callers: number, waves: number) =>
+    inBatches({ count: callers * waves, size: callers }, (indexes) =>
+      Promise.all(indexes.map((index) => CALLS.put(keyOf(index)))),
+    ),
   async load(call: Call, callers: number, keys: number, durationMs: number) {
     const fromMs = performance.now();
     let count = 0;
