@@ -14,6 +14,7 @@ import { growthCommand } from "./growth/growth.ts";
 import { instancesCommand } from "./instances/command.ts";
 import { jobsCommand } from "./jobs/command.ts";
 import { buildCommand, pairedCommand } from "./paired/command.ts";
+import { repeatCommand } from "./repeat/command.ts";
 import { serviceCommand } from "./service/command.ts";
 import { sqlCommand } from "./sql-beside-writer.ts";
 import { unauthenticatedCommand } from "./strangers-beside-writer.ts";
@@ -43,10 +44,11 @@ await program
   .addCommand(jobsCommand)
   .addCommand(fleetCommand)
   .addCommand(browserCommand)
+  .addCommand(repeatCommand)
   // The benchmarks run bundled programs, as users do. From the sources, a node needs 30 MiB more and starts half as
   // fast.
   .hook("preAction", (_, command) =>
-    ["backups", "browser", "build", "costs", "embedded", "instances", "jobs", "paired", "service"].includes(
+    ["backups", "browser", "build", "costs", "embedded", "instances", "jobs", "paired", "repeat", "service"].includes(
       command.name(),
     )
       ? undefined
