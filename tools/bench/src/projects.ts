@@ -25,13 +25,15 @@ export function commandWithProjects(name: string): Command {
 
 /** Returns the folders of both projects, and makes those that the flags do not name. */
 export async function prepareProjects(flags: ProjectFlags): Promise<{ current: string; release: string }> {
-  for (const project of [flags.installed, flags.release]) {
-    if (project !== undefined) requireAspen(project);
-  }
-  return {
-    current: flags.installed ?? (await builtTree()),
-    release: flags.release ?? (await installedRelease(LAST_RELEASE)),
-  };
+  return { current: await prepareCurrent(flags.installed), release: await prepareRelease(flags.release) };
+}
+
+export async function prepareCurrent(project: string | undefined): Promise<string> {
+  return project === undefined ? builtTree() : requireAspen(project);
+}
+
+export async function prepareRelease(project: string | undefined): Promise<string> {
+  return project === undefined ? installedRelease(LAST_RELEASE) : requireAspen(project);
 }
 
 export function versionList(text: string): readonly string[] {

@@ -6,7 +6,7 @@ export function requireRedis(): void {
   if (!isInstalled("redis-server")) program.error("install redis-server, and put it on the PATH");
 }
 
-/** One Redis that syncs every write. */
+/** One Redis that syncs every write, unless the flags say otherwise. */
 export async function startRedisServer(
   moreFlags: readonly string[] = [],
 ): Promise<{ port: number; pid: number; stop: () => void }> {

@@ -4,7 +4,7 @@ import { leadThreeVoters, openInstalled, PACKAGE } from "../installed-aspen.ts";
 import type { Backend } from "./backend.ts";
 
 interface SessionAdapter {
-  readonly AspenStore: new (aspen: AspenClient) => Store;
+  readonly AspenStore: new (aspen: AspenClient, options: { disableTouch: boolean }) => Store;
 }
 
 /** Opens a node with the package that is installed in the project. */
@@ -34,9 +34,9 @@ export async function openAspen(project: string, options: object): Promise<Backe
       const hold = await aspen.lock("lock");
       return () => hold.release();
     },
-    async sessionStore() {
+    async sessionStore(disableTouch) {
       const { AspenStore } = (await import(`${PACKAGE}/adapters/express-session`)) as SessionAdapter;
-      return new AspenStore(aspen);
+      return new AspenStore(aspen, { disableTouch });
     },
     lead: () => leadThreeVoters(aspen),
   };

@@ -10,7 +10,8 @@ export interface Backend {
   addJob(): Promise<unknown>;
   work(onJob: () => void): Promise<Stop>;
   lock(): Promise<Stop>;
-  sessionStore(): Promise<Store>;
+  /** With `disableTouch`, a request that only reads a session does not renew it. */
+  sessionStore(disableTouch: boolean): Promise<Store>;
   /** Makes this instance the leader, if the system has one among its instances. */
   lead(): Promise<void>;
 }

@@ -2,14 +2,17 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { inBatches, inParallel } from "../callers.ts";
 import { answerOrders } from "../child-worker.ts";
 import { HOST } from "../servers.ts";
-import type { Stop } from "./backend.ts";
+import type { Backend, Stop } from "./backend.ts";
+import type { FloorOptions } from "./floor-node.ts";
 import { inspectNodeThread, type Inspect } from "./node-inspector.ts";
 
 export type Target =
   | { readonly kind: "aspen"; readonly project: string; readonly options: object }
+  | { readonly kind: "floor"; readonly options: FloorOptions }
   | { readonly kind: "redis"; readonly port: number };
 
 export type Call = keyof typeof CALLS;
@@ -20,11 +23,7 @@ const VALUE = randomBytes(128).toString("hex");
 const LARGE_VALUE = randomBytes(6_000).toString("hex");
 const SESSION_MS = 86_400_000;
 
-const target = JSON.parse(process.argv[2] ?? "") as Target;
-const backend =
-  target.kind === "aspen"
-    ? await (await import("./aspen-backend.ts")).openAspen(target.project, target.options)
-    : (await import("./redis-backend.ts")).openRedis(target.port);
+const backend = await openBackend(JSON.parse(process.argv[2] ?? "") as Target);
 
 /** Ends the subscription, the worker or the hold of the lock, whichever this instance has begun last. */
 let stop: Stop = () => {};
@@ -60,6 +59,17 @@ const ORDERS = {
     });
     return { count, rate: (1_000 * count) / (performance.now() - fromMs) };
   },
+  now: async () => machineMs(),
+  /** Makes a put at each of these times, or as soon as the last one is answered. It returns their latencies. */
+  async putAt(timesMs: readonly number[], keys: number) {
+    const latenciesMs: number[] = [];
+    for (const atMs of timesMs) {
+      await sleep(Math.max(0, atMs - machineMs()));
+      const fromMs = await startOf(() => CALLS.put(keyOf(Math.floor(Math.random() * keys))));
+      latenciesMs.push(machineMs() - fromMs);
+    }
+    return latenciesMs;
+  },
   async listen(method: "subscribe" | "work") {
     stop = await backend[method](() => arrival.resolve(machineMs()));
   },
@@ -84,6 +94,12 @@ const ORDERS = {
 
 answerOrders(([name, ...parts]: Order) => Reflect.apply(ORDERS[name], undefined, parts) as Promise<unknown>);
 
+async function openBackend(target: Target): Promise<Backend> {
+  if (target.kind === "aspen") return (await import("./aspen-backend.ts")).openAspen(target.project, target.options);
+  if (target.kind === "floor") return (await import("./floor-backend.ts")).openFloor(target.options);
+  return (await import("./redis-backend.ts")).openRedis(target.port);
+}
+
 function keyOf(index: number): string {
   return `key/${String(index).padStart(7, "0")}`;
 }
@@ -101,10 +117,10 @@ async function startOf(call: () => unknown): Promise<number> {
 }
 
 /** Starts an Express application with sessions, and returns its port. */
-async function serve(): Promise<number> {
+async function serve(disableTouch: boolean): Promise<number> {
   const { default: express } = await import("express");
   const { default: session } = await import("express-session");
-  const store = await backend.sessionStore();
+  const store = await backend.sessionStore(disableTouch);
   const server = express()
     .use(session({ store, secret: VALUE, resave: false, saveUninitialized: false, cookie: { maxAge: SESSION_MS } }))
     .post("/sign-in", (request, response) => response.json(Object.assign(request.session, { user: "ada" }).user))

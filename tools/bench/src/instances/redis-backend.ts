@@ -29,7 +29,7 @@ export function openRedis(port: number): Backend {
       return () => worker.close();
     },
     lock: () => locker("lock"),
-    sessionStore: async () => new RedisStore(redis),
+    sessionStore: async (disableTouch) => new RedisStore(redis, disableTouch),
     async lead() {
       if (!(await redis.info("replication")).includes("state=online")) throw new Error("the replica is not online");
     },
@@ -41,10 +41,12 @@ type Done = (error?: unknown, data?: SessionData | null) => void;
 /** Sends one command for each call, as `connect-redis` does with another client library. */
 class RedisStore extends session.Store {
   readonly #redis: Redis;
+  readonly #disableTouch: boolean;
 
-  constructor(redis: Redis) {
+  constructor(redis: Redis, disableTouch: boolean) {
     super();
     this.#redis = redis;
+    this.#disableTouch = disableTouch;
   }
 
   get(id: string, done: Done): void {
@@ -58,7 +60,8 @@ class RedisStore extends session.Store {
   }
 
   override touch(id: string, data: SessionData, done: Done): void {
-    callbackify(async () => void (await this.#redis.pexpire(id, Number(data.cookie.maxAge))))(done);
+    if (this.#disableTouch) done();
+    else callbackify(async () => void (await this.#redis.pexpire(id, Number(data.cookie.maxAge))))(done);
   }
 
   destroy(id: string, done: Done): void {

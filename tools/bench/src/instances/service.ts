@@ -1,7 +1,7 @@
-/** Starts three instances of a service, on Aspen or on Redis. All processes end with this one. */
+/** Starts three instances of a service, on Aspen, the floor or Redis. All processes end with this one. */
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
-import { freePorts } from "../../../workspace/free-ports.ts";
+import { freePort, freePorts } from "../../../workspace/free-ports.ts";
 import { ChildWorker } from "../child-worker.ts";
 import { cleanUpOnExit, TemporaryDirectory } from "../clean-up.ts";
 import { startRedisServer } from "../redis-server.ts";
@@ -16,6 +16,7 @@ export interface Instance {
 
 /** On Redis, the three instances are equal clients of the primary. */
 export interface Service {
+  readonly kind: "aspen" | "floor" | "redis-always" | "redis-everysec";
   readonly leader: Instance;
   readonly follower: Instance;
   /** The other follower, which publishes the messages, adds the jobs and releases the locks. */
@@ -35,7 +36,9 @@ const ORDER_MS_MAX = 180_000;
 export function createRoute(delayMs: number | undefined): Route {
   if (delayMs === undefined) return async (port) => port;
   const proxy = startWorker<{ port: number }, number>(new URL("delay-proxy.ts", import.meta.url), String(delayMs));
-  return (port) => proxy.ask({ port }, ORDER_MS_MAX);
+  // The proxy takes one order at a time.
+  let last = Promise.resolve(0);
+  return (port) => (last = last.then(() => proxy.ask({ port }, ORDER_MS_MAX)));
 }
 
 export async function startOnAspen(project: string, route: Route): Promise<Service> {
@@ -44,25 +47,44 @@ export async function startOnAspen(project: string, route: Route): Promise<Servi
   const peers: string[] = [];
   for (const port of ports) peers.push(`${HOST}:${await route(port)}`);
   const shared = { peers, secret: randomBytes(32).toString("hex"), callDeadlineMs: 60_000 };
-  return startService([], (place) => {
+  return startService("aspen", [], (place) => {
     const own = { directory: join(path, String(place)), listen: `${HOST}:${ports[place]}`, announce: peers[place] };
-    return { kind: "aspen", project, options: { ...shared, ...own } };
+    return startInstance({ kind: "aspen", project, options: { ...shared, ...own } });
   });
 }
 
-export async function startOnRedis(route: Route): Promise<Service> {
-  const primary = await startRedisServer(["--save", "", "--repl-diskless-sync-delay", "0"]);
-  const port = await route(primary.port);
-  const replica = await startRedisServer(["--save", "", "--replicaof", HOST, String(port)]);
-  return startService([primary.pid, replica.pid], () => ({ kind: "redis", port }));
+export async function startOnFloor(route: Route): Promise<Service> {
+  const { path } = new TemporaryDirectory();
+  const secret = randomBytes(32).toString("hex");
+  const start = (place: number, port: number): Promise<Instance> =>
+    startInstance({
+      kind: "floor",
+      options: { isLeader: place === 0, port, logFile: join(path, String(place)), secret },
+    });
+  const port = await freePort();
+  // The leader starts first, because a follower dials only once.
+  const leader = await start(0, port);
+  const routed = await route(port);
+  return startService("floor", [], async (place) => (place === 0 ? leader : start(place, routed)));
 }
 
-async function startService(serverPids: readonly number[], targetOf: (place: number) => Target): Promise<Service> {
-  const start = (place: number): Promise<Instance> => startInstance(targetOf(place));
+export async function startOnRedis(route: Route, appendfsync: "always" | "everysec"): Promise<Service> {
+  const flags = ["--save", "", "--appendfsync", appendfsync];
+  const primary = await startRedisServer([...flags, "--repl-diskless-sync-delay", "0"]);
+  const port = await route(primary.port);
+  const replica = await startRedisServer([...flags, "--replicaof", HOST, String(port)]);
+  return startService(`redis-${appendfsync}`, [primary.pid, replica.pid], () => startInstance({ kind: "redis", port }));
+}
+
+async function startService(
+  kind: Service["kind"],
+  serverPids: readonly number[],
+  start: (place: number) => Promise<Instance>,
+): Promise<Service> {
   const [leader, follower, sender] = await Promise.all([start(0), start(1), start(2)]);
   await untilReady({ isRunning: true, log: "" }, () => leader.ask("lead").then(() => true));
   const stop = () => Promise.all([leader.stop(), follower.stop(), sender.stop()]);
-  return { leader, follower, sender, stop, pids: [...serverPids, leader.pid, follower.pid, sender.pid] };
+  return { kind, leader, follower, sender, stop, pids: [...serverPids, leader.pid, follower.pid, sender.pid] };
 }
 
 async function startInstance(target: Target): Promise<Instance> {

@@ -5,8 +5,8 @@ import { HOST } from "../servers.ts";
 
 const SIGNING_CALLERS = 64;
 
-/** Makes requests of signed-in users for some time, and returns their number per second. */
-export type Visit = (callers: number, durationMs: number) => Promise<number>;
+/** Makes requests of the signed-in users to an application that has their sessions. It returns their number per second. */
+export type Visit = (port: number, callers: number, durationMs: number) => Promise<number>;
 
 /** Signs users in at the Express application on the port. They then make their requests in rotation. */
 export async function signIn(port: number, users: number): Promise<Visit> {
@@ -22,9 +22,9 @@ export async function signIn(port: number, users: number): Promise<Visit> {
   let visits = 0;
   const visit = (): string => `GET /me HTTP/1.1\r\nHost: a\r\nCookie: ${cookies[visits++ % users]}\r\n\r\n`;
   await load(port, SIGNING_CALLERS, () => (visits < users ? visit() : undefined));
-  return (callers, durationMs) => {
+  return (visitedPort, callers, durationMs) => {
     const endMs = performance.now() + durationMs;
-    return load(port, callers, () => (performance.now() < endMs ? visit() : undefined));
+    return load(visitedPort, callers, () => (performance.now() < endMs ? visit() : undefined));
   };
 }
 
