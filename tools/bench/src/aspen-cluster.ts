@@ -3,6 +3,7 @@ import type { AspenClient } from "@aspenjs/client";
 import { ProcessCluster, type NodeProcess } from "@aspenjs/e2e/process-cluster";
 import { inParallel } from "./callers.ts";
 import { cleanUpOnExit, removeDirectory } from "./clean-up.ts";
+import type { InstalledPrograms } from "./installed-programs.ts";
 import { runProgram } from "./servers.ts";
 
 /** Nodes with default settings, which are removed with their files by `stop`, or when this process exits. */
@@ -10,19 +11,25 @@ export class AspenCluster {
   readonly processes: ProcessCluster;
   /** Whether the data directories remain after the cluster has stopped. */
   isKept = false;
+  readonly #installed: InstalledPrograms | undefined;
   readonly #cleanUp = cleanUpOnExit(() => {
     if (this.isKept) return;
     for (const node of this.nodes) if (node.isRunning) node.signal("SIGKILL");
     removeDirectory(this.processes.directory);
   });
 
-  private constructor(processes: ProcessCluster) {
+  private constructor(processes: ProcessCluster, installed: InstalledPrograms | undefined) {
+    this.#installed = installed;
     this.processes = processes;
   }
 
   /** Resolves when there is a leader, unless there are no nodes. */
-  static async start(nodeCount = 3, engineFlags: readonly string[] = []): Promise<AspenCluster> {
-    const cluster = new AspenCluster(await ProcessCluster.create());
+  static async start(
+    nodeCount = 3,
+    engineFlags: readonly string[] = [],
+    installed?: InstalledPrograms,
+  ): Promise<AspenCluster> {
+    const cluster = new AspenCluster(await ProcessCluster.create(installed?.node), installed);
     if (nodeCount === 0) return cluster;
     const { processes } = cluster;
     try {
@@ -52,10 +59,11 @@ export class AspenCluster {
   }
 
   /**
-   * Runs `aspen` or `aspen-node` in the cluster's directory. It names the source, but a preloaded hook runs the build.
+   * Runs `aspen` or `aspen-node` in the cluster's directory. In place of a source, a preloaded hook runs the build.
    */
   run(program: "cli" | "node", words: readonly string[], output: { readonly stdout?: number } = {}): Promise<string> {
-    const main = fileURLToPath(new URL(`../../../apps/${program}/src/main.ts`, import.meta.url));
+    const source = fileURLToPath(new URL(`../../../apps/${program}/src/main.ts`, import.meta.url));
+    const main = this.#installed?.[program] ?? source;
     const env = program === "cli" ? { ...process.env, ASPEN_TICKET: this.processes.ticket() } : process.env;
     return runProgram([process.execPath, main, ...words], { cwd: this.processes.directory, env, ...output });
   }

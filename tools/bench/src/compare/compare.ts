@@ -7,6 +7,7 @@ import { bundleLightClient } from "../../../bundling/light-client.ts";
 import { TemporaryDirectory } from "../clean-up.ts";
 import { etcdTool, etcdVersion } from "../etcd/installation.ts";
 import { someOf, wholeNumber } from "../flags.ts";
+import { installedOption, type InstalledPrograms } from "../installed-programs.ts";
 import { isInstalled } from "../servers.ts";
 import { renderChart } from "./chart.ts";
 import { measureLargeValues } from "./large-values.ts";
@@ -20,6 +21,7 @@ import { formatValue, renderResults, replaceBetweenMarks, SUBJECT_NAMES } from "
 interface CompareFlags extends Sizes {
   readonly rows: readonly Row[];
   readonly peers: readonly (typeof PEERS)[number][];
+  readonly installed?: InstalledPrograms;
   readonly runs: number;
   readonly results?: string;
   readonly measure: boolean;
@@ -34,6 +36,7 @@ const STAGES = [measureQuietClusters, measureLoadedClusters, measureRecovery, me
 
 export const compareCommand = new Command("compare")
   .description("requests, memory, recovery and large values, compared with etcd without and with TLS; prints Markdown")
+  .addOption(installedOption("a project whose programs and client run in place of those of the working tree"))
   .option("--rows <list>", `some of ${ROWS.join(", ")}`, someOf(ROWS), ROWS)
   .option("--peers <list>", "etcd, etcd-tls or both", someOf(PEERS), PEERS)
   .option("--runs <n>", "runs, of which the median counts", wholeNumber, 3)
@@ -90,7 +93,8 @@ async function measure(flags: CompareFlags, results: Results): Promise<void> {
   const save = (): void => {
     if (flags.results !== undefined) writeFileSync(flags.results, JSON.stringify(results));
   };
-  const clientUrl = await buildClient();
+  const { installed } = flags;
+  const clientUrl = installed === undefined ? await buildClient() : pathToFileURL(installed.connect).href;
   const systems: readonly SystemName[] = ["aspen", ...new Set(flags.peers)];
   const startMs = performance.now();
   for (let number = 1; number <= flags.runs; number += 1) {
@@ -104,6 +108,7 @@ async function measure(flags: CompareFlags, results: Results): Promise<void> {
       systems: [...systems.slice(first), ...systems.slice(0, first)],
       sizes: flags,
       clientUrl,
+      installed,
       progress,
       record: (row, subject, figure, measured) => {
         results.samples.push({ row, subject, run: number, figure, ...measured });

@@ -26,7 +26,7 @@ export async function measureLargeValues(run: Run): Promise<void> {
     if (!run.rows.includes(row)) continue;
     run.progress(`preparing ${row}`);
     await attempt(run, row, "aspen", async () => {
-      await using cluster = await AspenCluster.start();
+      await using cluster = await AspenCluster.start(3, [], run.installed);
       await measure(run, cluster);
     });
   }

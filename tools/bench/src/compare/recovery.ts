@@ -32,8 +32,8 @@ export async function measureRecovery(run: Run): Promise<void> {
 }
 
 async function recoverAspen(run: Run, timed: Timed): Promise<void> {
-  await using lost = await AspenCluster.start(1);
-  await using restored = await AspenCluster.start(0);
+  await using lost = await AspenCluster.start(1, [], run.installed);
+  await using restored = await AspenCluster.start(0, [], run.installed);
   const { processes } = restored;
   const backup = join(processes.directory, "aspen.backup");
   const joinTicket = join(processes.directory, "join.ticket");
@@ -52,7 +52,8 @@ async function recoverAspen(run: Run, timed: Timed): Promise<void> {
   await timed("start after the restore", async () => untilHasAll(await processes.startNode(1)));
   await writeFile(joinTicket, await restored.run("cli", ["cluster", "ticket", "--join"]), { mode: 0o600 });
   const flags = ["--join-ticket-file", joinTicket];
-  const learner = new NodeProcess({ nodeId: 2, dataDirectory: join(processes.directory, "2"), flags });
+  const main = run.installed && { main: run.installed.node };
+  const learner = new NodeProcess({ nodeId: 2, dataDirectory: join(processes.directory, "2"), flags, ...main });
   processes.nodes.set(2, learner);
   await timed("a new member has all", async () => {
     await learner.start();

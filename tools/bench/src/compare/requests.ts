@@ -66,7 +66,7 @@ async function withSystems(
     for (const name of names) {
       if (first !== undefined) await settle(run, systems);
       run.progress(`starting ${name}`);
-      const system = await System.start(name, run.clientUrl);
+      const system = await System.start(name, run);
       systems.push(system);
       if (first !== undefined) await takeOnlyTurn(run, first, system, systems);
     }

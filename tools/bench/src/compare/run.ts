@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { InstalledPrograms } from "../installed-programs.ts";
 import { costOf } from "../process-usage.ts";
 import type { Sample, Subject } from "./results.ts";
 import type { Figure, Row, SystemName } from "./rows.ts";
@@ -14,6 +15,8 @@ export interface Run {
   readonly sizes: Sizes;
   /** The URL of the module of Aspen's built client. */
   readonly clientUrl: string;
+  /** The programs that run in place of those of the working tree. */
+  readonly installed: InstalledPrograms | undefined;
   record(row: Row, subject: Subject, figure: Figure, measured: Pick<Sample, "value" | "p99Ms" | "serverCpuUs">): void;
   problem(row: Row, subject: Subject, message: string): void;
   progress(line: string): void;

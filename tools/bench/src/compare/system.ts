@@ -5,6 +5,7 @@ import { EtcdCluster } from "../etcd/cluster.ts";
 import { aspenTarget, etcdTarget, type Target } from "./connections.ts";
 import type { LoadOrder } from "./generator.ts";
 import type { Load, SystemName } from "./rows.ts";
+import type { Run } from "./run.ts";
 
 interface Cluster {
   readonly pids: readonly number[];
@@ -26,9 +27,9 @@ export class System {
     this.cluster = cluster;
   }
 
-  static async start(name: SystemName, clientUrl: string): Promise<System> {
+  static async start(name: SystemName, { clientUrl, installed }: Run): Promise<System> {
     if (name === "aspen") {
-      const aspen = await AspenCluster.start();
+      const aspen = await AspenCluster.start(3, [], installed);
       const target = async () => aspenTarget(aspen, clientUrl);
       return new System(name, { pids: aspen.pids, target, stop: () => aspen.stop() });
     }
