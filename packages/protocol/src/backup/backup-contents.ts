@@ -41,15 +41,16 @@ export function encodeBackupEntries(entries: readonly KeyValueEntry[]): Uint8Arr
   return encodeEntryList(entries);
 }
 
-/**
- * Decodes the entries of one part. All values are views of one copy of `content`, because allocating a buffer for each
- * value would take longer than the rest of the decoding.
- * @throws DecodeError
- */
+/** Decodes the entries of one part from a copy of `content`. @throws DecodeError */
 export function decodeBackupEntries(content: Uint8Array): readonly KeyValueEntry[] {
+  return viewBackupEntries(new Uint8Array(content));
+}
+
+/** Decodes the entries of one part. Their values are views of `content`. @throws DecodeError */
+export function viewBackupEntries(content: Uint8Array): readonly KeyValueEntry[] {
   const { backupPartBytesMax, backupPartCellsMax } = protocolLimits;
   if (content.byteLength > backupPartBytesMax) throw new DecodeError("a part is too long");
-  const cells = new CellParser(new Uint8Array(content), backupPartCellsMax, true);
+  const cells = new CellParser(content, backupPartCellsMax, true);
   const entries = readEntryList(cells, backupPartCellsMax);
   if (entries === undefined || !cells.isDone) throw new DecodeError("a part has an invalid entry");
   return entries;

@@ -3,7 +3,7 @@
  * earlier bytes of the file, so that missing or reordered parts are detected too. See SPEC.md, section 11.
  */
 import { AspenError } from "@aspenjs/api";
-import { assert, bytesToHex, equalBytes, joinBytes } from "@aspenjs/runtime/internal";
+import { assert, bytesToHex, equalBytes } from "@aspenjs/runtime/internal";
 import { createSha256, type Sha256 } from "@aspenjs/runtime/internal/crypto";
 import { protocolLimits } from "../limits.ts";
 
@@ -13,7 +13,6 @@ const FIRST_LINE = new TextEncoder().encode(`${TITLE}${FORMAT_VERSION}\n`);
 /** Each part starts with one byte for its kind and four bytes for its length. */
 const PART_HEAD_BYTES = 5;
 const CHECKSUM_BYTES = 8;
-const TITLE_BYTES_MAX = 32;
 
 /** The kinds of parts. `content` parts follow the `blob` or `document` part that they belong to. */
 const PART_KINDS = ["head", "entries", "leases", "blob", "document", "content", "end"] as const;
@@ -71,12 +70,9 @@ function checksumWith(hash: Sha256, bytes: Uint8Array): Uint8Array {
  */
 export class BackupParts {
   readonly #hash = createSha256();
-  #rest: Uint8Array[] = [];
-  #restBytes = 0;
-  /**
-   * How many bytes must be buffered before parsing can go on: the first line, or the next part's header or whole size.
-   */
-  #neededBytes = FIRST_LINE.byteLength;
+  /** The buffer for what comes next: the first line, the header of a part, or the whole part once its size is known. */
+  #next = new Uint8Array(FIRST_LINE.byteLength);
+  #filledBytes = 0;
   #checkedBytes = 0;
   #last: BackupPartKind | undefined;
   #digest: string | undefined;
@@ -89,7 +85,7 @@ export class BackupParts {
   /** The SHA-256 of the whole backup, in hex. @throws AspenError `corrupt` if the backup is not complete */
   get digest(): string {
     if (this.#digest !== undefined) return this.#digest;
-    const length = this.#checkedBytes + this.#restBytes;
+    const length = this.#checkedBytes + this.#filledBytes;
     if (length === 0) throw new AspenError("corrupt", "the backup is empty");
     if (this.#checkedBytes === 0) throw notBackupError();
     throw new AspenError("corrupt", `the backup is incomplete: it ends after ${length} bytes`, {
@@ -98,46 +94,43 @@ export class BackupParts {
   }
 
   /**
-   * Adds a chunk and returns the parts that it completes.
+   * Adds a chunk and returns the parts that it completes. Each part has a buffer of its own, so the caller may reuse
+   * the chunk, and may keep or free the parts.
    * @throws AspenError `corrupt`, `unsupported`, `invalid_request`
    */
   push(chunk: Uint8Array): readonly BackupPart[] {
-    if (chunk.byteLength === 0) return [];
-    if (this.#digest !== undefined) throw this.#damage("more bytes follow its end");
-    this.#rest.push(chunk);
-    this.#restBytes += chunk.byteLength;
     const parts: BackupPart[] = [];
-    while (this.#restBytes >= this.#neededBytes) {
-      const [bytes = chunk] = this.#rest;
-      const joined = this.#rest.length === 1 ? bytes : joinBytes(this.#rest);
-      this.#rest = [joined];
-      const part = this.#take(joined);
+    for (let at = 0; at < chunk.byteLength;) {
+      if (this.#digest !== undefined) throw this.#damage("more bytes follow its end");
+      const piece = chunk.subarray(at, at + this.#next.byteLength - this.#filledBytes);
+      this.#next.set(piece, this.#filledBytes);
+      this.#filledBytes += piece.byteLength;
+      at += piece.byteLength;
+      const part = this.#filledBytes === this.#next.byteLength ? this.#take(this.#next) : undefined;
       if (part !== undefined) parts.push(part);
-      if (this.#digest !== undefined && this.#restBytes > 0) throw this.#damage("more bytes follow its end");
-      if (this.#digest !== undefined) break;
     }
     return parts;
   }
 
-  /** Consumes the first line or one part. If the part is incomplete, it only records how many bytes are needed. */
+  /** Consumes the first line or one part. For the header of a part, it only makes room for the rest. */
   #take(bytes: Uint8Array): BackupPart | undefined {
     if (this.#checkedBytes === 0) {
       assertFirstLine(bytes);
       this.#hash.update(FIRST_LINE);
-      this.#advance(bytes, FIRST_LINE.byteLength);
+      this.#advance();
       return undefined;
     }
-    const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    const view = new DataView(bytes.buffer);
     const contentBytes = view.getUint32(1);
     if (contentBytes > protocolLimits.backupPartBytesMax) throw this.#damage("a part is too long");
     const end = PART_HEAD_BYTES + contentBytes;
-    if (bytes.byteLength < end + CHECKSUM_BYTES) {
-      this.#neededBytes = end + CHECKSUM_BYTES;
+    if (bytes.byteLength === PART_HEAD_BYTES) {
+      this.#next = new Uint8Array(end + CHECKSUM_BYTES);
+      this.#next.set(bytes);
       return undefined;
     }
     const digestBefore = this.#hash.copy();
-    const checksum = bytes.subarray(end, end + CHECKSUM_BYTES);
-    if (!equalBytes(checksumWith(this.#hash, bytes.subarray(0, end)), checksum)) {
+    if (!equalBytes(checksumWith(this.#hash, bytes.subarray(0, end)), bytes.subarray(end))) {
       throw this.#damage("a part does not match its checksum, or parts before it are missing");
     }
     const kind = this.#kindOf(view.getUint8(0));
@@ -147,15 +140,14 @@ export class BackupParts {
       this.#digest = bytesToHex(this.#hash.digest());
     }
     this.#last = kind;
-    this.#advance(bytes, end + CHECKSUM_BYTES);
+    this.#advance();
     return { kind, content };
   }
 
-  #advance(bytes: Uint8Array, byteLength: number): void {
-    this.#rest = [bytes.subarray(byteLength)];
-    this.#restBytes -= byteLength;
-    this.#checkedBytes += byteLength;
-    this.#neededBytes = PART_HEAD_BYTES;
+  #advance(): void {
+    this.#checkedBytes += this.#filledBytes;
+    this.#next = new Uint8Array(PART_HEAD_BYTES);
+    this.#filledBytes = 0;
   }
 
   /**
@@ -182,7 +174,7 @@ export class BackupParts {
 
 function assertFirstLine(bytes: Uint8Array): void {
   if (FIRST_LINE.every((byte, at) => bytes[at] === byte)) return;
-  const [line = ""] = new TextDecoder("latin1").decode(bytes.subarray(0, TITLE_BYTES_MAX)).split("\n");
+  const [line = ""] = new TextDecoder("latin1").decode(bytes).split("\n");
   const version = line.startsWith(TITLE) ? /^\d+/.exec(line.slice(TITLE.length))?.[0] : undefined;
   if (version === undefined) throw notBackupError();
   throw new AspenError(

@@ -38,8 +38,13 @@ function backupOf(parts: typeof PARTS): Buffer {
   return Buffer.concat([...parts.map(({ kind, content }) => writer.part(kind, content)), writer.end()]);
 }
 
+/** Overwrites each chunk after its use, as a source does that reads into one buffer. */
 async function* chunksOf(bytes: Uint8Array, chunkBytes: number): AsyncGenerator<Uint8Array> {
-  for (let at = 0; at < bytes.byteLength; at += chunkBytes) yield bytes.subarray(at, at + chunkBytes);
+  for (let at = 0; at < bytes.byteLength; at += chunkBytes) {
+    const chunk = new Uint8Array(bytes.subarray(at, at + chunkBytes));
+    yield chunk;
+    chunk.fill(0);
+  }
 }
 
 async function read(bytes: Uint8Array, chunkBytes = 64): Promise<BackupItem[]> {
@@ -57,10 +62,10 @@ describe("a backup", () => {
       { kind: "entries", entries },
       { kind: "leases", leases: [lease] },
       { kind: "blob", blob },
-      { kind: "content", bytes: expect.anything() },
-      { kind: "content", bytes: expect.anything() },
+      { kind: "content", bytes: bytesOf("he") },
+      { kind: "content", bytes: bytesOf("llo") },
       { kind: "document", document },
-      { kind: "content", bytes: expect.anything() },
+      { kind: "content", bytes: bytesOf("abc") },
       { kind: "end", digest: createHash("sha256").update(whole).digest("hex"), byteLength: whole.byteLength },
     ]);
   });

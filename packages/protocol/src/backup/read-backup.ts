@@ -4,8 +4,8 @@ import { textByteLength } from "@aspenjs/runtime/internal";
 import {
   decodeBackupBlob,
   decodeBackupDocument,
-  decodeBackupEntries,
   decodeBackupLeases,
+  viewBackupEntries,
   type BackupDocument,
   type BackupLease,
 } from "./backup-contents.ts";
@@ -15,7 +15,7 @@ import { BackupParts, type BackupPart } from "./backup-parts.ts";
 /** The items that `readBackup` yields, in the order in which they appear in a backup. */
 export type BackupItem =
   | { readonly kind: "head"; readonly head: BackupHead }
-  /** The entries are in key order. */
+  /** The entries are in key order. Their values share one buffer, which no other item uses. */
   | { readonly kind: "entries"; readonly entries: readonly KeyValueEntry[] }
   /** The leases are in the order of their ids. */
   | { readonly kind: "leases"; readonly leases: readonly BackupLease[] }
@@ -99,7 +99,7 @@ class ContentCheck {
   }
 
   #entries(content: Uint8Array): readonly KeyValueEntry[] {
-    const entries = decodeBackupEntries(content);
+    const entries = viewBackupEntries(content);
     for (const { key, value } of entries) {
       if (compareKeys(this.#lastKey, key) >= 0) throw new DecodeError("its keys are not in order");
       this.#lastKey = key;
