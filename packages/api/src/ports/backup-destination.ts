@@ -19,7 +19,8 @@ export interface BackupDestination {
   /** Lists the files whose names begin with the prefix, in any order. It fails if the destination cannot be reached. */
   list(prefix: string, signal: AbortSignal): Promise<readonly DestinationFile[]>;
   /**
-   * Yields the content of a file. A transfer that is cut short fails, and never looks like a shorter file.
+   * Yields the content of a file. A transfer that is cut short fails, and never looks like a shorter file. A chunk is
+   * valid only until the next one is requested.
    * @throws AspenError `not_found` if the destination answers, and has no such file
    */
   read(name: string, signal: AbortSignal): AsyncIterable<Uint8Array>;

@@ -7,6 +7,7 @@ import {
   decodeBackupOmissions,
   decodeBackupStreamEvent,
 } from "@aspenjs/protocol/internal";
+import { freeBytes } from "@aspenjs/runtime/internal";
 import type { Transfer, ValueStreams } from "../blobs/value-streams.ts";
 
 /** Options of a backup: callbacks for its progress, and what to do about content that no member has. */
@@ -77,7 +78,10 @@ async function* checkedBytes(
     omissions ??= omitted;
     const bytes = omitted === undefined ? decoded(chunk, decodeBackupStreamEvent) : undefined;
     if (bytes === undefined) continue;
-    for (const { kind, content } of parts.push(bytes)) if (kind === "head") onBegun?.(decodeBackupHead(content));
+    for (const { kind, content } of parts.push(bytes)) {
+      if (kind === "head") onBegun?.(decodeBackupHead(content));
+      freeBytes(content);
+    }
     transfer.noteMoved(bytes.byteLength);
     yield bytes;
   }

@@ -1,5 +1,6 @@
 import { AspenError, type BackupDestination } from "@aspenjs/api";
-import { readBackup } from "@aspenjs/protocol";
+import { readBackup, type BackupItem } from "@aspenjs/protocol";
+import { freeBytes } from "@aspenjs/runtime/internal";
 import {
   backupOfName,
   FILE_PREFIX,
@@ -59,6 +60,15 @@ async function readText(destination: BackupDestination, name: string, signal: Ab
   return { name, text };
 }
 
+/** Reads a backup as `readBackup` does, but frees the values of entries when the next item is requested. */
+export async function* scanBackup(source: AsyncIterable<Uint8Array>): AsyncGenerator<BackupItem, void> {
+  for await (const item of readBackup(source)) {
+    yield item;
+    const first = item.kind === "entries" ? item.entries[0] : undefined;
+    if (first !== undefined) freeBytes(new Uint8Array(first.value.buffer));
+  }
+}
+
 /** Whether `readBackup` throws such an error for bytes that are no intact backup. */
 export function isDamageError(error: unknown): error is AspenError {
   return AspenError.isCode(error, "corrupt") || AspenError.isCode(error, "invalid_request");
@@ -74,7 +84,7 @@ export async function findDamage(
   signal: AbortSignal,
 ): Promise<string | undefined> {
   try {
-    for await (const _item of readBackup(destination.read(name, signal))) signal.throwIfAborted();
+    for await (const _item of scanBackup(destination.read(name, signal))) signal.throwIfAborted();
     return undefined;
   } catch (error) {
     if (isDamageError(error)) return error.message;

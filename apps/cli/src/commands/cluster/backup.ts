@@ -2,6 +2,7 @@ import type { OutputFile } from "@aspenjs/runtime/internal/output";
 import type { BackupOptions } from "@aspenjs/client";
 import { formatBytes, formatCount, formatDuration, printable, UsageError } from "@aspenjs/operator/internal";
 import type { BackupHead, BackupOmissions } from "@aspenjs/protocol";
+import { freeBytes } from "@aspenjs/runtime/internal";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
 import { writeOutput } from "../../content/output.ts";
@@ -110,6 +111,7 @@ async function copyBackup(
     await target.write(bytes);
     byteLength += bytes.byteLength;
     progress.doneBytes = byteLength;
+    freeBytes(bytes);
   }
   if (head === undefined || digest === undefined) throw new Error("a complete backup has a head and a digest");
   return { head, byteLength, digest };

@@ -48,8 +48,9 @@ export class DirectoryDestination implements BackupDestination {
       const file = await this.#run(() => (opening = this.#ifPresent(open(path, "r"))), signal);
       if (file === undefined) throw new AspenError("not_found", `${this.location} has no file ${name}`);
       const { size } = await this.#run(() => file.stat(), signal);
+      const buffer = new Uint8Array(Math.min(READ_BYTES, size));
       for (let position = 0; position < size;) {
-        const chunk = new Uint8Array(Math.min(READ_BYTES, size - position));
+        const chunk = buffer.subarray(0, size - position);
         const { bytesRead } = await this.#run(() => file.read(chunk, 0, chunk.length, position), signal);
         if (bytesRead === 0) throw new AspenError("unavailable", `${path} became shorter while it was read; try again`);
         position += bytesRead;

@@ -3,9 +3,10 @@ import { join } from "node:path";
 import { AspenError, type KeyValueEntry, type ValueBlob } from "@aspenjs/api";
 import type { BlobStore } from "@aspenjs/blobs";
 import { openBlobStore } from "@aspenjs/blobs/fs";
-import { readBackup, type BackupDocument, type BackupHead, type BackupItem, type BackupLease } from "@aspenjs/protocol";
+import type { BackupDocument, BackupHead, BackupItem, BackupLease } from "@aspenjs/protocol";
 import { decodeDocumentCatalog, DOCUMENT_CATALOG_KEY } from "@aspenjs/protocol/internal";
 import { makeDirectory, PRIVATE_FILE_MODE, syncDirectory, syncFile } from "@aspenjs/runtime/internal/fs";
+import { scanBackup } from "../../backups/read-destination.ts";
 import { dataPaths, type DataPaths } from "../../data-paths.ts";
 import { assertRoom } from "../directory/disk-room.ts";
 import { FoundedNode, type FoundedNodeOptions } from "./founded-node.ts";
@@ -20,6 +21,7 @@ export interface UnpackOptions extends FoundedNodeOptions {
 
 /** Sees every entry of a backup, and then adds entries whose keys the backup does not have. */
 export interface Additions {
+  /** The values are valid only during the call. */
   note(entries: readonly KeyValueEntry[]): void;
   entries(): readonly KeyValueEntry[];
 }
@@ -43,7 +45,7 @@ const WITHOUT_DOCUMENTS =
  */
 export async function unpackBackup(options: UnpackOptions) {
   const { directory, source, logger, onBegun } = options;
-  const items = readBackup(source);
+  const items = scanBackup(source);
   const first = await items.next();
   if (first.done === true || first.value.kind !== "head") throw new AspenError("corrupt", "the backup has no head");
   const { head } = first.value;
