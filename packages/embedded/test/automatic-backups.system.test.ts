@@ -108,6 +108,27 @@ test.each(["segments", "lmdb"])(
   },
 );
 
+test("a store above its quota is backed up, and restored with the same quota", async () => {
+  const { start, backedUp } = await service();
+  const options = { config: { quotaBytes: 2 ** 20 } };
+  // These values fill several parts of a backup, whose memory the restore frees one after the other.
+  const values = Array.from({ length: 200 }, (_, n) => `${n},`.padEnd(10_000, `${n}`));
+  const first = await start("old", {}, { backups: undefined });
+  await Promise.all(values.map((value, n) => first.put(`key/${n}`, value)));
+  await first.close();
+
+  const full = await start("old", { everyMs: 1_000 }, options);
+  const refusal = { code: "resource_exhausted", retryable: false };
+  await vi.waitFor(() => expect(full.put("more", "data")).rejects.toMatchObject(refusal), PATIENT);
+  await full.delete("key/0");
+  await backedUp();
+  await expect(full.put("more", "data")).rejects.toMatchObject(refusal);
+  await full.close();
+
+  const restored = await start("new", { restore: "latest" }, options);
+  expect(await Promise.all(values.map((_, n) => restored.get(`key/${n}`)))).toEqual(values.with(0, undefined));
+});
+
 test("a volume that is not mounted holds up an empty node, but only warns one with data", async () => {
   const { root, start, expectWait, warnings } = await service();
   const to = join(root, "volume", "shop");
