@@ -91,3 +91,9 @@ test("CGB3: the number of gets, their keys and the size of earlier answers bound
   await sizesOf(30, "large");
   expect(await sizesOf(6, "large")).toEqual([3, 3]);
 });
+
+test("gets beyond the limit on concurrent calls are each sent once", async () => {
+  const { get, requests, all } = await start();
+  const texts = await all(Array.from({ length: 2_500 }, () => get("a")));
+  expect([new Set(texts), requests().flat().length]).toEqual([new Set(["1"]), 2_500]);
+});

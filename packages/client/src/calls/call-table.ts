@@ -104,9 +104,13 @@ export class CallTable {
 
   /**
    * Runs the body as one call, once it has its turn and a slot. The call ends with the body's result, unless it has ended
-   * before.
+   * before. A body that returns no promise ends the call itself.
    */
-  run<Answer>(options: RunOptions, body: (call: PendingCall) => Promise<Answer>, turn?: CallTurn): Promise<Answer> {
+  run<Answer>(
+    options: RunOptions,
+    body: (call: PendingCall<Answer>) => Promise<Answer> | undefined,
+    turn?: CallTurn,
+  ): Promise<Answer> {
     // A slot is one of the limited places for concurrent requests. If a read was sent in a batch of writes and refused,
     // its retry needs no slot. Later writes may hold all slots while they wait for that read, which would be a
     // deadlock.
@@ -117,10 +121,12 @@ export class CallTable {
       if (turn?.blocker() !== undefined) return void turn.reached().then(() => start(call));
       if (needsSlot && !this.admission.take(call.slot)) return this.admission.queue(call.slot, () => start(call));
       if (turn !== undefined) turn.note.call = call;
-      body(call).then(
-        (answer) => call.answer(answer),
-        (error: unknown) => call.fail(error),
-      );
+      try {
+        const answer = body(call);
+        if (answer !== undefined) call.endWith(answer);
+      } catch (error) {
+        call.fail(error);
+      }
     };
     return new Promise((resolve, reject) => this.begin(options, resolve, reject, start, turn));
   }

@@ -58,7 +58,7 @@ export class PendingCall<Answer = never> {
   blockedBy: SharedCall | undefined;
   /** Runs when the call ends, before its promise settles. */
   onEnd: (() => void) | undefined;
-  /** Whether the values that a scan returns may be views into the response buffer, instead of copies. */
+  /** Whether the values that a read returns may be views into the response buffer, instead of copies. */
   sharesBytes = false;
   expiresAtMs: number;
   readonly #options: PendingCallOptions<Answer>;
@@ -122,6 +122,14 @@ export class PendingCall<Answer = never> {
   /** Ends the call with its answer, unless it has ended before. */
   answer(answer: Answer): void {
     if (this.#finish("answered")) this.#options.resolve(answer);
+  }
+
+  /** Ends the call when the promise settles, unless it has ended before. */
+  endWith(result: Promise<Answer>): void {
+    result.then(
+      (answer) => this.answer(answer),
+      (error: unknown) => this.fail(error),
+    );
   }
 
   /** Ends the call with an error. An error that is not an `AspenError` is a bug, and reaches the caller unchanged. */

@@ -277,8 +277,10 @@ export class EndpointSelector {
   }
 
   #isUnresponsive(endpoint: Endpoint, nowMs: number, candidates?: Candidates): boolean {
+    const silences = this.#silences(candidates);
+    if (silences.size === 0) return false;
     const nodeId = this.nodeIdOf(endpoint);
-    const untilMs = this.#silences(candidates).get(nodeId === undefined ? endpoint.key : keyOfNode(nodeId));
+    const untilMs = silences.get(nodeId === undefined ? endpoint.key : keyOfNode(nodeId));
     return untilMs !== undefined && nowMs < untilMs;
   }
 

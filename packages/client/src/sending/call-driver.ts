@@ -7,6 +7,7 @@
 import {
   AspenError,
   type ClusterState,
+  type GetResult,
   type Logger,
   type NodeId,
   type PeerId,
@@ -22,7 +23,7 @@ import {
   type ClientRequest,
   type RequestKind,
 } from "@aspenjs/protocol";
-import { leaderHintOf, operationOf, type Routing } from "@aspenjs/protocol/internal";
+import { leaderHintOf, operationOf, type GetKeyRequest, type Routing } from "@aspenjs/protocol/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { CallTable, laneOf, type CallTableOptions, type RunOptions } from "../calls/call-table.ts";
 import type { PendingCall } from "../calls/pending-call.ts";
@@ -102,21 +103,55 @@ export class CallDriver extends CallTable {
     const prefers = options?.[ASK_NEAREST] === true ? "nearest" : routing.prefers;
     const isAnsweredAlone = "consistency" in request ? request.consistency === "stale" : prefers !== routing.prefers;
     const candidates = isAnsweredAlone ? "answeringAlone" : "responsive";
-    return this.run({ candidates, ...options, repeatability, lane }, (call) =>
-      this.request(call, request.kind, () => request, prefers),
-    );
+    return this.run({ candidates, ...options, repeatability, lane }, (call) => {
+      const isSent = request.kind === "get" && this.#getAtOnce(call as PendingCall<GetResult>, request, prefers);
+      return isSent ? undefined : this.request(call, request.kind, () => request, prefers);
+    });
   }
 
-  /** Sends the request, to one node after another, until a node has answered it. */
+  /**
+   * Makes the first attempt of a get with callbacks, because the promises of `request` take a tenth of the time that
+   * a program spends on a get. Returns `false` if the get has to wait, or is `stale` and so needs its answer checked.
+   */
+  #getAtOnce(call: PendingCall<GetResult>, request: GetKeyRequest, prefers: Routing["prefers"]): boolean {
+    if (request.consistency === "stale") return false;
+    const endpoint = this.#chooseFirst(call, prefers);
+    const connection = this.#options.connections.find(endpoint);
+    if (connection === undefined || !this.#reads.tryBegin()) return false;
+    const resolve = (outcome: SentOutcome<GetResult>): void => {
+      this.#reads.end(call.isEnded ? undefined : outcome);
+      if (call.isEnded) return;
+      if (outcome.kind !== "answer") {
+        return call.endWith(this.request(call, "get", () => request, prefers, { endpoint, failure: outcome }));
+      }
+      this.floor.raise(outcome.answer.revision);
+      call.policy.onAnswered();
+      call.answer(outcome.answer);
+    };
+    const reject = (error: unknown): void => {
+      this.#reads.end(undefined);
+      call.fail(error);
+    };
+    this.#gets.add({ call, request, resolve, reject }, { endpoint, connection }, this.#reads.answerBytes);
+    return true;
+  }
+
+  /**
+   * Sends the request, to one node after another, until a node has answered it.
+   * @param failed an attempt that the caller has already made
+   */
   async request<Request extends ClientRequest>(
     call: PendingCall,
     kind: Request["kind"],
     request: () => Request,
     prefers = operationOf(kind).routing.prefers,
+    failed?: FailedAttempt,
   ): Promise<AnswerOf<Request>> {
     const { retry } = operationOf(kind);
     assert(call.policy.repeatability === retry, "a call is repeated as the definition of its operation says");
-    let endpoint = this.#chooseFirst(call, prefers);
+    let endpoint = failed
+      ? await this.#nextEndpoint(call, failed.endpoint, failed.failure)
+      : this.#chooseFirst(call, prefers);
     const first = request();
     const pacing = this.#pacingOf(first);
     const refusalOf = this.#floorCheckOf(first);
@@ -213,7 +248,9 @@ export class CallDriver extends CallTable {
       if (request.kind === "get" && call.policy.lastError === undefined) {
         const answerBytes = this.#pacingOf(request)?.answerBytes ?? 0;
         // The cast is needed because the compiler does not narrow the type parameter together with the request.
-        return this.#gets.add(call, request, { endpoint, connection }, answerBytes) as Attempt<AnswerOf<Request>>;
+        return new Promise<SentOutcome<GetResult>>((resolve, reject) =>
+          this.#gets.add({ call, request, resolve, reject }, { endpoint, connection }, answerBytes),
+        ) as Attempt<AnswerOf<Request>>;
       }
       // This throws if the call ended while the client was connecting, so that nothing is sent for an ended call (CD1).
       const body = encodeClientCall({ deadlineMs: call.remainingMs(), request });

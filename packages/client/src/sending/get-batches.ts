@@ -25,10 +25,11 @@ const SHARED_ERRORS: ReadonlySet<ErrorCode> = new Set([
   "resource_exhausted",
 ]);
 
+/** One attempt of a get. It ends with one call of `resolve` or `reject`. */
 interface Get {
   readonly call: PendingCall;
   readonly request: GetKeyRequest;
-  readonly resolve: (outcome: SentOutcome<GetResult> | Promise<SentOutcome<GetResult>>) => void;
+  readonly resolve: (outcome: SentOutcome<GetResult>) => void;
   readonly reject: (error: unknown) => void;
 }
 
@@ -54,16 +55,14 @@ export class GetBatches {
   }
 
   /** Makes one attempt of a get. @param answerBytes the expected size of its answer */
-  add(call: PendingCall, request: GetKeyRequest, route: Route, answerBytes: number): Promise<SentOutcome<GetResult>> {
-    return new Promise((resolve, reject) => {
-      const batch = this.#batchFor(route, request.consistency);
-      const count = batch.gets.push({ call, request, resolve, reject });
-      batch.keyCharacters += request.key.length;
-      const hasRoom =
-        count < GETS_MAX && count * answerBytes < ANSWER_BYTES_MAX && batch.keyCharacters < KEY_CHARACTERS_MAX;
-      if (hasRoom) this.#scheduler.schedule();
-      else this.#send(batch);
-    });
+  add(get: Get, route: Route, answerBytes: number): void {
+    const batch = this.#batchFor(route, get.request.consistency);
+    const count = batch.gets.push(get);
+    batch.keyCharacters += get.request.key.length;
+    const hasRoom =
+      count < GETS_MAX && count * answerBytes < ANSWER_BYTES_MAX && batch.keyCharacters < KEY_CHARACTERS_MAX;
+    if (hasRoom) this.#scheduler.schedule();
+    else this.#send(batch);
   }
 
   #batchFor(route: Route, consistency: ReadConsistency): Batch {
@@ -79,8 +78,10 @@ export class GetBatches {
     this.#open = this.#open.filter((open) => open !== batch);
     const nowMs = this.#clock.nowMs();
     const shared: Get[] = [];
-    for (const get of batch.gets) {
-      if (batch.gets.length > 1 && !get.call.isEnded && get.call.expiresAtMs > nowMs) shared.push(get);
+    // The batch is emptied so that it cannot leave twice: a call that ends here starts others, which may fill a batch.
+    const gets = batch.gets.splice(0);
+    for (const get of gets) {
+      if (gets.length > 1 && !get.call.isEnded && get.call.expiresAtMs > nowMs) shared.push(get);
       else this.#sendAlone(batch.route, get);
     }
     if (shared.length === 0) return;
@@ -94,7 +95,7 @@ export class GetBatches {
       // `remainingMs` throws if the call has ended, so that nothing is sent for it (CD1).
       const body = encodeClientCall({ deadlineMs: call.remainingMs(), request });
       call.policy.onSent(body.byteLength);
-      resolve(this.#sender.send(call, route, { request, body }, call.signal));
+      this.#sender.send(call, route, { request, body }, call.signal).then(resolve, reject);
     } catch (error) {
       reject(error);
     }

@@ -16,12 +16,16 @@ export class ReadPacing implements SharedCall {
     return this.#budget.answerBytes;
   }
 
+  /** Begins an attempt if it need not wait. `end` must then follow. */
+  tryBegin(): boolean {
+    const { hasRoom } = this.#budget;
+    if (hasRoom) this.#budget.noteSent();
+    return hasRoom;
+  }
+
   /** Returns a promise if the attempt has to wait, which never settles if the call ends first. `end` must follow. */
   begin(call: PendingCall): Promise<void> | undefined {
-    if (this.#budget.hasRoom) {
-      this.#budget.noteSent();
-      return undefined;
-    }
+    if (this.tryBegin()) return undefined;
     call.blockedBy = this;
     return new Promise((resolve) => {
       this.#budget.wait(call.expiresAtMs, () => {
