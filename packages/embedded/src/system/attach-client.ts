@@ -47,8 +47,9 @@ export async function attachClient(
     });
     const closeClient = client.close.bind(client);
     stop = () => node.stop(closeClient);
-    // A linearizable read proves that the cluster works. Knowing a leader is not enough, because it may have lost its
-    // quorum. The store of the keyspace is not traced, so the program may still register its SDK later.
+    // `open` resolves only after one linearizable read, of any key, because a known leader may have lost its quorum.
+    // The read bypasses tracing by using the keyspace's inner store. A traced call would warn that no OpenTelemetry SDK
+    // is registered, although the program may register one after `open`.
     await opening.repeat((call) => keyspaceOf(client.store).store.get({ key: "ready" }, call));
     opening.assertWanted();
     failure.addEventListener("abort", () => void report(stop, options, failure.reason as AspenError));

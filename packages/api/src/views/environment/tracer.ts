@@ -12,7 +12,10 @@ export interface TracedCall {
 }
 
 export interface Tracer {
-  /** Makes the call in a span, if the caller has an active one. Callbacks keep the caller's context. */
+  /**
+   * Runs `call`, and records it as a child of the caller's active span. Without an active span, it records nothing. The
+   * new span does not become the active one, so spans that the program's callbacks make are children of the caller's.
+   */
   call<Value>(what: TracedCall, call: () => Promise<Value>): Promise<Value>;
   /** Replaces these methods of one object with ones that use `call`. @param group precedes the names of the methods */
   instrument(target: object, methods: readonly string[], where?: { group?: string; prefix?: string }): void;
