@@ -108,7 +108,7 @@ export class CallTable {
    */
   run<Answer>(
     options: RunOptions,
-    body: (call: PendingCall<Answer>) => Promise<Answer> | undefined,
+    body: (call: PendingCall) => Promise<Answer> | undefined,
     turn?: CallTurn,
   ): Promise<Answer> {
     // A slot is one of the limited places for concurrent requests. If a read was sent in a batch of writes and refused,
