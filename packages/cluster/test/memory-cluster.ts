@@ -37,6 +37,7 @@ export interface NodeOverrides {
   readonly discovery?: Partial<DiscoveryWithSettings>;
   readonly observation?: ObservationParts;
   readonly traceStep?: TraceStep;
+  readonly logDisk?: MemoryDisk;
   /** Switches the node registry on, whose writes take revisions at times that a test does not control. */
   readonly software?: NodeSoftware;
   /** The node stores no large values, as one of release 0.1.0. */
@@ -301,7 +302,7 @@ export class MemoryCluster {
     if (secret !== undefined) storage.secrets = empty.secrets;
     const disks: NodeDisks = {
       storage,
-      log: before?.log ?? new MemoryDisk(),
+      log: before?.log ?? overrides.logDisk ?? new MemoryDisk(),
       state: (losesState === true ? undefined : before?.state) ?? new MemoryStateDisk(),
     };
     this.#disks.set(peerId, disks);

@@ -7,13 +7,24 @@ export const limits = {
   proposalBytesMax: 64 * 1024 * 1024,
   /**
    * New commands wait for the previous write of the log, so that they share the next one, but at most this long after
-   * its start.
+   * its start. On a slow disk, the duration of a sync is added.
    */
   holdMsMax: 10,
-  /** After a write was applied, new commands wait at most this long for the next commands of that write's callers. */
+  /** After a write was applied, new commands on a fast disk wait this long for the next commands of its callers. */
   gatherMsMax: 1,
-  /** Once the waiting commands have this many bytes, they are proposed without waiting for the previous write. */
+  /**
+   * Once the waiting commands have this many bytes, they are proposed without waiting for the previous write. On a slow
+   * disk, as many are added for each millisecond of a sync.
+   */
   heldBytesMax: 128 * 1024,
+  /**
+   * A disk counts as slow if each of the latest `syncSamples` writes took at least this long. One write says little,
+   * because its duration includes the time for which this thread was busy.
+   */
+  slowSyncMsMin: 2,
+  syncSamples: 8,
+  /** Waits grow with the duration of a sync up to this one, so that they are short again after a stall of the disk. */
+  slowSyncMsMax: 50,
   /** The default for how many reads may wait in total. */
   readsMax: 65_536,
   /** Up to this many reads of one turn of the event loop are answered together. More are answered in two halves. */

@@ -110,7 +110,7 @@ export class RaftNode<Result> {
     };
     this.#ticks = new NodeTicks(deps.clock, timing.tickMs, turnWhileRunning);
     this.#steps = new StepScheduler(deps.clock, this.#ticks, () => this.#turn());
-    this.#proposing = new ProposalQueue(deps.clock, turnWhileRunning);
+    this.#proposing = new ProposalQueue(deps.clock, turnWhileRunning, () => this.#pipeline.slowSyncMs);
     this.#proposals = new ProposalTable(timing.proposalsMax);
     this.#reads = new ReadTable(timing.readsMax, deps.clock);
     this.#loneReads = new LoneReads(deps.stateMachine);
@@ -176,8 +176,7 @@ export class RaftNode<Result> {
       const nodeId = this.#deps.peers.nodeIdOf(event.peerId);
       if (event.kind === "disconnected" && nodeId !== undefined) this.#enqueue({ kind: "peerDisconnected", nodeId });
     });
-    const { membership } = this.#core.view;
-    this.#deps.listener?.onMembershipChanged?.(membership);
+    this.#deps.listener?.onMembershipChanged?.(this.#core.view.membership);
     // Take a first step, so that entries committed before the restart are applied without waiting for a leader.
     this.#steps.scheduleAfterInput();
   }
@@ -355,6 +354,8 @@ export class RaftNode<Result> {
     this.#loneReads.noteStep();
     try {
       for (const effect of this.#core.step(this.#takeEvents())) this.#perform(effect);
+      // Reads need the committed entries, and must not wait for the sync of later ones.
+      if (this.#reads.size > 0) this.#pipeline.releaseTask();
       if (this.#state === "running") this.#ticks.arm(this.#core.ticksUntilDue);
     } catch (error) {
       this.#fail({ kind: "bug", error });

@@ -99,3 +99,18 @@ test("is idle when the store has answered every write", async () => {
   await idle;
   expect(log).toEqual(["persisted 1", "persisted 2", "idle"]);
 });
+
+test("on a slow disk a task does not wait for messages, and one fast write shows that the disk is not slow", async () => {
+  const write = async (sequence: number, durationMs: number) => {
+    pipeline.persist({ kind: "persist", sequence, operation: { kind: "write", batch: { entries: [] } } });
+    await clock.advance(durationMs);
+    writes.shift()?.(STORAGE_DONE);
+    await clock.advance(0);
+    return pipeline.slowSyncMs;
+  };
+  expect([await write(1, 900), await write(2, 5), await write(3, 7)]).toEqual([50, 5, 5]);
+  pipeline.send({ kind: "send", to: 2, after: 4 });
+  pipeline.afterMessages(() => log.push("task"));
+  await clock.advance(0);
+  expect([log.at(-1), await write(4, 1), await write(5, 7)]).toEqual(["task", 0, 0]);
+});

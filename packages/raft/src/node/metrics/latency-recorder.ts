@@ -19,6 +19,15 @@ export class LatencyRecorder {
     this.#count += 1;
   }
 
+  /** Returns the shortest of the latest `count` durations, or 0 if there is none. */
+  shortestMs(count: number): number {
+    let shortestMs = this.#count === 0 ? 0 : Number.POSITIVE_INFINITY;
+    for (let at = Math.max(0, this.#count - count); at < this.#count; at += 1) {
+      shortestMs = Math.min(shortestMs, this.#samples[at % this.#samples.length] ?? 0);
+    }
+    return shortestMs;
+  }
+
   summary(): LatencySummary {
     if (this.#summary.count < this.#count) this.#summary = this.#summarize();
     return this.#summary;

@@ -7,9 +7,11 @@ import { ProposalQueue } from "./proposal-queue.ts";
 function queueBehindWrite(tokens: readonly number[] = [1, 2]) {
   const clock = createVirtualClock();
   let dueCount = 0;
-  const queue = new ProposalQueue(clock, () => {
-    dueCount += 1;
-  });
+  const queue = new ProposalQueue(
+    clock,
+    () => void (dueCount += 1),
+    () => 0,
+  );
   const push = (token: number, byteLength = 10) => {
     queue.push(token, new Uint8Array(byteLength));
   };

@@ -20,6 +20,15 @@ interface WaitingCommand {
   readonly command: Uint8Array | UnsealedCommand;
 }
 
+/** The callers of a write are prompt if their next commands arrive within this share of a slow sync. */
+const PROMPT_SHARE = 3 / 4;
+/** Commands wait for prompt callers after this many writes in a row have had them. */
+const PROMPT_WRITES_MIN = 3;
+/** On a slow disk, a pipelined command waits for its sender's next one for this share of a sync. */
+const NEXT_PART_SHARE = 1 / 8;
+/** About how much CPU time a pipelined command takes, in its sender and in the node together. */
+const PART_MS = 0.9;
+
 /**
  * Implements group commit: it holds the commands that have no log entry yet, and decides when to propose them. Each
  * write of the log costs much more than another command in it: syncs, messages to the followers, and turns of the event
@@ -29,12 +38,19 @@ interface WaitingCommand {
  * A node without other members pays only one sync for a write. There, two groups of callers are better than one if each
  * is large: the node works for one group while the disk, or the callers' thread, works for the other. So such a node
  * proposes at once while pipelined commands (see `UnsealedCommand`) arrive.
+ *
+ * On a slow disk, a command that misses a write loses a whole sync, so the waits grow with the duration of a sync. The
+ * longer wait for callers applies only while they have been prompt, because independent requests, such as those of a
+ * web server, would wait in vain. A lone node collects pipelined commands too, until they are more work than a sync.
  */
 export class ProposalQueue {
   readonly #clock: Clock;
   readonly #onDue: () => void;
+  readonly #slowSyncMs: () => number;
   #waiting: WaitingCommand[] = [];
   #waitingBytes = 0;
+  /** If the waiting commands end with pipelined ones: when the first and the latest of those arrived. */
+  #parts: { readonly firstMs: number; readonly latestMs: number } | undefined;
   /** How many writes of the log have started since the last pipelined command has arrived. */
   #writesSincePipelined = Number.POSITIVE_INFINITY;
   /**
@@ -47,15 +63,23 @@ export class ProposalQueue {
   #appliedMs: number | undefined;
   /** How many commands will be waiting once every caller of the newest write has sent its next one. */
   #expectedCount = 0;
+  /** How many callers of the last applied write have not sent a command since, and until when they are prompt. */
+  #absentCount = 0;
+  #promptUntilMs = 0;
+  /** How many writes in a row have had only prompt callers. */
+  #promptWrites = 0;
+  #appliedIndex: LogIndex = 0;
   #timerMs = Number.POSITIVE_INFINITY;
   #cancelTimer: CancelTimer = () => {};
 
   /**
    * @param onDue called by a timer when the waiting commands are due, so that the node takes a step and calls `take`
+   * @param slowSyncMs returns how long a sync takes if the disk is slow, and 0 if it is fast
    */
-  constructor(clock: Clock, onDue: () => void) {
+  constructor(clock: Clock, onDue: () => void, slowSyncMs: () => number) {
     this.#clock = clock;
     this.#onDue = onDue;
+    this.#slowSyncMs = slowSyncMs;
   }
 
   get isEmpty(): boolean {
@@ -64,14 +88,20 @@ export class ProposalQueue {
 
   /**
    * Whether a pipelined command waits, or was in one of the last two writes. Two writes count because the second one
-   * often has the sender's last few commands, which are too few to be marked as pipelined.
+   * often has the sender's last few commands, which are too few to be marked as pipelined. On a slow disk, a
+   * pipelined command counts only if the unapplied ones are more work than a sync.
    */
   get isPipelining(): boolean {
     return this.#writesSincePipelined <= 2;
   }
 
   push(token: Token, command: Uint8Array | UnsealedCommand): void {
-    if ("seal" in command && command.isPipelined === true) this.#writesSincePipelined = 0;
+    const nowMs = this.#clock.nowMs();
+    const isPipelined = "seal" in command && command.isPipelined === true;
+    const unappliedCount = Math.max(0, this.#lastIndex - this.#appliedIndex) + this.#waiting.length + 1;
+    if (isPipelined && unappliedCount * PART_MS >= this.#slowSyncMs()) this.#writesSincePipelined = 0;
+    this.#parts = isPipelined ? { firstMs: this.#parts?.firstMs ?? nowMs, latestMs: nowMs } : undefined;
+    if (nowMs <= this.#promptUntilMs) this.#absentCount -= 1;
     this.#waiting.push({ token, command });
     this.#waitingBytes += command.byteLength;
   }
@@ -83,8 +113,8 @@ export class ProposalQueue {
   take(applied: LogIndex, isAlone = false): readonly Proposal[] {
     if (this.isEmpty) return [];
     const nowMs = this.#clock.nowMs();
-    const dueMs = this.#dueMs(applied);
-    if (nowMs < dueMs && !(isAlone && this.isPipelining)) {
+    const dueMs = this.#dueMs(applied, isAlone);
+    if (nowMs < dueMs) {
       this.#wakeAt(dueMs, nowMs);
       return [];
     }
@@ -106,9 +136,13 @@ export class ProposalQueue {
   }
 
   noteApplied(index: LogIndex): void {
+    this.#appliedIndex = index;
     if (index < this.#lastIndex || this.#appliedMs !== undefined) return;
     this.#appliedMs = this.#clock.nowMs();
     this.#expectedCount = this.#count + this.#waiting.length;
+    this.#promptWrites = this.#absentCount > 0 ? 0 : this.#promptWrites + 1;
+    this.#absentCount = this.#count;
+    this.#promptUntilMs = this.#appliedMs + PROMPT_SHARE * this.#slowSyncMs();
   }
 
   /** Stops waiting for the commands that this node proposed as the leader. */
@@ -120,15 +154,25 @@ export class ProposalQueue {
   clear(): void {
     this.#waiting = [];
     this.#waitingBytes = 0;
+    this.#parts = undefined;
     this.#cancelTimer();
     this.#timerMs = Number.POSITIVE_INFINITY;
   }
 
-  #dueMs(applied: LogIndex): number {
-    if (this.#waitingBytes >= limits.heldBytesMax) return Number.NEGATIVE_INFINITY;
-    if (applied < this.#lastIndex) return this.#startMs + limits.holdMsMax;
-    if (this.#appliedMs === undefined || this.#waiting.length >= this.#expectedCount) return Number.NEGATIVE_INFINITY;
-    return this.#appliedMs + limits.gatherMsMax;
+  #dueMs(applied: LogIndex, isAlone: boolean): number {
+    if (isAlone && this.isPipelining) return Number.NEGATIVE_INFINITY;
+    const syncMs = this.#slowSyncMs();
+    if (this.#waitingBytes >= limits.heldBytesMax * (1 + syncMs)) return Number.NEGATIVE_INFINITY;
+    if (applied < this.#lastIndex) return this.#startMs + syncMs + limits.holdMsMax;
+    const isComplete = this.#waiting.length >= this.#expectedCount;
+    const shortMs = (this.#appliedMs ?? Number.NEGATIVE_INFINITY) + limits.gatherMsMax;
+    if (this.#promptWrites >= PROMPT_WRITES_MIN && this.#clock.nowMs() < this.#promptUntilMs) {
+      return isComplete ? Number.NEGATIVE_INFINITY : this.#promptUntilMs;
+    }
+    const dueMs = isComplete ? Number.NEGATIVE_INFINITY : shortMs;
+    if (!isAlone || this.#parts === undefined) return dueMs;
+    const { firstMs, latestMs } = this.#parts;
+    return Math.max(dueMs, Math.min(latestMs + NEXT_PART_SHARE * syncMs, firstMs + syncMs));
   }
 
   #wakeAt(dueMs: number, nowMs: number): void {
