@@ -33,7 +33,7 @@ export function decodeClientAnswer<Kind extends RequestKind>(
 ): AnswerOfKind<Kind> {
   const page = kind === "scan" ? decodeScanAnswer(SCAN_HEAD, bytes, sharesBytes) : undefined;
   if (page !== undefined) return page as AnswerOfKind<Kind>;
-  const row = decodeRow(bytes, protocolLimits.clientAnswerBytesMax, protocolLimits.clientAnswerCellsMax);
+  const row = decodeRow(bytes, protocolLimits.clientAnswerBytesMax, protocolLimits.clientAnswerCellsMax, sharesBytes);
   row.integer("version", VERSION, VERSION);
   const answered = readEnum(row, "kind", REQUEST_KINDS);
   if (answered !== kind) throw new DecodeError(`an answer to ${answered}, not to ${kind}`);

@@ -1,6 +1,7 @@
 import { AssertionFailure, limits } from "@aspenjs/api";
 import { encodeRow } from "@aspenjs/codec";
 import { expect, test } from "vitest";
+import { decodeClientAnswer, encodeClientAnswer } from "./client-answer.ts";
 import { SCAN_ANSWER } from "./read-answer.ts";
 import { decodeScanAnswer, encodeScanAnswer } from "./scan-answer.ts";
 
@@ -57,4 +58,10 @@ test.each([
   ["lease 0", { leaseId: 0 }],
 ])("an entry with %s is not written", (_name, change) => {
   expect(() => encodeScanAnswer([1, 5], pageOf([{ ...ENTRY, ...change }]))).toThrow(AssertionFailure);
+});
+
+test.each([true, false])("the values of a getMulti are views of the answer only on request (%s)", (sharesBytes) => {
+  const bytes = encodeClientAnswer("getMulti", pageOf([ENTRY]));
+  const [entry] = decodeClientAnswer("getMulti", bytes, sharesBytes).entries;
+  expect([entry, entry.value.buffer === bytes.buffer]).toEqual([ENTRY, sharesBytes]);
 });
