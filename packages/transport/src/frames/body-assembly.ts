@@ -10,16 +10,12 @@ const NO_BYTES = new Uint8Array(0);
  * twice the memory of the bytes in them.
  */
 export class BodyAssembly {
-  readonly #parts: Uint8Array[] = [];
-  #block: Uint8Array = NO_BYTES;
-  #blockBytes = 0;
+  private readonly parts: Uint8Array[] = [];
+  private block: Uint8Array = NO_BYTES;
+  private blockBytes = 0;
   /** The total size of the fragments that were copied into blocks. */
-  #copiedBytes = 0;
-  #byteLength = 0;
-
-  get byteLength(): number {
-    return this.#byteLength;
-  }
+  private copiedBytes = 0;
+  byteLength = 0;
 
   /**
    * Adds the next fragment of the body.
@@ -27,40 +23,40 @@ export class BodyAssembly {
    */
   add(fragment: Uint8Array, keep: (fragment: Uint8Array) => Uint8Array): void {
     const { byteLength } = fragment;
-    this.#byteLength += byteLength;
+    this.byteLength += byteLength;
     if (byteLength >= BLOCK_BYTES_MIN) {
-      this.#endPart();
-      this.#parts.push(keep(fragment));
+      this.endPart();
+      this.parts.push(keep(fragment));
       return;
     }
-    const fitting = fragment.subarray(0, this.#block.byteLength - this.#blockBytes);
-    this.#append(fitting);
+    const fitting = fragment.subarray(0, this.block.byteLength - this.blockBytes);
+    this.append(fitting);
     if (fitting.byteLength === byteLength) return;
-    this.#endPart();
-    this.#block = new Uint8Array(Math.min(Math.max(this.#copiedBytes, BLOCK_BYTES_MIN), BLOCK_BYTES_MAX));
-    this.#append(fragment.subarray(fitting.byteLength));
+    this.endPart();
+    this.block = new Uint8Array(Math.min(Math.max(this.copiedBytes, BLOCK_BYTES_MIN), BLOCK_BYTES_MAX));
+    this.append(fragment.subarray(fitting.byteLength));
   }
 
   /** Joins the fragments and returns the whole body. Call it only once, after the last fragment. */
   body(): Uint8Array {
-    this.#endPart();
-    const parts = this.#parts.splice(0);
+    this.endPart();
+    const parts = this.parts.splice(0);
     const body = concatBytes(parts);
     for (const part of parts) freeBytes(part);
     return body;
   }
 
-  #append(bytes: Uint8Array): void {
-    this.#block.set(bytes, this.#blockBytes);
-    this.#blockBytes += bytes.byteLength;
-    this.#copiedBytes += bytes.byteLength;
+  private append(bytes: Uint8Array): void {
+    this.block.set(bytes, this.blockBytes);
+    this.blockBytes += bytes.byteLength;
+    this.copiedBytes += bytes.byteLength;
   }
 
-  /** Moves the filled part of the current block to `#parts`. The rest of the block stays for later fragments. */
-  #endPart(): void {
-    if (this.#blockBytes > 0) this.#parts.push(this.#block.subarray(0, this.#blockBytes));
-    this.#block = this.#block.subarray(this.#blockBytes);
-    this.#blockBytes = 0;
+  /** Moves the filled part of the current block to `parts`. The rest of the block stays for later fragments. */
+  private endPart(): void {
+    if (this.blockBytes > 0) this.parts.push(this.block.subarray(0, this.blockBytes));
+    this.block = this.block.subarray(this.blockBytes);
+    this.blockBytes = 0;
   }
 }
 

@@ -12,26 +12,22 @@ interface SharedBudget {
  * own, whose bytes count against the shared one too.
  */
 export class ByteBudget {
-  readonly #bytesMax: () => number;
-  readonly #shared: SharedBudget | undefined;
-  #usedBytes = 0;
+  private readonly limit: () => number;
+  private readonly shared: SharedBudget | undefined;
+  usedBytes = 0;
 
   /**
    * @param bytesMax returns the limit. It is called at every `tryTake`, because a peer's limit changes when the peer
    * authenticates
    */
   constructor(bytesMax: () => number, shared?: SharedBudget) {
-    this.#bytesMax = bytesMax;
-    this.#shared = shared;
+    this.limit = bytesMax;
+    this.shared = shared;
   }
 
   /** The bound at this moment. */
   get bytesMax(): number {
-    return this.#bytesMax();
-  }
-
-  get usedBytes(): number {
-    return this.#usedBytes;
+    return this.limit();
   }
 
   /**
@@ -39,15 +35,15 @@ export class ByteBudget {
    * @param reserveBytes how far this call may exceed the limit
    */
   tryTake(byteLength: number, reserveBytes = 0): boolean {
-    if (this.#usedBytes + byteLength > this.#bytesMax() + reserveBytes) return false;
-    if (this.#shared?.budget.tryTake(byteLength, this.#shared.reserveBytes()) === false) return false;
-    this.#usedBytes += byteLength;
+    if (this.usedBytes + byteLength > this.limit() + reserveBytes) return false;
+    if (this.shared?.budget.tryTake(byteLength, this.shared.reserveBytes()) === false) return false;
+    this.usedBytes += byteLength;
     return true;
   }
 
   giveBack(byteLength: number): void {
-    this.#usedBytes -= byteLength;
-    this.#shared?.budget.giveBack(byteLength);
-    assert(this.#usedBytes >= 0, "no more bytes are given back than were taken");
+    this.usedBytes -= byteLength;
+    this.shared?.budget.giveBack(byteLength);
+    assert(this.usedBytes >= 0, "no more bytes are given back than were taken");
   }
 }
