@@ -28,7 +28,7 @@ export interface LogWriteBatch {
   readonly committed?: LogIndex;
   /**
    * A hint that the node is the only member. The store may then sync on the calling thread, because no message waits
-   * for that thread, and no follower will read old entries.
+   * for that thread.
    * @internal
    */
   readonly isAlone?: boolean;

@@ -52,6 +52,8 @@ export class ChainedLogStore implements LogStore {
   /** The pool of buffers for the rows of queued changes. It exists only if the disk copies what it writes. */
   readonly #buffers: SpareBuffers | undefined;
   #durableThrough: LogIndex;
+  /** The end of the latest read. */
+  #readThrough: LogIndex = 0;
   /** The changes that are not durable yet, in the order of the calls, including those of the transaction under way. */
   #queue: QueuedChange[] = [];
   #newestOutcome: Promise<StorageOutcome> = Promise.resolve(STORAGE_DONE);
@@ -127,6 +129,7 @@ export class ChainedLogStore implements LogStore {
       if (bytesLeft < 0 && entries.length > 0) break;
       entries.push(recent.entry);
     }
+    this.#readThrough = from + entries.length - 1;
     return { kind: "entries", entries };
   }
 
@@ -217,6 +220,9 @@ export class ChainedLogStore implements LogStore {
   async #drain(): Promise<void> {
     // Yield once, so that all calls of this turn of the event loop share the first transaction.
     await Promise.resolve();
+    // Yield again, so that the messages which the caller has queued since leave first. A commit waits for the followers,
+    // which have the longer way to their disks.
+    await Promise.resolve();
     while (this.#fault === undefined && (this.#queue.length > 0 || this.#mustSweep())) {
       const group = this.#nextGroup();
       const outcome = await this.#disk.commit(group.map(({ change }) => change));
@@ -268,12 +274,11 @@ export class ChainedLogStore implements LogStore {
     );
     const { recent } = this.#image;
     recent.evict(this.#durableThrough);
-    const { isAlone, header } = newest.change;
-    // A lone node keeps few entries in memory. It keeps the uncommitted ones, because the state machine will soon read
-    // them.
-    if (isAlone === true) {
-      recent.evict(Math.min(this.#durableThrough, header.state.committed), limits.loneRecentBytesMax);
-    }
+    // The state machine reads each entry once, and only a follower that has fallen behind needs it after that.
+    recent.evict(
+      Math.min(this.#durableThrough, this.#readThrough, newest.change.header.state.committed),
+      limits.readRecentBytesMax,
+    );
   }
 
   /** Reads entries from the disk into `entries`, and verifies their hash chain from the row before them. */
