@@ -21,6 +21,14 @@ type Outcomes = readonly WriteOutcome[];
  * @throws AspenError `invalid_request` if they cannot be read
  */
 export async function acceptBatch(deps: WriteDeps, items: Uint8Array, ticket: ShownTicket): Promise<Outcomes> {
+  return ([] as WriteOutcome[]).concat(...(await Promise.all(proposeAll(deps, items, ticket))));
+}
+
+/**
+ * This function awaits nothing, so that the decoded writes become garbage at once. If they lived until their commit, V8
+ * would begin to allocate all decoded writes in its old generation, which only a full collection empties.
+ */
+function proposeAll(deps: WriteDeps, items: Uint8Array, ticket: ShownTicket): Promise<Outcomes>[] {
   const writes = mustDecode(decodeBatchItems, items, "invalid_request", (why) => `not a batch of writes: ${why}`);
   const mayShareEntry = deps.writeLevel.has(WRITE_LEVELS.batches);
   // Writes under a ticket with key prefixes cannot go into the log as encoded, because their session and lease numbers
@@ -55,7 +63,7 @@ export async function acceptBatch(deps: WriteDeps, items: Uint8Array, ticket: Sh
     }
   }
   endGroup(items.byteLength);
-  return ([] as WriteOutcome[]).concat(...(await Promise.all(outcomes)));
+  return outcomes;
 }
 
 /**
