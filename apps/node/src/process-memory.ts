@@ -44,6 +44,21 @@ export function limitMemory(): void {
   process.execve?.(process.execPath, words, { ...memorySettings.variables, ...process.env });
 }
 
+/** By the end of the first period, a node has loaded its code and found its cluster. */
+const QUIET_PERIOD_MS = 5_000;
+/** Founding a cluster and keeping its records take fewer log entries than this in one period. */
+const QUIET_ENTRIES_MAX = 15;
+
+/**
+ * Runs a task that blocks the node, after the first period in which the node has applied hardly any entries. Nodes that
+ * start together would otherwise all pause at the same moment, while clients wait for their writes.
+ */
+export function onceQuiet(appliedIndex: () => number, task: () => void): void {
+  const before = appliedIndex();
+  const check = (): void => (appliedIndex() - before <= QUIET_ENTRIES_MAX ? task() : onceQuiet(appliedIndex, task));
+  setTimeout(check, QUIET_PERIOD_MS).unref();
+}
+
 /**
  * Forces one full garbage collection, after which V8 begins to return unused memory. Loading the program makes the
  * young generation grow, and V8 would keep it that large while the process is idle. It grows again under load.

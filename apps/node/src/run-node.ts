@@ -16,7 +16,7 @@ import { peerIdOfAddress } from "@aspenjs/transport/libp2p";
 import { assertWritable } from "./data-access.ts";
 import { setEngineFlags } from "./engine-flags.ts";
 import type { NodeOptions } from "./node-options.ts";
-import { shrinkYoungGeneration } from "./process-memory.ts";
+import { onceQuiet, shrinkYoungGeneration } from "./process-memory.ts";
 import { restoreVoters } from "./restored-voters.ts";
 import { keepReadyFile, resetReadyFile } from "./service/ready-file.ts";
 import { notifyReady } from "./service/supervisor-notice.ts";
@@ -27,8 +27,6 @@ export type NodeExit = "stopped" | "failed";
 const JOIN_RETRY_MS = 1_000;
 const CLUSTER_ID_POLL_MS = 50;
 const REMOVAL_POLL_MS = 1_000;
-/** The delay before unused memory is released. By then the node has loaded its code, and found its cluster. */
-const STARTED_MS = 5_000;
 
 const NEVER_RESTORES =
   "backups-restore has no effect on this node, which never founds a cluster by itself; set founding-nodes, or peers as " +
@@ -99,7 +97,7 @@ async function runOnce(run: Run): Promise<NodeExit | "restart"> {
     await node.start();
     await node.followAddresses(() => writeNodeFile(options.dataDirectory, node));
     if (!run.isRestart) notifyReady(logger);
-    setTimeout(shrinkYoungGeneration, STARTED_MS).unref();
+    onceQuiet(() => node.metrics().appliedIndex, shrinkYoungGeneration);
   } catch (error) {
     await node.stop();
     throw error;
