@@ -28,6 +28,8 @@ export interface IncomingRequest {
   readonly body: Uint8Array;
   /** Aborted when the caller cancels the request or disconnects, or the deadline passes. */
   readonly signal: AbortSignal;
+  /** When the deadline passes, on the monotonic clock of the transport. @internal */
+  readonly expiresAtMs?: number;
 }
 
 /** An ordered, flow-controlled stream of chunks in both directions. The chunks that arrive belong to the reader. */

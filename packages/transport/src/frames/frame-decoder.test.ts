@@ -160,6 +160,16 @@ describe("the frame decoder", () => {
     expect(chunks.filter(({ byteLength }) => byteLength === 0)).toHaveLength(mayFree ? 9 : 0);
   });
 
+  test.each([10, 8_000, 8_300, 12_000])("a kept message of %d bytes survives the freeing of chunks", (length) => {
+    const kept: Uint8Array[] = [];
+    const decoder = new FrameDecoder(70_000, (_kind, _id, body) => void kept.push(decoder.keepMessage(body)));
+    const bodies = [new Uint8Array(length).fill(7), new Uint8Array(50_000).fill(9)];
+    const bytes = encode(bodies.map((body, id) => ({ kind: FRAME_KINDS.message, id, body })));
+    for (let at = 0; at < bytes.byteLength; at += 16_384) decoder.push(bytes.slice(at, at + 16_384), true, true);
+    expect(kept.map(String)).toEqual(bodies.map(String));
+    expect(kept[0].buffer.byteLength).toBe(length > 8_192 ? 16_384 : length);
+  });
+
   test("keeps the body of a frame that arrived in parts without a copy, and copies any other", () => {
     const kept: { readonly isCopied: boolean; readonly spareBytes: number }[] = [];
     const decoder = new FrameDecoder(FRAME_BYTES_MAX, (_kind, _id, body) => {

@@ -16,7 +16,7 @@ import { limits } from "../../limits.ts";
 export type BorrowedConnections = Pick<Transport, "request" | "openStream">;
 
 /** A request begins with one byte each for the head of its row and its version. Decoding it would slow every write. */
-const TAG_OFFSET = 2;
+export const TAG_OFFSET = 2;
 
 export function borrowConnections(transport: BorrowedConnections): BorrowedConnections {
   const helloTag = operationOf("hello").tag;

@@ -1,15 +1,44 @@
-import type { PeerId, ProtocolHandlers, TransportStream } from "@aspenjs/api";
-import { protocolLimits } from "@aspenjs/protocol";
+import type { Clock, PeerId, ProtocolHandlers, TransportStream } from "@aspenjs/api";
+import { PROTOCOL_IDS, protocolLimits } from "@aspenjs/protocol";
+import { operationOf } from "@aspenjs/protocol/internal";
 import { limits } from "../../limits.ts";
 import { asAspenError } from "../../tasks/background-faults.ts";
-import type { BorrowedConnections } from "./borrowed-connections.ts";
+import { TAG_OFFSET, type BorrowedConnections } from "./borrowed-connections.ts";
+
+/** The transport sends a body up to this size in one frame. */
+const SHORT_BYTES_MAX = 65_536;
+
+/** A forwarded write expires this much later than its caller's request, so that the caller gets its own timeout. */
+const LATE_MS = 100;
 
 /** Passes the requests and streams of a local client on to a member, over the node's own connection. */
-export function forwardingTo(transport: BorrowedConnections, peerId: PeerId, protocol: string): ProtocolHandlers {
+export function forwardingTo(
+  transport: BorrowedConnections,
+  peerId: PeerId,
+  protocol: string,
+  clock: Pick<Clock, "nowMs">,
+): ProtocolHandlers {
+  const writeTags = protocol === PROTOCOL_IDS.client ? [operationOf("write").tag, operationOf("writeBatch").tag] : [];
   return {
-    // The request gets the longest possible deadline, because the signal aborts at the caller's real one.
-    onRequest: ({ body, signal }) =>
-      transport.request(peerId, protocol, body, { deadlineMs: protocolLimits.deadlineMsMax, signal }),
+    onRequest(incoming) {
+      const { body, expiresAtMs } = incoming;
+      // A short write leaves at once, and the leader cannot take it back. So it needs only a deadline, and is spared the
+      // signal, which takes about 3 % of the CPU time of a put.
+      if (
+        expiresAtMs !== undefined &&
+        body.byteLength <= SHORT_BYTES_MAX &&
+        writeTags.includes(body[TAG_OFFSET] ?? -1)
+      ) {
+        return transport.request(peerId, protocol, body, {
+          deadlineMs: Math.max(0, expiresAtMs - clock.nowMs()) + LATE_MS,
+        });
+      }
+      // The request gets the longest possible deadline, because the signal aborts at the caller's real one.
+      return transport.request(peerId, protocol, body, {
+        deadlineMs: protocolLimits.deadlineMsMax,
+        signal: incoming.signal,
+      });
+    },
     async onStream(near) {
       const far = await transport.openStream(peerId, protocol, near.header, { deadlineMs: limits.clusterCallMs });
       try {

@@ -95,12 +95,12 @@ export class LocalClient {
    * @throws AspenError
    */
   async route(address: string | undefined): Promise<LocalRoute> {
-    const { transport, issuer, forget } = this.#deps;
+    const { transport, issuer, forget, clock } = this.#deps;
     const { localPeerId } = transport;
     const peerId =
       address === undefined ? localPeerId : await transport.connect(address, { deadlineMs: limits.dialMs });
     const forwarded = [...this.#handlers.keys()].map(
-      (name) => [name, forwardingTo(this.borrowed, peerId, name)] as const,
+      (name) => [name, forwardingTo(this.borrowed, peerId, name, clock)] as const,
     );
     const callerId = this.#nextCallerId();
     return {
