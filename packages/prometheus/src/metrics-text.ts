@@ -74,7 +74,10 @@ class Scraper {
     });
   }
 
-  /** Concurrent scrapes share one reading, which therefore belongs to the trace of no request. */
+  /**
+   * Returns the metrics as text. Requests that arrive while the node is being read share that result. The reading runs
+   * outside the caller's async context, so that its spans do not appear in the trace of whichever request came first.
+   */
   read(): Promise<string> {
     return (this.#running ??= outsideContext(() => this.#read().finally(() => (this.#running = undefined))));
   }

@@ -60,7 +60,10 @@ export class QueueRegistry {
     }
   }
 
-  /** Nest creates providers in no fixed order, but it has all values of `useValue` before it calls any factory. */
+  /**
+   * Finds the options with which any module has registered this queue, because another module may register only its name.
+   * Nest calls factories in no fixed order, so the options are `useValue` providers, which exist before any factory runs.
+   */
   #declaredOptions(name: string): RegisterQueueOptions {
     const declared = [...this.#modules.values()].map(
       (module) => module.providers.get(declarationToken(name))?.instance ?? {},
