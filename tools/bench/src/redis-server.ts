@@ -1,3 +1,5 @@
+import { once } from "node:events";
+import { connect } from "node:net";
 import { program } from "commander";
 import { freePort } from "../../workspace/free-ports.ts";
 import { HOST, isInstalled, Servers, untilReady } from "./servers.ts";
@@ -16,6 +18,13 @@ export async function startRedisServer(
     ...`--bind ${HOST} --port ${port} --appendonly yes --appendfsync always`.split(" "),
     ...moreFlags,
   ]);
-  await untilReady(servers, async () => servers.log.includes("Ready to accept connections"));
+  await untilReady(servers, () => answersPing(port));
   return { port, pid: Number(pid), stop: servers.stop };
+}
+
+async function answersPing(port: number): Promise<boolean> {
+  const socket = connect(port, HOST);
+  socket.write("PING\r\n");
+  const answer = await once(socket, "data").finally(() => socket.destroy());
+  return String(answer[0]).startsWith("+PONG");
 }
