@@ -13,6 +13,7 @@
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { Socket } from "node:net";
+import importedTimers from "node:timers";
 import timerPromises from "node:timers/promises";
 import { promiseHooks } from "node:v8";
 import threads from "node:worker_threads";
@@ -261,8 +262,9 @@ function stopTime(): void {
     timers.delete(timer);
     return call(timer);
   });
-  // Intervals and promise timers never fire here, because only background work uses them.
+  // Intervals and imported timers never fire here, because only background work uses them.
   wrap(globalThis, "setInterval", (call) => call(() => {}, NEVER_MS));
+  wrap(importedTimers, "setTimeout", (call) => call(() => {}, NEVER_MS));
   wrap(timerPromises, "setTimeout", () => new Promise(() => {}));
 }
 
