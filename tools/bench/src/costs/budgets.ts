@@ -1,6 +1,7 @@
 /**
  * The share of each layer, in CPU µs of the three nodes' threads, in one put by one caller at a follower. A layer is the
- * start of a file's name, without `packages/` and `src/`, or one of the places outside Aspen that `layers.ts` names.
+ * start of a file's name, without `packages/` and `src/`, or one of the places outside Aspen that `layers.ts` names. The
+ * budgets are aims, which add up to twice the floor of `pnpm bench instances` on a machine where that takes 625 µs.
  */
 export const BUDGETS_US: Readonly<Record<string, number>> = {
   "raft/core": 70,
