@@ -28,7 +28,7 @@ export interface IncomingRequest {
   readonly body: Uint8Array;
   /** Aborted when the caller cancels the request or disconnects, or the deadline passes. */
   readonly signal: AbortSignal;
-  /** When the deadline passes, on the monotonic clock of the transport. @internal */
+  /** The time at which this request expires, as `nowMs` of the transport's clock counts it. @internal */
   readonly expiresAtMs?: number;
 }
 

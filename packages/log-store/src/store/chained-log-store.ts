@@ -52,7 +52,7 @@ export class ChainedLogStore implements LogStore {
   /** The pool of buffers for the rows of queued changes. It exists only if the disk copies what it writes. */
   readonly #buffers: SpareBuffers | undefined;
   #durableThrough: LogIndex;
-  /** The end of the latest read. */
+  /** The last index that `read` has most recently returned. Committed entries up to it may leave the memory early. */
   #readThrough: LogIndex = 0;
   /** The changes that are not durable yet, in the order of the calls, including those of the transaction under way. */
   #queue: QueuedChange[] = [];

@@ -69,7 +69,10 @@ export class SpaceGuard {
   #headroom: Headroom | undefined;
   #refreshedBytes = 0;
   #refreshedMs = -Infinity;
-  /** Whether this node has measured its disk for another member since its timer last fired. */
+  /**
+   * Whether another member has asked for this node's free space in the current period. Answering measures the disk, so
+   * a follower can then skip its own periodic measurement.
+   */
   #hasReported = false;
   #isRefreshDue = false;
   #isRunning = false;

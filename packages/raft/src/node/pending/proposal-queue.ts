@@ -26,7 +26,10 @@ const PROMPT_SHARE = 3 / 4;
 const PROMPT_WRITES_MIN = 3;
 /** On a slow disk, a pipelined command waits for its sender's next one for this share of a sync. */
 const NEXT_PART_SHARE = 1 / 8;
-/** About how much CPU time a pipelined command takes, in its sender and in the node together. */
+/**
+ * A client sends many concurrent writes in several parts, each of which is one "pipelined" command. This is an estimate
+ * of the CPU time of one part, in the client and the node together.
+ */
 const PART_MS = 0.9;
 
 /**
@@ -49,7 +52,10 @@ export class ProposalQueue {
   private readonly slowSyncMs: () => number;
   private waiting: WaitingCommand[] = [];
   private waitingBytes = 0;
-  /** If the waiting commands end with pipelined ones: when the first and the latest of those arrived. */
+  /**
+   * The arrival times of the first and the latest part of a client's concurrent writes. It is `undefined` unless the
+   * newest waiting command is such a part, after which more may follow.
+   */
   private parts: { readonly firstMs: number; readonly latestMs: number } | undefined;
   /** How many writes of the log have started since the last pipelined command has arrived. */
   private writesSincePipelined = Number.POSITIVE_INFINITY;
@@ -66,7 +72,10 @@ export class ProposalQueue {
   /** How many callers of the last applied write have not sent a command since, and until when they are prompt. */
   private absentCount = 0;
   private promptUntilMs = 0;
-  /** How many writes in a row have had only prompt callers. */
+  /**
+   * The number of consecutive log writes after which all callers sent their next command soon (see `PROMPT_SHARE`).
+   * A high number shows that waiting for them is worthwhile.
+   */
   private promptWrites = 0;
   private appliedIndex: LogIndex = 0;
   private timerMs = Number.POSITIVE_INFINITY;
