@@ -1,6 +1,6 @@
 // Who may import whom. ARCHITECTURE.md draws the same table; this file is the one that is enforced.
 
-import { clientRules } from "./tools/gates/client-layers.mjs";
+import { clientRules } from "./tools/checks/client-layers.mjs";
 
 /** For every package, the packages of lower layers that its sources may import, by their public entry points. */
 const layers = {
@@ -182,7 +182,7 @@ const NODE_FOLDERS =
   "^packages/([^/]+/src/(fs|libp2p|sqlite)|client/src/system|runtime/src/platform/node|transport/src/(links|system|testing|tls))/";
 /** The build of runtime contains noble, so that it stays without dependencies. */
 const USERS_OF_NOBLE = "^packages/runtime/src/platform/portable/(crypto|ed25519|noise)\\.ts$";
-const TEST_FILES = "(\\.test\\.ts$|^(packages|apps|tools)/[^/]+/test/)";
+const TEST_FILES = "(\\.test\\.ts$|^(packages|apps|tools|tools/[^/]+)/[^/]+/test/)";
 /** These benchmarks measure Yjs next to Aspen. */
 const YJS_BENCHMARKS = "^tools/bench/(src/browser/page|packages/docs-crdt/editing-trace\\.bench)\\.ts$";
 /** The protocol of iroh's relays runs over WebSockets. */
@@ -357,7 +357,7 @@ export default {
     {
       name: "no-test-imports-tools-by-path",
       comment:
-        "a package's tests take helpers from private packages; a test that needs other tools belongs in tools/e2e",
+        "a package's tests take helpers from private packages; a test that needs other tools belongs in tools/suites/e2e",
       severity: "error",
       from: { path: "^(packages|apps)/" },
       to: { path: "^tools/", dependencyTypes: ["local"] },
@@ -471,7 +471,7 @@ export default {
   options: {
     doNotFollow: { path: "node_modules" },
     // What benchmarks compare with is installed on its own.
-    exclude: { path: "^((packages|apps|tools)/[^/]+/dist|tools/bench/packages/[^/]+/rivals)/" },
+    exclude: { path: "^((packages|apps|tools|tools/[^/]+)/[^/]+/dist|tools/bench/packages/[^/]+/rivals)/" },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: "tsconfig.base.json" },
     builtInModules: { add: ["node:sqlite"] },

@@ -1,7 +1,10 @@
 packages:
   - packages/*
   - apps/*
-  - tools/*
+  - tools/bench
+  - tools/docs/*
+  - tools/suites/*
+  - tools/support/*
   - examples/express
   - examples/from-redis
   - examples/notes

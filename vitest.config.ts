@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { defineConfig, type TestProjectInlineConfiguration, type ViteUserConfig } from "vitest/config";
-import { FIXED_SEED_ENVIRONMENT } from "./tools/search/src/search.ts";
-import { filesOfTier, FOLDER_VARIABLE, type Tier } from "./tools/test-runner/tiers.ts";
-import { LARGE_AMOUNTS_VARIABLE } from "./tools/workspace/amount.ts";
+import { FIXED_SEED_ENVIRONMENT } from "./tools/support/seeds/src/search.ts";
+import { filesOfTier, FOLDER_VARIABLE, type Tier } from "./tools/support/test-runner/tiers.ts";
+import { LARGE_AMOUNTS_VARIABLE } from "./tools/support/helpers/amount.ts";
 
 // Tests run on the TypeScript sources: the source condition of every workspace package wins over its build.
 // Node.js gets these too, so with "import" among them, `require` in a dependency would load ES modules.
@@ -11,21 +11,21 @@ const conditions = ["@aspenjs/source", "node", "default"];
 
 /** For suites that start the programs of `apps`. */
 const globalSetup = ["bundle-programs.ts", "run-directory.ts"].map((name) =>
-  join(import.meta.dirname, "tools/test-runner", name),
+  join(import.meta.dirname, "tools/support/test-runner", name),
 );
 
 /** Unit tests of whole nodes and programs need a process of their own. */
-const WHOLE_PROGRAMS = /^(packages\/(cluster|simulation)|(apps|tools)\/[^/]+)\/test\//;
+const WHOLE_PROGRAMS = /^(packages\/(cluster|simulation)|apps\/[^/]+|tools\/.+)\/test\//;
 /** Tests that replace modules or globals need a process of their own too, and Vitest's loader for all modules. */
 const REPLACES_MODULES = /\bvi\.(mock|doMock|resetModules|stubGlobal)\(/;
 /** After such a test, the others in its process could no longer use the compile cache. */
 const SETS_ENGINE_FLAGS = /\bsetFlagsFromString\(/;
 /** Unit and system tests that take the seed of the run. They get a fixed one, and the search tier repeats them with a new one. */
-const TAKES_SEED = /from "(fast-check|@aspenjs\/search)"/;
+const TAKES_SEED = /from "(fast-check|@aspenjs\/seeds)"/;
 /** Unit and system tests that the long tier repeats with large amounts. */
-const TAKES_AMOUNT = /from "@aspenjs\/workspace\/amount"/;
+const TAKES_AMOUNT = /from "@aspenjs\/helpers\/amount"/;
 /** These long tests compute on both cores, so they run apart from the tests of processes. */
-const USES_BOTH_CORES = /^tools\/(sim|fuzz)\//;
+const USES_BOTH_CORES = /^tools\/suites\/(sim|fuzz)\//;
 /**
  * These long tests run one file at a time. Each keeps many instances busy, which must hand over their votes and renew
  * their leases within the real deadlines of the product.
@@ -102,7 +102,7 @@ export const configOf = (root: string): ViteUserConfig =>
       // Threads and processes that tests start may run the sources. Each would strip the types from them again, in WebAssembly,
       // which takes longer than most tests; and V8 sometimes crashes where many such threads come and go.
       env: { NODE_COMPILE_CACHE: join(import.meta.dirname, "node_modules/.cache/compiled-sources") },
-      setupFiles: [join(import.meta.dirname, "tools/search/src/seed-fast-check.ts")],
+      setupFiles: [join(import.meta.dirname, "tools/support/seeds/src/seed-fast-check.ts")],
       // Native bindings need processes of their own. CI and most laptops that build this have two cores.
       pool: "forks",
       maxWorkers: 2,

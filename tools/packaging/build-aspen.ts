@@ -10,9 +10,9 @@
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
-import { buildPackages } from "../bundling/build-packages.ts";
-import { BUNDLE_OPTIONS } from "../bundling/bundle-options.ts";
-import { readWorkspace } from "../workspace/workspace.ts";
+import { buildPackages } from "./bundling/build-packages.ts";
+import { BUNDLE_OPTIONS } from "./bundling/bundle-options.ts";
+import { readWorkspace } from "../support/helpers/workspace.ts";
 import { copyPackages } from "./copy-packages.ts";
 import { buildChunks, offerEntryPoints } from "./entry-points.ts";
 

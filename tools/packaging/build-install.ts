@@ -1,7 +1,7 @@
 /** Builds `aspen` in the clone that npm makes of a git URL, which has only the root's `dependencies` and `devDependencies`. */
 import { mkdirSync, symlinkSync, unlinkSync } from "node:fs";
 import { join } from "node:path";
-import { readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
+import { readWorkspace, ROOT_DIRECTORY } from "../support/helpers/workspace.ts";
 import { buildAspen } from "./build-aspen.ts";
 
 const MODULES = join(ROOT_DIRECTORY, "node_modules");

@@ -6,8 +6,8 @@
  */
 import { rmSync } from "node:fs";
 import { basename, join } from "node:path";
-import { publishedManifest, publishedRootManifest } from "../bundling/published-manifest.ts";
-import { readManifest, readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
+import { publishedManifest, publishedRootManifest } from "./bundling/published-manifest.ts";
+import { readManifest, readWorkspace, ROOT_DIRECTORY } from "../support/helpers/workspace.ts";
 import { buildAspen } from "./build-aspen.ts";
 import { copyPackage } from "./copy-packages.ts";
 

@@ -5,9 +5,9 @@
 import { copyFileSync, mkdirSync, realpathSync, symlinkSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { buildCode } from "../bundling/build-packages.ts";
-import { INSTALLED_PACKAGES } from "../bundling/bundle-options.ts";
-import { readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
+import { buildCode } from "./bundling/build-packages.ts";
+import { INSTALLED_PACKAGES } from "./bundling/bundle-options.ts";
+import { readWorkspace, ROOT_DIRECTORY } from "../support/helpers/workspace.ts";
 import { buildChunks, LIBRARIES, offerEntryPoints } from "./entry-points.ts";
 
 /** Replaces `node_modules/aspen` in the project. */

@@ -1,7 +1,7 @@
 /**
  * Checks Aspen as users get it, outside the workspace.
  *
- * The installation from git: runs the examples of all commands (`tools/walk`) and of all pages (`tools/manual`),
+ * The installation from git: runs the examples of all commands (`tools/suites/help-examples`) and of all pages (`tools/docs/manual`),
  * makes the light client, and uses both clients on Node.js, Bun and Deno. It builds `examples/notes` with Vite and
  * esbuild, and opens it in Chromium.
  *
@@ -15,12 +15,12 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { checkManual } from "../manual/check-manual.ts";
-import { useInstallation } from "../manual/installation.ts";
-import { oldestNodeDirectory } from "../walk/src/oldest-node.ts";
-import { listCommands, walkCommands } from "../walk/src/walk.ts";
-import { amount } from "../workspace/amount.ts";
-import { requireCommand } from "../workspace/run-command.ts";
+import { checkManual } from "../docs/manual/check-manual.ts";
+import { useInstallation } from "../docs/manual/installation.ts";
+import { oldestNodeDirectory } from "../suites/help-examples/src/oldest-node.ts";
+import { listCommands, walkCommands } from "../suites/help-examples/src/walk.ts";
+import { amount } from "../support/helpers/amount.ts";
+import { requireCommand } from "../support/helpers/run-command.ts";
 import { allOf, failedChecks, record } from "./checks.ts";
 import { checkEmbeddedDashboard } from "./embedded-dashboard.ts";
 import { installFromGit } from "./git-installation.ts";

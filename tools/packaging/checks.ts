@@ -1,5 +1,5 @@
 /** How `check-packages.ts` runs its checks and reports them. */
-import { runCommand, type CommandOptions } from "../workspace/run-command.ts";
+import { runCommand, type CommandOptions } from "../support/helpers/run-command.ts";
 
 export const NPM_FLAGS = ["--no-audit", "--no-fund", "--prefer-offline", "--loglevel=error"];
 /** This limit is generous, because it should catch only a program that hangs. */

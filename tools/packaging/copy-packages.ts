@@ -1,7 +1,7 @@
 import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { publishedManifest } from "../bundling/published-manifest.ts";
-import { readManifest, readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
+import { publishedManifest } from "./bundling/published-manifest.ts";
+import { readManifest, readWorkspace, ROOT_DIRECTORY } from "../support/helpers/workspace.ts";
 
 /**
  * Copies the built packages to `modules/@aspenjs`, ready for `npm pack`. Their dependencies on each other become peer

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
-import { Shell } from "../walk/src/shell.ts";
+import { Shell } from "../suites/help-examples/src/shell.ts";
 import { record } from "./checks.ts";
 
 const PROGRAM = `import { open } from "aspen";

@@ -1,10 +1,10 @@
 /** The folders `dist/chunks` and `dist/exports` of the package `aspen`, which `build-aspen.ts` explains. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { bundleLibrary } from "../bundling/library-bundle.ts";
-import { LIGHT_CLIENT_FOLDER } from "../bundling/light-client.ts";
-import { reexportOf } from "../bundling/reexport.ts";
-import { entryPoints, entrySources, readWorkspace } from "../workspace/workspace.ts";
+import { bundleLibrary } from "./bundling/library-bundle.ts";
+import { LIGHT_CLIENT_FOLDER } from "./bundling/light-client.ts";
+import { reexportOf } from "./bundling/reexport.ts";
+import { entryPoints, entrySources, readWorkspace } from "../support/helpers/workspace.ts";
 
 /** The entry points whose types occur in the signatures of other packages. */
 const SHARED_TYPES = ["api", "api/views", "protocol"];

@@ -1,10 +1,10 @@
 /** The installation that README.md describes. It takes a minute of CPU time, so all checks share one. */
 import { cpSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { oldestNodeDirectory } from "../walk/src/oldest-node.ts";
-import type { NpmVersion } from "../walk/src/pinned-npm.ts";
-import { requireCommand } from "../workspace/run-command.ts";
-import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
+import { oldestNodeDirectory } from "../suites/help-examples/src/oldest-node.ts";
+import type { NpmVersion } from "../suites/help-examples/src/pinned-npm.ts";
+import { requireCommand } from "../support/helpers/run-command.ts";
+import { ROOT_DIRECTORY } from "../support/helpers/workspace.ts";
 import { check } from "./checks.ts";
 import { readmeSteps, userEnvironment } from "./user-shell.ts";
 

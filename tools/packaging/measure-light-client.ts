@@ -6,9 +6,9 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
 import { join } from "node:path";
-import { LIGHT_CLIENT_FOLDER } from "../bundling/light-client.ts";
-import { requireCommand } from "../workspace/run-command.ts";
-import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
+import { LIGHT_CLIENT_FOLDER } from "./bundling/light-client.ts";
+import { requireCommand } from "../support/helpers/run-command.ts";
+import { ROOT_DIRECTORY } from "../support/helpers/workspace.ts";
 import { NPM_FLAGS } from "./checks.ts";
 import { footprintOf } from "./footprint.ts";
 

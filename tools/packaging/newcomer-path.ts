@@ -8,10 +8,10 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { freePorts } from "../workspace/free-ports.ts";
-import { fencedBlocks } from "../workspace/readme-example.ts";
-import { requireCommand } from "../workspace/run-command.ts";
-import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
+import { freePorts } from "../support/helpers/free-ports.ts";
+import { fencedBlocks } from "../support/helpers/readme-example.ts";
+import { requireCommand } from "../support/helpers/run-command.ts";
+import { ROOT_DIRECTORY } from "../support/helpers/workspace.ts";
 
 export interface NewcomerProject {
   /** The folder of a project that has Aspen in its `node_modules`. */

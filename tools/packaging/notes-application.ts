@@ -2,10 +2,10 @@
  * Checks `examples/notes` with the installed package: its types, an esbuild bundle, and both Vite servers in Chromium.
  */
 import { join } from "node:path";
-import { findChromium, NO_CHROMIUM } from "../browser/src/chromium.ts";
-import { Profile } from "../browser/src/profile.ts";
-import type { Installation } from "../manual/installation.ts";
-import { copyNotes, freePortFlags, startNotes, type NotesCopy } from "../manual/notes-example.ts";
+import { findChromium, NO_CHROMIUM } from "../suites/browser/src/chromium.ts";
+import { Profile } from "../suites/browser/src/profile.ts";
+import type { Installation } from "../docs/manual/installation.ts";
+import { copyNotes, freePortFlags, startNotes, type NotesCopy } from "../docs/manual/notes-example.ts";
 import { check, record } from "./checks.ts";
 import { bundleForPage, kilobytes } from "./page-bundles.ts";
 

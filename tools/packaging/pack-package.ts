@@ -1,8 +1,8 @@
 /** `pnpm pack-package NAME... [--out FOLDER]`: `aspen-pack` in a clone. */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { buildPackages } from "../bundling/build-packages.ts";
-import { readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
+import { buildPackages } from "./bundling/build-packages.ts";
+import { readWorkspace, ROOT_DIRECTORY } from "../support/helpers/workspace.ts";
 import { copyPackages } from "./copy-packages.ts";
 import { runPack } from "./pack.ts";
 

@@ -18,7 +18,7 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { parseArgs } from "node:util";
-import { readManifest, type Manifest } from "../workspace/workspace.ts";
+import { readManifest, type Manifest } from "../support/helpers/workspace.ts";
 
 const SCOPE = "@aspenjs/";
 const INSTALLERS = { "pnpm-lock.yaml": "pnpm add", "yarn.lock": "yarn add", "package-lock.json": "npm install" };

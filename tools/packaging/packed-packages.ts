@@ -3,9 +3,9 @@ import { globSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "n
 import { basename, dirname, join } from "node:path";
 import { publint } from "publint";
 import { formatMessage } from "publint/utils";
-import { requireCommand } from "../workspace/run-command.ts";
-import { startTrialCluster } from "../workspace/trial-cluster.ts";
-import { entryPoints, listFiles, readManifest, readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
+import { requireCommand } from "../support/helpers/run-command.ts";
+import { startTrialCluster } from "../support/helpers/trial-cluster.ts";
+import { entryPoints, listFiles, readManifest, readWorkspace, ROOT_DIRECTORY } from "../support/helpers/workspace.ts";
 import { check, NPM_FLAGS, PROGRAM_TIMEOUT_MS, record } from "./checks.ts";
 import { footprintOf, footprintProblems } from "./footprint.ts";
 import { checkClientSize } from "./page-bundles.ts";
@@ -96,7 +96,7 @@ async function checkEntryPoints(project: string, environment: "node" | "standard
 
 /** Runs the unchanged README examples of earlier releases against the current packages. */
 async function runReleasedExamples(project: string): Promise<void> {
-  const releases = join(ROOT_DIRECTORY, "tools/compatibility/releases");
+  const releases = join(ROOT_DIRECTORY, "tools/suites/compatibility/releases");
   const files = globSync("*/examples/*.txt", { cwd: releases }).sort();
   if (files.length === 0) throw new Error(`${releases} has no examples`);
   const cluster = await startTrialCluster([join(project, "node_modules/.bin/aspen")], join(project, "cluster"), 1);

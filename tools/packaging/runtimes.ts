@@ -1,11 +1,11 @@
 /** Runs the programs of a user on Node.js, Bun and Deno, with the installed packages. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { oldestNodeDirectory } from "../walk/src/oldest-node.ts";
-import { otherRuntimes } from "../walk/src/other-runtimes.ts";
-import { Job } from "../walk/src/shell.ts";
-import { startTrialCluster } from "../workspace/trial-cluster.ts";
-import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
+import { oldestNodeDirectory } from "../suites/help-examples/src/oldest-node.ts";
+import { otherRuntimes } from "../suites/help-examples/src/other-runtimes.ts";
+import { Job } from "../suites/help-examples/src/shell.ts";
+import { startTrialCluster } from "../support/helpers/trial-cluster.ts";
+import { ROOT_DIRECTORY } from "../support/helpers/workspace.ts";
 import { record } from "./checks.ts";
 
 interface Tour {

@@ -1,9 +1,9 @@
 /** Runs the commands of the manual as they are printed, on a machine that has neither Python nor a compiler. */
 import { existsSync, mkdtempSync, readFileSync, symlinkSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { pinnedNpm, type NpmVersion } from "../walk/src/pinned-npm.ts";
-import { fencedBlocks } from "../workspace/readme-example.ts";
-import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
+import { pinnedNpm, type NpmVersion } from "../suites/help-examples/src/pinned-npm.ts";
+import { fencedBlocks } from "../support/helpers/readme-example.ts";
+import { ROOT_DIRECTORY } from "../support/helpers/workspace.ts";
 
 export interface UserMachine {
   readonly npm: NpmVersion;

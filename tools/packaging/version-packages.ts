@@ -8,8 +8,8 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { requireCommand } from "../workspace/run-command.ts";
-import { readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
+import { requireCommand } from "../support/helpers/run-command.ts";
+import { readWorkspace, ROOT_DIRECTORY } from "../support/helpers/workspace.ts";
 import { withRelease, type Changeset } from "./changelog.ts";
 
 const changesets = await readChangesets();

@@ -1,7 +1,7 @@
 /** The remedy that `aspen doctor` prints for a damaged log, with real nodes. */
 import { rename, truncate } from "node:fs/promises";
 import { join } from "node:path";
-import { searchSeeds } from "@aspenjs/search";
+import { searchSeeds } from "@aspenjs/seeds";
 import { expect, test } from "vitest";
 import { UpDirectory } from "./up-directory.ts";
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Command, type Argument, type Option } from "commander";
 import { expect, onTestFinished, test } from "vitest";
-import { linesRepeating, SAMPLE_SECRETS } from "@aspenjs/workspace/sample-secrets";
+import { linesRepeating, SAMPLE_SECRETS } from "@aspenjs/helpers/sample-secrets";
 import { addGlobalOptions } from "../src/invocation/global-options.ts";
 import { COMMANDS } from "../src/program.ts";
 import { MemoryHost, textBytes } from "./memory-host.ts";

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { linesRepeating, SAMPLE_SECRETS } from "@aspenjs/workspace/sample-secrets";
+import { linesRepeating, SAMPLE_SECRETS } from "@aspenjs/helpers/sample-secrets";
 import { NodeProgram } from "./node-program.ts";
 
 const { hex, clientTicket } = SAMPLE_SECRETS;

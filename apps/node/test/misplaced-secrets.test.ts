@@ -1,7 +1,7 @@
 /** Gives a ticket or a secret to every setting and command, and looks for it in errors and in `--print-config`. */
 import type { Command } from "commander";
 import { describe, expect, test } from "vitest";
-import { linesRepeating, SAMPLE_SECRETS } from "@aspenjs/workspace/sample-secrets";
+import { linesRepeating, SAMPLE_SECRETS } from "@aspenjs/helpers/sample-secrets";
 import { defineProgram, readCommandLine } from "../src/command-line.ts";
 import { parseConfigFile } from "../src/configuration/config-file.ts";
 import { mergeSettings } from "../src/configuration/configuration.ts";

@@ -8,7 +8,7 @@ import type { AspenNode } from "@aspenjs/cluster";
 import { openDefaultNode, readSecretFile } from "@aspenjs/cluster/default";
 import { clusterIdOf, ClusterSecret } from "@aspenjs/protocol";
 import { BackupWriter, encodeBackupHead } from "@aspenjs/protocol/internal";
-import { amount } from "@aspenjs/workspace/amount";
+import { amount } from "@aspenjs/helpers/amount";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { createProgramFolder, expectSuccess, NodeProgram } from "./node-program.ts";
 

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freePort } from "@aspenjs/workspace/free-ports";
+import { freePort } from "@aspenjs/helpers/free-ports";
 
 const MAIN = join(import.meta.dirname, "../src/main.ts");
 

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { linesRepeating, SAMPLE_SECRETS } from "@aspenjs/workspace/sample-secrets";
+import { linesRepeating, SAMPLE_SECRETS } from "@aspenjs/helpers/sample-secrets";
 
 const MAIN = join(import.meta.dirname, "../src/main.ts");
 /** The program looks for its ticket only in a terminal. */

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { open } from "@aspenjs/embedded";
-import { freePort } from "@aspenjs/workspace/free-ports";
+import { freePort } from "@aspenjs/helpers/free-ports";
 import { beforeEach, expect, onTestFinished, test } from "vitest";
 
 const PROGRAM = join(import.meta.dirname, "programs", "nestjs.ts");

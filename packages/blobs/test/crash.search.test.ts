@@ -1,4 +1,4 @@
-import { searchSeeds } from "@aspenjs/search";
+import { searchSeeds } from "@aspenjs/seeds";
 import { expect, test } from "vitest";
 import { killWriters } from "./programs/kill-writers.ts";
 

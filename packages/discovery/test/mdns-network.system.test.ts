@@ -1,4 +1,4 @@
-/** Real multicast on the loopback interface, on a port of its own. `tools/e2e` uses real networks. */
+/** Real multicast on the loopback interface, on a port of its own. `tools/suites/e2e` uses real networks. */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { syncBuiltinESMExports } from "node:module";

@@ -1,4 +1,4 @@
-import { amount } from "@aspenjs/workspace/amount";
+import { amount } from "@aspenjs/helpers/amount";
 import { test } from "vitest";
 import { convergeAfterHistory } from "./convergence.ts";
 

@@ -1,4 +1,4 @@
-/** The log store and the discovery of `open`. `tools/e2e` has the tests on several machines. */
+/** The log store and the discovery of `open`. `tools/suites/e2e` has the tests on several machines. */
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readdirSync } from "node:fs";

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
-import { searchSeed, searchSeeds } from "@aspenjs/search";
+import { searchSeed, searchSeeds } from "@aspenjs/seeds";
 import { expect, onTestFinished, test } from "vitest";
 import { connect, connectLazily, openLazily } from "../src/index.ts";
 import { freePorts, openForTest, scratchDirectory, SECRET } from "./places.ts";

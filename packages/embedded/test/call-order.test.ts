@@ -1,4 +1,4 @@
-import { searchSeeds } from "@aspenjs/search";
+import { searchSeeds } from "@aspenjs/seeds";
 import { expect, test } from "vitest";
 import { openMemory, type AspenClient } from "../src/index.ts";
 import { checkRandomCalls } from "./random-calls.ts";

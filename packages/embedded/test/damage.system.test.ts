@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { examineDataDirectory, prepareRecovery } from "@aspenjs/data-directory/fs";
 import { withChecksum } from "@aspenjs/runtime/internal/fs";
-import { amount } from "@aspenjs/workspace/amount";
+import { amount } from "@aspenjs/helpers/amount";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import type { AspenClient } from "../src/index.ts";
 import {

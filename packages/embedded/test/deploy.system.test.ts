@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { amount } from "@aspenjs/workspace/amount";
+import { amount } from "@aspenjs/helpers/amount";
 import { expect, onTestFailed, onTestFinished, test } from "vitest";
 import { freePorts, scratchDirectory, SECRET } from "./places.ts";
 

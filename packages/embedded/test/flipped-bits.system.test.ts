@@ -2,7 +2,7 @@
 import { cpSync, readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
-import { amount } from "@aspenjs/workspace/amount";
+import { amount } from "@aspenjs/helpers/amount";
 import { expect, test } from "vitest";
 import { edit, flip, followAdvice, STATE, writeSample } from "./damaged-node.ts";
 import { scratchDirectory } from "./places.ts";

@@ -1,4 +1,4 @@
-import { searchSeeds } from "@aspenjs/search";
+import { searchSeeds } from "@aspenjs/seeds";
 import { expect, test } from "vitest";
 import { ROUND_TRIP_MS, startVirtualClient } from "./virtual-client.ts";
 

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
-import { amount } from "@aspenjs/workspace/amount";
+import { amount } from "@aspenjs/helpers/amount";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { openForTest, scratchDirectory } from "./places.ts";
 

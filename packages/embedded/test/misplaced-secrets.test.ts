@@ -4,7 +4,7 @@ import { readSecretFile } from "@aspenjs/cluster/default";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
 import { openDocument } from "@aspenjs/docs-crdt/sqlite";
 import { expect, test } from "vitest";
-import { linesRepeating, SAMPLE_SECRETS } from "@aspenjs/workspace/sample-secrets";
+import { linesRepeating, SAMPLE_SECRETS } from "@aspenjs/helpers/sample-secrets";
 import { connect, open, openMemory, replicate, syncDocument } from "../src/index.ts";
 
 type Calls = Record<string, (text: string) => Promise<unknown>>;

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import { open, type OpenOptions } from "../src/index.ts";
 
-export { freePorts } from "@aspenjs/workspace/free-ports";
+export { freePorts } from "@aspenjs/helpers/free-ports";
 
 export const SECRET = "a passphrase that is long enough for a test";
 

@@ -1,5 +1,5 @@
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
-import { searchSeeds } from "@aspenjs/search";
+import { searchSeeds } from "@aspenjs/seeds";
 import { expect, test } from "vitest";
 import { checkLinearizability } from "../src/check-linearizability.ts";
 import { createMapModel } from "../src/models/map/map-model.ts";

@@ -1,4 +1,4 @@
-import { searchSeeds } from "@aspenjs/search";
+import { searchSeeds } from "@aspenjs/seeds";
 import { test } from "vitest";
 import { compareBackends } from "./backend-comparison.ts";
 

@@ -3,7 +3,7 @@
  * able to write them again (PE1). `pnpm fuzz` searches the same decoders more deeply.
  */
 import { DecodeError } from "@aspenjs/codec";
-import { searchSeeds } from "@aspenjs/search";
+import { searchSeeds } from "@aspenjs/seeds";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeCommandResult, encodeCommandResult } from "../src/command-results/command-result.ts";

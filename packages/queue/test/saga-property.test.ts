@@ -1,5 +1,5 @@
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
-import { amount } from "@aspenjs/workspace/amount";
+import { amount } from "@aspenjs/helpers/amount";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { generateSaga } from "./generated-sagas.ts";

@@ -1,6 +1,6 @@
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { World } from "@aspenjs/test-world";
-import { amount } from "@aspenjs/workspace/amount";
+import { amount } from "@aspenjs/helpers/amount";
 import { expect, test } from "vitest";
 import { generate, interpret, runOnPlainTimers, Services } from "./generated-handlers.ts";
 import { TTL_MS, workWithStops } from "./stopped-workers.ts";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { replicate } from "../src/index.ts";
-import { freePorts } from "@aspenjs/workspace/free-ports";
+import { freePorts } from "@aspenjs/helpers/free-ports";
 import { COUNTER } from "./memory-group.ts";
 
 const root = await mkdtemp(join(tmpdir(), "aspen-replicate-"));

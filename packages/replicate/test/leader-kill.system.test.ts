@@ -3,9 +3,9 @@ import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { amount } from "@aspenjs/workspace/amount";
+import { amount } from "@aspenjs/helpers/amount";
 import { expect, onTestFinished, test } from "vitest";
-import { freePorts } from "@aspenjs/workspace/free-ports";
+import { freePorts } from "@aspenjs/helpers/free-ports";
 
 const COUNT = amount({ small: 1_000, large: 3_000 });
 

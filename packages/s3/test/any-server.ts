@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { backupDestinationCases } from "@aspenjs/api/testing";
-import { FULL, s3Error, SLOW_DOWN } from "@aspenjs/workspace/s3-proxy";
+import { FULL, s3Error, SLOW_DOWN } from "@aspenjs/helpers/s3-proxy";
 import { content, expectFailure, sceneAt, signal, TWO_PARTS, type Server } from "./scene.ts";
 
 /** The tests that run against the fake and against a real server. */

@@ -1,8 +1,8 @@
 import { hash } from "node:crypto";
 import { inspect } from "node:util";
 import { afterAll, expect, test, vi } from "vitest";
-import { startFakeS3 } from "@aspenjs/workspace/fake-s3";
-import { s3Error } from "@aspenjs/workspace/s3-proxy";
+import { startFakeS3 } from "@aspenjs/helpers/fake-s3";
+import { s3Error } from "@aspenjs/helpers/s3-proxy";
 import { testContract, testFaults } from "./any-server.ts";
 import { content, expectFailure, sceneAt, signal, TWO_PARTS } from "./scene.ts";
 

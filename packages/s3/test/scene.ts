@@ -2,7 +2,7 @@ import { randomBytes, randomUUID } from "node:crypto";
 import { buffer } from "node:stream/consumers";
 import { S3 } from "@aws-sdk/client-s3";
 import { expect, onTestFinished, vi } from "vitest";
-import { startS3Proxy, type S3Fault, type S3Request } from "@aspenjs/workspace/s3-proxy";
+import { startS3Proxy, type S3Fault, type S3Request } from "@aspenjs/helpers/s3-proxy";
 import { openS3Destination, type S3DestinationOptions } from "../src/index.ts";
 import { PART_BYTES } from "../src/limits.ts";
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { startSeaweedFs, type SeaweedFs } from "@aspenjs/workspace/seaweedfs";
+import { startSeaweedFs, type SeaweedFs } from "@aspenjs/helpers/seaweedfs";
 import { testContract, testFaults } from "./any-server.ts";
 import { content, expectFailure, sceneAt, signal, TWO_PARTS } from "./scene.ts";
 

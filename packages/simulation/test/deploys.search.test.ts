@@ -1,4 +1,4 @@
-import { searchSeeds } from "@aspenjs/search";
+import { searchSeeds } from "@aspenjs/seeds";
 import { expect, test } from "vitest";
 import { simulateRestores } from "../src/deploys/restores/simulate-restores.ts";
 import { simulateDeploys, simulateDiscovery } from "../src/deploys/simulate-deploys.ts";

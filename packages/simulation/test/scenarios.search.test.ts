@@ -1,4 +1,4 @@
-import { searchSeeds } from "@aspenjs/search";
+import { searchSeeds } from "@aspenjs/seeds";
 import { test } from "vitest";
 import { runScenario } from "../src/scenario/run-scenario.ts";
 import { scenarios } from "./scenarios.ts";

@@ -1,5 +1,5 @@
 import { program } from "commander";
-import { setup as bundlePrograms } from "../../test-runner/bundle-programs.ts";
+import { setup as bundlePrograms } from "../../support/test-runner/bundle-programs.ts";
 import { backupsCommand } from "./backups/command.ts";
 import { browserCommand } from "./browser/command.ts";
 import { exitOnSignals } from "./clean-up.ts";

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Command, InvalidArgumentError, program } from "commander";
-import { hasRelease, LAST_RELEASE, RELEASE_0_5_0, type EarlierRelease } from "../../e2e/src/earlier-release.ts";
+import { hasRelease, LAST_RELEASE, RELEASE_0_5_0, type EarlierRelease } from "../../suites/e2e/src/earlier-release.ts";
 import { buildProject } from "../../packaging/built-project.ts";
 import { installCommit } from "../../packaging/git-installation.ts";
 import { TemporaryDirectory } from "./clean-up.ts";

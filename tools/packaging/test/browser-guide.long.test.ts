@@ -6,9 +6,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { expect, onTestFinished, test } from "vitest";
-import { findChromium, Profile } from "../../browser/src/harness.ts";
-import { freePorts } from "../../workspace/free-ports.ts";
-import { ROOT_DIRECTORY } from "../../workspace/workspace.ts";
+import { findChromium, Profile } from "../../suites/browser/src/harness.ts";
+import { freePorts } from "../../support/helpers/free-ports.ts";
+import { ROOT_DIRECTORY } from "../../support/helpers/workspace.ts";
 import { installFromGit } from "../git-installation.ts";
 
 const SOON = { timeout: 90_000, interval: 200 };

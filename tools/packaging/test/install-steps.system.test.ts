@@ -3,9 +3,9 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } fr
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { NPM_VERSIONS } from "../../walk/src/pinned-npm.ts";
-import { runCommand, type CommandOutcome } from "../../workspace/run-command.ts";
-import { readManifest, ROOT_DIRECTORY } from "../../workspace/workspace.ts";
+import { NPM_VERSIONS } from "../../suites/help-examples/src/pinned-npm.ts";
+import { runCommand, type CommandOutcome } from "../../support/helpers/run-command.ts";
+import { readManifest, ROOT_DIRECTORY } from "../../support/helpers/workspace.ts";
 import { commitFolder } from "../git-installation.ts";
 import { blockOf, readmeSteps, userEnvironment, withRepository } from "../user-shell.ts";
 

@@ -6,10 +6,10 @@ import { copyFileSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, w
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { otherRuntimes } from "../../walk/src/other-runtimes.ts";
-import { NPM_VERSIONS } from "../../walk/src/pinned-npm.ts";
-import { requireCommand } from "../../workspace/run-command.ts";
-import { readManifest, ROOT_DIRECTORY } from "../../workspace/workspace.ts";
+import { otherRuntimes } from "../../suites/help-examples/src/other-runtimes.ts";
+import { NPM_VERSIONS } from "../../suites/help-examples/src/pinned-npm.ts";
+import { requireCommand } from "../../support/helpers/run-command.ts";
+import { readManifest, ROOT_DIRECTORY } from "../../support/helpers/workspace.ts";
 import { NPM_FLAGS } from "../checks.ts";
 import { commitCurrentFiles, commitFolder, installFromGit } from "../git-installation.ts";
 import { blockOf, readmeSteps, userEnvironment, withRepository, type UserMachine } from "../user-shell.ts";

@@ -3,8 +3,8 @@ import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { freePort } from "../../workspace/free-ports.ts";
-import { requireCommand, runCommand, type CommandOutcome } from "../../workspace/run-command.ts";
+import { freePort } from "../../support/helpers/free-ports.ts";
+import { requireCommand, runCommand, type CommandOutcome } from "../../support/helpers/run-command.ts";
 import { NPM_FLAGS } from "../checks.ts";
 
 const NAMESPACES = ["--map-root-user", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"];

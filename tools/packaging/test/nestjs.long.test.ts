@@ -5,8 +5,8 @@ import { existsSync, globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { freePort } from "../../workspace/free-ports.ts";
-import { requireCommand } from "../../workspace/run-command.ts";
+import { freePort } from "../../support/helpers/free-ports.ts";
+import { requireCommand } from "../../support/helpers/run-command.ts";
 import { NPM_FLAGS } from "../checks.ts";
 import { installFromGit } from "../git-installation.ts";
 import { blockOf } from "../user-shell.ts";

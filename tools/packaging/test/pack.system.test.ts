@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { runCommand } from "../../workspace/run-command.ts";
+import { runCommand } from "../../support/helpers/run-command.ts";
 
 const PEERS = { a: {}, b: { "@aspenjs/a": "1.0.0", driver: "2.0.0", host: "^3.0.0" }, c: { "@aspenjs/b": "1.0.0" } };
 const [a, b, c] = Object.keys(PEERS).map((name) => `./aspen-packages/aspenjs-${name}-1.0.0.tgz`);

@@ -3,11 +3,11 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeF
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { runCommand } from "../../workspace/run-command.ts";
-import { ROOT_DIRECTORY } from "../../workspace/workspace.ts";
+import { runCommand } from "../../support/helpers/run-command.ts";
+import { ROOT_DIRECTORY } from "../../support/helpers/workspace.ts";
 
 const PREPARE = "tools/packaging/prepare-install.mjs";
-const SOURCES = [PREPARE, "tools/packaging/build-install.ts", "tools/workspace/workspace.ts"];
+const SOURCES = [PREPARE, "tools/packaging/build-install.ts", "tools/support/helpers/workspace.ts"];
 
 /** No pinned release of Node.js has this fault of 24.0 to 24.13.0, so the test imitates it. */
 const FAULTY_REMOVAL = `

@@ -3,12 +3,12 @@ import { globSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, wr
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { onFreePorts } from "../../manual/free-ports.ts";
-import { NPM_VERSIONS } from "../../walk/src/pinned-npm.ts";
-import { readmeExample, readmeInstallation } from "../../workspace/readme-example.ts";
-import { requireCommand, runCommand, type CommandOutcome } from "../../workspace/run-command.ts";
-import { startTrialCluster, type TrialCluster } from "../../workspace/trial-cluster.ts";
-import { readManifest, readWorkspace, ROOT_DIRECTORY, SOURCE_CONDITION } from "../../workspace/workspace.ts";
+import { onFreePorts } from "../../docs/manual/free-ports.ts";
+import { NPM_VERSIONS } from "../../suites/help-examples/src/pinned-npm.ts";
+import { readmeExample, readmeInstallation } from "../../support/helpers/readme-example.ts";
+import { requireCommand, runCommand, type CommandOutcome } from "../../support/helpers/run-command.ts";
+import { startTrialCluster, type TrialCluster } from "../../support/helpers/trial-cluster.ts";
+import { readManifest, readWorkspace, ROOT_DIRECTORY, SOURCE_CONDITION } from "../../support/helpers/workspace.ts";
 import { NPM_FLAGS, PROGRAM_TIMEOUT_MS } from "../checks.ts";
 import { footprintOf } from "../footprint.ts";
 import { blockOf, userEnvironment } from "../user-shell.ts";

@@ -2,8 +2,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFailed, onTestFinished, test } from "vitest";
-import { requireCommand } from "../../workspace/run-command.ts";
-import { ROOT_DIRECTORY } from "../../workspace/workspace.ts";
+import { requireCommand } from "../../support/helpers/run-command.ts";
+import { ROOT_DIRECTORY } from "../../support/helpers/workspace.ts";
 import { NPM_FLAGS } from "../checks.ts";
 import { installFromGit } from "../git-installation.ts";
 import { hasRouters, PUBLIC, Routers, type Program } from "./routers.ts";

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { startFakeS3 } from "../../workspace/fake-s3.ts";
-import { requireCommand } from "../../workspace/run-command.ts";
-import { readManifest, ROOT_DIRECTORY } from "../../workspace/workspace.ts";
+import { startFakeS3 } from "../../support/helpers/fake-s3.ts";
+import { requireCommand } from "../../support/helpers/run-command.ts";
+import { readManifest, ROOT_DIRECTORY } from "../../support/helpers/workspace.ts";
 import { NPM_FLAGS } from "../checks.ts";
 import { installFromGit } from "../git-installation.ts";
 

@@ -1,5 +1,5 @@
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
-import { searchSeeds } from "@aspenjs/search";
+import { searchSeeds } from "@aspenjs/seeds";
 import { expect, test } from "vitest";
 import { isKeyInRange } from "../entries/key-range.ts";
 import { CallOrder } from "./call-order.ts";

@@ -85,7 +85,7 @@ export async function openWithSettings(
 
 /**
  * Caches the thread's compiled code for later starts, after a delay or when the node begins to stop. This does nothing
- * when running from source, because only a built package has the loader for it (`tools/bundling/script-loader.ts`).
+ * when running from source, because only a built package has the loader for it (`tools/packaging/bundling/script-loader.ts`).
  */
 export function keepCompiledCode(stopping: Promise<unknown>): void {
   const { aspenKeepCompiledCode } = globalThis as { readonly aspenKeepCompiledCode?: () => void };

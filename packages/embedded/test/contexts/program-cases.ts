@@ -6,7 +6,7 @@ import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
 import { openDocument } from "@aspenjs/docs-crdt/sqlite";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
-import { freePort } from "@aspenjs/workspace/free-ports";
+import { freePort } from "@aspenjs/helpers/free-ports";
 import { rejects } from "node:assert/strict";
 import { setTimeout } from "node:timers/promises";
 import { connect, connectLazily, open, openLazily, openMemory, replicate, syncDocument } from "../../src/index.ts";

@@ -3,7 +3,7 @@
  *
  * A bundler does not see a script that is started by its path, and the program may be moved after it was built. So no
  * built package starts a file. Each script `NAME.ts` has a module `NAME.script.ts` that its starter imports, and the
- * build replaces that module with one that holds the whole script as text (`tools/bundling/script-text.ts`). Any
+ * build replaces that module with one that holds the whole script as text (`tools/packaging/bundling/script-text.ts`). Any
  * bundler takes it in like other code. Only a checkout, which runs from its sources, starts files.
  */
 import { existsSync } from "node:fs";

@@ -1,6 +1,6 @@
 import { rm } from "node:fs/promises";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
-import { searchSeeds } from "@aspenjs/search";
+import { searchSeeds } from "@aspenjs/seeds";
 import { test } from "vitest";
 import { killWhileApplying, killWhileInstalling, newDonor } from "./killed-process.ts";
 

@@ -1,5 +1,5 @@
 import { rm } from "node:fs/promises";
-import { searchSeeds } from "@aspenjs/search";
+import { searchSeeds } from "@aspenjs/seeds";
 import { expect, test } from "vitest";
 import { newDirectory, openMachine } from "../sqlite/sqlite-subject.ts";
 import { LARGE_QUERIES } from "./endless-queries.ts";

@@ -1,7 +1,7 @@
 /** Opens far more connections than an endpoint has places for, which send nothing or the first byte of a handshake. */
 import { connect, type Socket } from "node:net";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
-import { searchSeeds } from "@aspenjs/search";
+import { searchSeeds } from "@aspenjs/seeds";
 import { expect, test } from "vitest";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
 import { createSystemClock } from "@aspenjs/runtime/system";

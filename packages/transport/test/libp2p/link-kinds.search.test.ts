@@ -1,6 +1,6 @@
 /** Runs acceptance cases over kinds of links that the seed selects. */
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
-import { searchSeeds } from "@aspenjs/search";
+import { searchSeeds } from "@aspenjs/seeds";
 import { test } from "vitest";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
 import { transportCases } from "../../src/testing/transport-cases.ts";

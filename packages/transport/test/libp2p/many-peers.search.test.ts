@@ -1,6 +1,6 @@
 /** Connects one endpoint to as many peers as it may desire. The seed selects the addresses of each peer. */
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
-import { searchSeeds } from "@aspenjs/search";
+import { searchSeeds } from "@aspenjs/seeds";
 import { expect, test } from "vitest";
 import type { Endpoint } from "../../src/endpoint.ts";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";

@@ -18,7 +18,7 @@ import { ChildWorker } from "../../src/child-worker.ts";
 import { TemporaryDirectory } from "../../src/clean-up.ts";
 import { MIB } from "../../src/statistics.ts";
 import { printTable, type Cell } from "../../src/table.ts";
-import { requireCommand } from "../../../workspace/run-command.ts";
+import { requireCommand } from "../../../support/helpers/run-command.ts";
 import type { SideFigures, SideOrder } from "./copy-node.ts";
 
 interface ReceiverFigures extends SideFigures {

@@ -3,7 +3,7 @@ import { availableParallelism, cpus } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { Command, program } from "commander";
-import { bundleLightClient } from "../../../bundling/light-client.ts";
+import { bundleLightClient } from "../../../packaging/bundling/light-client.ts";
 import { TemporaryDirectory } from "../clean-up.ts";
 import { etcdTool, etcdVersion } from "../etcd/installation.ts";
 import { someOf, wholeNumber } from "../flags.ts";

@@ -6,7 +6,7 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import ts from "typescript";
-import { ROOT_DIRECTORY } from "../../../workspace/workspace.ts";
+import { ROOT_DIRECTORY } from "../../../support/helpers/workspace.ts";
 
 /** The files that declare each name. */
 type Declarations = ReadonlyMap<string, readonly string[]>;

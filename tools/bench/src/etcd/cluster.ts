@@ -6,7 +6,7 @@ import { get as httpsGet } from "node:https";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { createSecureContext, type SecureContext } from "node:tls";
-import { freePorts } from "../../../workspace/free-ports.ts";
+import { freePorts } from "../../../support/helpers/free-ports.ts";
 import { HOST, runProgram, Servers, untilReady } from "../servers.ts";
 import { EtcdClient } from "./client.ts";
 import { ETCD_PROGRAM, etcdTool, etcdVersion, isEtcdAtLeast } from "./installation.ts";

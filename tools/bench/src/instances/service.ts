@@ -1,7 +1,7 @@
 /** Starts three instances of a service, on Aspen, the floor or Redis. All processes end with this one. */
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
-import { freePort, freePorts } from "../../../workspace/free-ports.ts";
+import { freePort, freePorts } from "../../../support/helpers/free-ports.ts";
 import { ChildWorker } from "../child-worker.ts";
 import { cleanUpOnExit, TemporaryDirectory } from "../clean-up.ts";
 import { startRedisServer } from "../redis-server.ts";

@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import type { AspenClient } from "@aspenjs/client";
 import { Command, program } from "commander";
 import { installFromGit } from "../../../packaging/git-installation.ts";
-import { freePorts } from "../../../workspace/free-ports.ts";
+import { freePorts } from "../../../support/helpers/free-ports.ts";
 import { repeat } from "../callers.ts";
 import { TemporaryDirectory } from "../clean-up.ts";
 import { queueOf } from "../coordination/aspen.ts";

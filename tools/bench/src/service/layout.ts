@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { freePorts } from "../../../workspace/free-ports.ts";
+import { freePorts } from "../../../support/helpers/free-ports.ts";
 import { ChildWorker } from "../child-worker.ts";
 import { cleanUpOnExit, TemporaryDirectory } from "../clean-up.ts";
 import { costOf } from "../process-usage.ts";

@@ -1,4 +1,4 @@
-import { searchSeeds } from "@aspenjs/search";
+import { searchSeeds } from "@aspenjs/seeds";
 import { test } from "vitest";
 import { checkVisibleKeys } from "../../../test/models/visible-keys-model.ts";
 

@@ -1,4 +1,4 @@
-// The decisions of the store, on a map in the place of IndexedDB. The tests of tools/browser run it on the real one.
+// The decisions of the store, on a map in the place of IndexedDB. The tests of tools/suites/browser run it on the real one.
 import { AspenError } from "@aspenjs/api";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { afterEach, expect, test, vi } from "vitest";

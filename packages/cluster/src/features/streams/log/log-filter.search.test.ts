@@ -1,4 +1,4 @@
-import { searchSeeds } from "@aspenjs/search";
+import { searchSeeds } from "@aspenjs/seeds";
 import { test } from "vitest";
 import { checkLogFilter } from "../../../../test/models/log-filter-model.ts";
 

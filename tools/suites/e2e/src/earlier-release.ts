@@ -1,0 +1,139 @@
+import { execFile } from "node:child_process";
+import { existsSync } from "node:fs";
+import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { homedir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { inspect, promisify } from "node:util";
+import { RUN_DIRECTORY_VARIABLE } from "../../../support/test-runner/run-directory.ts";
+import { eventually } from "./bounded-wait.ts";
+
+const ROOT = fileURLToPath(new URL("../../../..", import.meta.url));
+const INSTALL_MS_MAX = 600_000;
+/** The paths to extract from a release's commit: what its programs need, and every package that its lockfile covers. */
+const PARTS = ["apps", "packages", "tools", "package.json", "pnpm-lock.yaml", "pnpm-workspace.yaml", ".pnpmfile.mjs"];
+
+/**
+ * Installed releases are kept here for later runs. The folder is outside the checkout, so that a release cannot resolve
+ * the checkout's packages, and outside any `node_modules`, where Node.js does not run TypeScript.
+ */
+const CACHE = join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "aspen-test-releases");
+
+const run = promisify(execFile);
+
+/** An earlier release, identified by its commit in the history of this repository. */
+export interface EarlierRelease {
+  readonly version: string;
+  readonly commit: string;
+}
+
+export const RELEASE_0_1_0: EarlierRelease = {
+  version: "0.1.0",
+  commit: "3c5f71e11dea31cd5ef149bb84820d6ad27fff4f",
+};
+
+/** The release that writes data directories of format 2, which have files of changes next to the state file. */
+export const RELEASE_OF_FORMAT_2: EarlierRelease = {
+  version: "0.2.0",
+  commit: "3bad18559d79e2cf2e97de10e4422b8647d956eb",
+};
+
+export const RELEASE_0_3_0: EarlierRelease = {
+  version: "0.3.0",
+  commit: "764d0208a720035674cd7d9b63f190d18227418b",
+};
+
+/** The last release without batches of writes in its log. */
+export const RELEASE_0_4_0: EarlierRelease = {
+  version: "0.4.0",
+  commit: "843f6da44ac7ac1b660263132db20048ecae120c",
+};
+
+/** The last release in which the `sleep` of a job throws, and stores no deadline. */
+export const RELEASE_0_5_0: EarlierRelease = {
+  version: "0.5.0",
+  commit: "c3144fd964a124d5de058bc5b91295d8698853f4",
+};
+
+/** The last release without automatic backups and `voter: false`. */
+export const RELEASE_0_6_0: EarlierRelease = {
+  version: "0.6.0",
+  commit: "7a98ae46aacfa2bf1670d297efaa78477610a8ec",
+};
+
+export const LAST_RELEASE: EarlierRelease = { ...RELEASE_0_6_0 };
+
+export function isLater(release: EarlierRelease, than: EarlierRelease): boolean {
+  return release.version.localeCompare(than.version, "en", { numeric: true }) > 0;
+}
+
+/** The main files of a release. */
+export interface EarlierPrograms {
+  /** The main file of the command line `aspen`. */
+  readonly aspen: string;
+  /** The main file of the server `aspen-node`. */
+  readonly node: string;
+  /** The module that exports `open`. It exists from release 0.3.0 on. */
+  readonly embedded: string;
+}
+
+/** Returns whether this repository has the release's commit. A shallow clone, or a copy without history, lacks it. */
+export async function hasRelease({ commit }: EarlierRelease): Promise<boolean> {
+  return run("git", ["cat-file", "-e", `${commit}^{commit}`], { cwd: ROOT }).then(
+    () => true,
+    () => false,
+  );
+}
+
+/** Installs a release, unless an earlier run on this machine has installed its commit. */
+export async function installRelease(release: EarlierRelease): Promise<EarlierPrograms> {
+  const directory = join(CACHE, `${release.commit}-${process.platform}-${process.arch}`);
+  if (!existsSync(directory)) await installOnceInRun(release, directory);
+  return {
+    aspen: join(directory, "apps/cli/src/main.ts"),
+    node: join(directory, "apps/node/src/main.ts"),
+    embedded: join(directory, "packages/embedded/src/index.ts"),
+  };
+}
+
+/** The first test of a run that asks for a release installs it, and the others wait for that. */
+async function installOnceInRun(release: EarlierRelease, directory: string): Promise<void> {
+  const runDirectory = process.env[RUN_DIRECTORY_VARIABLE];
+  if (runDirectory === undefined) throw new Error("only tests can install a release");
+  const claim = join(runDirectory, release.version);
+  const failed = `${claim}.failed`;
+  const isFirst = (await mkdir(claim, { recursive: true })) !== undefined;
+  if (isFirst) await installAtomically(release, directory).catch((error: unknown) => writeFile(failed, inspect(error)));
+  await eventually(INSTALL_MS_MAX, `${release.version} is installed`, () => [directory, failed].some(existsSync));
+  // The rename fails if another run has installed the release meanwhile, and that installation is as good.
+  if (existsSync(directory)) return;
+  throw new Error(`${release.version} cannot be installed: ${await readFile(failed, "utf8")}`);
+}
+
+/** The directory appears by a rename, so no run finds half an installation, even after an interrupted run. */
+async function installAtomically(release: EarlierRelease, directory: string): Promise<void> {
+  await mkdir(CACHE, { recursive: true });
+  const unfinished = await mkdtemp(join(CACHE, "unfinished-"));
+  try {
+    await unpackAndInstall(release, unfinished);
+    await rename(unfinished, directory);
+  } finally {
+    await rm(unfinished, { recursive: true, force: true });
+  }
+}
+
+/** Extracts the release's commit, and installs the dependencies that its own lockfile names. */
+async function unpackAndInstall({ version, commit }: EarlierRelease, directory: string): Promise<void> {
+  console.log(`installing release ${version} into ${CACHE}`);
+  const archive = join(directory, "release.tar");
+  await run("git", ["archive", "--output", archive, commit, ...PARTS], { cwd: ROOT });
+  await run("tar", ["-xf", archive, "-C", directory]);
+  await rm(archive);
+  const manifest = await readFile(join(directory, "package.json"), "utf8");
+  const { packageManager } = JSON.parse(manifest) as { readonly packageManager: string };
+  // `--prod` is not used, because the libraries that a package bundles are among its `devDependencies`.
+  const install = ["install", "--frozen-lockfile", "--filter=@aspenjs/cli...", "--filter=@aspenjs/embedded..."];
+  // Every version is pinned, so nothing that npm or pnpm has cached needs to be checked with the registry.
+  const words = ["-y", "--prefer-offline", packageManager, ...install, "--prefer-offline"];
+  await run("npx", words, { cwd: directory, timeout: INSTALL_MS_MAX });
+}
