@@ -44,6 +44,8 @@ import { SharedBackOffs } from "./shared-back-offs.ts";
 
 /** Calls that their callers abort show that a node is unresponsive only once it has been silent for this long. */
 const ABORTED_SILENCE_MS_MIN = 200;
+/** A program that makes more gets than this will probably go on, so a connection to the leader is worth its cost. */
+const FIRST_GETS_MAX = 4;
 
 export interface CallDriverOptions extends CallTableOptions {
   readonly transport: ClientTransport;
@@ -78,6 +80,7 @@ export class CallDriver extends CallTable {
    * answer.
    */
   readonly #silentSinceMs = new WeakMap<NodeConnection, number>();
+  #firstGetsLeft = FIRST_GETS_MAX;
 
   constructor(options: CallDriverOptions) {
     super(options);
@@ -152,6 +155,7 @@ export class CallDriver extends CallTable {
     let endpoint = failed
       ? await this.#nextEndpoint(call, failed.endpoint, failed.failure)
       : this.#chooseFirst(call, prefers);
+    if (kind === "get" && !failed) endpoint = this.#withoutHandshake(call, endpoint);
     const first = request();
     const pacing = this.#pacingOf(first);
     const refusalOf = this.#floorCheckOf(first);
@@ -425,6 +429,20 @@ export class CallDriver extends CallTable {
     if (prefers === "nearest") return endpoints.nearest(tried, clock.nowMs(), call.candidates) ?? this.#choose(call);
     if (prefers === "documentNode") return endpoints.documentNode(tried, clock.nowMs()) ?? this.#choose(call);
     return this.#choose(call);
+  }
+
+  /**
+   * Sends a client's first few gets to the node that it is connected to, because every node answers them, and a second
+   * handshake costs as much as dozens of gets. A follower may lag, so the call must have time for another attempt.
+   */
+  #withoutHandshake(call: PendingCall, chosen: Endpoint): Endpoint {
+    if (this.#firstGetsLeft === 0) return chosen;
+    this.#firstGetsLeft -= 1;
+    const { endpoints, connections, clock } = this.#options;
+    const hasTime = call.expiresAtMs - clock.nowMs() > 2 * limits.attemptTimeoutMs;
+    if (!hasTime || endpoints.hasNearest || connections.find(chosen) !== undefined) return chosen;
+    const other = endpoints.choose(new Set([chosen.key]), clock.nowMs());
+    return other !== undefined && connections.find(other) !== undefined ? other : chosen;
   }
 
   #choose({ policy, candidates }: PendingCall): Endpoint {
