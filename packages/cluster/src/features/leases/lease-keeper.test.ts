@@ -3,6 +3,7 @@ import { createVirtualClock, type VirtualClock } from "@aspenjs/runtime/determin
 import { beforeEach, describe, expect, test } from "vitest";
 import { LoneConsensus } from "../../../test/lone-consensus.ts";
 import { LeaderTerms } from "../../core/replication/leader-terms.ts";
+import { NextApply } from "../../core/replication/next-apply.ts";
 import { LeaseKeeper } from "./lease-keeper.ts";
 import { RECONNECT_GRACE_MS, RETURN_GAP_MS, RETURN_GRACE_MS_MAX, UNRECORDED_MS_MAX } from "./lease-timing.ts";
 
@@ -38,6 +39,19 @@ beforeEach(() => {
   const logger = SILENT_LOGGER;
   keeper = new LeaseKeeper({ state, logClock, clock, logger });
   terms = new LeaderTerms({ state, clock, logger, duties: [(term) => keeper.beginTerm(term)] });
+});
+
+test("a leader without leases sets no timer, and ends the lease that the next entry adds", async () => {
+  const nextApply = new NextApply();
+  const { state, logClock } = consensus;
+  keeper = new LeaseKeeper({ state, logClock, clock, nextApply, logger: SILENT_LOGGER });
+  terms.setLeading(true);
+  await clock.advance(10_000);
+  expect(clock.pendingTimers).toBe(0);
+  await grant(1, 1_000);
+  nextApply.noteApplied();
+  await clock.advance(1_200);
+  expect(remainingMs(1)).toBeUndefined();
 });
 
 describe("keep-alives", () => {
