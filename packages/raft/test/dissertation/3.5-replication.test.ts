@@ -67,6 +67,20 @@ describe("3.5 a leader", () => {
     expect(isAwaited(3)).toBe(true);
   });
 
+  test("need not act on the answer to a heartbeat, unless the follower lacks an entry", () => {
+    const cluster = ManualCluster.of(3);
+    cluster.elect(1);
+    cluster.step(1, { kind: "readIndex", token: 99, mode: "quorum" });
+    cluster.pass("heartbeatRequest");
+    const [answer] = cluster.flying("heartbeatResponse");
+    const isAwaited = () => cluster.node(1).core?.isAwaiting(2, answer);
+    expect(isAwaited()).toBe(true);
+    cluster.settle();
+    expect(isAwaited()).toBe(false);
+    cluster.propose(1, "a");
+    expect(isAwaited()).toBe(true);
+  });
+
   test("tells the commit index at once, and followers apply (R3)", () => {
     const cluster = ManualCluster.of(3);
     cluster.elect(1);
