@@ -74,17 +74,17 @@ test("KTI2: of two nodes that disagree, the shorter time counts, with a warning"
   expect(cluster.lines.some(({ level, message }) => level === "warn" && message.includes("expire late"))).toBe(true);
 });
 
-test.each([
-  [[1], 0],
-  [[1, 2, 3], 2_000],
-])("KTI1: clocks that are set while the nodes %j run end nothing", async (nodeIds, runMs) => {
-  await form(nodeIds);
-  await put("key", 10 * HOUR_MS);
-  for (const nodeId of nodeIds) machines[nodeId].wallAheadMs = nodeId * YEAR_MS;
-  await cluster.pass(runMs);
-  await switchOff(HOUR_MS);
-  expect(await hoursLeft("key")).toBeCloseTo(9);
-});
+test.each([[[1, 2]], [[1, 2, 3]]])(
+  "KTI1: clocks that are set apart while the nodes %j run end nothing",
+  async (nodeIds) => {
+    await form(nodeIds);
+    await put("key", 10 * HOUR_MS);
+    for (const nodeId of nodeIds) machines[nodeId].wallAheadMs = nodeId * YEAR_MS;
+    await cluster.pass(2_000);
+    await switchOff(HOUR_MS);
+    expect(await hoursLeft("key")).toBeCloseTo(9);
+  },
+);
 
 test("a lone node that starts once with its clock behind does not take the correction for downtime", async () => {
   await form([1]);
@@ -194,6 +194,59 @@ test.each([
   await setBack();
   await switchOff(HOUR_MS, () => setClocks({}));
   expect(await hoursLeft("key")).toBeCloseTo(9);
+});
+
+function suspend(hours) {
+  for (const machine of machines) machine.wallAheadMs += hours * HOUR_MS;
+}
+
+test.each([[1], [1, 2, 3]].flatMap((nodeIds) => ["read", "write", "poll", "stop"].map((first) => [nodeIds, first])))(
+  "KTI6: a suspend of the nodes %j counts once, if a %s comes first",
+  async (nodeIds, first) => {
+    await form(nodeIds);
+    await Promise.all([put("short", HOUR_MS), put("long", 10 * HOUR_MS)]);
+    suspend(8);
+    if (first === "write") await put("later", HOUR_MS);
+    if (first === "stop") await switchOff(0);
+    if (first === "poll") await cluster.pass(1_500);
+    const consistency = first === "poll" ? "stale" : "linearizable";
+    expect((await store().get({ key: "short", consistency })).entry).toBeUndefined();
+    if (first !== "write") await put("later", HOUR_MS);
+    await cluster.pass(2_500);
+    await switchOff(HOUR_MS / 2);
+    expect([await hoursLeft("long"), await hoursLeft("later")]).toEqual([expect.closeTo(1.5), expect.closeTo(0.5)]);
+  },
+);
+
+test.each([
+  { nodeIds: [1, 2, 3], steps: [{ 1: 8 }] },
+  { nodeIds: [1, 2, 3], steps: [{ 2: 8 }, { 1: 8 }] },
+  { nodeIds: [1, 2, 3], steps: [{ 1: -8 }, { 2: 8 }] },
+  { nodeIds: [1], steps: [{ 1: -8 }, {}] },
+])("KTI6: the clocks $steps of the running nodes $nodeIds are no suspend", async ({ nodeIds, steps }) => {
+  await form(nodeIds);
+  await put("key", 10 * HOUR_MS);
+  for (const step of steps) await pollClocks(step);
+  expect(await hoursLeft("key")).toBeCloseTo(10);
+});
+
+test("KTI6: a member without a vote contradicts the clock of the only voter", async () => {
+  await form([1]);
+  await cluster.startNode(2, machines[2]);
+  await cluster.node(1).controller.addLearner(cluster.records([2])[0]);
+  await put("key", 10 * HOUR_MS);
+  for (const step of [{}, { 1: 8 }]) await pollClocks(step);
+  expect(await hoursLeft("key")).toBeCloseTo(10);
+});
+
+test("KTI6: after a suspend, a holder that renews at its usual time keeps its lease, and a dead one does not", async () => {
+  await form([1]);
+  for (const leaseId of [1, 2]) await store().write({ kind: "leaseGrant", leaseId, ttlMs: HOUR_MS });
+  suspend(8);
+  await cluster.pass(15_000);
+  await store().keepLeaseAlive(1);
+  await cluster.pass(50_000);
+  expect((await store().listLeases()).leases).toMatchObject([{ leaseId: 1 }]);
 });
 
 /** Leaves the logs of the nodes 1 and 2 compacted through a term whose leader has stopped before its first command. */

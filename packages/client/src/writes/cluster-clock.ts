@@ -12,7 +12,9 @@ const OWN_CLOCK_MS = 250;
 export class ClusterClock {
   readonly #driver: CallDriver;
   readonly #clock: Clock;
-  #reading: { readonly wallMs?: number | undefined; readonly atMs: number } = { atMs: -Infinity };
+  #reading: { readonly wallMs?: number | undefined; readonly atMs: number; readonly ownMs?: number } = {
+    atMs: -Infinity,
+  };
   #asking: Promise<void> | undefined;
 
   constructor(driver: CallDriver, clock: Clock) {
@@ -21,6 +23,8 @@ export class ClusterClock {
   }
   async read(call: PendingCall): Promise<number | undefined> {
     const clock = this.#clock;
+    // Only the wall clock shows that the machine was suspended since the reading.
+    if (clock.wallMs() - (this.#reading.ownMs ?? Infinity) > READING_AGE_MS_MAX) this.#reading = { atMs: -Infinity };
     const oldestMs = clock.nowMs() - READING_AGE_MS_MAX;
     while (this.#reading.atMs < oldestMs) {
       call.assertPending();
@@ -61,6 +65,6 @@ export class ClusterClock {
         if (!AspenError.isCode(error, "invalid_request")) throw error;
         return undefined;
       });
-    this.#reading = { wallMs, atMs: this.#clock.nowMs() };
+    this.#reading = { wallMs, atMs: this.#clock.nowMs(), ownMs: this.#clock.wallMs() };
   }
 }

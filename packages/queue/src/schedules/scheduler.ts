@@ -27,14 +27,12 @@ import { follow } from "../follow.ts";
 import { prefixRange } from "../queue-keys.ts";
 import type { QueueParts } from "../queue-parts.ts";
 import { type Advance, advance } from "./advance.ts";
+import { timersAcrossSuspend } from "../suspend-timers.ts";
 import { AHEAD_MS_MAX, type occurrencesOf, sharedOccurrences } from "./occurrences.ts";
 import { noScheduleError, scheduleOf } from "./stored-schedule.ts";
 import { Timetable } from "./timetable.ts";
 
-/**
- * The longest sleep between two looks at the time. Timers do not notice when the wall clock is set or the machine
- * sleeps.
- */
+/** The longest sleep between two looks at the time. Timers do not notice when the cluster's clocks are set. */
 const TIMER_MS_MAX = 600_000;
 /** How often a scheduler without a watch looks for schedules that other processes have defined. */
 const POLL_MS = 60_000;
@@ -204,6 +202,7 @@ class Scheduler {
     const { signal } = this.#stopping;
     // The wall clock of a test moves only with its timers, so there is no need to look at it in between.
     const sleepMsMax = clock.still === undefined ? TIMER_MS_MAX : Infinity;
+    const timers = timersAcrossSuspend(clock);
     while (this.isRunning) {
       const sleeping = new AnySignal(this.#stopping.signal);
       this.#sleep = sleeping;
@@ -223,7 +222,7 @@ class Scheduler {
       // Even a schedule that is always due leaves a moment without a call, in which the process can end.
       if (this.#changed.size > 0) nextMs = Math.min(nextMs, nowMs() + REST_MS);
       if (nextMs === Infinity) await new Promise<void>((resolve) => void onAbort(sleeping.signal, resolve));
-      else await sleep(clock, Math.min(sleepMsMax, Math.max(0, nextMs - nowMs())), sleeping.signal);
+      else await sleep(timers, Math.min(sleepMsMax, Math.max(0, nextMs - nowMs())), sleeping.signal);
       sleeping.detach();
     }
   }

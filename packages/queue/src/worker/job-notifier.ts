@@ -3,6 +3,7 @@ import { stampOf } from "@aspenjs/api/internal";
 import { AnySignal, type Context } from "@aspenjs/coordination-core/internal";
 import type { CancelTimer } from "@aspenjs/runtime";
 import { follow } from "../follow.ts";
+import { timersAcrossSuspend } from "../suspend-timers.ts";
 
 /**
  * A worker that already knows of due jobs closes its watch after this many changes, so that it does not receive every
@@ -106,7 +107,8 @@ export class JobNotifier {
       if (this.#hasWork) this.#unneededCount += 1;
       if (change.kind !== "put") continue;
       const dueMs = stampOf(change.entry.key)?.dueMs ?? 0;
-      if (dueMs > laterMs) this.#notifyAt(dueMs, revision);
+      // A claim checks the estimate before it is too old, because the cluster's time jumps ahead after a suspend.
+      if (dueMs > laterMs) this.#notifyAt(Math.min(dueMs, this.#logTime.logMs + ESTIMATE_AGE_MS_MAX), revision);
       else this.notify(revision);
     }
     if (!this.#hasWork || this.#unneededCount <= UNNEEDED_CHANGES_MAX) return;
@@ -123,7 +125,7 @@ export class JobNotifier {
     before?.cancel();
     const { clock } = this.#context;
     const delayMs = dueMs - this.#logTime.logMs - (clock.nowMs() - this.#logTime.localMs);
-    const cancel = clock.setTimer(Math.min(TIMER_MS_MAX, Math.max(1, delayMs)), () => {
+    const cancel = timersAcrossSuspend(clock).setTimer(Math.min(TIMER_MS_MAX, Math.max(1, delayMs)), () => {
       this.#timer = undefined;
       this.notify();
     });

@@ -7,6 +7,7 @@ import type { AddStep, OperationResult } from "@aspenjs/api";
 import type { Buckets, Context } from "@aspenjs/coordination-core/internal";
 import type { CancelTimer } from "@aspenjs/runtime";
 import { TIMER_MS_MAX } from "@aspenjs/runtime/internal";
+import { timersAcrossSuspend } from "../suspend-timers.ts";
 
 const PERMITS_MAX = 256;
 
@@ -74,8 +75,8 @@ export class Throttle {
       this.#view = open;
       this.#onOpen();
     };
-    this.#view =
-      waitMs > 0 ? { kind: "closed", cancelTimer: this.#clock.setTimer(Math.min(TIMER_MS_MAX, waitMs), reopen) } : open;
+    const wait = (): CancelTimer => timersAcrossSuspend(this.#clock).setTimer(Math.min(TIMER_MS_MAX, waitMs), reopen);
+    this.#view = waitMs > 0 ? { kind: "closed", cancelTimer: wait() } : open;
     return answers.filter(({ isAdded }) => isAdded).length;
   }
 

@@ -73,6 +73,8 @@ class WallClocks {
  */
 export async function passDowntime(deployment: Deployment): Promise<void> {
   const clocks = new WallClocks(deployment);
+  await deployment.pass(RECORDED_MS);
+  await passSuspend(deployment);
   for (const name of ["first", "second"]) {
     await deployment.pass(RECORDED_MS);
     clocks.forget();
@@ -80,6 +82,18 @@ export async function passDowntime(deployment: Deployment): Promise<void> {
     await deployment.votersRun();
   }
   deployment.count("downtimes");
+}
+
+/** Checks that a suspend of all instances, which only their wall clocks show, counts for the keys written before it. */
+async function passSuspend(deployment: Deployment): Promise<void> {
+  const put = (key: string) => deployment.use("liveness", ({ client }) => client.put(key, "", { ttlMs: HOUR_MS }));
+  await put("time/before");
+  for (const { machine } of deployment.copies) machine.machineClock.jumpWall(2 * HOUR_MS);
+  await put("time/after");
+  await deployment.use("time", async ({ client }) => {
+    deployment.expect("time", !(await client.has("time/before")), "a key has outlived a suspend");
+    deployment.expect("time", await client.has("time/after"), "a suspend has ended a later key");
+  });
 }
 
 async function passOutage(deployment: Deployment, clocks: WallClocks, prefix: string): Promise<void> {

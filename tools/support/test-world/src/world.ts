@@ -23,8 +23,16 @@ const DEADLINE_MS_DEFAULT = 10_000;
 /** One store in memory on a virtual clock, and any number of clients of it. Time passes by `advance` and `settle`. */
 export class World {
   readonly clock = createVirtualClock();
+  /** How long the machine was suspended. That time counts for the store and for all wall clocks, but for no timer. */
+  suspendedMs = 0;
   /** Reaches the keys without faults. */
-  readonly store = createMemoryKeyValueStore({ clock: this.clock });
+  readonly store = createMemoryKeyValueStore({
+    clock: {
+      ...this.clock,
+      nowMs: () => this.clock.nowMs() + this.suspendedMs,
+      wallMs: () => this.clock.wallMs() + this.suspendedMs,
+    },
+  });
   readonly clients: TestClient[] = [];
   /** Watches from an earlier revision fail with `compacted`. */
   firstRevision = 1;
@@ -97,7 +105,7 @@ export class TestClient {
     this.#world = world;
     this.clock = {
       nowMs: () => clock.nowMs(),
-      wallMs: () => clock.wallMs() + this.wallOffsetMs,
+      wallMs: () => clock.wallMs() + world.suspendedMs + this.wallOffsetMs,
       defer: (callback) => clock.defer(() => this.#process.run(callback)),
       setTimer: (delayMs, callback) => {
         let isCanceled = false;

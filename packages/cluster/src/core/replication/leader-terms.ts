@@ -83,6 +83,11 @@ export class LeaderTerms {
     if (isLeading === (this.#term !== undefined)) return;
     this.#term?.end();
     this.#term = isLeading ? new LeaderTerm(this.#deps.clock, this.#deps.pollScheduler) : undefined;
+    this.beginDuties();
+  }
+
+  /** Begins the duties if this node leads. Call it again within a term only if all of them can be repeated. */
+  beginDuties(): void {
     if (this.#term === undefined) return;
     for (const duty of this.#deps.duties) {
       const retries = new RetryLog(this.#deps.logger, "a leader task cannot start yet, and will be retried");

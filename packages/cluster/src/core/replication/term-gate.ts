@@ -17,6 +17,8 @@ export class TermGate implements Proposer {
    * peers is created after the gate.
    */
   askLeader: (leader: NodeRecord) => Promise<void> = () => Promise.resolve();
+  /** Closes the gate if the leader's machine may have been suspended (KTI6). `timeFeature` sets this function too. */
+  checkClock: () => void = () => {};
   readonly #deps: TermGateDeps;
   #term: Term = 0;
   #isLeading = false;
@@ -45,12 +47,18 @@ export class TermGate implements Proposer {
     this.#release();
   }
 
+  close(): void {
+    this.#openTerm = undefined;
+  }
+
   propose(command: Parameters<Proposer["propose"]>[0]): Promise<CommandResult> {
     const { proposer } = this.#deps;
+    this.checkClock();
     return this.#isLeading && this.isOpen ? proposer.propose(command) : this.asLeader(() => proposer.propose(command));
   }
 
   readIndex(mode: Parameters<Proposer["readIndex"]>[0]): Promise<void> {
+    this.checkClock();
     const openTerm = this.#openTerm;
     return this.#deps.proposer.readIndex(mode).then(() => {
       return openTerm === this.#term ? undefined : this.#untilOpen().then(() => this.readIndex(mode));
@@ -65,6 +73,7 @@ export class TermGate implements Proposer {
     const { raft } = this.#deps;
     raft.assertApplying();
     if (!this.#isLeading) throw notLeaderError(raft.view.leader);
+    this.checkClock();
     if (this.isOpen) return work();
     if (this.#held.length >= limits.heldCallsMax) {
       const details = { outcome: "not_applied" } as const;

@@ -39,6 +39,7 @@ import {
   NO_RETURNS,
   RETURN_GRACE_MS_MAX,
   shouldRecordTime,
+  suspendGraceEndMs,
   type Outage,
   type TermStart,
 } from "./lease-timing.ts";
@@ -69,6 +70,8 @@ export interface LeaseKeeperDeps {
   readonly hasManyClients?: () => boolean;
   /** Returns the time without a leader before this term, or `undefined` if log time does not count downtime. */
   readonly outage?: () => Outage | undefined;
+  /** Returns the log time at which the latest suspend of the machine ended. */
+  readonly wokeMs?: () => number;
   readonly logger: Logger;
 }
 
@@ -346,7 +349,9 @@ export class LeaseKeeper {
     const lease = this.#deps.state.machine.lease(leaseId);
     // A lease whose keep-alive is waiting for its batch must not end (KL7).
     if (lease === undefined || this.#waiting.has(leaseId)) return Infinity;
-    const dueMs = Math.max(lease.deadlineMs, start === undefined ? 0 : graceEndMs(lease, start, this.#returns));
+    const wokeMs = this.#deps.wokeMs?.() ?? -Infinity;
+    const graceMs = start ? Math.max(graceEndMs(lease, start, this.#returns), suspendGraceEndMs(lease, wokeMs)) : 0;
+    const dueMs = Math.max(lease.deadlineMs, graceMs);
     return Math.max(dueMs + limits.leaseGraceMs, this.#keptUntilMs.get(leaseId) ?? 0);
   }
 

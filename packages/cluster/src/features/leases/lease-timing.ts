@@ -68,6 +68,14 @@ export function graceEndMs(lease: StoredLease, start: TermStart, returns: Return
 }
 
 /**
+ * Returns when the holder's grace after a suspend ends. It is longer than after an election, because the leader's clock
+ * may only have been set: a holder on another machine then notices nothing, and renews at its usual time.
+ */
+export function suspendGraceEndMs({ ttlMs }: StoredLease, wokeMs: number): number {
+  return wokeMs + Math.min(ttlMs, RETURN_GRACE_MS_MAX);
+}
+
+/**
  * Whether the leader should write its log time into the log, from which followers tell what is left of a lease (KL4).
  * Early in a term the intervals are shorter, so that short terms count too.
  */

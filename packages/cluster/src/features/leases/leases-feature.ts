@@ -4,11 +4,12 @@ import { LeaseKeeper, type LeaseKeeperDeps } from "./lease-keeper.ts";
 
 export function leasesFeature(
   node: Needs<"state" | "nextApply" | "logClock" | "testClock" | "clientLoad" | "clock" | "logger">,
-  { outage }: Required<Pick<LeaseKeeperDeps, "outage">>,
+  { outage, wokeMs }: Required<Pick<LeaseKeeperDeps, "outage" | "wokeMs">>,
 ) {
   const leases = new LeaseKeeper({
     ...node,
     outage,
+    wokeMs,
     isExact: node.testClock !== undefined,
     hasManyClients: () => node.clientLoad.isHigh,
     logger: node.logger.child({ part: "leases" }),

@@ -58,6 +58,18 @@ export function measureGap(record: ClockRecord | undefined, voters: readonly Nod
   return { gapMs: ofMajority(known), gapMsMax: ofMajority(hoped) };
 }
 
+/**
+ * Returns how long the cluster was suspended, or 0 if the leader's clock was only set. In a suspend, the clocks of most
+ * members jump as far as the leader's. Members without a vote count too, so that they can contradict a sole voter.
+ */
+export function measureSuspendMs(record: ClockRecord, members: Members, leader: NodeId, readings: Readings): number {
+  const jumpOf = (nodeId: NodeId): number =>
+    (readings.get(nodeId)?.lowMs ?? -Infinity) - (record.offsetsMs.get(nodeId) ?? Infinity);
+  const agreeing = members.nodes.filter(({ nodeId }) => Math.abs(jumpOf(nodeId) - jumpOf(leader)) < AGREEMENT_MS);
+  const { gapMs } = measureGap(record, members.voters, readings);
+  return 2 * agreeing.length > members.nodes.length && gapMs >= AGREEMENT_MS ? gapMs : 0;
+}
+
 function loneGap(record: ClockRecord, nodeId: NodeId, offsetMs: number): Gap {
   const trustedMs = loneTrustedMs(record, nodeId);
   // A clock that has reached the trusted offset again was corrected. It measures from there, because a correction is

@@ -28,29 +28,23 @@ export function timeFeature(node: TimeNeeds) {
   let current: { readonly term: LeaderTerm; readonly keeper: TimeKeeper; outage?: Outage } | undefined;
   const timeSet = Promise.withResolvers<void>();
   let lastCommand: LastCommand = { kind: "compacted", term: 0 };
-  // Remember the difference between the wall clock and the monotonic clock, which changes only when the wall clock is
-  // set.
-  const start = { term: raft.view.hardState.term, differenceMs: clock.wallMs() - clock.nowMs() };
-  const isSteadySince = (term: Term): boolean =>
-    start.term < term && Math.abs(clock.wallMs() - clock.nowMs() - start.differenceMs) < AGREEMENT_MS;
+  const isSteadySince = steadinessOf(node);
   gate.askLeader = ({ peerId }) => peers.request(peerId, { kind: "awaitLeader" });
+  gate.checkClock = () => {
+    if (current === undefined || current.term.isOver || !gate.isOpen || !current.keeper.hasJumped()) return;
+    gate.close();
+    terms.beginDuties();
+  };
 
   const openTerm: LeaderDuty = async (term) => {
     if (current?.term !== term) {
-      current = { term, keeper: new TimeKeeper({ ...node, state, logger, lastCommand, isSteadySince }, term) };
+      const deps = { ...node, state, logger, lastCommand, isSteadySince, onJump: gate.checkClock };
+      current = { term, keeper: new TimeKeeper(deps, term) };
     }
     const own = current;
     own.outage ??= await own.keeper.catchUp();
     timeSet.resolve();
-    try {
-      await own.keeper.record();
-      const isAlone = raft.view.membership.membership.voters.length === 1;
-      const isReachable = node.transport.addresses.length > 0 || node.isTakeover === true;
-      await endOverdue({ state, logClock, logger }, term, { ...own.outage, isAlone, isReachable });
-    } catch (error) {
-      if (!isLasting(error)) throw error;
-      logger.log("warn", "expired keys cannot be deleted now, and can still be read", { reason: error.message });
-    }
+    await prepareToServe({ ...node, logger }, state, { ...own, outage: own.outage });
     if (!term.isOver) gate.open();
   };
   const openUncountedTerm: LeaderDuty = async (term) => {
@@ -69,8 +63,8 @@ export function timeFeature(node: TimeNeeds) {
   const feature = {
     name: "time",
     async stop(reason) {
-      // A single node records its clock once more when it stops. Otherwise its next start would mistake a change of the
-      // clock since the last poll for downtime.
+      // A single node records its clock once more when it stops. Otherwise its next start would miss a part of the
+      // downtime if the clock was set back since the last poll.
       if (reason !== "failed" && raft.view.membership.membership.voters.length === 1) {
         await withinDeadline(clock, { deadlineMs: limits.clusterCallMs }, "the write", async () =>
           current?.keeper.record(),
@@ -85,7 +79,33 @@ export function timeFeature(node: TimeNeeds) {
   } satisfies Feature;
   const awaitExpiry = (onWaiting: (reason: string) => void) => untilExpired(node, timeSet.promise, onWaiting);
   const wallMs = (): number => current?.keeper.wallMs() ?? clock.wallMs();
-  return { ...feature, time: { noteRole, wallMs, awaitExpiry, outage: () => current?.outage } };
+  const wokeMs = (): number => current?.keeper.wokeMs ?? -Infinity;
+  return { ...feature, time: { noteRole, wallMs, awaitExpiry, wokeMs, outage: () => current?.outage } };
+}
+
+/** Returns a function that tells whether this node has run since before a term, with a wall clock that was not set. */
+function steadinessOf({ raft, clock }: TimeNeeds): (term: Term) => boolean {
+  const start = { term: raft.view.hardState.term, differenceMs: clock.wallMs() - clock.nowMs() };
+  return (term) => start.term < term && Math.abs(clock.wallMs() - clock.nowMs() - start.differenceMs) < AGREEMENT_MS;
+}
+
+/** Records the clocks and deletes the expired keys, after an election or a suspend. */
+async function prepareToServe(
+  { raft, transport, isTakeover, logClock, logger }: TimeNeeds,
+  state: ConsensusGateway,
+  { term, keeper, outage }: { readonly term: LeaderTerm; readonly keeper: TimeKeeper; readonly outage: Outage },
+): Promise<void> {
+  try {
+    await keeper.countSuspend();
+    await keeper.record();
+    // After a suspend the holders of leases still run, so only `LeaseKeeper` may end their leases.
+    const isAlone = raft.view.membership.membership.voters.length === 1 && keeper.wokeMs === -Infinity;
+    const isReachable = transport.addresses.length > 0 || isTakeover === true;
+    await endOverdue({ state, logClock, logger }, term, { ...outage, isAlone, isReachable });
+  } catch (error) {
+    if (!isLasting(error)) throw error;
+    logger.log("warn", "expired keys cannot be deleted now, and can still be read", { reason: error.message });
+  }
 }
 
 /**

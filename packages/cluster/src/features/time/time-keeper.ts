@@ -2,12 +2,14 @@
  * Makes log time count the time in which no node has led, or nothing was written. One `TimeKeeper` serves one term.
  *
  * Invariants
- * KTI1  The leader keeps each member's wall clock, as an offset from log time, in the replicated state. A clock that is
- *       set while a leader runs changes only its offset.
+ * KTI1  The leader keeps each member's wall clock, as an offset from log time, in the replicated state. A minority of
+ *       clocks that are set while a leader runs change only their offsets.
  * KTI2  A new leader adds the time that a majority of the voters has measured, each on its own clock.
  * KTI3  It does so before the first command of its term, and deletes the expired keys before any node answers a read.
  * KTI5  The correction of a clock does not count as time. The record has the trusted offset, which is the highest that
  *       a right clock can have, and a clock that was behind measures from there.
+ * KTI6  The monotonic clock of Linux stops while the machine is suspended. So if most wall clocks jump ahead together,
+ *       the leader adds that time, before it stamps another command of a client.
  */
 import { AspenError, type Membership, type NodeId, type NodeRecord, type Term } from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
@@ -24,6 +26,7 @@ import {
   hasMoved,
   loneOffsetMs,
   measureGap,
+  measureSuspendMs,
   nextOffsets,
   ofMajority,
   type Reading,
@@ -38,6 +41,8 @@ export interface TimeKeeperDeps extends Needs<"nodeId" | "raft" | "logClock" | "
   readonly lastCommand: LastCommand;
   /** Whether this node has run since before that term, and its wall clock has not been set since. */
   readonly isSteadySince: (term: Term) => boolean;
+  /** Is called when a poll finds that `hasJumped` is true. */
+  readonly onJump: () => void;
 }
 
 const CLOCK_POLL_MS = 1_000;
@@ -47,6 +52,8 @@ const CLOCK_POLL_MS = 1_000;
  */
 const DISAGREEMENT_WAIT_MS = 3_000;
 const MAJORITY_WAIT_MS = 10_000;
+/** A smaller jump of the wall clock is no suspend. The bound exceeds `AGREEMENT_MS`, so an unchanged clock disagrees. */
+const JUMP_MS_MIN = 2 * AGREEMENT_MS;
 const LARGE_GAP_MS = 60_000;
 /**
  * The leader reports its own wall clock as the date if that is this close to the majority's, because it is more exact
@@ -64,10 +71,54 @@ export class TimeKeeper {
    * this election has lost.
    */
   readonly #measured = new Set<NodeId>();
+  /** The wall clock minus the monotonic clock. Only a suspend, or setting the clock, changes the difference. */
+  #differenceMs: number;
+  #wokeMs = -Infinity;
 
   constructor(deps: TimeKeeperDeps, term: LeaderTerm) {
     this.#deps = deps;
     this.#term = term;
+    this.#differenceMs = this.#readDifferenceMs();
+  }
+
+  /** The log time at which the latest suspend of this term ended. */
+  get wokeMs(): number {
+    return this.#wokeMs;
+  }
+
+  /** Whether this node's wall clock has jumped ahead, and `countSuspend` has yet to judge that. */
+  hasJumped(): boolean {
+    const differenceMs = this.#readDifferenceMs();
+    if (differenceMs - this.#differenceMs >= JUMP_MS_MIN) return true;
+    this.#differenceMs = differenceMs;
+    return false;
+  }
+
+  /**
+   * Adds a jump of the wall clock to log time, if the other members confirm it (KTI6).
+   * @throws AspenError as `RaftNode.propose`
+   */
+  async countSuspend(): Promise<void> {
+    const { nodeId, logClock, logger } = this.#deps;
+    const record = this.#record;
+    if (record === undefined || !this.hasJumped()) return;
+    const differenceMs = this.#readDifferenceMs();
+    const readings = this.#readOwn();
+    const measureMs = (): number => measureSuspendMs(record, this.#membership, nodeId, readings);
+    await this.#readOthers(readings, () => measureMs() > 0);
+    if (this.#term.isOver) return;
+    const suspendMs = measureMs();
+    this.#differenceMs = differenceMs;
+    if (suspendMs === 0) return this.record(readings);
+    logClock.advance(suspendMs);
+    this.#wokeMs = logClock.nowMs();
+    logger.log("info", "the machine was suspended or its clock was set ahead, and that time counts", { suspendMs });
+    // The measurement loses a round trip, as that of an election does. So all offsets start anew, or a later outage
+    // would count the lost time.
+    const election = { leader: nodeId, readings: afterGap(readings, suspendMs), isLeaderSteady: true };
+    this.#record = { ...record, ...firstOffsets(record, this.#membership, election) };
+    this.#measured.clear();
+    await this.record(election.readings);
   }
 
   /**
@@ -93,15 +144,12 @@ export class TimeKeeper {
     if (gapMsMax - gapMs >= LARGE_GAP_MS || hasGoneBack) {
       logger.log("warn", "a wall clock was changed, so keys may expire late; check the clocks", { gapMs, gapMsMax });
     }
-    for (const [nodeId, { lowMs, highMs }] of readings) {
-      this.#measured.add(nodeId);
-      readings.set(nodeId, { lowMs: lowMs - gapMs, highMs: highMs - gapMs });
-    }
+    for (const nodeId of readings.keys()) this.#measured.add(nodeId);
     const isLeaderSteady = before !== undefined && isSteadySince(before.term);
     this.#record = {
       term: raft.view.hardState.term,
       resumedMs: nextResumedMs(outage, logClock.nowMs()),
-      ...firstOffsets(before, this.#membership, { leader, readings, isLeaderSteady }),
+      ...firstOffsets(before, this.#membership, { leader, readings: afterGap(readings, gapMs), isLeaderSteady }),
     };
     this.#pollLater();
     return outage;
@@ -112,7 +160,8 @@ export class TimeKeeper {
    * @throws AspenError as `RaftNode.propose`
    */
   async record(readings: Readings = this.#readOwn()): Promise<void> {
-    if (this.#record === undefined || this.#term.isOver) return;
+    // The old offsets stay after a jump, because `countSuspend`, or the next leader, measures it from them.
+    if (this.#record === undefined || this.#term.isOver || this.hasJumped()) return;
     const knownCount = this.#measured.size;
     for (const nodeId of readings.keys()) this.#measured.add(nodeId);
     const offsets = nextOffsets(this.#record, this.#membership, readings);
@@ -177,6 +226,11 @@ export class TimeKeeper {
     return new Map(readings);
   }
 
+  #readDifferenceMs(): number {
+    const { clock } = this.#deps;
+    return clock.wallMs() - clock.nowMs();
+  }
+
   #readOwn(): Map<NodeId, Reading> {
     const { nodeId, clock, logClock } = this.#deps;
     const beforeMs = logClock.nowMs();
@@ -211,13 +265,23 @@ export class TimeKeeper {
 
   async #poll(): Promise<void> {
     const readings = this.#readOwn();
+    const wokeMs = this.#wokeMs;
     try {
       await this.#readOthers(readings);
-      await this.record(readings);
+      if (this.hasJumped()) this.#deps.onJump();
+      // A suspend that was added meanwhile has outdated the readings.
+      else if (wokeMs === this.#wokeMs) await this.record(readings);
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
       this.#deps.logger.log("debug", "the clocks cannot be recorded now", { reason: error.message });
     }
     this.#pollLater();
   }
+}
+
+/** Returns the readings as they are once the gap has been added to log time. */
+function afterGap(readings: Readings, gapMs: number): Readings {
+  return new Map(
+    [...readings].map(([nodeId, { lowMs, highMs }]) => [nodeId, { lowMs: lowMs - gapMs, highMs: highMs - gapMs }]),
+  );
 }
