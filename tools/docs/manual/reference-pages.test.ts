@@ -15,17 +15,13 @@ import { settingOf } from "../../../apps/node/src/settings/settings.ts";
 import { coordinationFamilies, nodeFamilies } from "../../../packages/prometheus/src/index.ts";
 import { ERROR_CODES, isRetryable } from "../../../packages/runtime/src/errors/error-code.ts";
 import { ROOT_DIRECTORY } from "../../support/helpers/workspace.ts";
-
-type Command = ReturnType<typeof defineProgram>;
+import { CommandSections, prose } from "./command-sections.ts";
 
 const PART = /(<!-- generated: (.*?) -->).*?(<!-- end -->)/gs;
 const commands = await Promise.all(Object.values(COMMANDS).map((load) => load()));
 const read = (path: string): string => readFileSync(join(ROOT_DIRECTORY, path), "utf8");
 const table = (head: string[], rows: string[][]): string =>
   [head, head.map(() => "-"), ...rows].map((row) => `| ${row.join(" | ")} |`).join("\n");
-/** Flags, URLs and words with characters of Markdown become code. */
-const prose = (text: string): string =>
-  text.replaceAll(/--[a-z-]*|[^\s("]*(?:[_*<\\]|:\/\/)(?:\S*[^\s,.;)])?/g, "`$&`");
 
 /** The doc comments of the members of objects and arrays, by name. */
 function commentsOf(path: string): Map<string, string> {
@@ -40,40 +36,6 @@ function quantity(name: string, value: number): string {
   return `${(value / size).toLocaleString("en-US")} ${unit}`;
 }
 
-/** @param explained what the commands above it in its group have explained */
-function commandText(command: Command, parent: string, explained = new Set<string>()): string {
-  const path = `${parent} ${command.name()}`.trim();
-  const help = command.createHelp();
-  const items = [
-    ...help.visibleArguments(command).map((each) => [each.name(), help.argumentDescription(each)]),
-    ...command.options.filter((each) => !each.hidden).map((each) => [each.flags, help.optionDescription(each)]),
-  ].flatMap(([term = "", text = ""]) => {
-    const isRepeated = explained.has(term + text);
-    explained.add(term + text);
-    return isRepeated && !term.startsWith("-") ? [] : `- \`${term}\`${isRepeated ? "" : `: ${prose(text)}`}`;
-  });
-  const sentences = command.description().replace(/^[a-z].*/, (text) => `Use it to ${text}.`);
-  let notes = `${sentences.replaceAll(/(?<!\n)\n(?=\S)/g, " ")}\n`;
-  const write = (text: string): void => void (notes += text.split("Examples:")[0]);
-  // Commander has the notes of a help only as listeners, and its types leave out `emit`.
-  (command.configureOutput({ getOutHelpWidth: () => 1e6 }) as Command & NodeJS.EventEmitter).emit("afterHelp", {
-    command,
-    write,
-  });
-  const paragraphs = notes
-    .split(/((?:^ {2}.*\n+)+)/m)
-    .map((part, at) => (at % 2 === 0 ? prose(part) : `\`\`\`text\n${part.trimEnd()}\n\`\`\``));
-  const usage =
-    command.commands.length > 0 || command.usage() === "[options]"
-      ? ""
-      : `\`${path} ${command.usage().replace("[options] ", "")}\``;
-  const inGroup = new Set<string>();
-  const below = command.commands.map((each) => commandText(each, path, inGroup));
-  return [`${parent.includes(" ") ? "###" : "##"} ${path}`, usage, ...paragraphs, items.join("\n"), ...below].join(
-    "\n\n",
-  );
-}
-
 /** The first word of a mark names the part, and the others are its arguments. */
 const PARTS: Record<string, (...words: string[]) => string | Promise<string>> = {
   commands() {
@@ -82,8 +44,13 @@ const PARTS: Record<string, (...words: string[]) => string | Promise<string>> = 
     const ofNode = defineProgram(
       () => {},
       () => {},
-    ).commands.map((each) => commandText(each, "aspen-node"));
-    return [commandText(aspen, ""), ...commands.map((each) => commandText(each, "aspen")), ...ofNode].join("\n\n");
+    ).commands;
+    const sections = new CommandSections();
+    return [
+      sections.of(aspen, ""),
+      ...commands.map((each) => sections.of(each, "aspen")),
+      ...ofNode.map((each) => sections.of(each, "aspen-node")),
+    ].join("\n\n");
   },
   settings: () =>
     Object.entries(SECTIONS)
