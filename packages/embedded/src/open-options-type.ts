@@ -24,7 +24,7 @@ export interface OpenOptions {
   /**
    * How many instances of the program vote. Further instances serve without a vote, and replace a voter that leaves.
    * With one DNS name for all instances, or with discovery, the first start needs this number, and waits for that many.
-   * Default: 3, or as many as vote now.
+   * Default: the current number of voters, and at least 3.
    */
   readonly voters?: number | undefined;
   /**

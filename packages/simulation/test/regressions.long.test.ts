@@ -42,6 +42,7 @@ test.each([
   [508, "the deletion of a blob succeeds although its request is repeated"],
   [1082, "a ticket that is made right after all copies have moved has their new addresses"],
   [1_292_041_693, "no key expires early although the clocks were less than 50 ms apart before they were aligned"],
+  [73001, "an outage counted the round trip that the measurement of a suspend had lost"],
 ])("deploys, seed %i: %s", async (seed) => {
   expect((await simulateDeploys(seed)).violation).toBeUndefined();
 });

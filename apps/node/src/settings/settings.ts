@@ -251,7 +251,7 @@ export const SETTINGS = {
     section: "membership",
     unit: "nodes",
     default: undefined,
-    unset: "3, or as many as vote now",
+    unset: "the current number of voters, and at least 3",
     help: "how many of the nodes with peers vote; with one name for all of them, the first start waits for this many",
   },
   voter: {

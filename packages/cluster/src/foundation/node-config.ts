@@ -43,7 +43,7 @@ export interface NodeConfig extends LogRetention {
   readonly membershipCooldownMs: number;
   /**
    * How many of the nodes that have a list of members vote. With a name for several nodes, it is also how many of them
-   * must run at the first start. Default: as many as vote now, and at least 3.
+   * must run at the first start. Default: the current number of voters, and at least 3.
    */
   readonly voters?: number | undefined;
   /**
