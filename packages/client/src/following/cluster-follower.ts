@@ -19,6 +19,8 @@ import { Surveyor, type SurveyorOptions } from "./surveyor.ts";
 const PERIOD_MS = 10_000;
 /** The least pause between surveys. Up to as much again is added, so that clients do not all return at once. */
 const PAUSE_MS = 250;
+/** A longer outage gets one warning, because an idle worker makes no call whose failure would show it. */
+const QUIET_OUTAGE_MS = 30_000;
 
 export interface FollowerOptions extends Pick<SurveyorOptions, "peers" | "resolve"> {
   readonly secret: ClusterSecret;
@@ -130,8 +132,17 @@ export class ClusterFollower implements Follower {
   }
 
   async #follow(run: Run): Promise<void> {
-    const { clock } = this.#options;
+    const { clock, warn } = this.#options;
+    let warnAtMs = Infinity;
     for (let isFound = true; ; isFound = await this.#survey(run)) {
+      if (isFound) warnAtMs = clock.nowMs() + PERIOD_MS + QUIET_OUTAGE_MS;
+      else if (clock.nowMs() >= warnAtMs && this.#problem !== undefined) {
+        warnAtMs = Infinity;
+        const { message, details } = this.#problem;
+        warn(
+          new AspenError("unavailable", `the client has lost its cluster, and keeps trying: ${message}`, { details }),
+        );
+      }
       await sleep(clock, this.#pauseMs(), run.stopped);
       if (isFound) await waitAtMost(clock, PERIOD_MS, this.#trouble.promise, run.stopped);
       if (run.stopped.aborted) return;
@@ -172,7 +183,7 @@ export class ClusterFollower implements Follower {
     const what = "the cluster was replaced, as by a restore, and this client now uses the new one";
     const error = new AspenError(
       "unavailable",
-      `${what}; the calls, locks, watches and jobs that it had begun have ended`,
+      `${what}; the calls, locks, watches and handlers that it had begun have ended, and its workers resume by themselves`,
       {
         retryable: false,
         details: { reason: "clusterReplaced", outcome: "unknown" },

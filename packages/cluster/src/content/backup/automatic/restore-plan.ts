@@ -81,7 +81,7 @@ function signOfLife({ location, livenessOf }: RestoreView, markers: readonly Mar
   if (markers.every((marker) => livenessOf(marker) === "ended")) return undefined;
   return (
     `the cluster that backs up to ${location} may still be running. ` +
-    `Keep this instance running: it goes on when the markers there have not changed for ${timing.silenceMs / 1_000} s`
+    `Keep this instance running: it goes on when that cluster has written nothing there for ${timing.silenceMs / 1_000} s`
   );
 }
 
