@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { findChangedArgument } from "@aspenjs/runtime/internal/fs";
-import { printableLines, UsageError } from "@aspenjs/operator/internal";
+import { printableLines, UsageError, warnOfReplacedFlags } from "@aspenjs/operator/internal";
 import type { Command } from "commander";
 import { withoutToken } from "@aspenjs/runtime/internal";
 import { errorMessage } from "./error-message.ts";
@@ -49,6 +49,7 @@ export async function runProgram(userArguments: readonly string[], given: Host):
     const words = completeWords(userArguments);
     program.words = words;
     await defineProgram(program, words);
+    warnOfReplacedFlags(program, (message) => void host.terminal.errors.write(`aspen: warning: ${message}\n`));
     await program.parseAsync(words, { from: "user" });
     return program.exitCode;
   } catch (error) {

@@ -1,7 +1,7 @@
 import { withoutOwnSecrets, withoutToken } from "@aspenjs/runtime/internal";
 import { addRelayCommand, type RelayCommand } from "./run-relay.ts";
 import { createRequire } from "node:module";
-import { fittedHelp, printableLines } from "@aspenjs/operator/internal";
+import { fittedHelp, printableLines, warnOfReplacedFlags } from "@aspenjs/operator/internal";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { FILE_VARIABLE } from "./configuration/environment.ts";
 import { checkSetting, combineSettings, type ParsedSettings } from "./configuration/parsed-settings.ts";
@@ -110,6 +110,7 @@ export function readCommandLine(argv: readonly string[]): CommandLine {
     (named) => void (command = named),
     (supervisor) => void (chosen = supervisor),
   );
+  warnOfReplacedFlags(program, (message) => void process.stderr.write(`aspen-node: warning: ${message}\n`));
   program.parse(argv);
   const options = program.opts<Readonly<Record<string, unknown>>>();
   const { config, printConfig, printConfigSchema } = program.opts<OtherOptions>();
@@ -123,7 +124,8 @@ export function readCommandLine(argv: readonly string[]): CommandLine {
   };
 }
 
-function readOption(name: SettingName, option: unknown): ParsedSettings {
+function readOption(name: SettingName, given: unknown): ParsedSettings {
+  const option = name === "iroh" && Array.isArray(given) ? given.join(",") : given;
   const value = typeof option === "string" ? valueOfText(settingOf(name), option) : option;
   const flag = option === false ? negatedFlagOf(name) : flagOf(name);
   return checkSetting(name, value, String(option), { kind: "flag", flag });
@@ -147,6 +149,8 @@ function createProgram(): Command {
     const heading = setting.section === "top" ? "" : `, under [${setting.section}] in the configuration file`;
     const description = `${helpText(setting)} (default: ${defaultText(setting)})`;
     const flag = new Option(`${flagOf(name)}${placeholderOf(setting)}`, description);
+    // `iroh` is a list in one text, so commander does not collect its values as it does for the other lists.
+    if (name === "iroh") flag.argParser((text, earlier: readonly string[] = []) => [...earlier, text]);
     program.addOption(flag.helpGroup(`${SECTIONS[setting.section]}${heading}:`));
     if (setting.kind === "switch") program.addOption(new Option(negatedFlagOf(name)).hideHelp());
   }

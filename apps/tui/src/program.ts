@@ -1,7 +1,7 @@
 /** The command line of `aspen-tui`. */
 import { readFileSync } from "node:fs";
 import { AspenError } from "@aspenjs/api";
-import { fittedHelp, printable, printableLines, UsageError } from "@aspenjs/operator/internal";
+import { fittedHelp, printable, printableLines, UsageError, warnOfReplacedFlags } from "@aspenjs/operator/internal";
 import { findChangedArgument } from "@aspenjs/runtime/internal/fs";
 import { Command, CommanderError, Option } from "commander";
 import { secretsIn, withoutSecrets, withoutToken } from "@aspenjs/runtime/internal";
@@ -41,6 +41,7 @@ export async function runProgram(userArguments: readonly string[]): Promise<numb
     .configureOutput({ outputError: (text, write) => write(printableLines(shown(text))) })
     .exitOverride()
     .allowExcessArguments(false);
+  warnOfReplacedFlags(program, (message) => void process.stderr.write(`aspen-tui: warning: ${message}\n`));
   try {
     program.parse([...userArguments], { from: "user" });
   } catch (error) {

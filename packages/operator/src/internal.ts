@@ -2,6 +2,7 @@
 export { parseDuration } from "./arguments/duration.ts";
 export { irohArgument, listenArgument, parseEndpoint } from "./arguments/endpoint-address.ts";
 export { parseMember, parseNodeId, parseNodeIds } from "./arguments/node-argument.ts";
+export { warnOfReplacedFlags } from "./arguments/repeated-flags.ts";
 export {
   clusterFindings,
   HEALTH_BOUNDS_DEFAULT,
