@@ -5,29 +5,30 @@
  * AF1  A file has either its complete old content or its complete new content.
  * AF2  When a call has returned, its effect is durable: it syncs the content before the name, and the name before it
  *      returns.
- * AF3  Only the owner can read the files and enter the directories that are created here.
+ * AF3  Only the owner can read the files and enter the directories that are created here, if the file system has
+ *      modes.
  */
 import { closeSync, openSync } from "node:fs";
-import { link, mkdir, open, rename, rm, stat, type FileHandle, utimes } from "node:fs/promises";
+import { link, mkdir, open as openOnce, rename, stat, utimes, type FileHandle } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import { AspenError } from "../errors/aspen-error.ts";
 import { isPresent, systemErrorCode } from "./file-access.ts";
+import { ifChangeable, makePrivate, PRIVATE_FILE_MODE } from "./file-modes.ts";
+import { open, retryWhileHeld, retryWhileHeldSync, rm } from "./held-files.ts";
 import { withSuffix } from "./staged-name.ts";
+import { addRemedy } from "./system-error.ts";
 
-export const PRIVATE_FILE_MODE = 0o600;
+export { PRIVATE_FILE_MODE };
 export const PRIVATE_DIRECTORY_MODE = 0o700;
 /** Error codes of file systems without hard links. */
 const LINKLESS_CODES = ["EPERM", "ENOTSUP", "EOPNOTSUPP", "ENOSYS"];
-/** Error codes of Windows for a file that is open. */
-const IN_USE_CODES = ["EPERM", "EACCES", "EBUSY"];
 /**
  * Error codes of Windows for a directory that cannot be flushed at all: one that this user may not write, such as the
  * root of a drive, or one on a network share. A failure of the disk has another code.
  */
 const UNFLUSHABLE_CODES = ["EPERM", "EACCES", "EISDIR", "EINVAL", "ENOTSUP"];
-const RENAME_ATTEMPTS_MAX = 100;
-const RENAME_RETRY_MS = 20;
+/** Error codes of other systems for a file system that cannot sync directories. */
+const UNSYNCABLE_CODES = ["EINVAL", "ENOTSUP", "EOPNOTSUPP", "ENOSYS", "EBADF"];
 /** Makes the staged names of this process unique. */
 let creationCount = 0;
 /**
@@ -65,9 +66,14 @@ export async function syncFile(path: string): Promise<void> {
 export async function syncDirectory(path: string): Promise<void> {
   const isWindows = process.platform === "win32";
   try {
-    await withHandle(await open(path, isWindows ? "r+" : "r"), (handle) => handle.sync());
+    const directory = await retryWhileHeld(() => openOnce(path, isWindows ? "r+" : "r"), UNFLUSHABLE_CODES);
+    await withHandle(directory, (handle) => handle.sync());
   } catch (error) {
-    if (!isWindows || !UNFLUSHABLE_CODES.includes(systemErrorCode(error))) throw error;
+    const code = systemErrorCode(error);
+    if (isWindows && UNFLUSHABLE_CODES.includes(code)) return;
+    if (!UNSYNCABLE_CODES.includes(code)) throw error;
+    const problem = `the file system of ${path} cannot sync a directory, so a power cut could lose files`;
+    throw addRemedy(error, `${problem}: use a directory on a local disk or a volume, not a shared folder`);
   }
 }
 
@@ -120,7 +126,7 @@ export async function replaceFile(path: string, content: string | Uint8Array, mo
   const staged = withSuffix(path, ".new");
   try {
     await stage(staged, content);
-    if (modifiedSeconds !== undefined) await utimes(staged, modifiedSeconds + 1, modifiedSeconds);
+    if (modifiedSeconds !== undefined) await ifChangeable(utimes(staged, modifiedSeconds + 1, modifiedSeconds));
     await renameOver(staged, path);
   } catch (error) {
     // The temporary file is removed, because it may hold a secret or fill the disk.
@@ -131,19 +137,11 @@ export async function replaceFile(path: string, content: string | Uint8Array, mo
 }
 
 /**
- * Renames a file, and must be used for every rename. It retries on Windows, which neither moves nor replaces a file
- * while another process, such as a virus scanner, has it open. The new name is durable only after `syncDirectory`.
+ * Renames a file, and must be used for every rename. It waits while another program, such as a virus scanner, holds
+ * the file. The new name is durable only after `syncDirectory`.
  */
 export async function renameOver(staged: string, path: string): Promise<void> {
-  for (let attempt = 1; ; attempt += 1) {
-    try {
-      return await rename(staged, path);
-    } catch (error) {
-      const isInUse = process.platform === "win32" && IN_USE_CODES.includes(systemErrorCode(error));
-      if (!isInUse || attempt === RENAME_ATTEMPTS_MAX) throw error;
-    }
-    await delay(RENAME_RETRY_MS);
-  }
+  await retryWhileHeld(() => rename(staged, path));
 }
 
 /**
@@ -169,7 +167,7 @@ export async function createFile(path: string, content: string | Uint8Array): Pr
  */
 export async function giveName(staged: string, path: string): Promise<boolean> {
   try {
-    await link(staged, path);
+    await retryWhileHeld(() => link(staged, path), LINKLESS_CODES);
     return true;
   } catch (error) {
     const code = systemErrorCode(error);
@@ -186,7 +184,7 @@ async function stage(path: string, content: string | Uint8Array): Promise<void> 
   await makeDirectory(dirname(path));
   await withHandle(await open(path, "w", PRIVATE_FILE_MODE), async (handle) => {
     // The mode is set explicitly, because a file that a crash left behind keeps its old mode when it is opened again.
-    await handle.chmod(PRIVATE_FILE_MODE);
+    await makePrivate(handle, path);
     await handle.writeFile(content);
     await handle.sync();
   });
@@ -198,7 +196,7 @@ async function stage(path: string, content: string | Uint8Array): Promise<void> 
  */
 export function createEmptyFile(path: string): void {
   try {
-    closeSync(openSync(path, "wx", PRIVATE_FILE_MODE));
+    closeSync(retryWhileHeldSync(() => openSync(path, "wx", PRIVATE_FILE_MODE)));
   } catch (error) {
     if (systemErrorCode(error) !== "EEXIST") throw error;
   }

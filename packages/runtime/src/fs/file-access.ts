@@ -1,10 +1,9 @@
 import type { StatsFs } from "node:fs";
-import { open, stat, statfs } from "node:fs/promises";
+import { stat, statfs } from "node:fs/promises";
+import { open } from "./held-files.ts";
+import { systemErrorCode } from "./system-error.ts";
 
-/** The error code of the operating system, such as `ENOENT`; an empty string for other errors. */
-export function systemErrorCode(error: unknown): string {
-  return typeof error === "object" && error !== null && "code" in error ? String(error.code) : "";
-}
+export { systemErrorCode };
 
 export function isMissingFile(error: unknown): boolean {
   return systemErrorCode(error) === "ENOENT";

@@ -2,6 +2,7 @@ import { close, fstatSync, open, read, type BigIntStats } from "node:fs";
 import { promisify } from "node:util";
 import type { RepeatableSource } from "../ports/repeatable-source.ts";
 import { AspenError } from "../errors/aspen-error.ts";
+import { retryWhileHeld } from "./held-files.ts";
 
 const PIECE_BYTES = 262_144;
 
@@ -13,7 +14,7 @@ const PIECE_BYTES = 262_144;
 export function fileSource(path: string): RepeatableSource {
   let version: BigIntStats | undefined;
   async function* readFrom(start: number): AsyncGenerator<Uint8Array, undefined> {
-    const descriptor = await promisify(open)(path, "r");
+    const descriptor = await retryWhileHeld(() => promisify(open)(path, "r"));
     try {
       const opened = fstatSync(descriptor, { bigint: true });
       const isFile = opened.isFile();

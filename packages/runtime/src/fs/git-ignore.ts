@@ -2,6 +2,7 @@ import { chmod } from "node:fs/promises";
 import { join } from "node:path";
 import { replaceFile } from "./durable-file.ts";
 import { isPresent } from "./file-access.ts";
+import { ifChangeable } from "./file-modes.ts";
 
 /**
  * Writes a `.gitignore` for these names in the directory, and for itself. An existing file belongs to the user and is
@@ -11,5 +12,5 @@ export async function ignoreInGit(directory: string, names: readonly string[]): 
   const path = join(directory, ".gitignore");
   if (await isPresent(path)) return;
   await replaceFile(path, [...names, ".gitignore"].map((name) => `/${name}\n`).join(""));
-  await chmod(path, 0o644);
+  await ifChangeable(chmod(path, 0o644));
 }

@@ -25,6 +25,21 @@ export {
   readAtMost,
   systemErrorCode,
 } from "./file-access.ts";
+export { copyFile, ifChangeable, lacksFileModes } from "./file-modes.ts";
+export {
+  heldFileError,
+  isHeldFile,
+  open,
+  readFile,
+  retryWhileHeld,
+  retryWhileHeldSync,
+  rm,
+  unlink,
+  writeFile,
+} from "./held-files.ts";
+export { nativeCodeError, startSqlite } from "./native-code.ts";
+export { realDirectory } from "./real-directory.ts";
+export { temporaryFolder } from "./temporary-folder.ts";
 export { assertUnchanged } from "./file-source.ts";
 export { withFullSync } from "./full-sync.ts";
 export { ignoreInGit } from "./git-ignore.ts";

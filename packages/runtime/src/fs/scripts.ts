@@ -6,11 +6,12 @@
  * build replaces that module with one that holds the whole script as text (`tools/packaging/bundling/script-text.ts`). Any
  * bundler takes it in like other code. Only a checkout, which runs from its sources, starts files.
  */
-import { existsSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import { dirname, isAbsolute } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Worker, WorkerOptions } from "node:worker_threads";
 import { isSingleExecutable, nodeExecutable, type NodeExecutable } from "./node-executable.ts";
+import { systemErrorCode } from "./system-error.ts";
 
 export type Script =
   | { readonly kind: "source"; readonly url: URL }
@@ -39,9 +40,26 @@ export function startThread(script: Script, options: WorkerOptions): Worker {
   if ("permission" in process) env["NODE_DISABLE_COMPILE_CACHE"] = "1";
   // The module is loaded only here, because every command imports this file and few of them start a thread.
   const threads = process.getBuiltinModule("node:worker_threads");
-  return script.kind === "source"
-    ? new threads.Worker(script.url, { ...options, env, execArgv: [SOURCE_FLAG] })
-    : new threads.Worker(programOf(script), { ...options, env, execArgv: [], eval: true });
+  // A thread fails at its start if a deploy has removed the working directory. Preloading any module avoids that:
+  // Node.js looks the directory up only once for each thread, and its preloader accepts a missing one.
+  const isGone = isWorkingDirectoryGone();
+  const execArgv = isGone ? ["--require", "node:path"] : [];
+  if (script.kind === "source")
+    return new threads.Worker(script.url, { ...options, env, execArgv: [...execArgv, SOURCE_FLAG] });
+  if (!isGone) return new threads.Worker(programOf(script), { ...options, env, execArgv, eval: true });
+  // `eval` needs the working directory too. The name keeps the long URL out of stack traces.
+  const text = encodeURIComponent(`${programOf(script)}\n//# sourceURL=aspen-thread`);
+  return new threads.Worker(new URL(`data:text/javascript,${text}`), { ...options, env, execArgv });
+}
+
+/** Asks the system, because `process.cwd` remembers its first answer. */
+function isWorkingDirectoryGone(): boolean {
+  try {
+    realpathSync.native(".");
+    return false;
+  } catch (error) {
+    return systemErrorCode(error) === "ENOENT";
+  }
 }
 
 export interface ScriptProcess extends NodeExecutable {

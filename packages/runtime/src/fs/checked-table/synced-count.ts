@@ -7,6 +7,7 @@
  */
 import { closeSync, constants, openSync, readFileSync, rmSync, writeSync } from "node:fs";
 import { crc32 } from "node:zlib";
+import { isHeldFile, retryWhileHeldSync } from "../held-files.ts";
 import { isShortage } from "../shortage.ts";
 import { PRIVATE_FILE_MODE } from "../durable-file.ts";
 import { isMissingFile } from "../file-access.ts";
@@ -25,7 +26,7 @@ export class SyncedCount {
   /** @returns the recorded number of synced commits, or 0 if the file is missing or damaged */
   read(): number {
     try {
-      const record = readFileSync(this.#path);
+      const record = retryWhileHeldSync(() => readFileSync(this.#path));
       if (record.byteLength !== RECORD_BYTES) return 0;
       return crc32(record.subarray(0, COUNT_BYTES)) === record.readUInt32LE(COUNT_BYTES) ? record.readDoubleLE(0) : 0;
     } catch (error) {
@@ -41,9 +42,9 @@ export class SyncedCount {
     try {
       this.#descriptor ??= openSync(this.#path, constants.O_WRONLY | constants.O_CREAT, PRIVATE_FILE_MODE);
     } catch (error) {
-      // The write is skipped during a shortage of descriptors or memory. The older count is still true, and the next
-      // sync records a new one.
-      if (isShortage(error)) return;
+      // The write is skipped during a shortage of descriptors or memory, and while another program holds the file.
+      // The older count is still true, and the next sync records a new one.
+      if (isShortage(error) || isHeldFile(error)) return;
       throw error;
     }
     writeSync(this.#descriptor, record, 0, RECORD_BYTES, 0);
@@ -55,6 +56,6 @@ export class SyncedCount {
   }
 
   remove(): void {
-    rmSync(this.#path, { force: true });
+    retryWhileHeldSync(() => rmSync(this.#path, { force: true }));
   }
 }

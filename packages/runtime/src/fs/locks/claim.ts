@@ -13,6 +13,8 @@ import { dirname, resolve } from "node:path";
 import { text } from "node:stream/consumers";
 import { PRIVATE_FILE_MODE } from "../durable-file.ts";
 import { systemErrorCode } from "../file-access.ts";
+import { NOT_CHANGEABLE } from "../file-modes.ts";
+import { retryWhileHeldSync } from "../held-files.ts";
 import { isShortage } from "../shortage.ts";
 import { lockInKeeper } from "./claim-keeper.ts";
 
@@ -33,7 +35,7 @@ export async function takeClaim(name: string, isFileKept = false): Promise<Relea
   const path = resolve(name);
   let descriptor: number;
   try {
-    descriptor = openSync(path, OPEN_FLAGS, PRIVATE_FILE_MODE);
+    descriptor = retryWhileHeldSync(() => openSync(path, OPEN_FLAGS, PRIVATE_FILE_MODE));
   } catch (error) {
     if (systemErrorCode(error) === "EAGAIN") return undefined;
     throw error;
@@ -100,7 +102,7 @@ function giveToOwner(path: string, descriptor: number): void {
     if (file.uid === 0 && uid !== 0 && file.nlink === 1 && file.size === 0) fchownSync(descriptor, uid, gid);
   } catch (error) {
     // Root in a container may lack the right to change owners, or may not know the owner's id.
-    if (!["EPERM", "EINVAL"].includes(systemErrorCode(error))) throw error;
+    if (!NOT_CHANGEABLE.includes(systemErrorCode(error))) throw error;
   }
 }
 

@@ -6,10 +6,11 @@
  *      processes can create.
  * IL2  The highest number is never removed, so a process that acts on an outdated list finds a higher number afterwards.
  */
-import { readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { createFile } from "../durable-file.ts";
 import { ifPresent, readAtMost, systemErrorCode } from "../file-access.ts";
+import { readFile, rm, writeFile } from "../held-files.ts";
 import { isProcessAlive } from "../process-alive.ts";
 
 const LOCK_BYTES_MAX = 32;

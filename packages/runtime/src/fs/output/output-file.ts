@@ -1,13 +1,14 @@
 /** Options for writing to a path that a user has named, which may be a file, a pipe or a device. */
 import { constants, fchmod, open as openDescriptor, write } from "node:fs";
-import { open } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
 import { PRIVATE_FILE_MODE } from "../durable-file.ts";
 import { systemErrorCode } from "../file-access.ts";
+import { NOT_CHANGEABLE } from "../file-modes.ts";
+import { open } from "../held-files.ts";
 import { EarlySyncs } from "./early-syncs.ts";
 import { findOutputTarget, outputError, succeeds } from "./output-target.ts";
-import { existsError, NOT_CHANGEABLE, stageOutputFile, type StagedFileOptions } from "./staged-file.ts";
+import { existsError, stageOutputFile, type StagedFileOptions } from "./staged-file.ts";
 
 export interface OutputFileOptions extends Omit<StagedFileOptions, "resumeKey"> {
   /** Aborts the wait for a pipe to get a reader. */

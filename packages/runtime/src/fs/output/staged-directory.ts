@@ -3,12 +3,12 @@
  * existing one may be a mount point or a shell's working directory, so the temporary directory is created inside it,
  * and its entries are moved up.
  */
-import { createReadStream } from "node:fs";
-import { lstat, mkdir, readdir, rm } from "node:fs/promises";
+import { lstat, mkdir, readdir } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { AspenError } from "../../errors/aspen-error.ts";
 import { renameOver } from "../durable-file.ts";
 import { ifPresent, isMissingFile } from "../file-access.ts";
+import { open, rm } from "../held-files.ts";
 import { createTree, forEach, syncTree, type TreeFile } from "./file-tree.ts";
 import { writeOutputFile } from "./output-file.ts";
 import { findOutputTarget, outputError, succeeds } from "./output-target.ts";
@@ -110,7 +110,7 @@ async function moveDirectory(source: string, target: string): Promise<void> {
 async function copyToOtherDisk(source: string, target: string): Promise<void> {
   await rm(target, { force: true });
   await writeOutputFile(target, async (file) => {
-    for await (const piece of createReadStream(source)) await file.write(piece as Uint8Array);
+    for await (const piece of (await open(source)).createReadStream()) await file.write(piece as Uint8Array);
   });
 }
 

@@ -4,13 +4,15 @@
  */
 import { randomBytes } from "node:crypto";
 import { closeSync, constants, open as openDescriptor, type Stats } from "node:fs";
-import { access, lstat, open, rm, stat, type FileHandle } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { access, lstat, rename, stat, type FileHandle } from "node:fs/promises";
 import { dirname, join, sep } from "node:path";
 import { promisify } from "node:util";
 import { AspenError } from "../../errors/aspen-error.ts";
 import { giveName, PRIVATE_FILE_MODE, renameOver, syncDirectory } from "../durable-file.ts";
 import { ifPresent, isMissingFile } from "../file-access.ts";
+import { makePrivate, NOT_CHANGEABLE } from "../file-modes.ts";
+import { open, retryWhileHeld, rm } from "../held-files.ts";
+import { temporaryFolder } from "../temporary-folder.ts";
 import { cannotWrite, findOutputTarget, outputError, succeeds } from "./output-target.ts";
 import { withSuffix } from "../staged-name.ts";
 
@@ -37,8 +39,6 @@ export interface StagedFileOptions {
 
 /** The mode of a new file, before the umask is applied. */
 export const NEW_FILE_MODE = 0o666;
-/** Errors of `chown` and `chmod` for another user's file, and on file systems without owners and modes. */
-export const NOT_CHANGEABLE = ["EPERM", "EINVAL", "ENOSYS", "ENOTSUP", "EOPNOTSUPP"];
 /** Errors of `rename` onto a mount point, and in a directory that this user may not change. */
 const NOT_REPLACEABLE = ["EACCES", "EBUSY", "EPERM", "EROFS", "EXDEV"];
 const PERMISSION_BITS = 0o777;
@@ -65,7 +65,7 @@ export async function stageOutputFile(path: string, options: StagedFileOptions =
     const creation = createEmpty(staged, flags, exists || isPrivate ? PRIVATE_FILE_MODE : NEW_FILE_MODE);
     isBeside = await succeeds(creation, exists ? NOT_REPLACEABLE : []);
     if (!isBeside) {
-      staged = join(tmpdir(), `aspen${partialSuffix(undefined)}`);
+      staged = join(temporaryFolder(), `aspen${partialSuffix(undefined)}`);
       await createEmpty(staged, "wx", PRIVATE_FILE_MODE);
     }
   } catch (error) {
@@ -96,7 +96,7 @@ export function partialSuffix(resumeKey: string | undefined): string {
 
 export async function createEmpty(path: string, flags: string | number, mode: number): Promise<void> {
   // The file is closed synchronously, because closing an empty file is faster than a round trip to the thread pool.
-  closeSync(await promisify(openDescriptor)(path, flags, mode));
+  closeSync(await retryWhileHeld(() => promisify(openDescriptor)(path, flags, mode)));
 }
 
 async function assertWritable(path: string, { uid }: Stats, isPrivate: boolean): Promise<void> {
@@ -126,11 +126,13 @@ export async function placeFile(
     await file.sync();
     return canReplace;
   });
-  if (isAlike && (await succeeds(renameOver(staged, path), NOT_REPLACEABLE))) return;
+  // Outside Windows, `EBUSY` usually means here that the target is a mount point, so waiting would not help.
+  const replace = process.platform === "win32" ? renameOver : rename;
+  if (isAlike && (await succeeds(replace(staged, path), NOT_REPLACEABLE))) return;
   await withFile(staged, "r", (source) =>
     withFile(path, constants.O_WRONLY, async (file) => {
       const isOpen = isPrivate && (old.mode & OTHERS_BITS) !== 0;
-      if (isOpen && !(await succeeds(file.chmod(PRIVATE_FILE_MODE), NOT_CHANGEABLE))) throw notPrivateError(path);
+      if (isOpen && !(await succeeds(makePrivate(file, path), NOT_CHANGEABLE))) throw notPrivateError(path);
       await overwrite({ path: staged, file: source }, { path, file });
     }),
   );
