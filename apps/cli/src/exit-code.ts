@@ -43,6 +43,7 @@ const SYSTEM_CODES: Readonly<Record<string, ErrorCode>> = {
   EACCES: "invalid_request",
   EADDRINUSE: "unavailable",
   EADDRNOTAVAIL: "invalid_request",
+  EBUSY: "resource_exhausted",
   EDQUOT: "disk_full",
   EEXIST: "invalid_request",
   EISDIR: "invalid_request",

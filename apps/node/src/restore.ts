@@ -1,4 +1,3 @@
-import { open } from "node:fs/promises";
 import { AspenError, type Logger } from "@aspenjs/api";
 import { findDamage, isDamageError, markersAround, type StoredBackup } from "@aspenjs/data-directory/internal";
 import {
@@ -10,7 +9,7 @@ import {
 import { printable } from "@aspenjs/operator/internal";
 import { amendLedger } from "@aspenjs/protocol/internal";
 import { RestoredPauses } from "@aspenjs/queue/internal";
-import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { open, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { asOwnerOfDataDirectory, readSecretFile, restoreBackup, type RestoredNode } from "@aspenjs/data-directory/fs";
 import type { OfflineCommand } from "./offline-command.ts";
 import { IGNORED_CLUSTER_ID } from "./recover.ts";

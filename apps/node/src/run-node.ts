@@ -1,4 +1,5 @@
 import { irohRelaysOf } from "@aspenjs/api/internal";
+import { realDirectory } from "@aspenjs/runtime/internal/fs";
 import { writeFirstTickets } from "./first-tickets.ts";
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -36,8 +37,9 @@ const NEVER_RESTORES =
  * Runs a node until the signal is aborted or the node fails. Resolves when everything is closed.
  * @throws AspenError when the node cannot start, or its disk has failed
  */
-export async function runNode(options: NodeOptions, logger: Logger, stopSignal: AbortSignal): Promise<NodeExit> {
+export async function runNode(given: NodeOptions, logger: Logger, stopSignal: AbortSignal): Promise<NodeExit> {
   setEngineFlags();
+  const options = { ...given, dataDirectory: realDirectory(given.dataDirectory) };
   await assertWritable(options.dataDirectory);
   if (options.readyFile !== undefined) await resetReadyFile(options.readyFile);
   const ticket = await readJoinTicket(options.joinTicketFile);

@@ -1,10 +1,9 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { readFile } from "node:fs/promises";
 import { AspenError, type Logger } from "@aspenjs/api";
 import { irohAddressOf } from "@aspenjs/api/internal";
 import { fittedHelp } from "@aspenjs/operator/internal";
-import { createFile, isPresent } from "@aspenjs/runtime/internal/fs";
+import { createFile, isPresent, readFile } from "@aspenjs/runtime/internal/fs";
 import { importIroh } from "@aspenjs/transport/internal/system";
 import { InvalidArgumentError, type Command } from "commander";
 import type * as Iroh from "@aspenjs/iroh";

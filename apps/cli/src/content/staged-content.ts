@@ -6,12 +6,12 @@
  * SC2  What was written stays after an interruption, and the next run continues after it. It is compared with the hash
  *      then, because a power cut may have damaged it.
  */
-import { createReadStream, writeFileSync } from "node:fs";
-import { open, stat, truncate, type FileHandle } from "node:fs/promises";
+import { writeFileSync } from "node:fs";
+import { stat, truncate, type FileHandle } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { AspenError } from "@aspenjs/api";
-import { isMissingFile } from "@aspenjs/runtime/internal/fs";
+import { isMissingFile, open } from "@aspenjs/runtime/internal/fs";
 import { EarlySyncs, stageOutputDirectory, stageOutputFile, type StagedOutput } from "@aspenjs/runtime/internal/output";
 import { Blake3, BlobHasher, DirectoryHasher, type DirectoryIndex } from "@aspenjs/blobs/internal";
 import type { PieceReader } from "./piece-reader.ts";
@@ -202,7 +202,7 @@ export class StagedContent {
     hasher.update(this.#options.directory?.line ?? NO_BYTES);
     for (const { path, byteLength } of this.#files) {
       if (byteLength === 0) continue;
-      const content = createReadStream(path, { end: byteLength - 1, highWaterMark: WRITTEN_BYTES });
+      const content = (await open(path)).createReadStream({ end: byteLength - 1, highWaterMark: WRITTEN_BYTES });
       for await (const piece of content) hasher.update(piece as Uint8Array);
     }
     return Buffer.from(hasher.finish().hash).toString("hex");

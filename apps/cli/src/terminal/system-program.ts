@@ -1,8 +1,8 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { mkdtemp, open, rm, writeFile } from "node:fs/promises";
-import { constants, tmpdir } from "node:os";
+import { constants } from "node:os";
 import { join } from "node:path";
-import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { systemErrorCode, temporaryFolder } from "@aspenjs/runtime/internal/fs";
 import { UsageError } from "@aspenjs/operator/internal";
 import type { ProgramCall } from "./host.ts";
 
@@ -18,7 +18,7 @@ export async function runSystemProgram(call: ProgramCall): Promise<number> {
   if (input instanceof Uint8Array) return run(call, input);
   let directory: string | undefined;
   try {
-    directory = await mkdtemp(join(tmpdir(), "aspen-input-"));
+    directory = await mkdtemp(join(temporaryFolder(), "aspen-input-"));
     const path = join(directory, "value");
     await writeFile(path, input);
     await using file = await open(path);
@@ -26,7 +26,7 @@ export async function runSystemProgram(call: ProgramCall): Promise<number> {
   } catch (error) {
     if (error instanceof UsageError || !(error instanceof Error && "syscall" in error)) throw error;
     throw new UsageError(
-      `cannot keep the input of "${call.words[0]}" in ${tmpdir()}: ${systemErrorCode(error)}; set TMPDIR to another directory`,
+      `cannot keep the input of "${call.words[0]}" in ${temporaryFolder()}: ${systemErrorCode(error)}; set TMPDIR to another directory`,
     );
   } finally {
     if (directory !== undefined) await rm(directory, { recursive: true, force: true });

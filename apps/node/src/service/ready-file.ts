@@ -2,10 +2,10 @@
  * Maintains the ready-file, which tells a supervisor during a rolling update that this node is ready, so that the next
  * one may be stopped. A readiness probe only checks the file's age, and so needs no ticket.
  */
-import { lstat, rm, writeFile } from "node:fs/promises";
+import { lstat } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { AspenError, type KeyValueStore, type Logger, type NodeMetrics } from "@aspenjs/api";
-import { ifPresent, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { ifPresent, rm, systemErrorCode, writeFile } from "@aspenjs/runtime/internal/fs";
 import { limits } from "../limits.ts";
 
 export interface WatchedNode {

@@ -1,7 +1,6 @@
 /**
  * The dialogs that create, edit and delete keys. A single key is written only if it is still as the user has seen it.
  */
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
   AspenError,
@@ -21,6 +20,7 @@ import {
   UsageError,
   type CheckedEntry,
 } from "@aspenjs/operator/internal";
+import { temporaryFolder } from "@aspenjs/runtime/internal/fs";
 import type { Resources, ClusterClient } from "../cluster/resources.ts";
 import { limits } from "../limits.ts";
 import type { ActionContext, Dialog } from "../state/dialog.ts";
@@ -131,7 +131,7 @@ export async function editKey(key: string, { cluster, host, options }: Resources
   const value = withoutAddedLineEnd(before, await host.edit(before, key));
   if (Buffer.from(value).equals(before)) return { kind: "unchanged" };
   if (await setKeepingLease(cluster.client, { entry, value }, options)) return { kind: "saved" };
-  const path = await host.createFile(join(tmpdir(), `aspen-edit-${host.clock.wallMs()}`), value);
+  const path = await host.createFile(join(temporaryFolder(), `aspen-edit-${host.clock.wallMs()}`), value);
   return { kind: "conflict", dialog: overwriteDialog(key, value, path) };
 }
 

@@ -1,9 +1,8 @@
 /** Lets the user change content in the editor of their choice, as `git commit` does. */
 import { spawn } from "node:child_process";
 import { mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { PRIVATE_FILE_MODE, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { PRIVATE_FILE_MODE, systemErrorCode, temporaryFolder } from "@aspenjs/runtime/internal/fs";
 import { UsageError } from "@aspenjs/operator/internal";
 import { limits } from "../limits.ts";
 
@@ -18,7 +17,7 @@ export interface EditorOptions {
  * @throws UsageError if the editor fails
  */
 export async function editContent({ variables, content, fileName }: EditorOptions): Promise<Uint8Array> {
-  const directory = await mkdtemp(join(tmpdir(), "aspen-edit-"));
+  const directory = await mkdtemp(join(temporaryFolder(), "aspen-edit-"));
   try {
     const path = join(directory, safeFileName(fileName));
     await writeFile(path, content, { mode: PRIVATE_FILE_MODE });

@@ -1,7 +1,14 @@
-import { copyFile } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { diskSpace, fileLength, isPresent, isShortage, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import {
+  copyFile,
+  diskSpace,
+  fileLength,
+  isHeldFile,
+  isPresent,
+  isShortage,
+  systemErrorCode,
+} from "@aspenjs/runtime/internal/fs";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import { SqliteCatalog } from "../sqlite/sqlite-catalog.ts";
 import { BlobStore, type ListedBlob } from "../store/blob-store.ts";
@@ -58,7 +65,8 @@ export async function examineBlobStore(options: ExamineBlobStoreOptions): Promis
       await store.close();
     }
   } catch (error) {
-    if (isShortage(error) || systemErrorCode(error) === "SQLITE_CANTOPEN") throw storageError(error);
+    if (isShortage(error) || isHeldFile(error) || systemErrorCode(error) === "SQLITE_CANTOPEN")
+      throw storageError(error);
     return { kind: "unreadable", problem: storageError(error).message };
   }
 }

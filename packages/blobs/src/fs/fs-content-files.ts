@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
-import { constants, createReadStream } from "node:fs";
-import { readdir, rm, stat, writeFile } from "node:fs/promises";
+import { constants } from "node:fs";
+import { readdir, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { AspenError } from "@aspenjs/api";
 import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
@@ -8,9 +8,12 @@ import {
   ifPresent,
   isMissingFile,
   makeDirectory,
+  open,
   PRIVATE_FILE_MODE,
+  rm,
   syncDirectory,
   systemErrorCode,
+  writeFile,
 } from "@aspenjs/runtime/internal/fs";
 import { Blake3 } from "../blake3/blake3.ts";
 import { hashText } from "../hash/blob-hash.ts";
@@ -93,7 +96,7 @@ export class FsContentFiles implements ContentFiles {
   }
 
   async remove(file: string): Promise<void> {
-    await removeFiles(this.#namesOf(file));
+    await onDisk(() => removeFiles(this.#namesOf(file)));
     this.#created.delete(file);
   }
 
@@ -146,7 +149,7 @@ export class FsContentFiles implements ContentFiles {
 export async function hashFile(blake3: Blake3, path: string, signal?: AbortSignal): Promise<HashedContent | undefined> {
   const hasher = new BlobHasher(blake3);
   try {
-    for await (const piece of createReadStream(path)) {
+    for await (const piece of (await open(path)).createReadStream()) {
       throwIfAborted(signal);
       hasher.update(piece as Buffer);
     }

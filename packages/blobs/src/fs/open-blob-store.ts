@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { makeDirectory } from "@aspenjs/runtime/internal/fs";
+import { makeDirectory, realDirectory } from "@aspenjs/runtime/internal/fs";
 import { lockStore } from "../sqlite/lock-store.ts";
 import { SqliteCatalog } from "../sqlite/sqlite-catalog.ts";
 import { BlobStore, type BlobStoreOptions } from "../store/blob-store.ts";
@@ -25,8 +25,9 @@ export interface FsBlobStoreOptions extends Partial<BlobStoreOptions> {
  * const store = await openBlobStore({ directory });
  * const { hash } = await store.add(bytes, { tag: "greeting" });
  */
-export async function openBlobStore({ directory, ...options }: FsBlobStoreOptions): Promise<BlobStore> {
+export async function openBlobStore({ directory: given, ...options }: FsBlobStoreOptions): Promise<BlobStore> {
   try {
+    const directory = realDirectory(given);
     const contentDirectory = join(directory, CONTENT_FOLDER);
     await makeDirectory(contentDirectory);
     const unlock = await lockStore(join(directory, LOCK_FILE));

@@ -1,8 +1,8 @@
-import { stat, writeFile } from "node:fs/promises";
+import { stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { AspenError } from "@aspenjs/api";
 import { fileSource, listFiles, type OmittedFile } from "@aspenjs/runtime/fs";
-import { isMissingFile, makeDirectory, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { isMissingFile, makeDirectory, systemErrorCode, writeFile } from "@aspenjs/runtime/internal/fs";
 import { stageOutputDirectory, writeOutputFile, type OutputFile } from "@aspenjs/runtime/internal/output";
 import { PIECE_BYTES } from "../blake3/blake3.ts";
 import { assertChildName } from "../collections/collection-names.ts";

@@ -1,6 +1,6 @@
-import { readdir, readFile } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { ifPresent, makeDirectory, replaceFile } from "@aspenjs/runtime/internal/fs";
+import { ifPresent, makeDirectory, readFile, replaceFile } from "@aspenjs/runtime/internal/fs";
 import { GROUP_BYTES } from "../blake3/blake3.ts";
 import { hashText } from "../hash/blob-hash.ts";
 import { DATA, hashFile, OUTBOARD } from "./fs-content-files.ts";

@@ -1,6 +1,6 @@
 import { AspenError } from "@aspenjs/api";
 import { isError } from "@aspenjs/runtime/internal";
-import { isShortage, shortageError, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { heldFileError, isHeldFile, isShortage, shortageError, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 
 const FULL_CODES: ReadonlySet<string> = new Set(["ENOSPC", "EDQUOT", "EFBIG", "SQLITE_FULL"]);
 
@@ -17,6 +17,7 @@ export async function onDisk<Result>(work: () => Promise<Result>): Promise<Resul
 export function storageError(error: unknown): AspenError {
   if (error instanceof AspenError) return error;
   if (isShortage(error)) return shortageError(error);
+  if (isHeldFile(error)) return heldFileError(error);
   const code = systemErrorCode(error);
   const message = isError(error) ? error.message : String(error);
   if (FULL_CODES.has(code)) {

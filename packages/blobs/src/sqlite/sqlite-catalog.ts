@@ -5,11 +5,12 @@
  * `flush` syncs the log on Node.js's thread pool, once for all commits before it. Checkpoints would block too, so a
  * worker thread of this package runs them.
  */
-import { open, type FileHandle } from "node:fs/promises";
+import type { FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
 import { AspenError } from "@aspenjs/api";
 import { isError } from "@aspenjs/runtime/internal";
 import {
+  open,
   PRIVATE_FILE_MODE,
   syncDirectory,
   systemErrorCode,

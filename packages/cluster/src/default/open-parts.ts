@@ -29,7 +29,7 @@ import {
 } from "@aspenjs/data-directory/internal/fs";
 import { clusterIdOf, type ClusterSecret } from "@aspenjs/protocol";
 import type { RaftFailure } from "@aspenjs/raft";
-import { DirectoryGuard, isShortage } from "@aspenjs/runtime/internal/fs";
+import { DirectoryGuard, isShortage, realDirectory } from "@aspenjs/runtime/internal/fs";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { withIpAddress } from "@aspenjs/transport/internal/system";
 import { createLibp2pTransport, relaysAmong, type Libp2pTransportOptions } from "@aspenjs/transport/libp2p";
@@ -178,7 +178,7 @@ export class NodeBuilder {
   #createTransport: CreateTransport = createDefaultTransport;
 
   constructor(options: NodeBuilderOptions) {
-    this.#options = options;
+    this.#options = { ...options, dataDirectory: realDirectory(options.dataDirectory) };
   }
 
   withLogStore(open: OpenLogStore): this {

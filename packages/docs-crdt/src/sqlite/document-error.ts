@@ -1,6 +1,6 @@
 import { AspenError } from "@aspenjs/api";
 import { isError } from "@aspenjs/runtime/internal";
-import { isShortage, shortageError, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { heldFileError, isHeldFile, isShortage, shortageError, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 
 const FULL_CODES: ReadonlySet<string> = new Set(["ENOSPC", "EDQUOT", "EFBIG", "SQLITE_FULL"]);
 /** The SQLite codes that mean damage. The statements are fixed and valid, so only a damaged file makes them fail. */
@@ -25,6 +25,7 @@ export function storageError(error: unknown): Error {
   if (DAMAGE_CODES.test(code)) return damagedError(message, error);
   if (code.startsWith("SQLITE_BUSY")) return openAlreadyError(error);
   if (isShortage(error)) return shortageError(error);
+  if (isHeldFile(error)) return heldFileError(error);
   if (code === "EEXIST") return new AspenError("conflict", `the file exists already: ${message}`, { cause: error });
   return new AspenError("internal", `the document cannot use its disk: ${message}`, { cause: error });
 }

@@ -6,12 +6,11 @@
  * position in an index. Either table, if it is intact, says which entries the file had.
  */
 import { existsSync } from "node:fs";
-import { rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
 import { AspenError } from "@aspenjs/api";
 import { compareBytes, textToBytes } from "@aspenjs/runtime/internal";
-import { CheckedTable, renameOver, syncDirectory } from "@aspenjs/runtime/internal/fs";
+import { CheckedTable, renameOver, rm, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import type { FoundHead } from "../document/entry-set.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { compareAge, headOf } from "../entries/entry-head.ts";

@@ -1,8 +1,15 @@
-import { copyFile, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { AspenError } from "@aspenjs/api";
 import { isError } from "@aspenjs/runtime/internal";
-import { diskSpace, fileLength, ifPresent, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import {
+  copyFile,
+  diskSpace,
+  fileLength,
+  ifPresent,
+  rm,
+  startSqlite,
+  systemErrorCode,
+} from "@aspenjs/runtime/internal/fs";
 import { findInconsistency } from "../document/consistency.ts";
 import { SharedDocument } from "../document/shared-document.ts";
 import { ALL_IDS } from "../entries/entry-id.ts";
@@ -50,7 +57,7 @@ export async function examineDocument(options: ExamineDocumentOptions): Promise<
 }
 
 async function examineCopy(path: string, documentId: KeyId): Promise<DocumentExamination> {
-  const database = new BetterSqlite3(path);
+  const database = startSqlite(() => new BetterSqlite3(path));
   try {
     const problem = String(database.pragma("quick_check(1)", { simple: true }));
     if (problem !== "ok") return { kind: "damaged", problem };

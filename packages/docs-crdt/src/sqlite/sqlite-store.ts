@@ -4,17 +4,20 @@
  * in key order (DS1 of SPEC.md), transactions are atomic and durable after `flush` (DS2), and every row that is read is
  * verified by a checksum (DS4).
  */
-import { copyFile, open, rm, stat, type FileHandle } from "node:fs/promises";
+import { stat, type FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
 import { AspenError } from "@aspenjs/api";
 import { SerialQueue } from "@aspenjs/runtime/internal";
 import {
-  assertSqliteCanRun,
   CheckedTable,
+  copyFile,
   createEmptyFile,
   makeDirectory,
+  open,
   PRIVATE_FILE_MODE,
+  rm,
+  startSqlite,
   syncDirectory,
   systemErrorCode,
   withFullSync,
@@ -65,7 +68,6 @@ export class SqliteStore implements SortedStore {
     let unlock: (() => void) | undefined;
     try {
       await makeDirectory(dirname(namedPath));
-      assertSqliteCanRun();
       const path = await databasePath(namedPath);
       // The claim file is locked before SQLite opens the database. Otherwise SQLite would take the write-ahead log away
       // from a process that still uses the database but has lost SQLite's own file lock.
@@ -73,7 +75,7 @@ export class SqliteStore implements SortedStore {
       if (unlock === undefined) throw openAlreadyError();
       const opened = await blockingTasks.run(async () => {
         createEmptyFile(path);
-        database = withFullSync(new BetterSqlite3(path, { timeout: 0 }));
+        database = withFullSync(startSqlite(() => new BetterSqlite3(path, { timeout: 0 })));
         // Exclusive mode holds SQLite's lock on the file, by which earlier releases detect that it is in use.
         database.pragma("locking_mode = EXCLUSIVE");
         database.pragma("journal_mode = WAL");
@@ -245,7 +247,7 @@ export async function copyClosedFile(from: string, to: string): Promise<void> {
 
 /** Reads every row of a copied file, so that no damage reaches a backup. */
 async function verifyCopy(path: string): Promise<void> {
-  const database = withFullSync(new BetterSqlite3(path, { fileMustExist: true }));
+  const database = withFullSync(startSqlite(() => new BetterSqlite3(path, { fileMustExist: true })));
   try {
     // In exclusive mode, SQLite does not need to create and map a shared-memory file.
     database.pragma("locking_mode = EXCLUSIVE");

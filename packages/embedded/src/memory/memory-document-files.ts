@@ -1,8 +1,8 @@
 import { mkdtemp } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { MemoryDocumentFiles } from "@aspenjs/cluster/internal";
 import type { SortedRow } from "@aspenjs/docs-crdt";
+import { temporaryFolder } from "@aspenjs/runtime/internal/fs";
 
 /**
  * Keeps documents in memory. Only a backup uses a temporary directory, because its format holds each document as a
@@ -12,7 +12,7 @@ export class RestorableDocumentFiles extends MemoryDocumentFiles {
   override readonly temporary = undefined;
 
   override createTemporaryDirectory(): Promise<string> {
-    return mkdtemp(join(tmpdir(), "aspen-backup-"));
+    return mkdtemp(join(temporaryFolder(), "aspen-backup-"));
   }
 
   protected override async writeCopy(path: string, rows: readonly SortedRow[]): Promise<void> {

@@ -122,8 +122,8 @@ class NodeLink {
   ) {
     assertFilesCanSync();
     const { logger } = options;
-    const start = threadStartOf(options);
-    assertNodeIsPermitted(start.directory, start.isShared || start.settings.listen.length > 0);
+    const start = threadStartOf(options, known.path);
+    assertNodeIsPermitted(resolve(options.directory), start.isShared || start.settings.listen.length > 0);
     assertSqliteCanRun();
     const failure = new AbortController();
     const warn = (reason: string): void =>
@@ -189,7 +189,7 @@ function reportedSilence({ logger }: CheckedOptions): OwnerSilence {
   return new OwnerSilence(warn, SILENCE_WARNING_MS);
 }
 
-function threadStartOf(options: CheckedOptions): ThreadStart {
+function threadStartOf(options: CheckedOptions, directory: string): ThreadStart {
   const { listen, peers, announce, allowedOrigins, secret, voters = options.config?.voters } = options;
   // `handOverMs` and `voter` are kept out of `config`, which a process of an earlier release adopts when it shares the
   // directory, and refuses if it has an unknown field.
@@ -201,8 +201,7 @@ function threadStartOf(options: CheckedOptions): ThreadStart {
     if (Object(value) === value) throw wrongOpenCall(`options.config.${name} must be a number or a boolean`);
   }
   return {
-    // The path is made absolute, because the program may change its working directory while the node runs.
-    directory: resolve(options.directory),
+    directory,
     settings: {
       ...options.backends,
       listen: listen.length > 0 && hasIp6() ? options.dualStackListen : listen,

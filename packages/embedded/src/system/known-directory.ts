@@ -6,14 +6,17 @@
  * EN3  A client never continues in another directory than its first, even if that one has the same path.
  */
 import type { AspenError } from "@aspenjs/api";
-import { DirectoryGuard } from "@aspenjs/runtime/internal/fs";
+import { DirectoryGuard, realDirectory } from "@aspenjs/runtime/internal/fs";
 
 export class KnownDirectory {
+  /** The path without links, which every later node of this client uses too. */
+  readonly path: string;
   readonly #guard: DirectoryGuard;
   #nodeId: number | undefined;
 
   constructor(directory: string) {
-    this.#guard = new DirectoryGuard(directory);
+    this.path = realDirectory(directory);
+    this.#guard = new DirectoryGuard(this.path);
   }
 
   findLoss(): AspenError | undefined {

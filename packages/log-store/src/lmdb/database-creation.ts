@@ -2,10 +2,18 @@
  * A new log file gets its name when it is complete and durable. A power cut at any instant leaves a log or none, and never a
  * damaged one that an operator would have to examine.
  */
-import { readdir, rm, writeFile } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { SILENT_LOGGER, type StorageFault } from "@aspenjs/api";
-import { giveName, isMissingFile, PRIVATE_FILE_MODE, syncDirectory, syncFile } from "@aspenjs/runtime/internal/fs";
+import {
+  giveName,
+  isMissingFile,
+  PRIVATE_FILE_MODE,
+  rm,
+  syncDirectory,
+  syncFile,
+  writeFile,
+} from "@aspenjs/runtime/internal/fs";
 import type { ChainHasher } from "../rows/chain-hasher.ts";
 import { openLogStore, type LogStoreIdentity } from "../store/open-log-store.ts";
 import { DATABASE_FILE } from "./database-file.ts";

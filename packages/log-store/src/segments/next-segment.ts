@@ -3,9 +3,8 @@
  * and would delay the commit that had to do it. The file grows gradually, in step with the current segment: the nodes
  * of a cluster write the same log, so nodes that share a disk would otherwise all fill their files at the same moment.
  */
-import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { availableBytes } from "@aspenjs/runtime/internal/fs";
+import { availableBytes, rm } from "@aspenjs/runtime/internal/fs";
 import { SegmentFile } from "./segment-file.ts";
 import { STAGED_SUFFIX } from "./segment-log.ts";
 

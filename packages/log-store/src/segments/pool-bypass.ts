@@ -4,12 +4,12 @@
  * slow disk alone does not trigger that.
  */
 import { closeSync, fdatasyncSync, openSync, writeSync } from "node:fs";
-import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { isHeldFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 
 /**
  * Writes and syncs on this thread. It opens a descriptor of its own, because the system reports a failed sync only once
  * per descriptor, and a write in the pool may be using the other one.
- * @returns `false` if the process has no free descriptor
+ * @returns `false` if the process has no free descriptor, or another program holds the file
  * @throws Error with the system's code
  */
 export function writeWithoutPool(path: string, bytes: Buffer, offset: number): boolean {
@@ -17,7 +17,7 @@ export function writeWithoutPool(path: string, bytes: Buffer, offset: number): b
   try {
     descriptor = openSync(path, "r+");
   } catch (error) {
-    if (["EMFILE", "ENFILE"].includes(systemErrorCode(error))) return false;
+    if (["EMFILE", "ENFILE"].includes(systemErrorCode(error)) || isHeldFile(error)) return false;
     throw error;
   }
   try {

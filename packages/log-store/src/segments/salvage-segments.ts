@@ -2,12 +2,11 @@
  * What a search of damaged segment files has found. An entry is trusted if its hash follows from the row before it, or
  * if the checksum of its frame (one commit) is right.
  */
-import { readFile } from "node:fs/promises";
 import { crc32 } from "node:zlib";
 import type { LogEntry, LogIndex, LogState } from "@aspenjs/api";
 import { tryDecode } from "@aspenjs/codec/internal";
 import { undoFlippedBit } from "@aspenjs/runtime/internal";
-import { ifPresent } from "@aspenjs/runtime/internal/fs";
+import { ifPresent, readFile } from "@aspenjs/runtime/internal/fs";
 import { loadChainHasher } from "../rows/chain-hasher.ts";
 import { decodeEntry } from "../rows/entry-codec.ts";
 import { decodeHeader, emptyHeader } from "../rows/log-header.ts";

@@ -4,12 +4,12 @@
  * Invariant:
  *   LS6  A segment is removed when the header that no longer names its rows is durable, and after all older ones.
  */
-import { readdir, readFile, rm } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
 import { STORAGE_DONE, type Logger, type LogIndex, type StorageFault, type StorageOutcome } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
-import { isMissingFile, syncDirectory } from "@aspenjs/runtime/internal/fs";
+import { isMissingFile, readFile, rm, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import type { ChainHasher } from "../rows/chain-hasher.ts";
 import { isLive, type LogChange } from "../rows/log-change.ts";
 import { encodeHeader } from "../rows/log-header.ts";

@@ -1,7 +1,8 @@
 /** Reads all segments of a directory, without changing them. */
-import { readdir, readFile } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { DecodeError } from "@aspenjs/codec";
+import { readFile } from "@aspenjs/runtime/internal/fs";
 import type { ChainHasher } from "../rows/chain-hasher.ts";
 import { decodeHeader } from "../rows/log-header.ts";
 import { RowIndex, type RowLocation } from "./row-index.ts";

@@ -8,10 +8,9 @@
  *   LS5  Before the first commit in a new segment is acknowledged, the one before it is sealed. So a lost segment is
  *        noticed.
  */
-import { rm } from "node:fs/promises";
 import { isMainThread } from "node:worker_threads";
 import type { Logger } from "@aspenjs/api";
-import { outlastShortage, syncDirectory } from "@aspenjs/runtime/internal/fs";
+import { outlastShortage, rm, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import { SpareBuffers } from "../rows/spare-buffers.ts";
 import type { StoredRow } from "../rows/stored-row.ts";
 import { DiskSpeed } from "./disk-speed.ts";

@@ -1,4 +1,4 @@
-import { readdir, readFile } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError, type Logger, type LogStore, type PeerId } from "@aspenjs/api";
 import { openSegmentLogStore } from "@aspenjs/log-store/segments";
@@ -9,6 +9,7 @@ import {
   ignoreInGit,
   makeDirectory,
   outlastShortage,
+  readFile,
   replaceFile,
   withChecksum,
 } from "@aspenjs/runtime/internal/fs";

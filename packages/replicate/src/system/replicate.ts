@@ -1,10 +1,9 @@
 import { createRequire } from "node:module";
-import { resolve } from "node:path";
 import { AspenError, SILENT_LOGGER } from "@aspenjs/api";
 import { assertNoSurplus } from "@aspenjs/api/internal";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { bindCallbacks, bindToContext, outsideContext } from "@aspenjs/runtime/internal";
-import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { realDirectory, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
 import { invalid, saveInitial } from "../arguments.ts";
@@ -61,7 +60,7 @@ async function start(
   options: ReplicateOptions,
 ): Promise<Replicated<unknown, unknown, unknown>> {
   if (listen.length > 0) prepareBundle();
-  const path = resolve(options.directory);
+  const path = realDirectory(options.directory);
   const { logger = SILENT_LOGGER } = options;
   const ports = { clock: createSystemClock(), random: createSystemRandom(), logger, gate: new AdmissionGate() };
   const admissionKey = (secret ?? ClusterSecret.generate(ports.random)).admissionKey();

@@ -1,7 +1,6 @@
-import { readFile, rm } from "node:fs/promises";
 import type { Logger, StateMachine, StorageFault } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
-import { replaceFile, isShortage } from "@aspenjs/runtime/internal/fs";
+import { isHeldFile, isShortage, readFile, replaceFile, rm } from "@aspenjs/runtime/internal/fs";
 
 // The damage file holds one message. The two markers below are part of its stored format, so they must never change.
 // They are interpreted only when the file is read.
@@ -49,7 +48,7 @@ export class DamageRecord {
 
   static async open(path: string, logger: Logger): Promise<DamageRecord> {
     const content = await readFile(path, "utf8").catch((error: unknown) => {
-      if (isShortage(error)) throw error;
+      if (isShortage(error) || isHeldFile(error)) throw error;
       return undefined;
     });
     return new DamageRecord(path, logger, content === undefined ? undefined : decodeDamageFile(content));

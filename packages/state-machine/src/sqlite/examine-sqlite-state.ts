@@ -2,11 +2,11 @@
  * Examines the state of a stopped node. SQLite cannot read a file in WAL mode without writing files next to it,
  * so it reads a copy, and the original stays as it is.
  */
-import { chmod, constants, copyFile } from "node:fs/promises";
+import { chmod, constants } from "node:fs/promises";
 import { join } from "node:path";
 import type { LogId, Revision, StoredMembership } from "@aspenjs/api";
 import { isErrorOf } from "@aspenjs/runtime/internal";
-import { availableBytes, fileLength, PRIVATE_FILE_MODE } from "@aspenjs/runtime/internal/fs";
+import { availableBytes, copyFile, fileLength, ifChangeable, PRIVATE_FILE_MODE } from "@aspenjs/runtime/internal/fs";
 import { SqliteError, type Database } from "better-sqlite3";
 import { decodeChanges } from "../history/change-row.ts";
 import { openWriter } from "./database/open-database.ts";
@@ -80,7 +80,8 @@ export async function examineSqliteState(options: ExamineSqliteStateOptions): Pr
     await copyFile(original, copy, constants.COPYFILE_FICLONE);
     for (const path of companions) await copyFile(path, copy + path.slice(original.length), constants.COPYFILE_FICLONE);
     // Make the copies writable. If SQLite still refuses to write one, the cause can only be a damaged header.
-    for (const name of stateFileNames(scratchDirectory)) await chmod(join(scratchDirectory, name), PRIVATE_FILE_MODE);
+    for (const name of stateFileNames(scratchDirectory))
+      await ifChangeable(chmod(join(scratchDirectory, name), PRIVATE_FILE_MODE));
     return { kind: "intact", byteLength, ...(await examineFile(copy, onProgress)) };
   } catch (error) {
     // These codes mean damage here: the file lacks tables that its schema promises, or its header forbids writing.

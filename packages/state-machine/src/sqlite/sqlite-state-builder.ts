@@ -1,9 +1,9 @@
-import { open, type FileHandle } from "node:fs/promises";
+import type { FileHandle } from "node:fs/promises";
 import { join } from "node:path";
 import type { KeyValueEntry } from "@aspenjs/api";
 import { WRITE_LEVELS } from "@aspenjs/api/internal";
 import { expiryEntries, writeLevelEntry } from "@aspenjs/kv-rules/internal";
-import { makeDirectory, syncDirectory } from "@aspenjs/runtime/internal/fs";
+import { makeDirectory, open, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import { EarlySyncs } from "@aspenjs/runtime/internal/output";
 import { savedStateOf, type FoundingState } from "../founding-state.ts";
 import { storageFaultError } from "../storage-fault-error.ts";

@@ -8,13 +8,21 @@
  */
 import { randomUUID, timingSafeEqual } from "node:crypto";
 import { once } from "node:events";
-import { chown, mkdir, readFile, rm, rmdir, stat } from "node:fs/promises";
+import { chown, mkdir, rmdir, stat } from "node:fs/promises";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve as absolute } from "node:path";
 import { AspenError } from "@aspenjs/api";
 import { isError } from "@aspenjs/runtime/internal";
-import { ifPresent, isPresent, mayUseDirectory, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import {
+  ifPresent,
+  isPresent,
+  mayUseDirectory,
+  readFile,
+  replaceFile,
+  rm,
+  systemErrorCode,
+} from "@aspenjs/runtime/internal/fs";
 import { readLine, writeLine } from "./local-streams.ts";
 import { silentOwnerError, type OwnerSilence } from "./owner-silence.ts";
 

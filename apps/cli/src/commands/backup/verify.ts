@@ -1,9 +1,8 @@
-import { open } from "node:fs/promises";
 import { resolve } from "node:path";
 import { AspenError } from "@aspenjs/api";
 import { isDamageError } from "@aspenjs/data-directory/internal";
 import { backupPlaceOf, chooseBackups, type BackupCatalog } from "@aspenjs/data-directory/internal/fs";
-import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { open, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { UsageError } from "@aspenjs/operator/internal";
 import { readBackup, type BackupHead } from "@aspenjs/protocol";
 import { argParser } from "../../arguments/arg-parser.ts";

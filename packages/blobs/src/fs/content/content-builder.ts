@@ -3,9 +3,9 @@
  * span (16 MiB) of the data as soon as it is written. The layout of the tree depends on the total size, which is not
  * known yet, so the subtrees of the spans are first stored back to back, and moved to their places at the end.
  */
-import { constants, copyFile, open, type FileHandle } from "node:fs/promises";
+import { constants, type FileHandle } from "node:fs/promises";
 import { assert } from "@aspenjs/runtime/internal";
-import { PRIVATE_FILE_MODE, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { copyFile, open, PRIVATE_FILE_MODE, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { EarlySyncs } from "@aspenjs/runtime/internal/output";
 import { type Blake3, PAIR_BYTES } from "../../blake3/blake3.ts";
 import { outboardBytesOf } from "../../tree/geometry.ts";

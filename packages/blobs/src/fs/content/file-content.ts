@@ -1,6 +1,6 @@
-import { open, type FileHandle } from "node:fs/promises";
+import type { FileHandle } from "node:fs/promises";
 import { AspenError } from "@aspenjs/api";
-import { isMissingFile } from "@aspenjs/runtime/internal/fs";
+import { isMissingFile, open } from "@aspenjs/runtime/internal/fs";
 import { storageError } from "../storage-error.ts";
 import { PAIR_BYTES } from "../../blake3/blake3.ts";
 import type { OpenContent } from "../../ports/content-files.ts";

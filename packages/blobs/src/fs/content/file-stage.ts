@@ -1,7 +1,7 @@
-import { open, rm, stat } from "node:fs/promises";
+import { stat } from "node:fs/promises";
 import { AspenError } from "@aspenjs/api";
 import { assert, freeBytes } from "@aspenjs/runtime/internal";
-import { assertUnchanged, PRIVATE_FILE_MODE } from "@aspenjs/runtime/internal/fs";
+import { assertUnchanged, ifChangeable, open, PRIVATE_FILE_MODE, rm } from "@aspenjs/runtime/internal/fs";
 import { PIECE_BYTES } from "../../blake3/blake3.ts";
 import { limits } from "../../limits.ts";
 import type { FinishedContent, StagedContent } from "../../ports/content-files.ts";
@@ -83,7 +83,8 @@ export class FileStage implements StagedContent {
 
   async discard(): Promise<void> {
     await this.#builder?.close();
-    if (this.#names !== undefined) await removeFiles(this.#names);
+    const names = this.#names;
+    if (names !== undefined) await onDisk(() => removeFiles(names));
   }
 
   async #writeBuffer(): Promise<void> {
@@ -129,7 +130,7 @@ export async function stageFile(tools: StageTools, path: string, isReferenced: b
     const dataPath = isReferenced ? path : names.dataPath;
     const data = await open(dataPath, isReferenced ? "r" : "r+");
     // The copied file has inherited the permissions of its source, so make it private.
-    if (!isReferenced) await data.chmod(PRIVATE_FILE_MODE);
+    if (!isReferenced) await ifChangeable(data.chmod(PRIVATE_FILE_MODE));
     builder = await ContentBuilder.over(tools, data, names.outboardPath);
     const byteLength = isReferenced ? Number(before.size) : (await data.stat()).size;
     await builder.extendTo(byteLength);

@@ -1,5 +1,5 @@
-import { open, type FileHandle } from "node:fs/promises";
-import { PRIVATE_FILE_MODE } from "@aspenjs/runtime/internal/fs";
+import type { FileHandle } from "node:fs/promises";
+import { open, PRIVATE_FILE_MODE } from "@aspenjs/runtime/internal/fs";
 import { GROUP_BYTES, PAIR_BYTES } from "../../blake3/blake3.ts";
 import type { PartialContent } from "../../ports/content-files.ts";
 import { outboardBytesOf } from "../../tree/geometry.ts";

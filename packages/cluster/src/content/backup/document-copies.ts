@@ -1,10 +1,10 @@
-import { createReadStream } from "node:fs";
-import { readdir, readFile, rm, stat } from "node:fs/promises";
+import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError, type SnapshotReader, type ValueBlob } from "@aspenjs/api";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
 import type { BackupDocument } from "@aspenjs/protocol";
 import { documentsIn } from "@aspenjs/protocol/internal";
+import { open, readFile, rm } from "@aspenjs/runtime/internal/fs";
 import type { TemporaryFiles } from "../../foundation/document-files.ts";
 import type { NodeDocuments } from "../documents/node-documents.ts";
 
@@ -32,7 +32,7 @@ const FILE_SYSTEM: TemporaryFiles = {
   async *read(path) {
     // Most files are small, and a stream allocates its whole buffer for each read.
     if ((await stat(path)).size <= READ_BYTES) yield await readFile(path);
-    else yield* createReadStream(path, { highWaterMark: READ_BYTES });
+    else yield* (await open(path)).createReadStream({ highWaterMark: READ_BYTES });
   },
   async remove(directory) {
     // A recursive `rm` would begin with all files at once, and the syncs of the log would wait behind them.

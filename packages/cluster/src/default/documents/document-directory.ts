@@ -1,5 +1,5 @@
 import { existsSync, statSync } from "node:fs";
-import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
+import { mkdtemp, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
 import type { DocumentOptions, SharedDocument } from "@aspenjs/docs-crdt";
@@ -7,13 +7,17 @@ import { copyClosedFile } from "@aspenjs/docs-crdt/internal/sqlite";
 import { openDocument, repairDocument, SqliteStore, type RepairDocumentOptions } from "@aspenjs/docs-crdt/sqlite";
 import { isError } from "@aspenjs/runtime/internal";
 import {
-  type DirectoryGuard,
+  heldFileError,
   ifPresent,
+  isHeldFile,
   isShortage,
   makeDirectory,
+  readFile,
   replaceFile,
+  rm,
   shortageError,
   systemErrorCode,
+  type DirectoryGuard,
 } from "@aspenjs/runtime/internal/fs";
 import type { ClosedFiles, DocumentFiles } from "../../foundation/document-files.ts";
 
@@ -136,6 +140,7 @@ async function onDisk<Result>(work: () => Promise<Result>): Promise<Result> {
     const code = systemErrorCode(error);
     if (!isError(error) || error instanceof AspenError || code === "") throw error;
     if (isShortage(error)) throw shortageError(error);
+    if (isHeldFile(error)) throw heldFileError(error);
     const isFull = code === "ENOSPC" || code === "EDQUOT";
     throw new AspenError(isFull ? "disk_full" : "internal", `the directory of documents: ${error.message}`, {
       cause: error,

@@ -1,17 +1,22 @@
 import { randomBytes } from "node:crypto";
-import { lstat, mkdir, open, readdir, stat, unlink, type FileHandle } from "node:fs/promises";
+import { realpath } from "node:fs";
+import { lstat, mkdir, readdir, stat, type FileHandle } from "node:fs/promises";
 import { constants } from "node:os";
 import { dirname, join } from "node:path";
+import { promisify } from "node:util";
 import { AspenError, type BackupDestination, type DestinationFile } from "@aspenjs/api";
 import { assertDestinationName, chunksUntilAborted, isDestinationName } from "@aspenjs/api/internal";
 import type { Clock } from "@aspenjs/runtime";
 import {
   ifPresent,
+  isPresent,
+  open,
   PRIVATE_DIRECTORY_MODE,
   PRIVATE_FILE_MODE,
   renameOver,
   syncDirectory,
   systemErrorCode,
+  unlink,
 } from "@aspenjs/runtime/internal/fs";
 import { MountQueue } from "./mount-queue.ts";
 
@@ -25,24 +30,27 @@ const UNFINISHED_NAME = /^[a-z0-9.-]+_[0-9a-f]{16}\.unfinished$/;
 export class DirectoryDestination implements BackupDestination {
   readonly location: string;
   readonly #queue: MountQueue;
+  /** Where `location` led when it last existed. */
+  #directory: string;
 
   /** @param directory an absolute path */
   constructor(directory: string, clock: Clock) {
     this.location = directory;
+    this.#directory = directory;
     this.#queue = new MountQueue(directory, clock);
   }
 
   async list(prefix: string, signal: AbortSignal): Promise<readonly DestinationFile[]> {
     const files: DestinationFile[] = [];
     for (const name of (await this.#names(prefix, signal)).filter(isDestinationName)) {
-      const stats = await this.#run(() => this.#ifPresent(stat(join(this.location, name))), signal);
+      const stats = await this.#run(() => this.#ifPresent(stat(join(this.#directory, name))), signal);
       if (stats?.isFile() === true) files.push({ name, byteLength: stats.size });
     }
     return files;
   }
 
   async *read(name: string, signal: AbortSignal): AsyncGenerator<Uint8Array> {
-    const path = this.#pathOf(name);
+    const path = await this.#pathOf(name, signal);
     let opening: Promise<FileHandle | undefined> | undefined;
     try {
       const file = await this.#run(() => (opening = this.#ifPresent(open(path, "r"))), signal);
@@ -62,7 +70,7 @@ export class DirectoryDestination implements BackupDestination {
   }
 
   async write(name: string, content: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
-    const path = this.#pathOf(name);
+    const path = await this.#pathOf(name, signal);
     const staged = `${path}_${randomBytes(8).toString("hex")}.unfinished`;
     await this.#run(() => this.#create(), signal);
     let opening: Promise<FileHandle> | undefined;
@@ -75,16 +83,16 @@ export class DirectoryDestination implements BackupDestination {
       if (opening !== undefined) await this.#cleanUp(async () => discard(await opening, staged), signal);
       throw error;
     }
-    await this.#run(() => syncDirectory(this.location), signal);
+    await this.#run(() => syncDirectory(this.#directory), signal);
   }
 
   async remove(name: string, signal: AbortSignal): Promise<void> {
-    await this.#unlink(this.#pathOf(name), signal);
+    await this.#unlink(await this.#pathOf(name, signal), signal);
   }
 
   async removeUnfinished(prefix: string, signal: AbortSignal): Promise<void> {
     for (const name of await this.#names(prefix, signal)) {
-      if (UNFINISHED_NAME.test(name)) await this.#unlink(join(this.location, name), signal);
+      if (UNFINISHED_NAME.test(name)) await this.#unlink(join(this.#directory, name), signal);
     }
   }
 
@@ -105,33 +113,40 @@ export class DirectoryDestination implements BackupDestination {
     await this.#run(() => file.sync(), signal);
   }
 
-  #pathOf(name: string): string {
+  /** Follows the links in `location`. If a deploy has removed one of them, the directory behind it stays in use. */
+  async #locate(signal: AbortSignal): Promise<void> {
+    this.#directory = (await this.#run(() => ifPresent(promisify(realpath)(this.location)), signal)) ?? this.#directory;
+  }
+
+  async #pathOf(name: string, signal: AbortSignal): Promise<string> {
     assertDestinationName(name);
-    return join(this.location, name);
+    await this.#locate(signal);
+    return join(this.#directory, name);
   }
 
   async #names(prefix: string, signal: AbortSignal): Promise<string[]> {
-    const names = await this.#run(() => this.#ifPresent(readdir(this.location)), signal);
+    await this.#locate(signal);
+    const names = await this.#run(() => this.#ifPresent(readdir(this.#directory)), signal);
     return (names ?? []).filter((name) => name.startsWith(prefix));
   }
 
   #unlink(path: string, signal: AbortSignal): Promise<void> {
-    return this.#run(() => this.#ifPresent(unlink(path).then(() => syncDirectory(this.location))), signal);
+    return this.#run(() => this.#ifPresent(unlink(path).then(() => syncDirectory(this.#directory))), signal);
   }
 
   async #create(): Promise<void> {
-    if ((await this.#ifPresent(stat(this.location))) !== undefined) return;
-    await mkdir(this.location, { mode: PRIVATE_DIRECTORY_MODE }).catch((error: unknown) => {
+    if ((await this.#ifPresent(stat(this.#directory))) !== undefined) return;
+    await mkdir(this.#directory, { mode: PRIVATE_DIRECTORY_MODE }).catch((error: unknown) => {
       // Another instance may have created it in the meantime.
       if (systemErrorCode(error) !== "EEXIST") throw error;
     });
-    await syncDirectory(dirname(this.location));
+    await syncDirectory(dirname(this.#directory));
   }
 
   /** Returns `undefined` if the call finds no file, unless the whole volume seems to be missing. */
   async #ifPresent<Result>(call: Promise<Result>): Promise<Result | undefined> {
     const result = await ifPresent(call);
-    if (result !== undefined) return result;
+    if (result !== undefined || (await isPresent(this.#directory))) return result;
     const isLink = (await ifPresent(lstat(this.location)))?.isSymbolicLink() === true;
     const required = isLink ? this.location : dirname(this.location);
     if ((await ifPresent(stat(required))) !== undefined) return undefined;

@@ -3,9 +3,9 @@
  * Files that the command replaces keep their owner and mode, and new files go to the node's user.
  */
 import type { Stats } from "node:fs";
-import { chmod, lchown, lstat, open, readdir, stat } from "node:fs/promises";
+import { chmod, lchown, lstat, readdir, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { ifPresent, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { ifChangeable, ifPresent, open, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { dataPaths } from "../../data-paths.ts";
 
 const ROOT_ID = 0;
@@ -62,7 +62,7 @@ export class FileOwners {
     const { uid, gid } = isLeftToRoot ? this.owner : (before ?? stats);
     if (uid !== stats.uid || gid !== stats.gid) await changeOwner(join(root, path), { uid, gid });
     if (before !== undefined && before.mode !== stats.mode && before.isFile() && stats.isFile()) {
-      await chmod(join(root, path), before.mode & PERMISSION_BITS);
+      await ifChangeable(chmod(join(root, path), before.mode & PERMISSION_BITS));
     }
   }
 
@@ -121,6 +121,9 @@ async function findOwner(directory: string): Promise<Owner> {
 }
 
 async function changeOwner(path: string, { uid, gid }: Owner): Promise<void> {
+  // A file system that shows one owner for all files may refuse even a `chown` that changes nothing.
+  const stats = await ifPresent(lstat(path));
+  if (stats?.uid === uid && stats.gid === gid) return;
   try {
     await ifPresent(lchown(path, uid, gid));
   } catch (error) {

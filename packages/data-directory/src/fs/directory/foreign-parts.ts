@@ -5,10 +5,9 @@
  * An empty marker file records each foreign part. A field of `identity.json` would not do: release 0.5.0 drops unknown
  * fields when it rewrites that file, and a recovery needs the answer even if the identity is lost.
  */
-import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { isPresent, replaceFile, syncDirectory } from "@aspenjs/runtime/internal/fs";
+import { isPresent, replaceFile, rm, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import { dataPaths, type DataPaths } from "../../data-paths.ts";
 import { logFileNames } from "./node-log.ts";
 

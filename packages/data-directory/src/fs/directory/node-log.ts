@@ -4,7 +4,7 @@
  */
 import { readdir } from "node:fs/promises";
 import { AspenError, type Logger, type LogStore, type StorageOutcome } from "@aspenjs/api";
-import { ifPresent } from "@aspenjs/runtime/internal/fs";
+import { ifPresent, nativeCodeError } from "@aspenjs/runtime/internal/fs";
 import { limits } from "@aspenjs/log-store";
 import {
   compactSegmentLog,
@@ -50,11 +50,17 @@ export async function openNodeLog(options: OpenNodeLogOptions): Promise<LogStore
   return outcome.store;
 }
 
+function importLmdb() {
+  return import("@aspenjs/log-store/lmdb").catch((error: unknown) => {
+    throw nativeCodeError("lmdb", error);
+  });
+}
+
 async function openLmdbLog(options: Omit<NodeLogOptions, "logStore">) {
   if (await hasSegmentLog(options.directory)) {
     throw new AspenError("corrupt", `${options.directory}: ${OTHER_STORE}; put the current one back`);
   }
-  const { openLmdbLogStore } = await import("@aspenjs/log-store/lmdb");
+  const { openLmdbLogStore } = await importLmdb();
   return openLmdbLogStore(options);
 }
 
@@ -66,7 +72,7 @@ export interface CompactNodeLogOptions extends NodeLogOptions {
 /** Compacts the log of a stopped node, and returns its size before and after. @throws AspenError */
 export async function compactNodeLog({ logStore, ...options }: CompactNodeLogOptions) {
   const outcome = await (logStore === "lmdb"
-    ? (await import("@aspenjs/log-store/lmdb")).compactLmdbLog(options)
+    ? (await importLmdb()).compactLmdbLog(options)
     : compactSegmentLog(options));
   if (outcome.kind === "fault") throw faultError(outcome.fault);
   const { bytesBefore, bytesAfter } = outcome;
@@ -85,7 +91,7 @@ export async function examineNodeLog(
   const hasSegments = await hasSegmentLog(options.directory).catch(() => false);
   if (logStore === "lmdb" && hasSegments) return { kind: "damaged", problem: OTHER_STORE };
   if (hasSegments || logStore === "segments") return examineSegmentLog(options);
-  return (await import("@aspenjs/log-store/lmdb")).examineLmdbLog(options);
+  return (await importLmdb()).examineLmdbLog(options);
 }
 
 /** About how much disk space a copy of the entries takes. */

@@ -1,6 +1,6 @@
 import { chmod, lstat } from "node:fs/promises";
 import { join } from "node:path";
-import { ignoreInGit } from "@aspenjs/runtime/internal/fs";
+import { ifChangeable, ignoreInGit } from "@aspenjs/runtime/internal/fs";
 
 const SECRET_FILES = ["identity.json", "secrets.json", "cluster.secret", "ticket", "join.ticket"];
 /**
@@ -25,6 +25,6 @@ export async function closeToGroup(directory: string): Promise<void> {
     // An error is ignored here, because opening the directory later reports an unreachable file, with advice.
     const stats = await lstat(path).catch(() => undefined);
     const isOwn = stats?.isFile() === true && [stats.uid, 0].includes(process.geteuid?.() ?? -1);
-    if (isOwn && (stats.mode & 0o777) === 0o660) await chmod(path, 0o600);
+    if (isOwn && (stats.mode & 0o777) === 0o660) await ifChangeable(chmod(path, 0o600));
   }
 }

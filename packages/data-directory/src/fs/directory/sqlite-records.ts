@@ -7,6 +7,7 @@ import { closeSync, existsSync, fstatSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
 import type { Membership } from "@aspenjs/api";
 import { isErrorOf } from "@aspenjs/runtime/internal";
+import { retryWhileHeldSync } from "@aspenjs/runtime/internal/fs";
 import { salvageMembership } from "@aspenjs/state-machine/internal/sqlite";
 
 export interface SqliteRecord {
@@ -54,7 +55,7 @@ export function readableMembership(directory: string): Membership | undefined {
  */
 export function* sqliteRecords(path: string, rootCount = Infinity): Generator<SqliteRecord> {
   if (!existsSync(path)) return;
-  const file = openSync(path, "r");
+  const file = retryWhileHeldSync(() => openSync(path, "r"));
   try {
     const pages = pagesOf(file);
     for (const number of usedPages(pages, rootCount)) {

@@ -1,9 +1,8 @@
 import { spawn } from "node:child_process";
-import { mkdtemp, readdir, rm, stat } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdtemp, readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { processScript } from "@aspenjs/runtime/internal/fs";
+import { processScript, rm, temporaryFolder } from "@aspenjs/runtime/internal/fs";
 import type { DirectoryExamination, ExaminationProgress, ExaminationTask } from "./examination.ts";
 import type { ExaminationMessage } from "./examination-process.ts";
 import { script } from "./examination-process.script.ts";
@@ -23,15 +22,17 @@ export interface ExamineDataDirectoryOptions {
 /**
  * Examines the data directory of a node without changing it. While a node uses the directory, log and state are not
  * examined. The state is examined on a copy in the directory for temporary files (`TMPDIR`), which needs room for it.
+ * If this user can write no such directory, the copy is made in the data directory, and removed afterwards.
  * @throws the reason of the signal, if that was aborted; AspenError `conflict`: the directory could not be examined, which
  * says nothing about its data
  */
 export async function examineDataDirectory(options: ExamineDataDirectoryOptions): Promise<DirectoryExamination> {
   const { directory } = options;
-  await removeAbandonedCopies();
-  const scratchDirectory = await mkdtemp(join(tmpdir(), SCRATCH_PREFIX)).catch((cause: unknown) => {
+  const folder = temporaryFolder(directory);
+  await removeAbandonedCopies(folder);
+  const scratchDirectory = await mkdtemp(join(folder, SCRATCH_PREFIX)).catch((cause: unknown) => {
     const remedy = "set TMPDIR to a directory that exists, can be written and has free space";
-    throw notExamined(directory, `cannot write temporary files in ${tmpdir()}; ${remedy}`, cause);
+    throw notExamined(directory, `cannot write temporary files in ${folder}; ${remedy}`, cause);
   });
   try {
     return await runProcess({ directory, scratchDirectory }, options);
@@ -44,10 +45,10 @@ export async function examineDataDirectory(options: ExamineDataDirectoryOptions)
  * Removes the scratch directories of examinations that were killed, because their copies of documents contain private
  * keys.
  */
-async function removeAbandonedCopies(): Promise<void> {
-  const names = await readdir(tmpdir()).catch(() => []);
+async function removeAbandonedCopies(folder: string): Promise<void> {
+  const names = await readdir(folder).catch(() => []);
   for (const name of names.filter((each) => each.startsWith(SCRATCH_PREFIX))) {
-    const path = join(tmpdir(), name);
+    const path = join(folder, name);
     const found = await stat(path).catch(() => undefined);
     const isAbandoned = found !== undefined && found.mtimeMs < Date.now() - SCRATCH_MS_MAX;
     // Errors are ignored, because the scratch directories of other users cannot be removed.

@@ -91,11 +91,11 @@ export type Finding =
   | ({ readonly severity: "damage" | "omission" } & DiskFull);
 
 /**
- * Codes that say nothing about the file: too little memory, too many open files, or no room for what SQLite writes next
- * to its copy of the state.
+ * Codes that say nothing about the file: too little memory, too many open files, another program that holds it, or no
+ * room for what SQLite writes next to its copy of the state.
  */
 const SHORTAGE_START =
-  /^(Error: )?(EMFILE|ENFILE|ENOMEM|EAGAIN|ENOBUFS|SQLITE_(NOMEM|CANTOPEN|IOERR_(NOMEM|SHM\w+|WRITE|TRUNCATE|FSYNC)))\b/;
+  /^(Error: )?(EBUSY|EMFILE|ENFILE|ENOMEM|EAGAIN|ENOBUFS|SQLITE_(NOMEM|CANTOPEN|IOERR_(NOMEM|SHM\w+|WRITE|TRUNCATE|FSYNC)))\b/;
 
 /**
  * Returns the finding for a file that cannot be read.

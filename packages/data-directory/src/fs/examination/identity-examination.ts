@@ -1,8 +1,7 @@
-import { readFile } from "node:fs/promises";
 import { AspenError } from "@aspenjs/api";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { isError } from "@aspenjs/runtime/internal";
-import { isMissingFile, isPresent, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { isMissingFile, isPresent, readFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { readIdentity } from "@aspenjs/transport/libp2p";
 import type { DataPaths } from "../../data-paths.ts";
 import { parseDirectoryRecord } from "../directory/directory-record.ts";

@@ -14,11 +14,9 @@ beforeAll(async () => {
 afterEach(() => void vi.unstubAllEnvs());
 afterAll(() => rm(directory, { recursive: true }));
 
-test("a missing directory for temporary files is not damage", async () => {
+test("a missing directory for temporary files does not prevent the examination", async () => {
   vi.stubEnv("TMPDIR", join(directory, "gone"));
-  const examining = examineDataDirectory({ directory });
-  await expect(examining).rejects.toMatchObject(NOT_EXAMINED);
-  await expect(examining).rejects.toThrow("set TMPDIR");
+  await expect(examineDataDirectory({ directory })).resolves.toHaveProperty("findings");
 });
 
 test.each(["SIGKILL", "SIGTERM"])("an examination that %s ends finds no damage", async (signal) => {

@@ -1,18 +1,21 @@
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
+import { lacksFileModes } from "@aspenjs/runtime/internal/fs";
 import type { DataPaths } from "../../data-paths.ts";
 import type { Finding } from "./finding.ts";
 import { isOpenToOthers } from "../directory/private-file.ts";
 
 /**
  * Finds files that users other than the owner can read. Files with secrets are damage, since a node refuses them. Other
- * files are reported only if the directory itself is open, because others cannot reach them otherwise.
+ * files are reported only if the directory itself is open, because others cannot reach them otherwise. A file
+ * system without modes gives no findings, because `chmod` cannot help there.
  */
 export async function permissionFindings(directory: string, paths: DataPaths): Promise<readonly Finding[]> {
   const findings: Finding[] = [];
   for (const path of [paths.identity, paths.secrets, paths.ownSecret]) {
     const mode = await openMode(path);
-    if (mode !== undefined) findings.push({ severity: "damage", kind: "secretOpenToOthers", path, mode });
+    if (mode !== undefined && !(await lacksFileModes(path)))
+      findings.push({ severity: "damage", kind: "secretOpenToOthers", path, mode });
   }
   const directoryMode = await openMode(directory);
   if (directoryMode === undefined) return findings;
@@ -21,7 +24,8 @@ export async function permissionFindings(directory: string, paths: DataPaths): P
     for (const name of await readdir(folder).catch(() => [])) {
       const path = join(folder, name);
       const mode = await openMode(path);
-      if (mode !== undefined) findings.push({ severity: "notice", kind: "dataOpenToOthers", path, mode });
+      if (mode !== undefined && !(await lacksFileModes(path)))
+        findings.push({ severity: "notice", kind: "dataOpenToOthers", path, mode });
     }
   }
   return findings;

@@ -8,8 +8,8 @@
  * KFN3  Until the identity is replaced, the data directory is unchanged. After that, the next start completes an
  *      interrupted change.
  */
-import { readFile } from "node:fs/promises";
 import type { Logger, LogId, NodeId, Random, Revision } from "@aspenjs/api";
+import { readFile } from "@aspenjs/runtime/internal/fs";
 import { SqliteStateBuilder, type FoundingState } from "@aspenjs/state-machine/internal/sqlite";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { dataPaths } from "../../data-paths.ts";

@@ -1,8 +1,8 @@
 /** Keeps the identity, log and state that a recovery or its undoing replaces, in a folder of the data directory. */
 import { existsSync } from "node:fs";
-import { constants, copyFile, link, mkdir, readdir } from "node:fs/promises";
+import { constants, link, mkdir, readdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { isMissingFile, PRIVATE_DIRECTORY_MODE, syncDirectory, syncFile } from "@aspenjs/runtime/internal/fs";
+import { copyFile, isMissingFile, PRIVATE_DIRECTORY_MODE, syncDirectory, syncFile } from "@aspenjs/runtime/internal/fs";
 import { stateFileNames } from "@aspenjs/state-machine/internal/sqlite";
 import { dataPaths } from "../../data-paths.ts";
 import type { PendingChanges } from "../directory/directory-record.ts";

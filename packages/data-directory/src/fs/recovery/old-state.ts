@@ -2,7 +2,6 @@
  * Reconstructs the latest state of a stopped node for a recovery, by applying the rest of its log to a copy of its
  * state. If the log or the state is damaged, it uses what is still readable, and records what was lost.
  */
-import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
 import {
@@ -23,7 +22,7 @@ import {
   logCommandCells,
 } from "@aspenjs/protocol/internal";
 import { assert } from "@aspenjs/runtime/internal";
-import { ifPresent, renameOver } from "@aspenjs/runtime/internal/fs";
+import { ifPresent, readFile, renameOver, rm } from "@aspenjs/runtime/internal/fs";
 import { FINAL_DAMAGE, foldWal, salvageState, stateFileNames } from "@aspenjs/state-machine/internal/sqlite";
 import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
 import { dataPaths } from "../../data-paths.ts";

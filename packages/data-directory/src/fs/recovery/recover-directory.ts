@@ -6,7 +6,6 @@
  * and it keeps the old files in a folder of their own. Blobs stay where they are: the old and the new state refer to
  * the same ones.
  */
-import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import {
   SILENT_LOGGER,
@@ -30,7 +29,7 @@ import {
   NODE_REGISTRY_KEY,
 } from "@aspenjs/protocol/internal";
 import { assert } from "@aspenjs/runtime/internal";
-import { isPresent, replaceFile } from "@aspenjs/runtime/internal/fs";
+import { isPresent, replaceFile, rm } from "@aspenjs/runtime/internal/fs";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { dataPaths } from "../../data-paths.ts";
 import type { LogStoreKind } from "../../log-store-kind.ts";

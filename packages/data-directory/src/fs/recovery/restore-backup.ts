@@ -1,7 +1,6 @@
-import { rm } from "node:fs/promises";
 import { AspenError, SILENT_LOGGER, type KeyValueEntry, type Logger, type NodeId } from "@aspenjs/api";
 import { clusterIdOf, ClusterSecret, type BackupHead } from "@aspenjs/protocol";
-import { createFile, isPresent, renameOver } from "@aspenjs/runtime/internal/fs";
+import { createFile, isPresent, renameOver, rm } from "@aspenjs/runtime/internal/fs";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { dataPaths } from "../../data-paths.ts";
 import type { LogStoreKind } from "../../log-store-kind.ts";

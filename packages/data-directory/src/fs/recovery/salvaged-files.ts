@@ -2,7 +2,7 @@
  * The replacements that a recovery stages for damaged files other than the log and the state. The originals are kept.
  */
 import { existsSync } from "node:fs";
-import { readdir, rm } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { AspenError } from "@aspenjs/api";
 import { examineBlobStore } from "@aspenjs/blobs/fs";
@@ -11,7 +11,7 @@ import { salvageDocument, salvageKeys } from "@aspenjs/docs-crdt/internal/sqlite
 import { examineDocument } from "@aspenjs/docs-crdt/sqlite";
 import { hasSegmentLog } from "@aspenjs/log-store/segments";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
-import { ifPresent, makeDirectory } from "@aspenjs/runtime/internal/fs";
+import { ifPresent, makeDirectory, rm } from "@aspenjs/runtime/internal/fs";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { foldWal } from "@aspenjs/state-machine/internal/sqlite";
 import { generateIdentity } from "@aspenjs/transport/libp2p";

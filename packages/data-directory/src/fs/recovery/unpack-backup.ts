@@ -1,11 +1,10 @@
-import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError, type KeyValueEntry, type ValueBlob } from "@aspenjs/api";
 import type { BlobStore } from "@aspenjs/blobs";
 import { openBlobStore } from "@aspenjs/blobs/fs";
 import type { BackupDocument, BackupHead, BackupItem, BackupLease } from "@aspenjs/protocol";
 import { decodeDocumentCatalog, DOCUMENT_CATALOG_KEY } from "@aspenjs/protocol/internal";
-import { makeDirectory, PRIVATE_FILE_MODE, syncDirectory, syncFile } from "@aspenjs/runtime/internal/fs";
+import { makeDirectory, PRIVATE_FILE_MODE, syncDirectory, syncFile, writeFile } from "@aspenjs/runtime/internal/fs";
 import { scanBackup } from "../../backups/read-destination.ts";
 import { dataPaths, type DataPaths } from "../../data-paths.ts";
 import { assertRoom } from "../directory/disk-room.ts";

@@ -1,6 +1,13 @@
 import { AspenError, type Logger, type Random } from "@aspenjs/api";
 import { ClusterSecret } from "@aspenjs/protocol";
-import { isPresent, replaceFile, isShortage, shortageError } from "@aspenjs/runtime/internal/fs";
+import {
+  heldFileError,
+  isHeldFile,
+  isPresent,
+  isShortage,
+  replaceFile,
+  shortageError,
+} from "@aspenjs/runtime/internal/fs";
 import { dataPaths, type DataPaths } from "../../data-paths.ts";
 import type { HeldSecrets, SecretStore } from "../../secret-store.ts";
 import { readPrivateFile, throwAsDamage } from "../directory/private-file.ts";
@@ -70,6 +77,7 @@ export class SecretStoreFile implements SecretStore {
     } catch (cause) {
       if (cause instanceof AspenError) throw cause;
       if (isShortage(cause)) throw shortageError(cause);
+      if (isHeldFile(cause)) throw heldFileError(cause);
       throw new AspenError("internal", `${this.#paths.secrets} cannot be written`, { cause });
     }
   }

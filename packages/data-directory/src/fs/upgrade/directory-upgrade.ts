@@ -11,15 +11,17 @@
  *      opened.
  * KD3  A directory of a later version than this release knows is refused, and not changed.
  */
-import { copyFile, mkdir, rm, stat } from "node:fs/promises";
+import { mkdir, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { AspenError, type Logger } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import {
+  copyFile,
   ifPresent,
   PRIVATE_DIRECTORY_MODE,
   renameOver,
   replaceFile,
+  rm,
   syncDirectory,
   syncFile,
   systemErrorCode,

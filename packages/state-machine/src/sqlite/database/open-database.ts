@@ -1,5 +1,4 @@
-import { open } from "node:fs/promises";
-import { assertSqliteCanRun, PRIVATE_FILE_MODE, withFullSync } from "@aspenjs/runtime/internal/fs";
+import { open, PRIVATE_FILE_MODE, startSqlite, withFullSync } from "@aspenjs/runtime/internal/fs";
 import BetterSqlite3, { SqliteError, type Database } from "better-sqlite3";
 
 const NODE_MAJOR_MIN = 22;
@@ -131,14 +130,12 @@ export function openFinished(path: string): Database {
  */
 export function openLockFile(path: string, isReadOnly: boolean): Database {
   assertNodeVersion(process.versions.node);
-  assertSqliteCanRun();
-  return new BetterSqlite3(path, { fileMustExist: true, readonly: isReadOnly, timeout: 0 });
+  return startSqlite(() => new BetterSqlite3(path, { fileMustExist: true, readonly: isReadOnly, timeout: 0 }));
 }
 
 function openAny(path: string, options: BetterSqlite3.Options): Database {
   assertNodeVersion(process.versions.node);
-  assertSqliteCanRun();
-  const database = withFullSync(new BetterSqlite3(path, { ...options, timeout: BUSY_TIMEOUT_MS }));
+  const database = withFullSync(startSqlite(() => new BetterSqlite3(path, { ...options, timeout: BUSY_TIMEOUT_MS })));
   database.pragma("cell_size_check = ON");
   database.pragma("trusted_schema = OFF");
   return database;

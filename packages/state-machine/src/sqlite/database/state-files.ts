@@ -1,7 +1,6 @@
 /** Replaces and removes the files of a database that no connection has open. */
-import { rm } from "node:fs/promises";
 import { dirname } from "node:path";
-import { outlastShortage, renameOver, syncDirectory } from "@aspenjs/runtime/internal/fs";
+import { outlastShortage, renameOver, rm, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import type { Database } from "better-sqlite3";
 
 /**

@@ -1,7 +1,8 @@
-import { open, type FileHandle } from "node:fs/promises";
+import type { FileHandle } from "node:fs/promises";
 import type { CommandResult, LeaseId, LeaseKeys, LogEntry, LogId, LogIndex, LogStore, Revision } from "@aspenjs/api";
 import { AllLeases } from "@aspenjs/kv-rules";
 import { assert } from "@aspenjs/runtime/internal";
+import { open } from "@aspenjs/runtime/internal/fs";
 import type { Database } from "better-sqlite3";
 import { decodeEntries, type DecodedEntry } from "../../decoded-entry.ts";
 import { stateMachineLimits } from "../../limits.ts";

@@ -19,6 +19,7 @@ import { blockIn, EXPIRY_LAYOUT, leasesIn } from "@aspenjs/kv-rules/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 import { encodeBackupEntries } from "@aspenjs/protocol/internal";
 import { assert, freeBytes } from "@aspenjs/runtime/internal";
+import { retryWhileHeldSync } from "@aspenjs/runtime/internal/fs";
 import type { Database } from "better-sqlite3";
 import { isBackedUp } from "../../snapshots/backed-up-keys.ts";
 import { contentCrc } from "../database/checksums.ts";
@@ -76,9 +77,9 @@ export async function exportState(
   stop: Int32Array,
   unflushed?: Unflushed,
 ): Promise<StateExport> {
-  const descriptor = openSync(path, "r+");
+  const descriptor = retryWhileHeldSync(() => openSync(path, "r+"));
   try {
-    unlinkSync(path);
+    retryWhileHeldSync(() => unlinkSync(path));
     return await writeExport(database, descriptor, stop, unflushed);
   } finally {
     closeSync(descriptor);

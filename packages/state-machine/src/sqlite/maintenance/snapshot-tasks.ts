@@ -1,11 +1,10 @@
 /** Makes, verifies and stages the files of snapshots. */
 import { Buffer } from "node:buffer";
-import { createReadStream } from "node:fs";
-import { constants, copyFile, open, stat } from "node:fs/promises";
+import { constants, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { isSameLogId, type SnapshotMeta } from "@aspenjs/api";
 import { isErrorOf } from "@aspenjs/runtime/internal";
-import { availableBytes, syncFile } from "@aspenjs/runtime/internal/fs";
+import { availableBytes, copyFile, open, syncFile } from "@aspenjs/runtime/internal/fs";
 import { DecodeError } from "@aspenjs/codec";
 import { SqliteError, type Database } from "better-sqlite3";
 import { decodeChanges } from "../../history/change-row.ts";
@@ -172,7 +171,8 @@ async function isWithoutWriteAhead(path: string): Promise<boolean> {
 
 export async function digestFile(path: string): Promise<Uint8Array> {
   const hash = await Blake3.create();
-  for await (const chunk of createReadStream(path, { highWaterMark: 1_048_576 })) hash.update(chunk as Buffer);
+  for await (const chunk of (await open(path)).createReadStream({ highWaterMark: 1_048_576 }))
+    hash.update(chunk as Buffer);
   return hash.digest();
 }
 

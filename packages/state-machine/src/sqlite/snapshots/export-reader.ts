@@ -1,9 +1,17 @@
-import { open, rm, type FileHandle } from "node:fs/promises";
+import type { FileHandle } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError, compareKeys, type LeaseId, type SnapshotContents, type SnapshotReader } from "@aspenjs/api";
 import { decodeBackupEntries, encodeBackupEntries } from "@aspenjs/protocol/internal";
 import { firstWhere, freeBytes } from "@aspenjs/runtime/internal";
-import { isShortage, PRIVATE_FILE_MODE, shortageError } from "@aspenjs/runtime/internal/fs";
+import {
+  heldFileError,
+  isHeldFile,
+  isShortage,
+  open,
+  PRIVATE_FILE_MODE,
+  rm,
+  shortageError,
+} from "@aspenjs/runtime/internal/fs";
 import { storageFaultError } from "../../storage-fault-error.ts";
 import { contentCrc } from "../database/checksums.ts";
 import type { ExportedPart, StateExport } from "../maintenance/export-state.ts";
@@ -37,6 +45,7 @@ export class ExportReader implements SnapshotReader {
     const path = join(folder, `reading-${readerCount}`);
     const file = await open(path, "w+", PRIVATE_FILE_MODE).catch((error: unknown) => {
       if (isShortage(error)) throw shortageError(error);
+      if (isHeldFile(error)) throw heldFileError(error);
       return throwDiskError(error);
     });
     try {

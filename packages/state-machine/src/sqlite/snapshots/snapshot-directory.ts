@@ -8,7 +8,6 @@
  * A snapshot exists as soon as its `.meta` does. That file is written last, as a whole, with a checksum. The next start
  * removes all other files that a crash has left, except a partly received snapshot.
  */
-import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { LogIndex, Logger, SnapshotMeta } from "@aspenjs/api";
 import {
@@ -17,6 +16,7 @@ import {
   outlastShortage,
   renameOver,
   replaceFile,
+  rm,
   syncDirectory,
 } from "@aspenjs/runtime/internal/fs";
 import { isSameSnapshot } from "../../snapshots/snapshot-meta.ts";

@@ -1,4 +1,4 @@
-import { open, type FileHandle } from "node:fs/promises";
+import type { FileHandle } from "node:fs/promises";
 import {
   STORAGE_DONE,
   type SnapshotInstallOutcome,
@@ -8,7 +8,7 @@ import {
   type StorageOutcome,
 } from "@aspenjs/api";
 import { SerialQueue } from "@aspenjs/runtime/internal";
-import { outlastShortage } from "@aspenjs/runtime/internal/fs";
+import { open, outlastShortage } from "@aspenjs/runtime/internal/fs";
 import { EarlySyncs } from "@aspenjs/runtime/internal/output";
 
 /** What the sink of an incoming snapshot needs of the state machine that receives it. */

@@ -1,4 +1,4 @@
-import { open, type FileHandle } from "node:fs/promises";
+import type { FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
 import {
   AspenError,
@@ -8,7 +8,7 @@ import {
   type SnapshotSource,
 } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
-import { isPresent, outlastShortage } from "@aspenjs/runtime/internal/fs";
+import { isPresent, open, outlastShortage } from "@aspenjs/runtime/internal/fs";
 import { stateMachineLimits } from "../../limits.ts";
 import { storageFaultError } from "../../storage-fault-error.ts";
 import { MaintenanceThread } from "../maintenance/maintenance-thread.ts";

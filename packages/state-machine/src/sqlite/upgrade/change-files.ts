@@ -12,6 +12,7 @@ import { crc32 } from "node:zlib";
 import { isSameLogId, type KeyValueEntry, type LogId } from "@aspenjs/api";
 import { DecodeError, decodeRow } from "@aspenjs/codec";
 import { CellParser } from "@aspenjs/codec/internal";
+import { retryWhileHeldSync } from "@aspenjs/runtime/internal/fs";
 import { isStatementName, type BoundStatement } from "../database/statements.ts";
 import { STATE_FILE } from "../state-directory.ts";
 
@@ -87,7 +88,7 @@ export function* framesAfter(databasePath: string, position: LogId): Generator<F
 
 /** Yields the frames of one file. It stops at the first invalid frame, whether a power cut or damage is the cause. */
 function* framesIn(path: string): Generator<Frame> {
-  const file = openSync(path, "r");
+  const file = retryWhileHeldSync(() => openSync(path, "r"));
   try {
     const { size } = fstatSync(file);
     for (let offset = 0; offset + HEAD_BYTES <= size;) {

@@ -1,8 +1,7 @@
-import { rm } from "node:fs/promises";
 import { basename, dirname } from "node:path";
 import { SILENT_LOGGER, type Logger, type LogStore } from "@aspenjs/api";
 import { isErrorOf } from "@aspenjs/runtime/internal";
-import { syncDirectory } from "@aspenjs/runtime/internal/fs";
+import { rm, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import { SqliteError, type Database } from "better-sqlite3";
 import { SAVED_STATE_EMPTY } from "../../replica-state.ts";
 import { createPrivateFile, emptyWal, openWriter } from "../database/open-database.ts";

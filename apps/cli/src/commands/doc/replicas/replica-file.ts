@@ -3,11 +3,11 @@
  * have the file open, and several commands may need it, so each keeps it open only briefly.
  */
 import { existsSync } from "node:fs";
-import { rm, stat } from "node:fs/promises";
+import { stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { AspenError } from "@aspenjs/api";
-import { ifPresent, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { ifPresent, rm, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import type { BlobStore } from "@aspenjs/blobs";
 import { openBlobStore } from "@aspenjs/blobs/fs";
 import { decodeDocumentTicket, type SharedDocument, type ValueStore } from "@aspenjs/docs-crdt";

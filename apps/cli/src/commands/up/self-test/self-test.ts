@@ -7,11 +7,11 @@
  * IO4  No process and no file remains after any result.
  */
 import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { AspenError, type KeyValuePair, type NodeId } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import { encodeText, ratePerSecond } from "@aspenjs/operator/internal";
+import { temporaryFolder } from "@aspenjs/runtime/internal/fs";
 import { withConnection } from "../../../invocation/invocation.ts";
 import type { Host, ClusterClient } from "../../../terminal/host.ts";
 import { watchForInterruption } from "../../../terminal/interruption.ts";
@@ -38,7 +38,7 @@ const PORT_BASE_SPREAD = 10_000;
  * @throws Interruption at Ctrl-C, AspenError when the test cannot be completed
  */
 export async function runSelfTest(host: Host, nodeCount: number, port: number | undefined): Promise<SelfTestResult> {
-  const root = await mkdtemp(join(tmpdir(), "aspen-once-"));
+  const root = await mkdtemp(join(temporaryFolder(), "aspen-once-"));
   try {
     const portBase = port ?? PORT_BASE_MIN + Math.floor(Math.random() * PORT_BASE_SPREAD);
     const cluster = await LocalCluster.open({
