@@ -150,7 +150,7 @@ function createProgram(): Command {
     const description = `${helpText(setting)} (default: ${defaultText(setting)})`;
     const flag = new Option(`${flagOf(name)}${placeholderOf(setting)}`, description);
     // `iroh` is a list in one text, so commander does not collect its values as it does for the other lists.
-    if (name === "iroh") flag.argParser((text, earlier: readonly string[] = []) => [...earlier, text]);
+    if (name === "iroh") flag.argParser((text, earlier?: readonly string[]) => [...(earlier ?? []), text]);
     program.addOption(flag.helpGroup(`${SECTIONS[setting.section]}${heading}:`));
     if (setting.kind === "switch") program.addOption(new Option(negatedFlagOf(name)).hideHelp());
   }

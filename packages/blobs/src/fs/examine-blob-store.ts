@@ -65,8 +65,9 @@ export async function examineBlobStore(options: ExamineBlobStoreOptions): Promis
       await store.close();
     }
   } catch (error) {
-    if (isShortage(error) || isHeldFile(error) || systemErrorCode(error) === "SQLITE_CANTOPEN")
+    if (isShortage(error) || isHeldFile(error) || systemErrorCode(error) === "SQLITE_CANTOPEN") {
       throw storageError(error);
+    }
     return { kind: "unreadable", problem: storageError(error).message };
   }
 }

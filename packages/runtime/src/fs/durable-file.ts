@@ -140,8 +140,8 @@ export async function replaceFile(path: string, content: string | Uint8Array, mo
  * Renames a file, and must be used for every rename. It waits while another program, such as a virus scanner, holds
  * the file. The new name is durable only after `syncDirectory`.
  */
-export async function renameOver(staged: string, path: string): Promise<void> {
-  await retryWhileHeld(() => rename(staged, path));
+export async function renameOver(staged: string, path: string, finalCodes?: readonly string[]): Promise<void> {
+  await retryWhileHeld(() => rename(staged, path), finalCodes);
 }
 
 /**

@@ -44,8 +44,9 @@ export function startThread(script: Script, options: WorkerOptions): Worker {
   // Node.js looks the directory up only once for each thread, and its preloader accepts a missing one.
   const isGone = isWorkingDirectoryGone();
   const execArgv = isGone ? ["--require", "node:path"] : [];
-  if (script.kind === "source")
+  if (script.kind === "source") {
     return new threads.Worker(script.url, { ...options, env, execArgv: [...execArgv, SOURCE_FLAG] });
+  }
   if (!isGone) return new threads.Worker(programOf(script), { ...options, env, execArgv, eval: true });
   // `eval` needs the working directory too. The name keeps the long URL out of stack traces.
   const text = encodeURIComponent(`${programOf(script)}\n//# sourceURL=aspen-thread`);

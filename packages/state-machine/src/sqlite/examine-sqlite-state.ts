@@ -80,8 +80,9 @@ export async function examineSqliteState(options: ExamineSqliteStateOptions): Pr
     await copyFile(original, copy, constants.COPYFILE_FICLONE);
     for (const path of companions) await copyFile(path, copy + path.slice(original.length), constants.COPYFILE_FICLONE);
     // Make the copies writable. If SQLite still refuses to write one, the cause can only be a damaged header.
-    for (const name of stateFileNames(scratchDirectory))
+    for (const name of stateFileNames(scratchDirectory)) {
       await ifChangeable(chmod(join(scratchDirectory, name), PRIVATE_FILE_MODE));
+    }
     return { kind: "intact", byteLength, ...(await examineFile(copy, onProgress)) };
   } catch (error) {
     // These codes mean damage here: the file lacks tables that its schema promises, or its header forbids writing.

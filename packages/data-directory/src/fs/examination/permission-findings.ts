@@ -14,8 +14,9 @@ export async function permissionFindings(directory: string, paths: DataPaths): P
   const findings: Finding[] = [];
   for (const path of [paths.identity, paths.secrets, paths.ownSecret]) {
     const mode = await openMode(path);
-    if (mode !== undefined && !(await lacksFileModes(path)))
+    if (mode !== undefined && !(await lacksFileModes(path))) {
       findings.push({ severity: "damage", kind: "secretOpenToOthers", path, mode });
+    }
   }
   const directoryMode = await openMode(directory);
   if (directoryMode === undefined) return findings;
@@ -24,8 +25,9 @@ export async function permissionFindings(directory: string, paths: DataPaths): P
     for (const name of await readdir(folder).catch(() => [])) {
       const path = join(folder, name);
       const mode = await openMode(path);
-      if (mode !== undefined && !(await lacksFileModes(path)))
+      if (mode !== undefined && !(await lacksFileModes(path))) {
         findings.push({ severity: "notice", kind: "dataOpenToOthers", path, mode });
+      }
     }
   }
   return findings;

@@ -4,7 +4,7 @@
  */
 import { randomBytes } from "node:crypto";
 import { closeSync, constants, open as openDescriptor, type Stats } from "node:fs";
-import { access, lstat, rename, stat, type FileHandle } from "node:fs/promises";
+import { access, lstat, stat, type FileHandle } from "node:fs/promises";
 import { dirname, join, sep } from "node:path";
 import { promisify } from "node:util";
 import { AspenError } from "../../errors/aspen-error.ts";
@@ -127,8 +127,8 @@ export async function placeFile(
     return canReplace;
   });
   // Outside Windows, `EBUSY` usually means here that the target is a mount point, so waiting would not help.
-  const replace = process.platform === "win32" ? renameOver : rename;
-  if (isAlike && (await succeeds(replace(staged, path), NOT_REPLACEABLE))) return;
+  const finalCodes = process.platform === "win32" ? [] : ["EBUSY"];
+  if (isAlike && (await succeeds(renameOver(staged, path, finalCodes), NOT_REPLACEABLE))) return;
   await withFile(staged, "r", (source) =>
     withFile(path, constants.O_WRONLY, async (file) => {
       const isOpen = isPrivate && (old.mode & OTHERS_BITS) !== 0;

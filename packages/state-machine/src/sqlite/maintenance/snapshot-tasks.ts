@@ -171,8 +171,9 @@ async function isWithoutWriteAhead(path: string): Promise<boolean> {
 
 export async function digestFile(path: string): Promise<Uint8Array> {
   const hash = await Blake3.create();
-  for await (const chunk of (await open(path)).createReadStream({ highWaterMark: 1_048_576 }))
+  for await (const chunk of (await open(path)).createReadStream({ highWaterMark: 1_048_576 })) {
     hash.update(chunk as Buffer);
+  }
   return hash.digest();
 }
 
