@@ -1,4 +1,5 @@
-// The first line of every script. The sources have `using` declarations, which only a build rewrites for Node.js 22.
+// The installation of a clone runs this check, and pnpm repeats a failed installation before every script.
+// The sources have `using` declarations, which only a build rewrites for Node.js 22.
 if (Number.parseInt(process.versions.node, 10) < 24) {
   console.error(
     `A clone of Aspen runs on Node.js 24 or newer; this is ${process.version}.\n` +

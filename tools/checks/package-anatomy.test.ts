@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { ExportsMap } from "../support/helpers/workspace.ts";
 import { anatomyProblems, isNamedExportsOnly, type PackageView } from "./package-anatomy.ts";
 
+const lint = "node ../../tools/checks/verify.ts --only format,lint,layers .";
 const rules = { license: "Apache-2.0 OR MIT", nodeRange: ">=22.18.0" };
 
 const prepack = "node ../../tools/packaging/refuse-packing.mjs";
@@ -16,7 +17,7 @@ const wellFormed: PackageView = {
     sideEffects: false,
     files: ["dist"],
     engines: { node: rules.nodeRange },
-    scripts: { prepack, test: testScript },
+    scripts: { lint, prepack, test: testScript },
     exports: {
       ".": { "@aspenjs/source": "./src/index.ts", types: "./dist/index.d.ts", default: "./dist/index.js" },
       "./package.json": "./package.json",
@@ -53,8 +54,9 @@ test.each<[string, PackageView, string]>([
     withManifest({ repository: { url: "x", directory: "packages/queue" } }),
     "repository.url",
   ],
-  ["no test script", withManifest({ scripts: { prepack } }), "scripts.test is missing"],
-  ["no prepack script", withManifest({ scripts: { test: testScript } }), "scripts.prepack must be"],
+  ["no test script", withManifest({ scripts: { lint, prepack } }), "scripts.test is missing"],
+  ["no lint script", withManifest({ scripts: { prepack, test: testScript } }), "scripts.lint is missing"],
+  ["no prepack script", withManifest({ scripts: { lint, test: testScript } }), "scripts.prepack must be"],
   ["no unit test", { ...wellFormed, files: ["test/queue.system.test.ts"] }, "has no unit test"],
   ["no ./package.json", withManifest({ exports: {} }), "exports must offer ./package.json"],
   ["an entry without source", { ...wellFormed, files: ["tsconfig.json"] }, "which is not there"],

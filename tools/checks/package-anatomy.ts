@@ -55,6 +55,7 @@ function manifestProblems({ folder, manifest, files }: PackageView, rules: Commo
   demand(repository?.url === rules.repositoryUrl, "repository.url must be the same as in the root's package.json");
   demand(repository === undefined || repository.directory === folder, `repository.directory must be ${folder}`);
   demand(scripts["test"] !== undefined, "scripts.test is missing, so Turbo would leave out the package's tests");
+  demand(scripts["lint"] !== undefined, "scripts.lint is missing, so pnpm check would not lint the package");
   demand(scripts["prepack"] === PREPACK, `scripts.prepack must be "${PREPACK}", or its tarball could be empty`);
   const hasUnitTest = files.some((path) => path.endsWith(".test.ts") && tierOf(path) === "unit");
   demand(hasUnitTest, "scripts.test would fail, because the package has no unit test");

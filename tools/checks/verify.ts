@@ -3,13 +3,14 @@
  * prints the first failing lines of each, and ends with 1 when any failed. `pnpm fix` corrects formatting and simple
  * lint.
  *
- *     node tools/checks/verify.ts [--only step,step] [--skip step,step] [--list] [--large]
+ *     node tools/checks/verify.ts [--only step,step] [--skip step,step] [--list] [--large] [path…]
  *
+ * Paths limit the steps `format`, `lint` and `layers` to those files and folders.
  * With `--large`, the steps use the large amounts of `tools/support/helpers/amount.ts`.
  */
-import { mkdtempSync, rmdirSync, writeFileSync } from "node:fs";
+import { mkdtempSync, realpathSync, rmdirSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, relative, sep } from "node:path";
 import { parseArgs, stripVTControlCharacters } from "node:util";
 import { LARGE_AMOUNTS_VARIABLE } from "../support/helpers/amount.ts";
 import { runCommand } from "../support/helpers/run-command.ts";
@@ -36,6 +37,20 @@ const RUNNING_MAX = 2;
 /** Steps that run with nothing next to them, because tests have deadlines and use all cores. */
 const RUN_ALONE = new Set(["network", "tests"]);
 
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    only: { type: "string" },
+    skip: { type: "string" },
+    list: { type: "boolean" },
+    large: { type: "boolean" },
+  },
+});
+const paths = positionals.map((path) => relative(ROOT_DIRECTORY, realpathSync(path)).replaceAll(sep, "/") || ".");
+const isWhole = paths.length === 0 || paths.includes(".");
+/** A given path may be one that a tool ignores, as the linter does a page. */
+const targets = isWhole ? ["."] : ["--no-error-on-unmatched-pattern", ...paths];
+
 /** The steps start in this order, with the longest first. */
 const steps: readonly Step[] = [
   {
@@ -50,21 +65,21 @@ const steps: readonly Step[] = [
     commands: [["node", "tools/suites/help-examples/src/network-tests.ts"]],
     failureStart: /^.*(Failed Tests|Failed Suites|Unhandled Errors).*$/m,
   },
-  { name: "format", purpose: "oxfmt has nothing to change", commands: [["oxfmt", "--check", "."]] },
+  { name: "format", purpose: "oxfmt has nothing to change", commands: [["oxfmt", "--check", ...targets]] },
   {
     name: "lint",
     purpose: "oxlint with types: promises, any, sizes, banned calls",
-    commands: [["oxlint", "--format=unix", "."]],
+    commands: [["oxlint", "--format=unix", ...targets]],
   },
   {
     name: "types",
-    purpose: "pnpm typecheck: the sources and tools as one program, without the tests of packages",
-    commands: [["node", "--run", "typecheck"]],
+    purpose: "the sources and tools as one program, without the tests of packages",
+    commands: [["tsc", "-p", ".", "--incremental", "--tsBuildInfoFile", "node_modules/.cache/types.tsbuildinfo"]],
   },
   {
     name: "layers",
     purpose: "who may import whom; no cycles, types included",
-    commands: [["depcruise", "--config", ".dependency-cruiser.mjs", "packages", "apps", "tools"]],
+    commands: layerCommands(),
   },
   {
     name: "dead-code",
@@ -103,14 +118,6 @@ const steps: readonly Step[] = [
 
 // A compile cache saves time, because most steps start Node.js many times with the same modules.
 process.env["NODE_COMPILE_CACHE"] ??= join(ROOT_DIRECTORY, "node_modules/.cache/compiled-sources");
-const { values } = parseArgs({
-  options: {
-    only: { type: "string" },
-    skip: { type: "string" },
-    list: { type: "boolean" },
-    large: { type: "boolean" },
-  },
-});
 if (values.large === true) process.env[LARGE_AMOUNTS_VARIABLE] = "1";
 const chosen = chooseSteps();
 const logDirectory = mkdtempSync(join(tmpdir(), "aspen-verify-"));
@@ -125,6 +132,16 @@ console.log(`\n${outcomes.length - failed.length} of ${outcomes.length} steps ar
 if (failed.length > 0) console.log(`red: ${failed.join(", ")}; whole outputs are in ${logDirectory}`);
 else rmdirSync(logDirectory);
 process.exitCode = failed.length === 0 ? 0 : 1;
+
+function layerCommands(): Step["commands"] {
+  const command = ["depcruise", "--config", ".dependency-cruiser.mjs"] as const;
+  if (isWhole) return [[...command, "packages", "apps", "tools"]];
+  const code = paths.filter((path) => /^(packages|apps|tools)(\/[^.]+|\/.+\.(tsx?|[cm]?js))?$/.test(path));
+  if (code.length === 0) return [];
+  // An import of another package is judged but not followed, because reading all lower layers takes most of the time.
+  const folders = new Set(code.map((path) => (path.startsWith("tools") ? "tools" : path.split("/", 2).join("/"))));
+  return [[...command, "--do-not-follow", `node_modules|^(?!(${[...folders].join("|")})/)`, ...code]];
+}
 
 /** Takes steps from the list, one after the other, until it is empty. */
 async function runSteps(waiting: Step[]): Promise<void> {
