@@ -1,7 +1,7 @@
 /**
  * Installs the light client and `etcd3`, each alone in an empty project, and prints what they take.
  *
- *     pnpm measure-light-client
+ *     pnpm tool measure-light-client
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";

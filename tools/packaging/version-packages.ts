@@ -3,7 +3,7 @@
  * the workspace, and to the commands in the manual. It writes the summaries into the root's changelog instead of one for each
  * package.
  *
- *     pnpm version-packages
+ *     pnpm tool version-packages
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,6 +1,6 @@
 /**
  * Searches for a message that is not read as it was written, and for damaged bytes that a decoder accepts without being
- * able to write them again (PE1). `pnpm fuzz` searches the same decoders more deeply.
+ * able to write them again (PE1). `pnpm tool fuzz` searches the same decoders more deeply.
  */
 import { DecodeError } from "@aspenjs/codec";
 import { searchSeeds } from "@aspenjs/seeds";

@@ -1,6 +1,6 @@
 import { byName, isInternal, publicNames, type Declared, type Entry } from "./surface.ts";
 
-const HEAD = `\`pnpm api-report\` writes this file, so that a change of the public surface shows in review. The entry points below
+const HEAD = `\`pnpm tool api-report\` writes this file, so that a change of the public surface shows in review. The entry points below
 \`./internal\` carry no promise and are left out.`;
 
 /** The report of the package in `folder`. `entries` are those of all packages. */

@@ -30,7 +30,7 @@ const FILES = {
   "apps/market/src/main.ts": 'import { till } from "@aspenjs/shop/internal";',
 };
 const REPORT = "packages/shop/api-report.md";
-const OUTDATED = `${REPORT} is outdated: run pnpm api-report, and review the difference`;
+const OUTDATED = `${REPORT} is outdated: run pnpm tool api-report, and review the difference`;
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), "aspen-surface-")));
 let unchanged: Surface;

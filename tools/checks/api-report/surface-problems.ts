@@ -26,7 +26,7 @@ export function surfaceProblems(surface: Surface): string[] {
   const files = SEARCHED_FOLDERS.flatMap((folder) => listFiles(join(root, folder)).map((path) => `${folder}/${path}`));
   const importers = ["README.md", ...files].filter((path) => /\.(tsx?|mjs|md)$/.test(path));
   return [
-    ...outdated.map(({ path }) => `${path} is outdated: run pnpm api-report, and review the difference`),
+    ...outdated.map(({ path }) => `${path} is outdated: run pnpm tool api-report, and review the difference`),
     ...entries.flatMap(undocumentedNames),
     ...importers.flatMap((path) => importProblems(path, read(path), entries)),
   ];

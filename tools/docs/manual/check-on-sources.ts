@@ -2,7 +2,7 @@
  * Checks the code blocks of the pages, and the examples, without a build. `check-packages.ts` does the same with the
  * installation from git.
  *
- *     pnpm docs:check [page or folder…]
+ *     pnpm tool docs:check [page or folder…]
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-/** Fails if a generated part of docs/reference differs from its definitions. `pnpm docs:generate` writes it again. */
+/** Fails if a generated part of docs/reference differs from its definitions. `pnpm tool docs:generate` writes it again. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { format } from "oxfmt";
@@ -98,7 +98,7 @@ const PARTS: Record<string, (...words: string[]) => string | Promise<string>> = 
 };
 
 test.each(["commands", "settings", "limits", "errors", "metrics"])(
-  "pnpm docs:generate has updated %s.md",
+  "pnpm tool docs:generate has updated %s.md",
   async (name) => {
     const path = `docs/reference/${name}.md`;
     let page = read(path);

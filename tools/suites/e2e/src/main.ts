@@ -1,5 +1,5 @@
 /**
- * `pnpm worst-day --keys 1000000`: installs the committed sources as a user does, and shows that a cluster survives
+ * `pnpm tool worst-day --keys 1000000`: installs the committed sources as a user does, and shows that a cluster survives
  * the loss of all its data directories. `--sources` uses the checkout instead.
  */
 import { execFile } from "node:child_process";

@@ -1,4 +1,4 @@
-/** Helpers for the commands that repeat an experiment with successive seeds, such as `pnpm bit-flips`. */
+/** Helpers for the commands that repeat an experiment with successive seeds, such as `pnpm tool bit-flips`. */
 import { parseArgs } from "node:util";
 
 const SEED_BOUND = 2 ** 31;

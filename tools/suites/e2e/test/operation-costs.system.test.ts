@@ -28,6 +28,6 @@ test("the table is read as it was written, and names a count that grows, falls o
   const problemsWith = (changed: object) => costProblems([{ ...row, costs: { ...costs, ...changed } }], table);
   expect(problemsWith({ promises: 39, bytes: 20_100 })).toEqual([]);
   expect(problemsWith({ entries: 2 })).toEqual([expect.stringContaining("log entries went from 1 to 2. Remove")]);
-  expect(problemsWith({ promises: 30 })).toEqual([expect.stringContaining('"pnpm costs" to keep this gain')]);
+  expect(problemsWith({ promises: 30 })).toEqual([expect.stringContaining('"pnpm tool costs" to keep this gain')]);
   expect(costProblems([row], [])).toEqual([expect.stringContaining("the table lacks this row")]);
 });

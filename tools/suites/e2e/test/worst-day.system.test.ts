@@ -1,4 +1,4 @@
-/** A small cluster loses all its data directories. At full size: `pnpm worst-day`. */
+/** A small cluster loses all its data directories. At full size: `pnpm tool worst-day`. */
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { liveThroughWorstDay } from "../src/worst-day/worst-day.ts";

@@ -23,7 +23,7 @@ test.each(places)("$name: mutated inputs", async (place) => {
   const [finding] = findings;
   if (finding !== undefined) {
     const hex = Buffer.from(finding.input.subarray(0, 512)).toString("hex");
-    const command = `pnpm fuzz ${place.name} --seed ${searchSeed}`;
+    const command = `pnpm tool fuzz ${place.name} --seed ${searchSeed}`;
     throw new Error(`${finding.kind}: ${finding.message}\ninput: ${hex}\nsearch on: ${command}`);
   }
   expect(executions).toBeGreaterThan(0);

@@ -1,4 +1,4 @@
-/** Every target with the checks of `pnpm fuzz`, a fixed seed and a few inputs. */
+/** Every target with the checks of `pnpm tool fuzz`, a fixed seed and a few inputs. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { plant } from "@aspenjs/canary";
@@ -46,7 +46,9 @@ describe.each(targets)("$name", ({ name, place, target }) => {
       return slow && expectNothing(inputs.slice(inputs.indexOf(slow.input) + 1));
     }
     const hex = Buffer.from(finding.input.subarray(0, 512)).toString("hex");
-    throw new Error(`${finding.kind}: ${finding.message}\ninput: ${hex}\nsearch on: pnpm fuzz ${name} --seed ${SEED}`);
+    throw new Error(
+      `${finding.kind}: ${finding.message}\ninput: ${hex}\nsearch on: pnpm tool fuzz ${name} --seed ${SEED}`,
+    );
   }
 
   test("accepts what its encoder wrote", () => {

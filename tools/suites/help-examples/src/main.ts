@@ -1,7 +1,7 @@
 /**
  * Runs the examples of the help texts on the build that the tests use. `pnpm verify` uses an installation from git.
  *
- *     pnpm walk [--oldest] [scene…]
+ *     pnpm tool help-examples [--oldest] [scene…]
  */
 import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,6 +1,6 @@
 /**
  * Support for randomized tests, called searches, which try one seed after another until their time is over. `pnpm
- * test:search` runs them all, and a failure names the command that repeats it.
+ * test --tier search` runs them all, and a failure names the command that repeats it.
  */
 
 /** The environment variable with the milliseconds that each search may take. */
@@ -48,7 +48,7 @@ export async function searchSeeds(round: (seed: number) => unknown, durationMs =
 
 /** Returns the command that repeats just this seed. With a time of 0 seconds, a search runs one round. */
 export function repeatCommand(seed: number): string {
-  return `pnpm test:search FILE --seed ${seed} --seconds 0`;
+  return `pnpm test --tier search FILE --seed ${seed} --seconds 0`;
 }
 
 function numberOf(variable: string): number | undefined {

@@ -23,6 +23,6 @@ test("a search continues with the next seeds, and a failure names its own", asyn
     if (seed === 9) throw new Error("lost a write");
   });
   await expect(failing).rejects.toThrow(
-    /^seed 9: lost a write\nrepeat it: pnpm test:search FILE --seed 9 --seconds 0$/,
+    /^seed 9: lost a write\nrepeat it: pnpm test --tier search FILE --seed 9 --seconds 0$/,
   );
 });

@@ -1,5 +1,5 @@
 /**
- * `pnpm bit-flips --flips 2000 [--seed N]` checks that a node with a flipped bit in its data directory either answers
+ * `pnpm tool bit-flips --flips 2000 [--seed N]` checks that a node with a flipped bit in its data directory either answers
  * correctly or refuses.
  */
 import { interruption, print, seededRunOptions } from "../seeded-command.ts";

@@ -1,4 +1,4 @@
-/** `pnpm power-cuts --rounds 100 [--seed N]`: cuts the power of a whole cluster on real ext4 file systems. Needs root. */
+/** `pnpm tool power-cuts --rounds 100 [--seed N]`: cuts the power of a whole cluster on real ext4 file systems. Needs root. */
 import { setup as bundlePrograms } from "../../../../support/test-runner/bundle-programs.ts";
 import { interruption, print, seededRunOptions } from "../seeded-command.ts";
 import { CutCluster } from "./cut-cluster.ts";

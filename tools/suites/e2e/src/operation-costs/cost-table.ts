@@ -50,14 +50,14 @@ export function costProblems(counted: readonly CostRow[], recorded: readonly Cos
   return counted.flatMap(({ operation, callers, costs }) => {
     const row = `${operation}, ${callers} at a time`;
     const known = recorded.find((other) => other.operation === operation && other.callers === callers)?.costs;
-    if (known === undefined) return [`${row}: the table lacks this row. Run "pnpm costs"`];
+    if (known === undefined) return [`${row}: the table lacks this row. Run "pnpm tool costs"`];
     return COSTS.flatMap((name) => {
       const before = known[name];
       const now = costs[name];
       const change = `${row}: ${TITLES[name]} went from ${before} to ${now}`;
-      if (now < before * SHARE_MIN) return [`${change}. Run "pnpm costs" to keep this gain`];
+      if (now < before * SHARE_MIN) return [`${change}. Run "pnpm tool costs" to keep this gain`];
       if (now <= before * (name === "bytes" ? BYTES_GROWTH_MAX : 1)) return [];
-      return [`${change}. Remove the new cost, or run "pnpm costs" and give the reason in the commit`];
+      return [`${change}. Remove the new cost, or run "pnpm tool costs" and give the reason in the commit`];
     });
   });
 }

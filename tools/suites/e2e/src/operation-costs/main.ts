@@ -1,4 +1,4 @@
-/** `pnpm costs` counts the costs of each operation, and rewrites the table in `operation-costs.md`. */
+/** `pnpm tool costs` counts the costs of each operation, and rewrites the table in `operation-costs.md`. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { withCosts } from "./cost-table.ts";
 import { COSTS_PAGE, countCosts } from "./count-costs.ts";
