@@ -11,7 +11,7 @@ const HEADINGS = ["Before you upgrade", "Faster", "Added", "Changed", "Fixed"];
 
 /** Returns the changelog with a section for the version above those of earlier releases. */
 export function withRelease(changelog: string, version: string, changesets: readonly Changeset[]): string {
-  const entries = changesets.filter(({ summary }) => summary.trim() !== "").map(entryOf);
+  const entries = entriesOf(changesets);
   const sections = HEADINGS.flatMap((heading) => {
     const items = entries.filter((entry) => entry.heading === heading).map(({ item }) => item);
     return items.length === 0 ? [] : [`### ${heading}\n\n${items.join("")}\n`];
@@ -19,6 +19,26 @@ export function withRelease(changelog: string, version: string, changesets: read
   const start = changelog.search(/^## /m);
   if (start < 0) throw new Error("the changelog has no section of an earlier release");
   return `${changelog.slice(0, start)}## ${version}\n\n${sections.join("")}${changelog.slice(start)}`;
+}
+
+/** Adds the changesets to the newest section, each at the end of its heading. That section must be the version's. */
+export function withAdditions(changelog: string, version: string, changesets: readonly Changeset[]): string {
+  const [head = "", newest = "", ...earlier] = changelog.split(/^(?=## )/m);
+  if (!newest.startsWith(`## ${version}\n`)) throw new Error(`the changelog does not begin with version ${version}`);
+  const parts = newest.split(/^(?=### )/m);
+  const rankOf = (part: string): number => HEADINGS.findIndex((heading) => part.startsWith(`### ${heading}\n`));
+  for (const { heading, item } of entriesOf(changesets)) {
+    const rank = HEADINGS.indexOf(heading);
+    const position = parts.findLastIndex((part) => rankOf(part) === rank);
+    const existing = parts[position];
+    if (existing !== undefined) parts[position] = `${existing.trimEnd()}\n${item}\n`;
+    else parts.splice(parts.findLastIndex((part) => rankOf(part) < rank) + 1, 0, `### ${heading}\n\n${item}\n`);
+  }
+  return [head, ...parts, ...earlier].join("");
+}
+
+function entriesOf(changesets: readonly Changeset[]): { heading: string; item: string }[] {
+  return changesets.filter(({ summary }) => summary.trim() !== "").map(entryOf);
 }
 
 /** A summary may begin with its heading and a colon. Otherwise a patch is listed as fixed, and all else as added. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { withRelease } from "../changelog.ts";
+import { withAdditions, withRelease } from "../changelog.ts";
 
 test("a release goes above the earlier ones, and begins with what to know before an upgrade", () => {
   const changesets = [
@@ -27,4 +27,17 @@ test("a release goes above the earlier ones, and begins with what to know before
 
 ## 1.0.0
 `);
+});
+
+test("late changesets join the newest section, and no other", () => {
+  const earlier = "## 1.0.0\n\n### Added\n\n- Locks.\n";
+  const changelog = `# Changelog\n\n## 1.1.0\n\n### Fixed\n\n- One.\n\n${earlier}`;
+  const changesets = [
+    { summary: "Two.", releases: [{ type: "patch" }] },
+    { summary: "Queues.", releases: [{ type: "minor" }] },
+  ];
+  expect(withAdditions(changelog, "1.1.0", changesets)).toBe(
+    `# Changelog\n\n## 1.1.0\n\n### Added\n\n- Queues.\n\n### Fixed\n\n- One.\n- Two.\n\n${earlier}`,
+  );
+  expect(() => withAdditions(changelog, "1.0.0", changesets)).toThrow("does not begin with version 1.0.0");
 });
