@@ -20,7 +20,7 @@ interface Program {
 
 const RUNNING_MAX = 2;
 /** Matches the pages for contributors. Their programs use tools that are never built, so they run on the sources. */
-const FOR_CONTRIBUTORS = /^(tools\/|CONTRIBUTING\.md$)/;
+const FOR_CONTRIBUTORS = /^(tools\/|(CONTRIBUTING|RECIPES)\.md$)/;
 const NEEDS_NODE_24 = /^\s*(await )?using \w+ =/m;
 
 /**
