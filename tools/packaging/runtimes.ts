@@ -20,7 +20,9 @@ interface Project {
 }
 
 const CLIENT_TOUR = "packages/connect/test/programs/client-tour.ts";
-const EMBEDDED_TOUR = "packages/embedded/test/programs/embedded-tour.ts";
+export const EMBEDDED_TOUR = "packages/embedded/test/programs/embedded-tour.ts";
+/** These steps of the embedded tour run on Bun and Deno, for which Aspen promises neither clusters nor commands. */
+const STEPS_OF_OTHERS = ["memory", "values", "restart", "backup"];
 const LEADER = /the leader is (\d+)/;
 
 /**
@@ -32,12 +34,12 @@ export async function checkClients(fromGit: string, light: string, scratch: stri
   const cluster = await startTrialCluster([join(fromGit, "node_modules/.bin/aspen")], join(scratch, "failover"), 3);
   const variables = { ASPEN_TICKET: cluster.ticket };
   const tours = [
-    ...startTours(CLIENT_TOUR, { directory: fromGit, packageName: "aspen" }, others(), variables),
+    ...startTours(CLIENT_TOUR, { directory: fromGit, packageName: "aspen" }, others(), { variables }),
     ...startTours(
       CLIENT_TOUR,
       { directory: light, packageName: "@aspenjs/connect" },
       { ...nodes(), ...others() },
-      variables,
+      { variables },
     ),
   ];
   try {
@@ -56,7 +58,14 @@ export async function checkClients(fromGit: string, light: string, scratch: stri
 }
 
 export async function checkEmbedded(fromGit: string): Promise<void> {
-  await Promise.all(startTours(EMBEDDED_TOUR, { directory: fromGit, packageName: "aspen" }, others()).map(finish));
+  const project = { directory: fromGit, packageName: "aspen" };
+  const flags = STEPS_OF_OTHERS.map((step) => `--step=${step}`);
+  await Promise.all(startTours(EMBEDDED_TOUR, project, others(), { flags }).map(finish));
+}
+
+/** Returns the code of a tour, changed so that it imports the installed package. */
+export function tourCode(source: string, packageName: string): string {
+  return readFileSync(join(ROOT_DIRECTORY, source), "utf8").replace(/"@aspenjs\/\w+"/, `"${packageName}"`);
 }
 
 /** The beginning of a command line, by the name of its runtime. */
@@ -82,17 +91,16 @@ function startTours(
   source: string,
   { directory, packageName }: Project,
   runtimes: Runtimes,
-  variables: Readonly<Record<string, string>> = {},
+  { variables = {}, flags = [] }: { variables?: Readonly<Record<string, string>>; flags?: readonly string[] },
 ): Tour[] {
   const name = basename(source, ".ts");
-  const code = readFileSync(join(ROOT_DIRECTORY, source), "utf8");
-  writeFileSync(join(directory, `${name}.mts`), code.replace(/"@aspenjs\/\w+"/, `"${packageName}"`));
+  writeFileSync(join(directory, `${name}.mts`), tourCode(source, packageName));
   // Bun and Deno must not contact their makers, or keep files in the home of the user.
   const isolation = { HOME: directory, DO_NOT_TRACK: "1", DENO_NO_UPDATE_CHECK: "1", NO_COLOR: "1" };
   const env = { PATH: process.env["PATH"], ...isolation, ...variables };
   return Object.entries(runtimes).map(([runtime, command]) => ({
     title: `${name} with ${packageName}, on ${runtime}`,
-    job: new Job(`${command} ${name}.mts ${runtime}-${basename(packageName)}`, directory, env),
+    job: new Job(`${command} ${name}.mts ${runtime}-${basename(packageName)} ${flags.join(" ")}`, directory, env),
   }));
 }
 
