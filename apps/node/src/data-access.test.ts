@@ -1,4 +1,5 @@
 import type { access } from "node:fs/promises";
+import { resolve } from "node:path";
 import { expect, test } from "vitest";
 import { assertWritable } from "./data-access.ts";
 
@@ -10,12 +11,12 @@ function failing(path: string, code: string): typeof access {
 }
 
 test("the path that cannot be written is named with the remedy", async () => {
-  await expect(assertWritable("/data", failing("/data/log", "EACCES"))).rejects.toMatchObject({
+  await expect(assertWritable("/data", failing(resolve("/data/log"), "EACCES"))).rejects.toMatchObject({
     code: "forbidden",
-    message: "this user may not write to /data/log; run the node as the user that owns it",
+    message: `this user may not write to ${resolve("/data/log")}; run the node as the user that owns it`,
   });
-  await expect(assertWritable("/data", failing("/data", "EROFS"))).rejects.toMatchObject({
-    message: "/data is on a read-only file system; the node must write to it",
+  await expect(assertWritable("/data", failing(resolve("/data"), "EROFS"))).rejects.toMatchObject({
+    message: `${resolve("/data")} is on a read-only file system; the node must write to it`,
   });
-  await assertWritable("/data", failing("/data", "ENOENT"));
+  await assertWritable("/data", failing(resolve("/data"), "ENOENT"));
 });

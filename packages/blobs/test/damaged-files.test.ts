@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { AspenError } from "@aspenjs/api";
+import { TAR } from "@aspenjs/helpers/windows";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { amount } from "@aspenjs/helpers/amount";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -86,7 +87,7 @@ test("WS3: damage in the WAL of the catalog is not taken for its end", async () 
 });
 
 test("a store of format 1, left by a killed process, opens whole", async () => {
-  execFileSync("tar", ["-xzf", fileURLToPath(new URL("samples/format-1.tar.gz", import.meta.url)), "-C", root]);
+  execFileSync(TAR, ["-xzf", fileURLToPath(new URL("samples/format-1.tar.gz", import.meta.url)), "-C", root]);
   for (const _ of [1, 2]) {
     const store = await openBlobStore({ directory, graceMs: 0 });
     expect(await store.collectGarbage()).toMatchObject({ removedBlobs: 0, keptBlobs: 2 });

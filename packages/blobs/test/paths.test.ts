@@ -2,6 +2,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, utimes, writeFile
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
+import { IS_WINDOWS } from "@aspenjs/helpers/windows";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { encodeNames } from "../src/collections/collection-names.ts";
 import { readCollection } from "../src/collections/collections.ts";
@@ -22,7 +23,7 @@ beforeAll(async () => {
   await writeFile(join(directory, "tree", "b"), "small");
   await writeFile(join(directory, "tree", "inner", "large"), large);
   await writeFile(join(directory, "tree", "inner", "empty"), "");
-  await symlink("/etc", join(directory, "tree", "link"));
+  await symlink(join(directory, "store"), join(directory, "tree", "link"), "junction");
 });
 
 afterAll(async () => {
@@ -40,7 +41,12 @@ test("a directory becomes a collection, and the collection the same directory", 
   expect((await readCollection(store, hash)).map(({ name }) => name)).toEqual(["b", "inner/empty", "inner/large"]);
   const copy = join(directory, "copy");
   await exportCollection(store, hash, copy);
-  expect((await readdir(copy, { recursive: true })).toSorted()).toEqual(["b", "inner", "inner/empty", "inner/large"]);
+  expect((await readdir(copy, { recursive: true })).toSorted()).toEqual([
+    "b",
+    "inner",
+    join("inner/empty"),
+    join("inner/large"),
+  ]);
   expect(Buffer.compare(await readFile(join(copy, "inner", "large")), large)).toBe(0);
 });
 
@@ -76,7 +82,7 @@ test("a collection cannot write outside the target directory", async () => {
   }
   await mkdir(target, { recursive: true });
   expect(await readdir(target)).toEqual([]);
-  await symlink(directory, join(target, "out"));
+  await symlink(directory, join(target, "out"), "junction");
   expect(await codeOf(exportCollection(store, await collectionOf("out/evil"), target))).toBe("invalid_request");
   expect(await readdir(directory)).not.toContain("evil");
 });
@@ -88,7 +94,8 @@ test("an export that fails leaves no file, and absent files are named", async ()
   expect((await readdir(directory)).filter((name) => name.endsWith(".partial"))).toEqual([]);
 });
 
-test("an export follows a link, and keeps the mode of the file", async () => {
+// On Windows, only an administrator may link to a file.
+test.skipIf(IS_WINDOWS)("an export follows a link, and keeps the mode of the file", async () => {
   const path = join(directory, "private");
   await writeFile(path, "old", { mode: 0o600 });
   await symlink(path, `${path}-link`);
@@ -96,15 +103,22 @@ test("an export follows a link, and keeps the mode of the file", async () => {
   expect([await readFile(path, "utf8"), (await stat(path)).mode & 0o777]).toEqual(["new", 0o600]);
 });
 
-test("a name that a collection cannot have is left out only if the caller learns of it", async () => {
-  const path = join(directory, "odd");
-  await mkdir(path);
-  for (const name of ["plain", "back\\slash"]) await writeFile(join(path, name), name);
-  await expect(addDirectory(store, path)).rejects.toThrow("pass onOmitted");
-  const omitted: string[] = [];
-  const { hash } = await addDirectory(store, path, { onOmitted: ({ name }) => void omitted.push(name) });
-  expect([(await readCollection(store, hash)).map(({ name }) => name), omitted]).toEqual([["plain"], ["back\\slash"]]);
-});
+// Windows allows no file with such a name.
+test.skipIf(IS_WINDOWS)(
+  "a name that a collection cannot have is left out only if the caller learns of it",
+  async () => {
+    const path = join(directory, "odd");
+    await mkdir(path);
+    for (const name of ["plain", "back\\slash"]) await writeFile(join(path, name), name);
+    await expect(addDirectory(store, path)).rejects.toThrow("pass onOmitted");
+    const omitted: string[] = [];
+    const { hash } = await addDirectory(store, path, { onOmitted: ({ name }) => void omitted.push(name) });
+    expect([(await readCollection(store, hash)).map(({ name }) => name), omitted]).toEqual([
+      ["plain"],
+      ["back\\slash"],
+    ]);
+  },
+);
 
 test("a store has one owner", async () => {
   expect(await codeOf(openBlobStore({ directory: join(directory, "store") }))).toBe("conflict");

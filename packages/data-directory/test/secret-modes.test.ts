@@ -1,6 +1,7 @@
 import { chmod, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { IS_WINDOWS } from "@aspenjs/helpers/windows";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { permissionFindings } from "../src/fs/examination/permission-findings.ts";
@@ -16,7 +17,8 @@ afterEach(async () => {
   await rm(directory, { recursive: true });
 });
 
-test.each([
+// Windows cannot give a file these modes.
+test.skipIf(IS_WINDOWS).each([
   { platform: "linux", mode: "400", isAccepted: true },
   { platform: "linux", mode: "440", isAccepted: true },
   { platform: "linux", mode: "444", isAccepted: false },

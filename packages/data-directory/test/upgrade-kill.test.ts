@@ -4,6 +4,7 @@ import type * as FileSystem from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SILENT_LOGGER, type LogFields, type Logger } from "@aspenjs/api";
+import { withSlashes } from "@aspenjs/helpers/windows";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { upgradeDirectory } from "../src/fs/upgrade/directory-upgrade.ts";
 import type { UpgradeStep } from "../src/fs/upgrade/upgrade-step.ts";
@@ -71,7 +72,7 @@ async function contentOf(folder: string): Promise<Readonly<Record<string, string
   const files = await readdir(folder, { recursive: true, withFileTypes: true });
   const paths = files.filter((file) => file.isFile()).map((file) => join(file.parentPath, file.name));
   const contents = paths.toSorted().flatMap((path): readonly (readonly [string, string | number])[] => {
-    const name = path.slice(folder.length + 1);
+    const name = withSlashes(path.slice(folder.length + 1));
     if (name.startsWith("upgrade/") || name === "identity.json.new") return [];
     const text = readFileSync(path, "utf8");
     return [[name, name === "identity.json" ? (JSON.parse(text) as { version: number }).version : text]];

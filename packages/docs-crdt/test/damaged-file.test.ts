@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { AspenError } from "@aspenjs/api";
+import { TAR } from "@aspenjs/helpers/windows";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { amount } from "@aspenjs/helpers/amount";
 import BetterSqlite3 from "better-sqlite3";
@@ -163,7 +164,7 @@ test("DS5: a damaged index is rebuilt without a peer", async () => {
 });
 
 function unpackFormat1(): void {
-  execFileSync("tar", ["-xzf", fileURLToPath(new URL("samples/format-1.tar.gz", import.meta.url)), "-C", directory]);
+  execFileSync(TAR, ["-xzf", fileURLToPath(new URL("samples/format-1.tar.gz", import.meta.url)), "-C", directory]);
 }
 
 test("a file of format 1, left by a killed process, opens whole", async () => {

@@ -3,6 +3,7 @@ import { mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promise
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { reportedMode } from "@aspenjs/helpers/windows";
 import { readBackup } from "@aspenjs/protocol";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { connect, open, openMemory } from "../src/index.ts";
@@ -24,7 +25,7 @@ test.each(["open", "connect"])("a client of %s writes a complete and private fil
   await (kind === "open" ? aspen : remote).backup(path);
   const items = await Array.fromAsync(readBackup(createReadStream(path)));
   expect(items.flatMap(({ entries = [] }) => entries.map(({ key }) => key))).toContain("greeting");
-  expect((await stat(path)).mode & 0o777).toBe(0o600);
+  expect((await stat(path)).mode & 0o777).toBe(reportedMode(0o600));
 });
 
 test("a backup that fails leaves the earlier file and nothing else", async () => {

@@ -2,6 +2,7 @@
 import fs from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { IS_WINDOWS } from "@aspenjs/helpers/windows";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { MemoryHost } from "../../test/memory-host.ts";
 
@@ -32,7 +33,8 @@ beforeEach(async () => {
 });
 afterEach(() => fs.rm(directory, { recursive: true }));
 
-test.each([
+// On Windows, only an administrator may link to a file.
+test.skipIf(IS_WINDOWS).each([
   [["kv", "get", "small", "--file"], "text"],
   [["kv", "get", "large", "--file"], LARGE],
   [["kv", "export", "small"], '{"key":"small","value":"text"}\n'],
@@ -54,17 +56,21 @@ test.each([
   expect((await host.run(...words, "/dev/fd/1")).outputBytes.equals(Buffer.from(content))).toBe(true);
 });
 
-test("a copy of a document is the same through a link, and a name without room for its companions is refused", async () => {
-  await fs.symlink("folder/notes.aspendoc", at("link.aspendoc"));
-  await run("doc", "create", "link.aspendoc");
-  const value = "v".repeat(10_000);
-  await run("doc", "set", "link.aspendoc", "key", value);
-  expect((await host.run("doc", "get", "folder/notes.aspendoc", "key", "-o", "raw")).output).toBe(value);
-  expect((await fs.stat(at("link.aspendoc"))).mode & 0o777).toBe(0o600);
-  const refused = await host.run("doc", "create", "n.aspendoc".padStart(255, "n"));
-  expect(refused).toMatchObject({ exitCode: 1, errors: expect.stringContaining("choose a shorter name") });
-  expect(await fs.readdir(directory)).toEqual(["folder", "link.aspendoc"]);
-});
+// On Windows, only an administrator may link to a file.
+test.skipIf(IS_WINDOWS)(
+  "a copy of a document is the same through a link, and a name without room for its companions is refused",
+  async () => {
+    await fs.symlink("folder/notes.aspendoc", at("link.aspendoc"));
+    await run("doc", "create", "link.aspendoc");
+    const value = "v".repeat(10_000);
+    await run("doc", "set", "link.aspendoc", "key", value);
+    expect((await host.run("doc", "get", "folder/notes.aspendoc", "key", "-o", "raw")).output).toBe(value);
+    expect((await fs.stat(at("link.aspendoc"))).mode & 0o777).toBe(0o600);
+    const refused = await host.run("doc", "create", "n.aspendoc".padStart(255, "n"));
+    expect(refused).toMatchObject({ exitCode: 1, errors: expect.stringContaining("choose a shorter name") });
+    expect(await fs.readdir(directory)).toEqual(["folder", "link.aspendoc"]);
+  },
+);
 
 test("blob get fills the working directory", async () => {
   await run("blob", "add", "folder", "--tag", "folder");
@@ -99,7 +105,8 @@ test.each([
   expect((await host.run("kv", "export")).output).toBe("");
 });
 
-test("blob add leaves out names that it cannot store, names each, and stores the rest", async () => {
+// Windows allows no file with such a name.
+test.skipIf(IS_WINDOWS)("blob add leaves out names that it cannot store, names each, and stores the rest", async () => {
   for (const name of ["my\\x2ddisk.mount", "Q: and A", "\ufeffmark"]) await fs.writeFile(at(`folder/${name}`), "odd");
   const added = await host.run("blob", "add", "folder", "--tag", "folder");
   expect(added.exitCode).toBe(0);

@@ -3,6 +3,7 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
+import { IS_WINDOWS } from "@aspenjs/helpers/windows";
 import { UsageError } from "@aspenjs/operator/internal";
 import { afterAll, expect, test } from "vitest";
 import type { ProgramCall } from "./host.ts";
@@ -21,12 +22,14 @@ async function* piecesThen(error?: Error): AsyncGenerator<Uint8Array> {
   yield Buffer.from("two");
 }
 
-test("a program need not read its input, and may end by a signal", async () => {
+// Windows has no `sh`.
+test.skipIf(IS_WINDOWS)("a program need not read its input, and may end by a signal", async () => {
   expect(await runShell("exit 7", new Uint8Array(2_000_000))).toBe(7);
   expect(await runShell("kill -TERM $$", new Uint8Array(2_000_000))).toBe(143);
 });
 
-test("a program gets input that comes in pieces whole, or does not start", async () => {
+// Windows has no `sh`.
+test.skipIf(IS_WINDOWS)("a program gets input that comes in pieces whole, or does not start", async () => {
   expect(await runShell('cat > "$FILE"', piecesThen(), "whole")).toBe(0);
   expect(await readFile(join(directory, "whole"), "utf8")).toBe("one two");
   const lost = new AspenError("unavailable", "the node was lost");

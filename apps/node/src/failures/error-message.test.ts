@@ -30,8 +30,8 @@ test("a known failure is printed with what to do, unless its message says so", (
 });
 
 test("an error of the operating system names the path, without a stack", () => {
-  const error = thrownBy(() => mkdirSync("/dev/null/x"));
-  expect(errorMessage(error)).toBe("aspen-node: ENOTDIR: not a directory, mkdir '/dev/null/x'\n");
+  const error = thrownBy(() => mkdirSync(import.meta.filename));
+  expect(errorMessage(error)).toBe(`aspen-node: EEXIST: file already exists, mkdir '${import.meta.filename}'\n`);
 });
 
 test("a bug is printed with its stack", () => {

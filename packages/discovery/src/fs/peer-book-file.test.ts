@@ -2,6 +2,7 @@ import { mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Logger } from "@aspenjs/api";
+import { reportedMode } from "@aspenjs/helpers/windows";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import type { SigningKey } from "@aspenjs/protocol";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
@@ -45,7 +46,7 @@ async function writeBook(): Promise<Uint8Array> {
 describe("a peer book in a file", () => {
   test("has all addresses after a restart, and only its owner may read the file", async () => {
     await writeBook();
-    expect((await stat(path)).mode & 0o777).toBe(0o600);
+    expect((await stat(path)).mode & 0o777).toBe(reportedMode(0o600));
     const file = await open();
     expect(file.fault).toBeUndefined();
     expect(file.book.addressesOf(peer.peerId)).toEqual([ADDRESS, "/ip4/10.0.0.2/tcp/7600"]);

@@ -3,6 +3,7 @@ import { cp, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { LogEntry } from "@aspenjs/api";
+import { TAR } from "@aspenjs/helpers/windows";
 import { expect, test } from "vitest";
 import { examineSegmentLog, openSegmentLogStore } from "../../src/segments/index.ts";
 import { DURABLE_END_OFFSET, readDurableEnd, SEGMENT_HEAD_BYTES } from "../../src/segments/segment-format.ts";
@@ -70,7 +71,7 @@ test("a flipped bit in a last frame that contains sectors of zeros is damage, no
 
 test("a log with marks, as earlier releases wrote it, opens whole and then records its end", () =>
   withDirectory(async (root) => {
-    execFileSync("tar", ["-xzf", fileURLToPath(new URL("../samples/marked-log.tar.gz", import.meta.url)), "-C", root]);
+    execFileSync(TAR, ["-xzf", fileURLToPath(new URL("../samples/marked-log.tar.gz", import.meta.url)), "-C", root]);
     const directory = join(root, "log");
     const store = await openSegments(directory);
     expect(store.state).toMatchObject({ last: { index: 20 }, hardState: { term: 1, vote: 1 } });

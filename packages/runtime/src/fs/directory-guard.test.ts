@@ -2,10 +2,12 @@ import { execSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { IS_WINDOWS } from "@aspenjs/helpers/windows";
 import { expect, onTestFinished, test } from "vitest";
 import { DirectoryGuard } from "./directory-guard.ts";
 
-test.each([
+// Windows has no `sh`.
+test.skipIf(IS_WINDOWS).each([
   ["rm -r data", true, true],
   ["rm -r data/*", true, true],
   ["rm -r data/log", true, true],

@@ -2,6 +2,7 @@ import promises, { chmod, mkdtemp, readdir, readFile, rm, stat, writeFile } from
 import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
+import { IS_WINDOWS, reportedMode } from "@aspenjs/helpers/windows";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { createFile, makeDirectory, replaceFile } from "./durable-file.ts";
 
@@ -23,7 +24,7 @@ test("AF1: replaceFile replaces the whole content and leaves no other file", asy
 
 test("a file that cannot be replaced leaves no staged file", async () => {
   await makeDirectory(join(directory, "taken"));
-  await expect(replaceFile(join(directory, "taken"), "a secret")).rejects.toThrow("EISDIR");
+  await expect(replaceFile(join(directory, "taken"), "a secret")).rejects.toThrow(IS_WINDOWS ? "EPERM" : "EISDIR");
   expect(await readdir(directory)).toEqual(["taken"]);
 });
 
@@ -90,7 +91,7 @@ test("a staged file left by a crash is replaced, with its mode", async () => {
   await chmod(`${path}.new`, 0o644);
   await replaceFile(path, "whole");
   expect(await readFile(path, "utf8")).toBe("whole");
-  expect((await stat(path)).mode & PERMISSION_BITS).toBe(0o600);
+  expect((await stat(path)).mode & PERMISSION_BITS).toBe(reportedMode(0o600));
 });
 
 test("one of several concurrent createFile calls succeeds, and its content remains", async () => {
@@ -106,7 +107,7 @@ test("a directory below a file is an error", async () => {
   await expect(makeDirectory(join(directory, "file", "a"))).rejects.toThrow("EEXIST");
 });
 
-test.skipIf(process.platform === "win32")("AF2: each directory that gets a new name is synced", async () => {
+test.skipIf(IS_WINDOWS)("AF2: each directory that gets a new name is synced", async () => {
   const { open } = promises;
   const synced: string[] = [];
   vi.spyOn(promises, "open").mockImplementation(async (path, ...rest) => {
@@ -128,7 +129,7 @@ test("AF3: only the owner can enter a created directory; existing directories ke
   await chmod(directory, 0o755);
   await makeDirectory(join(directory, "a", "b"));
   await makeDirectory(join(directory, "a", "b"));
-  expect((await stat(join(directory, "a"))).mode & PERMISSION_BITS).toBe(0o700);
-  expect((await stat(join(directory, "a", "b"))).mode & PERMISSION_BITS).toBe(0o700);
-  expect((await stat(directory)).mode & PERMISSION_BITS).toBe(0o755);
+  expect((await stat(join(directory, "a"))).mode & PERMISSION_BITS).toBe(reportedMode(0o700));
+  expect((await stat(join(directory, "a", "b"))).mode & PERMISSION_BITS).toBe(reportedMode(0o700));
+  expect((await stat(directory)).mode & PERMISSION_BITS).toBe(reportedMode(0o755));
 });

@@ -3,6 +3,7 @@ import fs from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer, text } from "node:stream/consumers";
+import { IS_WINDOWS } from "@aspenjs/helpers/windows";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { fileSource } from "./file-source.ts";
 
@@ -46,17 +47,22 @@ test.each([
   await expect(pieces.next()).rejects.toMatchObject({ code: "conflict", message: expect.stringContaining(path) });
 });
 
-test("a file that is replaced is read to its end, and can be read again but not continued", async () => {
-  const source = fileSource(path);
-  const pieces: Uint8Array[] = [];
-  for await (const piece of source) if (pieces.push(piece) === 1) await replace();
-  expect(Buffer.concat(pieces).equals(OLD)).toBe(true);
-  await expect(buffer(source.readFrom(5))).rejects.toMatchObject({ code: "conflict" });
-  expect((await buffer(source)).equals(NEW)).toBe(true);
-  expect((await buffer(source.readFrom(5))).equals(NEW.subarray(5))).toBe(true);
-});
+// Windows does not replace a file that is open.
+test.skipIf(IS_WINDOWS)(
+  "a file that is replaced is read to its end, and can be read again but not continued",
+  async () => {
+    const source = fileSource(path);
+    const pieces: Uint8Array[] = [];
+    for await (const piece of source) if (pieces.push(piece) === 1) await replace();
+    expect(Buffer.concat(pieces).equals(OLD)).toBe(true);
+    await expect(buffer(source.readFrom(5))).rejects.toMatchObject({ code: "conflict" });
+    expect((await buffer(source)).equals(NEW)).toBe(true);
+    expect((await buffer(source.readFrom(5))).equals(NEW.subarray(5))).toBe(true);
+  },
+);
 
-test("a pipe is read to its end", async () => {
+// Windows has no pipes among its files.
+test.skipIf(IS_WINDOWS)("a pipe is read to its end", async () => {
   const pipe = join(directory, "pipe");
   execFileSync("mkfifo", [pipe]);
   const [read] = await Promise.all([text(fileSource(pipe)), fs.writeFile(pipe, "text")]);

@@ -2,6 +2,7 @@ import { cpSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import type * as FileSystem from "node:fs/promises";
 import { join } from "node:path";
+import { withSlashes } from "@aspenjs/helpers/windows";
 import { expect, test, vi } from "vitest";
 import { applied, openedSnapshot, takenSnapshot, transfer } from "../../src/testing/applying.ts";
 import { LogScript } from "../../src/testing/index.ts";
@@ -51,7 +52,7 @@ test("MQ5: a crash before any file operation of an installation leaves the whole
   disk.onChange = (call, path) => {
     if (!path.startsWith(join(root, "target"))) return;
     const copy = join(root, `instant-${instants.length}`);
-    instants.push(`${call} ${path.slice(join(root, "target").length)}`);
+    instants.push(`${call} ${withSlashes(path.slice(join(root, "target").length))}`);
     cpSync(join(root, "target"), copy, { recursive: true, filter: (name) => !name.endsWith("-shm") });
   };
   expect(await sink.install()).toEqual({ kind: "installed" });

@@ -6,6 +6,7 @@ import { readdirSync } from "node:fs";
 import type * as FileSystem from "node:fs/promises";
 import { readdir } from "node:fs/promises";
 import { join, relative } from "node:path";
+import { withSlashes } from "@aspenjs/helpers/windows";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { applied, installFrom, takenSnapshot } from "../../src/testing/applying.ts";
 import { LogScript } from "../../src/testing/index.ts";
@@ -65,11 +66,11 @@ beforeEach(() => {
     try {
       namesOfFolders.set(path, readdirSync(path));
     } catch {
-      syncedFiles.add(relative(root, path));
+      syncedFiles.add(withSlashes(relative(root, path)));
     }
   };
   disk.onChange = (call, path) => {
-    const changed = `${call} ${relative(root, path)}`;
+    const changed = `${call} ${withSlashes(relative(root, path))}`;
     changes.push({ call: changed, syncedFiles: [...syncedFiles], durableNames: durableNames() });
   };
 });
@@ -88,7 +89,9 @@ function recordFrom({ directory }: SqliteReplica): void {
 }
 
 function durableNames(): readonly string[] {
-  return [...namesOfFolders].flatMap(([folder, names]) => names.map((name) => relative(root, join(folder, name))));
+  return [...namesOfFolders].flatMap(([folder, names]) =>
+    names.map((name) => withSlashes(relative(root, join(folder, name)))),
+  );
 }
 
 /** The last one, if there are several. */

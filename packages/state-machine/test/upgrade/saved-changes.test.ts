@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { appendFileSync, cpSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { TAR } from "@aspenjs/helpers/windows";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createMemoryStateMachine } from "../../src/memory/index.ts";
 import { examineSqliteState } from "../../src/sqlite/index.ts";
@@ -17,7 +18,7 @@ let [root, directory] = ["", ""];
 beforeAll(async () => {
   root = await newDirectory();
   directory = join(root, "state");
-  execFileSync("tar", ["-xzf", join(import.meta.dirname, "saved-changes.tar.gz"), "-C", root]);
+  execFileSync(TAR, ["-xzf", join(import.meta.dirname, "saved-changes.tar.gz"), "-C", root]);
   const memory = createMemoryStateMachine();
   for (const round of earlierRounds()) {
     await applied(memory, round);

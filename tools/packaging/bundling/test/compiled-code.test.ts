@@ -1,12 +1,12 @@
 import { randomUUID } from "node:crypto";
 import {
   chmodSync,
-  chownSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
   renameSync,
   rmSync,
+  statSync,
   symlinkSync,
   utimesSync,
   writeFileSync,
@@ -15,11 +15,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Script } from "node:vm";
 import { crc32 } from "node:zlib";
+import { IS_WINDOWS } from "../../../support/helpers/windows.ts";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { compileScript } from "../compiled-code.ts";
 
 let directory: string;
 beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), "aspen-code-"))));
+beforeEach(({ skip }) => skip(IS_WINDOWS, "no compiled code is kept on Windows"));
 afterEach(() => {
   vi.restoreAllMocks();
   rmSync(directory, { recursive: true });
@@ -77,9 +79,9 @@ test.each<[string, (file: string) => void]>([
   expect(readFileSync(file)).not.toEqual(spoiled);
 });
 
-test.runIf(process.geteuid?.() === 0)("the file of another user is ignored", () => {
+test("the file of another user is ignored", () => {
   const { source, file } = keptCode();
-  chownSync(file, 12_345, 12_345);
+  vi.spyOn(process as Required<typeof process>, "geteuid").mockReturnValue(statSync(file).uid + 1);
   expect(compile(source).run()).toBe("text");
 });
 

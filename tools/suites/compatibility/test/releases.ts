@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { onTestFinished } from "vitest";
+import { TAR } from "../../../support/helpers/windows.ts";
 
 export const RELEASES = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"];
 
@@ -30,6 +31,6 @@ export function scratchDirectory(): string {
 
 export function unpack(release: string, archive: string): string {
   const directory = scratchDirectory();
-  execFileSync("tar", ["-xzf", releasedFile(release, archive), "-C", directory]);
+  execFileSync(TAR, ["-xzf", releasedFile(release, archive), "-C", directory]);
   return directory;
 }

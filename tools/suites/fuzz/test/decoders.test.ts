@@ -1,6 +1,7 @@
 /** No decoder without a target: what reads bytes or text from outside is found by its name. */
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { withSlashes } from "../../../support/helpers/windows.ts";
 import { expect, test } from "vitest";
 import { loadTarget, ROOT_DIRECTORY, targetPlaces } from "../src/discovery.ts";
 
@@ -44,7 +45,7 @@ function decodersOf(folder: string): readonly string[] {
     });
 }
 
-const folders = globSync("{packages,apps}/*", { cwd: ROOT_DIRECTORY }).sort();
+const folders = globSync("{packages,apps}/*", { cwd: ROOT_DIRECTORY }).map(withSlashes).sort();
 const covered = new Map<string, Set<string>>();
 for (const place of targetPlaces()) {
   const names = covered.get(place.folder) ?? new Set<string>();

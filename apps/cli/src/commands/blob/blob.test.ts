@@ -1,6 +1,7 @@
 import { mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { IS_WINDOWS } from "@aspenjs/helpers/windows";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { MemoryHost, textBytes } from "../../../test/memory-host.ts";
 
@@ -162,10 +163,11 @@ describe("a directory", () => {
     await writeFile(join(directory, "shop/bin/run"), "#!/bin/sh\n", { mode: 0o755 });
     await writeFile(join(directory, "shop/empty"), "");
     await writeFile(join(directory, "shop/film"), FILM);
-    await writeFile(join(directory, "shop/ü\n"), "text");
+    await writeFile(join(directory, IS_WINDOWS ? "shop/ü" : "shop/ü\n"), "text");
   });
 
-  test("there and back has the same files", async () => {
+  // Windows has no mode for programs, and allows no line break in a name.
+  test.skipIf(IS_WINDOWS)("there and back has the same files", async () => {
     await symlink("/etc/hostname", join(directory, "shop/link"));
     const run = await host.run("blob", "add", "shop", "--tag", "shop");
     expect(run).toMatchObject({ exitCode: 0 });

@@ -3,6 +3,7 @@ import { mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promise
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
+import { reportedMode } from "@aspenjs/helpers/windows";
 import type { BackupHead } from "@aspenjs/protocol";
 import { BackupWriter, encodeBackupHead } from "@aspenjs/protocol/internal";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
@@ -53,7 +54,7 @@ describe("aspen cluster backup", () => {
     const host = hostWith(() => {});
     const made = await host.run("cluster", "backup", "old.backup", "-o", "json");
     expect(made).toMatchObject({ exitCode: 0, errors: "" });
-    expect((await stat(join(directory, "old.backup"))).mode & 0o777).toBe(0o600);
+    expect((await stat(join(directory, "old.backup"))).mode & 0o777).toBe(reportedMode(0o600));
     const verified = await host.run("backup", "verify", "old.backup", "-o", "json");
     expect(verified.output).toBe(made.output);
   });

@@ -1,6 +1,6 @@
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { AspenError } from "@aspenjs/api";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { doctorExitCode, doctorReport } from "./doctor-report.ts";
@@ -24,7 +24,7 @@ async function examineWithPlan(plan: string) {
     onProgress: () => {},
     onDamagedPlan: (code) => problems.push(code),
     examine: async ({ directory }) => {
-      if (directory.endsWith("/2")) throw new AspenError("conflict", "its process cannot run");
+      if (basename(directory) === "2") throw new AspenError("conflict", "its process cannot run");
       return { directory, nodeId: undefined, version: 1, log: undefined, state: undefined, findings: [] };
     },
   });

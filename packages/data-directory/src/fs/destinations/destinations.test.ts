@@ -1,6 +1,7 @@
 import { mkdir, mkdtemp, readdir, rm, stat, symlink, truncate, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { reportedMode } from "@aspenjs/helpers/windows";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { BackupDestination } from "@aspenjs/api";
 import { backupDestinationCases, failingCases } from "@aspenjs/api/testing";
@@ -50,11 +51,13 @@ test("only a write creates the directory, and it is private", async () => {
   await destination.removeUnfinished("", signal);
   expect(await readdir(parent)).toEqual([]);
   await destination.write("a", content(), signal);
-  expect([(await stat(to)).mode & 0o777, (await stat(join(to, "a"))).mode & 0o777]).toEqual([0o700, 0o600]);
+  expect([(await stat(to)).mode & 0o777, (await stat(join(to, "a"))).mode & 0o777]).toEqual(
+    [0o700, 0o600].map(reportedMode),
+  );
 });
 
 test.for(["volume/backups", "link", "file"])("%s is unavailable, and not empty", async (path) => {
-  await symlink(join(parent, "volume"), join(parent, "link"));
+  await symlink(join(parent, "volume"), join(parent, "link"), "junction");
   await writeFile(join(parent, "file"), "");
   const destination = await openBackupDestination(join(parent, path));
   const outcomes = await Promise.allSettled([

@@ -2,6 +2,7 @@ import { mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SILENT_LOGGER, type Logger } from "@aspenjs/api";
+import { reportedMode } from "@aspenjs/helpers/windows";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
@@ -42,7 +43,7 @@ describe("the stored secrets of a node", () => {
 
   test("survive a restart, and only their owner can read them", async () => {
     await (await open(first)).keep({ secrets: [first, second], retired: [] });
-    expect((await stat(join(directory, "secrets.json"))).mode & 0o777).toBe(0o600);
+    expect((await stat(join(directory, "secrets.json"))).mode & 0o777).toBe(reportedMode(0o600));
     expect(await heldNames(first)).toEqual([first.name(), second.name()]);
   });
 

@@ -1,6 +1,7 @@
 import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { reportedMode } from "@aspenjs/helpers/windows";
 import {
   clientTicketBytes,
   clusterIdOf,
@@ -29,10 +30,13 @@ afterEach(async () => {
 test("with the cluster secret, init signs an admin ticket and connects to the first member", async () => {
   const host = new MemoryHost({ workingDirectory: directory, variables: {} });
   const run = await host.run("cluster", "init", "--secret-file", "cluster.secret", "--node-file", "node.json");
-  expect(run).toMatchObject({ exitCode: 0, errors: "The admin ticket is in .aspen/ticket; keep it secret.\n" });
+  expect(run).toMatchObject({
+    exitCode: 0,
+    errors: `The admin ticket is in ${join(".aspen/ticket")}; keep it secret.\n`,
+  });
   expect(await readFile(join(directory, ".aspen/.gitignore"), "utf8")).toContain("/ticket\n");
   const ticketPath = join(directory, ".aspen/ticket");
-  expect((await stat(ticketPath)).mode & 0o777).toBe(0o600);
+  expect((await stat(ticketPath)).mode & 0o777).toBe(reportedMode(0o600));
   const [connection] = host.connections;
   expect(connection?.endpoint).toBe(nodeRecord(1).addresses[0]);
   const bytes = clientTicketBytes(connection?.ticket ?? "");
@@ -48,7 +52,7 @@ test("--ticket-out names the file of the admin ticket", async () => {
   expect((await host.run(...words)).errors).toContain("--ticket-out requires --secret-file");
   const run = await host.run(...words, "--secret-file", "cluster.secret");
   expect(run).toMatchObject({ exitCode: 0, errors: "The admin ticket is in admin.ticket; keep it secret.\n" });
-  expect((await stat(join(directory, "admin.ticket"))).mode & 0o777).toBe(0o600);
+  expect((await stat(join(directory, "admin.ticket"))).mode & 0o777).toBe(reportedMode(0o600));
   expect(await readFile(join(directory, "admin.ticket"), "utf8")).toBe(`${host.connections[0]?.ticket}\n`);
   expect(await readdir(directory)).not.toContain(".aspen");
 });

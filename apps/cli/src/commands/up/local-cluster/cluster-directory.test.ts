@@ -2,6 +2,7 @@ import { mkdtemp, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
+import { reportedMode } from "@aspenjs/helpers/windows";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { ClusterDirectory } from "./cluster-directory.ts";
 
@@ -41,5 +42,5 @@ test("the data directory of a node is recognised", async () => {
 test("only the owner can read the ticket", async () => {
   await directory.writeTicket("text");
   expect(await directory.readTicket()).toBe("text");
-  expect((await stat(directory.ticketPath)).mode & 0o077).toBe(0);
+  expect((await stat(directory.ticketPath)).mode & 0o777).toBe(reportedMode(0o600));
 });
