@@ -3,7 +3,8 @@
  * belong together.
  *
  * Invariants
- * KE1  Nothing in the directory is changed: no byte, no name, no time stamp.
+ * KE1  Nothing in the directory is changed: no byte, no name, no time stamp. Only two cases put a temporary file there
+ *      for a moment: no file in it is private, or this user can write no other directory.
  * KE2  Log and state are read under a lock that keeps nodes from starting. While a node runs, they are not examined.
  * KE3  Everything that a start would refuse is reported as damage, and so is damage that a start would not notice.
  *      A part in the user's own backend cannot be read, and is reported as an omission.
