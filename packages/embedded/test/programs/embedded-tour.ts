@@ -21,6 +21,7 @@ type Aspen = Awaited<ReturnType<typeof open>>;
 
 /** This limit catches only a call that hangs, because an emulated processor is many times slower than a real one. */
 const DEADLINE_MS = 180_000;
+const SQL_DEADLINE_MS_MAX = 30_000;
 const OPTIONS = { secret: "ab".repeat(32), deadlineMs: DEADLINE_MS, callDeadlineMs: DEADLINE_MS };
 const FILM = randomBytes(3_000_000);
 
@@ -181,7 +182,7 @@ async function checkValues(aspen: Aspen): Promise<void> {
   await fill(aspen);
   await assertFilled(aspen);
   assert.equal((await watch.next()).value?.key, "greeting");
-  const { rows } = await aspen.sql.query({ sql: "SELECT count(*) FROM kv" });
+  const { rows } = await aspen.sql.query({ sql: "SELECT count(*) FROM kv" }, { deadlineMs: SQL_DEADLINE_MS_MAX });
   assert.equal(Number(rows[0]?.[0]), 2);
 }
 

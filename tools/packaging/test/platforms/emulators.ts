@@ -13,14 +13,18 @@ const QEMU_PACKAGES = ["qemu-user", "libc6-arm64-cross", "libstdc++6-arm64-cross
 export async function nodeUnderQemu(project: string, version: string): Promise<string> {
   const debian = await downloadDebian(QEMU_PACKAGES);
   const node = await downloadNode("linux-arm64", version);
+  // Neoverse N1 is the processor of AWS Graviton2. The default one authenticates pointers, which is slow to emulate.
+  const qemu = writeScript(
+    join(project, "qemu.sh"),
+    `exec "${debian}/usr/bin/qemu-aarch64" -cpu neoverse-n1 -L "${debian}/usr/aarch64-linux-gnu" "$@"`,
+  );
   return writeScript(
-    project,
+    join(project, "node.sh"),
     `# Child processes need the emulator too, so the kernel must know it. Since Linux 6.7, a user namespace has its own list.
 formats="$(mktemp -d)"
 mount -t binfmt_misc none "$formats"
-sed 's|:/[^:]*:[A-Z]*$|:${debian}/usr/bin/qemu-aarch64:|' "${debian}/usr/share/qemu/binfmt.d/qemu-aarch64.conf" > "$formats/register"
-# This is the processor of AWS Graviton2. The default one authenticates pointers, which is slow to emulate.
-QEMU_CPU=neoverse-n1 QEMU_LD_PREFIX="${debian}/usr/aarch64-linux-gnu" "${node}" "$@"`,
+sed 's|:/[^:]*:[A-Z]*$|:${qemu}:|' "${debian}/usr/share/qemu/binfmt.d/qemu-aarch64.conf" > "$formats/register"
+"${node}" "$@"`,
   );
 }
 
@@ -29,7 +33,7 @@ export async function nodeUnderWine(project: string, version: string): Promise<s
   const debian = await downloadDebian(WINE_PACKAGES);
   copyFileSync(await downloadNode("win-x64", version), join(project, "node.exe"));
   return writeScript(
-    project,
+    join(project, "node.sh"),
     `# Wine needs the libraries of its own release of Debian, so it gets a root directory with these.
 cd "$(mktemp -d)"
 mkdir -p usr dev proc tmp etc wine/drive_c/project wine/drive_c/windows/system32
@@ -52,8 +56,7 @@ chroot . env --chdir=/wine/drive_c/project /usr/lib/wine/wine64 cmd /c "node.exe
   );
 }
 
-function writeScript(project: string, commands: string): string {
-  const script = join(project, "node.sh");
+function writeScript(script: string, commands: string): string {
   writeFileSync(script, `#!/bin/sh -e\n${commands}\n`, { mode: 0o755 });
   return script;
 }

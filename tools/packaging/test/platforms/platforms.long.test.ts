@@ -37,7 +37,7 @@ const repository = join(scratch, "repository");
 let packedProject = process.env["ASPEN_HOSTS_PROJECT"];
 
 beforeAll(async () => {
-  expect(`${process.platform} ${process.arch}`, "the machine that runs the tour").toBe("linux x64");
+  if (process.platform !== "linux" || process.arch !== "x64") throw new Error("the tour needs Linux on x64");
   await requireCommand("unshare", [...NAMESPACES, "true"]);
   await commitCurrentFiles(repository);
 });
