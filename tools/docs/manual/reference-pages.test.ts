@@ -1,6 +1,7 @@
 /** Fails if a generated part of docs/reference differs from its definitions. `pnpm tool docs:generate` writes it again. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { format } from "oxfmt";
 import { expect, test } from "vitest";
 import { AspenCommand } from "../../../apps/cli/src/invocation/aspen-command.ts";
@@ -68,7 +69,10 @@ const PARTS: Record<string, (...words: string[]) => string | Promise<string>> = 
   async limits(folder, object, ...names) {
     const path = `packages/${folder}/src/limits.ts`;
     const comments = commentsOf(path);
-    const module = (await import(join(ROOT_DIRECTORY, path))) as Record<string, Record<string, number>>;
+    const module = (await import(pathToFileURL(join(ROOT_DIRECTORY, path)).href)) as Record<
+      string,
+      Record<string, number>
+    >;
     const rows = (names.length > 0 ? names : [...comments.keys()]).map((name) => [
       `\`${name}\``,
       quantity(name, module[object]?.[name] ?? expect.unreachable(`${path} has no ${name}`)),
