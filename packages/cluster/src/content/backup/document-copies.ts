@@ -1,12 +1,11 @@
-import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError, type SnapshotReader, type ValueBlob } from "@aspenjs/api";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
 import type { BackupDocument } from "@aspenjs/protocol";
 import { documentsIn } from "@aspenjs/protocol/internal";
-import { open, readFile, rm } from "@aspenjs/runtime/internal/fs";
 import type { TemporaryFiles } from "../../foundation/document-files.ts";
 import type { NodeDocuments } from "../documents/node-documents.ts";
+import { temporaryFilesOnDisk } from "../../foundation/temporary-files.ts";
 
 export type CopiedDocuments = Pick<
   NodeDocuments,
@@ -25,21 +24,6 @@ export interface DocumentContent {
   /** Fetches the blob from other members. It also resolves if no reachable member has it. @throws AspenError */
   fetch(blob: ValueBlob): Promise<void>;
 }
-
-const READ_BYTES = 1_048_576;
-const FILE_SYSTEM: TemporaryFiles = {
-  sizeOf: async (path) => (await stat(path)).size,
-  async *read(path) {
-    // Most files are small, and a stream allocates its whole buffer for each read.
-    if ((await stat(path)).size <= READ_BYTES) yield await readFile(path);
-    else yield* (await open(path)).createReadStream({ highWaterMark: READ_BYTES });
-  },
-  async remove(directory) {
-    // A recursive `rm` would begin with all files at once, and the syncs of the log would wait behind them.
-    for (const name of await readdir(directory)) await rm(join(directory, name));
-    await rm(directory, { recursive: true });
-  },
-};
 
 /** Temporary files for a backup, into which the documents that a snapshot lists have been copied. */
 export class DocumentCopies {
@@ -85,7 +69,7 @@ export class DocumentCopies {
     const { documents: listed } = await documentsIn(snapshot);
     if (listed.length === 0) return undefined;
     if (source === undefined) throw new AspenError("unsupported", "this node has no documents; ask another one");
-    const files = source.temporary ?? FILE_SYSTEM;
+    const files = source.temporary ?? temporaryFilesOnDisk();
     const directory = await source.createTemporaryDirectory();
     try {
       const documents: BackupDocument[] = [];

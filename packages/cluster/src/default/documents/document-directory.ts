@@ -12,6 +12,7 @@ import {
   isHeldFile,
   isShortage,
   makeDirectory,
+  open,
   readFile,
   replaceFile,
   rm,
@@ -19,10 +20,12 @@ import {
   systemErrorCode,
   type DirectoryGuard,
 } from "@aspenjs/runtime/internal/fs";
+import { temporaryFilesOnDisk } from "../../foundation/temporary-files.ts";
 import type { ClosedFiles, DocumentFiles } from "../../foundation/document-files.ts";
 
 /** Stores this node's replicas of documents, one SQLite file each. */
 export class DocumentDirectory implements DocumentFiles {
+  readonly temporary = temporaryFilesOnDisk({ open, readFile, rm });
   readonly #guard: DirectoryGuard | undefined;
   readonly #path: string;
   readonly #temporaryPath: string;
