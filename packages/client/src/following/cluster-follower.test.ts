@@ -12,7 +12,11 @@ test("each long outage gets one warning, and a short one none", async () => {
   vi.spyOn(Introductions.prototype, "ticket").mockReturnValue("");
   const clock = createVirtualClock();
   const warnings = [];
-  const follower = new ClusterFollower({ clock, random: { below: () => 0 }, warn: (error) => warnings.push(error) });
+  const follower = new ClusterFollower({
+    clock,
+    random: { below: () => 0, bytes: (length) => new Uint8Array(length) },
+    warn: (error) => warnings.push(error),
+  });
   await clock.settle(follower.start({ connectedPeers: [], onPeerEvent() {} }, { clock }));
   const counts = [];
   for (const outageMs of [25_000, 120_000, 45_000]) {
