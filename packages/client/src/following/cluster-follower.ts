@@ -19,7 +19,10 @@ import { Surveyor, type SurveyorOptions } from "./surveyor.ts";
 const PERIOD_MS = 10_000;
 /** The least pause between surveys. Up to as much again is added, so that clients do not all return at once. */
 const PAUSE_MS = 250;
-/** A longer outage gets one warning, because an idle worker makes no call whose failure would show it. */
+/**
+ * The client logs one warning when it has been unable to use the cluster for this long. An idle worker makes no calls,
+ * so no error would tell its owner about the outage.
+ */
 const QUIET_OUTAGE_MS = 30_000;
 
 export interface FollowerOptions extends Pick<SurveyorOptions, "peers" | "resolve"> {

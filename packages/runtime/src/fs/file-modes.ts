@@ -22,8 +22,8 @@ export async function ifChangeable(change: Promise<void>): Promise<void> {
 }
 
 /**
- * Whether the file system of this file is proven unable to make a file private. The proof is an empty file beside it,
- * because a `chmod` of the file itself would hide that a secret was exposed.
+ * Returns true if the file system of this file cannot make a file private. The function tries `chmod` on a new, empty
+ * file in the same directory, because a `chmod` of the file itself would hide that a secret was exposed.
  */
 export async function lacksFileModes(path: string): Promise<boolean> {
   try {
@@ -40,7 +40,7 @@ export async function lacksFileModes(path: string): Promise<boolean> {
     }
   } catch (error) {
     if (systemErrorCode(error) === "") throw error;
-    // A directory that cannot be written gives no proof.
+    // The empty file could not be tried. Assuming that modes work is safe, because an exposed secret is then refused.
     return false;
   }
 }

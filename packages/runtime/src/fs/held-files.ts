@@ -27,7 +27,10 @@ export function isHeldFile(error: unknown): boolean {
   return codes.includes(systemErrorCode(error)) && !FINAL_CALLS.test(syscall);
 }
 
-/** The error for a caller whose file stayed held. Its code is that of a shortage, which is never taken for damage. */
+/**
+ * Returns the error for a file that was still held after the last attempt. The code is `resource_exhausted`, so that
+ * the caller tries again later, and does not treat the file as damaged.
+ */
 export function heldFileError(cause: unknown): AspenError {
   return new AspenError("resource_exhausted", (addRemedy(cause, REMEDY) as Error).message, { cause });
 }

@@ -17,7 +17,10 @@ export class TermGate implements Proposer {
    * peers is created after the gate.
    */
   askLeader: (leader: NodeRecord) => Promise<void> = () => Promise.resolve();
-  /** Closes the gate if the leader's machine may have been suspended (KTI6). `timeFeature` sets this function too. */
+  /**
+   * Closes the gate if the leader's wall clock has jumped ahead, as it does after a suspend of the machine. Calls then
+   * wait until the leader has decided whether that time counts (KTI6). `timeFeature` sets this function too.
+   */
   checkClock: () => void = () => {};
   readonly #deps: TermGateDeps;
   #term: Term = 0;
