@@ -4,7 +4,6 @@ import { stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { setImmediate } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import type { Clock } from "@aspenjs/runtime";
 import { createSystemClock } from "@aspenjs/runtime/system";
@@ -23,19 +22,22 @@ function newDirectory(): string {
   return directory;
 }
 
+/** Counts the running calls of `node:fs/promises`. The first of them that a read makes is `open`. */
+const pendingOpens = (): number => process.getActiveResourcesInfo().filter((kind) => kind === "FSReqPromise").length;
+
 test("calls that hang end with their signal or by themselves, and leave threads for other work", async () => {
   const directory = newDirectory();
   // Opening a pipe without a writer blocks a thread of the pool, as a call to a hung mount does.
   execFileSync("mkfifo", [join(directory, "pipe")]);
   let writer: number;
   try {
-    for (let count = 0; count < 8; count += 1) {
-      const stopping = new AbortController();
-      const reading = text((await openBackupDestination(directory)).read("pipe", stopping.signal));
-      await setImmediate();
-      stopping.abort("stop");
-      await expect(reading).rejects.toBe("stop");
-    }
+    const stopping = new AbortController();
+    const read = async () => text((await openBackupDestination(directory)).read("pipe", stopping.signal));
+    const readings = Promise.allSettled(Array.from({ length: 8 }, read));
+    // A read follows links before it opens the file. If it were aborted during that step, nothing would hang.
+    await expect.poll(pendingOpens).toBeGreaterThan(0);
+    stopping.abort("stop");
+    expect(await readings).toEqual(Array.from({ length: 8 }, () => ({ status: "rejected", reason: "stop" })));
     await expect.poll(() => stat(directory), { timeout: 20_000 }).toBeDefined();
     const real = createSystemClock();
     const hasty: Clock = { ...real, setTimer: (_delayMs, callback) => real.setTimer(1, callback) };
