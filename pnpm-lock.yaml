@@ -18,7 +18,7 @@ overrides:
   '@keyv/test-suite>sqlite3': '-'
   '@keyv/test-suite>vitest': '-'
 
-pnpmfileChecksum: sha256-CH8zk7gI91tLpf2aJNL8WP1+CDZatvXLg4ywcUB9uKE=
+pnpmfileChecksum: sha256-YM3ACwfrSrDEo/0yFhC5pDX4e18u3Q28nNcxszZn30E=
 
 importers:
 
