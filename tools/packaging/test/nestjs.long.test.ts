@@ -131,13 +131,12 @@ describe.each(RELEASES)("NestJS $release", ({ release, packages, settings, types
 
   if (release !== 11) return;
 
-  test("nest start --watch restarts after an edit during a job, which finishes once", async () => {
+  test("nest start --watch --no-shell restarts after the job that runs during an edit", async () => {
     const cwd = writeApplication(project, "commonjs", settings);
-    const application = await start(cwd, ["../node_modules/.bin/nest", "start", "--watch"]);
+    const application = await start(cwd, ["../node_modules/.bin/nest", "start", "--watch", "--no-shell"]);
     await application.startMail("ada");
     writeFileSync(join(cwd, "src/mailer.ts"), `${MAILER} console.log("edited");`);
-    await application.untilPrinted(/edited[^]*successfully started/);
-    await application.untilPrinted(/jobs left/);
+    await application.untilPrinted(/jobs left[^]*edited[^]*successfully started/);
     await application.startMail("bob");
     expect(await application.stop()).toEqual([...eventsOfMail("ada"), ...eventsOfMail("bob")]);
   });
