@@ -130,7 +130,11 @@ test.each([
   const subject = setUp({}, LONG_LEASE);
   setWallClock(subject, start);
   await subject.queue.schedule("weekly", { cron: "30 2 * * SUN", timeZone: "Europe/Berlin" }, "job");
-  await subject.world.advance(15 * DAY_MS);
+  // A scheduler reads its wall clock every few seconds, so the test runs only through the first hours of each Sunday.
+  for (const week of [0, 1, 2]) {
+    setWallClock(subject, new Date(Date.parse(start) + week * 7 * DAY_MS).toISOString());
+    await subject.world.advance(240 * MINUTE_MS);
+  }
   expect(await subject.drain(occurrence)).toEqual(times);
 });
 
