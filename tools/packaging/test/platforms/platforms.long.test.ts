@@ -41,7 +41,8 @@ beforeAll(async () => {
   await requireCommand("unshare", [...NAMESPACES, "true"]);
   await commitCurrentFiles(repository);
 });
-afterAll(() => rmSync(scratch, { recursive: true }));
+// Removing eight installations takes minutes on a busy disk.
+afterAll(() => rmSync(scratch, { recursive: true }), COMMAND_MS_MAX);
 
 test("the tour begins with the oldest Node.js that the package accepts", () => {
   expect(engines?.["node"]).toBe(`>=${NODE_VERSIONS[0]}`);
