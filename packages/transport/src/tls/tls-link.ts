@@ -1,3 +1,4 @@
+import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { freeBytes, assert } from "@aspenjs/runtime/internal";
 import type { PeerId } from "@aspenjs/api";
@@ -20,7 +21,7 @@ export class TlsLink implements SessionLink {
   attach(receiver: LinkReceiver): void {
     assert(this.#state.kind === "created", "a link has one receiver");
     this.#state = { kind: "attached", receiver };
-    this.#socket.on("data", this.#onData);
+    onChunks(this.#socket, this.#onData);
     this.#socket.on("drain", this.#onDrain);
     // The link ends with the first of these events. An `error` is followed by `close`.
     this.#socket.on("end", this.#onEnd);
@@ -61,5 +62,25 @@ export class TlsLink implements SessionLink {
     const state = this.#state;
     this.close();
     if (state.kind === "attached") state.receiver.onClosed();
+  };
+}
+
+/**
+ * Calls the listener with each chunk, as the `data` event does. After that event, a stream asks its source for more in a
+ * `nextTick`, which a socket does not need: it reads until `push` tells it to stop. That pass took about 5 % of a
+ * replicated put. The option `onread` avoids it, but a TLS server cannot set it. So a chunk goes from `push` straight to
+ * the listener, unless the stream is paused or holds earlier bytes. All else, including the end, takes the usual path.
+ */
+function onChunks(stream: Duplex, listener: (bytes: Uint8Array) => void): void {
+  stream.on("data", listener);
+  // Other streams may produce a chunk only when they are asked for one.
+  if (!(stream instanceof Socket)) return;
+  const push = stream.push.bind(stream);
+  stream.push = (chunk: unknown, encoding) => {
+    if (!(chunk instanceof Uint8Array) || stream.readableFlowing !== true || stream.readableLength > 0) {
+      return push(chunk, encoding);
+    }
+    listener(chunk);
+    return true;
   };
 }
