@@ -48,7 +48,7 @@ describe("results", () => {
 });
 
 describe("the tables", () => {
-  it("show medians, the range of the ratios and problems, in the order of the rows", () => {
+  it("show medians, ranges and problems, in the order of the rows", () => {
     const puts = samplesOf("put", RATE, { aspen: [2_000, 3_000, 9_000], etcd: [1_000, 3_000, 3_000] });
     const samples = [
       ...samplesOf("large-value", { ...TIME, title: "large" }, { aspen: [20], disk: [11] }),
@@ -57,14 +57,14 @@ describe("the tables", () => {
     ];
     const problems = [{ row: "put", subject: "etcd-tls", run: 2, message: "3 errors" } as const];
     expect(renderResults({ setups: { put: "Here.", recovery: "Here." }, samples, problems })).toBe(`\
-| load       | Aspen   | etcd    | ratio            | etcd with TLS | ratio |
-| ---------- | ------- | ------- | ---------------- | ------------- | ----- |
-| puts       | 3,000/s | 3,000/s | 2.00 (1.00–3.00) | –             | –     |
-| backup <1> | 8 s     | 4 s     | 0.50             | 16 s          | 2.00  |
+| load       | Aspen                 | etcd                  | ratio            | etcd with TLS | ratio |
+| ---------- | --------------------- | --------------------- | ---------------- | ------------- | ----- |
+| puts       | 3,000/s (2,000–9,000) | 3,000/s (1,000–3,000) | 2.00 (1.00–3.00) | –             | –     |
+| backup <1> | 8 s                   | 4 s                   | 0.50             | 16 s          | 2.00  |
 
-| Aspen / etcd / etcd with TLS | p99 latency in ms | server CPU in µs for each |
-| ---------------------------- | ----------------- | ------------------------- |
-| puts                         | 12.3 / 12.3 / –   | 300 / 300 / –             |
+| load | p99 ms: Aspen    | p99 ms: etcd     | p99 ms: etcd with TLS | server CPU µs: Aspen | server CPU µs: etcd | server CPU µs: etcd with TLS |
+| ---- | ---------------- | ---------------- | --------------------- | -------------------- | ------------------- | ---------------------------- |
+| puts | 12.3 (12.3–12.3) | 12.3 (12.3–12.3) | –                     | 300 (200–900)        | 300 (100–300)       | –                            |
 
 | large values | Aspen | three synced copies | ratio |
 | ------------ | ----- | ------------------- | ----- |
@@ -73,6 +73,11 @@ describe("the tables", () => {
 - **put, etcd with TLS, run 2:** 3 errors
 
 Here.`);
+  });
+
+  it("have no columns for a system that did not run", () => {
+    const samples = samplesOf("put", RATE, { aspen: [2], etcd: [1] });
+    expect(renderResults({ setups: {}, samples, problems: [] }).split("\n")[0]).toBe("| load | Aspen | etcd | ratio |");
   });
 
   it("round values to the digits that matter", () => {

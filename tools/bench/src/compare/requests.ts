@@ -19,8 +19,7 @@ const FLUSH_DURATION = 2;
 
 /** Measures idle memory, and then latency at a low rate of puts, on clusters that have had no load. */
 export async function measureQuietClusters(run: Run): Promise<void> {
-  // Only the first run measures memory, because memory does not vary with the speed of the machine.
-  if (run.rows.includes("memory") && run.number === 1) {
+  if (run.rows.includes("memory")) {
     await withSystems(run, run.systems, undefined, (systems) => measureMemory(run, systems));
   }
   // The clusters run one at a time, because each does background work in its first minute, and this measurement cannot

@@ -45,12 +45,11 @@ export function summarize(samples: readonly Sample[]): Summary[] {
   return [...summaries.values()];
 }
 
-export function medianOf(
-  { samples }: Summary,
-  subject: Subject,
-  metric: "value" | "p99Ms" | "serverCpuUs" = "value",
-): number | undefined {
-  return median(samples.flatMap((sample) => (sample.subject === subject ? (sample[metric] ?? []) : [])));
+type Metric = "value" | "p99Ms" | "serverCpuUs";
+
+/** Returns what each run has measured on the subject. */
+export function valuesOf({ samples }: Summary, subject: Subject, metric: Metric = "value"): number[] {
+  return samples.flatMap((sample) => (sample.subject === subject ? (sample[metric] ?? []) : []));
 }
 
 /** For each run that measured both, how many times better Aspen was. Above 1, Aspen is ahead, whatever the unit. */

@@ -1,7 +1,7 @@
 import { MISSING, renderTable } from "../table.ts";
-import { median, medianOf, ratiosOf, summarize } from "./results.ts";
+import { median, ratiosOf, summarize, valuesOf } from "./results.ts";
 import type { Results, Subject, Summary } from "./results.ts";
-import type { Figure } from "./rows.ts";
+import { PEERS, type Figure } from "./rows.ts";
 
 export const SUBJECT_NAMES: Readonly<Record<Subject, string>> = {
   aspen: "Aspen",
@@ -10,7 +10,10 @@ export const SUBJECT_NAMES: Readonly<Record<Subject, string>> = {
   disk: "three synced copies",
 };
 
-const SYSTEMS = ["aspen", "etcd", "etcd-tls"] as const;
+const COSTS = [
+  ["p99Ms", "p99 ms"],
+  ["serverCpuUs", "server CPU µs"],
+] as const;
 const START_MARK = "<!-- The command writes everything from here to the next comment. -->";
 const END_MARK = "<!-- End of what the command writes. -->";
 
@@ -19,19 +22,14 @@ export function renderResults({ setups, samples, problems }: Results): string {
   const summaries = summarize(samples);
   const isLarge = ({ samples: [first] }: Summary) => first?.row === "large-value" || first?.row === "small-files";
   const withEtcd = summaries.filter((summary) => !isLarge(summary));
+  const peers = PEERS.filter((peer) => samples.some(({ subject }) => subject === peer));
   const blocks = [
-    renderTable(
-      ["load", "Aspen", "etcd", "ratio", "etcd with TLS", "ratio"],
-      withEtcd.map((summary) => comparisonRow(summary, ["etcd", "etcd-tls"])),
+    comparisonTable("load", withEtcd, peers),
+    costTable(
+      withEtcd.filter((summary) => summary.samples[0]?.p99Ms !== undefined),
+      ["aspen", ...peers],
     ),
-    renderTable(
-      ["Aspen / etcd / etcd with TLS", "p99 latency in ms", "server CPU in µs for each"],
-      withEtcd.filter((summary) => summary.samples[0]?.p99Ms !== undefined).map(costRow),
-    ),
-    renderTable(
-      ["large values", "Aspen", SUBJECT_NAMES.disk, "ratio"],
-      summaries.filter(isLarge).map((summary) => comparisonRow(summary, ["disk"])),
-    ),
+    comparisonTable("large values", summaries.filter(isLarge), ["disk"]),
     problems
       .map(({ row, subject, run, message }) => `- **${row}, ${SUBJECT_NAMES[subject]}, run ${run}:** ${message}`)
       .join("\n"),
@@ -54,21 +52,35 @@ export function formatValue(value: number | undefined, unit?: Figure["unit"]): s
   return unit === undefined ? number : `${number}${unit === "/s" ? "" : " "}${unit}`;
 }
 
-function comparisonRow(summary: Summary, peers: readonly Subject[]): string[] {
-  const { title, unit } = summary.figure;
-  const cells = peers.flatMap((peer) => [formatValue(medianOf(summary, peer), unit), ratioCell(summary, peer)]);
-  return [title, formatValue(medianOf(summary, "aspen"), unit), ...cells];
+function comparisonTable(title: string, summaries: readonly Summary[], peers: readonly Subject[]): string {
+  const rows = summaries.map((summary) => {
+    const { title: load, unit } = summary.figure;
+    const cells = peers.flatMap((peer) => [valueCell(valuesOf(summary, peer), unit), ratioCell(summary, peer)]);
+    return [load, valueCell(valuesOf(summary, "aspen"), unit), ...cells];
+  });
+  return renderTable([title, "Aspen", ...peers.flatMap((peer) => [SUBJECT_NAMES[peer], "ratio"])], rows);
 }
 
-function costRow(summary: Summary): string[] {
-  const cells = (["p99Ms", "serverCpuUs"] as const).map((metric) => {
-    return SYSTEMS.map((system) => formatValue(medianOf(summary, system, metric))).join(" / ");
-  });
-  return [summary.figure.title, ...cells];
+function costTable(summaries: readonly Summary[], systems: readonly Subject[]): string {
+  const columns = COSTS.flatMap(([metric, title]) => systems.map((system) => ({ metric, title, system })));
+  return renderTable(
+    ["load", ...columns.map(({ title, system }) => `${title}: ${SUBJECT_NAMES[system]}`)],
+    summaries.map((summary) => [
+      summary.figure.title,
+      ...columns.map(({ metric, system }) => valueCell(valuesOf(summary, system, metric))),
+    ]),
+  );
+}
+
+function valueCell(values: readonly number[], unit?: Figure["unit"]): string {
+  return formatValue(median(values), unit) + rangeOf(values, (value) => formatValue(value));
 }
 
 function ratioCell(summary: Summary, peer: Subject): string {
   const ratios = ratiosOf(summary, peer);
-  const middle = median(ratios)?.toFixed(2) ?? MISSING;
-  return ratios.length < 2 ? middle : `${middle} (${Math.min(...ratios).toFixed(2)}–${Math.max(...ratios).toFixed(2)})`;
+  return (median(ratios)?.toFixed(2) ?? MISSING) + rangeOf(ratios, (ratio) => ratio.toFixed(2));
+}
+
+function rangeOf(values: readonly number[], format: (value: number) => string): string {
+  return values.length < 2 ? "" : ` (${format(Math.min(...values))}–${format(Math.max(...values))})`;
 }
