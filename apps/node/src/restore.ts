@@ -137,11 +137,16 @@ function resultLines(
   ];
 }
 
-function pauseLines({ queuePrefixes }: RestoredPauses): string[] {
-  const moreCount = queuePrefixes.length - QUEUES_SHOWN_MAX;
+function pauseLines({ queues }: RestoredPauses): string[] {
+  const moreCount = queues.length - QUEUES_SHOWN_MAX;
   return [
-    `paused queues: ${queuePrefixes.length}; "aspen queue resume NAME" lets one run`,
-    ...queuePrefixes.slice(0, QUEUES_SHOWN_MAX).map((prefix) => `  ${printable(prefix)}`),
+    `paused queues: ${queues.length}; "aspen queue resume NAME" lets one run`,
+    ...queues
+      .slice(0, QUEUES_SHOWN_MAX)
+      .map(
+        ({ name, prefix }) =>
+          `  ${printable(name)}${prefix === undefined ? "" : `, with --prefix "${printable(prefix)}"`}`,
+      ),
     ...(moreCount > 0 ? [`  and ${moreCount} more`] : []),
   ];
 }

@@ -1,5 +1,5 @@
 import { SYSTEM_KEY_PREFIX, type KeyValueEntry } from "@aspenjs/api";
-import { PREFIX_DEFAULT } from "@aspenjs/coordination-core/internal";
+import { PREFIX_DEFAULT, unescapeName } from "@aspenjs/coordination-core/internal";
 import { NO_BYTES, QueueKeys } from "./queue-keys.ts";
 
 /** The folders that `queue-keys.ts` lists. */
@@ -18,8 +18,16 @@ export class RestoredPauses {
   /** The entry that each queue needs, by the prefix of its keys. A queue that is paused already needs none. */
   readonly #pauses = new Map<string, KeyValueEntry | undefined>();
 
-  get queuePrefixes(): readonly string[] {
-    return [...this.#pauses.keys()];
+  /** The queues as a user names them. `prefix` includes the namespace, and is `undefined` if it is the default. */
+  get queues(): readonly { readonly name: string; readonly prefix: string | undefined }[] {
+    return [...this.#pauses.keys()].map((keyPrefix) => {
+      const nameStart = keyPrefix.lastIndexOf("/", keyPrefix.length - 2) + 1;
+      const prefix = keyPrefix.slice(0, nameStart - "queue/".length);
+      return {
+        name: unescapeName(keyPrefix.slice(nameStart, -1)),
+        prefix: prefix === PREFIX_DEFAULT ? undefined : prefix,
+      };
+    });
   }
 
   note(entries: readonly KeyValueEntry[]): void {

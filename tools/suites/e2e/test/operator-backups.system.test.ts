@@ -95,6 +95,7 @@ test("a drill runs no job until its queues are resumed, and leaves no file at pr
 
   const { output, errors } = await node("restore", "backups", "--data-dir", "drill", "--pause-queues").ended;
   expect(output, errors).toMatch(/^as of: +\d{4}-.+paused queues: 6;.+may still run\. Its jobs would run twice/ms);
+  expect(output.split("\n")).toEqual(expect.arrayContaining(["  waiting", '  a/b, with --prefix "users/ada/own-"']));
   release.resolve();
   await production.close();
   const drill = await openIn("drill", { backups: { to, everyMs: 1_000 } });
