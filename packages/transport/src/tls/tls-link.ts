@@ -73,7 +73,8 @@ export class TlsLink implements SessionLink {
  */
 function onChunks(stream: Duplex, listener: (bytes: Uint8Array) => void): void {
   stream.on("data", listener);
-  // Other streams may produce a chunk only when they are asked for one.
+  // Only a socket keeps pushing chunks without further calls of `read`. Any other kind of stream could stall without
+  // those calls, so it keeps its own `push`.
   if (!(stream instanceof Socket)) return;
   const push = stream.push.bind(stream);
   stream.push = (chunk: unknown, encoding) => {
