@@ -143,6 +143,26 @@ test("CO6: calls of many pages hold their place, even when later calls have take
   expect(await aspen.scan("big/")).toMatchObject([{ key: last, value: "stays" }]);
 });
 
+test("CO6: calls behind a deletion in steps wait for the step of their key, and no step undoes them", async () => {
+  await using aspen = await openMemory();
+  const cache = aspen.namespace("cache");
+  const keys = times(12_000, (index) => `page/${10_000 + index}`);
+  for (let start = 0; start < keys.length; start += 1_000) {
+    await cache.text().putMulti(keys.slice(start, start + 1_000).map((key) => ({ key, value: "old" })));
+  }
+  const ended = [];
+  const deleting = cache.deletePrefix("page/").finally(() => ended.push("deletion"));
+  // These keys lie on both sides of the borders between steps.
+  const used = [0, 1_999, 2_000, 3_999, 4_000, 11_999].map((index) => keys[index]);
+  const calls = used.map((key) =>
+    Promise.all([cache.get(key), cache.put(key, "new"), cache.get(key)]).finally(() => ended.push(key)),
+  );
+  const counting = cache.count("page/");
+  for (const [before, , after] of await Promise.all(calls)) expect([before, after]).toEqual([undefined, "new"]);
+  expect([await deleting, await counting]).toEqual([12_000, used.length]);
+  expect(ended.slice(0, ended.indexOf("deletion")).toSorted()).toEqual(used.slice(0, -1));
+});
+
 test("CO7: reads pass an upload from a stream, and calls behind it keep their deadlines and signals", async () => {
   await using aspen = await openMemory();
   const rest = Promise.withResolvers();

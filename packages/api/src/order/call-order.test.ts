@@ -76,12 +76,22 @@ const FOLLOWS = {
 };
 /** JavaScript orders the last two keys differently from UTF-8. */
 const KEYS = ["a", "aa", "ab", "b", "c", "\uffff", "\u{10000}"];
+/** The rest of a range begins right behind a key, so two ranges may have only such a key in common. */
+const ALL_KEYS = KEYS.flatMap((key) => [key, `${key}\u0000`]);
 const keysOf = ({ keys, ranges }) =>
-  KEYS.filter((key) => keys.includes(key) || ranges.some((range) => isKeyInRange(key, range)));
+  ALL_KEYS.filter((key) => keys.includes(key) || ranges.some((range) => isKeyInRange(key, range)));
 const mustFollow = (later, earlier) =>
   earlier.position < later.position &&
   FOLLOWS[later.access].includes(earlier.access) &&
   later.note.some((key) => earlier.note.includes(key));
+const hasBegunOnOneRange = (turn) =>
+  turn.blocker() === undefined && turn.claims.length === 1 && typeof turn.claims[0].place !== "string";
+
+function releaseSome(turn, key) {
+  if (!turn.note.includes(key) || key === turn.note.at(-1)) return;
+  turn.releaseThrough(key);
+  turn.note.splice(0, turn.note.indexOf(key) + 1);
+}
 
 test("CO4, CO11: a turn waits for exactly the calls that it must follow, and its predecessors stand for them", async () => {
   await searchSeeds(async (seed) => {
@@ -91,6 +101,8 @@ test("CO4, CO11: a turn waits for exactly the calls that it must follow, and its
     const [order, turns] = [new CallOrder(), []];
     for (let round = 0; round < 600; round += 1) {
       if (random.below(24) < turns.length) turns.splice(random.below(turns.length), 1)[0].release();
+      else if (random.below(4) === 0)
+        for (const turn of turns.filter(hasBegunOnOneRange)) releaseSome(turn, pick(KEYS));
       else {
         const reach = reachOf(Array.from({ length: 1 + random.below(3) }, place).join(" "));
         const access = pick(["write", pick(Object.keys(FOLLOWS)), pick(Object.keys(FOLLOWS))]);
@@ -170,6 +182,17 @@ test("CO6: the turn of a call lasts until its parts can no longer take effect", 
   expect([part.blocker(), later.blocker()?.position]).toEqual([undefined, call.position]);
   part.release();
   expect(later.blocker()).toBeUndefined();
+});
+
+test("CO6: a turn that releases the start of its range wakes the calls on those keys, and no others", async () => {
+  const [deletion, ...later] = enterAll("a*", "a1", "a2", "a3", "a0 a4").turns;
+  const woken = [];
+  for (const turn of later) void turn.waitFor(deletion, "ended").then(() => woken.push(turn.position));
+  void deletion.ended().then(() => woken.push("end"));
+  deletion.releaseThrough("a2");
+  await Promise.resolve();
+  expect(woken).toEqual([2, 3]);
+  expect(later.map((turn) => turn.blocker()?.position)).toEqual([undefined, undefined, 1, 1]);
 });
 
 test("the writes beside uploads leave out those that an upload holds up through other calls", () => {

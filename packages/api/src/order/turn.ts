@@ -1,4 +1,6 @@
 import { collectPredecessors, findConflict, findEarliest, type Access, type Claim, type Rules } from "./claims.ts";
+import { spanOf } from "./reach.ts";
+import { spanAt } from "./turn-index.ts";
 
 interface Wait<Note> {
   readonly waiter: Turn<Note>;
@@ -24,8 +26,9 @@ export class Turn<Note = unknown> {
   readonly #rules: Rules<Turn<Note>>;
   /** The claims from this index on have no earlier call left to follow. */
   #clearFrom: number;
-  /** The result of the latest search, which stays right until that call ends. */
+  /** The result of the latest search, which stays right until that call ends or releases some of its keys. */
   #blocker: Turn<Note> | undefined;
+  #hasReleasedKeys = false;
   #holderCount = 1;
   #outer: Turn | undefined;
   /** The waits of this turn for earlier ones, and those of later ones for it. */
@@ -49,7 +52,7 @@ export class Turn<Note = unknown> {
 
   /** Returns one of the unfinished calls that this one must follow, if any is left. */
   blocker(): Turn<Note> | undefined {
-    if (this.#blocker?.isEnded === false) return this.#blocker;
+    if (this.#blocker?.isEnded === false && !this.#blocker.#hasReleasedKeys) return this.#blocker;
     const choice = this.#blocker === undefined ? "latest" : "any";
     for (this.#blocker = undefined; this.#clearFrom > 0; this.#clearFrom -= 1) {
       this.#blocker = findConflict(
@@ -98,7 +101,28 @@ export class Turn<Note = unknown> {
     rule.own.add(key, this);
   }
 
-  /** Resolves when the earlier call has ended, or with `sent` also when it is next sent, or when this call has ended. */
+  /**
+   * Releases the start of the range that contains the key, up to and including that key, so that later calls on those
+   * keys can begin. The call must have begun, and must no longer be able to change them.
+   */
+  releaseThrough(key: string): void {
+    const start = spanOf(key).end;
+    const index = this.claims.findIndex(({ place }) => spanAt(place).start < start && start < spanAt(place).end);
+    const claim = this.claims[index];
+    if (claim === undefined || this.isEnded) return;
+    const { place, rule } = claim;
+    const rest = { start, end: spanAt(place).end };
+    rule.own.delete(place, this);
+    rule.own.add(rest, this);
+    this.claims[index] = { place: rest, rule };
+    this.#hasReleasedKeys = true;
+    for (const wait of this.#waits ?? []) if (!this.#sharesKeysWith(wait.waiter)) this.#resume(wait);
+  }
+
+  /**
+   * Resolves when the earlier call has ended or has released the keys of this one, or with `sent` also when it is next
+   * sent, or when this call has ended.
+   */
   waitFor(blocker: Turn<Note>, until: "sent" | "ended"): Promise<void> {
     return new Promise((resolve) => {
       if (this.isEnded || blocker.isEnded) return resolve();
@@ -144,6 +168,13 @@ export class Turn<Note = unknown> {
     for (const { place, rule } of this.claims) rule.own.delete(place, this);
     if (this.#waits !== undefined) for (const wait of this.#waits) this.#resume(wait);
     this.#outer?.release();
+  }
+
+  #sharesKeysWith(other: Turn<Note>): boolean {
+    return other.claims.some(({ place }) => {
+      const { start, end } = spanAt(place);
+      return this.claims.some((own) => spanAt(own.place).start < end && start < spanAt(own.place).end);
+    });
   }
 
   #resume(wait: Wait<Note>): void {

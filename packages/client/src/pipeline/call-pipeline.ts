@@ -206,6 +206,10 @@ export class CallPipeline implements Pipeline {
     this.#driver.closing.stayOpenFor(call);
   }
 
+  releaseThrough(key: string, part: CallOptions | undefined): void {
+    detailsOf(part).parent?.turn?.releaseThrough(key);
+  }
+
   setLifetime(change: LifetimeChange, options: CallOptions | undefined): Promise<boolean> {
     return this.#driver.call({ kind: "setLifetime", ...change }, options).catch((error: unknown) => {
       // A node of an earlier release does not know this request.

@@ -31,6 +31,8 @@ export interface Pipeline {
   openTurn(): OpenTurn;
   /** Makes `close` wait for a call that has no turn, and accept all calls meanwhile, because any may be its part. */
   stayOpenFor(call: Promise<unknown>): void;
+  /** Lets later calls begin on the keys of a call's range up to this one. `part` has the options that its body got. */
+  releaseThrough?(key: string, part: CallOptions | undefined): void;
   /** Gives a key another lifetime without its value. Returns `false` if it has another revision, or the node cannot. */
   setLifetime?(change: LifetimeChange, options: CallOptions | undefined): Promise<boolean>;
 }

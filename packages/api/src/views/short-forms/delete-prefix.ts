@@ -10,7 +10,6 @@ import { AspenError } from "@aspenjs/runtime";
 import { wrongCall } from "../../arguments/signature.ts";
 import type { CallOptions } from "../../call-options.ts";
 import type { KeyRange } from "../../entries/key-range.ts";
-import type { KeyValueStore } from "../../key-value-store.ts";
 import type { ScanRequest, ScanResult } from "../../reads/read.ts";
 import type { DeleteRangeCommand, DeleteResult } from "../../writes/write-command.ts";
 import type { Keyspace } from "../pipeline/keyspace.ts";
@@ -31,15 +30,20 @@ export async function deletePrefix(keyspace: Keyspace, prefix: string, options?:
   }
   const range = { kind: "prefix", prefix } as const;
   const call = { access: "write", keys: [], ranges: [range], options: callOptionsOf(options) } as const;
-  return keyspace.run(call, (part) => deleteAll(keyspace.store, range, part));
+  return keyspace.run(call, (part) => deleteAll(keyspace, range, part));
 }
 
-async function deleteAll(store: KeyValueStore, range: KeyRange, call: CallOptions | undefined): Promise<number> {
+async function deleteAll(keyspace: Keyspace, range: KeyRange, call: CallOptions | undefined): Promise<number> {
+  const { store, pipeline, prefix } = keyspace;
   const atOnce = await deleteIfSmall(store, range, call);
   if (atOnce !== undefined) return atOnce.deletedCount;
   let deletedCount = 0;
   try {
-    for await (const step of deleteInSteps(store, range, STEP_KEYS, call)) deletedCount += step.deletedCount;
+    for await (const step of deleteInSteps(store, range, STEP_KEYS, call)) {
+      deletedCount += step.deletedCount;
+      // No step returns to these keys (AD3), so later calls on them need not wait for the remaining steps.
+      if (step.lastKey !== undefined) pipeline.releaseThrough?.(prefix + step.lastKey, call);
+    }
     return deletedCount;
   } catch (error) {
     if (!(error instanceof AspenError) || deletedCount === 0) throw error;
@@ -66,6 +70,8 @@ interface DeletingStore {
  */
 interface DeletionStep extends Deleted {
   readonly isLast: boolean;
+  /** The highest key of the step. */
+  readonly lastKey?: string;
 }
 
 /**
@@ -97,7 +103,12 @@ export async function* deleteInSteps(
     // A range with too many keys is tried again with half as many. This ends, because a step of one key always fits.
     limit = result === undefined ? Math.ceil(page.entries.length / 2) : stepKeys;
     if (result === undefined) continue;
-    yield { revision: result.revision, deletedCount: result.deletedCount, isLast: !page.isTruncated };
+    yield {
+      revision: result.revision,
+      deletedCount: result.deletedCount,
+      isLast: !page.isTruncated,
+      lastKey: last.key,
+    };
     if (!page.isTruncated) return;
     start = behind(last.key);
   }
