@@ -7,11 +7,13 @@ import { faultsOf, recordSaga } from "./saga-judge.ts";
 
 const FOUND_SEEDS = {
   // A long sleep begins while another branch is still in a plain await before its finished step.
-  steady: [[60], [1_020], [1_410]],
+  // In the last, a deploy ends the run at such a moment.
+  steady: [[60], [1_020], [1_410], [164_443_490]],
   // A step loses a race, and succeeds after the handler has thrown.
   retried: [[802], [838]],
   // A step is still running when another branch throws or snoozes.
-  unsteady: [[92], [176]],
+  // In the last, a dropped run gets its place in a limiter, for which the next run then waits.
+  unsteady: [[92], [176], [1_087_841_064]],
 };
 
 test.for([

@@ -43,6 +43,8 @@ export class DurableRun implements Watcher {
   /** The sleeps and the steps in a backoff, each with the function that makes it reject. */
   readonly waiting: Map<Call, (reason: unknown) => void> = new Map();
   readonly #lastCalls = new Map<string, Call>();
+  /** The functions that reject the steps which the handler has called while it was suspended or dropped. */
+  readonly #heldSteps: ((reason: unknown) => void)[] = [];
   #holds: RunHolds | undefined;
   #unawaitedErrors: Map<object, unknown> | undefined;
   #unneeded: AnySignal | undefined;
@@ -122,6 +124,7 @@ export class DurableRun implements Watcher {
     this.sequencer.noteDeadlinesChanged();
     this.#resumed?.resolve();
     this.#resumed = undefined;
+    this.#heldSteps.length = 0;
   }
 
   /** Gives up a run whose handler waits, and releases its locks and permits. */
@@ -131,6 +134,7 @@ export class DurableRun implements Watcher {
     this.sequencer.pause();
     this.lateCalls.close();
     this.#unneeded?.abort();
+    this.#leaveHeldSteps();
     const { signal } = this.host;
     // A deploy is no failure, so the handler of a worker that closes never learns of it.
     if (!signal.aborted || AspenError.isCode(signal.reason, "shutting_down")) return;
@@ -255,6 +259,28 @@ export class DurableRun implements Watcher {
     });
   }
 
+  #untilStepHasSlot(): Promise<void> | undefined {
+    const resumed = this.untilRunning("plainWork");
+    if (resumed === undefined) return undefined;
+    return new Promise((resolve, reject) => {
+      void resumed.then(resolve);
+      this.#heldSteps.push(reject);
+      if (this.core.phase === "dropped") this.#leaveHeldSteps();
+    });
+  }
+
+  /**
+   * Lets a stall reject the steps that a dropped run will never begin. The run may have waited for a limiter when it was
+   * dropped, and would keep the place that it has got since, so that the job's next run could never pass.
+   */
+  #leaveHeldSteps(): void {
+    const held = this.#heldSteps.splice(0);
+    if (held.length === 0 || AspenError.isCode(this.host.signal.reason, "shutting_down")) return;
+    this.host.onWaitsLeft(() => {
+      for (const reject of held) reject(noLongerAwaited());
+    });
+  }
+
   #perform(effect: RunEffect): void {
     const { host, sequencer } = this;
     switch (effect.kind) {
@@ -316,7 +342,7 @@ export class DurableRun implements Watcher {
       const work = prepare();
       throwIfAborted(this.#isUnwinding ? this.host.signal : currentStep(this.host.link)?.signal);
       if (kind !== "result") this.#takeName(call);
-      await this.untilRunning("plainWork");
+      await (kind === "step" ? this.#untilStepHasSlot() : this.untilRunning("plainWork"));
       this.#journal ??= await this.host.readJournal();
       this.tell({ kind: "called", call });
       const late = { kind: "late", name, repeat: 0 } as const;

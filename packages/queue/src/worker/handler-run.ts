@@ -144,7 +144,7 @@ export class HandlerRun<Job> implements DurableHost {
 
   /** Call it when the attempt is over, or when a suspended handler cannot go on. */
   noteOver(): void {
-    if (this.#state !== "ended" && !AspenError.isCode(this.signal.reason, "shutting_down")) this.checkPath();
+    if (this.#state !== "ended") this.checkPath();
     if (this.isSuspended) this.#durable?.drop();
     else this.#durable?.sequencer.check();
   }
@@ -254,6 +254,8 @@ export class HandlerRun<Job> implements DurableHost {
   }
 
   reportOtherPath(error: AspenError): void {
+    // A closing worker cuts the run short before all its branches have reached their steps. The next run checks again.
+    if (AspenError.isCode(this.signal.reason, "shutting_down")) return;
     const { context, name } = this.#parts.queue;
     context.logger.log("error", "a job has taken another path", { queue: name, id: this.id, error });
     this.report(error);
