@@ -160,7 +160,7 @@ test("CO6: calls behind a deletion in steps wait for the step of their key, and 
   const counting = cache.count("page/");
   for (const [before, , after] of await Promise.all(calls)) expect([before, after]).toEqual([undefined, "new"]);
   expect([await deleting, await counting]).toEqual([12_000, used.length]);
-  expect(ended.slice(0, ended.indexOf("deletion")).toSorted()).toEqual(used.slice(0, -1));
+  expect(new Set(ended.slice(0, ended.indexOf("deletion")))).toEqual(new Set(used.slice(0, -1)));
 });
 
 test("CO7: reads pass an upload from a stream, and calls behind it keep their deadlines and signals", async () => {

@@ -101,9 +101,9 @@ test("CO4, CO11: a turn waits for exactly the calls that it must follow, and its
     const [order, turns] = [new CallOrder(), []];
     for (let round = 0; round < 600; round += 1) {
       if (random.below(24) < turns.length) turns.splice(random.below(turns.length), 1)[0].release();
-      else if (random.below(4) === 0)
+      else if (random.below(4) === 0) {
         for (const turn of turns.filter(hasBegunOnOneRange)) releaseSome(turn, pick(KEYS));
-      else {
+      } else {
         const reach = reachOf(Array.from({ length: 1 + random.below(3) }, place).join(" "));
         const access = pick(["write", pick(Object.keys(FOLLOWS)), pick(Object.keys(FOLLOWS))]);
         const isFree = order.isFree(reach, access);
