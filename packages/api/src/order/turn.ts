@@ -26,7 +26,7 @@ export class Turn<Note = unknown> {
   readonly #rules: Rules<Turn<Note>>;
   /** The claims from this index on have no earlier call left to follow. */
   #clearFrom: number;
-  /** The result of the latest search, which stays right until that call ends or releases some of its keys. */
+  /** The earlier call that `blocker()` last found. It is reused until that call ends or uses `releaseThrough`. */
   #blocker: Turn<Note> | undefined;
   #hasReleasedKeys = false;
   #holderCount = 1;

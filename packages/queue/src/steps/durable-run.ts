@@ -43,7 +43,10 @@ export class DurableRun implements Watcher {
   /** The sleeps and the steps in a backoff, each with the function that makes it reject. */
   readonly waiting: Map<Call, (reason: unknown) => void> = new Map();
   readonly #lastCalls = new Map<string, Call>();
-  /** The functions that reject the steps which the handler has called while it was suspended or dropped. */
+  /**
+   * A step cannot begin while its job has no slot of the worker, as during a sleep. This list has the `reject` function
+   * of each step that waits for that reason.
+   */
   readonly #heldSteps: ((reason: unknown) => void)[] = [];
   #holds: RunHolds | undefined;
   #unawaitedErrors: Map<object, unknown> | undefined;

@@ -254,7 +254,8 @@ export class HandlerRun<Job> implements DurableHost {
   }
 
   reportOtherPath(error: AspenError): void {
-    // A closing worker cuts the run short before all its branches have reached their steps. The next run checks again.
+    // A worker that closes aborts the handler, perhaps before it has reached a step that an earlier run has finished.
+    // That step only seems to be left out, so it is not reported. The job's next run makes the same check.
     if (AspenError.isCode(this.signal.reason, "shutting_down")) return;
     const { context, name } = this.#parts.queue;
     context.logger.log("error", "a job has taken another path", { queue: name, id: this.id, error });

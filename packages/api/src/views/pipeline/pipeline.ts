@@ -31,7 +31,11 @@ export interface Pipeline {
   openTurn(): OpenTurn;
   /** Makes `close` wait for a call that has no turn, and accept all calls meanwhile, because any may be its part. */
   stayOpenFor(call: Promise<unknown>): void;
-  /** Lets later calls begin on the keys of a call's range up to this one. `part` has the options that its body got. */
+  /**
+   * Tells the pipeline that a call of `run` on a range has finished with all keys up to and including `key`, so that
+   * calls which wait for those keys can begin.
+   * @param part the options that `run` has passed to the body of that call, which identify it
+   */
   releaseThrough?(key: string, part: CallOptions | undefined): void;
   /** Gives a key another lifetime without its value. Returns `false` if it has another revision, or the node cannot. */
   setLifetime?(change: LifetimeChange, options: CallOptions | undefined): Promise<boolean>;

@@ -41,7 +41,8 @@ async function deleteAll(keyspace: Keyspace, range: KeyRange, call: CallOptions 
   try {
     for await (const step of deleteInSteps(store, range, STEP_KEYS, call)) {
       deletedCount += step.deletedCount;
-      // No step returns to these keys (AD3), so later calls on them need not wait for the remaining steps.
+      // The deletion moves through the keys in ascending order (AD3). A call that the program has made since, on a key
+      // up to `lastKey`, can therefore begin without waiting for the rest of the deletion.
       if (step.lastKey !== undefined) pipeline.releaseThrough?.(prefix + step.lastKey, call);
     }
     return deletedCount;
@@ -70,7 +71,7 @@ interface DeletingStore {
  */
 interface DeletionStep extends Deleted {
   readonly isLast: boolean;
-  /** The highest key of the step. */
+  /** The highest key that this step has deleted. The first step, which deletes nothing, has none. */
   readonly lastKey?: string;
 }
 
