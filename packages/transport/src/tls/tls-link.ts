@@ -73,8 +73,8 @@ export class TlsLink implements SessionLink {
  */
 function onChunks(stream: Duplex, listener: (bytes: Uint8Array) => void): void {
   stream.on("data", listener);
-  // Only a socket keeps pushing chunks without further calls of `read`. Any other kind of stream could stall without
-  // those calls, so it keeps its own `push`.
+  // The code below replaces `push`, and so skips the calls of `read` with which Node.js asks a stream for more data.
+  // A socket delivers data without being asked again. Another kind of stream might stop, so it is left unchanged.
   if (!(stream instanceof Socket)) return;
   const push = stream.push.bind(stream);
   stream.push = (chunk: unknown, encoding) => {
