@@ -20,3 +20,7 @@ test(`random runs of seeds 1 to ${SEED_COUNT} keep R1 to R4, R6, R9, R10 and R13
 });
 
 test.each(REGRESSIONS)("seed %i, which once found: %s", (seed) => executeRandomRun(seed));
+
+test("a new node that crashes before its first answer has left has promised nothing, and may vote at once", () => {
+  executeRandomRun(1551294480);
+});

@@ -79,12 +79,14 @@ export class CheckedCluster extends ScenarioCluster {
   override crash(nodeId: NodeId, stateMachine: "kept" | "unflushed" = "kept"): void {
     super.crash(nodeId, stateMachine);
     this.#views.delete(nodeId);
+    this.#leases.noteCrash(nodeId);
     for (const [token, asker] of this.waiting) if (asker === nodeId) this.waiting.delete(token);
   }
 
   /** What a message promises is durable when it leaves (R1, R10). */
   protected override noteLaunch({ from, to, message }: Envelope): void {
     const { disk } = this.node(from);
+    this.#leases.noteLaunch(from, message);
     assert(
       disk.durableHardState.term >= message.term,
       `node ${from} sends a message of a term that is not durable (R1)`,

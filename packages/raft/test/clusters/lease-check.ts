@@ -2,12 +2,15 @@ import type { NodeId, Term } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import type { Effect } from "../../src/core/effect.ts";
 import type { RaftEvent } from "../../src/core/event.ts";
+import type { Message } from "../../src/core/message.ts";
 
 interface VoterTime {
   ticks: number;
   /** When the current step began, which may take many events. */
   stepTick: number;
   promisedTick: number;
+  /** The same as `promisedTick`, but only of the answers that have left the node. */
+  sentPromiseTick: number;
 }
 
 /**
@@ -25,6 +28,8 @@ export class LeaseCheck {
   /** The latest term of a leader when each read arrived that asked for a lease. */
   readonly #askedTerms = new Map<number, Term>();
   #stepReads: readonly number[] = [];
+  /** The tick at which the promise in each answer ends. */
+  readonly #promiseTicks = new WeakMap<Message, number>();
 
   noteArrival(event: RaftEvent): void {
     if (event.kind !== "readIndex" || event.mode !== "lease" || this.#askedTerms.has(event.token)) return;
@@ -48,6 +53,17 @@ export class LeaseCheck {
     if (effect.kind === "readReady") this.#checkRead(nodeId, effect.token);
   }
 
+  noteLaunch(nodeId: NodeId, message: Message): void {
+    const node = this.#nodeOf(nodeId);
+    node.sentPromiseTick = Math.max(node.sentPromiseTick, this.#promiseTicks.get(message) ?? 0);
+  }
+
+  /** A crash loses the answers that still wait for the disk, so no leader can rely on their promises. */
+  noteCrash(nodeId: NodeId): void {
+    const node = this.#nodeOf(nodeId);
+    node.promisedTick = node.sentPromiseTick;
+  }
+
   /** An answer in the step of the question needed no round. */
   #checkRead(nodeId: NodeId, token: number): void {
     const askedTerm = this.#askedTerms.get(token);
@@ -59,7 +75,9 @@ export class LeaseCheck {
   #noteMessage(nodeId: NodeId, { to, message }: Extract<Effect, { readonly kind: "send" }>, tickMs: number): void {
     const node = this.#nodeOf(nodeId);
     if ((message.kind === "appendResponse" || message.kind === "heartbeatResponse") && message.promisedMs) {
-      node.promisedTick = Math.max(node.promisedTick, node.stepTick + Math.floor(message.promisedMs / tickMs));
+      const endTick = node.stepTick + Math.floor(message.promisedMs / tickMs);
+      this.#promiseTicks.set(message, endTick);
+      node.promisedTick = Math.max(node.promisedTick, endTick);
     }
     if (message.kind === "voteRequest" && message.isTransfer) this.#successors.add(`${nodeId} in ${message.term}`);
     const isCampaign = message.kind === "voteRequest" && !message.isTransfer;
@@ -71,7 +89,7 @@ export class LeaseCheck {
   }
 
   #nodeOf(nodeId: NodeId): VoterTime {
-    const node = this.#nodes.get(nodeId) ?? { ticks: 0, stepTick: 0, promisedTick: 0 };
+    const node = this.#nodes.get(nodeId) ?? { ticks: 0, stepTick: 0, promisedTick: 0, sentPromiseTick: 0 };
     this.#nodes.set(nodeId, node);
     return node;
   }
