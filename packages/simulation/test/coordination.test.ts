@@ -6,3 +6,8 @@ test("the primitives keep their guarantees under faults, and a seed repeats exac
   const { seed, report } = await findRun(simulateCoordination, ({ counts }) => counts["batches of writes"] > 0);
   expect(await simulateCoordination(seed)).toEqual(report);
 });
+
+test("seed 1551293005, in which a stalled worker once rejected the sleep of a removed job, as it may", async () => {
+  const { violation } = await simulateCoordination(1551293005);
+  expect(violation).toBeUndefined();
+});

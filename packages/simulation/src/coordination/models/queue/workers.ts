@@ -25,6 +25,8 @@ const WORK_MS_MAX = 60;
 const TIMEOUT_MS = 250;
 /** How early a sleep may seem to end, because the cluster's time and its deadline are each rounded. */
 const ROUNDING_MS = 2;
+/** After this time without a move of its handlers, a worker rejects the sleeps of jobs that it has lost (QW12). */
+const STALL_MS = 4_000;
 const TOTAL = "effects/total";
 /**
  * The error of failing handlers. Its stack is empty, because it is stored with the job, and a real stack would make the
@@ -37,6 +39,7 @@ interface Seat {
   readonly co: Coordination;
   readonly running: Set<Run>;
   workerId?: string | undefined;
+  lastStartMs: number;
 }
 
 interface Listener {
@@ -66,7 +69,7 @@ export class Workers {
   }
 
   start(program: Program, co: Coordination, queue: Queue<Job, number>): Worker {
-    const seat: Seat = { program, co, running: new Set() };
+    const seat: Seat = { program, co, running: new Set(), lastStartMs: 0 };
     this.#seats.push(seat);
     return queue.work((job, context) => this.#handle(seat, job, context), {
       concurrency: CONCURRENCY,
@@ -112,6 +115,7 @@ export class Workers {
     runs.push(run);
     claim.lastRun = run;
     seat.running.add(run);
+    seat.lastStartMs = this.#tools.nowMs();
     context.signal.addEventListener("abort", () => this.#checkAbort(run, context.signal.reason));
     this.#listener.onRun(seat.program, life);
     try {
@@ -234,7 +238,7 @@ export class Workers {
   }
 
   /** Awaits the job's sleeps. The run counts as ended meanwhile, because its handler may never go on. */
-  async #sleep(seat: Seat, run: Run, { sleep }: JobContext): Promise<void> {
+  async #sleep(seat: Seat, run: Run, { sleep, signal }: JobContext): Promise<void> {
     const { expect, count, ledger, nowMs, riskFault } = this.#tools;
     const { life } = run;
     const { program, running } = seat;
@@ -243,9 +247,12 @@ export class Workers {
     const since = (life.asleepSince ??= { atMs: nowMs(), revision: ledger.revision });
     const sleepFor = async (delayMs: number): Promise<void> => {
       const name = `the sleep of ${delayMs} ms of ${life.name}`;
-      await sleep(sleepName(life.job, delayMs), delayMs).catch((error: unknown) =>
-        expect(false, `${name} throws ${String(error)}`),
-      );
+      await sleep(sleepName(life.job, delayMs), delayMs).catch((error: unknown) => {
+        const mayBeStalled = nowMs() - seat.lastStartMs >= STALL_MS - ROUNDING_MS;
+        expect(signal.aborted && mayBeStalled, `${name} throws ${String(error)}`);
+        count("sleep rejected in a stall", name);
+        throw error;
+      });
       this.#checkGoingOn(seat, run);
       const earlyMs = since.atMs + delayMs - nowMs();
       expect(earlyMs > ROUNDING_MS || !LONG_SLEEPS_MS.includes(delayMs), `${name} has missed its wake`);
