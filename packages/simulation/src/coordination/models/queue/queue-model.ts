@@ -56,7 +56,7 @@ export class QueueModel implements Model {
     const { worker, co } = await keepWorker();
     if (random.below(8) === 0) {
       const isDeploy = co !== program.co && random.below(2) === 0;
-      await (isDeploy ? co.close() : worker.close(random.pick([{}, { timeoutMs: 0 }])));
+      await (isDeploy ? this.#workers.deploy(co) : worker.close(random.pick([{}, { timeoutMs: 0 }])));
       await program.dispose(name);
       await keepWorker();
     }

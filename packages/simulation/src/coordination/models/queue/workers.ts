@@ -27,6 +27,8 @@ const TIMEOUT_MS = 250;
 const ROUNDING_MS = 2;
 /** After this time without a move of its handlers, a worker rejects the sleeps of jobs that it has lost (QW12). */
 const STALL_MS = 4_000;
+/** How long a closing client lets its handlers run before it aborts them. */
+const GRACE_MS = 1_000;
 const TOTAL = "effects/total";
 /**
  * The error of failing handlers. Its stack is empty, because it is stored with the job, and a real stack would make the
@@ -40,6 +42,8 @@ interface Seat {
   readonly running: Set<Run>;
   workerId?: string | undefined;
   lastStartMs: number;
+  /** When a deploy began to close `co`. */
+  deployedAtMs?: number;
 }
 
 interface Listener {
@@ -89,6 +93,12 @@ export class Workers {
     });
   }
 
+  /** Closes the `Coordination` of a worker, as a deploy does. */
+  deploy(co: Coordination): Promise<void> {
+    for (const seat of this.#seats) if (seat.co === co) seat.deployedAtMs ??= this.#tools.nowMs();
+    return co.close();
+  }
+
   pending(programs: readonly Program[]): string | undefined {
     const [run] = this.#seats.flatMap(({ program, running }) => (programs.includes(program) ? [...running] : []));
     return run && `${run.life.name} is ${run.life.state}, and its handler still waits for a step or its signal`;
@@ -116,7 +126,7 @@ export class Workers {
     claim.lastRun = run;
     seat.running.add(run);
     seat.lastStartMs = this.#tools.nowMs();
-    context.signal.addEventListener("abort", () => this.#checkAbort(run, context.signal.reason));
+    context.signal.addEventListener("abort", () => this.#checkAbort(seat, run, context.signal.reason));
     this.#listener.onRun(seat.program, life);
     try {
       await this.#act(seat, run, context);
@@ -174,10 +184,14 @@ export class Workers {
     count("goes on after a rest", life.name);
   }
 
-  #checkAbort({ life, claim }: Run, reason: unknown): void {
+  #checkAbort({ deployedAtMs }: Seat, { life, claim, end }: Run, reason: unknown): void {
+    const { expect, nowMs } = this.#tools;
     if (AspenError.isCode(reason, "timeout")) claim.isTimedOut = true;
     else if (!AspenError.isCode(reason, "shutting_down")) {
-      this.#tools.expect(life.claim !== claim, `${life.name} is aborted, but no other worker has taken it`);
+      expect(life.claim !== claim, `${life.name} is aborted, but no other worker has taken it`);
+    } else if (deployedAtMs !== undefined && end === undefined) {
+      const grantedMs = nowMs() - deployedAtMs;
+      expect(grantedMs >= GRACE_MS - ROUNDING_MS, `${life.name} is aborted only ${grantedMs} ms after a deploy began`);
     }
   }
 
