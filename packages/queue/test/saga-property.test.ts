@@ -12,8 +12,8 @@ const FOUND_SEEDS = {
   // A step loses a race, and succeeds after the handler has thrown.
   retried: [[802], [838]],
   // A step is still running when another branch throws or snoozes.
-  // In the last, a dropped run gets its place in a limiter, for which the next run then waits.
-  unsteady: [[92], [176], [1_087_841_064]],
+  // In the last two, a run that is over gets its place in a limiter, for which the next run then waits.
+  unsteady: [[92], [176], [1_087_841_064], [1_123_120_072]],
 };
 
 test.for([

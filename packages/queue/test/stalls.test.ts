@@ -2,7 +2,7 @@
 import pLimit from "p-limit";
 import { describe, expect, test } from "vitest";
 import { sleep as wait } from "./queue-world.ts";
-import { MINUTE_MS, withJob } from "./sleep-world.ts";
+import { LONG_MS, MINUTE_MS, withJob } from "./sleep-world.ts";
 
 const HOUR_MS = 60 * MINUTE_MS;
 const numbers = (length) => Array.from({ length }, (_, number) => number);
@@ -64,6 +64,48 @@ describe("a limiter that all jobs share (QW12)", () => {
       ]),
     );
     expect(await result()).toEqual([true, true]);
+  });
+
+  test.for(["has failed", "was dropped"])(
+    "is freed by one stall of all steps that reach it after their handler %s",
+    async (end) => {
+      const { world, work, result } = await withJob();
+      const [limit, done] = [pLimit(1), []];
+      // The limiter is taken until the job's next run has begun to wait for it.
+      const takenMs = end === "has failed" ? 3_000 : LONG_MS + 500;
+      void limit(() => wait(world, takenMs));
+      const handler = async ({ sleep, step, attempt }) => {
+        const steps = Promise.all(
+          numbers(50).map((number) => limit(() => step(`step ${number}`, () => void done.push(number)))),
+        );
+        steps.catch(() => undefined);
+        await Promise.all([sleep("short", 10), step("beside", () => wait(world, 20))]);
+        if (end === "was dropped") await sleep("long", LONG_MS);
+        else if (attempt === 1) throw new Error("no");
+        await steps;
+      };
+      work(handler, { concurrency: 2 });
+      await result();
+      expect(done).toEqual(numbers(50));
+      expect(world.clock.nowMs()).toBeLessThan(takenMs + 10_000);
+    },
+  );
+
+  test("is not suspected in the unawaited branch of a handler that has succeeded", async () => {
+    const { world, queue, work, note, events, errors } = await withJob();
+    await world.settle(queue.add("plain"));
+    const aside = async ({ sleep, step }) => {
+      await sleep("aside", 10);
+      await wait(world, 100);
+      await step("late", () => note("ran"));
+    };
+    const handler = (context) => {
+      aside(context).catch(() => note("rejected"));
+      return context.sleep("main", 50);
+    };
+    work((context, job) => (job === "plain" ? wait(world, 20_000) : handler(context)), { concurrency: 2 });
+    await world.settle(queue.untilEmpty());
+    expect([events, errors.at(-1)]).toEqual([[], expect.stringContaining('the step "late"')]);
   });
 
   test("is named in a report when a closed worker has taken it away", async () => {

@@ -56,6 +56,8 @@ export class DurableRun implements Watcher {
   #onClosed: (() => void) | undefined;
   /** Whether the handler of a dropped run goes on after all, because its waits have rejected. */
   #isUnwinding = false;
+  /** Whether a stall has rejected held steps of this run. Later ones then need no stall of their own. */
+  #hasStalled = false;
 
   constructor(context: Context, host: DurableHost) {
     this.context = context;
@@ -149,6 +151,21 @@ export class DurableRun implements Watcher {
     this.tell({ kind: "branchStopped" });
     this.sequencer.check();
     return never();
+  }
+
+  /**
+   * Stops a branch at a step. If the handler has not succeeded, a stall may reject the step, because the branch may hold
+   * a place in a limiter that the job's next run needs.
+   */
+  stopAtStep(): Promise<never> {
+    const stopped = this.stopBranch();
+    if (!this.core.isGivingUp && this.core.phase !== "dropped") return stopped;
+    const { promise, reject } = Promise.withResolvers<never>();
+    // The caller has reported the step already, so its rejection need not end a program that ignores the promise.
+    promise.catch(() => undefined);
+    this.#heldSteps.push(reject);
+    this.#leaveHeldSteps();
+    return promise;
   }
 
   /**
@@ -273,15 +290,18 @@ export class DurableRun implements Watcher {
   }
 
   /**
-   * Lets a stall reject the steps that a dropped run will never begin. The run may have waited for a limiter when it was
-   * dropped, and would keep the place that it has got since, so that the job's next run could never pass.
+   * Lets a stall reject the steps that this run will never begin. The run may have waited for a limiter when it ended or
+   * was dropped, and would keep the place that it has got since, so that the job's next run could never pass.
    */
   #leaveHeldSteps(): void {
     const held = this.#heldSteps.splice(0);
     if (held.length === 0 || AspenError.isCode(this.host.signal.reason, "shutting_down")) return;
-    this.host.onWaitsLeft(() => {
+    const rejectAll = (): void => {
+      this.#hasStalled = true;
       for (const reject of held) reject(noLongerAwaited());
-    });
+    };
+    if (this.#hasStalled) rejectAll();
+    else this.host.onWaitsLeft(rejectAll);
   }
 
   #perform(effect: RunEffect): void {

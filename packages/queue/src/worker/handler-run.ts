@@ -180,7 +180,7 @@ export class HandlerRun<Job> implements DurableHost {
     this.report(
       new AspenError("invalid_request", `the handler has ended, so the step "${name}" does not run; await it`),
     );
-    return steps.stopBranch();
+    return steps.stopAtStep();
   }
 
   sleep(name: string, check: () => number): Promise<unknown> {

@@ -89,6 +89,7 @@ export class Stalls<Job extends StalledJob> {
   noteWaitsLeft(reject: () => void): void {
     this.noteHandlerLeft();
     if (this.#leftWaits.push(reject) > LEFT_WAITS_MAX) this.#leftWaits.shift();
+    this.watch();
   }
 
   /** Call it when the state of the worker has changed. */
