@@ -45,7 +45,7 @@ export class DurableRun implements Watcher {
   readonly #lastCalls = new Map<string, Call>();
   /**
    * A step cannot begin while its job has no slot of the worker, as during a sleep. This list has the `reject` function
-   * of each step that waits for that reason.
+   * of each step that waits for that reason, or that `stopAtStep` has stopped.
    */
   readonly #heldSteps: ((reason: unknown) => void)[] = [];
   #holds: RunHolds | undefined;
@@ -56,7 +56,10 @@ export class DurableRun implements Watcher {
   #onClosed: (() => void) | undefined;
   /** Whether the handler of a dropped run goes on after all, because its waits have rejected. */
   #isUnwinding = false;
-  /** Whether a stall has rejected held steps of this run. Later ones then need no stall of their own. */
+  /**
+   * Whether the worker has rejected steps of this run to end a stall, in which its handlers stood still for seconds
+   * (see `worker/stalls.ts`). Further steps then reject at once, so that each does not cost those seconds again.
+   */
   #hasStalled = false;
 
   constructor(context: Context, host: DurableHost) {
@@ -154,14 +157,15 @@ export class DurableRun implements Watcher {
   }
 
   /**
-   * Stops a branch at a step. If the handler has not succeeded, a stall may reject the step, because the branch may hold
-   * a place in a limiter that the job's next run needs.
+   * Returns a pending promise for a step that is called after its handler has ended. The calling code may hold a place
+   * in a limiter, such as p-limit, that the job's next run needs. So unless the handler has succeeded, the worker
+   * rejects the promise when its other handlers stand still.
    */
   stopAtStep(): Promise<never> {
     const stopped = this.stopBranch();
     if (!this.core.isGivingUp && this.core.phase !== "dropped") return stopped;
     const { promise, reject } = Promise.withResolvers<never>();
-    // The caller has reported the step already, so its rejection need not end a program that ignores the promise.
+    // An unhandled rejection would end the process. No error is lost, because `HandlerRun.step` has told `onError`.
     promise.catch(() => undefined);
     this.#heldSteps.push(reject);
     this.#leaveHeldSteps();

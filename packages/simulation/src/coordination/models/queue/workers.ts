@@ -27,7 +27,7 @@ const TIMEOUT_MS = 250;
 const ROUNDING_MS = 2;
 /** After this time without a move of its handlers, a worker rejects the sleeps of jobs that it has lost (QW12). */
 const STALL_MS = 4_000;
-/** How long a closing client lets its handlers run before it aborts them. */
+/** After `co.close()` is called, running job handlers get this much time before their signals abort. */
 const GRACE_MS = 1_000;
 const TOTAL = "effects/total";
 /**
@@ -42,7 +42,7 @@ interface Seat {
   readonly running: Set<Run>;
   workerId?: string | undefined;
   lastStartMs: number;
-  /** When a deploy began to close `co`. */
+  /** The simulated time at which `Workers.deploy` called `co.close()`. It is absent before that call. */
   deployedAtMs?: number;
 }
 
@@ -93,7 +93,10 @@ export class Workers {
     });
   }
 
-  /** Closes the `Coordination` of a worker, as a deploy does. */
+  /**
+   * Closes `co` while its workers still run, as a service does when it shuts down for a deploy. It notes the time, so
+   * that `#checkAbort` can verify that the handlers got `GRACE_MS` to finish.
+   */
   deploy(co: Coordination): Promise<void> {
     for (const seat of this.#seats) if (seat.co === co) seat.deployedAtMs ??= this.#tools.nowMs();
     return co.close();
