@@ -11,7 +11,7 @@ test(
     expect(outcome).toMatchObject({ verdict: "linearizable", phase: "last", text: "" });
     for (const phase of ["alone", "last"]) {
       for (const kind of ["group hit", "expiring hit", "large hit", "large miss"]) {
-        expect(counts[`${phase} ${kind}`], `${phase} ${kind}`).toBeGreaterThan(0);
+        expect(counts[`${phase} ${kind}`] ?? 0, `${phase} ${kind}`).toBeGreaterThan(0);
       }
     }
     expect(Object.keys(counts).filter((name) => /^(transfer|following) .* hit$/.test(name))).toEqual([]);

@@ -27,6 +27,11 @@ const EXPIRING = "expiring";
 const LARGE_KEYS = Array.from({ length: 100 }, (_, index) => `large/${index}`);
 const LARGE_BYTES = 40_000;
 const CACHE_BYTES = 2 * 1_048_576;
+/**
+ * Each of these lists of keys has a reader that never stops. A large key is among them, because the writer's own reads
+ * seldom count as hits: the readers have used up the time slice by then, so those reads wait for the event loop.
+ */
+const READ_IN_LOOPS = [GROUP, GROUP.slice(-1), [EXPIRING], LARGE_KEYS.slice(0, 1)];
 const TRANSACTIONS_PER_PHASE = 150;
 const EXPIRIES_PER_PHASE = 3;
 
@@ -128,7 +133,7 @@ async function runPhase(name: string, writer: AspenClient, reader: AspenClient, 
       history.push(await read(reader, [random.pick(LARGE_KEYS.slice(0, count + 1))]));
     }
   };
-  const readers = [GROUP, GROUP.slice(-1), [EXPIRING]].map((keys) => keepReading(reader, keys, () => isOver));
+  const readers = READ_IN_LOOPS.map((keys) => keepReading(reader, keys, () => isOver));
   await Promise.all([write(), Promise.all([expireKeys(writer, reader), event?.()]).then(() => (isEventOver = true))]);
   isOver = true;
   await Promise.all(readers);
