@@ -13,7 +13,7 @@
  *      of a document, which may be made at every node.
  * CR6  A call gives up when no node of a round belongs to the cluster, because only an operator can change that. One node
  *      that was removed, or that became part of another cluster, does not end a call. The same holds for endpoints whose
- *      addresses the transport cannot dial.
+ *      addresses the transport cannot dial. A round that has skipped an unresponsive node does not end a call either.
  * CR7  A call gives up when a node of a round refused the ticket and no other accepted it.
  */
 import { AspenError, isRetryable, type ErrorCode, type NodeId, type Random } from "@aspenjs/api";
@@ -49,7 +49,8 @@ export type RetryDecision =
 /** What the policy needs to know about the endpoints. */
 export interface EndpointStatus {
   readonly isPinned: boolean;
-  hasUntried(tried: ReadonlySet<string>): boolean;
+  /** Whether the round has another endpoint. It skips unresponsive nodes, unless `candidates` is `all`. */
+  hasUntried(tried: ReadonlySet<string>, candidates?: "all"): boolean;
   /** Whether the node is known, and was neither unreachable nor unresponsive a moment ago. */
   isAvailable(nodeId: NodeId): boolean;
 }
@@ -226,7 +227,7 @@ export class RetryPolicy {
     if (error.code === "not_initialized") {
       this.#noteTried(endpoint);
       if (status.hasUntried(this.tried)) return TRY_NEXT;
-      if (!this.#hasMember) return { kind: "giveUp", error };
+      if (!this.#hasMember && !status.hasUntried(this.tried, "all")) return { kind: "giveUp", error };
       this.beginRound();
       return BACK_OFF;
     }
@@ -270,7 +271,7 @@ export class RetryPolicy {
   #tryNext(endpoint: Endpoint, error: AspenError, status: EndpointStatus): RetryDecision {
     this.#noteTried(endpoint);
     if (status.hasUntried(this.tried)) return TRY_NEXT;
-    const areAllOutside = this.#areAllOutside;
+    const areAllOutside = this.#areAllOutside && !status.hasUntried(this.tried, "all");
     const refusal = this.#isTicketAccepted ? undefined : this.#ticketRefusal;
     this.beginRound();
     if (areAllOutside) return { kind: "giveUp", error };

@@ -415,7 +415,7 @@ export class CallDriver extends CallTable {
     const { endpoints, clock } = this.#options;
     return {
       isPinned: endpoints.isPinned,
-      hasUntried: (tried) => endpoints.hasUntried(tried, clock.nowMs(), candidates),
+      hasUntried: (tried, among) => endpoints.hasUntried(tried, clock.nowMs(), among ?? candidates),
       isAvailable: (nodeId) => {
         const endpoint = endpoints.nodeEndpoint(nodeId);
         return endpoint !== undefined && !endpoints.isCoolingDown(endpoint, clock.nowMs());

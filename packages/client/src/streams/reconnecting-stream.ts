@@ -106,7 +106,7 @@ export class ReconnectingStream {
   #failures = 0;
   /** A non-retryable error of a node. It ends the stream unless one of the remaining nodes serves it. */
   #refusal: AspenError | undefined;
-  /** Whether each failure of this round came from a node that does not belong to the cluster. */
+  /** Whether no node has served this round, and each failure came from one that does not belong to the cluster. */
   #areAllOutside = true;
   #lastError: AspenError | undefined;
   #isServed = false;
@@ -139,6 +139,7 @@ export class ReconnectingStream {
   noteServed(): void {
     if (this.#options.clock.nowMs() - this.#openedMs >= limits.streamProvenMs) this.#tried.clear();
     this.#isServed = true;
+    this.#areAllOutside = false;
     this.#hasRepeatedHello = false;
     this.#failures = 0;
     this.#refusal = undefined;
@@ -173,11 +174,10 @@ export class ReconnectingStream {
     this.#isRunning = false;
   }
 
-  /** Opens one stream and reads it to its end. */
+  /** Chooses a node for one stream. The node counts as tried only if it fails, and not if `stop` ends the stream. */
   async #serve(): Promise<void> {
-    const { transport, clock, endpoints, connections, gate } = this.#options;
+    const { clock, endpoints, connections, gate } = this.#options;
     if (gate?.isOpen === false) return startEnded(gate);
-    const { protocol, isWanted, header } = this.#user;
     const nowMs = clock.nowMs();
     const endpoint =
       endpoints.nearest(this.#tried, nowMs) ??
@@ -185,7 +185,18 @@ export class ReconnectingStream {
       endpoints.choose(this.#tried, nowMs) ??
       endpoints.choose(NONE_TRIED, nowMs);
     if (endpoint === undefined) throw new AspenError("unavailable", "no address of a node is known");
-    this.#tried.add(endpoint.key);
+    try {
+      await this.#serveAt(endpoint);
+    } catch (error) {
+      this.#tried.add(endpoint.key);
+      throw error;
+    }
+  }
+
+  /** Opens one stream and reads it to its end. */
+  async #serveAt(endpoint: Endpoint): Promise<void> {
+    const { transport, connections } = this.#options;
+    const { protocol, isWanted, header } = this.#user;
     const connection = await this.#connect(endpoint);
     if (this.#user.needsFeatures === true) await connection.features();
     if (!isWanted()) return;
@@ -205,9 +216,6 @@ export class ReconnectingStream {
           return;
         }
       }
-      // The endpoint is marked as tried again, because `noteServed` may have cleared the set, and other endpoints must
-      // come first.
-      this.#tried.add(endpoint.key);
       throw error;
     }
   }
@@ -270,9 +278,11 @@ export class ReconnectingStream {
       await this.#pause(limits.streamMoveDelayMsMin + random.below(limits.streamMoveSpreadMs));
     }
     if (endpoints.hasUntried(this.#tried, clock.nowMs())) return;
+    // The stream also fails for good if no node belongs to the cluster, because only an operator can change that. A
+    // node that this round has skipped as unresponsive may belong to it.
+    const hasNoMember = this.#areAllOutside && !endpoints.hasUntried(this.#tried, clock.nowMs(), "all");
+    const refusal = this.#refusal ?? (hasNoMember ? error : undefined);
     this.#tried.clear();
-    // The stream also fails for good if no node belongs to the cluster, because only an operator can change that.
-    const refusal = this.#refusal ?? (this.#areAllOutside ? error : undefined);
     this.#areAllOutside = true;
     if (refusal !== undefined) return this.#fail(refusal);
     if (this.#lastError !== undefined && isNodeFull(this.#lastError)) this.#user.onFull?.(this.#lastError);
