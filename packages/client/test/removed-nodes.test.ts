@@ -86,6 +86,8 @@ test("a watch asks a node again that was outside the cluster before another one 
   };
   await cluster.start(2);
   const { store } = await cluster.connect({ nearest: cluster.network.addressOf(cluster.peerIdOf(1)) });
+  // The read tells the client which member is at the nearest address, so that it counts the two as one endpoint.
+  await cluster.clock.settle(store.get({ key: "a" }));
   // No node says that it has opened the watch.
   store.watch(REQUEST, PATIENT).catch(() => {});
   await cluster.clock.advance(1_500);
