@@ -3,6 +3,8 @@ import { expect, test } from "vitest";
 import { ROUND_TRIP_MS, startVirtualClient } from "./virtual-client.ts";
 
 const PATIENT = { deadlineMs: 3_600_000 };
+/** A crowd has more calls than the client sends at once. */
+const CROWD_CALLS = 1_100;
 const times = (count, call) => Array.from({ length: count }, (_, index) => call(index));
 const codeOf = (call) =>
   call.then(
@@ -32,83 +34,95 @@ const KINDS = {
   message: ["write", "own", (view, name) => view.topic(name).publish("message")],
 };
 
+/** Returns the round trips of a crowd of gets that waits for no call. Each get downloads the uploaded value. */
+async function timeCrowd() {
+  await using scene = await startVirtualClient();
+  await scene.clock.settle(scene.upload("a")());
+  return (await scene.timed(() => Promise.all(times(CROWD_CALLS, () => scene.client.get("a"))))).roundTrips;
+}
+
+async function mixHeldAndFreeCalls(seed) {
+  const crowdRoundTrips = await timeCrowd();
+  await using scene = await startVirtualClient(seed);
+  const { client, clock, random } = scene;
+  const pick = (items) => items[random.below(items.length)];
+  const aloneMs = {};
+  for (const [kind, [, , call]] of Object.entries(KINDS)) {
+    // A read takes longer if it finds an uploaded value, which is a blob.
+    await clock.settle(scene.upload("alone/a")());
+    aloneMs[kind] = (await scene.timed(() => call(client.namespace("alone"), "a", {}))).roundTrips * ROUND_TRIP_MS;
+  }
+  const unfinished = new Set();
+  const mustFollow = (later, earlier) =>
+    FOLLOWS[later.access].includes(earlier.access) &&
+    (later.start.startsWith(earlier.start) || earlier.start.startsWith(later.start));
+  const [late, releases] = [[], []];
+  let freeCount = 0;
+  const track = (call, promise) => {
+    const isFree = call.kind !== undefined && ![...unfinished].some((earlier) => mustFollow(call, earlier));
+    const startMs = clock.nowMs();
+    unfinished.add(call);
+    void codeOf(promise).then((code) => {
+      unfinished.delete(call);
+      const tookMs = clock.nowMs() - startMs;
+      freeCount += isFree && releases.length > 0 ? 1 : 0;
+      if (isFree && (code !== "ok" || tookMs > aloneMs[call.kind])) {
+        late.push({ ...call, code, tookMs, aloneMs: aloneMs[call.kind] });
+      }
+    });
+  };
+  for (let round = 0; round < 250; round += 1) {
+    const [space, name] = [`space-${random.below(6)}`, pick(["a", "b", "c"])];
+    const choice = random.below(20);
+    if (choice < 2) {
+      const finish = scene.upload(`${space}/${name}/`);
+      track({ access: "upload", start: `${space}/${name}/` }, finish.done);
+      releases.push(finish);
+    } else if (choice === 2) {
+      // The limit marks this scan, whose request stays on the network.
+      const { promise, resolve } = Promise.withResolvers();
+      const { hold } = scene;
+      scene.hold = (request) => (request.limit === 2_000 + round ? promise : hold(request));
+      track({ access: "entries", start: `${space}/` }, client.scan(`${space}/`, { limit: 2_000 + round, ...PATIENT }));
+      releases.push(resolve);
+    } else if (choice < 5 && releases.length > 0) {
+      void releases.splice(random.below(releases.length), 1)[0]();
+    } else {
+      const kind = pick(Object.keys(KINDS));
+      const [access, where, make] = KINDS[kind];
+      const start = `${space}/${{ key: `${name}/`, all: "", own: `${kind} ${name}` }[where]}`;
+      const call = { kind, access, start };
+      const isHeld = [...unfinished].some((earlier) => mustFollow(call, earlier));
+      const options = pick([PATIENT, { deadlineMs: 150 }, { deadlineMs: 950 }]);
+      const count = isHeld && where === "key" && random.below(10) === 0 ? CROWD_CALLS : 1;
+      call.isCrowdOfGets = kind === "get" && count > 1;
+      track(call, Promise.all(times(count, () => make(client.namespace(space), `${name}/`, options))));
+    }
+    await clock.advance(100);
+    // A job or a message that has waited for an earlier one takes its turn on the keys only when it is written.
+    const ahead = (call, position, all) =>
+      ["job", "message"].includes(call.kind)
+        ? all.filter((other, at) => at < position || other.kind !== call.kind)
+        : all.slice(0, position);
+    const isDue = (call, position, all) =>
+      call.kind !== undefined && !ahead(call, position, all).some((earlier) => mustFollow(call, earlier));
+    const waitsMax = 50 + crowdRoundTrips * [...unfinished].filter(({ isCrowdOfGets }) => isCrowdOfGets).length;
+    for (let waits = 0; [...unfinished].some(isDue); waits += 1) {
+      expect(waits, `${JSON.stringify([...unfinished].find(isDue))} waits for nothing`).toBeLessThan(waitsMax);
+      await clock.advance(ROUND_TRIP_MS);
+    }
+    expect(late, JSON.stringify(late)).toEqual([]);
+  }
+  expect(freeCount).toBeGreaterThan(10);
+  for (const release of releases) void release();
+}
+
 test("CO11: a call that need not follow the held calls ends as soon as it would alone", async () => {
-  await searchSeeds(async (seed) => {
-    await using scene = await startVirtualClient(seed);
-    const { client, clock, random } = scene;
-    const pick = (items) => items[random.below(items.length)];
-    const aloneMs = {};
-    for (const [kind, [, , call]] of Object.entries(KINDS)) {
-      // A read takes longer if it finds an uploaded value, which is a blob.
-      await clock.settle(scene.upload("alone/a")());
-      aloneMs[kind] = (await scene.timed(() => call(client.namespace("alone"), "a", {}))).roundTrips * ROUND_TRIP_MS;
-    }
-    const unfinished = new Set();
-    const mustFollow = (later, earlier) =>
-      FOLLOWS[later.access].includes(earlier.access) &&
-      (later.start.startsWith(earlier.start) || earlier.start.startsWith(later.start));
-    const [late, releases] = [[], []];
-    let freeCount = 0;
-    const track = (call, promise) => {
-      const isFree = call.kind !== undefined && ![...unfinished].some((earlier) => mustFollow(call, earlier));
-      const startMs = clock.nowMs();
-      unfinished.add(call);
-      void codeOf(promise).then((code) => {
-        unfinished.delete(call);
-        const tookMs = clock.nowMs() - startMs;
-        freeCount += isFree && releases.length > 0 ? 1 : 0;
-        if (isFree && (code !== "ok" || tookMs > aloneMs[call.kind])) {
-          late.push({ ...call, code, tookMs, aloneMs: aloneMs[call.kind] });
-        }
-      });
-    };
-    for (let round = 0; round < 250; round += 1) {
-      const [space, name] = [`space-${random.below(6)}`, pick(["a", "b", "c"])];
-      const choice = random.below(20);
-      if (choice < 2) {
-        const finish = scene.upload(`${space}/${name}/`);
-        track({ access: "upload", start: `${space}/${name}/` }, finish.done);
-        releases.push(finish);
-      } else if (choice === 2) {
-        // The limit marks this scan, whose request stays on the network.
-        const { promise, resolve } = Promise.withResolvers();
-        const { hold } = scene;
-        scene.hold = (request) => (request.limit === 2_000 + round ? promise : hold(request));
-        track(
-          { access: "entries", start: `${space}/` },
-          client.scan(`${space}/`, { limit: 2_000 + round, ...PATIENT }),
-        );
-        releases.push(resolve);
-      } else if (choice < 5 && releases.length > 0) {
-        void releases.splice(random.below(releases.length), 1)[0]();
-      } else {
-        const kind = pick(Object.keys(KINDS));
-        const [access, where, make] = KINDS[kind];
-        const start = `${space}/${{ key: `${name}/`, all: "", own: `${kind} ${name}` }[where]}`;
-        const call = { kind, access, start };
-        const isHeld = [...unfinished].some((earlier) => mustFollow(call, earlier));
-        const options = pick([PATIENT, { deadlineMs: 150 }, { deadlineMs: 950 }]);
-        // A crowd has more calls than the client sends at once.
-        const count = isHeld && where === "key" && random.below(10) === 0 ? 1_100 : 1;
-        track(call, Promise.all(times(count, () => make(client.namespace(space), `${name}/`, options))));
-      }
-      await clock.advance(100);
-      // A job or a message that has waited for an earlier one takes its turn on the keys only when it is written.
-      const ahead = (call, position, all) =>
-        ["job", "message"].includes(call.kind)
-          ? all.filter((other, at) => at < position || other.kind !== call.kind)
-          : all.slice(0, position);
-      const isDue = (call, position, all) =>
-        call.kind !== undefined && !ahead(call, position, all).some((earlier) => mustFollow(call, earlier));
-      for (let waits = 0; [...unfinished].some(isDue); waits += 1) {
-        expect(waits, `${JSON.stringify([...unfinished].find(isDue))} waits for nothing`).toBeLessThan(50);
-        await clock.advance(ROUND_TRIP_MS);
-      }
-      expect(late, JSON.stringify(late)).toEqual([]);
-    }
-    expect(freeCount).toBeGreaterThan(10);
-    for (const release of releases) void release();
-  });
+  await searchSeeds(mixHeldAndFreeCalls);
+});
+
+test("CO11: a crowd of gets of an uploaded value ends after the deletion before it has timed out", async () => {
+  await mixHeldAndFreeCalls(1620260846);
 });
 
 test("CQ1: past the bound, calls on crowded keys are refused, and no others", { timeout: 60_000 }, async () => {
