@@ -65,7 +65,20 @@ export async function readDiskTrace(traceFile: string, folder: string): Promise<
   const reader = new DiskTraceReader(folder);
   for await (const call of systemCalls(traceFile)) reader.read(call);
   const calls = reader.calls.toSorted((left, right) => left.startedMicros - right.startedMicros);
-  return { calls, lineMicros: reader.lineMicros };
+  return { calls, lineMicros: lineMicrosOf(reader.outputs) };
+}
+
+/**
+ * Returns when each line of standard output began to be written. The result of the last write is ignored: if the
+ * process is killed during a call, `strace` may report the result of another thread's call for it.
+ */
+function lineMicrosOf(outputs: readonly SystemCall[]): number[] {
+  return outputs.flatMap((call) => {
+    const result = call === outputs.at(-1) ? undefined : call.result;
+    if (result?.startsWith("-") === true) return [];
+    const lineFeeds = writtenBytes({ ...call, result }).filter((byte) => byte === LINE_FEED);
+    return Array.from(lineFeeds, () => call.startedMicros);
+  });
 }
 
 /**
@@ -120,7 +133,8 @@ function parseCall(thread: string, text: string, startedMicros: number): SystemC
 
 class DiskTraceReader {
   readonly calls: DiskCall[] = [];
-  readonly lineMicros: number[] = [];
+  /** The writes to standard output. */
+  readonly outputs: SystemCall[] = [];
   readonly #folder: string;
   /**
    * The open file descriptors, by thread id. The threads of a process share one map, and a child process has its own.
@@ -132,6 +146,7 @@ class DiskTraceReader {
   }
 
   read(call: SystemCall): void {
+    if (call.name.includes("write") && call.parameters.startsWith(STANDARD_OUTPUT)) return void this.outputs.push(call);
     if (call.result?.startsWith("-") === true) return;
     switch (call.name) {
       case "clone":
@@ -196,7 +211,6 @@ class DiskTraceReader {
   }
 
   #write(call: SystemCall): void {
-    if (call.parameters.startsWith(STANDARD_OUTPUT)) return this.#noteLines(call);
     const file = this.#fileIn(call);
     if (file === undefined) return;
     const bytes = writtenBytes(call);
@@ -209,10 +223,6 @@ class DiskTraceReader {
     if (!isPositioned) descriptor.offset += bytes.length;
     const { startedMicros, endedMicros } = call;
     this.calls.push({ kind: "write", path, offset, bytes, isSynced: descriptor.isSynced, startedMicros, endedMicros });
-  }
-
-  #noteLines(call: SystemCall): void {
-    for (const byte of writtenBytes(call)) if (byte === LINE_FEED) this.lineMicros.push(call.startedMicros);
   }
 
   /**
