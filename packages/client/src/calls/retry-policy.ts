@@ -49,7 +49,7 @@ export type RetryDecision =
 /** What the policy needs to know about the endpoints. */
 export interface EndpointStatus {
   readonly isPinned: boolean;
-  /** Whether the round has another endpoint. It skips unresponsive nodes, unless `candidates` is `all`. */
+  /** Whether an endpoint is missing from `tried`. Unresponsive nodes count only if `candidates` is `all`. */
   hasUntried(tried: ReadonlySet<string>, candidates?: "all"): boolean;
   /** Whether the node is known, and was neither unreachable nor unresponsive a moment ago. */
   isAvailable(nodeId: NodeId): boolean;

@@ -1,6 +1,7 @@
 /**
  * A stream to one node at a time. When the stream ends or the node sends nothing for too long, it connects to another node.
- * It tries every endpoint once before it waits. An error that no other node would answer differently ends it.
+ * It tries every endpoint once, which is called a round, before it waits. An error that no other node would answer
+ * differently ends it.
  */
 import {
   AspenError,
@@ -106,7 +107,7 @@ export class ReconnectingStream {
   #failures = 0;
   /** A non-retryable error of a node. It ends the stream unless one of the remaining nodes serves it. */
   #refusal: AspenError | undefined;
-  /** Whether no node has served this round, and each failure came from one that does not belong to the cluster. */
+  /** Whether every attempt of this round has reached a node outside the cluster, such as one that was removed. */
   #areAllOutside = true;
   #lastError: AspenError | undefined;
   #isServed = false;
