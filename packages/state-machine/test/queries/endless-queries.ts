@@ -2,6 +2,12 @@ const NUMBERS = "WITH RECURSIVE t(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM t)
 
 export const ENDLESS = `${NUMBERS} SELECT count(*) FROM t`;
 
+/**
+ * The deadline for a query that is to reach the memory limit first. Such a query needs about a second of CPU time. Its
+ * process has a low priority, so that takes 25 s beside eight busy processes on two cores.
+ */
+export const LARGE_QUERY_DEADLINE_MS = 150_000;
+
 /** Each needs more memory than a query may use, in another part of SQLite or of the driver. */
 export const LARGE_QUERIES: readonly (readonly [name: string, sql: string])[] = [
   ["random bytes", "SELECT hex(randomblob(400000000))"],

@@ -10,7 +10,7 @@ import {
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { bytesOf, LogScript } from "../../src/testing/index.ts";
 import { newDirectory, openMachine } from "../sqlite/sqlite-subject.ts";
-import { ENDLESS, LARGE_QUERIES } from "./endless-queries.ts";
+import { ENDLESS, LARGE_QUERIES, LARGE_QUERY_DEADLINE_MS } from "./endless-queries.ts";
 
 const KV_COLUMNS = ["key", "value", "value_text", "version", "create_revision", "mod_revision", "lease_id"];
 
@@ -294,8 +294,7 @@ describe("a query", () => {
   });
 
   test.each(LARGE_QUERIES.slice(0, 2))("is bounded in memory: %s", async (_name, text) => {
-    // On a busy machine the query takes long to use that much.
-    const error = await refusal(text, { deadlineMs: 60_000 });
+    const error = await refusal(text, { deadlineMs: LARGE_QUERY_DEADLINE_MS });
     expect(error).toMatchObject({ code: "resource_exhausted", retryable: false });
   });
 
