@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { ROUND_TRIP_MS, startVirtualClient } from "./virtual-client.ts";
 
 const PATIENT = { deadlineMs: 3_600_000 };
-/** A crowd has more calls than the client sends at once. */
+/** The size of a crowd: a group of equal calls that start together, and are more than the client sends at once. */
 const CROWD_CALLS = 1_100;
 const times = (count, call) => Array.from({ length: count }, (_, index) => call(index));
 const codeOf = (call) =>
@@ -34,7 +34,7 @@ const KINDS = {
   message: ["write", "own", (view, name) => view.topic(name).publish("message")],
 };
 
-/** Returns the round trips of a crowd of gets that waits for no call. Each get downloads the uploaded value. */
+/** Measures how many round trips a crowd of gets needs on an idle client, when each get downloads a large value. */
 async function timeCrowd() {
   await using scene = await startVirtualClient();
   await scene.clock.settle(scene.upload("a")());

@@ -49,7 +49,11 @@ export type RetryDecision =
 /** What the policy needs to know about the endpoints. */
 export interface EndpointStatus {
   readonly isPinned: boolean;
-  /** Whether an endpoint is missing from `tried`. Unresponsive nodes count only if `candidates` is `all`. */
+  /**
+   * Whether the call can still go to an endpoint that it has not tried.
+   * @param tried the keys of the endpoints that the call has tried since it last backed off
+   * @param candidates `all` includes nodes that have recently failed to answer, which a call otherwise avoids
+   */
   hasUntried(tried: ReadonlySet<string>, candidates?: "all"): boolean;
   /** Whether the node is known, and was neither unreachable nor unresponsive a moment ago. */
   isAvailable(nodeId: NodeId): boolean;

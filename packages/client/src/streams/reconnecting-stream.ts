@@ -107,7 +107,10 @@ export class ReconnectingStream {
   #failures = 0;
   /** A non-retryable error of a node. It ends the stream unless one of the remaining nodes serves it. */
   #refusal: AspenError | undefined;
-  /** Whether every attempt of this round has reached a node outside the cluster, such as one that was removed. */
+  /**
+   * Whether every node that was tried since the last back-off has answered that it was removed, or belongs to another
+   * cluster. Once that is true of all endpoints, the stream fails, because trying again cannot help.
+   */
   #areAllOutside = true;
   #lastError: AspenError | undefined;
   #isServed = false;

@@ -3,8 +3,8 @@ const NUMBERS = "WITH RECURSIVE t(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM t)
 export const ENDLESS = `${NUMBERS} SELECT count(*) FROM t`;
 
 /**
- * The deadline for a query that is to reach the memory limit first. Such a query needs about a second of CPU time. Its
- * process has a low priority, so that takes 25 s beside eight busy processes on two cores.
+ * This deadline is long, so that a query reaches the memory limit first. That needs only about a second of CPU time,
+ * but a query process has a low priority, and may wait most of a minute for it on a busy machine.
  */
 export const LARGE_QUERY_DEADLINE_MS = 150_000;
 
