@@ -1,7 +1,7 @@
 /**
  * Runs `changeset version`, and does what that cannot do. It gives the new version to the root too, which is no member of
- * the workspace, and to the commands in the manual. It writes the summaries into the root's changelog instead of one for each
- * package.
+ * the workspace, to spans, and to the commands in the manual. It writes the summaries into the root's changelog instead of
+ * one for each package.
  *
  *     pnpm tool version-packages [--keep-version]
  *
@@ -53,6 +53,7 @@ async function raiseVersion(): Promise<void> {
   for (const page of ["README.md", "docs/operations/install.md", "docs/operations/deploy.md"]) {
     rewrite(page, (text) => text.replaceAll(/(?<=\baspen-|\baspen-node:)\d+\.\d+\.\d+/g, version));
   }
+  rewrite("packages/client/src/tracing/scope-version.ts", (text) => text.replace(/(?<= = ")[^"]+/, version));
   rewrite("CHANGELOG.md", (text) => withRelease(text, version, changesets));
   console.log(`The root and all packages have version ${version}. Read its section in CHANGELOG.md, and commit.`);
 }

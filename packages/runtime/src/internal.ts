@@ -25,6 +25,7 @@ export {
   bindToContext,
   createContextVariable,
   outsideContext,
+  withUnboundLogger,
   type ContextVariable,
 } from "./context/async-context.ts";
 export { isError, isErrorOf, isPromise } from "./errors/any-realm.ts";

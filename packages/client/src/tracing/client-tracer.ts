@@ -4,6 +4,7 @@
  */
 import { SILENT_LOGGER, type Logger } from "@aspenjs/api";
 import type { JobTrace, TraceCarrier, TracedCall, Tracer } from "@aspenjs/api/internal";
+import type { Random } from "@aspenjs/runtime";
 import { JobSpans, jobSpansIn } from "./job-spans.ts";
 import {
   ACTIVE_SPAN,
@@ -14,7 +15,7 @@ import {
   type Sdk,
   type Span,
 } from "./open-telemetry.ts";
-import { endSpan, queueAttributes, startSpan, untilSettled, type Guard } from "./spans.ts";
+import { endMessagingSpan, endSpan, queueAttributes, startSpan, untilSettled, type Guard } from "./spans.ts";
 
 /** The most characters of context that a job stores. Baggage comes from the sender of a request, and can be large. */
 const CARRIER_LENGTH_MAX = 1_024;
@@ -28,10 +29,12 @@ type Method = (this: unknown, ...given: unknown[]) => Promise<unknown>;
 
 export class ClientTracer implements Tracer {
   readonly #logger: Logger;
+  readonly #clientId: string;
   readonly #warnings = new Set<string>();
 
-  constructor(logger: Logger) {
+  constructor(logger: Logger, random: Random) {
     this.#logger = logger;
+    this.#clientId = Array.from(random.bytes(8), (byte) => byte.toString(16).padStart(2, "0")).join("");
   }
 
   call<Value>({ operation, prefix = "", queue }: TracedCall, call: () => Promise<Value>): Promise<Value> {
@@ -62,12 +65,17 @@ export class ClientTracer implements Tracer {
     const sdk = this.#sdk();
     if (sdk === undefined) return call();
     const parent = sdk.context.active();
-    const attributes = queueAttributes(queue, "send");
+    const attributes = queueAttributes({ queue, clientId: this.#clientId }, "send");
     if (batchCount !== undefined) attributes["messaging.batch.message_count"] = batchCount;
     const options = { kind: SPAN_KINDS.producer, attributes, root: parent.getValue(ACTIVE_SPAN) === undefined };
     const span = this.#guard(() => startSpan(sdk, `send ${queue}`, options, parent));
     if (span === undefined) return call();
-    return this.#endAfter(span, parent, () => sdk.context.with(parent.setValue(ACTIVE_SPAN, span), call));
+    return this.#endAfter(
+      span,
+      parent,
+      () => sdk.context.with(parent.setValue(ACTIVE_SPAN, span), call),
+      endMessagingSpan,
+    );
   }
 
   carrier(): TraceCarrier | undefined {
@@ -84,14 +92,14 @@ export class ClientTracer implements Tracer {
     });
   }
 
-  job(queue: string, carrier: TraceCarrier | undefined): JobTrace | undefined {
+  job(queue: string, carrier: TraceCarrier | undefined, stopping: AbortSignal): JobTrace | undefined {
     const sdk = this.#sdk();
-    return sdk && new JobSpans(sdk, this.#guard, queue, carrier ?? {});
+    return sdk && new JobSpans(sdk, this.#guard, { queue, clientId: this.#clientId }, carrier ?? {}, stopping);
   }
 
-  #endAfter<Value>(span: Span, parent: Context, call: () => Promise<Value>): Promise<Value> {
+  #endAfter<Value>(span: Span, parent: Context, call: () => Promise<Value>, end = endSpan): Promise<Value> {
     const job = jobSpansIn(parent);
-    return job?.endAfter(span, call) ?? untilSettled(call, (failure) => this.#guard(() => endSpan(span, failure)));
+    return job?.endAfter(span, call, end) ?? untilSettled(call, (failure) => this.#guard(() => end(span, failure)));
   }
 
   /** The SDK is looked up at each use, because the program may register it after it has made the client. */

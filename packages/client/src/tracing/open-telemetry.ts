@@ -8,6 +8,11 @@ import type { TraceCarrier } from "@aspenjs/api/internal";
 
 const REGISTRY = Symbol.for("opentelemetry.js.api.1");
 export const ACTIVE_SPAN: symbol = Symbol.for("OpenTelemetry Context Key SPAN");
+/**
+ * Sentry keeps the user, tags and breadcrumbs in an isolation scope, which is part of the context. When its context manager
+ * enters a context with this key, it makes a copy of that scope. Other SDKs ignore the key.
+ */
+export const FORK_SENTRY_SCOPE: symbol = Symbol.for("sentry_fork_isolation_scope");
 
 export const SPAN_KINDS = { internal: 0, client: 2, producer: 3, consumer: 4 } as const;
 export const STATUS_ERROR = 2;
@@ -18,8 +23,13 @@ export interface Context {
   deleteValue(key: symbol): Context;
 }
 
+interface SpanContext {
+  readonly traceId: string;
+}
+
 export interface Span {
-  spanContext(): { readonly traceId: string };
+  spanContext(): SpanContext;
+  addEvent(name: string, attributes: Record<string, string>): unknown;
   setAttribute(name: string, value: string): unknown;
   setStatus(status: { readonly code: number }): unknown;
   end(): void;
@@ -29,6 +39,7 @@ export interface SpanOptions {
   readonly kind: number;
   readonly attributes: Record<string, string | number>;
   readonly root?: boolean;
+  readonly links?: readonly { readonly context: SpanContext }[];
 }
 
 interface CarrierAccess {
@@ -44,7 +55,9 @@ export const CARRIER_ACCESS: CarrierAccess = {
 };
 
 export interface Sdk {
-  readonly trace: { getTracer(name: string): { startSpan(name: string, options: SpanOptions, parent: Context): Span } };
+  readonly trace: {
+    getTracer(name: string, version: string): { startSpan(name: string, options: SpanOptions, parent: Context): Span };
+  };
   readonly context: { active(): Context; with<Value>(context: Context, run: () => Value): Value };
   readonly propagation?: {
     inject(context: Context, carrier: TraceCarrier, access: CarrierAccess): void;

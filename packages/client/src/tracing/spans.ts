@@ -1,6 +1,7 @@
 import { AspenError } from "@aspenjs/api";
 import { isError } from "@aspenjs/runtime/internal";
 import { STATUS_ERROR, type Context, type Sdk, type Span, type SpanOptions } from "./open-telemetry.ts";
+import { SCOPE_VERSION } from "./scope-version.ts";
 
 export interface Failure {
   readonly error: unknown;
@@ -10,23 +11,42 @@ export interface Failure {
 export type Guard = <Value>(run: () => Value) => Value | undefined;
 
 export function startSpan(sdk: Sdk, name: string, options: SpanOptions, parent: Context): Span {
-  return sdk.trace.getTracer("aspen").startSpan(name, options, parent);
+  return sdk.trace.getTracer("aspen", SCOPE_VERSION).startSpan(name, options, parent);
 }
 
 /** A failure leaves only its code or class in the span, because messages and stacks quote keys and values. */
 export function endSpan(span: Span, failure?: Failure): void {
   if (failure !== undefined) {
     const { error } = failure;
-    const className = isError(error) ? error.constructor.name : "_OTHER";
-    span.setAttribute("error.type", error instanceof AspenError ? error.code : className);
+    span.setAttribute("error.type", error instanceof AspenError ? error.code : classNameOf(error));
     span.setStatus({ code: STATUS_ERROR });
   }
   span.end();
 }
 
-export function queueAttributes(queue: string, operation: "send" | "process"): SpanOptions["attributes"] {
+/** Ends a `send` or `process` span. The conventions ask these for the exception, of which only the class may be shown. */
+export function endMessagingSpan(span: Span, failure?: Failure): void {
+  if (failure !== undefined) span.addEvent("exception", { "exception.type": classNameOf(failure.error) });
+  endSpan(span, failure);
+}
+
+function classNameOf(error: unknown): string {
+  return (isError(error) && error.constructor.name) || "_OTHER";
+}
+
+/** A queue, as one client sees it. */
+export interface Destination {
+  readonly queue: string;
+  readonly clientId: string;
+}
+
+export function queueAttributes(
+  { queue, clientId }: Destination,
+  operation: "send" | "process",
+): SpanOptions["attributes"] {
   return {
     "messaging.system": "aspen",
+    "messaging.client.id": clientId,
     "messaging.destination.name": queue,
     "messaging.operation.name": operation,
     "messaging.operation.type": operation,

@@ -28,7 +28,7 @@ import { Pauses, type PausesHost } from "./pauses.ts";
 import { plannedOutcome } from "./planned-outcome.ts";
 import { observerOf, type RunObserver } from "./run-observer.ts";
 import type { Stalls } from "./stalls.ts";
-import type { WorkerSignals } from "./worker-parts.ts";
+import type { WorkerParts, WorkerSignals } from "./worker-parts.ts";
 import type { WorkerPool } from "./worker-pool.ts";
 
 /**
@@ -96,12 +96,17 @@ export class Attempt<Job> implements RunHost {
     return (this.#controller ??= new AbortController()).signal;
   }
 
+  /** Use these parts for each hook and report about this job, so that it runs in the job's trace. */
+  get parts(): WorkerParts<Job> {
+    return this.observer?.parts ?? this.#host.parts;
+  }
+
   get startedAt(): number | undefined {
     return this.#run?.startedAt;
   }
 
   get data(): JobData {
-    return (this.#data ??= new JobData(this.#host.parts, this));
+    return (this.#data ??= new JobData(this.parts, this));
   }
 
   get pauses(): Pauses<Job, Attempt<Job>> {
@@ -194,7 +199,7 @@ export class Attempt<Job> implements RunHost {
     else if (end.kind !== "done") this.#endUnfinished(end, draft).catch(host.fail);
     else if (draft?.needsPlan === true) this.#completePlanned(end.result, draft, end.changes).catch(host.fail);
     else {
-      const outcome = completed(host.parts, this.claim, end.result, host.turns);
+      const outcome = completed(this.parts, this.claim, end.result, host.turns);
       const changes = { removals: [], steps: end.changes, compares: [] };
       this.end(draft === undefined ? outcome : committed(outcome, changes, draft.compares));
       host.pool.noteHandlerEnded();
@@ -256,10 +261,15 @@ export class Attempt<Job> implements RunHost {
       this.observer = earlier.observer;
       this.#controller = earlier.#controller;
     }
+    this.#observe();
     if (claimed.isUnsorted) this.#sortIn();
     else if (claimed.hasCrashedAlone) {
       this.#fail(timeoutOf("its worker crashed or lost its lease during the last attempt"));
     } else this.#host.tell({ kind: "prepared", job: this, past: claimed.past });
+  }
+
+  #observe(): void {
+    this.observer ??= observerOf(this.#host.parts, this.claimed.job.header, this.#host.signals.stopping);
   }
 
   /**
@@ -280,6 +290,7 @@ export class Attempt<Job> implements RunHost {
     const forget = { kind: "delete", key: queue.keys.returns(claimed.key) } as const;
     if (large.kind === "lost") {
       claimed.job = { header: { ...large.header, at: 0 }, payload: NO_BYTES };
+      this.#observe();
       const { fallbacks = [], ...outcome } = failed(queue, this.claim, large.error, true);
       return this.end({ ...outcome, steps: [forget, ...(fallbacks.at(-1) ?? [])] });
     }
@@ -313,7 +324,7 @@ export class Attempt<Job> implements RunHost {
     host.runningIds.add(this.claimed.id);
     this.#endWork = host.parts.queue.context.clock.still?.beginWork();
     if (this.handler?.isSuspended === true) return this.handler.resume(this);
-    const handler = (this.handler = new HandlerRun(host.parts, this));
+    const handler = (this.handler = new HandlerRun(this.parts, this));
     return this.observer?.trace?.within(() => handler.start(this.#isKept)) ?? handler.start(this.#isKept);
   }
 
@@ -350,7 +361,7 @@ export class Attempt<Job> implements RunHost {
     const { parts, turns } = this.#host;
     // The handler has returned in time, so its time limit does not apply to the plan.
     this.#clearTimers();
-    const done = completed(parts, this.claim, result, turns);
+    const done = completed(this.parts, this.claim, result, turns);
     const failedWith = (error: unknown) => failed(parts.queue, this.claim, error, this.claimed.isLast);
     this.end(await plannedOutcome({ draft, changes, done, failedWith }, this.signal));
   }
@@ -364,7 +375,6 @@ export class Attempt<Job> implements RunHost {
     if (this.#isKept) {
       this.#timers.push(clock.setTimer(STATUS_DELAY_MS, () => void this.data.report(this.data.progress)));
     }
-    this.observer ??= observerOf(this.#host.parts, this.claimed.job.header);
     this.observer?.start(number, () => ({
       ...infoOf(queue, id, "active", this.claim),
       attempts: number,
@@ -379,7 +389,7 @@ export class Attempt<Job> implements RunHost {
     const expire = (): void => {
       const error = timeoutOf(`the job took longer than ${timeoutMs} ms`);
       this.#fail(error);
-      this.#abort(error);
+      this.#abort(error, true);
     };
     const leftMs = this.#run.deadlineMs - clock.nowMs();
     if (leftMs <= 0) expire();
@@ -412,8 +422,9 @@ export class Attempt<Job> implements RunHost {
     this.#timers = [];
   }
 
-  #abort(reason: unknown): void {
-    this.#host.parts.inContext(() => (this.#controller ??= new AbortController()).abort(reason));
+  #abort(reason: unknown, isFailure = false): void {
+    if (!isFailure) this.observer?.trace?.interrupt(reason);
+    this.parts.inContext(() => (this.#controller ??= new AbortController()).abort(reason));
     this.handler?.noteOver();
   }
 

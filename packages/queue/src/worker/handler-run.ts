@@ -14,6 +14,7 @@ import { callStepFunction, currentStep } from "../steps/step-function.ts";
 import { causesOf } from "../steps/stored-error.ts";
 import type { Draft } from "../transactions/draft.ts";
 import { viewOf } from "../transactions/transaction-view.ts";
+import { logInTrace } from "../failure-log.ts";
 import { asError } from "../problems.ts";
 import type { JobContext } from "../queue.ts";
 import type { StepWork } from "../steps/durable-calls.ts";
@@ -189,11 +190,13 @@ export class HandlerRun<Job> implements DurableHost {
 
   snooze(delayMs: number): never {
     const step = currentStep(this.link);
+    const error = new AspenError("conflict", "the job is snoozed; let this error end the handler");
     if (step?.isTimedOut !== true) {
       this.#decision ??= { kind: "snooze", delayMs, step: step?.call };
       this.#isStopped = true;
+      this.#host.observer?.trace?.interrupt(error);
     }
-    throw new AspenError("conflict", "the job is snoozed; let this error end the handler");
+    throw error;
   }
 
   fail(reason: unknown): never {
@@ -246,19 +249,15 @@ export class HandlerRun<Job> implements DurableHost {
   }
 
   report(error: unknown, retried?: { readonly step: string; readonly attempt: number }): void {
-    this.#parts.report(
-      error,
-      retried && { id: this.#host.claimed.id, isDead: false, ...retried },
-      this.#host.observer?.trace?.traceId,
-    );
+    this.#parts.report(error, retried && { id: this.id, isDead: false, ...retried });
   }
 
   reportOtherPath(error: AspenError): void {
     // A worker that closes aborts the handler, perhaps before it has reached a step that an earlier run has finished.
     // That step only seems to be left out, so it is not reported. The job's next run makes the same check.
     if (AspenError.isCode(this.signal.reason, "shutting_down")) return;
-    const { context, name } = this.#parts.queue;
-    context.logger.log("error", "a job has taken another path", { queue: name, id: this.id, error });
+    const fields = { id: this.id, error };
+    logInTrace(this.#parts.queue, this.#host.observer?.trace, "error", "a job has taken another path", fields);
     this.report(error);
   }
 

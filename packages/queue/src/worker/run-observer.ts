@@ -3,7 +3,7 @@ import type { JobInfo } from "../job-info.ts";
 import type { WorkOptions } from "../queue.ts";
 import type { JobHeader } from "../stored-job.ts";
 import type { Outcome } from "./outcomes.ts";
-import type { Hooks, WorkerParts } from "./worker-parts.ts";
+import type { WorkerParts } from "./worker-parts.ts";
 
 type Ending = Parameters<NonNullable<WorkOptions["onEnd"]>>[1];
 
@@ -17,25 +17,31 @@ const ENDINGS: Readonly<Record<Outcome["kind"], Ending>> = {
 };
 
 /** Returns `undefined` if neither a hook nor a tracer wants to know of runs. */
-export function observerOf<Job>({ queue, hooks }: WorkerParts<Job>, header: JobHeader): RunObserver<Job> | undefined {
-  const trace = queue.context.keyspace.environment.tracer?.job(queue.name, header.trace);
-  return (trace ?? hooks.onStart ?? hooks.onEnd) && new RunObserver(hooks, trace);
+export function observerOf<Job>(
+  parts: WorkerParts<Job>,
+  header: JobHeader,
+  stopping: AbortSignal,
+): RunObserver<Job> | undefined {
+  const { queue, hooks } = parts;
+  const trace = queue.context.keyspace.environment.tracer?.job(queue.name, header.trace, stopping);
+  return (trace ?? hooks.onStart ?? hooks.onEnd) && new RunObserver(parts, trace);
 }
 
 /** Tells the hooks and the tracer when the runs of one job start and end. Each start gets one end, which is the first. */
 export class RunObserver<Job> {
   readonly trace: JobTrace | undefined;
-  readonly #hooks: Hooks<Job>;
+  /** The worker's parts, with hooks and reports that run in the job's trace. */
+  readonly parts: WorkerParts<Job>;
   #running: { readonly info: JobInfo<Job> | undefined } | undefined;
 
-  constructor(hooks: Hooks<Job>, trace: JobTrace | undefined) {
-    this.#hooks = hooks;
+  constructor(parts: WorkerParts<Job>, trace: JobTrace | undefined) {
+    this.parts = trace === undefined ? parts : { ...parts, ...parts.inTrace(trace) };
     this.trace = trace;
   }
 
   /** @param describe is called only for a hook, because it decodes the job */
   start(attempt: number, describe: () => JobInfo<Job>): void {
-    const { onStart, onEnd } = this.#hooks;
+    const { onStart, onEnd } = this.parts.hooks;
     const info = (onStart ?? onEnd) && describe();
     this.#running = { info };
     this.trace?.startRun(attempt);
@@ -51,6 +57,6 @@ export class RunObserver<Job> {
     const { info } = this.#running;
     this.#running = undefined;
     this.trace?.endRun(ending, failure);
-    if (info !== undefined) this.#hooks.onEnd?.(info, ending);
+    if (info !== undefined) this.parts.hooks.onEnd?.(info, ending);
   }
 }

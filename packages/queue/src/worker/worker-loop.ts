@@ -118,7 +118,7 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
   }
 
   takeBack(attempt: Attempt<Job>, mark: string): void {
-    const { queue, report } = this.parts;
+    const { queue, report } = attempt.parts;
     const { closing } = queue.context;
     const worker = () => (this.signals.stopping.aborted || attempt.pauses.isWoken ? undefined : this.turns.own);
     this.stirred.set(mark, attempt);
@@ -205,7 +205,7 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
       case "writeRefused":
         return effect.write.reject(effect.error);
       case "report":
-        return this.parts.report(effect.error);
+        return effect.job.parts.report(effect.error);
       case "reportFull":
         return this.reportFull(effect.error);
       case "crash":
@@ -231,9 +231,9 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
     return abandoning.aborted ? (abandoning.reason as unknown) : WORKER_CLOSED;
   }
 
-  #announce({ claimed, observer }: Attempt<Job>, outcome: Outcome, revision: number): void {
+  #announce({ claimed, observer, parts }: Attempt<Job>, outcome: Outcome, revision: number): void {
     const { kind, job = claimed.job, error } = outcome;
-    const { queue, hooks, report } = this.parts;
+    const { queue, hooks, report } = parts;
     const { own } = this.turns;
     if (kind === "done" || kind === "committed") {
       own.count("completed");
@@ -243,7 +243,7 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
       const isDead = kind === "dead";
       own.count("failed");
       hooks.onFail?.(infoOf(queue, claimed.id, isDead ? kind : "delayed", job), asError(error));
-      report(error, { id: claimed.id, attempt: claimed.number, isDead }, observer?.trace?.traceId);
+      report(error, { id: claimed.id, attempt: claimed.number, isDead });
       if (isDead) this.#sweeper.noteEnded(kind, claimed.job.header, revision);
     }
     observer?.endWith(outcome);

@@ -14,12 +14,11 @@ import {
   wholeMs,
 } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { bindToContext, keepUnproxied, onAbort } from "@aspenjs/runtime/internal";
-import { logFailure } from "../failure-log.ts";
-import { asError, warnOf } from "../problems.ts";
+import { keepUnproxied, onAbort } from "@aspenjs/runtime/internal";
 import type { QueueParts } from "../queue-parts.ts";
 import type { JobContext, Worker, WorkOptions } from "../queue.ts";
-import type { Hooks, WorkerParts } from "./worker-parts.ts";
+import { callbacksOf, HOOKS } from "../worker-callbacks.ts";
+import type { WorkerParts } from "./worker-parts.ts";
 
 const CONCURRENCY_MAX = 10_000;
 const TIMEOUT_MS_MAX = 2 ** 31 - 1;
@@ -34,7 +33,6 @@ const CLIENT_CLOSE_GRACE_MS = 1_000;
  */
 const RETURN_WAIT_MS = 2_000;
 
-const HOOKS = ["onStart", "onEnd", "onComplete", "onFail", "onError"] as const;
 /**
  * The default `burst` of a rate limit is the number of starts in this time, so that a high rate needs no write for each
  * start.
@@ -66,53 +64,9 @@ export function startWorker<Job>(
       ...rateLimit,
       burst: rateLimit.burst ?? Math.ceil((rateLimit.limit * BURST_MS) / Math.max(BURST_MS, rateLimit.perMs)),
     });
-  const hooks: Hooks<Job> = Object.fromEntries(HOOKS.map((name) => [name, guarded(queue.name, name, options[name])]));
+  const callbacks = callbacksOf(queue, options);
   const takesOnlyJob = handler.length <= 1 && !UNCOUNTED_PARAMETERS.test(String(handler));
-  const inContext = bindToContext(<Result>(run: () => Result) => run());
-  return new QueueWorker(
-    {
-      queue,
-      handler,
-      takesOnlyJob,
-      inContext,
-      concurrency,
-      timeoutMs,
-      ttlMs,
-      rate,
-      hooks,
-      report: reporter(queue, hooks),
-    },
-    signal,
-  );
-}
-
-/** Wraps a user's hook, so that what it throws or rejects with is printed as a warning and does not affect the job. */
-function guarded(queueName: string, name: string, hook: ((...given: never[]) => unknown) | undefined): typeof hook {
-  if (hook === undefined) return undefined;
-  assertFunction(name, hook);
-  const bound = bindToContext(hook);
-  return (...given) =>
-    void new Promise((resolve) => resolve(bound(...given))).catch((thrown: unknown) =>
-      warnOf(queueName, `${name} has thrown`, thrown),
-    );
-}
-
-function reporter<Job>(queue: QueueParts<Job>, { onError, onFail }: Hooks<Job>): WorkerParts<Job>["report"] {
-  const { name } = queue;
-  return (error, failure, traceId) => {
-    const isLogged = failure !== undefined && logFailure(queue, error, failure, traceId);
-    if (onError !== undefined) onError(asError(error), failure);
-    else if (failure === undefined) warnOf(name, "a worker or a schedule has a problem", error);
-    else if (!isLogged && (onFail === undefined || failure.step !== undefined)) {
-      const { id, attempt, isDead, step } = failure;
-      const what = step === undefined ? "job" : `the step ${JSON.stringify(step)} of job`;
-      warnOf(
-        name,
-        `${what} ${JSON.stringify(id)} has failed in attempt ${attempt}${isDead ? " and is dead" : ""}`,
-        error,
-      );
-    }
-  };
+  return new QueueWorker({ queue, handler, takesOnlyJob, concurrency, timeoutMs, ttlMs, rate, ...callbacks }, signal);
 }
 
 class QueueWorker<Job> implements Worker {

@@ -20,6 +20,12 @@ export const outsideContext: <Result>(run: () => Result) => Result = platform.ou
 /** Returns a logger that calls `logger` and its children in the context that is current now. */
 export const bindLogger: (logger: Logger) => Logger = platform.bindLogger;
 
+/**
+ * Calls `use` with the logger that was given to `bindLogger`, in the context to which it was bound. `use` can then add to
+ * that context, such as the span of a job, before it logs.
+ */
+export const withUnboundLogger: (logger: Logger, use: (unbound: Logger) => void) => void = platform.withUnboundLogger;
+
 /** Returns the options with each of their functions, and their `logger`, bound to the context that is current now. */
 export const bindCallbacks: <Options extends object | undefined>(options: Options) => Options = platform.bindCallbacks;
 

@@ -23,8 +23,8 @@ export interface Tracer {
   send<Value>(queue: string, batchCount: number | undefined, call: () => Promise<Value>): Promise<Value>;
   /** Returns the active context in the form that is stored with a job. */
   carrier(): TraceCarrier | undefined;
-  /** Returns `undefined` while the program has no SDK. */
-  job(queue: string, carrier: TraceCarrier | undefined): JobTrace | undefined;
+  /** Returns `undefined` while the program has no SDK. @param stopping aborts when the job's worker begins to close */
+  job(queue: string, carrier: TraceCarrier | undefined, stopping: AbortSignal): JobTrace | undefined;
 }
 
 /** The spans of a job in one worker. A handler that sleeps in memory has several runs, one after the other. */
@@ -35,5 +35,12 @@ export interface JobTrace {
   endRun(outcome: string, failure?: { readonly error: unknown }): void;
   /** Calls the handler in a context whose active span is always that of the latest run. */
   within<Value>(handler: () => Value): Value;
+  /** Calls a hook, a logger or a listener under the span of the latest run. Its spans may outlast that run. */
+  beside<Value>(callback: () => Value): Value;
+  /**
+   * Notes that the handler is being stopped with this error although it has not failed, as by a snooze or a cancel. The
+   * steps and calls that this ends do not count as failed.
+   */
+  interrupt(reason: unknown): void;
   step<Value>(name: string, call: () => Promise<Value>): Promise<Value>;
 }

@@ -125,7 +125,8 @@ export type WorkerEffect<Job> =
   | { readonly kind: "writeDropped"; readonly write: Write }
   | { readonly kind: "writeRefused"; readonly write: Write; readonly error: unknown }
   /** `report` passes an error on to the program, `reportFull` does so for a full store, and `crash` ends the worker. */
-  | { readonly kind: "report" | "reportFull" | "crash"; readonly error: unknown }
+  | { readonly kind: "report"; readonly job: Job; readonly error: unknown }
+  | { readonly kind: "reportFull" | "crash"; readonly error: unknown }
   /**
    * Both wait a moment because the store is full. After `awaitSpace` the loop sends the event `spaceAwaited`. During
    * `holdTurns` it sends no transaction.

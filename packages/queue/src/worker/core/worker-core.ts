@@ -340,7 +340,7 @@ export class WorkerCore<Job> {
     const outcome = this.outcomeOf(job);
     const { kind, fallbacks: [steps, ...fallbacks] = [] } = outcome;
     if (steps !== undefined && (isFull || kind !== "committed")) {
-      if (!isFull) this.#emit({ kind: "report", error });
+      if (!isFull) this.#emit({ kind: "report", job, error });
       this.#jobs.move(job, { kind: "ended", outcome: { ...outcome, steps, fallbacks } });
       this.#outbox.repeat(item);
     } else if (isFull && this.#mode !== "abandoning") this.#postpone(item, outcome);

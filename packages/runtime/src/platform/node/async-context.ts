@@ -3,6 +3,12 @@ import { AsyncLocalStorage, AsyncResource } from "node:async_hooks";
 import type { Logger } from "../../logging/logger.ts";
 
 const RESOURCE_TYPE = "Aspen";
+/** The symbol is registered, because a client and its queues may come from different bundles. */
+const UNBIND = Symbol.for("aspen.unbindLogger");
+
+interface BoundLogger extends Logger {
+  readonly [UNBIND]?: (use: (unbound: Logger) => void) => void;
+}
 
 /**
  * The descriptions of the symbols under which Node.js keeps the stores on an `AsyncResource`: one symbol for each
@@ -54,8 +60,15 @@ export function bindCallbacks<Options extends object | undefined>(options: Optio
   return bound.length === 0 ? options : { ...options, ...(Object.fromEntries(bound) as object) };
 }
 
-function loggerIn(resource: AsyncResource, logger: Logger): Logger {
+export function withUnboundLogger(logger: Logger, use: (unbound: Logger) => void): void {
+  const { [UNBIND]: unbind }: BoundLogger = logger;
+  if (unbind === undefined) use(logger);
+  else unbind(use);
+}
+
+function loggerIn(resource: AsyncResource, logger: Logger): BoundLogger {
   return {
+    [UNBIND]: (use) => runInCopy(resource, () => withUnboundLogger(logger, use)),
     log: (...line) => runInCopy(resource, () => logger.log(...line)),
     child: (fields) => runInCopy(resource, () => loggerIn(resource, logger.child(fields))),
   };

@@ -9,6 +9,8 @@ export const outsideContext = <Result>(run: () => Result): Result => run();
 
 export const bindLogger = (logger: Logger): Logger => logger;
 
+export const withUnboundLogger = (logger: Logger, use: (unbound: Logger) => void): void => use(logger);
+
 export const bindCallbacks = <Options extends object | undefined>(options: Options): Options => options;
 
 export const createContextVariable = (): {

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect, connectLazily, open, openLazily, type AspenClient } from "@aspenjs/embedded";
 import { freePorts } from "@aspenjs/helpers/free-ports";
+import { trace } from "@opentelemetry/api";
 import { expect, test, vi } from "vitest";
 import { InstanceProcess } from "../../src/instance-process.ts";
 import type { TracedInstance } from "../programs/traced-instance.ts";
@@ -31,9 +32,11 @@ test.each(["OpenTelemetry", "Sentry"])(
       "(failed) > step charge",
       "(failed) > step charge > put",
       "(suspended)",
+      "(suspended) > queue.wake orders",
       "(suspended)",
       "(suspended) > step pack",
       "(suspended) > step pack > own",
+      "(suspended) > queue.wake orders",
       "(completed)",
       "(completed) > step ship",
       "(completed) > step ship > get",
@@ -67,7 +70,8 @@ test("each form of a client makes spans and logs dead jobs, also if it starts in
   ];
   for (const form of forms) {
     using recorder = recordSpans();
-    const logger = { debug() {}, info() {}, warn() {}, error: vi.fn<(...given: unknown[]) => void>(), child() {} };
+    const error = vi.fn<(...given: unknown[]) => unknown>(() => trace.getActiveSpan());
+    const logger = { debug() {}, info() {}, warn() {}, error, child() {} };
     await inSpan("request", async () => {
       await using aspen = await form({ tracing: true, logger });
       await aspen.put("a", "b");
@@ -83,6 +87,7 @@ test("each form of a client makes spans and logs dead jobs, also if it starts in
       "request > send q > process q (dead)",
     ]);
     expect(logger.error).toHaveBeenCalledWith(expect.objectContaining({ queue: "q", attempt: 1 }), "a job is dead");
+    expect(error.mock.results[0]?.value, String(form)).toBe(recorder.spans.at(-1));
   }
   await expect(connect(ticket, { tracing: "true" as never })).rejects.toMatchObject({ code: "invalid_request" });
 }, 180_000);

@@ -25,7 +25,12 @@ export function recordSpans(faults: Partial<SpanProcessor> = {}) {
       isEnded: span.ended,
     }));
   const disable = (): void => [trace, context, propagation].forEach((api) => api.disable());
-  return { spans, seen, paths: () => pathsOf(seen()), [Symbol.dispose]: disable };
+  /** The path of the active span. */
+  const activePath = (): string | undefined =>
+    pathsOf(seen().map((span) => ({ ...span, outcome: undefined, isEnded: true })))[
+      spans.indexOf(trace.getActiveSpan() as unknown as ReadableSpan)
+    ];
+  return { spans, seen, activePath, paths: () => pathsOf(seen()), [Symbol.dispose]: disable };
 }
 
 /** Describes each span by the names from its root down. A missing parent and a missing end show in the text. */

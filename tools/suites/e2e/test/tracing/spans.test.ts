@@ -1,35 +1,10 @@
 import { inspect } from "node:util";
 import { openLease } from "@aspenjs/api/views";
-import { openMemory, type JobContext, type MemoryClient, type Queue, type Worker } from "@aspenjs/embedded";
+import type { MemoryClient, Queue, Worker } from "@aspenjs/embedded";
 import { context, propagation, ROOT_CONTEXT, SpanKind, SpanStatusCode } from "@opentelemetry/api";
-import { expect, onTestFinished, test, vi } from "vitest";
-import { inSpan, recordSpans } from "./recorder.ts";
-
-/** The SDK is registered after the client is opened, which is the harder order. */
-async function setUp(options = {}, faults = {}) {
-  const logger = {
-    debug() {},
-    info() {},
-    warn: vi.fn<(...given: unknown[]) => void>(),
-    error: vi.fn<(...given: unknown[]) => void>(),
-  };
-  const aspen = await openMemory({ tracing: true, logger, ...options });
-  const recorder = recordSpans(faults);
-  onTestFinished(() => aspen.close().finally(recorder[Symbol.dispose]));
-  const queue = aspen.queue("q", { attempts: 1 });
-  const drain = async (handler: (job: unknown, context: JobContext) => unknown = () => {}) => {
-    const worker = queue.work(handler, {
-      onEnd: ({ id }, outcome) => void (outcome === "suspended" && queue.wake(id)),
-    });
-    await queue.untilEmpty();
-    await worker.close();
-  };
-  return { ...recorder, recorder, aspen, queue, logger, drain };
-}
-
-function fail(): never {
-  throw new RangeError("SECRET");
-}
+import { expect, test, vi } from "vitest";
+import { inSpan } from "./recorder.ts";
+import { fail, setUp } from "./traced-queue.ts";
 
 test("each call is one span, without its keys, values, names or messages", async () => {
   const { aspen, queue, paths, spans, drain } = await setUp();
@@ -145,6 +120,7 @@ test("a sleep ends all spans of its run, and a handler that goes on in memory is
   const runs = [
     "(suspended)",
     "(suspended) > step outer",
+    "(suspended) > queue.wake q",
     "(completed)",
     "(completed) > inside",
     "(completed) > after",
@@ -162,6 +138,14 @@ test("a job keeps the sampling decision and small baggage, but not large baggage
   await drain(() => seen.push(propagation.getActiveBaggage()?.getEntry("a")?.value));
   expect(seen).toEqual(["small", undefined]);
   expect(paths()).toEqual([]);
+});
+
+test("jobs that are added in the root context have a trace each", async () => {
+  const { queue, paths, spans, drain } = await setUp();
+  await inSpan("request", () => Promise.all([1, 2].map((job) => context.with(ROOT_CONTEXT, () => queue.add(job)))));
+  await drain();
+  expect(paths().slice(-2)).toEqual(["send q > process q (completed)", "send q > process q (completed)"]);
+  expect(new Set(spans.map((span) => span.spanContext().traceId)).size).toBe(3);
 });
 
 test("a job that outgrows an inline value only by its context still runs", async () => {
