@@ -22,6 +22,11 @@ const REPLICAS = [
     story: "All trees grow",
     fingerprint: "f99c6aaea362b09e0a00e54c61d7dd712ed0756481c1a892d0dfa6cbec323433",
   },
+  {
+    release: "0.7.0",
+    story: "All trees grow",
+    fingerprint: "08ad1be66c3d639d3c21deca6739022feb5d4f7de71dc8e556fa6ddebec56277",
+  },
 ];
 const VALUES = {
   ...Object.fromEntries(Array.from({ length: 80 }, (_, page) => [`page/${page}`, String(page).padEnd(4_000, ".")])),

@@ -45,7 +45,7 @@ async function run({ stored, until }: Sample): Promise<Pick<Sample, "runs" | "ne
   return { runs, next: atMs === Infinity ? null : textOf(atMs) };
 }
 
-describe.each(["0.4.0", "0.5.0", "0.6.0"])(
+describe.each(["0.4.0", "0.5.0", "0.6.0", "0.7.0"])(
   "a schedule that release %s has stored runs at the same times",
   (release) => {
     test.each(samplesOf(release))("%s", async (name, sample) => {
