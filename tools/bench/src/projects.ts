@@ -2,12 +2,18 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Command, InvalidArgumentError, program } from "commander";
-import { hasRelease, LAST_RELEASE, RELEASE_0_5_0, type EarlierRelease } from "../../suites/e2e/src/earlier-release.ts";
+import {
+  hasRelease,
+  LAST_RELEASE,
+  RELEASE_0_5_0,
+  RELEASE_0_6_0,
+  type EarlierRelease,
+} from "../../suites/e2e/src/earlier-release.ts";
 import { buildProject } from "../../packaging/built-project.ts";
 import { installCommit } from "../../packaging/git-installation.ts";
 import { TemporaryDirectory } from "./clean-up.ts";
 
-const RELEASES = [RELEASE_0_5_0, LAST_RELEASE];
+const RELEASES = [RELEASE_0_5_0, RELEASE_0_6_0, LAST_RELEASE];
 const VERSIONS = ["current", ...RELEASES.map(({ version }) => version)];
 
 export const VERSION_CHOICES = `some of ${VERSIONS.join(", ")}, or projects in which aspen is installed`;

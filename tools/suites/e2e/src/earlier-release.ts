@@ -61,7 +61,13 @@ export const RELEASE_0_6_0: EarlierRelease = {
   commit: "7a98ae46aacfa2bf1670d297efaa78477610a8ec",
 };
 
-export const LAST_RELEASE: EarlierRelease = { ...RELEASE_0_6_0 };
+/** The last release in which a job gives up its slot during a short backoff of a step. */
+export const RELEASE_0_7_0: EarlierRelease = {
+  version: "0.7.0",
+  commit: "470f9919d472c6951136e4d16b80e1c408f12cdc",
+};
+
+export const LAST_RELEASE: EarlierRelease = { ...RELEASE_0_7_0 };
 
 export function isLater(release: EarlierRelease, than: EarlierRelease): boolean {
   return release.version.localeCompare(than.version, "en", { numeric: true }) > 0;

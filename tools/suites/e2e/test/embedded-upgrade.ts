@@ -225,6 +225,25 @@ export function testRefusedReturn(release: EarlierRelease): void {
   }, 300_000);
 }
 
+export function testReturn(release: EarlierRelease): void {
+  test(`release ${release.version} and this one take turns on a directory that this one has created`, async ({
+    skip,
+  }) => {
+    const { embedded, root } = await prepareRelease(release, skip);
+    const options = { directory: join(root, "lone") };
+    const instances = [];
+    for (const [place, code] of [CURRENT, embedded, CURRENT].entries()) {
+      const instance = startInstance(code, `start-${place}`, options);
+      await instance.advance();
+      await instance.stop();
+      instances.push(instance);
+    }
+    await using aspen = await open(options);
+    const keys = instances.flatMap((instance) => instance.acknowledged()).map((item) => `keys/${item}`);
+    expect(await aspen.getMany(keys)).toEqual(keys.map(() => "1"));
+  }, 300_000);
+}
+
 export function testReturnUntilTtlStep(release: EarlierRelease): void {
   test(`a node can return to release ${release.version} until a transaction has read a time to live`, async ({
     skip,

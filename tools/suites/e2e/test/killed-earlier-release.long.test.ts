@@ -14,6 +14,7 @@ import {
   RELEASE_0_3_0,
   RELEASE_0_4_0,
   RELEASE_0_5_0,
+  RELEASE_0_6_0,
   RELEASE_OF_FORMAT_2,
 } from "../src/earlier-release.ts";
 import { VersionedWrites, type Write } from "../src/ext4-cuts/versioned-writes.ts";
@@ -31,6 +32,7 @@ const RELEASES = [
   { release: RELEASE_0_3_0, endings: ["kill -9"], hasChangeFiles: false },
   { release: RELEASE_0_4_0, endings: ["kill -9"], hasChangeFiles: false },
   { release: RELEASE_0_5_0, endings: ["kill -9"], hasChangeFiles: false },
+  { release: RELEASE_0_6_0, endings: ["kill -9"], hasChangeFiles: false },
   { release: LAST_RELEASE, endings: ["kill -9"], hasChangeFiles: false },
 ];
 

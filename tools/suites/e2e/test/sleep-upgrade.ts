@@ -7,7 +7,14 @@ import { setImmediate } from "node:timers/promises";
 import * as current from "@aspenjs/embedded";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { freePorts } from "../../../support/helpers/free-ports.ts";
-import { hasRelease, installRelease, isLater, RELEASE_0_5_0, type EarlierRelease } from "../src/earlier-release.ts";
+import {
+  hasRelease,
+  installRelease,
+  isLater,
+  RELEASE_0_5_0,
+  RELEASE_0_6_0,
+  type EarlierRelease,
+} from "../src/earlier-release.ts";
 import { InstanceProcess } from "../src/instance-process.ts";
 import type { SleepingWorker } from "./programs/sleeping-worker.ts";
 
@@ -73,7 +80,7 @@ export async function describeSleepUpgrade(release: EarlierRelease, resultCount 
     testHandlersWithPlainSteps(cluster);
     if (!isLater(release, RELEASE_0_5_0)) return;
     testHandlersWithStoredWaits(cluster);
-    testKeptSleepers(cluster);
+    testKeptSleepers(cluster, isLater(release, RELEASE_0_6_0));
   });
 }
 
@@ -257,8 +264,8 @@ function testHandlersWithStoredWaits({ queuesOf }: Cluster): void {
   });
 }
 
-/** A new worker keeps the handlers of short sleeps in memory, which release 0.6.0 does not know. */
-function testKeptSleepers({ queuesOf, ticket }: Cluster): void {
+/** A new worker keeps the handlers of short sleeps in memory, with records that release 0.6.0 does not read. */
+function testKeptSleepers({ queuesOf, ticket }: Cluster, readsRests: boolean): void {
   test.concurrent.for(["killed", "closed"])(
     "an old worker finishes the short sleepers of a new one that was %s",
     async (end) => {
@@ -270,7 +277,7 @@ function testKeptSleepers({ queuesOf, ticket }: Cluster): void {
       );
       await child.call("work", ticket(), end);
       const addedMs = Date.now();
-      // The old worker counts the kill as a crash, which must not end a job that has only one attempt.
+      // A worker of 0.6.0 counts the kill as a crash, which must not end a job that has only one attempt.
       await queue.add(KEPT_MS, { id: "woken" });
       await queue.add(3 * SHORT_MS, { id: "timed" });
       await untilDelayed(queuesOf(end).new, 2);
@@ -294,8 +301,8 @@ function testKeptSleepers({ queuesOf, ticket }: Cluster): void {
     expect(await queues.old.cancel("cancelled")).toBe(true);
     // This job ends after the time at which the cancelled one would have shipped.
     await queues.old.add(3 * SHORT_MS, { id: "timed" });
-    // The old client does not read the records of rests, so it sees a job that a worker has.
-    expect(await queues.old.get("all")).toMatchObject({ state: "active", sleeps: [{ name: "cool-off" }] });
+    const state = readsRests ? "delayed" : "active";
+    expect(await queues.old.get("all")).toMatchObject({ state, sleeps: [{ name: "cool-off" }] });
     expect([await queues.old.wake("all"), await queues.old.wake("named", { sleep: "cool-off" })]).toEqual([true, true]);
     const ids = ["all", "named", "timed"];
     for (const id of ids) expect(await queues.old.result(id)).toBeLessThan(addedMs + KEPT_MS);
