@@ -42,13 +42,7 @@ const RELEASES = [
   },
   {
     release: 12,
-    packages: [
-      ...nest("12.7.2", ["common"]),
-      ...nest("12.7.0", ["core"]),
-      ...nest("12.8.0", ["testing"]),
-      ...nest("12.6.3", ["platform-express"]),
-      "typescript@6.0.2",
-    ],
+    packages: [...nest("12.8.0"), "typescript@6.0.2"],
     settings: NEST_12,
     types: ["commonjs", "module"],
     jestFlags: ["--experimental-vm-modules"],
