@@ -24,6 +24,8 @@ export interface HandlerHold {
 }
 
 export interface RunningHandler {
+  /** Aborts when the attempt is over. */
+  readonly signal: AbortSignal;
   result(request: ResultRequest): Promise<unknown>;
   /** Keeps the job in its worker until the hold is released. A later run would otherwise wait for its own lock. */
   noteHold(acquiring: Promise<HandlerHold | undefined>): void;

@@ -10,7 +10,6 @@ import {
   jsonOrNothing,
 } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { follow } from "../follow.ts";
 import { JOB_STATES, type JobInfo, type JobPage, type JobState, type WorkerInfo } from "../job-info.ts";
 import { countState, spanOf, spansOf, type Subject } from "../queue-counts.ts";
 import { prefixRange, stampIn } from "../queue-keys.ts";
@@ -31,6 +30,7 @@ import {
 } from "./find.ts";
 import { delayOf, hindranceOf, stepsOf } from "./hindrance.ts";
 import { dataPrefix } from "./job-steps.ts";
+import { followJobs } from "./job-waits.ts";
 import { jobKeyOf, readRests, restsPrefix, withRest } from "./rests.ts";
 import { sleepsInLine, sleepsInWorker } from "./sleeps.ts";
 import { findSuccessor, isSuccessorId } from "./successors.ts";
@@ -179,7 +179,7 @@ export async function listWorkers({ context, keys }: Subject, options?: WaitOpti
  */
 export function untilEmpty({ context, keys }: AnyQueue, options?: WaitOptions): Promise<void> {
   assertWaitOptions(options);
-  return follow(context, options?.signal, {
+  return followJobs(context, options?.signal, {
     read: async () => {
       const request = { range: prefixRange(keys.jobs), limit: 1, reverse: true, keysOnly: true };
       const { entries, revision } = await context.store.scan(request, options);

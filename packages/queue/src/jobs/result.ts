@@ -3,10 +3,11 @@ import type { Revision } from "@aspenjs/api";
 import type { WaitOptions } from "@aspenjs/coordination-core";
 import { assertWaitOptions } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { follow, type Follower } from "../follow.ts";
+import type { Follower } from "../follow.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import type { StoredJob } from "../stored-job.ts";
 import { errorOf, findEnded, findLive, isBack, searchJob } from "./find.ts";
+import { followJobs } from "./job-waits.ts";
 import { searchSuccessor } from "./successors.ts";
 
 type Watched = Awaited<ReturnType<Follower["read"]>>;
@@ -15,7 +16,7 @@ type Watched = Awaited<ReturnType<Follower["read"]>>;
 export async function awaitResult<Result>(queue: AnyQueue, id: string, options?: WaitOptions): Promise<Result> {
   assertWaitOptions(options);
   const job = new AwaitedJob(queue, id, options);
-  await follow(queue.context, options?.signal, job);
+  await followJobs(queue.context, options?.signal, job);
   if (job.ended === undefined) {
     if (job.predecessor === undefined && (await isBack(queue, id, options))) return awaitResult(queue, id, options);
     throw new AspenError(
