@@ -2,6 +2,19 @@
 import { Inject, Module } from "@nestjs/common";
 import { OnWorkerEvent, Processor, WorkerHost } from "../src/nestjs/index.ts";
 
+/** Returns a class whose instances have the providers of `inject` in `injected`. */
+export function classOf(inject = [], Base = Object, methods = {}) {
+  class TestProvider extends Base {
+    constructor(...injected) {
+      super();
+      this.injected = injected;
+    }
+  }
+  Object.assign(TestProvider.prototype, methods);
+  inject.forEach((token, position) => Inject(token)(TestProvider, undefined, position));
+  return TestProvider;
+}
+
 export function moduleOf(metadata) {
   class TestModule {}
   Module(metadata)(TestModule);

@@ -29,7 +29,9 @@ beforeEach(async () => {
 
 async function boot(metadata) {
   const app = await NestFactory.createApplicationContext(moduleOf(metadata), { logger, abortOnError: false });
-  onTestFinished(() => app.close());
+  // A second `close` would call all hooks again.
+  const close = vi.spyOn(app, "close");
+  onTestFinished(() => close.mock.calls.length > 0 || app.close());
   return app;
 }
 
@@ -261,6 +263,8 @@ test.each([
     /must return its options/,
     () => start({ imports: [AspenModule.registerQueueAsync({ name: "mails", useFactory: idle })] }),
   ],
+  [/durable.*needs a scope/, () => processorOf({ name: "mails", durable: true }, idle)],
+  [/durable must be true or false/, () => processorOf({ name: "mails", scope: Scope.REQUEST, durable: "no" }, idle)],
   [/no event "drained"/, () => OnWorkerEvent("drained")],
   [/TestProcessor.*onDrained/, () => startProcessor("mails", idle, { events: { onDrained: idle } })],
   [/TestProcessor.*no method process/, () => startProcessor("mails", undefined)],

@@ -1,13 +1,17 @@
 /**
  * Places the start and the stop of Aspen around the lifecycle hooks of all other modules.
  *
- * Nest calls each hook module by module, sorted by their `distance` from the root module, and has no hook that comes before
- * or after all others. So two modules get infinite distances, which puts one at each end of that order. Nest 10 shuts down in
- * the order of the start, and later releases in the reverse order. Both ends therefore have the same hooks: the workers stop
- * at the end that Nest reaches first, and the client closes at the end that it reaches last.
+ * Nest calls each hook module by module, and has no hook that comes before or after all others. So the adapter puts a module
+ * of its own at each end of that order. Which end shuts down first depends on the release of Nest. Both ends therefore have the
+ * same hooks: the workers stop at the end that Nest reaches first, and the client closes at the end that it reaches last.
  */
+import type { AspenClient } from "@aspenjs/embedded";
+import { refuseJobWaits, stopWorkers } from "@aspenjs/queue/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { createSystemClock } from "@aspenjs/runtime/system";
 import type { DynamicModule, OnApplicationBootstrap, OnApplicationShutdown, OnModuleDestroy } from "@nestjs/common";
-import { ModulesContainer } from "@nestjs/core";
+import { NestModules } from "./internals.ts";
+import { nestLogger } from "./logger.ts";
 import type { ModuleClient } from "./module-client.ts";
 import type { AspenModuleOptions } from "./options.ts";
 import type { ModuleWorkers } from "./workers.ts";
@@ -15,53 +19,101 @@ import type { ModuleWorkers } from "./workers.ts";
 type Hooks = OnApplicationBootstrap & OnModuleDestroy & OnApplicationShutdown;
 
 class AspenFirstModule {
-  readonly distance = Infinity;
+  readonly place = "first";
 }
 
 class AspenLastModule {
-  readonly distance = -Infinity;
+  readonly place = "last";
 }
+
+type End = AspenFirstModule | AspenLastModule;
 
 const ENDS = [AspenFirstModule, AspenLastModule];
 
+/** The state of `shutdownTimeoutMs`. */
+type Timeout =
+  | { readonly kind: "unstarted" }
+  | { readonly kind: "running"; readonly cancel: () => void }
+  /** `refusing` resolves with the function that allows waits for jobs again. */
+  | { readonly kind: "passed"; readonly refusing: Promise<(() => void) | void> };
+
 export class Lifecycle {
   readonly #options: AspenModuleOptions;
-  readonly #client: ModuleClient;
+  readonly #client: AspenClient;
+  readonly #moduleClient: ModuleClient;
   readonly #workers: ModuleWorkers;
-  readonly #bootstrapped = new Set<object>();
-  readonly #shutDown = new Set<object>();
+  readonly #bootstrapped = new Set<End>();
+  readonly #shutDown = new Set<End>();
+  #timeout: Timeout = { kind: "unstarted" };
 
-  constructor(options: AspenModuleOptions, client: ModuleClient, workers: ModuleWorkers) {
+  /** @param client the client that providers get, which a test may have overridden */
+  constructor(options: AspenModuleOptions, client: AspenClient, moduleClient: ModuleClient, workers: ModuleWorkers) {
     this.#options = options;
     this.#client = client;
+    this.#moduleClient = moduleClient;
     this.#workers = workers;
   }
 
-  hooksOf(end: object): Hooks {
+  hooksOf(end: End): Hooks {
     const { startWorkers = true, shutdownTimeoutMs } = this.#options;
-    const isLast = (passed: Set<object>): boolean => passed.add(end).size === ENDS.length;
+    const isLast = (passed: Set<End>): boolean => passed.add(end).size === ENDS.length;
     return {
       onApplicationBootstrap: () => {
         if (isLast(this.#bootstrapped) && startWorkers) this.#workers.start();
       },
-      onModuleDestroy: () => this.#workers.close(shutdownTimeoutMs),
+      onModuleDestroy: () => {
+        if (shutdownTimeoutMs !== undefined) this.#startTimeout(shutdownTimeoutMs);
+        return this.#workers.close(shutdownTimeoutMs);
+      },
       onApplicationShutdown: async () => {
-        if (isLast(this.#shutDown)) await this.#client.close();
+        if (!isLast(this.#shutDown)) return;
+        await this.#endTimeout();
+        await this.#moduleClient.close();
       },
     };
+  }
+
+  /** The time runs until the end of the shutdown, because requests and hooks may wait for jobs after the workers have stopped. */
+  #startTimeout(timeoutMs: number): void {
+    if (this.#timeout.kind !== "unstarted") return;
+    const cancel = createSystemClock().setTimer(timeoutMs, () => {
+      const refusing = this.#refuseWaits(timeoutMs).catch((error: unknown) =>
+        nestLogger().log("error", "the shutdown cannot end the waits for jobs", { error }),
+      );
+      this.#timeout = { kind: "passed", refusing };
+    });
+    this.#timeout = { kind: "running", cancel };
+  }
+
+  async #refuseWaits(timeoutMs: number): Promise<() => void> {
+    // The queue only leads to its client. Creating it stores nothing.
+    const queue = this.#client.queue("shutdown");
+    // Jobs are aborted first, so that what a handler does with the rejection is not stored. A client that stays open may have
+    // workers that belong to other parts of the program, so those go on.
+    await Promise.all([this.#workers.close(timeoutMs), this.#moduleClient.isOwned && stopWorkers(queue)]);
+    const message =
+      `the application is shutting down, and waits for jobs no longer, because its shutdownTimeoutMs of ${timeoutMs} has ` +
+      "passed; the jobs are not cancelled, so wait for them in another instance or after the restart";
+    return refuseJobWaits(queue, new AspenError("shutting_down", message, { retryable: false }));
+  }
+
+  /** A client that stays open can wait for jobs again after the shutdown. */
+  async #endTimeout(): Promise<void> {
+    const timeout = this.#timeout;
+    if (timeout.kind === "running") timeout.cancel();
+    if (timeout.kind === "passed") (await timeout.refusing)?.();
   }
 }
 
 export function endModules(): DynamicModule[] {
   return ENDS.map((type) => {
-    // Nest has computed the distances before it calls factories, and sorts the modules afterwards.
-    const useFactory = (end: { distance: number }, modules: ModulesContainer, lifecycle: Lifecycle): Hooks => {
-      for (const module of modules.values()) if (module.metatype === type) module.distance = end.distance;
+    const useFactory = (end: End, modules: NestModules, lifecycle: Lifecycle): Hooks => {
+      modules.place(type, end.place);
       return lifecycle.hooksOf(end);
     };
     return {
       module: type,
-      providers: [{ provide: "AspenHooks", inject: [type, ModulesContainer, Lifecycle], useFactory }],
+      providers: [{ provide: "AspenHooks", inject: [type, NestModules, Lifecycle], useFactory }],
     };
   });
 }

@@ -17,8 +17,13 @@ export class ModuleClient {
     return this.#client;
   }
 
+  /** Whether the client ends with the application. */
+  get isOwned(): boolean {
+    return this.#client !== undefined && (this.#options.closeClient ?? this.#options.client === undefined);
+  }
+
   async close(): Promise<void> {
-    if (this.#options.closeClient ?? this.#options.client === undefined) await this.#client?.close();
+    if (this.isOwned) await this.#client?.close();
   }
 }
 

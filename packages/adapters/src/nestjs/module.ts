@@ -1,8 +1,8 @@
 import { wrongCall } from "@aspenjs/api/internal";
 import type { AspenClient } from "@aspenjs/embedded";
 import type { DynamicModule, FactoryProvider, Provider } from "@nestjs/common";
-import { ModulesContainer } from "@nestjs/core";
 import { ASPEN_CLIENT, assertQueueName, getQueueToken } from "./injection.ts";
+import { NEST_MODULES_PROVIDER, NestModules } from "./internals.ts";
 import { endModules, Lifecycle } from "./lifecycle.ts";
 import { ModuleClient } from "./module-client.ts";
 import {
@@ -24,24 +24,25 @@ const QUEUE_ASYNC_EXAMPLE =
   'AspenModule.registerQueueAsync({ name: "mails", inject: [Config], useFactory: (config) => ({ attempts: config.attempts }) })';
 
 const ROOT_PROVIDERS: readonly Provider[] = [
+  NEST_MODULES_PROVIDER,
   { provide: ModuleClient, inject: [OPTIONS], useFactory: (options: AspenModuleOptions) => new ModuleClient(options) },
   { provide: ASPEN_CLIENT, inject: [ModuleClient], useFactory: (client: ModuleClient) => client.open() },
   {
     provide: QueueRegistry,
-    inject: [ASPEN_CLIENT, ModulesContainer, OPTIONS],
-    useFactory: (client: AspenClient, modules: ModulesContainer, options: AspenModuleOptions) =>
+    inject: [ASPEN_CLIENT, NestModules, OPTIONS],
+    useFactory: (client: AspenClient, modules: NestModules, options: AspenModuleOptions) =>
       new QueueRegistry(client, modules, options.defaultQueueOptions),
   },
   {
     provide: AspenWorkers,
-    inject: [ModulesContainer, QueueRegistry],
-    useFactory: (modules: ModulesContainer, queues: QueueRegistry) => new ModuleWorkers(modules, queues),
+    inject: [NestModules, QueueRegistry],
+    useFactory: (modules: NestModules, queues: QueueRegistry) => new ModuleWorkers(modules, queues),
   },
   {
     provide: Lifecycle,
-    inject: [OPTIONS, ModuleClient, AspenWorkers],
-    useFactory: (options: AspenModuleOptions, client: ModuleClient, workers: ModuleWorkers) =>
-      new Lifecycle(options, client, workers),
+    inject: [OPTIONS, ASPEN_CLIENT, ModuleClient, AspenWorkers],
+    useFactory: (options: AspenModuleOptions, client: AspenClient, own: ModuleClient, workers: ModuleWorkers) =>
+      new Lifecycle(options, client, own, workers),
   },
 ];
 
@@ -85,7 +86,7 @@ export class AspenModule {
 function rootModule(options: AsyncOptions<AspenModuleOptions>): DynamicModule {
   assertAsyncOptions(options, ROOT_ASYNC_EXAMPLE);
   const { imports = [], inject = [] } = options;
-  const useFactory = async (modules: ModulesContainer, ...injected: unknown[]): Promise<AspenModuleOptions> => {
+  const useFactory = async (modules: NestModules, ...injected: unknown[]): Promise<AspenModuleOptions> => {
     assertOneRoot(modules);
     return checkRootOptions(await options.useFactory(...injected));
   };
@@ -93,12 +94,8 @@ function rootModule(options: AsyncOptions<AspenModuleOptions>): DynamicModule {
     module: AspenModule,
     global: true,
     imports: [...imports, ...endModules()],
-    providers: [
-      { provide: OPTIONS, inject: [ModulesContainer, ...inject], useFactory },
-      ...ROOT_PROVIDERS,
-      uniqueMark(),
-    ],
-    exports: [ASPEN_CLIENT, AspenWorkers, QueueRegistry, Lifecycle],
+    providers: [{ provide: OPTIONS, inject: [NestModules, ...inject], useFactory }, ...ROOT_PROVIDERS, uniqueMark()],
+    exports: [ASPEN_CLIENT, AspenWorkers, QueueRegistry, Lifecycle, NestModules],
   };
 }
 
@@ -130,8 +127,8 @@ function queueProvider(name: string, options: AsyncOptions<RegisterQueueOptions>
   };
 }
 
-function assertOneRoot(modules: ModulesContainer): void {
-  if ([...modules.values()].filter((module) => module.providers.has(OPTIONS)).length === 1) return;
+function assertOneRoot(modules: NestModules): void {
+  if (modules.valuesOf(OPTIONS).length === 1) return;
   throw wrongCall(
     "AspenModule.forRoot is imported more than once; keep one import, and override the client in tests",
     "overrideProvider(ASPEN_CLIENT).useValue(await openMemory())",

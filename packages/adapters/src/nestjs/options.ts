@@ -27,7 +27,10 @@ export interface AspenModuleOptions {
   readonly defaultQueueOptions?: RegisterQueueOptions | undefined;
   /** With `false`, processors take no jobs until you call `start` of `AspenWorkers`. Default: `true`. */
   readonly startWorkers?: boolean | undefined;
-  /** How long a shutdown waits for running jobs. Then they are aborted and returned to the queue. Default: no limit. */
+  /**
+   * How long a shutdown waits for jobs. Then running jobs are aborted and returned to the queue, and calls that wait for
+   * jobs, such as `queue.result`, reject with `shutting_down`. Default: no limit.
+   */
   readonly shutdownTimeoutMs?: number | undefined;
 }
 

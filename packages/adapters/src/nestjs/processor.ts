@@ -9,6 +9,8 @@ export interface ProcessorOptions {
   readonly name: string;
   /** With `Scope.REQUEST`, each run of a job gets an instance of its own. */
   readonly scope?: Scope;
+  /** With `Scope.REQUEST`, the jobs that your `ContextIdStrategy` puts together share an instance. */
+  readonly durable?: boolean;
 }
 
 /** A hook of `queue.work`, such as `onComplete`, or the name that `@nestjs/bullmq` has for it. */
@@ -29,6 +31,7 @@ interface Listener {
 export const PROCESSOR_EXAMPLE =
   '@Processor("mails", { concurrency: 5 }) class Mailer extends WorkerHost { async process(job, context) { … } }';
 
+const DURABLE_EXAMPLE = '@Processor({ name: "mails", scope: Scope.REQUEST, durable: true })';
 const PROCESSOR_KEY = "aspen:processor";
 const LISTENERS_KEY = "aspen:listeners";
 const HOOKS_BY_EVENT = new Map([
@@ -57,13 +60,16 @@ export function Processor<Job = unknown, Result = unknown>(
   options: WorkOptions<Job, Result> = {},
 ): ClassDecorator {
   const given: ProcessorOptions = typeof queue === "object" ? queue : { name: queue };
-  assertKnownOptions(given, ["name", "scope"], PROCESSOR_EXAMPLE);
-  const { name, scope } = given;
+  assertKnownOptions(given, ["name", "scope", "durable"], PROCESSOR_EXAMPLE);
+  const { name, scope, durable } = given;
   assertQueueName(name, PROCESSOR_EXAMPLE);
+  if (durable !== undefined && (typeof durable !== "boolean" || scope === undefined)) {
+    throw wrongCall("durable must be true or false, and needs a scope", DURABLE_EXAMPLE);
+  }
   if (typeof options !== "object") throw wrongCall("the options of a processor must be an object", PROCESSOR_EXAMPLE);
   return (target) => {
     // Without a scope, `Injectable` would erase the one that the class has from another decorator.
-    if (scope !== undefined) Injectable({ scope })(target);
+    if (scope !== undefined) Injectable({ scope, ...(durable !== undefined && { durable }) })(target);
     SetMetadata(PROCESSOR_KEY, { queueName: name, options })(target);
   };
 }

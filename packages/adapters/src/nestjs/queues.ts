@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { wrongCall } from "@aspenjs/api/internal";
 import type { Queue, Queues } from "@aspenjs/queue";
 import { AspenError } from "@aspenjs/runtime";
-import type { ModulesContainer } from "@nestjs/core";
+import type { NestModules } from "./internals.ts";
 import { QUEUE_EXAMPLE, type RegisterQueueOptions } from "./options.ts";
 
 interface Registration {
@@ -19,10 +19,10 @@ export function declarationToken(name: string): string {
 export class QueueRegistry {
   readonly #client: Pick<Queues, "queue">;
   readonly #defaults: RegisterQueueOptions;
-  readonly #modules: ModulesContainer;
+  readonly #modules: NestModules;
   readonly #registrations = new Map<string, Registration>();
 
-  constructor(client: Pick<Queues, "queue">, modules: ModulesContainer, defaults: RegisterQueueOptions = {}) {
+  constructor(client: Pick<Queues, "queue">, modules: NestModules, defaults: RegisterQueueOptions = {}) {
     this.#client = client;
     this.#modules = modules;
     this.#defaults = defaults;
@@ -65,9 +65,7 @@ export class QueueRegistry {
    * Nest calls factories in no fixed order, so the options are `useValue` providers, which exist before any factory runs.
    */
   #declaredOptions(name: string): RegisterQueueOptions {
-    const declared = [...this.#modules.values()].map(
-      (module) => module.providers.get(declarationToken(name))?.instance ?? {},
-    );
+    const declared = this.#modules.valuesOf(declarationToken(name)) as RegisterQueueOptions[];
     return declared.find(hasOptions) ?? {};
   }
 }

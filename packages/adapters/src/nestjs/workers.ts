@@ -1,5 +1,5 @@
-import type { ModulesContainer } from "@nestjs/core";
 import { findProcessors } from "./discovery.ts";
+import type { NestModules } from "./internals.ts";
 import { nestLogger } from "./logger.ts";
 import { ProcessorWorker } from "./processor-worker.ts";
 import type { QueueRegistry } from "./queues.ts";
@@ -19,11 +19,11 @@ type State =
   | { readonly kind: "closing"; readonly closed: Promise<unknown> };
 
 export class ModuleWorkers implements AspenWorkers {
-  readonly #modules: ModulesContainer;
+  readonly #modules: NestModules;
   readonly #queues: QueueRegistry;
   #state: State = { kind: "waiting" };
 
-  constructor(modules: ModulesContainer, queues: QueueRegistry) {
+  constructor(modules: NestModules, queues: QueueRegistry) {
     this.#modules = modules;
     this.#queues = queues;
   }
