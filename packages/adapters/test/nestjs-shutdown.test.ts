@@ -159,6 +159,20 @@ test("a hook that closes its own worker does not hang on a parent", async () => 
   await expect.poll(() => observer.queue("parents").get("parent")).toMatchObject({ state: "waiting", attempts: 0 });
 });
 
+// The worker does not track the calls of a handler that takes only the job, if the job keeps no result.
+test("a parent whose waits cannot be told from those of requests loses no attempt", async () => {
+  const started = Promise.withResolvers();
+  const parents = client.queue("parents");
+  parents.work(PARENTS["falls back"], { onStart: () => started.resolve() });
+  const beforeApplicationShutdown = () => errorOf(child().untilEmpty()).then(() => setTimeout(50));
+  const app = await start({ closeClient: true, hooks: { beforeApplicationShutdown } });
+  await child().add("", { id: "child" });
+  await parents.add("", { id: "parent" });
+  await started.promise;
+  await app.close();
+  await expect.poll(() => observer.queue("parents").get("parent")).toMatchObject({ state: "waiting", attempts: 0 });
+});
+
 test("a client that stays open keeps its own workers, and can wait for jobs after the shutdown", async () => {
   const [pdfs, mails] = [client.queue("pdfs", KEPT), client.queue("mails", KEPT)];
   await using _worker = mails.work(() => "sent");

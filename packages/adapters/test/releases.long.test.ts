@@ -42,6 +42,8 @@ const nest = (range) => ({
   ...Object.fromEntries(
     ["bullmq", "common", "core", "platform-express", "platform-fastify"].map((name) => [`@nestjs/${name}`, range]),
   ),
+  "@opentelemetry/api": "latest",
+  "@opentelemetry/sdk-trace-node": "latest",
   bullmq: "5",
   "reflect-metadata": "latest",
   rxjs: "7",
