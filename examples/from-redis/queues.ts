@@ -10,8 +10,8 @@ import { copySchedulers, startOf } from "./schedulers.ts";
 /** The score of a delayed job is its due time multiplied by this number, plus a counter. */
 const SCORES_PER_MS = 4_096;
 const SETS_LEFT_BEHIND = {
-  completed: "they have ended",
-  failed: "they have ended; retry those that should move",
+  completed: "they have ended, and their ids are free in Aspen",
+  failed: "they have ended, and their ids are free in Aspen; retry those that should move",
   "waiting-children": "they are parts of flows",
 };
 
@@ -109,7 +109,8 @@ async function readJob(run: Run, base: string, queue: Queue<unknown>, entry: Ent
   // BullMQ keeps the next occurrence of a scheduler as a job. It is copied only if Aspen's schedule began after it.
   const [, scheduler, occurrenceMs] = /^repeat:(.*):(\d+)$/s.exec(entry.id) ?? [];
   const hasStarted = Number(fields.ats ?? fields.attemptsMade) > 0;
-  if (scheduler !== undefined && !hasStarted) {
+  const isOccurrence = scheduler !== undefined && !hasStarted;
+  if (isOccurrence) {
     const start = await startOf(run, base, scheduler);
     if (start === undefined) return skip("its scheduler was not copied");
     if (Number(occurrenceMs) > start.latestMs) return undefined;
@@ -118,13 +119,15 @@ async function readJob(run: Run, base: string, queue: Queue<unknown>, entry: Ent
   const translated = translate(fields);
   if (translated === undefined) return skip("its data or options are not JSON");
   for (const how of translated.differences) run.report.differs(label, how);
+  // With the id of the schedule's own jobs, one job waits for all missed occurrences, whichever of them is added first.
+  const id = isOccurrence ? `schedule:${scheduler}` : entry.id;
   return {
     kind: "jobs",
     label,
     // The time at which the job was added tells it from a later job with the same id.
     receipt: receiptOf("job", key, fields.timestamp),
     content: fields.data ?? "",
-    isTaken: async () => (await queue.get(entry.id)) !== undefined,
-    write: (tx) => tx.enqueue(queue, translated.job, { ...translated.options, ...entry }),
+    isTaken: async () => !isOccurrence && (await queue.get(id)) !== undefined,
+    write: (tx) => tx.enqueue(queue, translated.job, { ...translated.options, ...entry, id }),
   };
 }

@@ -33,8 +33,8 @@ export async function copySchedulers(run: Run, base: string, queue: Queue<unknow
     if (typeof times === "string") return report.notCopied(label, times);
     if (translated === undefined) return report.notCopied(label, "its data or options are not JSON");
     try {
-      // BullMQ runs one job for all the occurrences that it has missed.
-      await queue.schedule(id, { ...times, ...translated.options, missed: "last" }, translated.job);
+      // BullMQ runs one job for all the occurrences that pass while no worker runs.
+      await queue.schedule(id, { ...times, ...translated.options, overlap: false }, translated.job);
     } catch (error) {
       if (!isRefusal(error)) throw error;
       return report.notCopied(label, error.message);

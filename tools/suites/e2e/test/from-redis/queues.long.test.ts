@@ -74,8 +74,8 @@ test("a retry keeps its time, attempts and backoff, and jobs that cannot move ar
       "differs: job odd of bull:mail: its custom backoff becomes that of the queue",
       "differs: job odd of bull:mail: its id for deduplication is dropped",
       "differs: job odd of bull:mail: its priority 5000 counts as 1000",
-      "not copied: 1 completed jobs of bull:mail: they have ended",
-      "not copied: 1 failed jobs of bull:mail: they have ended; retry those that should move",
+      "not copied: 1 completed jobs of bull:mail: they have ended, and their ids are free in Aspen",
+      "not copied: 1 failed jobs of bull:mail: they have ended, and their ids are free in Aspen; retry those that should move",
       "not copied: 1 waiting-children jobs of bull:mail: they are parts of flows",
       "not copied: job child of bull:mail: it is part of a flow",
       "not copied: job damaged of bull:mail: its data or options are not JSON",
@@ -161,6 +161,23 @@ test("a scheduler's next job runs once, also if the copy is repeated after its t
   expect(await copy(env)).toMatchObject({ status: 0 });
   await mail.untilEmpty();
   expect(runs).toEqual([{ name: "report", data: { to: "ada" } }]);
+}, 300_000);
+
+test("one job waits for all the occurrences that pass before the first worker starts, as in BullMQ", async () => {
+  const { env, old, mail } = await start();
+  const schedulers = { pattern: { pattern: "* * * * * *", tz: "UTC" }, every: { every: 1_000 } };
+  for (const [id, times] of Object.entries(schedulers)) await old.upsertJobScheduler(id, times, { name: id });
+  const dueMs = Number((await old.getJobScheduler("pattern"))?.next);
+  await vi.waitUntil(() => Date.now() > dueMs, WAIT);
+  expect((await copy(env)).lines.filter((line) => line.startsWith("not copied"))).toEqual([]);
+
+  // An instance that defines any schedule adds the jobs of all, even while its workers are held back.
+  await mail.schedule("own", { everyMs: 80_000 * HOUR_MS }, { name: "own", data: 0 });
+  const laterMs = Date.now() + 3_000;
+  await vi.waitUntil(async () => (await mail.schedules()).every(({ nextAtMs }) => Number(nextAtMs) > laterMs), WAIT);
+  const names = (await mail.list("waiting")).jobs.map(({ job }) => job?.name);
+  expect(names).toEqual(["every", "pattern"]);
+  expect(await old.getJobCountByTypes("waiting", "delayed")).toBe(names.length);
 }, 300_000);
 
 test("a queue that changes or a lost connection fails the run, and the next run finishes", async () => {
