@@ -13,8 +13,8 @@ import { expectCompactedText } from "./shared-text.ts";
 import { expectTraces } from "./traces.ts";
 
 /**
- * The job "trial" began its second sleep at `asleepAtMs`, and the jobs of `journals.ts` ran at `journalsAtMs`. A sample
- * with `hasRests` has the jobs of `rests.ts`, `sagas.ts` and `traces.ts`.
+ * The job "trial" began its second sleep at `asleepAtMs`, and the jobs of `journals.ts` ran at `journalsAtMs`. Those of
+ * `rests.ts` were waiting at `restsAtMs`, and such a sample also has the jobs of `sagas.ts` and `traces.ts`.
  */
 export const SAMPLES = [
   { release: "0.3.0", version: 3, lockToken: 26, nightlyAtMs: 1_798_421_400_000 },
@@ -35,7 +35,7 @@ export const SAMPLES = [
     nightlyAtMs: 1_799_112_600_000,
     asleepAtMs: 1_799_088_296_952,
     journalsAtMs: 1_799_088_297_324,
-    hasRests: true,
+    restsAtMs: 1_799_088_395_789,
   },
 ];
 /** `keysFile` lists the keys, if they are not those in the `keys.json` of the release. */
@@ -206,12 +206,13 @@ async function expectTextInCluster(aspen: AspenClient): Promise<void> {
 /** Opens the directory, checks all that the release has stored, and runs its jobs. */
 export async function expectAllData(directory: string, sample: Sample, more: Partial<OpenOptions> = {}): Promise<void> {
   const options = sample.release === "0.3.0" ? {} : WITHOUT_DOWNTIME;
-  const tracing = sample.hasRests === true;
+  const tracing = sample.restsAtMs !== undefined;
   await using aspen = await open({ directory, callDeadlineMs: CALL_MS_MAX, tracing, ...options, ...more });
   await expectContent(aspen, sample);
-  if (sample.hasRests) {
+  if (sample.restsAtMs !== undefined) {
     // The short waits of these jobs end within a minute, so they come first.
-    await Promise.all([expectRests(aspen), expectSagas(aspen), expectTraces(aspen)]);
+    const atKill = atTime(aspen, sample.restsAtMs);
+    await Promise.all([expectRests(atKill), expectSagas(atKill), expectTraces(aspen)]);
   }
   await expectPrimitives(aspen, sample);
   await expectQueues(aspen, sample);

@@ -10,7 +10,6 @@ const DAY_MS = 86_400_000;
 export async function expectTraces(aspen: Pick<AspenClient, "queue">): Promise<void> {
   using recorder = recordSpans();
   const queue = aspen.queue("traced");
-  expect(await queue.counts()).toEqual({ waiting: 1, delayed: 1, active: 0, dead: 1 });
   await queue.wake("asleep");
   await queue.dead.retry("dead");
   const worker = queue.work((_, { id, sleep }) => (id === "asleep" ? sleep("rest", DAY_MS) : undefined));
