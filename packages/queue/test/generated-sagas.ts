@@ -14,22 +14,38 @@ const STEADY = {
 };
 /** These make the whole job run again. */
 const SETBACKS = ["uncaught", "ownError"];
+/** A limiter around a step can jam if its run ends beside it, so these families use the shared one only inside steps. */
 const UNSTEADY = {
-  leaves: [...STEADY.leaves, ...SETBACKS, "snooze"],
+  leaves: [...STEADY.leaves.with(-1, "sharedLimitInside"), ...SETBACKS, "snooze"],
   trees: [...STEADY.trees, "compensation", "compensation", "timeoutAround", "clock"],
+};
+const FAMILIES = {
+  steady: STEADY,
+  retried: STEADY,
+  unsteady: UNSTEADY,
+  branching: {
+    leaves: [...UNSTEADY.leaves, "slowPlainWork", "slowPlainWork", "shortRetry"],
+    trees: [...UNSTEADY.trees, "reminder", "reminder", "reminder"],
+  },
+  limited: {
+    leaves: ["step", "sleep", "slowPlainWork", "shortRetry", "sharedLimit", "sharedLimit", ...SETBACKS],
+    trees: ["sequence", "fallback"],
+  },
 };
 
 /**
  * Returns a program as a tree. A `steady` one is deterministic and never throws. A `retried` one also throws, but only
  * between its parts, where nothing catches the error. An `unsteady` one throws anywhere, and also decides by the clock.
+ * A `branching` one also has slow work outside of steps, and branches that it awaits later. A `limited` one does one
+ * thing at a time, so that its run outlasts each retried step that it puts into the shared limiter.
  */
-export function generateSaga(random, family) {
-  const { leaves, trees } = family === "unsteady" ? UNSTEADY : STEADY;
+export function generateSaga(random, family, prefix = "") {
+  const { leaves, trees } = FAMILIES[family];
   let count = 0;
   const pick = (choices) => choices[random.below(choices.length)];
   const node = (kinds, parts = []) => ({
     kind: pick(kinds),
-    name: `n${count++}`,
+    name: `${prefix}n${count++}`,
     failures: random.below(3),
     workMs: 1 + random.below(DURATION_MS_MAX),
     shortMs: 1 + random.below(DURATION_MS_MAX),
@@ -45,10 +61,11 @@ export function generateSaga(random, family) {
 
 /**
  * Runs a program. Besides the job's context, `tools` has the `clock` and the `sharedLimit` of the process, and
- * `countCall`, which returns how often all processes together have called a service.
+ * `countCall`, which returns how often all processes together have called a service. `onUnhandled` gets the error of
+ * a branch that has rejected before it is awaited.
  */
 export async function runSaga(node, tools) {
-  const { step, sleep, snooze, clock, sharedLimit, countCall } = tools;
+  const { step, sleep, snooze, signal, clock, sharedLimit, countCall, onUnhandled } = tools;
   const { name, failures, workMs, shortMs, waitMs, variant, parts } = node;
   const run = (part) => runSaga(part, tools);
   const work = () => wait(clock, workMs);
@@ -77,6 +94,22 @@ export async function runSaga(node, tools) {
     retryAround: () => retry((attempt) => step(variant === 0 ? name : `${name} try ${attempt}`, failingWork)),
     // A handler that leaves its worker for a long wait cannot free a limiter, so this backoff is short.
     sharedLimit: () => sharedLimit(() => retriedStep(shortMs)),
+    sharedLimitInside: () => step(name, () => sharedLimit(failingWork), { backoff: { delayMs: shortMs } }),
+    shortRetry: () => retriedStep(shortMs),
+    slowPlainWork: () => wait(clock, 5 * workMs),
+    reminder: async () => {
+      let isAwaited = false;
+      const remind = async () => {
+        await sleep(name, waitMs);
+        // A step rejects once its signal has aborted, as a plain request with that signal would.
+        await step(`${name} remind`, work).catch((error) => signal.aborted || Promise.reject(error));
+      };
+      const reminder = remind();
+      reminder.catch((error) => isAwaited || onUnhandled(error));
+      await kinds.sequence();
+      isAwaited = true;
+      await reminder;
+    },
     uncaught: () => step(name, failingWork),
     ownError: failingWork,
     snooze: () => countCall(name) <= failures && snooze(waitMs),

@@ -17,7 +17,7 @@ export function failureOf(name, facts = {}) {
 
 /** A host in the second attempt of its job, which only records what the run tells it. */
 function hostOf(clock, journal, signal) {
-  const told = { reports: [], suspensions: [], leftWaits: [], stirs: 0 };
+  const told = { reports: [], suspensions: [], stirs: 0 };
   const report = (error) => void told.reports.push(error.message);
   const host = {
     id: "a",
@@ -32,9 +32,8 @@ function hostOf(clock, journal, signal) {
     report,
     reportOtherPath: report,
     onFatal: () => undefined,
-    onProgress: () => undefined,
     onStepEnded: () => undefined,
-    onWaitsLeft: (reject) => told.leftWaits.push(reject),
+    onLeftWaiting: () => undefined,
     onSuspended: ({ kind }) => told.suspensions.push(kind),
     onStirred: () => (told.stirs += 1),
   };

@@ -53,33 +53,30 @@ describe("a suspension", () => {
 
 describe("a dropped run (QW2)", () => {
   test.for([
-    ["goes into the line", undefined, "pending"],
-    ["has a worker that closes", new AspenError("shutting_down", "closed"), "pending"],
-    ["is lost", new Error("lost"), "rejected"],
-  ])("whose job %s lets a stall reject its calls only after a loss", async ([, reason, state]) => {
-    const { clock, run, step, sleep, abort, told } = loneRun();
+    ["goes into the line", undefined],
+    ["has a worker that closes", new AspenError("shutting_down", "closed")],
+    ["is lost", new Error("lost")],
+  ])("whose job %s settles none of its calls", async ([, reason]) => {
+    const { clock, run, step, sleep, abort } = loneRun();
     const nap = track(sleep("nap", 50));
     await clock.advance(0);
     if (reason !== undefined) abort(reason);
     run.drop();
     await run.resume();
-    for (const reject of told.leftWaits) reject();
     const next = track(step("next"));
     const running = track(awaiting(run.untilRunning("call")));
     await clock.advance(100);
-    expect([nap.state, next.state]).toEqual([state, state]);
-    expect([nap.error, running.state]).toEqual(state === "rejected" ? [reason, "resolved"] : [undefined, "pending"]);
+    expect([nap.state, next.state, running.state]).toEqual(["pending", "pending", "pending"]);
   });
 });
 
 describe("a handler that has ended", () => {
-  test("lets a stall reject its backoffs, but not its sleeps (QW2)", async () => {
-    const { clock, run, step, sleep, delay, told } = loneRun();
+  test("leaves its sleeps and backoffs pending (QW2)", async () => {
+    const { clock, run, step, sleep, delay } = loneRun();
     const calls = [track(sleep("nap", 50)), track(step("s", refuse, TWICE))];
     await clock.settle(step("last", () => delay(5)).then(() => run.finish(true, false)));
-    for (const reject of told.leftWaits) reject();
     await clock.advance(200);
-    expect(calls).toMatchObject([{ state: "pending" }, { error: { code: "conflict" } }]);
+    expect(calls).toMatchObject([{ state: "pending" }, { state: "pending" }]);
   });
 
   test("does not end a sleep while it waits for its last step (QW2)", async () => {

@@ -2,8 +2,9 @@ import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { amount } from "@aspenjs/helpers/amount";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { DURATION_MS_MAX } from "./generated-handlers.ts";
 import { generateSaga } from "./generated-sagas.ts";
-import { faultsOf, recordSaga } from "./saga-judge.ts";
+import { faultsOf, recordSagas } from "./saga-judge.ts";
 
 const FOUND_SEEDS = {
   // A long sleep begins while another branch is still in a plain await before its finished step.
@@ -12,9 +13,11 @@ const FOUND_SEEDS = {
   // A step loses a race, and succeeds after the handler has thrown.
   retried: [[802], [838]],
   // A step is still running when another branch throws or snoozes.
-  // In the last two, a run that is over gets its place in a limiter, for which the next run then waits.
-  unsteady: [[92], [176], [1_087_841_064], [1_123_120_072]],
+  unsteady: [[92], [176]],
 };
+
+const historyOf = (programs, events) =>
+  [JSON.stringify(programs), ...events.map((event) => Object.values(event).join(" "))].join("\n");
 
 test.for([
   ["a deterministic handler keeps to one path", "steady"],
@@ -24,9 +27,28 @@ test.for([
   const property = fc.asyncProperty(fc.noShrink(fc.noBias(fc.nat())), async (seed) => {
     const random = new SeededRandom(seed);
     const program = generateSaga(random, family);
-    const events = await recordSaga(program, random);
-    const history = [JSON.stringify(program), ...events.map((event) => Object.values(event).join(" "))].join("\n");
-    expect(faultsOf(events, family === "unsteady"), history).toEqual([]);
+    const events = await recordSagas([program], random);
+    expect(faultsOf(events, family === "unsteady"), historyOf(program, events)).toEqual([]);
   });
   await fc.assert(property, { numRuns: amount({ small: 60, large: 2_000 }), examples: FOUND_SEEDS[family] });
 });
+
+test.for([
+  ["cancelled jobs and branches that are awaited later", "branching"],
+  ["a limiter around retried steps", "limited"],
+])(
+  "QW12, QW13: with slow plain work and %s, all jobs end, none exceeds the concurrency, and no rejection is unhandled",
+  { timeout: 600_000 },
+  async ([, family]) => {
+    const property = fc.asyncProperty(fc.noShrink(fc.noBias(fc.nat())), async (seed) => {
+      const random = new SeededRandom(seed);
+      const programs = Array.from({ length: 4 }, (_, number) => generateSaga(random, family, `job ${number} `));
+      const cancelTimes = programs.map(() =>
+        family === "branching" && random.below(3) === 0 ? random.below(10 * DURATION_MS_MAX) : undefined,
+      );
+      const events = await recordSagas(programs, random, { concurrency: 1 + random.below(3), cancelTimes });
+      expect(faultsOf(events, family === "branching"), historyOf(programs, events)).toEqual([]);
+    });
+    await fc.assert(property, { numRuns: amount({ small: 30, large: 1_000 }), examples: FOUND_SEEDS[family] });
+  },
+);

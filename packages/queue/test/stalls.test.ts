@@ -1,148 +1,140 @@
-/** Handlers that wait for each other. */
+/** Handlers that make no progress. The worker reports them, and changes nothing. Vitest fails for unhandled rejections. */
 import pLimit from "p-limit";
 import { describe, expect, test } from "vitest";
 import { sleep as wait } from "./queue-world.ts";
 import { LONG_MS, MINUTE_MS, withJob } from "./sleep-world.ts";
 
 const HOUR_MS = 60 * MINUTE_MS;
+const LIMITER = expect.stringMatching(/progress for a minute.*limiter/);
 const numbers = (length) => Array.from({ length }, (_, number) => number);
+const refuse = () => Promise.reject(new Error("503"));
+const WAITS = {
+  sleep: ({ sleep }, delayMs) => sleep("pace", delayMs),
+  backoff: ({ step }, delayMs) => step("send", refuse, { attempts: 3, backoff: { delayMs, delayMsMax: delayMs } }),
+};
 
-describe("a limiter that all jobs share (QW12)", () => {
-  const WAITS = {
-    backoff: ({ step }, failed) =>
-      step("send", () => failed.push(1) > 1 || Promise.reject(new Error("503")), { backoff: { delayMs: 50 } }),
-    sleep: ({ sleep }) => sleep("pace", 50),
-  };
-
-  async function withLimiter(kind, concurrency, jobCount) {
-    const job = await withJob();
-    const limit = pLimit(1);
-    await job.world.settle(job.queue.addMany(numbers(jobCount)));
-    const worker = job.work((context) => limit(() => WAITS[kind](context, [])), { concurrency });
-    return { ...job, worker, limit };
-  }
-
-  test.for([
-    ["backoff", 1],
-    ["backoff", 5],
-    ["sleep", 1],
-    ["sleep", 5],
-  ])("around a %s lets all jobs end, with a concurrency of %i", async ([kind, concurrency]) => {
-    const { world, queue, errors } = await withLimiter(kind, concurrency, 50);
-    await world.settle(queue.untilEmpty(), 10_000);
-    expect([await queue.count("completed"), errors.filter((error) => error !== "503")]).toEqual([51, []]);
-  });
-
-  test("does not keep a worker from closing", async () => {
-    const { world, queue, worker } = await withLimiter("backoff", 3, 10);
-    await world.advance(10);
-    await world.settle(worker.close(), 5_000);
-    expect(await queue.count("active")).toBe(0);
-  });
-
-  test.for(Object.keys(WAITS))(
-    "is freed after a job is cancelled in its %s, once another job waits for it",
-    async (kind) => {
-      const { world, queue, limit, pass } = await withLimiter(kind, 3, 0);
-      await world.advance(10);
-      await world.settle(queue.cancel("a"));
-      await pass(1);
-      expect(limit.activeCount).toBe(1);
-      await world.settle(queue.add("next"));
-      await world.settle(queue.untilEmpty(), 5_000);
-      expect(limit.activeCount).toBe(0);
-    },
-  );
-
-  test.for(Object.keys(WAITS))("is freed when the handler gives up beside a %s", async (kind) => {
-    const { work, result } = await withJob();
-    const [limit, failed] = [pLimit(1), []];
-    work((context) =>
-      Promise.all([
-        limit(() => WAITS[kind](context, failed).then(() => true)),
-        context.sleep("s", 10).then(() => context.attempt > 1 || Promise.reject(new Error("no"))),
-      ]),
-    );
-    expect(await result()).toEqual([true, true]);
-  });
-
-  test.for(["has failed", "was dropped"])(
-    "is freed by one stall of all steps that reach it after their handler %s",
-    async (end) => {
-      const { world, work, result } = await withJob();
-      const [limit, done] = [pLimit(1), []];
-      // The limiter is taken until the job's next run has begun to wait for it.
-      const takenMs = end === "has failed" ? 3_000 : LONG_MS + 500;
-      void limit(() => wait(world, takenMs));
-      const handler = async ({ sleep, step, attempt }) => {
-        const steps = Promise.all(
-          numbers(50).map((number) => limit(() => step(`step ${number}`, () => void done.push(number)))),
-        );
-        steps.catch(() => undefined);
-        await Promise.all([sleep("short", 10), step("beside", () => wait(world, 20))]);
-        if (end === "was dropped") await sleep("long", LONG_MS);
-        else if (attempt === 1) throw new Error("no");
-        await steps;
-      };
-      work(handler, { concurrency: 2 });
-      await result();
-      expect(done).toEqual(numbers(50));
-      expect(world.clock.nowMs()).toBeLessThan(takenMs + 10_000);
-    },
-  );
-
-  test("is not suspected in the unawaited branch of a handler that has succeeded", async () => {
-    const { world, queue, work, note, events, errors } = await withJob();
+describe("slow work outside of steps (QW12)", () => {
+  test.for([20_000, HOUR_MS])("of %i ms keeps a job whose sleep is over waiting for the slot", async (workMs) => {
+    const { world, queue, work, errors } = await withJob();
     await world.settle(queue.add("plain"));
-    const aside = async ({ sleep, step }) => {
+    let wokenAtMs;
+    work(({ sleep }, job) =>
+      job === "plain" ? wait(world, workMs) : sleep("s", 1_000).then(() => (wokenAtMs = world.clock.nowMs())),
+    );
+    await world.settle(queue.untilEmpty(), 2 * HOUR_MS);
+    expect([wokenAtMs, errors]).toEqual([workMs, workMs > MINUTE_MS ? [LIMITER] : []]);
+  });
+
+  test.for(Object.keys(WAITS).flatMap((kind) => ["fails", "succeeds", "is cancelled"].map((end) => [kind, end])))(
+    "does not end the %s in a branch of a run that %s (QW2)",
+    async ([kind, end]) => {
+      const { world, queue, work, note, events } = await withJob({ attempts: 1 });
+      const branch = async (context) => {
+        try {
+          await WAITS[kind](context, 3_000);
+        } finally {
+          note("went on");
+        }
+      };
+      const handler = async (context) => {
+        const pending = branch(context);
+        await context.step("charge", () => wait(world, 10).then(() => end === "fails" && refuse()));
+        if (end === "is cancelled") await pending;
+      };
+      work((context, job) => (job === "plain" ? wait(world, HOUR_MS) : handler(context)), { concurrency: 10 });
+      await world.advance(100);
+      expect(await world.settle(queue.cancel("a"))).toBe(end === "is cancelled");
+      await world.settle(queue.add("plain"));
+      await world.settle(queue.untilEmpty(), 2 * HOUR_MS);
+      expect(events).toEqual([]);
+    },
+  );
+
+  test("does not end a step that a failed run has reached after a sleep (QW2)", async () => {
+    const { world, queue, work, note, events } = await withJob({ attempts: 1 });
+    const branch = async ({ sleep, step }) => {
       await sleep("aside", 10);
       await wait(world, 100);
-      await step("late", () => note("ran"));
+      await step("late", () => note("ran")).finally(() => note("went on"));
     };
-    const handler = (context) => {
-      aside(context).catch(() => note("rejected"));
-      return context.sleep("main", 50);
-    };
-    work((context, job) => (job === "plain" ? wait(world, 20_000) : handler(context)), { concurrency: 2 });
-    await world.settle(queue.untilEmpty());
-    expect([events, errors.at(-1)]).toEqual([[], expect.stringContaining('the step "late"')]);
+    const handler = (context) => (void branch(context), context.sleep("main", 50).then(refuse));
+    await world.settle(queue.add("plain"));
+    work((context, job) => (job === "plain" ? wait(world, HOUR_MS) : handler(context)), { concurrency: 2 });
+    await world.settle(queue.untilEmpty(), 2 * HOUR_MS);
+    expect(events).toEqual([]);
   });
 
-  test("is named in a report when a closed worker has taken it away", async () => {
-    const { world, work, worker, limit, pass, errors } = await withLimiter("sleep", 1, 0);
-    await world.advance(10);
-    await world.settle(worker.close());
-    work((context) => limit(() => WAITS.sleep(context)), { concurrency: 5 });
-    await pass(2);
-    expect(errors).toEqual([expect.stringContaining("limiter")]);
+  test("is not reported if no job has slept", async () => {
+    const { world, queue, work, errors } = await withJob();
+    await world.settle(queue.add("next"));
+    work(({ step }) => step("s", () => 1).then(() => wait(world, HOUR_MS)));
+    await world.settle(queue.untilEmpty(), 3 * HOUR_MS);
+    expect(errors).toEqual([]);
   });
 
-  test("is named in a report when a long sleep has taken it away", async () => {
-    const { world, queue, work, pass, errors } = await withJob();
-    const limit = pLimit(1);
-    await world.settle(queue.add(2));
-    work(({ sleep }) => limit(() => sleep("s", HOUR_MS)));
-    await pass(5);
-    expect(errors).toEqual([expect.stringContaining("limiter")]);
-  });
-
-  test.for(["in a step", "outside of steps"])("is not suspected behind long work %s after a sleep", async (place) => {
+  test.for(["is put into a step", "calls progress"])("is not reported if it %s", async (remedy) => {
     const { world, queue, work, errors } = await withJob();
     await world.settle(queue.addMany(numbers(3)));
-    const upload = () => wait(world, 20_000);
-    work(({ sleep, step }) =>
-      sleep("s", 1_000).then(() => (place === "in a step" ? step("upload", upload) : upload())),
-    );
-    await world.settle(queue.untilEmpty());
-    expect([world.clock.nowMs(), errors]).toEqual([81_000, []]);
+    work(async ({ sleep, step, progress }) => {
+      await sleep("s", 1_000);
+      if (remedy === "is put into a step") return step("upload", () => wait(world, 5 * MINUTE_MS));
+      for (const part of numbers(10)) await wait(world, 30_000).then(() => progress(part));
+    });
+    await world.settle(queue.untilEmpty(), HOUR_MS);
+    expect([world.clock.nowMs(), errors]).toEqual([20 * MINUTE_MS + 1_000, []]);
+  });
+});
+
+describe("a limiter that jams is reported once, after a minute (QW12)", () => {
+  const JAMS = {
+    "a short sleep": (context, limit) => limit(() => WAITS.sleep(context, 50)),
+    "a long sleep": (context, limit) => limit(() => WAITS.sleep(context, LONG_MS)),
+    "a long backoff": (context, limit) => limit(() => WAITS.backoff(context, LONG_MS)),
+    "a sleep inside a step": (context, limit) => context.step("s", () => limit(() => WAITS.sleep(context, 50))),
+    "the backoff of a run that has failed": (context, limit) =>
+      Promise.all([
+        limit(() => WAITS.backoff(context, 50)),
+        context.attempt === 1 && wait(context.world, 10).then(refuse),
+      ]),
+  };
+
+  test.for(Object.keys(JAMS))("around %s", async (jam) => {
+    const { world, queue, work, pass, errors } = await withJob({ backoff: { delayMs: 0 } });
+    const limit = pLimit(1);
+    const reports = () => errors.filter((message) => message !== "503" && !message.includes("did not count"));
+    await world.settle(queue.add("next"));
+    work((context) => JAMS[jam]({ ...context, world }, limit));
+    await world.advance(MINUTE_MS - 1);
+    expect(reports()).toEqual([]);
+    await world.advance(200);
+    expect(reports()).toEqual([LIMITER]);
+    await pass(60);
+    expect(reports()).toEqual([LIMITER]);
   });
 
-  test("is suspected behind a plain job, which is reported", async () => {
-    const { world, queue, work, errors } = await withJob();
-    await world.settle(queue.add("plain"));
-    work(({ sleep }, job) => (job === "plain" ? wait(world, 20_000) : sleep("s", 1_000)));
-    await world.settle(queue.untilEmpty());
-    expect(errors).toEqual([expect.stringContaining("beyond its concurrency")]);
+  test.for(Object.keys(WAITS).flatMap((kind) => ["cancel", "close"].map((end) => [kind, end])))(
+    "around a short %s after a %s",
+    async ([kind, end]) => {
+      const { world, queue, work, pass, errors } = await withJob();
+      const limit = pLimit(1);
+      const handler = (context) => limit(() => WAITS[kind](context, 50));
+      const worker = work(handler);
+      await world.advance(10);
+      await world.settle(end === "close" ? worker.close() : queue.cancel("a"));
+      await world.settle(queue.add("next"));
+      if (end === "close") work(handler);
+      await pass(2);
+      expect(errors.filter((message) => message !== "503")).toEqual([LIMITER]);
+    },
+  );
+
+  test("although a slow job was reported before", async () => {
+    const { world, queue, work, pass, errors } = await withJob();
+    const limit = pLimit(1);
+    await world.settle(queue.addMany(["slow", "next"]));
+    work((context, job) => (job === "slow" ? wait(world, LONG_MS) : limit(() => WAITS.sleep(context, HOUR_MS))));
+    await pass(5);
+    expect(errors).toEqual([LIMITER, LIMITER]);
   });
 });
 
@@ -152,6 +144,6 @@ test.for(["only the job", "a step"])("parents that take %s and fill all slots ar
   queue.work(kind === "a step" ? (job, { step }) => step("s", () => parent(job)) : parent, {
     onError: ({ message }) => errors.push(message),
   });
-  await world.advance(5_000);
+  await world.advance(MINUTE_MS + 100);
   expect(errors).toEqual([expect.stringContaining("children in the same queue")]);
 });

@@ -7,7 +7,7 @@ test("the primitives keep their guarantees under faults, and a seed repeats exac
   expect(await simulateCoordination(seed)).toEqual(report);
 });
 
-test("seed 1551293005, in which a stalled worker once rejected the sleep of a removed job, as it may", async () => {
+test("seed 1551293005, in which the sleep of a removed job stays pending although its worker stands still", async () => {
   const { violation } = await simulateCoordination(1551293005);
   expect(violation).toBeUndefined();
 });

@@ -11,7 +11,7 @@ import { messageOf } from "../problems.ts";
 import { JSON_CODEC } from "../queue-parts.ts";
 import { backoffMsOf } from "./backoff.ts";
 import type { Call } from "./core/open-calls.ts";
-import type { RunCore } from "./core/run-core.ts";
+import { REST_MS_MAX, type RunCore } from "./core/run-core.ts";
 import type { Journal } from "./journal.ts";
 import type { LateCalls } from "./late-calls.ts";
 import type { Ending, Note, Wait } from "./records.ts";
@@ -31,7 +31,6 @@ interface Run {
   readonly sequencer: Sequencer;
   readonly lateCalls: LateCalls;
   readonly journal: Journal;
-  readonly waiting: Map<Call, (reason: unknown) => void>;
   readonly isEnding: boolean;
   untilRunning(by: "plainWork" | "call"): Promise<void> | undefined;
   untilSiblingsEnd(step: Call, error: unknown): Promise<unknown>;
@@ -63,8 +62,11 @@ export async function runStep(run: Run, call: Call, { callFunction, isFromFail, 
     await run.sequencer.inOrder(run.journal.nextOrder(), true);
     if (run.core.isGivingUp) throw noLongerAwaited();
   }
+  // For a backoff that an earlier run has begun, only the time that is left counts.
+  let delayMs = (run.journal.waitOf(name)?.dueMs ?? 0) - run.host.nowMsMax();
   for (;;) {
     const backoff = run.journal.waitOf(name);
+    call.keepsSlot = delayMs <= REST_MS_MAX;
     if (backoff !== undefined) await waitOut(run, call, backoff);
     await untilStepMayStart(run);
     const attempt: StepAttempt = { call, signal: currentStep(run.host.link)?.signal, hasFailed: false };
@@ -91,7 +93,7 @@ export async function runStep(run: Run, call: Call, { callFunction, isFromFail, 
     }
     run.noteAttemptFailed(call, error);
     run.host.report(error, { step: name, attempt: failedCount });
-    const delayMs = backoffMsOf(retry.backoff, failedCount, run.context.random);
+    delayMs = backoffMsOf(retry.backoff, failedCount, run.context.random);
     await beginWait(run, call, delayMs, { failedCount, error: messageOf(error) });
   }
 }
@@ -264,16 +266,14 @@ async function beginWait(run: Run, call: Call, delayMs: number, facts?: Partial<
   return wait;
 }
 
-/** Waits until the deadline passes or `wake` ends the wait. @returns the sequence number of this ending */
+/**
+ * Waits until the deadline passes or `wake` ends the wait. It never rejects, and stays pending if the run has ended (QW2).
+ * @returns the sequence number of this ending
+ */
 async function waitOut(run: Run, call: Call, wait: Wait): Promise<number> {
   call.state = "waiting";
-  const order = await new Promise<number>((resolve, reject) => {
-    run.waiting.set(call, reject);
-    void run.sequencer
-      .alarm(() => run.journal.waitOf(call.name) ?? wait)
-      .then((given) => run.isEnding || !run.core.open.has(call) || resolve(given));
-  });
-  run.waiting.delete(call);
+  const order = await run.sequencer.alarm(() => run.journal.waitOf(call.name) ?? wait);
+  if (run.isEnding || !run.core.open.has(call)) return never();
   call.state = "busy";
   return order;
 }

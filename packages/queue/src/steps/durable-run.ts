@@ -18,7 +18,7 @@ import { assert, throwIfAborted, unlessAborted, unreachable } from "@aspenjs/run
 import type { Call, OpenCalls } from "./core/open-calls.ts";
 import { REST_MS_MAX, RunCore, type RunEffect, type RunEvent, type Suspension } from "./core/run-core.ts";
 import { isAwaited } from "./core/waiters.ts";
-import { copyOf, noLongerAwaited, runResult, runSleep, runStep, type StepWork } from "./durable-calls.ts";
+import { copyOf, runResult, runSleep, runStep, type StepWork } from "./durable-calls.ts";
 import type { Journal } from "./journal.ts";
 import { LateCalls } from "./late-calls.ts";
 import type { Ending } from "./records.ts";
@@ -40,27 +40,13 @@ export class DurableRun implements Watcher {
   readonly path: RunPath;
   readonly sequencer: Sequencer;
   readonly lateCalls: LateCalls;
-  /** The sleeps and the steps in a backoff, each with the function that makes it reject. */
-  readonly waiting: Map<Call, (reason: unknown) => void> = new Map();
   readonly #lastCalls = new Map<string, Call>();
-  /**
-   * A step cannot begin while its job has no slot of the worker, as during a sleep. This list has the `reject` function
-   * of each step that waits for that reason, or that `stopAtStep` has stopped.
-   */
-  readonly #heldSteps: ((reason: unknown) => void)[] = [];
   #holds: RunHolds | undefined;
   #unawaitedErrors: Map<object, unknown> | undefined;
   #unneeded: AnySignal | undefined;
   #journal: Journal | undefined;
   #resumed: PromiseWithResolvers<void> | undefined;
   #onClosed: (() => void) | undefined;
-  /** Whether the handler of a dropped run goes on after all, because its waits have rejected. */
-  #isUnwinding = false;
-  /**
-   * Whether the worker has rejected steps of this run to end a stall, in which its handlers stood still for seconds
-   * (see `worker/stalls.ts`). Further steps then reject at once, so that each does not cost those seconds again.
-   */
-  #hasStalled = false;
 
   constructor(context: Context, host: DurableHost) {
     this.context = context;
@@ -132,7 +118,6 @@ export class DurableRun implements Watcher {
     this.sequencer.noteDeadlinesChanged();
     this.#resumed?.resolve();
     this.#resumed = undefined;
-    this.#heldSteps.length = 0;
   }
 
   /** Gives up a run whose handler waits, and releases its locks and permits. */
@@ -142,34 +127,15 @@ export class DurableRun implements Watcher {
     this.sequencer.pause();
     this.lateCalls.close();
     this.#unneeded?.abort();
-    this.#leaveHeldSteps();
-    const { signal } = this.host;
-    // A deploy is no failure, so the handler of a worker that closes never learns of it.
-    if (!signal.aborted || AspenError.isCode(signal.reason, "shutting_down")) return;
-    this.#leaveWaits(signal.reason, isAwaited);
+    this.host.onLeftWaiting();
   }
 
   /** Stops a branch of the handler's code that calls `sleep` or `step` after the handler has ended. */
   stopBranch(): Promise<never> {
     this.tell({ kind: "branchStopped" });
+    this.host.onLeftWaiting();
     this.sequencer.check();
     return never();
-  }
-
-  /**
-   * Returns a pending promise for a step that is called after its handler has ended. The calling code may hold a place
-   * in a limiter, such as p-limit, that the job's next run needs. So unless the handler has succeeded, the worker
-   * rejects the promise when its other handlers stand still.
-   */
-  stopAtStep(): Promise<never> {
-    const stopped = this.stopBranch();
-    if (!this.core.isGivingUp && this.core.phase !== "dropped") return stopped;
-    const { promise, reject } = Promise.withResolvers<never>();
-    // An unhandled rejection would end the process. No error is lost, because `HandlerRun.step` has told `onError`.
-    promise.catch(() => undefined);
-    this.#heldSteps.push(reject);
-    this.#leaveHeldSteps();
-    return promise;
   }
 
   /**
@@ -195,8 +161,7 @@ export class DurableRun implements Watcher {
     if (isDone && this.#journal !== undefined) this.path.check(this.#journal);
     const hasLosers = open.some((call) => call.kind !== "sleep" && open.isOvertaken(call, "sleeps"));
     if (hasLosers) this.#unneeded?.abort();
-    const isBrief = ({ name }: Call): boolean => Number(this.journal.waitOf(name)?.dueMs) <= this.nowMs() + REST_MS_MAX;
-    this.#leaveWaits(undefined, (call) => call.kind === "step" || (!isDone && isAwaited(call) && isBrief(call)));
+    if (open.some(isAwaited)) this.host.onLeftWaiting();
     return hasLosers;
   }
 
@@ -217,7 +182,6 @@ export class DurableRun implements Watcher {
 
   /** Resolves when the run has a slot of the worker, and asks for one if the run is suspended. */
   untilRunning(by: "plainWork" | "call"): Promise<void> | undefined {
-    if (this.#isUnwinding) return undefined;
     this.tell({ kind: "stirred", by });
     if (this.core.phase === "dropped") return never();
     return this.core.isSuspended ? (this.#resumed ??= Promise.withResolvers()).promise : undefined;
@@ -269,45 +233,6 @@ export class DurableRun implements Watcher {
     for (const effect of this.core.step(event)) this.#perform(effect);
   }
 
-  /**
-   * Gives the worker a function that rejects the pending sleeps and backoffs, which frees any limiter around them. The
-   * worker calls it only if other handlers stall, because a rejection runs `catch` blocks, and ends the process if
-   * nothing handles it (QW2).
-   */
-  #leaveWaits(reason: unknown, test: (call: Call) => boolean): void {
-    const left = [...this.waiting].filter(([call]) => test(call));
-    if (left.length === 0) return;
-    this.host.onWaitsLeft(() => {
-      this.#isUnwinding = this.core.phase === "dropped";
-      for (const [, reject] of left) reject(reason ?? noLongerAwaited());
-    });
-  }
-
-  #untilStepHasSlot(): Promise<void> | undefined {
-    const resumed = this.untilRunning("plainWork");
-    if (resumed === undefined) return undefined;
-    return new Promise((resolve, reject) => {
-      void resumed.then(resolve);
-      this.#heldSteps.push(reject);
-      if (this.core.phase === "dropped") this.#leaveHeldSteps();
-    });
-  }
-
-  /**
-   * Lets a stall reject the steps that this run will never begin. The run may have waited for a limiter when it ended or
-   * was dropped, and would keep the place that it has got since, so that the job's next run could never pass.
-   */
-  #leaveHeldSteps(): void {
-    const held = this.#heldSteps.splice(0);
-    if (held.length === 0 || AspenError.isCode(this.host.signal.reason, "shutting_down")) return;
-    const rejectAll = (): void => {
-      this.#hasStalled = true;
-      for (const reject of held) reject(noLongerAwaited());
-    };
-    if (this.#hasStalled) rejectAll();
-    else this.host.onWaitsLeft(rejectAll);
-  }
-
   #perform(effect: RunEffect): void {
     const { host, sequencer } = this;
     switch (effect.kind) {
@@ -348,7 +273,6 @@ export class DurableRun implements Watcher {
     const call = this.open.begin(kind, name, currentStep(this.host.link)?.call);
     const hasContext = HANDLER_SCOPE.getStore()?.link === this.host.link;
     if (!hasContext && this.open.some(({ state }) => state === "running")) call.isUnplaced = true;
-    if (kind !== "result") this.host.onProgress("called");
     // The sequencer must notice if the handler now awaits work outside any step. See `late-calls.ts`.
     if (kind === "sleep") this.sequencer.check();
     const ending = this.#carryOut(call, isLate, prepare);
@@ -367,9 +291,9 @@ export class DurableRun implements Watcher {
     const { kind, name } = call;
     try {
       const work = prepare();
-      throwIfAborted(this.#isUnwinding ? this.host.signal : currentStep(this.host.link)?.signal);
+      throwIfAborted(currentStep(this.host.link)?.signal);
       if (kind !== "result") this.#takeName(call);
-      await (kind === "step" ? this.#untilStepHasSlot() : this.untilRunning("plainWork"));
+      await this.untilRunning("plainWork");
       this.#journal ??= await this.host.readJournal();
       this.tell({ kind: "called", call });
       const late = { kind: "late", name, repeat: 0 } as const;
@@ -382,15 +306,12 @@ export class DurableRun implements Watcher {
       return copyOf(ending.result);
     } catch (error) {
       // The attempt has ended while the journal was read, which the handler's `catch` must not take for a failure.
-      if (kind === "sleep" && this.host.signal.aborted && !this.waiting.has(call)) {
-        return await this.#leaveWaiting(call);
-      }
+      if (kind === "sleep" && this.host.signal.aborted) return await this.#leaveWaiting(call);
       // The handler may call a failed step again under the same name.
       if (this.#lastCalls.get(name) === call && call.note?.fatal === undefined) this.#lastCalls.delete(name);
       throw error;
     } finally {
       this.tell({ kind: "callEnded", call });
-      if (kind !== "result") this.host.onProgress("learned");
       // If the handler still runs in the next turn of the event loop, it has caught the failure, which is then stored.
       if (this.open.size > 0 || call.failure !== undefined || this.core.phase !== "running") this.sequencer.check();
     }
@@ -412,7 +333,7 @@ export class DurableRun implements Watcher {
 function plainWorkError(id: string): AspenError {
   return new AspenError(
     "invalid_request",
-    `job ${JSON.stringify(id)} has awaited other work beside a sleep or a backoff, so concurrency and timeoutMs ` +
+    `job ${JSON.stringify(id)} has awaited other work beside a sleep or a long backoff, so concurrency and timeoutMs ` +
       "did not count that work; put it into a step of its own, and limit its time with step(name, run, { timeoutMs }) instead of a race; " +
       "use a limiter inside steps",
     { details: { id } },

@@ -27,12 +27,8 @@ export interface DurableHost {
    * `refused` means that it has misused a step, as with a result that has no JSON form, and then no further step runs.
    */
   onFatal(error: unknown, kind: "failed" | "refused"): void;
-  /** Is called when the handler makes a call, and when it learns how one has ended. */
-  onProgress(kind: "called" | "learned"): void;
-  /**
-   * Receives a function that rejects the pending sleeps and backoffs of an ended run, to free any limiter around them.
-   */
-  onWaitsLeft(reject: () => void): void;
+  /** Is called when code of the handler is left in a call that will never end. */
+  onLeftWaiting(): void;
   onStepEnded(name: string, ending: Ending): void;
   onSuspended(suspension: Suspension): void;
   /**

@@ -212,11 +212,7 @@ export class Attempt<Job> implements RunHost {
     if (!this.pauses.suspend(suspension)) return;
     if (this.claimed.crashCount > 0 && this.pauses.hasRecord) this.#crashes.clear();
     this.#leaveRun();
-    this.#host.tell({ kind: "suspended", job: this });
-  }
-
-  onProgress(kind: "called" | "learned"): void {
-    this.#host.stalls.noteProgress(this, kind);
+    this.#host.tell({ kind: "suspended", job: this, keepsSlot: suspension.keepsSlot });
   }
 
   onStirred(): void {

@@ -40,8 +40,7 @@ export interface RunHost {
   onHandlerEnded(end: RunEnd): void;
   onSuspended(suspension: Suspension): void;
   onStirred(): void;
-  onProgress(kind: "called" | "learned"): void;
-  readonly stalls: { watch(): void; noteWaitsLeft(reject: () => void): void };
+  readonly stalls: { check(): void; noteHandlerLeft(): void };
   /** Aborts the handler's signal, and gives a later run of this attempt a new one. */
   abortLosers(): void;
 }
@@ -181,7 +180,7 @@ export class HandlerRun<Job> implements DurableHost {
     this.report(
       new AspenError("invalid_request", `the handler has ended, so the step "${name}" does not run; await it`),
     );
-    return steps.stopAtStep();
+    return steps.stopBranch();
   }
 
   sleep(name: string, check: () => number): Promise<unknown> {
@@ -213,7 +212,7 @@ export class HandlerRun<Job> implements DurableHost {
     const count = Number(request.name.startsWith(this.#parts.queue.keys.prefix));
     const wait = (signal?: AbortSignal): Promise<unknown> => {
       this.#awaitedChildren += count;
-      this.#host.stalls.watch();
+      this.#host.stalls.check();
       return request.wait(signal).finally(() => (this.#awaitedChildren -= count));
     };
     return this.#parts.takesOnlyJob ? wait() : this.#steps.result({ ...request, wait });
@@ -221,10 +220,6 @@ export class HandlerRun<Job> implements DurableHost {
 
   noteHold(acquiring: Promise<HandlerHold | undefined>): void {
     this.#steps.noteHold(acquiring);
-  }
-
-  hasBegun(name: string): boolean {
-    return this.#durable?.open.hasBegun(name) === true;
   }
 
   /** Reports another path now, because the job's next run may be weeks away, or may never come. */
@@ -267,12 +262,8 @@ export class HandlerRun<Job> implements DurableHost {
     (this.#fatalErrors ??= new Set()).add(error);
   }
 
-  onProgress(kind: "called" | "learned"): void {
-    this.#host.onProgress(kind);
-  }
-
-  onWaitsLeft(reject: () => void): void {
-    this.#host.stalls.noteWaitsLeft(reject);
+  onLeftWaiting(): void {
+    this.#host.stalls.noteHandlerLeft();
   }
 
   onStepEnded(name: string, { reads }: Ending): void {

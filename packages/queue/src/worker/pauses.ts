@@ -1,8 +1,8 @@
 /**
  * What happens to a claimed job while its handler waits, and how `wake` ends that.
  *
- * A suspended job rests in the worker, without a slot, or goes back into the line. SPEC.md has the table under
- * "Suspension". A job also stays in the worker if a full store has no room for its retry or snooze.
+ * A suspended job rests in the worker, or goes back into the line. SPEC.md has the table under "Suspension".
+ * A job also stays in the worker if a full store has no room for its retry or snooze.
  */
 import type { Compare, TransactionOperation } from "@aspenjs/api";
 import { retryInOutage } from "@aspenjs/coordination-core/internal";
@@ -96,7 +96,7 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
     const leftMs = suspension.dueMs - logTimeMsMax;
     const isWanted = leftMs <= REST_MS_MAX || suspension.kind === "doubtful";
     if (suspension.kind === "pinned" || data.unstored.length > 0) this.#restToTheEnd({ ...suspension, kind: "pinned" });
-    else if (isWanted && core.hasRoomToRest && rests.hasRoomFor(byteLength)) {
+    else if (suspension.keepsSlot || (isWanted && core.hasRoomToRest && rests.hasRoomFor(byteLength))) {
       const state: State = (this.#state = { kind: "resting", suspension });
       this.#attempt.continueAfter(this.#storeRecord(suspension, byteLength), () => {
         if (this.#state !== state) return;
@@ -119,7 +119,7 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
         return goOn();
       }
       const resting: State = (this.#state = { kind: "resting", suspension, isOverdue: true });
-      this.#host.tell({ kind: "suspended", job: this.#attempt });
+      this.#host.tell({ kind: "suspended", job: this.#attempt, keepsSlot: suspension.keepsSlot });
       this.#attempt.continueAfter(this.#host.turns.untilResumed(), () => this.#state === resting && this.#endRest());
     });
   }

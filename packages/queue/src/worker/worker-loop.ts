@@ -37,6 +37,7 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
   readonly turns: Turns<Job>;
   readonly pool: WorkerPool;
   readonly rests: RestRecords = new RestRecords(this);
+  readonly stalls: Stalls<Attempt<Job>> = new Stalls(this);
   readonly attempts: Map<string, Attempt<Job>> = new Map();
   readonly runningIds: Set<string> = new Set();
   readonly stirred: Map<string | undefined, Attempt<Job>> = new Map();
@@ -49,8 +50,6 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
   #wait: { readonly until: Promise<void>; readonly wake?: () => void } | undefined;
   #ownershipCheck: Promise<void> | undefined;
   #failure: { readonly error: unknown } | undefined;
-  /** It exists once a handler has used a step, a sleep or a result, so that plain jobs do not pay for it. */
-  #stalls: Stalls<Attempt<Job>> | undefined;
   #reportedFullAtMs = -Infinity;
 
   constructor(parts: WorkerParts<Job>, signals: WorkerSignals) {
@@ -58,14 +57,9 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
     this.signals = signals;
     this.core = new WorkerCore(parts.concurrency, parts.rate !== undefined);
     this.pool = poolOf(parts.queue.context);
-    if (this.pool.withLeftHandlers.has(parts.queue.keys.prefix)) this.#stalls = new Stalls(this);
     this.#ending = new AnySignal(signals.ending);
     this.turns = new Turns(this);
     this.#sweeper = new Sweeper(parts.queue, this.turns.settings, parts.report);
-  }
-
-  get stalls(): Stalls<Attempt<Job>> {
-    return (this.#stalls ??= new Stalls(this));
   }
 
   get leaving(): AbortSignal {
@@ -93,6 +87,7 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
     } finally {
       this.#leaving.abort();
       turns.close();
+      this.stalls.close();
       this.tell({ kind: "exit" });
       await sweeping;
       await turns.own.deregister(signal).finally(() => {
@@ -104,9 +99,9 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
 
   tell(event: WorkerEvent<Attempt<Job>>): void {
     for (const effect of this.core.step(event)) this.#perform(effect);
-    if (event.kind === "handlerStarted") this.#stalls?.noteProgress(event.job, "started");
-    else if (event.kind === "handlerEnded") this.#stalls?.noteProgress(event.job, "ended");
-    else this.#stalls?.watch();
+    const { kind } = event;
+    if (kind === "handlerStarted" || kind === "handlerEnded" || kind === "write") this.stalls.noteProgress();
+    else this.stalls.check();
     this.#limitClosing();
     this.wake();
   }

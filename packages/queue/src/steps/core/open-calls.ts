@@ -36,6 +36,8 @@ export interface Call {
   readonly endedBefore: { readonly calls: number; readonly sleeps: number };
   readonly waiters: Set<Waiter>;
   state: CallState;
+  /** Whether the step's latest backoff is so short that the job keeps its slot (QW13). */
+  keepsSlot?: boolean;
   isParallel: true | undefined;
   /** Marks a call that may lie inside any step that was running, because a library has lost its asynchronous context. */
   isUnplaced?: true;

@@ -8,7 +8,7 @@ import { endMsOf, type Wait } from "../records.ts";
 import { type Call, OpenCalls } from "./open-calls.ts";
 import { deafWaiters, isAwaited, isWorking, mayWinRace, onlySleeps } from "./waiters.ts";
 
-/** A handler stays in memory during a sleep or a backoff of up to this length, if its worker has room. */
+/** A handler stays in memory during a sleep of up to this length, and also keeps its slot during such a backoff. */
 export const REST_MS_MAX = 60_000;
 
 /**
@@ -21,6 +21,8 @@ export interface Suspension {
   readonly waits: readonly (Wait & { readonly name: string })[];
   /** The cluster's time at which the first of them ends. */
   readonly dueMs: number;
+  /** Whether one of them is a short backoff (QW13). */
+  readonly keepsSlot: boolean;
 }
 
 /** What the core must know when the handler has reacted to every ending so far. */
@@ -59,8 +61,10 @@ export type RunEffect =
   | { readonly kind: "flush" | "strand" | "close" | "releaseHolds" | "askForSlot" | "reportPlainWork" };
 
 type Phase =
-  /** A `stirred` run is suspended, and has asked for a slot. The handler of a `dropped` run never goes on. */
-  | { readonly kind: "running" | "suspended" | "stirred" | "closed" | "dropped" }
+  /** The handler of a `dropped` run never goes on. */
+  | { readonly kind: "running" | "closed" | "dropped" }
+  /** A `stirred` run is suspended, and has asked the worker to let it go on. */
+  | { readonly kind: "suspended" | "stirred"; readonly keepsSlot: boolean }
   /** The handler has ended, and the run waits for the steps that are still under way. */
   | { readonly kind: "finishing"; readonly needed: readonly Call[] };
 
@@ -160,12 +164,14 @@ export class RunCore {
 
   #onStirred(by: "plainWork" | "call"): RunEffect[] {
     const effects: RunEffect[] = [];
-    if (by === "plainWork" && (this.isSuspended || this.phase === "dropped") && !this.#hasReportedPlainWork) {
+    const phase = this.#phase;
+    const isWithoutSlot = "keepsSlot" in phase ? !phase.keepsSlot : phase.kind === "dropped";
+    if (by === "plainWork" && isWithoutSlot && !this.#hasReportedPlainWork) {
       this.#hasReportedPlainWork = true;
       effects.push({ kind: "reportPlainWork" });
     }
-    if (this.phase !== "suspended") return effects;
-    this.#phase = { kind: "stirred" };
+    if (phase.kind !== "suspended") return effects;
+    this.#phase = { ...phase, kind: "stirred" };
     return [...effects, { kind: "askForSlot" }];
   }
 
@@ -214,9 +220,11 @@ export class RunCore {
       .sort((left, right) => left.endMs - right.endMs);
     // A new wait suspends the run even if it is over already, so that a loop of short sleeps lets other jobs run.
     if (waits.some(({ endMs, isNew }) => endMs <= nowMs && !isNew)) return [];
-    this.#phase = { kind: "suspended" };
+    const keepsSlot = waiting.some((call) => call.keepsSlot === true);
+    this.#phase = { kind: "suspended", keepsSlot };
     const isPinned = this.open.some(({ state }) => state !== "waiting");
     const kind = isPinned ? "pinned" : onlySleeps(this.open, waiting) ? "asleep" : "doubtful";
-    return [{ kind: "suspend", suspension: { kind, waits, dueMs: Math.min(...waits.map(({ endMs }) => endMs)) } }];
+    const dueMs = Math.min(...waits.map(({ endMs }) => endMs));
+    return [{ kind: "suspend", suspension: { kind, waits, dueMs, keepsSlot } }];
   }
 }

@@ -16,6 +16,8 @@ export type HeldState =
    * that a full store could not record.
    */
   | { readonly kind: "resting" }
+  /** The job waits in its slot for the end of a step's short backoff (QW13). */
+  | { readonly kind: "backingOff" }
   /** The job's wait is over, and it needs a free slot. */
   | { readonly kind: "due" }
   /**
@@ -36,10 +38,11 @@ type Kind = HeldState["kind"];
 const NEXT_KINDS: Readonly<Record<Kind, readonly Kind[]>> = {
   preparing: ["resting", "needsPermit", "starting", "ended"],
   resting: ["due", "ended"],
+  backingOff: ["needsPermit", "starting", "ended"],
   due: ["needsPermit", "starting", "ended"],
   needsPermit: ["starting", "ended"],
-  starting: ["running", "resting", "ended"],
-  running: ["repeating", "resting", "ended"],
+  starting: ["running", "resting", "backingOff", "ended"],
+  running: ["repeating", "resting", "backingOff", "ended"],
   repeating: ["needsPermit", "running", "ended"],
   // A job can leave `ended` again, because the store may refuse its outcome or find a conflict in it.
   ended: ["ended", "repeating", "resting"],
@@ -80,7 +83,10 @@ export class HeldJobs<Job> {
 
   /** Whether a handler runs for a job whose attempt is not over, or is about to. */
   get isAnyRunning(): boolean {
-    for (const job of this.#slots) if ((this.#states.get(job)?.kind ?? "ended") !== "ended") return true;
+    for (const job of this.#slots) {
+      const kind = this.#states.get(job)?.kind;
+      if (kind === "starting" || kind === "running" || kind === "repeating") return true;
+    }
     return false;
   }
 
@@ -96,10 +102,6 @@ export class HeldJobs<Job> {
   /** Returns the job's state, or `undefined` if the worker no longer has the job. */
   stateOf(job: Job): HeldState | undefined {
     return this.#states.get(job);
-  }
-
-  get hasAnyHandler(): boolean {
-    return this.#handlers.size > 0;
   }
 
   hasHandler(job: Job): boolean {

@@ -64,10 +64,10 @@ export type Verdict = "stored" | "conflict" | "stalePlan";
 
 export type JobEvent<Job> =
   | { readonly kind: "claimed" | "rested" | "handlerStarted" | "handlerEnded"; readonly job: Job }
-  /** The handler waits for a sleep, and stays in memory until the job has `rested`. */
-  | { readonly kind: "suspended"; readonly job: Job }
-  /** A due job is `lent` a slot beyond the concurrency (QW12). A resting job is `lost` if a call has removed it. */
-  | { readonly kind: "lent" | "lost"; readonly job: Job }
+  /** The handler waits for a sleep or a backoff, and stays in memory until the job has `rested`. */
+  | { readonly kind: "suspended"; readonly job: Job; readonly keepsSlot: boolean }
+  /** A call has removed a resting job. */
+  | { readonly kind: "lost"; readonly job: Job }
   /** The handler's transaction had a conflict, or the pause after that is over. */
   | { readonly kind: "conflicted" | "paused"; readonly job: Job }
   | { readonly kind: "prepared"; readonly job: Job; readonly past: CrashHistory }
@@ -81,11 +81,6 @@ export type WorkerEvent<Job> =
    * `exit`: drop all jobs without recording anything.
    */
   | { readonly kind: "stop" | "abandon" | "exit" | "spaceAwaited" | "guardFailed" }
-  /**
-   * The worker is closing, and its running handlers do not depend on the jobs whose sleeps are over. Those are
-   * returned.
-   */
-  | { readonly kind: "notAwaited" }
   | {
       readonly kind: "answered";
       readonly revision: number;

@@ -32,8 +32,8 @@ export class WorkerCore<Job> {
   readonly #jobs: HeldJobs<Job>;
   readonly #outbox = new Outbox<Job>();
   readonly #hasRateLimit: boolean;
-  /** The jobs whose handlers wait in memory. */
-  readonly #suspended = new Set<Job>();
+  /** The jobs that keep their slots for a step's backoff, until their handlers go on. */
+  readonly #retrying = new Set<Job>();
   /** A new job that gets the next free slot, ahead of the other due jobs. */
   #newcomer: Job | undefined;
   #dueInARow = 0;
@@ -55,17 +55,9 @@ export class WorkerCore<Job> {
     return this.#jobs.entries().every(([, { kind }]) => kind === "ended");
   }
 
-  get isStopping(): boolean {
-    return this.#mode !== "working";
-  }
-
-  /** Whether no further job can start until a held one moves on. */
+  /** Whether the worker wants another job, and can take none until a held one moves on. */
   get isOutOfSlots(): boolean {
-    return this.isStopping ? this.#suspended.size > 0 : this.#jobs.freeSlots <= 0 || this.#jobs.room <= 0;
-  }
-
-  get isOverdrawn(): boolean {
-    return this.#jobs.freeSlots < 0;
+    return this.#mode === "working" && (this.#jobs.freeSlots <= 0 || this.#jobs.room <= 0);
   }
 
   get hasRoomToRest(): boolean {
@@ -78,10 +70,6 @@ export class WorkerCore<Job> {
 
   get dueJobs(): ReadonlySet<Job> {
     return this.#jobs.due;
-  }
-
-  get hasAnyHandler(): boolean {
-    return this.#jobs.hasAnyHandler;
   }
 
   hasHandler(job: Job): boolean {
@@ -106,8 +94,7 @@ export class WorkerCore<Job> {
     if ("job" in event) this.#onJobEvent(event);
     else this.#onWorkerEvent(event);
     if (this.#mode === "working") this.#admitDue();
-    // A worker that stops keeps its suspended handlers while others run, because those may wait for them (QW12).
-    else if (!this.#jobs.isAnyRunning) this.#giveBackSuspended(this.#suspended);
+    else this.#giveBackRetrying();
     const effects = this.#effects;
     this.#effects = [];
     return effects;
@@ -141,8 +128,24 @@ export class WorkerCore<Job> {
     }
   }
 
-  #giveBackSuspended(jobs: ReadonlySet<Job>): void {
-    for (const job of jobs) if (this.#suspended.delete(job)) this.#emit({ kind: "giveBack", job });
+  /**
+   * A worker that stops does not wait for a backoff. But it goes on with such jobs while another handler runs, because
+   * that one may wait for a limiter around their steps (QW13).
+   */
+  #giveBackRetrying(): void {
+    if (this.#retrying.size === 0 || this.#askedPermits.length > 0 || this.#jobs.isAnyRunning) return;
+    for (const job of this.#retrying) this.#emit({ kind: "giveBack", job });
+    this.#retrying.clear();
+  }
+
+  /** The jobs for which the turn that is under way asks the rate limit. */
+  get #askedPermits(): readonly Job[] {
+    return this.#turnState.kind === "sending" ? this.#turnState.turn.permits : [];
+  }
+
+  /** Whether the job may still get a permit, and start. */
+  #mayStart(job: Job): boolean {
+    return this.#mode === "working" || (this.#mode === "stopping" && this.#retrying.has(job));
   }
 
   #nextTurn(status: QueueStatus<Job>): Turn<Job> {
@@ -183,20 +186,19 @@ export class WorkerCore<Job> {
       case "prepared":
         return kind === "preparing" ? this.#onPrepared(job, event.past) : undefined;
       case "rested":
+        if (kind === "backingOff") return this.#admit(job, false);
         return kind === "resting" ? jobs.move(job, { kind: "due" }) : undefined;
-      case "lent":
-        return kind === "due" ? this.#admit(job, false) : undefined;
       case "lost":
         return isLive ? this.#release(job) : undefined;
       case "handlerStarted":
-        this.#suspended.delete(job);
+        this.#retrying.delete(job);
         if (kind === "starting") jobs.move(job, { kind: "running" });
         return jobs.noteHandlerStarted(job);
       case "handlerEnded":
         jobs.noteHandlerEnded(job);
         return kind === undefined ? this.#emit({ kind: "unstuck" }) : undefined;
       case "suspended":
-        return kind === "running" || kind === "starting" ? this.#onSuspended(job) : undefined;
+        return kind === "running" || kind === "starting" ? this.#onSuspended(job, event.keepsSlot) : undefined;
       case "conflicted":
         return kind === "running" ? this.#repeat(job) : undefined;
       case "paused":
@@ -225,8 +227,6 @@ export class WorkerCore<Job> {
       case "exit":
         for (const [job] of this.#jobs.entries()) this.#release(job);
         return this.#dropItems();
-      case "notAwaited":
-        return this.#giveBackSuspended(this.#jobs.due);
       case "spaceAwaited":
         return this.#outbox.resumePostponed();
       case "guardFailed":
@@ -261,16 +261,17 @@ export class WorkerCore<Job> {
   #admit(job: Job, mayReturn: boolean): void {
     if (this.#hasRateLimit) {
       this.#jobs.move(job, { kind: "needsPermit", mayReturn });
-      if (this.#mode !== "working") this.#emit({ kind: "giveBack", job });
+      if (!this.#mayStart(job)) this.#emit({ kind: "giveBack", job });
       return;
     }
     this.#jobs.move(job, { kind: this.#jobs.stateOf(job)?.kind === "repeating" ? "running" : "starting" });
     this.#emit({ kind: "start", job });
   }
 
-  #onSuspended(job: Job): void {
-    this.#jobs.move(job, { kind: "resting" });
-    this.#suspended.add(job);
+  #onSuspended(job: Job, keepsSlot: boolean): void {
+    this.#jobs.move(job, { kind: keepsSlot ? "backingOff" : "resting" });
+    if (keepsSlot) this.#retrying.add(job);
+    if (!this.#mayStart(job)) this.#emit({ kind: "giveBack", job });
   }
 
   #repeat(job: Job): void {
@@ -279,18 +280,16 @@ export class WorkerCore<Job> {
   }
 
   /**
-   * Returns jobs to the queue while the worker stops. It keeps only those whose handlers have started, and those for
-   * which a permit of the rate limit may have been taken, so that no permit is wasted (QS4).
+   * Returns jobs to the queue while the worker stops. It keeps only those whose handlers run or retry a step, and
+   * those for which a permit of the rate limit may have been taken, so that no permit is wasted (QS4).
    */
   #giveBackIdle(): void {
     if (this.#mode === "working") return;
-    const asked = new Set(this.#turnState.kind === "sending" ? this.#turnState.turn.permits : []);
+    const asked = new Set(this.#askedPermits);
     for (const [job, { kind }] of this.#jobs.entries()) {
       const isCharged = asked.has(job) || (kind === "starting" && this.#hasRateLimit);
-      const isResting = this.#suspended.has(job) && kind !== "needsPermit";
-      const isKept =
-        this.#mode === "stopping" && (kind === "running" || kind === "repeating" || isCharged || isResting);
-      if (kind !== "ended" && !isKept) this.#emit({ kind: "giveBack", job });
+      const isKept = this.#mode === "stopping" && (kind === "running" || kind === "repeating" || isCharged);
+      if (kind !== "ended" && !isKept && !this.#mayStart(job)) this.#emit({ kind: "giveBack", job });
     }
   }
 
@@ -319,7 +318,7 @@ export class WorkerCore<Job> {
     for (const job of this.#jobs.needingPermits) {
       const state = this.#jobs.stateOf(job);
       const mayReturn = state?.kind === "needsPermit" && state.mayReturn;
-      if (mayReturn || this.#mode !== "working") this.#emit({ kind: "giveBack", job });
+      if (mayReturn || !this.#mayStart(job)) this.#emit({ kind: "giveBack", job });
     }
   }
 
@@ -391,7 +390,7 @@ export class WorkerCore<Job> {
     const jobs = this.#jobs;
     this.#emit({ kind: "release", job, isRecorded, isCutShort: jobs.stateOf(job)?.kind !== "ended" });
     jobs.remove(job);
-    this.#suspended.delete(job);
+    this.#retrying.delete(job);
     if (jobs.hasHandler(job) && jobs.size === 0 && jobs.freeSlots <= 0) this.#emit({ kind: "stuck" });
   }
 

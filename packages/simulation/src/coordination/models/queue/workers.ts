@@ -25,8 +25,6 @@ const WORK_MS_MAX = 60;
 const TIMEOUT_MS = 250;
 /** How early a sleep may seem to end, because the cluster's time and its deadline are each rounded. */
 const ROUNDING_MS = 2;
-/** After this time without a move of its handlers, a worker rejects the sleeps of jobs that it has lost (QW12). */
-const STALL_MS = 4_000;
 /** After `co.close()` is called, running job handlers get this much time before their signals abort. */
 const GRACE_MS = 1_000;
 const TOTAL = "effects/total";
@@ -41,7 +39,6 @@ interface Seat {
   readonly co: Coordination;
   readonly running: Set<Run>;
   workerId?: string | undefined;
-  lastStartMs: number;
   /** The simulated time at which `Workers.deploy` called `co.close()`. It is absent before that call. */
   deployedAtMs?: number;
 }
@@ -73,7 +70,7 @@ export class Workers {
   }
 
   start(program: Program, co: Coordination, queue: Queue<Job, number>): Worker {
-    const seat: Seat = { program, co, running: new Set(), lastStartMs: 0 };
+    const seat: Seat = { program, co, running: new Set() };
     this.#seats.push(seat);
     return queue.work((job, context) => this.#handle(seat, job, context), {
       concurrency: CONCURRENCY,
@@ -128,7 +125,6 @@ export class Workers {
     runs.push(run);
     claim.lastRun = run;
     seat.running.add(run);
-    seat.lastStartMs = this.#tools.nowMs();
     context.signal.addEventListener("abort", () => this.#checkAbort(seat, run, context.signal.reason));
     this.#listener.onRun(seat.program, life);
     try {
@@ -255,7 +251,7 @@ export class Workers {
   }
 
   /** Awaits the job's sleeps. The run counts as ended meanwhile, because its handler may never go on. */
-  async #sleep(seat: Seat, run: Run, { sleep, signal }: JobContext): Promise<void> {
+  async #sleep(seat: Seat, run: Run, { sleep }: JobContext): Promise<void> {
     const { expect, count, ledger, nowMs, riskFault } = this.#tools;
     const { life } = run;
     const { program, running } = seat;
@@ -265,9 +261,7 @@ export class Workers {
     const sleepFor = async (delayMs: number): Promise<void> => {
       const name = `the sleep of ${delayMs} ms of ${life.name}`;
       await sleep(sleepName(life.job, delayMs), delayMs).catch((error: unknown) => {
-        const mayBeStalled = nowMs() - seat.lastStartMs >= STALL_MS - ROUNDING_MS;
-        expect(signal.aborted && mayBeStalled, `${name} throws ${String(error)}`);
-        count("sleep rejected in a stall", name);
+        expect(false, `${name} throws ${String(error)}`);
         throw error;
       });
       this.#checkGoingOn(seat, run);
