@@ -243,6 +243,29 @@ describe("queue", () => {
     expect((await aspen("queue", "cancel", "q", "active", "dead")).exitCode).toBe(3);
   });
 
+  test("retry repeats a step that the job has caught only with --repeat-failed-steps", async () => {
+    const queue = program.queue("sagas");
+    await queue.add("books", { id: "17" });
+    let calls = 0;
+    const worker = queue.work(
+      (_, { step, fail }) => step("ship", () => ++calls > 1 || fail("no")).catch(() => step("refund", () => 1)),
+      { onError: () => undefined },
+    );
+    for (const [words, expected] of [
+      [["17"], [1, 1]],
+      [
+        ["--all", "--repeat-failed-steps"],
+        [2, 0],
+      ],
+    ]) {
+      await queue.untilEmpty();
+      expect((await aspen("queue", "retry", "sagas", ...words)).output).toBe("retried 1 job\n");
+      await queue.untilEmpty();
+      expect([calls, await queue.count("dead")]).toEqual(expected);
+    }
+    await worker.close();
+  });
+
   test("schedules are listed and stopped, dead jobs are retried by their error, and show says why a job waits", async () => {
     const queue = program.queue("q", { attempts: 1 });
     await queue.schedule("yearly", { cron: "0 0 1 1 *", timeZone: "UTC" }, 1);

@@ -161,16 +161,28 @@ export interface DeadLetters<Job> {
    * Puts a dead job back in the queue, with its count of attempts reset to zero. If several dead jobs have this id, it
    * takes the last one, which `get` shows, unless `failedAtMs` chooses another. Fails with `conflict` while another job
    * with this id waits or runs.
+   *
+   * A failed step is not repeated if the handler has caught its error and begun another step, such as a refund. With
+   * `repeatFailedSteps`, all failed steps run again.
    * @returns `false` if there is no such dead job
    */
-  retry(id: string, options?: WaitOptions & { readonly failedAtMs?: number }): Promise<boolean>;
+  retry(
+    id: string,
+    options?: WaitOptions & { readonly failedAtMs?: number; readonly repeatFailedSteps?: boolean },
+  ): Promise<boolean>;
   /**
    * Retries the jobs that are dead now. If several have the same id, only the last is retried, and none if a job with
    * that id waits or runs. The options select jobs by a text in their error message, or by the time at which they died.
+   * `repeatFailedSteps` works as in `retry`.
    * @returns the number of retried jobs
    */
   retryAll(
-    options?: WaitOptions & { readonly error?: string; readonly since?: Date | number; readonly until?: Date | number },
+    options?: WaitOptions & {
+      readonly error?: string;
+      readonly since?: Date | number;
+      readonly until?: Date | number;
+      readonly repeatFailedSteps?: boolean;
+    },
   ): Promise<number>;
   /** Deletes the dead jobs with this id, or only the one with this `failedAtMs`. @returns `false` if there is none */
   remove(id: string, options?: WaitOptions & { readonly failedAtMs?: number }): Promise<boolean>;

@@ -306,17 +306,6 @@ describe("after fail (QW10)", () => {
       ["refund is down", "no address", "no address"],
     ]);
   });
-
-  test("dead.retry repeats the step, and reports the refund", async () => {
-    const { work, result, errors, retry } = await withServices();
-    let calls = 0;
-    work(({ step, fail }) =>
-      step("ship", () => ++calls > 1 || fail("no address")).catch(() => step("refund", () => 1)),
-    );
-    await expect(result()).rejects.toThrow("no address");
-    await retry();
-    expect([await result(), leftOut(errors)]).toEqual([true, ['"refund"']]);
-  });
 });
 
 test("a result without a JSON form is refused, and neither its step nor a fallback pays again (QW10)", async () => {

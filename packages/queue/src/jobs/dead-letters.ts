@@ -1,12 +1,14 @@
-import { type KeyValueEntry, limits, type TransactionCommand } from "@aspenjs/api";
+import { type KeyValueEntry, limits, type TransactionCommand, type TransactionOperation } from "@aspenjs/api";
 import { epochMsOf } from "@aspenjs/api/internal";
 import { scanAll } from "@aspenjs/api/views";
+import type { WaitOptions } from "@aspenjs/coordination-core";
 import { assertInteger, assertWaitOptions, transaction } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { spanOf } from "../queue-counts.ts";
 import { exists, isEmpty, NO_BYTES, originOf, prefixRange } from "../queue-keys.ts";
 import type { AnyQueue, QueueParts } from "../queue-parts.ts";
 import type { DeadJob, DeadLetters } from "../queue.ts";
+import { readFailureKeys } from "../steps/records.ts";
 import { changeAll } from "./bulk.ts";
 import { type Found, foundAt, idIn, infoOf, readJob } from "./find.ts";
 import { LIST_LIMIT_DEFAULT } from "./inspection.ts";
@@ -16,6 +18,8 @@ import { dropData } from "./job-steps.ts";
  * The error shown for a dead job that has none stored. In a full cluster, a job is moved to the dead letters unchanged.
  */
 const NO_REASON = { name: "Error", message: "the cluster was too full to store the error" };
+/** How many stored failures of one job a transaction deletes. The number of its operations is limited. */
+const DELETIONS_MAX = 500;
 
 export async function listDead<Job>(
   queue: QueueParts<Job>,
@@ -49,9 +53,9 @@ export function deadRemoval({ keys }: AnyQueue, { entry, header }: Found): Trans
   );
 }
 
-type OneOptions = Parameters<DeadLetters<unknown>["retry"]>[1];
+type OptionsOf<Method extends "retry" | "remove"> = Parameters<DeadLetters<unknown>[Method]>[1];
 
-export async function removeDead(queue: AnyQueue, id: string, options: OneOptions = {}): Promise<boolean> {
+export async function removeDead(queue: AnyQueue, id: string, options: OptionsOf<"remove"> = {}): Promise<boolean> {
   assertWaitOptions(options, ["failedAtMs"]);
   const { failedAtMs, ...call } = options ?? {};
   const removal = (found: Found) =>
@@ -60,7 +64,12 @@ export async function removeDead(queue: AnyQueue, id: string, options: OneOption
 }
 
 /** Returns the transaction that puts a dead job back in the queue, with fresh attempts and its stored step results. */
-function retryCommand(queue: AnyQueue, { id, entry, header, payload }: Found): TransactionCommand {
+async function retryCommand(
+  queue: AnyQueue,
+  { id, entry, header, payload }: Found,
+  repeatFailedSteps: boolean,
+  call: WaitOptions,
+): Promise<TransactionCommand> {
   const {
     at: _at,
     used: _used,
@@ -74,17 +83,27 @@ function retryCommand(queue: AnyQueue, { id, entry, header, payload }: Found): T
     suspension: _suspension,
     ...settings
   } = header;
-  const { steps } = queue.storeJob({ ...settings, id, origin: originOf(entry, header) }, payload);
-  return transaction(
-    [{ kind: "delete", key: entry.key }, ...steps],
-    [exists(entry.key), isEmpty(queue.keys.idPrefix(id))],
-  );
+  const origin = originOf(entry, header);
+  const { steps } = queue.storeJob({ ...settings, id, origin }, payload);
+  const compares = [exists(entry.key), isEmpty(queue.keys.idPrefix(id))];
+  const failures = repeatFailedSteps && origin !== undefined ? await readFailureKeys(queue, origin, call) : [];
+  const deletions = failures.map((key): TransactionOperation => ({ kind: "delete", key }));
+  // Deletions that do not fit are sent ahead, under the same conditions.
+  while (deletions.length > DELETIONS_MAX) {
+    await queue.context.store.write(transaction(deletions.splice(0, DELETIONS_MAX), compares), call);
+  }
+  return transaction([{ kind: "delete", key: entry.key }, ...deletions, ...steps], compares);
 }
 
-export async function retryDead(queue: AnyQueue, id: string, given: OneOptions = {}): Promise<boolean> {
-  assertWaitOptions(given, ["failedAtMs"]);
+function assertRepeatFailedSteps(given: unknown): void {
+  if (typeof given !== "boolean") throw new AspenError("invalid_request", "repeatFailedSteps must be true or false");
+}
+
+export async function retryDead(queue: AnyQueue, id: string, given: OptionsOf<"retry"> = {}): Promise<boolean> {
+  assertWaitOptions(given, ["failedAtMs", "repeatFailedSteps"]);
   const { context, keys } = queue;
-  const { failedAtMs, ...options } = given ?? {};
+  const { failedAtMs, repeatFailedSteps = false, ...options } = given ?? {};
+  assertRepeatFailedSteps(repeatFailedSteps);
   const newestFirst = { range: prefixRange(keys.deadPrefix(id)), reverse: true, pageEntries: 8 };
   let entry: KeyValueEntry | undefined;
   for await (const each of scanAll(context.store, newestFirst, options)) {
@@ -93,7 +112,8 @@ export async function retryDead(queue: AnyQueue, id: string, given: OneOptions =
     break;
   }
   if (entry === undefined) return false;
-  const ifFree = retryCommand(queue, { ...(await readJob(queue, entry, options)), id, entry });
+  const found = { ...(await readJob(queue, entry, options)), id, entry };
+  const ifFree = await retryCommand(queue, found, repeatFailedSteps, options);
   const [result] = (await context.store.write(transaction([ifFree], [exists(entry.key)]), options)).results;
   if (result?.kind !== "transaction") return false;
   if (result.succeeded) return true;
@@ -106,8 +126,9 @@ export async function retryAllDead(
   queue: AnyQueue,
   options: Parameters<DeadLetters<unknown>["retryAll"]>[0] = {},
 ): Promise<number> {
-  assertWaitOptions(options, ["error", "since", "until"]);
-  const { error = "", since, until, ...call } = options ?? {};
+  assertWaitOptions(options, ["error", "since", "until", "repeatFailedSteps"]);
+  const { error = "", since, until, repeatFailedSteps = false, ...call } = options ?? {};
+  assertRepeatFailedSteps(repeatFailedSteps);
   if (typeof error !== "string") throw new AspenError("invalid_request", "error is a text that the message contains");
   const sinceMs = since === undefined ? -Infinity : epochMsOf("since", since);
   const untilMs = until === undefined ? Infinity : epochMsOf("until", until);
@@ -124,6 +145,7 @@ export async function retryAllDead(
     // A job whose content is gone stays dead.
     if (found.payload === NO_BYTES || !isChosen(found)) return undefined;
     const mayHaveLater = next?.key.startsWith(queue.keys.deadPrefix(found.id)) ?? true;
-    return mayHaveLater && !(await isLastChosen(found)) ? undefined : retryCommand(queue, found);
+    if (mayHaveLater && !(await isLastChosen(found))) return undefined;
+    return retryCommand(queue, found, repeatFailedSteps, call);
   });
 }

@@ -109,3 +109,9 @@ export async function readWaits(
     }))
     .sort((left, right) => left.wait.dueMs - right.wait.dueMs);
 }
+
+/** Returns the keys of a job's failed steps, and of the results of other jobs that it has awaited in vain. */
+export async function readFailureKeys({ context, keys }: Subject, origin: string, options: WaitOptions): Promise<string[]> {
+  const entries = await entriesUnder(context.store, dataPrefix(keys, origin) + NOTES, options);
+  return entries.filter(({ value }) => (JSON_CODEC.decode(value) as Note).error !== undefined).map(({ key }) => key);
+}

@@ -14,7 +14,7 @@ import { causesOf, lacksItsClass } from "./stored-error.ts";
 const LAST_NOTES_MAX = 500;
 const ERRORS_MAX = 5_000;
 
-/** How a run has ended without success. `errors` has what the handler and `fail` have thrown. */
+/** How a run has ended without success. `errors` has what the handler has thrown, and the refusals of steps. */
 export type Unfinished =
   | Extract<Setback, { readonly kind: "snooze" }>
   | { readonly kind: "thrown"; readonly error: unknown }
@@ -69,12 +69,13 @@ export class RunPath {
     const calls = step.children.splice(0);
     if (calls.length === 0) return calls;
     const notes = calls.flatMap(({ note }) => (note && journal.noteOf(note)) ?? []);
-    const { forgotten, restarted } = planNextRun(
+    const { forgotten, kept, restarted } = planNextRun(
       { calls, notes, steps: journal.steps, endedCount: this.#core.learnedCount },
       thrown([error]),
       "step",
     );
     journal.forget(forgotten, restarted);
+    for (const call of kept) journal.keep(call);
     this.#core.step({ kind: "withdrawn", calls });
     return calls;
   }
@@ -89,7 +90,7 @@ export class RunPath {
     };
     this.hasSequel = true;
     const isSnoozed = end.kind === "snooze";
-    const { causes, forgotten, restarted } = planNextRun(
+    const { causes, forgotten, kept, restarted } = planNextRun(
       past,
       isSnoozed ? end : thrown(end.kind === "fail" ? end.errors : [end.error]),
       "handler",
@@ -109,6 +110,7 @@ export class RunPath {
       forgotten.filter((note) => !last.has(note)),
       restarted,
     );
+    for (const call of kept) journal.keep(call);
     if (isDead) return { kind: "dead", paths: Array.from(last, ({ order }) => NOTES + order) };
     // A handler may have rethrown a replayed error only because this process lacks its class, so that `instanceof`
     // fails. The handler is then called again in the same attempt, and gets a real error from the step.
@@ -121,7 +123,8 @@ export class RunPath {
     if (step === undefined) return;
     const { id } = this.#host;
     const problem = `job ${JSON.stringify(id)} does not retry the failed step "${step}", because later steps have begun`;
-    const remedy = "to retry it, throw its error, also as a cause or in an AggregateError";
+    const remedy =
+      "to retry it, throw its error, also as a cause or in an AggregateError, or retry the dead job with repeatFailedSteps";
     this.#host.report(new AspenError("conflict", `${problem}; ${remedy}`, { details: { id } }));
   }
 }

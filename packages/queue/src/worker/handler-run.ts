@@ -75,8 +75,8 @@ export class HandlerRun<Job> implements DurableHost {
   #decision: Decision | undefined;
   /** Whether the handler has called `snooze` or misused a step, so that no further step may run. */
   #isStopped = false;
-  /** The errors that `fail` has thrown. */
-  #fatalErrors: Set<unknown> | undefined;
+  /** The errors that make the job dead: those that `fail` has thrown, and the refusals of steps. */
+  #fatalErrors: Map<unknown, "failed" | "refused"> | undefined;
   /** How many results of jobs in its own queue the handler awaits. */
   #awaitedChildren = 0;
   #state: "running" | "suspended" | "ended" = "running";
@@ -101,7 +101,7 @@ export class HandlerRun<Job> implements DurableHost {
   }
 
   get fatalError(): unknown {
-    return this.#fatalErrors?.values().next().value;
+    return this.#fatalErrors?.keys().next().value;
   }
 
   get isInterrupted(): boolean {
@@ -259,7 +259,7 @@ export class HandlerRun<Job> implements DurableHost {
   onFatal(error: unknown, kind: "failed" | "refused"): void {
     this.#decision ??= { kind: "fail", error };
     this.#isStopped ||= kind === "refused";
-    (this.#fatalErrors ??= new Set()).add(error);
+    (this.#fatalErrors ??= new Map()).set(error, kind);
   }
 
   onLeftWaiting(): void {
@@ -319,15 +319,17 @@ export class HandlerRun<Job> implements DurableHost {
   }
 
   async #prepareNextRun(end: Decision | Thrown, thrown?: Thrown): Promise<RunEnd> {
-    // A step after `fail`, such as a refund, has failed too. The dead letter shows only the first error, and
-    // `dead.retry` repeats the refund instead of what it undoes.
+    // A step after `fail`, such as a refund, has failed too. It is reported, because the dead letter shows only the
+    // first error.
     const isSecond =
       end.kind === "fail" &&
       thrown !== undefined &&
       !this.#isFromFail(thrown.error) &&
       this.#steps.path.hasFailedWith(thrown.error);
     if (isSecond) this.report(thrown.error);
-    const errors = isSecond ? [thrown.error] : [thrown?.error, ...(this.#fatalErrors ?? [])];
+    // `dead.retry` goes on behind a refused step. It repeats a step that has called `fail` by the usual rule (QW6).
+    const refusals = [...(this.#fatalErrors ?? [])].flatMap(([error, kind]) => (kind === "refused" ? [error] : []));
+    const errors = thrown === undefined ? refusals : [thrown.error, ...refusals];
     const sequel = await this.#steps.prepareNextRun(end.kind === "fail" ? { kind: "fail", errors } : end);
     if (sequel.kind === "repeat") return { kind: "repeat" };
     return sequel.kind === "dead" && "error" in end ? { kind: "fail", error: end.error, paths: sequel.paths } : end;

@@ -28,7 +28,7 @@ function pastOf(script) {
     const [name, sign] = [word.slice(0, -1), word.at(-1)];
     if (word.includes("|")) {
       const onDone = { calls: new Set(word.split("|").map(callOf)) };
-      for (const call of onDone.calls) call.waiters.add({ kind: "member", onDone });
+      for (const call of onDone.calls) call.waiters.add({ kind: "member", onDone, onFailed: onDone });
     } else if (sign === "(") callOf(name).waiters.add({ kind: "await" });
     else if (sign === "*") (steps.get(name) ?? notes.findLast((note) => note.name === name)).isKept = true;
     else end(callOf(name), sign === "!");

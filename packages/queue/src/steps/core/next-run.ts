@@ -4,7 +4,7 @@
  */
 import type { Ending, Note } from "../records.ts";
 import type { Call } from "./open-calls.ts";
-import { rivalsOf } from "./waiters.ts";
+import { rejectedTogether, rivalsOf } from "./waiters.ts";
 
 /**
  * Why the code runs again. `errors` has the thrown error and its causes. `step` is the step that called `snooze`, if
@@ -29,6 +29,8 @@ export interface NextRun {
   /** The failed calls that have ended the code. */
   readonly causes: readonly Call[];
   readonly forgotten: readonly Note[];
+  /** The failed calls that the code has not acted on, and that stay because a failure beside them does. */
+  readonly kept: readonly Call[];
   /** The names of the sleeps that start anew. */
   readonly restarted: readonly string[];
 }
@@ -43,9 +45,13 @@ export function planNextRun(past: Past, setback: Setback, scope: "handler" | "st
   const repeated = new Set(causes.map(({ name }) => name));
   const lastOrder = Math.max(0, ...Array.from(steps.values(), ({ order = 0 }) => order));
   // Release 0.6.0 does not store `isKept`, so a later step is the only sign that its handler has acted on a note.
-  const forgotten = notes.filter(
-    ({ kind, name, order, isKept = order < lastOrder }) => kind !== "late" && (!isKept || repeated.has(name)),
+  const stays = ({ kind, name, order, isKept = order < lastOrder }: Note): boolean =>
+    kind === "late" || (isKept && !repeated.has(name));
+  const kept = failuresBeside(calls, new Set(notes.filter(stays).map(({ order }) => order))).filter(
+    ({ name }) => !repeated.has(name),
   );
+  const keptOrders = new Set(kept.map(({ note }) => note?.order));
+  const forgotten = notes.filter((note) => !stays(note) && !keptOrders.has(note.order));
   for (const { name } of forgotten) repeated.add(name);
   const ownSteps = calls.filter(({ kind }) => kind === "step");
   const repeats = ({ name, note }: Call): boolean => (note === undefined ? !steps.has(name) : repeated.has(name));
@@ -58,7 +64,23 @@ export function planNextRun(past: Past, setback: Setback, scope: "handler" | "st
     return rivalsOf(sleep).some((step) => step.kind === "step" && (repeats(step) || endedDuring(sleep, step)));
   };
   const restarted = calls.filter((call) => call.kind === "sleep" && startsAnew(call)).map(({ name }) => name);
-  return { causes, forgotten, restarted };
+  return { causes, forgotten, kept, restarted };
+}
+
+/**
+ * Returns the other failed steps that a kept failure stands for: the members of the `Promise.all` that it has rejected,
+ * and all steps that had begun before a `fail`. A refund answers all parcels of an order, although its `catch` gets
+ * only the first error.
+ * @param keptOrders the sequence numbers of the notes that stay
+ */
+function failuresBeside(calls: readonly Call[], keptOrders: ReadonlySet<number>): Call[] {
+  const failed = calls.filter(({ note }) => note?.kind === "failure");
+  const { kept = [], others = [] } = Object.groupBy(failed, ({ note }) =>
+    keptOrders.has(Number(note?.order)) ? "kept" : "others",
+  );
+  const members = new Set(kept.flatMap(rejectedTogether));
+  const failEnd = Math.min(...kept.flatMap(({ note, endedAs = 0 }) => (note?.fatal === "failed" ? endedAs : [])));
+  return others.filter((call) => members.has(call) || (failEnd < Infinity && call.endedBefore.calls < failEnd));
 }
 
 function endedDuring({ endedAs = 0 }: Call, step: Call): boolean {

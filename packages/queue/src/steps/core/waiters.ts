@@ -36,6 +36,13 @@ export function rivalsOf({ waiters }: Call): Call[] {
   return [...waiters].flatMap((waiter) => (waiter.kind === "member" ? [...waiter.onDone.calls] : []));
 }
 
+/** Returns the calls of each `Promise.all` or race that gets the failure of this one unchanged, including itself. */
+export function rejectedTogether({ waiters }: Call): Call[] {
+  return [...waiters].flatMap((waiter) =>
+    waiter.kind === "member" && !waiter.isChained ? [...waiter.onFailed.calls] : [],
+  );
+}
+
 /** Whether the call is executing, which prevents a suspension. A step that awaits a nested step or sleep is not. */
 export function isWorking(open: OpenCalls, { state, children }: Call): boolean {
   return state === "busy" || (state === "running" && !children.some((child) => open.has(child) && isAwaited(child)));

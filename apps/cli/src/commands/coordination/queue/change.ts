@@ -25,6 +25,7 @@ interface RetryOptions extends ChangeOptions {
   /** The bounds on how long ago a job died, in milliseconds: at most `since`, and at least `until`. */
   readonly since?: number;
   readonly until?: number;
+  readonly repeatFailedSteps?: boolean;
 }
 
 interface Change {
@@ -49,8 +50,12 @@ export function queueRetryCommand(): AspenCommand {
       durationParser("time", Infinity),
     )
     .option("--until <duration>", "retry those that have died at least this long ago", durationParser("time", Infinity))
+    .option("--repeat-failed-steps", "also repeat the failed steps that the job has caught")
     .notes(`
 Of several dead letters with one ID, the last one that matches is retried.
+
+If a job has caught the error of a step and begun another step, such as a refund, the failed step is not repeated.
+With --repeat-failed-steps it is, so the job may ship an order that it has refunded.
 `)
     .examples("aspen queue retry emails --all", "aspen queue retry emails --error ECONNREFUSED --since 2h")
     .run((invocation, name: string, ids: string[], options: RetryOptions) => {
@@ -67,7 +72,7 @@ Of several dead letters with one ID, the last one that matches is retried.
 function retrying(
   scope: Scope,
   name: string,
-  { error = "", since = Infinity, until = -Infinity }: RetryOptions,
+  { error = "", since = Infinity, until = -Infinity, repeatFailedSteps = false }: RetryOptions,
 ): Change {
   const queue = queueOf(scope, name);
   const nowMs = Date.now();
@@ -83,7 +88,7 @@ function retrying(
     verb: "retried",
     missing: "no dead letter has this ID",
     all,
-    apply: (id) => queue.dead.retry(id, chosen.get(id)),
+    apply: (id) => queue.dead.retry(id, { ...chosen.get(id), repeatFailedSteps }),
   };
 }
 
