@@ -30,6 +30,7 @@ function hostOf(clock, journal, signal) {
     readJournal: () => Promise.resolve(journal),
     untilOwnershipConfirmed: () => Promise.resolve(),
     report,
+    reportMisuse: report,
     reportOtherPath: report,
     onFatal: () => undefined,
     onStepEnded: () => undefined,

@@ -14,6 +14,8 @@ const FOUND_SEEDS = {
   retried: [[802], [838]],
   // A step is still running when another branch throws or snoozes.
   unsteady: [[92], [176]],
+  // A replayed failure ends the run while a branch that has slept is about to begin its step.
+  branching: [[187], [217]],
 };
 
 const historyOf = (programs, events) =>

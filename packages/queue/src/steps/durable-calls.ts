@@ -33,6 +33,9 @@ interface Run {
   readonly journal: Journal;
   readonly isEnding: boolean;
   untilRunning(by: "plainWork" | "call"): Promise<void> | undefined;
+  leaveWaiting(call: Call): Promise<never>;
+  checked(check: () => void): void;
+  noteMisuse(error: unknown): void;
   untilSiblingsEnd(step: Call, error: unknown): Promise<unknown>;
   noteAttemptFailed(call: Call, error: unknown): void;
 }
@@ -55,11 +58,13 @@ export async function runStep(run: Run, call: Call, { callFunction, isFromFail, 
   const isOverruled = done !== undefined && done.order === undefined;
   const known = (isOverruled ? undefined : run.journal.noteOf({ kind: "failure", name, repeat })) ?? done;
   if (known !== undefined) return replay(run, call, known, retry !== undefined);
-  run.journal.admit(name, "step");
+  run.checked(() => run.journal.admit(name, "step"));
   // The step starts only after the stored failures have been replayed. The handler may rethrow one of them and be
   // called again at once, and the step would otherwise run in each of those calls.
   if (call.isParallel && run.journal.hasFailureBefore(run.host.attempt)) {
     await run.sequencer.inOrder(run.journal.nextOrder(), true);
+    // As for any step after the handler's end, a rejection could end the process if the branch is not awaited (QW2).
+    if (run.core.isGivingUp && run.core.hasSleptAside) return run.leaveWaiting(call);
     if (run.core.isGivingUp) throw noLongerAwaited();
   }
   // For a backoff that an earlier run has begun, only the time that is left counts.
@@ -80,10 +85,13 @@ export async function runStep(run: Run, call: Call, { callFunction, isFromFail, 
     if (run.core.isClosed) return unstoredEnd(run, call, settled);
     if (settled.status === "fulfilled") return finishStep(run, call, settled.value);
     const error: unknown = settled.reason;
-    if (isInterruption(run, error)) throw error;
     const failedCount = (backoff?.failedCount ?? 0) + 1;
     const fatal = attempt.hasFailed || isFromFail(error) ? "failed" : undefined;
-    if (fatal !== undefined || retry === undefined || failedCount >= retry.attempts) {
+    const isLast = fatal !== undefined || retry === undefined || failedCount >= retry.attempts;
+    // A handler that has ended cannot act on the failure. It is stored, because it may stay with another one (QW6).
+    const isLate = isLast && run.core.isGivingUp && !run.host.isInterrupted;
+    if (isInterruption(run, error) && !isLate) throw error;
+    if (isLast) {
       const order = run.journal.nextOrder();
       stageNote(run, call, settled, { order, fatal }, retry !== undefined);
       run.journal.stageWait(name, undefined);
@@ -104,7 +112,7 @@ export async function runSleep(run: Run, call: Call, delayMs: number): Promise<E
   if (known === undefined || known.isParallel) run.lateCalls.expect(run.journal);
   if (known !== undefined) return replay(run, call, known, false);
   if (run.core.isClosed || !run.core.open.has(call)) return never();
-  run.journal.admit(name, "sleep");
+  run.checked(() => run.journal.admit(name, "sleep"));
   if (run.journal.waitOf(name) === undefined) run.path.hasAdvanced = true;
   const { fatalError } = run.host;
   const order = await waitOut(run, call, run.journal.waitOf(name) ?? (await beginWait(run, call, delayMs)));
@@ -213,7 +221,10 @@ async function saveResult(run: Run, call: Call, value: Ending): Promise<Ending> 
   const saved = run.journal.saveStep(call.name, { ...value, order, ...placeOf(call) });
   const settled = Promise.allSettled([saved]);
   if (call.isParallel) await run.sequencer.inOrder(order, false, () => settled);
-  await saved;
+  await saved.catch((error: unknown) => {
+    if (AspenError.isCode(error, "value_too_large")) run.noteMisuse(error);
+    throw error;
+  });
   return value;
 }
 

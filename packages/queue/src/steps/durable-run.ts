@@ -43,6 +43,7 @@ export class DurableRun implements Watcher {
   readonly #lastCalls = new Map<string, Call>();
   #holds: RunHolds | undefined;
   #unawaitedErrors: Map<object, unknown> | undefined;
+  #misuses: Set<unknown> | undefined;
   #unneeded: AnySignal | undefined;
   #journal: Journal | undefined;
   #resumed: PromiseWithResolvers<void> | undefined;
@@ -138,6 +139,13 @@ export class DurableRun implements Watcher {
     return never();
   }
 
+  /** Leaves a call pending for ever once its run is over, so that no later code or `catch` block runs (QW2). */
+  leaveWaiting(call: Call): Promise<never> {
+    call.state = "waiting";
+    this.sequencer.check();
+    return never();
+  }
+
   /**
    * Waits, after the handler has ended, for the steps whose results must still be stored.
    * @param hasPast whether earlier runs may have left a journal
@@ -187,6 +195,23 @@ export class DurableRun implements Watcher {
     return this.core.isSuspended ? (this.#resumed ??= Promise.withResolvers()).promise : undefined;
   }
 
+  /** Runs a check of the handler's call, whose error is a misuse. */
+  checked<Value>(check: () => Value): Value {
+    try {
+      return check();
+    } catch (error) {
+      this.noteMisuse(error);
+      throw error;
+    }
+  }
+
+  /** Reports a misuse (QW14). A run that has failed refuses all further steps, which is no fault of its handler. */
+  noteMisuse(error: unknown): void {
+    if (this.core.isGivingUp || this.host.isInterrupted) return;
+    (this.#misuses ??= new Set()).add(error);
+    this.host.reportMisuse(error);
+  }
+
   /** Prepares the next attempt of a step, which repeats the calls inside it under the same names. */
   noteAttemptFailed(call: Call, error: unknown): void {
     for (const { name } of this.path.forgetInside(this.journal, call, error)) this.#lastCalls.delete(name);
@@ -225,8 +250,9 @@ export class DurableRun implements Watcher {
   }
 
   onUnawaitedError(promise: object, error: unknown): void {
+    if (this.#misuses?.has(error) === true) return;
     if (this.core.isClosed) this.host.report(error);
-    else (this.#unawaitedErrors ??= new Map()).set(promise, error);
+    else if (error !== this.host.fatalError) (this.#unawaitedErrors ??= new Map()).set(promise, error);
   }
 
   tell(event: RunEvent): void {
@@ -280,17 +306,10 @@ export class DurableRun implements Watcher {
     return new WatchedPromise(ending, call, this);
   }
 
-  /** Leaves a sleep pending for ever once its attempt is over, so that no later code or `catch` block runs (QW2). */
-  #leaveWaiting(call: Call): Promise<never> {
-    call.state = "waiting";
-    this.sequencer.check();
-    return never();
-  }
-
   async #carryOut(call: Call, isLate: boolean, prepare: () => (call: Call) => Promise<Ending>): Promise<unknown> {
     const { kind, name } = call;
     try {
-      const work = prepare();
+      const work = this.checked(prepare);
       throwIfAborted(currentStep(this.host.link)?.signal);
       if (kind !== "result") this.#takeName(call);
       await this.untilRunning("plainWork");
@@ -301,12 +320,12 @@ export class DurableRun implements Watcher {
         this.journal.stageNote({ ...late, order: this.nextOrder() });
       }
       const ending = await work(call);
-      if (kind === "sleep" && this.isEnding) return await this.#leaveWaiting(call);
+      if (kind === "sleep" && this.isEnding) return await this.leaveWaiting(call);
       this.host.onStepEnded(name, ending);
       return copyOf(ending.result);
     } catch (error) {
       // The attempt has ended while the journal was read, which the handler's `catch` must not take for a failure.
-      if (kind === "sleep" && this.host.signal.aborted) return await this.#leaveWaiting(call);
+      if (kind === "sleep" && this.host.signal.aborted) return await this.leaveWaiting(call);
       // The handler may call a failed step again under the same name.
       if (this.#lastCalls.get(name) === call && call.note?.fatal === undefined) this.#lastCalls.delete(name);
       throw error;
@@ -319,13 +338,14 @@ export class DurableRun implements Watcher {
 
   #takeName(call: Call): void {
     const { name } = call;
-    escapeName("the name of a step", name);
     const last = this.#lastCalls.get(name);
     // A loop of retries in the handler must not repeat a step that has called `fail`.
     if (last?.failure !== undefined) throw last.failure.error;
-    if (last !== undefined) {
+    this.checked(() => {
+      escapeName("the name of a step", name);
+      if (last === undefined) return;
       throw new AspenError("invalid_request", `the step "${name}" has run already; give each its own name`);
-    }
+    });
     this.#lastCalls.set(name, call);
   }
 }

@@ -111,7 +111,11 @@ export async function readWaits(
 }
 
 /** Returns the keys of a job's failed steps, and of the results of other jobs that it has awaited in vain. */
-export async function readFailureKeys({ context, keys }: Subject, origin: string, options: WaitOptions): Promise<string[]> {
+export async function readFailureKeys(
+  { context, keys }: Subject,
+  origin: string,
+  options: WaitOptions,
+): Promise<string[]> {
   const entries = await entriesUnder(context.store, dataPrefix(keys, origin) + NOTES, options);
   return entries.filter(({ value }) => (JSON_CODEC.decode(value) as Note).error !== undefined).map(({ key }) => key);
 }

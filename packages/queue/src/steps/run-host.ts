@@ -21,6 +21,8 @@ export interface DurableHost {
   readJournal(): Promise<Journal>;
   untilOwnershipConfirmed(): Promise<void>;
   report(error: unknown, retried?: { readonly step: string; readonly attempt: number }): void;
+  /** Reports that the handler has misused `step` or `sleep`, also if it catches the error (QW14). */
+  reportMisuse(error: unknown): void;
   reportOtherPath(error: AspenError): void;
   /**
    * Makes the job a dead letter when its handler ends (QW10). `failed` means that the handler has called `fail`.

@@ -12,7 +12,6 @@ import { causesOf, lacksItsClass } from "./stored-error.ts";
 
 /** The most stored failures that are deleted in the transaction that makes a job dead, whose size is limited. */
 const LAST_NOTES_MAX = 500;
-const ERRORS_MAX = 5_000;
 
 /** How a run has ended without success. `errors` has what the handler has thrown, and the refusals of steps. */
 export type Unfinished =
@@ -132,7 +131,7 @@ export class RunPath {
 function thrown(given: readonly unknown[]): Setback {
   const errors = new Set(given);
   for (const each of errors) {
-    if (!isError(each) || errors.size > ERRORS_MAX) continue;
+    if (!isError(each)) continue;
     if (each.cause !== undefined) errors.add(each.cause);
     if ("errors" in each && Array.isArray(each.errors)) for (const member of each.errors) errors.add(member);
   }

@@ -73,6 +73,9 @@ export class HandlerRun<Job> implements DurableHost {
   readonly link: HandlerScope["link"] = { handler: this };
   #host: RunHost;
   #decision: Decision | undefined;
+  #thrown: Thrown | undefined;
+  /** The misuses of `step` and `sleep` that are not reported yet. */
+  #misuses: unknown[] | undefined;
   /** Whether the handler has called `snooze` or misused a step, so that no further step may run. */
   #isStopped = false;
   /** The errors that make the job dead: those that `fail` has thrown, and the refusals of steps. */
@@ -177,14 +180,15 @@ export class HandlerRun<Job> implements DurableHost {
     const steps = this.#steps;
     if (this.#state !== "ended" || !steps.core.hasSleptAside) return steps.step(name, () => this.#workOf(check()));
     // The call may come from an unawaited chain such as `sleep().then(…)`. A rejection would end the process.
-    this.report(
-      new AspenError("invalid_request", `the handler has ended, so the step "${name}" does not run; await it`),
-    );
+    this.report(lateCallError("step", name));
     return steps.stopBranch();
   }
 
   sleep(name: string, check: () => number): Promise<unknown> {
-    return this.#state === "ended" ? this.#steps.stopBranch() : this.#steps.sleep(name, check);
+    if (this.#state !== "ended") return this.#steps.sleep(name, check);
+    if ((this.#decision ?? this.#thrown) === undefined && !this.isInterrupted)
+      this.report(lateCallError("sleep", name));
+    return this.#steps.stopBranch();
   }
 
   snooze(delayMs: number): never {
@@ -247,6 +251,12 @@ export class HandlerRun<Job> implements DurableHost {
     this.#parts.report(error, retried && { id: this.id, isDead: false, ...retried });
   }
 
+  /** The report waits for one turn of the event loop, because an error that ends the run is reported as its failure. */
+  reportMisuse(error: unknown): void {
+    (this.#misuses ??= []).push(error);
+    this.#parts.queue.context.retryClock.defer(() => this.#reportMisuses());
+  }
+
   reportOtherPath(error: AspenError): void {
     // A worker that closes aborts the handler, perhaps before it has reached a step that an earlier run has finished.
     // That step only seems to be left out, so it is not reported. The job's next run makes the same check.
@@ -258,8 +268,10 @@ export class HandlerRun<Job> implements DurableHost {
 
   onFatal(error: unknown, kind: "failed" | "refused"): void {
     this.#decision ??= { kind: "fail", error };
-    this.#isStopped ||= kind === "refused";
     (this.#fatalErrors ??= new Map()).set(error, kind);
+    if (kind !== "refused") return;
+    this.#isStopped = true;
+    this.reportMisuse(error);
   }
 
   onLeftWaiting(): void {
@@ -290,13 +302,13 @@ export class HandlerRun<Job> implements DurableHost {
     const { queue, handler } = this.#parts;
     const { id, job } = this.#host.claimed;
     let result: unknown;
-    let thrown: Thrown | undefined;
     try {
       // A job that cannot be decoded fails like any other: its next attempt may reach a worker with a newer codec.
       result = await handler(queue.decode(job.payload, id), jobContextOf(this, queue, this.#host.claimed));
     } catch (error) {
-      thrown = { kind: "thrown", error };
+      this.#thrown = { kind: "thrown", error };
     }
+    const thrown = this.#thrown;
     // A run that makes no call at all has left out whatever earlier runs have finished (QW8).
     const hasPast = this.#host.mayHaveJournal && !this.#parts.takesOnlyJob;
     const durable = hasPast ? this.#steps : this.#durable;
@@ -335,6 +347,13 @@ export class HandlerRun<Job> implements DurableHost {
     return sequel.kind === "dead" && "error" in end ? { kind: "fail", error: end.error, paths: sequel.paths } : end;
   }
 
+  #reportMisuses(): void {
+    const end = this.#decision ?? this.#thrown;
+    for (const error of this.#misuses?.splice(0) ?? []) {
+      if (end === undefined || end.kind === "snooze" || end.error !== error) this.report(error);
+    }
+  }
+
   #isFromFail(error: unknown): boolean {
     return causesOf(error).some((each) => this.#fatalErrors?.has(each));
   }
@@ -347,6 +366,7 @@ export class HandlerRun<Job> implements DurableHost {
     const { draft } = this;
     this.#state = "ended";
     this.link.handler = undefined;
+    this.#reportMisuses();
     if (draft === undefined) return [];
     draft.ending = this.#parts.queue.keys.idPrefix(this.#host.claimed.id);
     const changes = draft.end();
@@ -390,4 +410,8 @@ export class HandlerRun<Job> implements DurableHost {
     this.onFatal(error, "refused");
     throw error;
   }
+}
+
+function lateCallError(kind: "step" | "sleep", name: string): AspenError {
+  return new AspenError("invalid_request", `the handler has ended, so the ${kind} "${name}" does not run; await it`);
 }

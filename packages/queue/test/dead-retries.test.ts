@@ -1,0 +1,150 @@
+/** Which failed steps `dead.retry` repeats. */
+import { describe, expect, test } from "vitest";
+import { sleep as wait } from "./queue-world.ts";
+import { KEEP, withJob } from "./sleep-world.ts";
+
+const REPEAT = { repeatFailedSteps: true };
+
+/** A job whose `carrier` refuses every parcel until the job is dead. `retry` returns the state in which the job ends. */
+async function withDeadJob(handlerOf, queueOptions = {}) {
+  const job = await withJob({ attempts: 1, ...queueOptions });
+  const { world, queue } = job;
+  const effects = [];
+  let isAccepted = false;
+  const carrier = (name, refuse) => () => (isAccepted ? void effects.push(name) : refuse(new Error("no address")));
+  const refund = ({ step }) => step("refund", () => void effects.push("refund"));
+  const untilEnded = async () => (await world.settle(queue.untilEmpty()), (await queue.get("a")).state);
+  job.work(handlerOf({ ...job, carrier, refund }));
+  expect(await untilEnded()).toBe("dead");
+  isAccepted = true;
+  const retry = async (options) => (await world.settle(queue.dead.retry("a", options)), untilEnded());
+  return { ...job, effects, retry, untilEnded };
+}
+
+const reject = (error) => Promise.reject(error);
+
+describe("after fail in a step and a refund (QW6, QW10)", () => {
+  const ENDS = {
+    returns: () => undefined,
+    "throws an error of its own": () => reject(new Error("refunded")),
+    "calls fail with an error of its own": (_, { fail }) => fail(new Error("refunded")),
+    sleeps: (_, { sleep }) => sleep("grace", 1_000),
+  };
+  const RETHROWS = {
+    "throws the error": reject,
+    "throws it as a cause": (cause) => reject(new Error("refunded", { cause })),
+    "passes it to fail": (error, { fail }) => fail(error),
+  };
+  const saga =
+    (end) =>
+    ({ carrier, refund }) =>
+    (context) =>
+      context
+        .step("ship", carrier("ship", context.fail), { attempts: 5 })
+        .catch((error) => refund(context).then(() => end(error, context)));
+
+  test.for(Object.keys(ENDS))("only repeatFailedSteps ships if the handler %s", async (end) => {
+    const { retry, effects, errors } = await withDeadJob(saga(ENDS[end]));
+    expect([await retry(), await retry({ repeatFailedSteps: false }), effects]).toEqual(["dead", "dead", ["refund"]]);
+    expect(errors.slice(-2)).toEqual([expect.stringMatching(/step "ship".*repeatFailedSteps/), "no address"]);
+    expect([await retry(REPEAT), effects]).toEqual(["completed", ["refund", "ship"]]);
+    expect(errors.at(-1)).toMatch(/left out.*"refund"/);
+  });
+
+  test.for(Object.keys(RETHROWS))("dead.retry ships if the handler %s", async (end) => {
+    const { retry, effects } = await withDeadJob(saga(RETHROWS[end]));
+    expect([await retry(), effects]).toEqual(["completed", ["refund", "ship"]]);
+  });
+
+  test.for([0, 5_000].flatMap((lateMs) => ["directly", "in async functions"].map((how) => [lateMs, how])))(
+    "a parcel that has failed %i ms later in a Promise.all, awaited %s, is not shipped either",
+    async ([lateMs, how]) => {
+      const { retry, effects } = await withDeadJob(({ world, carrier, refund }) => (context) => {
+        const ship = (delayMs, number) =>
+          context.step(`ship ${number}`, () => wait(world, delayMs).then(carrier(`ship ${number}`, context.fail)));
+        const parcels = [0, lateMs].map(how === "directly" ? ship : async (...given) => void (await ship(...given)));
+        return Promise.all(parcels).catch(() => refund(context));
+      });
+      expect([await retry(), effects]).toEqual(["dead", ["refund"]]);
+      expect([await retry(REPEAT), effects]).toEqual(["completed", ["refund", "ship 0", "ship 1"]]);
+    },
+  );
+});
+
+test("QW6: dead.retry repeats a step that has called fail, if the handler has begun no other step", async () => {
+  const { retry, effects } = await withDeadJob(
+    ({ carrier }) =>
+      ({ step, fail }) =>
+        step("ship", carrier("ship", fail)).catch(() => "swallowed"),
+  );
+  expect([await retry(), effects]).toEqual(["completed", ["ship"]]);
+});
+
+test("QW6: a refund answers all failures of a Promise.all, also if a later step makes the job dead", async () => {
+  const { retry, effects } = await withDeadJob(({ carrier, refund }) => async (context) => {
+    const { step } = context;
+    await Promise.all(["x", "y"].map((name) => step(name, carrier(name, reject)))).catch(() => refund(context));
+    await step("mail", carrier("mail", reject));
+  });
+  expect([await retry(), effects]).toEqual(["completed", ["refund", "mail"]]);
+});
+
+describe("repeatFailedSteps", () => {
+  const batch =
+    (count, isFailing) =>
+    ({ carrier }) =>
+    async ({ step }) => {
+      let failedCount = 0;
+      for (let number = 0; number < count; number += 1) {
+        const send = carrier(number, isFailing(number) ? reject : () => undefined);
+        await step(`mail ${number}`, send).catch(() => (failedCount += 1));
+      }
+      if (failedCount > 0) throw new Error(`${failedCount} mails have failed`);
+    };
+  const twoOfTen = batch(10, (number) => number === 3 || number === 6);
+
+  test("of retryAll repeats the failed steps of a batch, and no others", async () => {
+    const { world, queue, retry, effects, untilEnded } = await withDeadJob(twoOfTen);
+    expect([await retry(), effects]).toEqual(["dead", []]);
+    expect(await world.settle(queue.dead.retryAll(REPEAT))).toBe(1);
+    expect([await untilEnded(), effects]).toEqual(["completed", [3, 6]]);
+  });
+
+  test("repeats more steps than one transaction can change", async () => {
+    const { retry, effects } = await withDeadJob(batch(1_300, (number) => number > 0));
+    expect([await retry(REPEAT), effects.length]).toEqual(["completed", 1_299]);
+  });
+
+  test("changes nothing while another job has the id", async () => {
+    const { world, queue, retry, effects } = await withDeadJob(twoOfTen);
+    await world.settle(queue.add("other", { id: "a", delayMs: 60_000 }));
+    await expect(retry(REPEAT)).rejects.toMatchObject({ code: "conflict" });
+    await world.settle(queue.remove("a"));
+    expect([await retry(), effects]).toEqual(["dead", []]);
+  });
+
+  test("awaits a failed child again, and keeps the result of another", async () => {
+    const { world, client, retry, result } = await withDeadJob(({ client: { co }, carrier }) => {
+      const children = co.queue("children", { ...KEEP, attempts: 1 });
+      children.work((name) => (name === "good" ? name : carrier(name, reject)()), { onError: () => undefined });
+      return async ({ step }) => {
+        await step("add", () => children.addMany(["good", "bad"], (id) => ({ id })));
+        const good = await children.result("good");
+        await children.result("bad").catch(() => step("log", () => 1).then(() => reject(new Error("incomplete"))));
+        return good;
+      };
+    });
+    const children = client.co.queue("children", KEEP);
+    await world.settle(children.clear({ states: ["completed"] }));
+    await world.settle(children.dead.retry("bad"));
+    expect([await retry(), await retry(REPEAT), await result()]).toEqual(["dead", "completed", "good"]);
+  });
+
+  test("retries a job without steps, and must be true or false", async () => {
+    const { queue, retry } = await withDeadJob(({ carrier }) => carrier("ship", reject));
+    const refusal = { code: "invalid_request", message: "repeatFailedSteps must be true or false" };
+    await expect(retry({ repeatFailedSteps: "false" })).rejects.toMatchObject(refusal);
+    await expect(queue.dead.retryAll({ repeatFailedSteps: 1 })).rejects.toMatchObject(refusal);
+    expect(await retry(REPEAT)).toBe("completed");
+  });
+});
