@@ -317,3 +317,12 @@ test("close and release refuse options that they would ignore, and still serve a
   }
   await world.settle(client.co.close("SIGTERM", 15));
 });
+
+test("a job that runs shows when it has started, if its queue keeps completed jobs", async () => {
+  const { world, queue } = setUp({ keep: { completed: { count: 1 } } });
+  const startedAtMs = world.clock.wallMs();
+  await world.settle(queue.add("slow", { id: "a" }));
+  queue.work(() => new Promise(() => undefined));
+  await world.advance(200);
+  expect(await queue.get("a")).toMatchObject({ state: "active", startedAtMs });
+});

@@ -93,14 +93,14 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
     const { core, rests } = this.#host;
     const { claimed, data, logTimeMsMax } = this.#attempt;
     const byteLength = claimed.job.payload.byteLength + data.byteLength;
-    const leftMs = suspension.dueMs - logTimeMsMax;
-    const isWanted = leftMs <= REST_MS_MAX || suspension.kind === "doubtful";
+    const isShort = suspension.keepsSlot || suspension.dueMs - logTimeMsMax <= REST_MS_MAX;
+    const hasRoom = suspension.keepsSlot || (core.hasRoomToRest && rests.hasRoomFor(byteLength));
     if (suspension.kind === "pinned" || data.unstored.length > 0) this.#restToTheEnd({ ...suspension, kind: "pinned" });
-    else if (suspension.keepsSlot || (isWanted && core.hasRoomToRest && rests.hasRoomFor(byteLength))) {
+    else if (hasRoom && (isShort || suspension.kind === "doubtful")) {
       const state: State = (this.#state = { kind: "resting", suspension });
       this.#attempt.continueAfter(this.#storeRecord(suspension, byteLength), () => {
         if (this.#state !== state) return;
-        if (leftMs <= 2 * REST_MS_MAX) this.#restToTheEnd(suspension);
+        if (isShort) this.#restToTheEnd(suspension);
         else state.cancelTimer = this.#setTimer(REST_MS_MAX, () => this.#leave(suspension));
       });
     } else this.#leave(suspension);
