@@ -47,7 +47,7 @@ test("QW14: a caught misuse is reported before a long sleep, and also after fail
   await world.advance(1_000);
   expect(errors).toEqual([expect.stringContaining("has run already")]);
   await world.advance(LONG_MS);
-  expect(errors.slice(2).toSorted()).toEqual(["no address", expect.stringContaining("cannot be stored")]);
+  expect(errors.slice(2)).toEqual([expect.stringContaining("cannot be stored"), "no address"]);
 });
 
 test("QW14: a step beyond the limit is reported although it is caught", async () => {

@@ -56,7 +56,7 @@ export async function recordSagas(programs, random, { concurrency = 2, cancelTim
   };
   const owner = world.client();
   const queue = owner.co.queue("q", OPTIONS);
-  const added = await world.settle(queue.addMany([...programs.keys()], (number) => ({ id: `job ${number}` })));
+  const added = await world.settle(queue.addMany([...programs.keys()], (number) => ({ id: `job ${String(number)}` })));
   const stopTimes = Array.from({ length: random.below(5) }, (_, position) =>
     random.below(position % 2 === 0 ? 5 * DURATION_MS_MAX : LONG_WAIT_MS_MAX),
   );
@@ -121,8 +121,9 @@ export function faultsOf(events, mayDiverge) {
     const isReported = [yes, no].some((name) => reports.includes(JSON.stringify(name)));
     // The report may be left to the job's next run, which a cancelled job does not get.
     const isCancelled = namesOf("cancel").some((id) => yes.startsWith(id));
-    if (effects.has(no) && !isReported && !isCancelled)
+    if (effects.has(no) && !isReported && !isCancelled) {
       faults.push(`both "${yes}" and "${no}" took effect without a report`);
+    }
   }
   if (!mayDiverge && reports !== "") faults.push(`a deterministic handler was reported for ${reports}`);
   for (const ids of namesOf("overdrawn")) faults.push(`${ids} were in slots at once, beyond the concurrency`);

@@ -186,8 +186,8 @@ export class HandlerRun<Job> implements DurableHost {
 
   sleep(name: string, check: () => number): Promise<unknown> {
     if (this.#state !== "ended") return this.#steps.sleep(name, check);
-    if ((this.#decision ?? this.#thrown) === undefined && !this.isInterrupted)
-      this.report(lateCallError("sleep", name));
+    const hasSucceeded = (this.#decision ?? this.#thrown) === undefined && !this.isInterrupted;
+    if (hasSucceeded) this.report(lateCallError("sleep", name));
     return this.#steps.stopBranch();
   }
 
