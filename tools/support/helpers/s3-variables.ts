@@ -7,7 +7,7 @@ export const S3_CREDENTIALS = { accessKey: "test-access-key", secretKey: "test-s
  * the SDK finds neither a real account nor a metadata service. Spread them over `process.env` for a child process.
  */
 export function s3Variables(endpoint: string): Record<string, string | undefined> {
-  const inherited = Object.keys(process.env).filter((name) => name.startsWith("AWS_"));
+  const inherited = Object.keys(process.env).filter((name) => /^(AWS|ASPEN_S3)_/.test(name));
   return {
     ...Object.fromEntries(inherited.map((name) => [name, undefined])),
     AWS_ENDPOINT_URL: endpoint,

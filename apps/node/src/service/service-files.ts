@@ -116,7 +116,9 @@ function backupFlags(backups: BackupOptions | undefined): string {
 function backupAccess(backups: BackupOptions | undefined): string {
   if (backups === undefined) return "# A directory in backups-to needs the line ReadWritePaths=-DIRECTORY here.";
   const { to } = backups;
-  if (to.startsWith("s3://")) return "# Put the AWS_* variables into this file.\nEnvironmentFile=-/etc/aspen/s3.env";
+  if (to.startsWith("s3://")) {
+    return "# Put the AWS_* and ASPEN_S3_* variables into this file.\nEnvironmentFile=-/etc/aspen/s3.env";
+  }
   if (TEMPORARY.test(to)) {
     const problem = `systemd gives the service its own ${to}, and deletes that at each stop`;
     throw new AspenError("invalid_request", `${problem}; choose another directory for backups-to`);

@@ -54,7 +54,7 @@ export class Bucket {
       return await raceSignal(request(this.#client.s3, { abortSignal: ending.signal }), ending.signal);
     } catch (error) {
       signal.throwIfAborted();
-      throw failureOf(error, action, place);
+      throw failureOf(error, action, place, this.#client);
     } finally {
       clearTimeout(timer);
       forget();
@@ -64,7 +64,8 @@ export class Bucket {
   /** Refuses an answer that lacks a field. The SDK takes any page with the status 200 for an empty success. */
   required<Value>(value: Value | undefined, field: string): Value {
     if (value !== undefined) return value;
-    throw this.unavailable(`answered without ${field}; check that AWS_ENDPOINT_URL leads to an S3 service`);
+    const remedy = `check that ${this.#client.prefix}ENDPOINT_URL leads to an S3 service`;
+    throw this.unavailable(`answered without ${field}; ${remedy}`);
   }
 
   unavailable(problem: string): AspenError {

@@ -1,10 +1,14 @@
 import { AspenError, type BackupDestination } from "@aspenjs/api";
 import { SILENCE_MS_MAX } from "../limits.ts";
+import { encryptionOf } from "../variables.ts";
 import { Bucket } from "./bucket.ts";
 import { createClient, type Sdk } from "./client.ts";
 import { S3Destination } from "./s3-destination.ts";
 
-/** Says where in S3 the backups are. The service and the credentials come from the `AWS_*` variables. */
+/**
+ * Says where in S3 the backups are. The service, the credentials and the encryption come from the `ASPEN_S3_*` or
+ * `AWS_*` variables.
+ */
 export interface S3DestinationOptions {
   /** The name of a bucket that exists. */
   readonly bucket: string;
@@ -19,12 +23,14 @@ export interface S3DestinationOptions {
 
 /**
  * Opens a folder of a bucket as a destination of backups, without contacting the service.
- * @throws AspenError `unsupported` if `@aws-sdk/client-s3` is not installed
+ * @throws AspenError `unsupported` if `@aws-sdk/client-s3` is not installed; `invalid_request` for a wrong
+ * `ASPEN_S3_*` variable
  */
 export async function openS3Destination(options: S3DestinationOptions): Promise<BackupDestination> {
   const { bucket, folder = "", silenceMsMax = SILENCE_MS_MAX } = options;
+  const encryption = encryptionOf(process.env);
   const client = await createClient(await loadSdk(), silenceMsMax);
-  return new S3Destination(new Bucket(client, bucket, folder.replaceAll(/^\/|\/$/g, "")), silenceMsMax);
+  return new S3Destination(new Bucket(client, bucket, folder.replaceAll(/^\/|\/$/g, "")), encryption, silenceMsMax);
 }
 
 async function loadSdk(): Promise<Sdk> {

@@ -3,6 +3,7 @@ import { chunksUntilAborted, raceSignal } from "@aspenjs/api/internal";
 import { unlessCode } from "../failure.ts";
 import { ABORT_MS_MAX, PART_BYTES, PARTS_MAX } from "../limits.ts";
 import { partsOf } from "../parts.ts";
+import type { Encryption } from "../variables.ts";
 import type { Bucket, ObjectAddress, SdkRequest } from "./bucket.ts";
 import { download } from "./download.ts";
 
@@ -13,13 +14,16 @@ interface Upload extends ObjectAddress {
 export class S3Destination implements BackupDestination {
   readonly location: string;
   readonly #bucket: Bucket;
+  /** Only the request that creates an object has these fields. S3 refuses them on parts and downloads. */
+  readonly #encryption: Encryption;
   readonly #silenceMsMax: number;
   /** The requests that abort failed uploads. They outlive a write whose signal has aborted. */
   readonly #aborts = new Set<Promise<unknown>>();
 
-  constructor(bucket: Bucket, silenceMsMax: number) {
+  constructor(bucket: Bucket, encryption: Encryption, silenceMsMax: number) {
     this.location = bucket.location;
     this.#bucket = bucket;
+    this.#encryption = encryption;
     this.#silenceMsMax = silenceMsMax;
   }
 
@@ -50,7 +54,8 @@ export class S3Destination implements BackupDestination {
     try {
       for await (const part of partsOf(chunksUntilAborted(content, signal), PART_BYTES, PARTS_MAX)) {
         if (part.isLast && upload === undefined) {
-          await this.#put(signal, (s3, options) => s3.putObject({ ...object, Body: part.bytes }, options));
+          const request = { ...object, ...this.#encryption, Body: part.bytes };
+          await this.#put(signal, (s3, options) => s3.putObject(request, options));
           return;
         }
         upload ??= await this.#begin(object, signal);
@@ -112,7 +117,7 @@ export class S3Destination implements BackupDestination {
 
   async #begin(object: ObjectAddress, signal: AbortSignal): Promise<Upload> {
     const answer = await this.#bucket.send("PutObject", signal, (s3, options) =>
-      s3.createMultipartUpload(object, options),
+      s3.createMultipartUpload({ ...object, ...this.#encryption }, options),
     );
     return { ...object, UploadId: this.#bucket.required(answer.UploadId, "the id of the upload") };
   }

@@ -11,7 +11,8 @@ interface S3Package {
 /**
  * Opens a directory or `s3://BUCKET/FOLDER` as a destination of backups, without contacting it. The first write creates
  * a missing directory, but not its parent: a missing parent counts as a volume that is not mounted.
- * @throws AspenError `invalid_request` if `to` is malformed; `unsupported` if the package for S3 is not installed
+ * @throws AspenError `invalid_request` if `to` or an `ASPEN_S3_*` variable is malformed; `unsupported` if the package
+ * for S3 is not installed
  */
 export async function openBackupDestination(to: string): Promise<BackupDestination> {
   const address = destinationAddressOf(to);
