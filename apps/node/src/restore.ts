@@ -1,5 +1,11 @@
 import { AspenError, type Logger } from "@aspenjs/api";
-import { findDamage, isDamageError, markersAround, type StoredBackup } from "@aspenjs/data-directory/internal";
+import {
+  findDamage,
+  hasRetired,
+  isDamageError,
+  markersAround,
+  type StoredBackup,
+} from "@aspenjs/data-directory/internal";
 import {
   backupPlaceOf,
   chooseBackups,
@@ -7,6 +13,7 @@ import {
   type BackupCatalog,
 } from "@aspenjs/data-directory/internal/fs";
 import { printable } from "@aspenjs/operator/internal";
+import type { ClusterSecret } from "@aspenjs/protocol";
 import { amendLedger } from "@aspenjs/protocol/internal";
 import { RestoredPauses } from "@aspenjs/queue/internal";
 import { open, systemErrorCode } from "@aspenjs/runtime/internal/fs";
@@ -25,11 +32,14 @@ interface RestoreRequest {
   readonly pausesQueues: boolean;
 }
 
-type Restore = OfflineCommand & RestoreRequest & { readonly signal: AbortSignal };
+type Restore = OfflineCommand &
+  RestoreRequest & { readonly secret: ClusterSecret | undefined; readonly signal: AbortSignal };
 
 /** Restores a backup into the data directory. After Ctrl-C or an error, no files are left behind. @throws AspenError */
 export async function restore(command: OfflineCommand, request: RestoreRequest): Promise<void> {
-  const begin = (): Restore => ({ ...command, ...request, signal: interruptionSignal("nothing was restored") });
+  const { secretFile } = command.options;
+  const secret = command.options.secret ?? (secretFile === undefined ? undefined : await readSecretFile(secretFile));
+  const begin = (): Restore => ({ ...command, ...request, secret, signal: interruptionSignal("nothing was restored") });
   const place = request.source === "-" ? undefined : await backupPlaceOf(request.source);
   if (place === undefined) {
     // Opening a named pipe waits for its writer, and Ctrl-C must still end the process then.
@@ -44,9 +54,15 @@ export async function restore(command: OfflineCommand, request: RestoreRequest):
 async function restoreStored(task: Restore, catalog: BackupCatalog, name: string | undefined): Promise<void> {
   const { logger, write, signal } = task;
   const { destination, all } = catalog;
-  const backups = chooseBackups(catalog, name);
+  const secretName = task.secret?.name();
+  const backups = chooseBackups(catalog, name, secretName);
   const damaged: string[] = [];
   for (const backup of backups) {
+    const series = all.find(({ id }) => id === backup.seriesId);
+    if (series !== undefined && secretName !== undefined && hasRetired(series, secretName)) {
+      const problem = `the cluster that made ${backup.name} has retired this secret`;
+      throw new AspenError("unauthorized", `${problem}; give its current secret, or a new one`);
+    }
     try {
       await restoreOne(task, catalog, backup);
     } catch (error) {
@@ -61,7 +77,7 @@ async function restoreStored(task: Restore, catalog: BackupCatalog, name: string
     if (damaged.length > 0) {
       write(`warning: an older backup was restored, because these are damaged: ${damaged.join(", ")}`);
     }
-    const series = all.find(({ id }) => id === backup.seriesId);
+    for (const { problem } of all.flatMap(({ unreadable }) => unreadable)) write(`warning: ${printable(problem)}`);
     if (markersAround(all, series).length > 0) write(originalWarning(task));
     return;
   }
@@ -91,9 +107,8 @@ function originalWarning({ pausesQueues }: RestoreRequest): string {
 }
 
 async function restoreFrom(task: Restore, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-  const { options, logger, write } = task;
-  const { dataDirectory, secretFile, clusterId, nodeId, logStore } = options;
-  const secret = options.secret ?? (secretFile === undefined ? undefined : await readSecretFile(secretFile));
+  const { options, secret, logger, write } = task;
+  const { dataDirectory, clusterId, nodeId, logStore } = options;
   const pauses = task.pausesQueues ? new RestoredPauses() : undefined;
   const restored = await asOwnerOfDataDirectory(dataDirectory, () =>
     restoreBackup({

@@ -8,20 +8,31 @@ export {
   backupPrefix,
   markerName,
   recordName,
+  secretFileName,
   writeSmallFile,
   type MarkerState,
+  type SecretFile,
 } from "./backups/destination-files.ts";
 export {
   currentSeries,
   historyOf,
   markersAround,
-  mayHaveSecret,
   replacedBy,
+  restorableBackups,
   restorableSeries,
   rivalsOf,
   surplusBackups,
+  unreadableMarkers,
   type Marker,
   type Series,
   type StoredBackup,
 } from "./backups/lineage.ts";
 export { findDamage, isDamageError, listSeries } from "./backups/read-destination.ts";
+export {
+  hasRetired,
+  isForeign,
+  missingSecretFiles,
+  secretNamesOf,
+  sharesSecret,
+  type OwnSecrets,
+} from "./backups/series-secrets.ts";

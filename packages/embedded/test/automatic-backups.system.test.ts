@@ -108,6 +108,18 @@ test.each(["segments", "lmdb"])(
   },
 );
 
+test("instances without a secret restore each other's backups, and one with a secret does not", async () => {
+  const { start, backedUp, expectWait } = await service();
+  for (const life of [0, 1, 2]) {
+    const aspen = await start(`life-${life}`, { everyMs: 1_000, restore: "latest" }, { secret: undefined });
+    expect(await aspen.get("life")).toBe(life === 0 ? undefined : `${life - 1}`);
+    await aspen.put("life", `${life}`);
+    await backedUp();
+    await aspen.close();
+  }
+  await expectWait(/belong to another secret/, { restore: "latest" });
+});
+
 test("a store above its quota is backed up, and restored with the same quota", async () => {
   const { start, backedUp } = await service();
   const options = { config: { quotaBytes: 2 ** 20 } };

@@ -1,7 +1,7 @@
 /**
  * The names and contents of the files at a destination of backups. The backups of one cluster are a series. A series
- * also has one record, which says where it comes from, and one marker for each running node. BACKUPS.md of
- * `@aspenjs/cluster` describes the format.
+ * also has one record, which says where it comes from, files that name its secrets, and one marker for each running
+ * node. BACKUPS.md of `@aspenjs/cluster` describes the format.
  */
 import type { BackupDestination } from "@aspenjs/api";
 import { isErrorOf } from "@aspenjs/runtime/internal";
@@ -21,12 +21,20 @@ export interface BackupName {
 }
 
 export interface SeriesRecord {
-  /** The public name of the cluster's secret, which tells services apart that share a destination by mistake. */
+  /** The public name of the cluster's secret when the record was written. */
   readonly secretName: string;
   /** The backup of another series that the cluster continues. */
   readonly origin: string | undefined;
   /** The newest backup of each series whose place the cluster has taken. */
   readonly replaces: readonly string[];
+}
+
+/** What the name of a secret file says. Its content is never read. */
+export interface SecretFile {
+  readonly seriesId: string;
+  /** The public name of the secret. */
+  readonly secretName: string;
+  readonly status: "configured" | "generated" | "retired";
 }
 
 /** What the node that writes a marker is doing. */
@@ -56,6 +64,17 @@ export function markerName(seriesId: string, nodeId: number): string {
   return `${FILE_PREFIX}${seriesId}.${nodeId}.marker`;
 }
 
+export function secretFileName({ seriesId, secretName, status }: SecretFile): string {
+  return `${FILE_PREFIX}${seriesId}.${secretName}.${status}`;
+}
+
+/** Returns `undefined` for a name that `secretFileName` does not make. */
+export function secretFileOfName(name: string): SecretFile | undefined {
+  const [, seriesId, secretName, status] = /^aspen-([\da-f]{16})\.([\da-f]{32})\.([a-z]+)$/.exec(name) ?? [];
+  const isStatus = status === "configured" || status === "generated" || status === "retired";
+  return isStatus && seriesId !== undefined && secretName !== undefined ? { seriesId, secretName, status } : undefined;
+}
+
 /** Returns `undefined` for a name that `backupName` does not make. */
 export function backupOfName(name = ""): BackupName | undefined {
   const [, seriesId, number] = BACKUP_NAME.exec(name) ?? [];
@@ -70,11 +89,11 @@ export function seriesOfSmallFile(name: string): string | undefined {
   return /^aspen-([\da-f]{16})\.(?:json|\d+\.marker)$/.exec(name)?.[1];
 }
 
-/** Writes a record or a marker. @throws AspenError as the destination */
+/** Writes a record, a marker, or a secret file, which has no fields. @throws AspenError as the destination */
 export function writeSmallFile(
   destination: BackupDestination,
   name: string,
-  fields: SeriesRecord | { readonly state: MarkerState; readonly renewal: string },
+  fields: SeriesRecord | { readonly state: MarkerState; readonly renewal: string } | undefined,
   signal: AbortSignal,
 ): Promise<void> {
   async function* content(): AsyncGenerator<Uint8Array, void> {

@@ -9,8 +9,17 @@
  * Invariants
  * KBL1  If several current series could be meant, none of their backups is the latest.
  * KBL2  A cluster removes only backups of its own history, and neither its origin nor one in the history of a rival.
+ *       It removes none of a series that belongs to another secret.
  */
-import { backupOfName, type BackupName, type MarkerState, type SeriesRecord } from "./destination-files.ts";
+import { backupOfName, recordName, type BackupName, type MarkerState } from "./destination-files.ts";
+import {
+  belongsTo,
+  isForeign,
+  secretNamesOf,
+  sharesSecret,
+  type OwnSecrets,
+  type SeriesSecrets,
+} from "./series-secrets.ts";
 
 export interface StoredBackup extends BackupName {
   readonly byteLength: number;
@@ -23,12 +32,18 @@ export interface Marker {
   readonly state: MarkerState;
 }
 
-export interface Series {
-  readonly id: string;
-  readonly record: SeriesRecord | undefined;
+/** A record or marker that is listed, but cannot be read. */
+export interface UnreadableFile {
+  readonly name: string;
+  /** A sentence that names the file and the reason. */
+  readonly problem: string;
+}
+
+export interface Series extends SeriesSecrets {
   /** The newest comes first. */
   readonly backups: readonly StoredBackup[];
   readonly markers: readonly Marker[];
+  readonly unreadable: readonly UnreadableFile[];
 }
 
 /** Returns the backups of a series, and those of its ancestors up to each restore, with the newest first. */
@@ -63,44 +78,69 @@ export function currentSeries(all: readonly Series[], own?: Series): readonly Se
 }
 
 /**
- * Returns the series from which a service with this secret could be restored: the current ones with its secret, or all
- * current ones if none has it. Only a single one has a latest backup (KBL1).
+ * Returns the current series that may belong to an instance. If one has the instance's own secret, those that belong to
+ * every generated secret are left out. Only a single series has a latest backup (KBL1).
  */
-export function restorableSeries(all: readonly Series[], secretName: string | undefined): readonly Series[] {
-  const current = currentSeries(all);
-  if (!current.some(({ record }) => record !== undefined && record.secretName === secretName)) return current;
-  return current.filter((series) => mayHaveSecret(series, secretName));
+export function restorableSeries(all: readonly Series[], secrets: OwnSecrets): readonly Series[] {
+  const current = currentSeries(all).filter((series) => !isForeign(series, secrets));
+  if (!current.some((series) => sharesSecret(series, secrets))) return current;
+  return current.filter((series) => sharesSecret(series, secrets) || secretNamesOf(series).length === 0);
 }
 
-export function mayHaveSecret({ record }: Series, secretName: string | undefined): boolean {
-  return record === undefined || record.secretName === secretName;
+/** Returns the history of a series up to the first backup that belongs to another secret. */
+export function restorableBackups(
+  all: readonly Series[],
+  series: Series,
+  secrets: OwnSecrets,
+): readonly StoredBackup[] {
+  const ownIds = new Set(all.flatMap((each) => (belongsTo(each, secrets) ? each.id : [])));
+  const history = historyOf(all, series);
+  const end = history.findIndex(({ seriesId }) => !ownIds.has(seriesId));
+  return end === -1 ? history : history.slice(0, end);
 }
 
 /** Returns the markers of all nodes that may run the data of this series. The others belong to another service. */
 export function markersAround(all: readonly Series[], series: Series | undefined): readonly Marker[] {
+  const names = series === undefined ? [] : secretNamesOf(series);
   const isRelated = (other: Series): boolean =>
-    series?.record === undefined ||
-    mayHaveSecret(other, series.record.secretName) ||
-    historyOf(all, other).some(({ seriesId }) => seriesId === series.id);
+    names.length === 0 ||
+    other.record === undefined ||
+    secretNamesOf(other).some((name) => names.includes(name)) ||
+    historyOf(all, other).some(({ seriesId }) => seriesId === series?.id);
   return all.flatMap((other) => (other.markers.length > 0 && isRelated(other) ? other.markers : []));
 }
 
+/** Returns the markers that cannot be read. Their nodes may still run. */
+export function unreadableMarkers(all: readonly Series[]): readonly UnreadableFile[] {
+  return all.flatMap(({ id, unreadable }) => unreadable.filter(({ name }) => name !== recordName(id)));
+}
+
 /** Returns the field `replaces` for a cluster that takes the place of all series except those of other services. */
-export function replacedBy(all: readonly Series[], secretName: string, origin: string | undefined): readonly string[] {
+export function replacedBy(all: readonly Series[], secrets: OwnSecrets, origin: string | undefined): readonly string[] {
   const parentId = backupOfName(origin)?.seriesId;
-  const foreign = currentSeries(all).filter((series) => series.id !== parentId && !mayHaveSecret(series, secretName));
-  return all.flatMap((series) => (foreign.includes(series) ? [] : (series.backups[0]?.name ?? [])));
+  const isOfService = (series: Series): boolean => {
+    if (series.id === parentId) return !isForeign(series, secrets);
+    return sharesSecret(series, secrets) || (secretNamesOf(series).length === 0 && series.unreadable.length === 0);
+  };
+  const others = currentSeries(all).filter((series) => !isOfService(series));
+  return all.flatMap((series) => (others.includes(series) ? [] : (series.backups[0]?.name ?? [])));
 }
 
 /** Returns the rivals of a series: the other ones that are current, or whose nodes may still run. */
 export function rivalsOf(all: readonly Series[], own: Series): readonly Series[] {
   const current = currentSeries(all, own);
-  return all.filter((series) => series.id !== own.id && (series.markers.length > 0 || current.includes(series)));
+  const mayRun = (series: Series): boolean => series.markers.length > 0 || unreadableMarkers([series]).length > 0;
+  return all.filter((series) => series.id !== own.id && (mayRun(series) || current.includes(series)));
 }
 
 /** Returns the backups that a cluster removes so that `keep` remain (KBL2), with the oldest first. */
-export function surplusBackups(all: readonly Series[], own: Series, keep: number): readonly StoredBackup[] {
+export function surplusBackups(
+  all: readonly Series[],
+  own: Series,
+  secrets: OwnSecrets,
+  keep: number,
+): readonly StoredBackup[] {
   const needed = new Set(rivalsOf(all, own).flatMap((rival) => historyOf(all, rival).map(({ name }) => name)));
-  const old = historyOf(all, own).slice(keep);
+  const old = restorableBackups(all, own, secrets).slice(keep);
   return old.filter(({ name }) => name !== own.record?.origin && !needed.has(name)).reverse();
 }

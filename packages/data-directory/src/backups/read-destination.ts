@@ -1,21 +1,28 @@
 import { AspenError, type BackupDestination } from "@aspenjs/api";
 import { readBackup, type BackupItem } from "@aspenjs/protocol";
-import { freeBytes } from "@aspenjs/runtime/internal";
+import { freeBytes, isError } from "@aspenjs/runtime/internal";
 import {
   backupOfName,
   FILE_PREFIX,
   markerStateOfText,
   recordName,
   recordOfText,
+  secretFileOfName,
   seriesOfSmallFile,
 } from "./destination-files.ts";
-import type { Series } from "./lineage.ts";
+import type { Series, UnreadableFile } from "./lineage.ts";
 
 const READS_AT_ONCE = 8;
 /** Aspen writes no longer record or marker, so the rest of a longer file is not read. */
 const SMALL_FILE_CHARACTERS_MAX = 2_097_152;
 
-/** Lists the series at a destination, and ignores all other files. @throws AspenError as the destination */
+type SmallFile = { readonly name: string; readonly text: string } | UnreadableFile;
+
+/**
+ * Lists the series at a destination, and ignores all other files. A record or marker that cannot be read does not fail
+ * the call, because one archived file would then stop all backups.
+ * @throws AspenError as the destination
+ */
 export async function listSeries(destination: BackupDestination, signal: AbortSignal): Promise<readonly Series[]> {
   const files = await destination.list(FILE_PREFIX, signal);
   const backups = files.flatMap(({ name, byteLength }) => {
@@ -27,25 +34,41 @@ export async function listSeries(destination: BackupDestination, signal: AbortSi
     .map(({ name }) => name)
     .filter((name) => seriesOfSmallFile(name) !== undefined)
     .sort();
-  const texts: { readonly name: string; readonly text: string }[] = [];
+  const texts: SmallFile[] = [];
   for (let at = 0; at < names.length; at += READS_AT_ONCE) {
     const reads = names.slice(at, at + READS_AT_ONCE).map((name) => readText(destination, name, signal));
     texts.push(...(await Promise.all(reads)).filter((file) => file !== undefined));
   }
   const backupsById = Map.groupBy(backups, ({ seriesId }) => seriesId);
   const textsById = Map.groupBy(texts, ({ name }) => seriesOfSmallFile(name) ?? "");
-  return [...new Set([...backupsById.keys(), ...textsById.keys()])].map((id) => {
-    const own = textsById.get(id) ?? [];
-    const record = own.find(({ name }) => name === recordName(id));
-    const markers = own
-      .filter((file) => file !== record)
-      .map((file) => ({ ...file, state: markerStateOfText(file.text) }));
-    return { id, record: record && recordOfText(record.text), backups: backupsById.get(id) ?? [], markers };
-  });
+  const secretFiles = files.flatMap(({ name }) => secretFileOfName(name) ?? []);
+  const secretsById = Map.groupBy(secretFiles, ({ seriesId }) => seriesId);
+  return [...new Set([...backupsById.keys(), ...textsById.keys(), ...secretsById.keys()])].map((id) => ({
+    id,
+    backups: backupsById.get(id) ?? [],
+    secrets: secretsById.get(id) ?? [],
+    ...parseSmallFiles(id, textsById.get(id) ?? []),
+  }));
+}
+
+function parseSmallFiles(id: string, files: readonly SmallFile[]): Pick<Series, "record" | "markers" | "unreadable"> {
+  const read = files.filter((file) => "text" in file);
+  const unreadable = files.filter((file) => "problem" in file);
+  const recordFile = read.find(({ name }) => name === recordName(id));
+  const record = recordFile && recordOfText(recordFile.text);
+  if (recordFile !== undefined && record === undefined) {
+    unreadable.push({ name: recordFile.name, problem: `${recordFile.name} is damaged` });
+  }
+  const markers = read.filter((file) => file !== recordFile);
+  return { record, markers: markers.map((file) => ({ ...file, state: markerStateOfText(file.text) })), unreadable };
 }
 
 /** Returns `undefined` if the file was removed after it was listed. */
-async function readText(destination: BackupDestination, name: string, signal: AbortSignal) {
+async function readText(
+  destination: BackupDestination,
+  name: string,
+  signal: AbortSignal,
+): Promise<SmallFile | undefined> {
   const decoder = new TextDecoder();
   let text = "";
   try {
@@ -55,7 +78,8 @@ async function readText(destination: BackupDestination, name: string, signal: Ab
     }
   } catch (error) {
     if (AspenError.isCode(error, "not_found")) return undefined;
-    throw error;
+    if (signal.aborted || !isError(error)) throw error;
+    return { name, problem: `${name} cannot be read: ${error.message}` };
   }
   return { name, text };
 }

@@ -2,14 +2,17 @@
 import { existsSync } from "node:fs";
 import { readdir, readFile, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { coordinate, open } from "@aspenjs/embedded";
 import { freePorts } from "@aspenjs/helpers/free-ports";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { createProgramFolder, expectSuccess } from "../../../../apps/node/test/node-program.ts";
+import { requireCommand } from "../../../support/helpers/run-command.ts";
 
 vi.setConfig({ testTimeout: 180_000 });
 const PATIENT = { timeout: 60_000 };
 const SECRET = "5e".repeat(32);
+const ASPEN = fileURLToPath(new URL("../../../../apps/cli/src/main.ts", import.meta.url));
 
 async function service() {
   const { root, start } = await createProgramFolder();
@@ -29,7 +32,7 @@ async function service() {
     await expect.poll(async () => (await names()).length, PATIENT).toBeGreaterThan(count + 1);
   };
   const node = (...words: string[]) => start(...words, "--secret-file", "secret");
-  return { root, to, node, openIn, production, names, backedUp };
+  return { root, to, start, node, openIn, production, names, backedUp };
 }
 
 type Opened = Awaited<ReturnType<typeof open>>;
@@ -114,6 +117,65 @@ test("a drill runs no job until its queues are resumed, and leaves no file at pr
     .poll(() => [...ran], PATIENT)
     .toEqual(expect.arrayContaining(["waiting", "scheduled", "active", "paused", "nested"]));
   expect(new Set((await readdir(to)).map((name) => name.split(/[-.]/)[1])).size).toBe(1);
+});
+
+/** Returns why an empty instance with this secret waits, once it names a command. */
+async function reasonToWait(directory: string, to: string, secret: string | undefined): Promise<string> {
+  const ending = new AbortController();
+  const onWaiting = (reason: string) => void (reason.includes("aspen-node restore") && ending.abort(reason));
+  const opening = open({ directory, secret, backups: { to, restore: "latest" }, onWaiting, signal: ending.signal });
+  await expect(opening.then((aspen) => aspen.close())).rejects.toThrow();
+  return ending.signal.reason;
+}
+
+test.each([
+  ["another secret", "s".repeat(40)],
+  ["no secret", undefined],
+])("an instance with %s waits, and the command that it names restores the backup", async (_name, secret) => {
+  const { root, to, start, openIn, production, names, backedUp } = await service();
+  await backedUp();
+  await production.close();
+  // A start without the option does not open the series to other instances without one.
+  await (await openIn("production", { secret: undefined, backups: { to, keep: 1_000 } })).close();
+  const before = await names();
+  const reason = await reasonToWait(join(root, "staging"), to, secret);
+  const [, source = "", flag = ""] = /"aspen-node restore (.+) (--data-dir) DIR"/.exec(reason) ?? [];
+  await rename(join(root, "staging"), join(root, "aside"));
+  await expectSuccess(start("restore", source, flag, "staging"));
+  const staging = await openIn("staging", { secret, backups: { to, everyMs: 1_000, keep: 1 } });
+  expect(await staging.get("a")).toBe("1");
+  await staging.put("a", "staged");
+  for (const _ of [1, 2]) {
+    const known = await names();
+    await expect.poll(async () => (await names()).some((name) => !known.includes(name)), PATIENT).toBe(true);
+  }
+  await staging.close();
+  expect(await names()).toEqual(expect.arrayContaining(before));
+
+  await expectSuccess(start("restore", to, "--data-dir", "by-command", "--secret-file", "secret"));
+  expect(await (await openIn("by-command")).get("a")).toBe("1");
+  const backups = { to, restore: "latest" };
+  expect(await (await openIn("new-production", { backups })).get("a")).toBe("1");
+  expect(await (await openIn("new-staging", { secret, backups })).get("a")).toBe("staged");
+});
+
+test("the new secret of a rotation restores an earlier backup, and the retired one does not", async () => {
+  const { root, to, node, openIn, production, backedUp } = await service();
+  await backedUp();
+  await production.close();
+  const [port] = await freePorts(1);
+  const listen = `127.0.0.1:${port}`;
+  const rotating = await openIn("production", { listen, peers: [listen], backups: { to } });
+  const words = ["--data-dir", join(root, "production"), "cluster", "rotate-secret", "--finish-after", "1s"];
+  await requireCommand(process.execPath, ["--conditions=@aspenjs/source", ASPEN, ...words]);
+  await rotating.close();
+  const { secrets } = JSON.parse(await readFile(join(root, "production", "secrets.json"), "utf8"));
+
+  expect(await reasonToWait(join(root, "outdated"), to, SECRET)).toContain("has retired the secret");
+  const refused = await node("restore", to, "--data-dir", "refused").ended;
+  expect(refused).toMatchObject({ exitCode: 1, errors: expect.stringContaining("has retired this secret") });
+  const secret = secrets.find((each: string) => each !== SECRET);
+  expect(await (await openIn("new", { secret, backups: { to, restore: "latest" } })).get("a")).toBe("1");
 });
 
 test("a failing destination is no fault of the node, and a restore passes over damage", async () => {

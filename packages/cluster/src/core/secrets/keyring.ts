@@ -10,6 +10,7 @@
 import type { KeyObject } from "node:crypto";
 import { AspenError } from "@aspenjs/api";
 import type { HeldSecrets, SecretStore } from "@aspenjs/data-directory";
+import type { OwnSecrets } from "@aspenjs/data-directory/internal";
 import type { ClusterSecret, SecretRotation } from "@aspenjs/protocol";
 import { decodeSecretRotation, encodeSecretRotation, SECRET_ROTATION_KEY } from "@aspenjs/protocol/internal";
 import { SerialQueue } from "@aspenjs/runtime/internal";
@@ -25,19 +26,20 @@ export interface KeyringSecret {
 }
 
 export interface KeyringDeps {
-  readonly store: SecretStore;
+  /** Only `SecretStoreFile` has `isGenerated`. The secret of any other store counts as configured. */
+  readonly store: SecretStore & { readonly isGenerated?: boolean };
   readonly state: ConsensusGateway;
 }
 
 export class Keyring {
-  readonly #store: SecretStore;
+  readonly #store: KeyringDeps["store"];
   /** The replicated state of replacing the secret. It has no value in a cluster that still has its first secret. */
   readonly #rotation: SystemValue<SecretRotation>;
   #held: readonly KeyringSecret[];
   #accepted: readonly KeyringSecret[];
   /** Runs the writes of secrets to the disk one at a time. */
   readonly #writes = new SerialQueue();
-  #onRotationChanged: () => void = () => {};
+  readonly #listeners: (() => void)[] = [];
 
   constructor({ store, state }: KeyringDeps) {
     this.#store = store;
@@ -47,7 +49,7 @@ export class Keyring {
       encode: encodeSecretRotation,
       onChange: () => {
         this.#accepted = this.#validSecrets();
-        this.#onRotationChanged();
+        for (const listener of this.#listeners) listener();
       },
     });
     this.#held = store.held.secrets.map(keyringSecret);
@@ -81,6 +83,20 @@ export class Keyring {
     return { phase: "settled", current: this.preferred.name, retired };
   }
 
+  /**
+   * The names by which the node recognizes its backups. A secret that operators have replaced while all nodes were
+   * stopped does not count as retired here: the disks may be copies, and the original may still use that secret.
+   * @throws AspenError `unauthorized`
+   */
+  get names(): OwnSecrets {
+    const { rotation } = this;
+    return {
+      accepted: [...new Set([this.preferred, ...this.#accepted].map(({ name }) => name))],
+      retired: rotation === this.#rotation.value ? rotation.retired : [],
+      isConfigured: this.#store.isGenerated !== true,
+    };
+  }
+
   /** Whether a secret is being replaced, or a retired one is still on the disk. */
   get isRotating(): boolean {
     const rotation = this.#rotation.value;
@@ -103,7 +119,7 @@ export class Keyring {
 
   /** Called when `refresh` has found another state of the rotation. */
   onRotationChanged(listener: () => void): void {
-    this.#onRotationChanged = listener;
+    this.#listeners.push(listener);
   }
 
   /**

@@ -4,8 +4,9 @@ import { basename, dirname, resolve } from "node:path";
 import { AspenError, type BackupDestination } from "@aspenjs/api";
 import { ifPresent } from "@aspenjs/runtime/internal/fs";
 import { backupOfName } from "../../backups/destination-files.ts";
-import { currentSeries, historyOf, type Series, type StoredBackup } from "../../backups/lineage.ts";
+import { currentSeries, historyOf, restorableSeries, type Series, type StoredBackup } from "../../backups/lineage.ts";
 import { listSeries } from "../../backups/read-destination.ts";
+import { sharesSecret } from "../../backups/series-secrets.ts";
 import { destinationAddressOf } from "../destinations/destination-address.ts";
 import { openBackupDestination } from "../destinations/open-destination.ts";
 
@@ -58,21 +59,27 @@ export async function withBackupCatalog<Result>(
 
 /**
  * Returns the backup of this name. Without a name, it returns the latest one, followed by those before it.
+ * @param secretName chooses among several clusters, if one of them has this secret
  * @throws AspenError `not_found`; `conflict` if the backups of several clusters could be the latest (KBL1)
  */
 export function chooseBackups(
   { destination: { location }, all }: BackupCatalog,
   name: string | undefined,
+  secretName?: string,
 ): readonly [StoredBackup, ...StoredBackup[]] {
   if (name !== undefined) {
     const named = all.flatMap(({ backups }) => backups).find((backup) => backup.name === name);
     if (named !== undefined) return [named];
     throw new AspenError("not_found", `${location} has no backup ${name}; "aspen backup ls" lists its backups`);
   }
-  const current = currentSeries(all);
+  const secrets = { accepted: secretName === undefined ? [] : [secretName], retired: [], isConfigured: true };
+  const restorable = restorableSeries(all, secrets);
+  const current = restorable.some((series) => sharesSecret(series, secrets)) ? restorable : currentSeries(all);
   if (current.length > 1) {
     const problem = `${location} has backups of ${current.length} clusters, and any of them could be the latest`;
-    throw new AspenError("conflict", `${problem}; choose one with "aspen backup ls", and give ${location}/NAME`);
+    const advice = `choose one with "aspen backup ls", and give ${location}/NAME`;
+    const unreadable = current.flatMap((series) => series.unreadable.map((file) => file.problem));
+    throw new AspenError("conflict", [problem, ...unreadable.slice(0, 1), advice].join("; "));
   }
   const [latest, ...earlier] = current.flatMap((series) => historyOf(all, series));
   if (latest !== undefined) return [latest, ...earlier];

@@ -30,14 +30,23 @@ const GIVEN_RETIRED =
   "replace the file or setting that holds the retired one";
 
 /**
+ * The results of `readOrCreateOwnSecret`. The files cannot tell whether a secret was configured, because `open` also
+ * writes a configured one to `cluster.secret`.
+ */
+const generatedSecrets = new WeakSet<ClusterSecret>();
+
+/**
  * Keeps a node's secrets in `secrets.json` of its data directory. The file does not exist before the cluster replaces
  * its secret: until then the node uses the secret that it is given.
  */
 export class SecretStoreFile implements SecretStore {
+  /** Whether the node was given no secret, and so uses that of its data directory. */
+  readonly isGenerated: boolean;
   readonly #paths: DataPaths;
   #held: HeldSecrets;
 
-  private constructor(paths: DataPaths, held: HeldSecrets) {
+  private constructor(paths: DataPaths, given: ClusterSecret, held: HeldSecrets) {
+    this.isGenerated = generatedSecrets.has(given);
     this.#paths = paths;
     this.#held = held;
   }
@@ -50,8 +59,8 @@ export class SecretStoreFile implements SecretStore {
   static async open({ directory, secret, logger }: SecretStoreFileOptions): Promise<SecretStoreFile> {
     const paths = dataPaths(directory);
     const text = await readPrivateFile(paths.secrets).catch((error: unknown) => throwAsDamage(paths.secrets, error));
-    if (text === undefined) return new SecretStoreFile(paths, { secrets: [secret], retired: [] });
-    const file = new SecretStoreFile(paths, parseSecretRecord(paths.secrets, text));
+    if (text === undefined) return new SecretStoreFile(paths, secret, { secrets: [secret], retired: [] });
+    const file = new SecretStoreFile(paths, secret, parseSecretRecord(paths.secrets, text));
     const { secrets, retired } = file.held;
     const name = secret.name();
     if (retired.includes(name)) {
@@ -99,11 +108,17 @@ export class SecretStoreFile implements SecretStore {
 
 /**
  * Returns the secret for a node that was given none. It is the one in `cluster.secret`, or else the current one in
- * `secrets.json`, or else a new one, which is stored in `cluster.secret`.
+ * `secrets.json`, or else a new one, which is stored in `cluster.secret`. For automatic backups, a node with
+ * this secret counts as one without a configured secret.
  * @throws AspenError `corrupt`, `forbidden`, `unsupported`; `unauthorized` if the node has no valid secret
  */
 export async function readOrCreateOwnSecret(directory: string, random: Random): Promise<ClusterSecret> {
-  const paths = dataPaths(directory);
+  const secret = await findOwnSecret(dataPaths(directory), random);
+  generatedSecrets.add(secret);
+  return secret;
+}
+
+async function findOwnSecret(paths: DataPaths, random: Random): Promise<ClusterSecret> {
   const text = (await isPresent(paths.ownSecret)) ? undefined : await readPrivateFile(paths.secrets);
   if (text === undefined) {
     return readOrCreateSecretFile(paths.ownSecret, random).catch((error: unknown) =>

@@ -3,13 +3,14 @@ import { setImmediate } from "node:timers/promises";
 import { AspenError, SILENT_LOGGER } from "@aspenjs/api";
 import { createMemoryDestination } from "@aspenjs/data-directory";
 import { listSeries, restorableSeries } from "@aspenjs/data-directory/internal";
-import { BackupWriter, encodeBackupHead } from "@aspenjs/protocol/internal";
+import { BackupWriter, decodeBackupLedger, encodeBackupHead, encodeBackupLedger } from "@aspenjs/protocol/internal";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { sleep } from "@aspenjs/runtime/internal";
 import { beforeEach, expect, test } from "vitest";
 import { LeaderTerm } from "../../../core/replication/leader-terms.ts";
 import { BackgroundFaults } from "../../../tasks/background-faults.ts";
 import { AutomaticBackups } from "./automatic-backups.ts";
+import { planRestore } from "./restore-plan.ts";
 
 const MINUTE = 60_000;
 const COUNTS =
@@ -33,8 +34,58 @@ async function pass(delayMs: number) {
 const list = () => listSeries(memory, new AbortController().signal);
 const numbers = async () => (await list()).map(({ backups }) => backups.map(({ number }) => number).join(" ")).sort();
 const failure = (code = "unavailable") => new AspenError(code, "no");
+const [A, B, C] = ["a", "b", "c"].map((digit) => digit.repeat(32));
+const holding = (name: string, isConfigured = true) => ({ accepted: [name], retired: [], isConfigured });
 
-function start({ disk = {}, clusterId = "first", leads = true, wallAheadMs = 0, takeMs = 500, ...settings } = {}) {
+/** Returns the number of the backup that empty instances would restore, or why they wait. */
+async function restoredBy(secrets, damaged = []) {
+  const damage = new Map(damaged.map(({ name }) => [name, "cut"]));
+  const view = { location: "there", all: await list(), livenessOf: () => "ended", secrets, mayRestore: true, damage };
+  const plan = planRestore(view);
+  return plan.kind === "restore" ? plan.backup.number : plan.reason;
+}
+
+/** Makes the destination refuse to overwrite files other than markers. @returns the refused names */
+function lock(destination) {
+  const refused = [];
+  destination.write = async (name, ...rest) => {
+    if (name.endsWith(".marker") || (await memory.list(name, rest[1])).length === 0) return memory.write(name, ...rest);
+    refused.push(name);
+    throw failure("forbidden");
+  };
+  return refused;
+}
+
+const archiving = (isArchived) => (name, signal) =>
+  memory.read(name, isArchived(name) ? AbortSignal.abort(failure("forbidden")) : signal);
+
+async function removeFiles(pattern: RegExp) {
+  const { signal } = new AbortController();
+  for (const { name } of await memory.list("", signal)) if (pattern.test(name)) await memory.remove(name, signal);
+}
+
+function start({
+  disk = {},
+  clusterId = "first",
+  leads = true,
+  wallAheadMs = 0,
+  takeMs = 500,
+  secrets = holding(A),
+  ...settings
+} = {}) {
+  let onRotation;
+  const keyring = {
+    names: secrets,
+    get preferred() {
+      return { name: keyring.names.accepted[0] };
+    },
+    refresh() {},
+    onRotationChanged: (listener) => (onRotation = listener),
+  };
+  const rotate = (accepted, retired = []) => {
+    keyring.names = { ...secrets, accepted, retired };
+    onRotation();
+  };
   const destination = { ...memory };
   const warnings = [];
   const faults = new BackgroundFaults(SILENT_LOGGER);
@@ -48,7 +99,7 @@ function start({ disk = {}, clusterId = "first", leads = true, wallAheadMs = 0, 
     state: { machine: { get: () => disk.entry }, propose },
     raft: { view: { leader: 1, role: leads ? "leader" : "follower" } },
     directory: { membership: { nodes: [{ nodeId: 1 }] } },
-    keyring: { preferred: { name: settings.secretName ?? "secret" } },
+    keyring,
     warnings: { emit: ({ code, message }) => warnings.push(`${code} ${message}`) },
     handOverMsLeft: () => 20_000,
     isForming: () => false,
@@ -63,7 +114,7 @@ function start({ disk = {}, clusterId = "first", leads = true, wallAheadMs = 0, 
   backups.start();
   if (leads) backups.lead(new LeaderTerm(clock));
   const stop = (waitMs = 4_000) => Promise.all([backups.stop("requested"), pass(waitMs)]);
-  return { backups, disk, destination, warnings, faults, stop };
+  return { backups, disk, destination, warnings, faults, stop, rotate };
 }
 
 test("leaders that live for a moment make one backup for each period, whatever their clocks say", async () => {
@@ -143,10 +194,10 @@ test("when the old cluster returns, both warn, and a restore has to ask", async 
   await old.stop();
   const restored = start({ disk: { ...old.disk }, clusterId: "second", keep: 1 });
   await pass(1.5 * MINUTE);
-  expect([restorableSeries(await list(), "secret").length, restored.warnings]).toEqual([1, []]);
+  expect([restorableSeries(await list(), holding(A)).length, restored.warnings]).toEqual([1, []]);
   const returned = start({ disk: old.disk, everyMs: 60 * MINUTE, keep: 1 });
   await pass(MINUTE);
-  expect([restorableSeries(await list(), "secret").length, await numbers()]).toEqual([2, ["2 1", "3"]]);
+  expect([restorableSeries(await list(), holding(A)).length, await numbers()]).toEqual([2, ["2 1", "3"]]);
   expect(returned.warnings).toEqual([expect.stringMatching(/^ASPEN_OTHER_CLUSTER .*from this one/)]);
   expect(restored.warnings).toEqual([expect.stringMatching(/^ASPEN_OTHER_CLUSTER .*has run again/)]);
 });
@@ -215,9 +266,138 @@ test("a node renews its marker without a warning while its state cannot be read"
   expect([warnings, (await list())[0].markers[0].text === before.text]).toEqual([[], false]);
 });
 
-test("a cluster that starts empty beside the backups of another secret warns that a restore may ask", async () => {
+test("a cluster that starts empty beside the backups of another secret warns, and each restores its own", async () => {
   await start().stop();
-  const { warnings } = start({ clusterId: "second", secretName: "other", restore: "none" });
+  const { warnings } = start({ clusterId: "second", secrets: holding(B), restore: "none" });
+  await pass(3.5 * MINUTE);
+  expect(warnings).toEqual([expect.stringMatching(/^ASPEN_OTHER_CLUSTER .*with another secret/)]);
+  expect([await restoredBy(holding(A)), await restoredBy(holding(B))]).toEqual([1, 4]);
+  expect(await restoredBy(holding(C))).toContain('"aspen-node restore there/NAME --data-dir DIR"');
+});
+
+const WAITS = expect.stringContaining('"aspen-node restore there --data-dir DIR"');
+const RETIRED = expect.stringContaining("has retired the secret");
+
+test.each([
+  ["a configured secret", true, /^$/, [1, WAITS, WAITS]],
+  ["a configured secret, whose record is lost", true, /json$/, [1, WAITS, WAITS]],
+  ["a generated secret", false, /^$/, [1, WAITS, 1]],
+  ["release 0.7.0", true, /configured$/, [1, WAITS, 1]],
+  ["release 0.7.0, whose record is lost", true, /(configured|json)$/, [WAITS, WAITS, 1]],
+])(
+  "KAR5: the same, another and a generated secret meet a series of %s",
+  async (_name, isConfigured, lost, expected) => {
+    await start({ secrets: holding(A, isConfigured) }).stop();
+    await removeFiles(lost);
+    const instances = [holding(A), holding(B), holding(C, false)];
+    expect(await Promise.all(instances.map((secrets) => restoredBy(secrets)))).toEqual(expected);
+  },
+);
+
+test.each([true, false])("a series that has once had a configured secret keeps it (first: %s)", async (isFirst) => {
+  const disk = {};
+  for (const isConfigured of [isFirst, !isFirst]) await start({ disk, secrets: holding(A, isConfigured) }).stop();
+  expect([await numbers(), await restoredBy(holding(B, false))]).toEqual([["1"], WAITS]);
+});
+
+test("a rotation counts at once, also during an upload and in a bucket that refuses overwrites", async () => {
+  const { destination, rotate, warnings } = start({ takeMs: 20_000 });
+  const refused = lock(destination);
+  await pass(MINUTE + 1_000);
+  rotate([B, A]);
+  await pass(1);
+  expect([await restoredBy(holding(A)), await restoredBy(holding(B))]).toEqual([1, 1]);
+  rotate([B], [A]);
+  await pass(1);
+  expect([await restoredBy(holding(A)), await restoredBy(holding(B))]).toEqual([RETIRED, 1]);
+  await pass(2.5 * MINUTE);
+  expect([await numbers(), refused, warnings]).toEqual([["4 3"], [], []]);
+});
+
+test.each(["stops", "restarts"])("a rotation during an outage counts when the node %s", async (event) => {
+  const { destination, rotate, stop, disk } = start();
+  await pass(1_000);
+  destination.list = () => Promise.reject(failure());
+  rotate([B], [A]);
+  await pass(1);
+  if (event === "stops") destination.list = memory.list;
+  await stop();
+  if (event === "restarts") await start({ disk, secrets: { ...holding(B), retired: [A] } }).stop();
+  expect([await restoredBy(holding(A)), await restoredBy(holding(B))]).toEqual([RETIRED, 1]);
+});
+
+test("a rotation covers the ancestor, which has the latest backup of a restored cluster", async () => {
+  const old = start();
+  await old.stop();
+  const ledger = decodeBackupLedger(old.disk.entry.value);
+  const origin = ledger.begun.name;
+  const value = encodeBackupLedger({ ...ledger, seriesId: "2".repeat(16), origin, replaces: [origin] });
+  const { rotate } = start({ disk: { entry: { value, modRevision: 1 } } });
+  await pass(1_000);
+  rotate([B], [A]);
+  await pass(1_000);
+  expect([await numbers(), await restoredBy(holding(A)), await restoredBy(holding(B))]).toEqual([
+    ["", "1"],
+    RETIRED,
+    1,
+  ]);
   await pass(MINUTE);
-  expect(warnings).toEqual([expect.stringMatching(/^ASPEN_OTHER_CLUSTER .*a restore may have to ask/)]);
+  const own = (await list()).find(({ id }) => id === "2".repeat(16)).backups;
+  expect([await restoredBy(holding(B)), await restoredBy(holding(B), own)]).toEqual([2, 1]);
+  await removeFiles(/^aspen-2{16}/);
+  expect(await restoredBy(holding(A))).toEqual(RETIRED);
+});
+
+test.each([
+  ["was restored by command", "second", 2],
+  ["runs on a copy of the disk", "first", expect.stringContaining("aspen-node restore")],
+])("a cluster with another secret that %s leaves the series alone", async (_name, clusterId, restoredByOld) => {
+  const original = start();
+  await pass(1.5 * MINUTE);
+  await original.stop();
+  const [before] = await list();
+  const copy = start({ disk: { ...original.disk }, clusterId, secrets: holding(B) });
+  await pass(2 * MINUTE);
+  // The disk remembers the original's secret, and lists it as retired from the next rotation on.
+  copy.rotate([C], [A, B]);
+  await pass(2.5 * MINUTE);
+  await copy.stop();
+  const all = await list();
+  expect(all.find(({ id }) => id === before.id)).toEqual(before);
+  expect([await restoredBy(holding(A)), await restoredBy(holding(C))]).toEqual([restoredByOld, 5]);
+  const own = all.find(({ id }) => id !== before.id).backups;
+  expect(await restoredBy(holding(C), own)).toContain(`aspen-node restore there/${before.backups[0].name}`);
+  await start({ disk: original.disk, everyMs: 60 * MINUTE }).stop();
+  expect(await restoredBy(holding(A))).toEqual(expect.any(Number));
+});
+
+test("a record that can be neither read nor written again is named, and backups and restores go on", async () => {
+  const { destination, warnings } = start();
+  await pass(1_000);
+  lock(destination);
+  destination.read = archiving((name) => name.endsWith(".json"));
+  await pass(3.5 * MINUTE);
+  expect([await numbers(), warnings]).toEqual([["4 3"], [expect.stringMatching(/aspen-\w+\.json is unusable/)]]);
+  const all = await listSeries(destination, new AbortController().signal);
+  expect(restorableSeries(all, holding(A))).toMatchObject([{ record: undefined }]);
+});
+
+test("a damaged record is written again", async () => {
+  start();
+  await pass(1_000);
+  const [{ id, record }] = await list();
+  await memory.write(`aspen-${id}.json`, ReadableStream.from([Uint8Array.of(1)]), new AbortController().signal);
+  await pass(MINUTE / 2);
+  expect(await list()).toMatchObject([{ record }]);
+});
+
+test.each([".json", ".marker"])("a rival's %s that cannot be read is named, and stops only removals", async (end) => {
+  start({ everyMs: 60 * MINUTE });
+  await pass(1_000);
+  const [{ id }] = await list();
+  const { destination, warnings } = start({ clusterId: "second", secrets: holding(B), restore: "none" });
+  destination.read = archiving((name) => name.includes(id) && name.endsWith(end));
+  await pass(3.5 * MINUTE);
+  expect(await numbers()).toEqual(["1", "4 3 2 1"]);
+  expect(warnings).toContainEqual(expect.stringMatching(`${id}.*${end} cannot be read`));
 });

@@ -46,6 +46,8 @@ export class AutomaticBackups {
   readonly #finishing = new AbortController();
   readonly #stopping = new AbortController();
   #leading: Promise<void> | undefined;
+  #storingSecrets: Promise<void> | undefined;
+  #hasUnstoredSecrets = false;
   /** The latest verified backup, and when this node first saw it. */
   #seen: { readonly name: string | undefined; readonly sinceMs: number } | undefined;
 
@@ -75,6 +77,10 @@ export class AutomaticBackups {
   }
 
   start(): void {
+    const { keyring, raft, isForming } = this.#deps;
+    keyring.onRotationChanged(() => {
+      if (raft.view.role === "leader" && !isForming() && !this.#stopping.signal.aborted) this.#storeSecrets();
+    });
     void this.#keepMarker();
   }
 
@@ -93,6 +99,7 @@ export class AutomaticBackups {
     const { clock, logger } = this.#deps;
     const stopped = new AspenError("shutting_down", "the node has stopped");
     this.#finishing.abort();
+    if (reason === "requested" && this.#hasUnstoredSecrets) this.#storeSecrets();
     if (reason === "requested") await this.#finishBackup();
     this.#stopping.abort(stopped);
     // The claim of a restore stays, and the restored node continues it.
@@ -101,7 +108,7 @@ export class AutomaticBackups {
       const fields = { reason: asAspenError(error).message, waitMs: timing.silenceMs };
       logger.log("warn", "the backup marker cannot be removed, so a restore would have to wait", fields);
     });
-    await waitAtMost(clock, timing.cleanUpMs, Promise.all([reported, this.#leading]));
+    await waitAtMost(clock, timing.cleanUpMs, Promise.all([reported, this.#leading, this.#storingSecrets]));
     this.#marker.close(stopped);
     await this.restorer?.ended;
     await this.#deps.backups.destination.close();
@@ -119,13 +126,24 @@ export class AutomaticBackups {
    */
   async #finishBackup(): Promise<void> {
     const { handOverMsLeft, clock } = this.#deps;
-    const ended = Promise.resolve(this.#leading).then(() => true);
+    const ended = Promise.all([this.#leading, this.#storingSecrets]).then(() => true);
     if ((await waitAtMost(clock, timing.finishMs, ended)) === true || !this.#maker.isCatchingUp) return;
     if ((await waitAtMost(clock, handOverMsLeft(), ended)) === true) return;
     this.#reports.show(
       "backup",
       "this instance stops before an overdue backup is complete; let an instance run longer, or raise handOverMs",
     );
+  }
+
+  /** Records a step of a rotation at once, because the disks may be lost before the next round. */
+  #storeSecrets(): void {
+    this.#hasUnstoredSecrets = false;
+    this.#storingSecrets = this.#maker.storeSecrets(this.#stopping.signal).catch((error: unknown) => {
+      const problem =
+        "the backups do not know of the change of the secret yet, so the old secret may still restore them";
+      this.#deps.logger.log("warn", problem, { reason: asAspenError(error).message });
+      this.#hasUnstoredSecrets = true;
+    });
   }
 
   /** The ledger, if this cluster has begun a series of its own. */

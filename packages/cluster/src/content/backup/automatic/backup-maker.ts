@@ -4,20 +4,31 @@ import {
   backupOfName,
   backupPrefix,
   findDamage,
+  isForeign,
   listSeries,
   markerName,
   recordName,
+  rivalsOf,
+  secretFileName,
   surplusBackups,
+  unreadableMarkers,
   writeSmallFile,
-  type Series,
+  type SecretFile,
 } from "@aspenjs/data-directory/internal";
 import { backupLimits, type BackupLedger, type LedgerBackup } from "@aspenjs/protocol/internal";
-import { freeBytes } from "@aspenjs/runtime/internal";
+import { freeBytes, SerialQueue } from "@aspenjs/runtime/internal";
 import type { SystemValue } from "../../../core/replication/system-value.ts";
 import type { BackupParts } from "../../../foundation/backup-parts.ts";
 import type { Needs } from "../../../foundation/feature.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
-import { planBackup, rivalProblem, type BackupView, type Upload } from "./backup-plan.ts";
+import {
+  planBackup,
+  rivalProblem,
+  secretsOfSeries,
+  type BackupView,
+  type OwnSeries,
+  type Upload,
+} from "./backup-plan.ts";
 import type { BackupReports } from "./backup-reports.ts";
 import { MarkerWatch } from "./marker-watch.ts";
 import { timing } from "./timing.ts";
@@ -34,7 +45,7 @@ export interface BackupMakerDeps extends Needs<
 }
 
 /** A round has fewer steps than this, unless the destination forgets what it was given. */
-const STEPS_MAX = 8;
+const STEPS_MAX = 12;
 
 /** Carries out the steps of `planBackup` on the leader. */
 export class BackupMaker {
@@ -42,6 +53,8 @@ export class BackupMaker {
   isCatchingUp = false;
   readonly #deps: BackupMakerDeps;
   readonly #watch = new MarkerWatch();
+  /** Secret files are planned and written by one task at a time, so that each is written once. */
+  readonly #secretWrites = new SerialQueue();
   /** The verified backup after which this node has last cleaned up. */
   #prunedAfter: string | undefined;
 
@@ -58,13 +71,16 @@ export class BackupMaker {
     });
     signal.throwIfAborted();
     this.#watch.note(all, clock.nowMs());
+    if (unreadableMarkers(all).length > 0) this.#watch.noteOutage();
     ledger.refresh();
+    keyring.refresh();
     const view = {
       ledger: ledger.value,
       all,
       livenessOf: this.#watch.livenessOf,
       clusterId: identity.clusterId,
       secretName: keyring.preferred.name,
+      secrets: keyring.names,
       isStartedEmpty: backups.restore === "none",
       logTimeMs: logClock.nowMs(),
       everyMs: backups.everyMs ?? backupLimits.everyMsDefault,
@@ -80,6 +96,16 @@ export class BackupMaker {
    */
   runRound(signal: AbortSignal): Promise<number> {
     return this.#takeSteps(signal).finally(() => (this.isCatchingUp = false));
+  }
+
+  /** Writes the secret files that are missing. It may run during a round, whose upload can take long. @throws AspenError */
+  storeSecrets(signal: AbortSignal): Promise<void> {
+    const { backups, random } = this.#deps;
+    return this.#secretWrites.run(async () => {
+      const plan = planBackup(await this.look(signal), random);
+      const files: readonly SecretFile[] = plan.kind === "storeSecrets" ? plan.files : [];
+      for (const file of files) await writeSmallFile(backups.destination, secretFileName(file), undefined, signal);
+    });
   }
 
   async #takeSteps(signal: AbortSignal): Promise<number> {
@@ -99,11 +125,12 @@ export class BackupMaker {
         throw new AspenError("conflict", `${problem}; give it an empty destination of its own`);
       }
       if (plan.kind === "storeLedger") await this.#store(plan.ledger);
+      else if (plan.kind === "storeSecrets") await this.storeSecrets(signal);
       else if (plan.kind === "storeRecord") {
         await writeSmallFile(destination, recordName(plan.own.id), plan.own.record, signal);
       } else if (plan.kind === "verify") await this.#verify(plan.ledger, plan.backup, signal);
       else {
-        if (plan.kind === "prune") await this.#cleanUp(() => this.#prune(view, plan.own, signal), signal);
+        if (plan.kind === "prune") await this.#cleanUp(() => this.#tidy(view, plan.own, signal), signal);
         if (plan.kind === "prune" && (plan.dueInMs > 0 || hasUploaded)) return plan.dueInMs;
         if (hasUploaded) break;
         await this.#upload(plan.kind === "prune" ? plan.upload : plan, signal);
@@ -156,24 +183,49 @@ export class BackupMaker {
     });
   }
 
-  /** Removes old backups (KAB2), and the files that ended nodes and clusters have left. */
-  async #prune({ all, ledger }: BackupView, own: Series, signal: AbortSignal): Promise<void> {
+  /** Removes old files, and repairs the record. Each is tried even if the other fails. */
+  async #tidy(view: BackupView, own: OwnSeries, signal: AbortSignal): Promise<void> {
+    try {
+      await this.#prune(view, own, signal);
+    } finally {
+      await this.#repairRecord(view, own, signal);
+    }
+  }
+
+  async #repairRecord({ all }: BackupView, own: OwnSeries, signal: AbortSignal): Promise<void> {
+    if (JSON.stringify(all.find(({ id }) => id === own.id)?.record) === JSON.stringify(own.record)) return;
+    const name = recordName(own.id);
+    await writeSmallFile(this.#deps.backups.destination, name, own.record, signal).catch((error: unknown) => {
+      const { code, message } = asAspenError(error);
+      throw new AspenError(code, `${name} is unusable, and cannot be written again: ${message}`, { cause: error });
+    });
+  }
+
+  /** Removes old backups (KAB2), and the files that ended nodes and clusters of this service have left. */
+  async #prune(view: BackupView, own: OwnSeries, signal: AbortSignal): Promise<void> {
     const {
       backups: { destination, keep = backupLimits.keepDefault },
       directory,
     } = this.#deps;
+    const { all, ledger } = view;
+    const secrets = secretsOfSeries(view, own);
+    const ofService = all.filter((series) => !isForeign(series, secrets));
     const ofMembers = directory.membership.nodes.map(({ nodeId }) => markerName(own.id, nodeId));
-    const markers = [...this.#watch.endedAmong(all), ...own.markers.filter(({ name }) => !ofMembers.includes(name))];
-    for (const { name } of markers) await destination.remove(name, signal);
+    const ofOthers = own.markers.filter(({ name }) => !ofMembers.includes(name));
+    for (const { name } of [...this.#watch.endedAmong(ofService), ...ofOthers]) await destination.remove(name, signal);
     if (this.#prunedAfter === ledger?.verified?.name) return;
+    // A rival may need any of the old backups, and only its record says which.
+    const [unreadable] = rivalsOf(all, own).flatMap((rival) => rival.unreadable);
+    if (unreadable !== undefined) throw new AspenError("unavailable", unreadable.problem);
     // A restored cluster removes nothing until it has a backup of its own.
-    const surplus = own.backups.length === 0 ? [] : surplusBackups(all, own, keep);
+    const surplus = own.backups.length === 0 ? [] : surplusBackups(all, own, secrets, keep);
     for (const { name } of surplus) await destination.remove(name, signal);
-    for (const { id, backups, markers } of all) {
+    for (const { id, backups, markers, secrets: secretFiles } of ofService) {
       const isUsedUp = backups.length === 0;
       if (id === own.id || markers.length > 0 || !(isUsedUp || id === backupOfName(ledger?.origin)?.seriesId)) continue;
       await destination.removeUnfinished(backupPrefix(id), signal);
-      if (isUsedUp) await destination.remove(recordName(id), signal);
+      if (!isUsedUp) continue;
+      for (const name of [recordName(id), ...secretFiles.map(secretFileName)]) await destination.remove(name, signal);
     }
     this.#prunedAfter = ledger?.verified?.name;
   }
@@ -185,7 +237,7 @@ export class BackupMaker {
     signal.throwIfAborted();
     reports.show(
       "cleanUp",
-      failure && `old files in ${backups.destination.location} cannot be removed: ${failure.message}`,
+      failure && `old files in ${backups.destination.location} cannot be removed or repaired: ${failure.message}`,
     );
   }
 

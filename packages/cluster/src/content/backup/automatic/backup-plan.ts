@@ -8,16 +8,24 @@
  * KAB3  A drill, or a cluster that was restored while its original served, writes
  *       nothing to the original's destination.
  * KAB4  Two copies of one state, such as snapshots of a volume, do not continue one series.
+ * KAB5  A cluster does not continue a series that belongs to another secret.
  */
-import type { Random } from "@aspenjs/api";
+import { AspenError, type Random } from "@aspenjs/api";
 import {
   backupOfName,
   currentSeries,
+  isForeign,
   markersAround,
-  mayHaveSecret,
+  missingSecretFiles,
+  recordName,
   replacedBy,
   rivalsOf,
+  secretNamesOf,
+  sharesSecret,
+  unreadableMarkers,
   type Marker,
+  type OwnSecrets,
+  type SecretFile,
   type Series,
 } from "@aspenjs/data-directory/internal";
 import type { BackupLedger, LedgerBackup } from "@aspenjs/protocol/internal";
@@ -31,7 +39,9 @@ export interface BackupView {
   readonly all: readonly Series[];
   readonly livenessOf: (marker: Marker) => Liveness;
   readonly clusterId: string;
+  /** The secret that a new record names. */
   readonly secretName: string;
+  readonly secrets: OwnSecrets;
   /** Whether the user has chosen to start without the data of the backups at the destination. */
   readonly isStartedEmpty: boolean;
   readonly logTimeMs: number;
@@ -43,11 +53,12 @@ export type BackupPlan =
   /** The cluster was restored by command, and cannot tell yet whether its original still serves. */
   | { readonly kind: "watch" }
   | { readonly kind: "drill" }
+  | { readonly kind: "storeSecrets"; readonly files: readonly SecretFile[] }
   | { readonly kind: "storeRecord"; readonly own: OwnSeries }
   | Upload
   | { readonly kind: "verify"; readonly ledger: BackupLedger; readonly backup: LedgerBackup }
   /** The newest backup is intact, so the leader removes old ones. It makes the next one after `dueInMs`. */
-  | { readonly kind: "prune"; readonly own: Series; readonly dueInMs: number; readonly upload: Upload };
+  | { readonly kind: "prune"; readonly own: OwnSeries; readonly dueInMs: number; readonly upload: Upload };
 
 export interface Upload {
   readonly kind: "upload";
@@ -55,7 +66,7 @@ export interface Upload {
   readonly number: number;
 }
 
-type OwnSeries = Series & { readonly record: NonNullable<Series["record"]> };
+export type OwnSeries = Series & { readonly record: NonNullable<Series["record"]> };
 
 const SERIES_ID_BYTES = 8;
 
@@ -65,6 +76,7 @@ export function newLedger(clusterId: string, random: Pick<Random, "bytes">): Bac
   return { clusterId, seriesId, role: "writer", watched: undefined, ...empty };
 }
 
+/** @throws AspenError `unavailable` if a marker that decides the plan cannot be read */
 export function planBackup(view: BackupView, random: Pick<Random, "bytes">): BackupPlan {
   const { ledger, all, clusterId, logTimeMs, everyMs } = view;
   if (ledger?.clusterId !== clusterId) return planSeries(view, newLedger(clusterId, random));
@@ -76,26 +88,61 @@ export function planBackup(view: BackupView, random: Pick<Random, "bytes">): Bac
     // Another copy of this state has made a backup that the ledger does not know (KAB4).
     return store({ ...newLedger(clusterId, random), origin: verified?.name });
   }
-  const stored = all.find(({ id }) => id === own.id)?.record;
-  if (JSON.stringify(stored) !== JSON.stringify(own.record)) return { kind: "storeRecord", own };
+  const stored = all.find(({ id }) => id === own.id);
+  if (stored !== undefined && isForeign(stored, view.secrets)) {
+    // The nodes were started with another secret (KAB5). The old secret must not restore the outdated backups. If the
+    // disks are copies, the original becomes current again with its next backup.
+    const replaces = own.backups.slice(0, 1).map(({ name }) => name);
+    return store({ ...newLedger(clusterId, random), origin: verified?.name, replaces });
+  }
+  const files = missingSecrets(view, own);
+  if (files.length > 0) return { kind: "storeSecrets", files };
+  const hasRecord = stored?.record !== undefined || own.unreadable.some(({ name }) => name === recordName(own.id));
+  if (!hasRecord) return { kind: "storeRecord", own };
   const upload = { kind: "upload", ledger, number: lastNumber + 1 } as const;
   if (begun === undefined || !all.some(({ backups }) => backups.some(({ name }) => name === begun.name))) return upload;
   if (begun.name !== verified?.name) return { kind: "verify", ledger, backup: begun };
   // A restore would choose a rival's backup without asking unless this cluster has a current one too.
   const current = currentSeries(all);
+  const isRival = (each: Series): boolean => each.id !== own.id && !isForeign(each, view.secrets);
   const isPassedOver =
-    !current.some(({ id }) => id === own.id) && currentSeries(all, own).some((each) => isOfSameService(each, view));
+    !current.some(({ id }) => id === own.id) && (own.backups.length > 0 || currentSeries(all, own).some(isRival));
   const dueInMs = verified.logTimeMs + everyMs - logTimeMs;
   return { kind: "prune", own, dueInMs: isPassedOver ? 0 : dueInMs, upload };
 }
 
+/**
+ * Returns the secrets with which the cluster claims other series than its own. They include only those retired secrets
+ * that its own series names, because a copied disk also remembers the secrets of its original.
+ */
+export function secretsOfSeries({ secrets }: BackupView, own: Series): OwnSecrets {
+  const named = secretNamesOf(own);
+  return { ...secrets, retired: secrets.retired.filter((name) => named.includes(name)) };
+}
+
+/** Returns the secret files that the cluster's series lacks, and those that the series which it has replaced lack. */
+function missingSecrets(view: BackupView, own: OwnSeries): readonly SecretFile[] {
+  const { all } = view;
+  const secrets = secretsOfSeries(view, own);
+  const current = currentSeries(all, own);
+  const replacedIds = new Set(own.record.replaces.map((name) => backupOfName(name)?.seriesId));
+  const replaced = all.filter(
+    (series) =>
+      replacedIds.has(series.id) &&
+      series.backups.length > 0 &&
+      !current.includes(series) &&
+      sharesSecret(series, secrets),
+  );
+  return [own, ...replaced].flatMap((series) => missingSecretFiles(series, secrets));
+}
+
 /** Begins the series of a cluster that is new, or was restored by command, or was recovered. */
 function planSeries(
-  { ledger: inherited, all, logTimeMs, secretName, isStartedEmpty }: BackupView,
+  { ledger: inherited, all, logTimeMs, secrets, isStartedEmpty }: BackupView,
   ledger: BackupLedger,
 ): BackupPlan {
   if (inherited === undefined) {
-    return store({ ...ledger, replaces: isStartedEmpty ? replacedBy(all, secretName, undefined) : [] });
+    return store({ ...ledger, replaces: isStartedEmpty ? replacedBy(all, secrets, undefined) : [] });
   }
   const origin = inherited.begun?.name ?? inherited.origin;
   const markers = markersAround(
@@ -103,6 +150,8 @@ function planSeries(
     all.find(({ id }) => id === inherited.seriesId),
   );
   const { role, watched } = inherited;
+  const [unreadable] = role === "drill" ? [] : unreadableMarkers(all);
+  if (unreadable !== undefined) throw new AspenError("unavailable", unreadable.problem);
   if (role !== "drill" && watched === undefined && markers.length > 0) {
     // The ledger remembers the markers, because each instance may live shorter than the wait for them.
     return store({ ...inherited, watched: { hashes: markers.map(hashOf), logTimeMs } });
@@ -112,7 +161,7 @@ function planSeries(
   const isServed = markers.some((marker) => marker.state !== "leaderless" && !isUnchanged(marker));
   if (role === "drill" || isServed) return store({ ...ledger, origin, role: "drill" });
   if (markers.some(isUnchanged) && logTimeMs - (watched?.logTimeMs ?? 0) < timing.silenceMs) return { kind: "watch" };
-  return store({ ...ledger, origin, replaces: replacedBy(all, secretName, origin) });
+  return store({ ...ledger, origin, replaces: replacedBy(all, secrets, origin) });
 }
 
 /** Says which other cluster uses the destination, if one runs or has current backups there. */
@@ -126,7 +175,14 @@ export function rivalProblem(view: BackupView, location: string): string | undef
   const isChild = ({ record }: Series): boolean => backupOfName(record?.origin)?.seriesId === own.id;
   const rival = rivalsOf(all, own).find((each) => isRunning(each) || isChild(each) || current.includes(each));
   if (rival === undefined) return undefined;
+  const files = `this cluster has aspen-${own.id}*, and the other aspen-${rival.id}*`;
   const isParent = backupOfName(ledger.origin)?.seriesId === rival.id;
+  if (isForeign(rival, view.secrets) && !isChild(rival) && !(isParent && isRunning(rival))) {
+    return (
+      `${location} also has the backups of a cluster with another secret, which this cluster neither restores nor removes. ` +
+      `Give each cluster a destination of its own. If the other is gone and you can lose its data, move its files away: ${files}`
+    );
+  }
   const other = isParent
     ? "the cluster from which this one was restored or copied has run again, and"
     : isChild(rival)
@@ -134,18 +190,14 @@ export function rivalProblem(view: BackupView, location: string): string | undef
       : "another cluster";
   return (
     `${other} also uses ${location} for backups. Neither removes the other's, but a restore may have to ask which one is meant. ` +
-    `Stop the cluster whose data you can lose, and move its files away: this cluster has aspen-${own.id}*, and the other aspen-${rival.id}*`
+    `Stop the cluster whose data you can lose, and move its files away: ${files}`
   );
 }
 
-/** Whether another series may have this cluster's secret, so that a restore could choose it. */
-function isOfSameService(series: Series, { ledger, secretName }: BackupView): boolean {
-  return series.id !== ledger?.seriesId && mayHaveSecret(series, secretName);
-}
-
 function ownSeriesOf({ all, secretName }: BackupView, { seriesId: id, origin, replaces }: BackupLedger): OwnSeries {
-  const { backups = [], markers = [] } = all.find((series) => series.id === id) ?? {};
-  return { id, backups, markers, record: { secretName, origin, replaces } };
+  const stored = all.find((series) => series.id === id);
+  const record = { secretName: stored?.record?.secretName ?? secretName, origin, replaces };
+  return { id, backups: [], markers: [], secrets: [], unreadable: [], ...stored, record };
 }
 
 function hashOf({ text }: Marker): string {

@@ -26,7 +26,7 @@ async function start(files: string[], { stageMs = 10_000, part = "founder" } = {
     ...{ clock, signal, nodeId: 1, random: new SeededRandom(1), logger: SILENT_LOGGER, transport: { addresses: [] } },
     raft: { view: { last: { index: 0 }, hardState: { term: 3 } }, isReceivingSnapshot: () => false },
     state: { machine: { appliedState: { lastApplied: { index: 0 } } } },
-    keyring: { preferred: { name: "secret" } },
+    keyring: { names: { accepted: ["secret"], retired: [], isConfigured: false } },
     backups: {
       destination,
       restore: "latest",
@@ -70,6 +70,13 @@ test("a claim that cannot be removed does not delay the step back from a damaged
   };
   await pass(11_000);
   expect(calls).toEqual(["damage", "restart"]);
+});
+
+test("a marker that cannot be read holds up a restore, and is named", async () => {
+  const { destination, memory, restorer, calls, pass } = await start([BACKUP, markerName(SERIES, 2)]);
+  destination.read = (name) => memory.read(name, AbortSignal.abort(new AspenError("forbidden", "archived")));
+  await pass(200_000);
+  expect([calls, restorer.obstacle]).toEqual([[], expect.stringContaining(`${markerName(SERIES, 2)} cannot be read`)]);
 });
 
 test("a node writes its new marker although the earlier one cannot be removed", async () => {

@@ -13,8 +13,10 @@ import {
   findDamage,
   FOUNDING_LEARNED,
   isDamageError,
+  isForeign,
   listSeries,
   replacedBy,
+  unreadableMarkers,
   type Marker,
   type Series,
   type StoredBackup,
@@ -144,6 +146,8 @@ export class Restorer implements FoundingGuard {
     const attempt = this.#attempt;
     const askedMs = clock.nowMs();
     const all = (await listSeries(destination, signal)).filter(({ id }) => id !== this.#blankLedger?.seriesId);
+    const [unreadable] = unreadableMarkers(all);
+    if (unreadable !== undefined) throw new AspenError("unavailable", unreadable.problem);
     this.#watch.note(all, clock.nowMs());
     const plan = planRestore({
       location: destination.location,
@@ -152,7 +156,7 @@ export class Restorer implements FoundingGuard {
         attempt?.ended.some(({ name, text }) => name === marker.name && text === marker.text) === true
           ? "ended"
           : this.#watch.livenessOf(marker),
-      secretName: keyring.preferred.name,
+      secrets: keyring.names,
       mayRestore: restore === "latest",
       damage: this.#damage,
     });
@@ -172,7 +176,7 @@ export class Restorer implements FoundingGuard {
       if (part === "founder") return this.#claim(all, plan.backup);
       this.obstacle = `another instance has to restore the backup from ${plan.backup.date}, and reports if it cannot`;
     } else if (attempt.kind === "claimed") {
-      await this.#removeMarkers(this.#watch.endedAmong(all));
+      await this.#removeMarkers(this.#watch.endedAmong(all.filter((series) => !isForeign(series, keyring.names))));
       return this.#stage(attempt, plan.backup, partNow);
     } else if (
       wouldFound &&
@@ -192,7 +196,7 @@ export class Restorer implements FoundingGuard {
       ...this.#blankLedger,
       origin: backup.name,
       damaged: [...this.#damage.keys()],
-      replaces: replacedBy(all, keyring.preferred.name, backup.name),
+      replaces: replacedBy(all, keyring.names, backup.name),
     };
     this.#noteProgress(backup, 0);
     this.#claimedMs = this.#deps.clock.nowMs();
