@@ -169,6 +169,14 @@ export const RESTORE_CANARIES: readonly (Canary & { readonly why: string })[] = 
     replace: "history.findLast(",
   },
   {
+    name: "any-secret-restores",
+    why: "another environment, or a retired secret, restores the service's backups",
+    file: `${BACKUPS}/restorer.ts`,
+    find: "secrets: keyring.names",
+    replace:
+      "secrets: { ...keyring.names, retired: all.flatMap(({ secrets }) => secrets.map((file) => file.secretName)) }",
+  },
+  {
     name: "upload-is-not-verified",
     why: "damaged uploads push the good backups out",
     file: `${BACKUPS}/backup-maker.ts`,

@@ -37,8 +37,11 @@ export class BackupModel {
   rivals: readonly ModelCluster[] = [];
   /** The cluster that was founded or restored last. */
   latest: ModelCluster = { origin: undefined, writes: [], history: [] };
+  /** The clusters of other environments, which have other secrets. */
+  readonly strangers = new Set<ModelCluster>();
   readonly #founded = this.latest;
-  readonly #restored = new Map<string, ModelCluster>();
+  /** The clusters that came after the first one, by their ids. */
+  readonly #later = new Map<string, ModelCluster>();
   readonly #deployment: Deployment;
 
   constructor(deployment: Deployment) {
@@ -48,7 +51,14 @@ export class BackupModel {
   }
 
   clusterOf(clusterId: string): ModelCluster {
-    return this.#restored.get(clusterId) ?? this.#founded;
+    return this.#later.get(clusterId) ?? this.#founded;
+  }
+
+  addStranger(clusterId: string): ModelCluster {
+    const cluster = { origin: undefined, writes: [], history: [] };
+    this.strangers.add(cluster);
+    this.#later.set(clusterId, cluster);
+    return cluster;
   }
 
   noteStored({ history, origin }: ModelCluster, backup: ModelBackup): void {
@@ -62,7 +72,7 @@ export class BackupModel {
   }
 
   noteRemoved(remover: ModelCluster, name: string): void {
-    const all = [this.#founded, ...this.#restored.values()].flatMap(({ history }) => history);
+    const all = [this.#founded, ...this.#later.values()].flatMap(({ history }) => history);
     const backup = all.find((each) => each.name === name);
     if (backup?.state !== "intact") return;
     const isNeeded = [remover, ...this.rivals].some(
@@ -80,6 +90,6 @@ export class BackupModel {
     this.#deployment.expect("restored-data", origin !== undefined, "a damaged backup is restored");
     this.#deployment.count("restores");
     this.latest = { origin, writes: [...(origin?.writes ?? [])], history: history.slice(at) };
-    this.#restored.set(clusterId, this.latest);
+    this.#later.set(clusterId, this.latest);
   }
 }

@@ -1,3 +1,4 @@
+import type { ClusterSecret } from "@aspenjs/protocol";
 import type { CrashKind } from "../../cluster/simulated-node.ts";
 import { VirtualDiscovery } from "../../network/virtual-discovery.ts";
 import { Instance, type InstanceRun } from "./instance.ts";
@@ -12,19 +13,22 @@ type GroupRun = InstanceRun & { readonly peers: Peers };
 const VOTERS = 3;
 const NAME_DELAY_US_MAX = 600_000;
 
-/** Instances that reach each other. Different groups have the same secret, and meet only at the destination. */
+/** Instances that reach each other. Different groups meet only at the destination. */
 export class Group {
   /** The instances whose disks exist, whether they run or not. */
   instances: readonly Instance[];
-  restore: "latest" | undefined = "latest";
+  restore: "latest" | "none" | undefined = "latest";
+  /** The secret that new instances are given. */
+  secret: ClusterSecret;
   /** What is wrong with the way from this group to the destination. */
   fault: DestinationFault | undefined;
   readonly #run: GroupRun;
   readonly #name: string;
   readonly #discovery: VirtualDiscovery;
 
-  constructor(run: GroupRun) {
+  constructor(run: GroupRun, secret = run.secret) {
     const { world, random } = run;
+    this.secret = secret;
     this.#run = run;
     this.#name = `app-${run.instances.length}`;
     this.#discovery = new VirtualDiscovery(world.time, world.network.conditions, random.child(this.#name));

@@ -14,6 +14,7 @@ export type Moment = "agreed" | "uploading" | "unpacking" | "unpacked" | "decide
 
 /** What an instance needs from its run. */
 export interface InstanceRun extends Deployment {
+  /** The secret with which the service's backups may be restored. */
   readonly secret: ClusterSecret;
   readonly destination: VirtualDestination;
   readonly model: BackupModel;
@@ -26,7 +27,8 @@ export interface InstanceRun extends Deployment {
 /** What an instance needs from its group. */
 interface InstanceGroup {
   readonly instances: readonly Instance[];
-  readonly restore: "latest" | undefined;
+  readonly secret: ClusterSecret;
+  readonly restore: "latest" | "none" | undefined;
   readonly fault: DestinationFault | undefined;
   start(instances: readonly Instance[]): void;
 }
@@ -53,7 +55,7 @@ export class Instance extends Copy {
     });
     this.group = group;
     this.#run = run;
-    machine.storage = new RestorableStorage(machine.nodeId, machine.peerId, run.secret);
+    machine.storage = new RestorableStorage(machine.nodeId, machine.peerId, group.secret);
     machine.partsOf = (process) => ({
       identityStore: openIdentity(machine.storage, process, (change) => this.#pass(change)),
       backups: this.#backupsOf(process),
@@ -73,12 +75,12 @@ export class Instance extends Copy {
     const { name } = this.machine;
     run.world.trace.note("life", name, moment);
     this.moments.add(moment);
-    const isWrong = moment === "agreed" && run.model.latest.history.length > 0;
+    const isWrong = moment === "agreed" && this.group.restore !== "none" && run.model.latest.history.length > 0;
     run.expect("empty-cluster", !isWrong, `${name} agrees to found a cluster, although there are backups`);
   }
 
   #backupsOf(process: SimulatedProcess): BackupParts {
-    const { model, destination, secret } = this.#run;
+    const { model, destination } = this.#run;
     const { clock, random } = process;
     return {
       everyMs: model.everyMs,
@@ -92,7 +94,7 @@ export class Instance extends Copy {
       }),
       stage: async (restore) => {
         this.#pass("unpacking");
-        const install = await unpack(this, process, secret, restore);
+        const install = await unpack(this, process, this.group.secret, restore);
         await sleep(clock, random.below(random.pick([100, 3_000])));
         this.#pass("unpacked");
         const commit = async (): Promise<void> => {

@@ -17,7 +17,7 @@ const BACKUP_DELAY_MS_MAX = 8_000;
 
 /** A deployment that makes backups, and whose instances are in groups. */
 export class RestoreRun extends Deployment {
-  override readonly secret = ClusterSecret.generate(this.random);
+  override secret = ClusterSecret.generate(this.random);
   readonly destination = new VirtualDestination(this.random.child("destination"));
   readonly model = new BackupModel(this);
   readonly peers: Peers;
@@ -45,7 +45,9 @@ export class RestoreRun extends Deployment {
     } = restorer;
     this.expect("restore-over-data", !restorer.hasData, `${name} restores over its own data`);
     this.expect("restore-unasked", group.restore === "latest", `${name} restores without the setting`);
-    for (const other of this.instances.filter(({ hasData }) => hasData)) {
+    this.expect("restore-secret", group.secret === this.secret, `${name} restores with another or a retired secret`);
+    const ofService = this.instances.filter(({ cluster }) => !this.model.strangers.has(cluster));
+    for (const other of ofService.filter(({ hasData }) => hasData)) {
       const problem = `${name} restores, although ${other.machine.name} has data`;
       this.expect("one-restore", !group.instances.includes(other), `${problem} and belongs to its group`);
       this.expect(

@@ -6,7 +6,7 @@ import { AFTER_CRASH_MS, AT_ONCE_MS, type RestoreRun } from "./restore-run.ts";
 const CRASHES = ["killed", "powerCut"] as const;
 const FAULTS = ["outage", "stall"] as const;
 /** Empty instances that took a running node for an ended one would have restored after this time. */
-const TEMPTATION_MS = 95_000;
+export const TEMPTATION_MS = 95_000;
 const DAY_MS = 86_400_000;
 
 export type RestoreStep = (run: RestoreRun) => Promise<void>;
@@ -207,18 +207,18 @@ export const LAST_RESTORE_STEPS: Readonly<Record<string, RestoreStep>> = {
   },
 };
 
-async function restart(run: RestoreRun, limitMs: number): Promise<void> {
+export async function restart(run: RestoreRun, limitMs: number): Promise<void> {
   await run.service.startOneByOne();
   await run.serves(limitMs);
 }
 
-async function loseDisksCleanly(run: RestoreRun): Promise<void> {
+export async function loseDisksCleanly(run: RestoreRun): Promise<void> {
   await awaitCleanUp(run);
   await run.service.loseDisks("close");
 }
 
 /** Waits until the cluster has removed the markers that earlier steps have left, which would delay a restore. */
-async function awaitCleanUp(run: RestoreRun): Promise<void> {
+export async function awaitCleanUp(run: RestoreRun): Promise<void> {
   const { service, destination } = run;
   const isOwn = (name: string): boolean =>
     service.instances.some(({ machine }) => name.includes(`.${machine.nodeId}.`));
