@@ -10,7 +10,7 @@ import { decodeClusterMessage } from "@aspenjs/protocol/internal";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { readIdentity } from "@aspenjs/transport/libp2p";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
-import { NodeBuilder } from "../src/default/index.ts";
+import { NodeBuilder, type NodeBackupOptions } from "../src/default/index.ts";
 import type { NodeConfig } from "../src/foundation/node-config.ts";
 import type { AspenNode, IssueTicketOptions } from "../src/node/aspen-node.ts";
 import { withMethod } from "../src/core/replication/trace-step.ts";
@@ -31,6 +31,7 @@ export class DiskCluster {
   readonly #clients: AspenClient[] = [];
   #onLine = (): void => {};
   #withoutComparison: readonly number[] = [];
+  #backups: NodeBackupOptions | undefined;
 
   private constructor(root: string) {
     this.#root = root;
@@ -42,11 +43,15 @@ export class DiskCluster {
 
   /** The nodes `withoutComparison` refuse the messages that compare states, as earlier releases do. */
   static async formWith(
-    { withoutComparison }: { readonly withoutComparison: readonly number[] },
+    {
+      withoutComparison = [],
+      backups,
+    }: { readonly withoutComparison?: readonly number[]; readonly backups?: NodeBackupOptions },
     ...nodeIds: readonly number[]
   ): Promise<DiskCluster> {
     const cluster = new DiskCluster(await mkdtemp(join(tmpdir(), "aspen-disks-")));
     cluster.#withoutComparison = withoutComparison;
+    cluster.#backups = backups;
     const nodes = await Promise.all(nodeIds.map((nodeId) => cluster.start(nodeId)));
     await nodes[0]?.controller.init(nodes.map(({ record }) => record));
     return cluster;
@@ -76,6 +81,7 @@ export class DiskCluster {
       nodeId,
       secret: this.#secret,
       listen: [],
+      backups: this.#backups,
       config: { ...FAST, ...config },
     })
       .withTransport(async ({ privateKey, gate }) => {

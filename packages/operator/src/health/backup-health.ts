@@ -21,6 +21,7 @@ const CHECK_LEADER =
   'the leader makes the backups: give every node the same settings for them; "aspen health --cluster" shows its failures';
 const REMEDIES: ReadonlyMap<string, string> = new Map([
   [BACKUP_TASKS.overdue, CHECK_LEADER],
+  [BACKUP_TASKS.content, "backups of all other data go on; this notice ends with the first one that lacks nothing"],
   [
     BACKUP_TASKS.marker,
     "let this node write to the destination; without markers, empty nodes elsewhere may restore the running cluster",

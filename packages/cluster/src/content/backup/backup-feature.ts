@@ -5,8 +5,9 @@ import type { AdmissionService } from "../../membership/admission/admission-serv
 import type { LargeValues } from "../blobs/large-values.ts";
 import type { NodeDocuments } from "../documents/node-documents.ts";
 import { AutomaticBackups, type AutomaticBackupsDeps } from "./automatic/automatic-backups.ts";
-import { logOmissions, serveBackups } from "./backup-service.ts";
+import { serveBackups } from "./backup-service.ts";
 import { backupBytes } from "./backup-source.ts";
+import { omissionWarning, type LeftOut } from "./omission-warning.ts";
 
 type BackupNeeds = Needs<
   "nodeId" | "config" | "identity" | "software" | "backups" | "keyring" | "raft" | "state" | "logClock"
@@ -37,14 +38,18 @@ export function backupFeature(node: BackupNeeds, uses: Uses) {
     logger: node.peerLogger.child({ part: "backup" }),
   });
   const logger = node.logger.child({ part: "backup" });
-  const takeBackup = (createdMs: number) =>
-    backupBytes({
+  async function* takeBackup(createdMs: number): AsyncGenerator<Uint8Array, void> {
+    const leftOut: LeftOut = {};
+    yield* backupBytes({
       ...source,
       clusterId: identity.clusterId,
       wallMs: () => createdMs,
-      isSkippingLostValues: false,
-      onOmitted: (omissions) => logOmissions(logger, omissions),
+      isSkippingLostValues: true,
+      onSkipped: (keys) => (leftOut.lostKeys = keys),
+      onOmitted: (omissions) => (leftOut.documents = omissions),
     });
+    automatic?.showOmissions(omissionWarning(leftOut));
+  }
   const automatic = backups && new AutomaticBackups({ ...node, ...uses, backups, takeBackup, logger });
   if (automatic?.restorer !== undefined) node.admission.mayLearnAgain = automatic.restorer.mayLearnAgain;
   const tasks: Omit<Feature, "name"> | undefined = automatic && {

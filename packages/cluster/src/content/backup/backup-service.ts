@@ -68,7 +68,7 @@ export function serveBackups(deps: BackupServiceDeps): void {
   });
 }
 
-export function logOmissions(logger: Logger, { keyCount, keys }: BackupOmissions): void {
+function logOmissions(logger: Logger, { keyCount, keys }: BackupOmissions): void {
   const fields = { keyCount, keys: JSON.stringify(keys.slice(0, LOGGED_KEYS_MAX)) };
   logger.log("warn", "a backup lacks content of documents that no reachable member has", fields);
 }

@@ -8,6 +8,8 @@
  * KK3  Memory holds two parts at most, however large the state is.
  * KK4  Every document that an entry lists is there, with all that this node and the members it can reach have of it.
  *      Keys of documents whose content is left out are reported.
+ * KK5  The large value of an entry is left out only if it is lost (KLV1). While a member that may have it is away, the
+ *      backup fails.
  */
 import { AspenError, type SnapshotContents, type SnapshotReader, type ValueBlob } from "@aspenjs/api";
 import { leasePagesOf } from "@aspenjs/api/internal";
@@ -57,6 +59,8 @@ export interface BackupSourceDeps {
    * Whether to go on if no member has the content of a large value. The backup then has its key without the content.
    */
   readonly isSkippingLostValues: boolean;
+  /** Called with the keys of the lost values that the backup goes on without. */
+  readonly onSkipped?: (keys: readonly string[]) => void;
   readonly onOmitted: (omissions: BackupOmissions) => void;
 }
 
@@ -88,7 +92,7 @@ export async function* backupBytes(deps: BackupSourceDeps): AsyncGenerator<Uint8
     for await (const leases of leasePagesOf(reader, protocolLimits.backupPartEntriesMax)) {
       yield writer.part("leases", encodeBackupLeases(leases));
     }
-    yield* blobParts(contents.blobs, writer, deps.blobs);
+    yield* blobParts(contents.blobs, writer, deps);
     for (const document of copies?.documents ?? []) {
       yield writer.part("document", encodeBackupDocument(document));
       for await (const bytes of copies?.read(document) ?? []) yield writer.part("content", bytes);
@@ -107,7 +111,7 @@ export async function* backupBytes(deps: BackupSourceDeps): AsyncGenerator<Uint8
  */
 async function fetchBlobs(
   named: readonly ValueBlob[],
-  { blobs, isSkippingLostValues }: BackupSourceDeps,
+  { blobs, isSkippingLostValues, onSkipped }: BackupSourceDeps,
 ): Promise<readonly ValueBlob[]> {
   if (blobs === undefined) return named;
   const lost = new Set<string>();
@@ -117,10 +121,11 @@ async function fetchBlobs(
       lost.add(blob.hash);
     });
   }
-  if (lost.size === 0 || isSkippingLostValues) {
-    return named.filter((blob) => !lost.has(blob.hash) || blobs.isHere(blob));
-  }
-  throw lostError(blobs.lost.keysOf([...lost]), '; "aspen cluster backup --skip-lost-values" backs up the rest');
+  if (lost.size === 0) return named;
+  const keys = blobs.lost.keysOf([...lost]);
+  if (!isSkippingLostValues) throw lostError(keys, '; "aspen cluster backup --skip-lost-values" backs up the rest');
+  onSkipped?.(keys);
+  return named.filter((blob) => !lost.has(blob.hash) || blobs.isHere(blob));
 }
 
 /**
@@ -134,8 +139,7 @@ function documentContentOf(blobs: BackupBlobs | undefined): DocumentContent {
     async fetch(blob) {
       if (absent.has(blob.hash)) return;
       await blobs?.fetch(blob).catch((error: unknown) => {
-        const isAbsent = AspenError.isCode(error, "not_found") || AspenError.isCode(error, "unavailable");
-        if (!isAbsent && !isLostError(error)) throw error;
+        if (!isMissingError(error)) throw error;
         absent.add(blob.hash);
       });
     },
@@ -237,12 +241,37 @@ async function* entryParts(reader: SnapshotReader, writer: BackupWriter): AsyncG
 async function* blobParts(
   named: readonly ValueBlob[],
   writer: BackupWriter,
-  blobs: BackupBlobs | undefined,
+  { blobs, isSkippingLostValues }: BackupSourceDeps,
 ): AsyncGenerator<Uint8Array, void> {
   if (named.length === 0) return;
   if (blobs === undefined) throw new AspenError("unsupported", "this node has no large values; ask another one");
-  for (const blob of named) {
+  for (const [at, blob] of named.entries()) {
     yield writer.part("blob", encodeBackupBlob(blob));
-    for await (const bytes of blobs.read(blob)) yield writer.part("content", bytes);
+    try {
+      for await (const bytes of blobs.read(blob)) yield writer.part("content", bytes);
+    } catch (error) {
+      if (isSkippingLostValues && isMissingError(error)) await noteDamageOf(named.slice(at + 1), blobs);
+      throw error;
+    }
   }
+}
+
+/**
+ * Reads these blobs, so that the node notes which of them are damaged. A backup that meets damage fails, because its
+ * head has already counted that blob. Without this pass, each damaged file would cost one more attempt.
+ */
+async function noteDamageOf(named: readonly ValueBlob[], blobs: BackupBlobs): Promise<void> {
+  for (const blob of named) {
+    try {
+      for await (const _bytes of blobs.read(blob));
+    } catch (error) {
+      // The next attempt fetches this blob, or reports it.
+      if (!isMissingError(error)) throw error;
+    }
+  }
+}
+
+/** Whether a fetch or read has failed because this node lacks the content, or lacked it when the read began. */
+function isMissingError(error: unknown): boolean {
+  return AspenError.isCode(error, "not_found") || AspenError.isCode(error, "unavailable") || isLostError(error);
 }

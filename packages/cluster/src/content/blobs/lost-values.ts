@@ -145,7 +145,8 @@ export function awayMembersOf(error: unknown): readonly NodeId[] | undefined {
   return typeof away === "string" ? away.split(",").map(Number) : undefined;
 }
 
-function keysText(keys: readonly string[]): string {
+/** Names the first few keys, for a message. */
+export function keysText(keys: readonly string[]): string {
   if (keys.length === 0) return "this value";
   const named = keys.slice(0, KEYS_IN_MESSAGE_MAX).map((key) => JSON.stringify(shortened(key)));
   const more = keys.length > named.length ? ` and ${keys.length - named.length} more` : "";

@@ -95,6 +95,11 @@ export class AutomaticBackups {
     if (ledger !== undefined) this.#reports.showRestore(ledger);
   }
 
+  /** Reports what the latest backup has left out. A message of `undefined` says that it is complete. */
+  showOmissions(message: string | undefined): void {
+    this.#reports.show("content", message);
+  }
+
   async stop(reason: StopReason): Promise<void> {
     const { clock, logger } = this.#deps;
     const stopped = new AspenError("shutting_down", "the node has stopped");
@@ -178,7 +183,7 @@ export class AutomaticBackups {
       if (ending.aborted) break;
     }
     // The next leader reports these problems if they last.
-    for (const kind of ["backup", "cleanUp", "rival"] as const) this.#reports.show(kind, undefined);
+    for (const kind of ["backup", "content", "cleanUp", "rival"] as const) this.#reports.show(kind, undefined);
   }
 
   async #keepMarker(): Promise<void> {
