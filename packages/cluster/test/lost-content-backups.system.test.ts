@@ -96,7 +96,7 @@ test.for(Object.keys(PLACES).flatMap((place) => Object.keys(DAMAGES).map((damage
     await logged(warning);
     await expect.poll(() => failingTasks(1), PATIENT).toEqual([expect.stringMatching(warning)]);
     await write(client);
-    expect(await nextBackup("mended")).toBe(2);
+    expect(await nextBackup("rewritten")).toBe(2);
     await expect.poll(() => failingTasks(1), PATIENT).toEqual([]);
   },
 );
