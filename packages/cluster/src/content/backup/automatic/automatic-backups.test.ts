@@ -230,7 +230,10 @@ test("a node stops in time although the destination does not answer", async () =
   const stall = (...values) => sleep(clock, 1e9, values.at(-1)).then(() => values.at(-1).throwIfAborted());
   Object.assign(destination, { list: stall, write: stall, remove: stall });
   await pass(20_000);
-  expect(await Promise.race([backups.stop("requested").then(() => "stopped"), pass(4_000)])).toBe("stopped");
+  const [stopped, passed] = [backups.stop("requested").then(() => "stopped"), pass(4_000)];
+  // The time must pass to its end. Otherwise its loop would run for ever, beside the later tests of this process.
+  const first = await Promise.race([stopped, passed]).finally(() => passed);
+  expect(first).toBe("stopped");
 });
 
 test("instances that live shorter than a backup takes complete it when they stop, or else warn", async () => {
