@@ -231,8 +231,9 @@ test("a node stops in time although the destination does not answer", async () =
   Object.assign(destination, { list: stall, write: stall, remove: stall });
   await pass(20_000);
   const [stopped, passed] = [backups.stop("requested").then(() => "stopped"), pass(4_000)];
+  const first = await Promise.race([stopped, passed]);
   // The time must pass to its end. Otherwise its loop would run for ever, beside the later tests of this process.
-  const first = await Promise.race([stopped, passed]).finally(() => passed);
+  await passed;
   expect(first).toBe("stopped");
 });
 
