@@ -12,7 +12,7 @@ export type Action =
 
 /** What a message about a failure needs to know of the connection. */
 export interface FailureContext {
-  /** The start of the names of the variables that are in use. */
+  /** Which environment variables configure the connection, so that a message can name the one to correct. */
   readonly prefix: "AWS_" | typeof OWN_PREFIX;
   /** The credentials, which the message of a service may repeat. */
   readonly secrets: readonly string[];

@@ -88,7 +88,8 @@ export async function runStep(run: Run, call: Call, { callFunction, isFromFail, 
     const failedCount = (backoff?.failedCount ?? 0) + 1;
     const fatal = attempt.hasFailed || isFromFail(error) ? "failed" : undefined;
     const isLast = fatal !== undefined || retry === undefined || failedCount >= retry.attempts;
-    // A handler that has ended cannot act on the failure. It is stored, because it may stay with another one (QW6).
+    // A final failure is stored even if the handler has already given up. Otherwise `dead.retry` would repeat this step,
+    // although the handler may have undone it together with a parallel step that failed first (QW6).
     const isLate = isLast && run.core.isGivingUp && !run.host.isInterrupted;
     if (isInterruption(run, error) && !isLate) throw error;
     if (isLast) {

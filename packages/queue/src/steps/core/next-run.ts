@@ -29,7 +29,7 @@ export interface NextRun {
   /** The failed calls that have ended the code. */
   readonly causes: readonly Call[];
   readonly forgotten: readonly Note[];
-  /** The failed calls that the code has not acted on, and that stay because a failure beside them does. */
+  /** The failed steps that are not repeated because the failure of a parallel step is kept. See `failuresBeside`. */
   readonly kept: readonly Call[];
   /** The names of the sleeps that start anew. */
   readonly restarted: readonly string[];

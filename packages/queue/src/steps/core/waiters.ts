@@ -36,7 +36,10 @@ export function rivalsOf({ waiters }: Call): Call[] {
   return [...waiters].flatMap((waiter) => (waiter.kind === "member" ? [...waiter.onDone.calls] : []));
 }
 
-/** Returns the calls of each `Promise.all` or race that gets the failure of this one unchanged, including itself. */
+/**
+ * Returns the members of each `Promise.all` or `Promise.race` that has this call as a direct member, including this call.
+ * A member such as `step(…).catch(…)` is not direct, because its failure need not reject the whole.
+ */
 export function rejectedTogether({ waiters }: Call): Call[] {
   return [...waiters].flatMap((waiter) =>
     waiter.kind === "member" && !waiter.isChained ? [...waiter.onFailed.calls] : [],

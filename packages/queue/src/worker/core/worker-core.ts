@@ -143,7 +143,7 @@ export class WorkerCore<Job> {
     return this.#turnState.kind === "sending" ? this.#turnState.turn.permits : [];
   }
 
-  /** Whether the job may still get a permit, and start. */
+  /** Whether the job's handler may still start or go on. While the worker stops, only one that retries a step may. */
   #mayStart(job: Job): boolean {
     return this.#mode === "working" || (this.#mode === "stopping" && this.#retrying.has(job));
   }
