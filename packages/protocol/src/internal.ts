@@ -29,6 +29,28 @@ export {
 } from "./backup/backup-ledger.ts";
 export { decodeBackupOmissions, encodeBackupOmissions } from "./backup/backup-omissions.ts";
 export { BackupParts, BackupWriter } from "./backup/backup-parts.ts";
+export {
+  CHANGE_CURSOR_KEY,
+  changeCursorOf,
+  decodeRestoreNote,
+  encodeChangeCursor,
+  encodeRestoreNote,
+  RESTORE_NOTE_KEY,
+  type ChangeCursor,
+  type ChangePosition,
+  type RestoreNote,
+} from "./backup/change-cursor.ts";
+export {
+  CHAIN_HASH_BYTES,
+  changeFileBytes,
+  encodeRevision,
+  isInChangeFiles,
+  readChangeFile,
+  type ChangeFileItem,
+  type EncodedRevision,
+  type RevisionTime,
+  type StoredRevision,
+} from "./backup/change-file.ts";
 export { BACKUP_STREAM, BACKUP_WORKING, decodeBackupStreamEvent, encodeBackupBytes } from "./backup/backup-stream.ts";
 export { LARGE_VALUES } from "./blobs/blob-operations.ts";
 export {

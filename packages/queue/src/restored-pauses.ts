@@ -30,7 +30,12 @@ export class RestoredPauses {
     });
   }
 
-  note(entries: readonly KeyValueEntry[]): void {
+  /** @param deletedKeys the keys that changes after the backup have deleted */
+  note(entries: readonly KeyValueEntry[], deletedKeys: readonly string[] = []): void {
+    for (const key of deletedKeys) {
+      const prefix = key.endsWith("/paused") ? QUEUE_PREFIX.exec(key)?.[0] : undefined;
+      if (prefix !== undefined && key === new QueueKeys(prefix).paused) this.#pauses.set(prefix, pauseEntry(key, 1));
+    }
     for (const { key, modRevision } of entries) {
       if (!key.includes("queue/") || key.startsWith(SYSTEM_KEY_PREFIX)) continue;
       const prefix = QUEUE_PREFIX.exec(key)?.[0];
@@ -38,11 +43,15 @@ export class RestoredPauses {
       const { paused } = new QueueKeys(prefix);
       if (key === paused) this.#pauses.set(prefix, undefined);
       if (this.#pauses.has(prefix)) continue;
-      this.#pauses.set(prefix, { key: paused, value: NO_BYTES, createRevision: modRevision, modRevision, version: 1 });
+      this.#pauses.set(prefix, pauseEntry(paused, modRevision));
     }
   }
 
   entries(): readonly KeyValueEntry[] {
     return [...this.#pauses.values()].filter((entry) => entry !== undefined);
   }
+}
+
+function pauseEntry(key: string, modRevision: number): KeyValueEntry {
+  return { key, value: NO_BYTES, createRevision: modRevision, modRevision, version: 1 };
 }

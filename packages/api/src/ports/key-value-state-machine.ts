@@ -73,6 +73,12 @@ export interface KeyValueStateMachine extends StateMachine<CommandResult> {
    */
   scanSystem?(bounds: { readonly lower: string; readonly upper: string }, limit: number): ScanPage;
   lease(leaseId: LeaseId): StoredLease | undefined;
+  /**
+   * Like `lease`, but it also says whether the lease ends with its only key. Without this method, files of changes record
+   * the time to live of a key as a granted lease.
+   * @internal
+   */
+  savedLease?(leaseId: LeaseId): (StoredLease & { readonly isOwnedByKey: boolean }) | undefined;
   /** Leases with ids above `after`, in the order of their ids. */
   leases(after: LeaseId, limit: number): readonly StoredLease[];
   /** Leases whose deadline is at or before this log time, in the order of their ids. */

@@ -1,4 +1,5 @@
 import type { BackupDestination, KeyValueEntry } from "@aspenjs/api";
+import type { Replay } from "@aspenjs/data-directory/internal";
 
 /** How often a cluster makes backups, and what empty nodes do with them. Give every node the same settings. */
 export interface BackupSettings {
@@ -26,6 +27,7 @@ export interface BackupParts extends BackupSettings {
   /** Makes the only member of a new cluster from a backup. That member keeps the id of this node. */
   readonly stage: (restore: {
     readonly source: AsyncIterable<Uint8Array>;
+    readonly replay: Replay;
     readonly clusterId: string;
     readonly amend: (entries: readonly KeyValueEntry[]) => readonly KeyValueEntry[];
   }) => Promise<StagedRestore>;

@@ -60,15 +60,21 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
   const isForming = (): boolean => formation.isWaiting;
   const handOverMsLeft = (): number => leaving.handOverMsLeft();
   const backupUses = { clients, largeValues, documents, warnings, isForming, handOverMsLeft, wallMs: time.wallMs };
-  const { automaticBackups, ...backingUp } = backupFeature(node, backupUses);
+  const { automaticBackups, lastChanges, ...backingUp } = backupFeature(node, backupUses);
   const shared = { guard: automaticBackups?.restorer, registry, content, standings, warnings, writeLevel };
   const forming = formationFeature(node, { ...shared, clients, controller, founding, observer });
   const { formation, bootstrap, cloneCheck, explain } = forming;
-  const { depart, ...leaving } = departureFeature(node, { ...shared, formation });
+  const { depart, ...leaving } = departureFeature(node, {
+    ...shared,
+    formation,
+    prepare: () => automaticBackups?.awaitBase(),
+  });
 
   // The services start from top to bottom, and stop from bottom to top.
   const list = [
     { name: "stores", stop: () => closeStores(node, automaticBackups) },
+    // The last changes are stored when no write can be acknowledged any more.
+    lastChanges,
     ticketsFeature(node, { clients, onRevoked: () => documents?.applyRevocations() }),
     serviceOf("peer connections", node.connections),
     serviceOf("transport", node.transport),

@@ -8,8 +8,6 @@ import { createSha256, type Sha256 } from "@aspenjs/runtime/internal/crypto";
 import { protocolLimits } from "../limits.ts";
 
 const FORMAT_VERSION = 1;
-const TITLE = "aspen-backup ";
-const FIRST_LINE = new TextEncoder().encode(`${TITLE}${FORMAT_VERSION}\n`);
 /** Each part starts with one byte for its kind and four bytes for its length. */
 const PART_HEAD_BYTES = 5;
 const CHECKSUM_BYTES = 8;
@@ -20,6 +18,11 @@ const WITH_CONTENT: ReadonlySet<BackupPartKind | undefined> = new Set(["blob", "
 
 export type BackupPartKind = (typeof PART_KINDS)[number];
 
+/** A file of changes has the same parts as a backup, and another first line. */
+type FileKind = "backup" | "changes";
+
+const firstLineOf = (file: FileKind): Uint8Array => new TextEncoder().encode(`aspen-${file} ${FORMAT_VERSION}\n`);
+
 export interface BackupPart {
   readonly kind: BackupPartKind;
   readonly content: Uint8Array;
@@ -28,12 +31,17 @@ export interface BackupPart {
 /** Writes the parts of one backup. */
 export class BackupWriter {
   readonly #hash = createSha256();
+  readonly #file: FileKind;
   #isStarted = false;
+
+  constructor(file: FileKind = "backup") {
+    this.#file = file;
+  }
 
   /** Returns the next part with its header and checksum. The first part also gets the line that names the format. */
   part(kind: Exclude<BackupPartKind, "end">, content: Uint8Array): Uint8Array {
     assert((kind === "head") === !this.#isStarted, "PB1: a backup begins with its head");
-    const firstLine = this.#isStarted ? new Uint8Array() : FIRST_LINE;
+    const firstLine = this.#isStarted ? new Uint8Array() : firstLineOf(this.#file);
     this.#isStarted = true;
     return sealedPart(this.#hash, kind, content, firstLine);
   }
@@ -44,7 +52,12 @@ export class BackupWriter {
   }
 }
 
-function sealedPart(hash: Sha256, kind: BackupPartKind, content: Uint8Array, before = new Uint8Array()): Uint8Array {
+function sealedPart(
+  hash: Sha256,
+  kind: BackupPartKind,
+  content: Uint8Array,
+  before: Uint8Array = new Uint8Array(),
+): Uint8Array {
   assert(content.byteLength <= protocolLimits.backupPartBytesMax, "a part fits its bound");
   const start = before.byteLength;
   const end = start + PART_HEAD_BYTES + content.byteLength;
@@ -70,12 +83,22 @@ function checksumWith(hash: Sha256, bytes: Uint8Array): Uint8Array {
  */
 export class BackupParts {
   readonly #hash = createSha256();
+  readonly #file: FileKind;
   /** The buffer for what comes next: the first line, the header of a part, or the whole part once its size is known. */
-  #next = new Uint8Array(FIRST_LINE.byteLength);
+  #next: Uint8Array;
   #filledBytes = 0;
   #checkedBytes = 0;
   #last: BackupPartKind | undefined;
   #digest: string | undefined;
+
+  constructor(file: FileKind = "backup") {
+    this.#file = file;
+    this.#next = new Uint8Array(firstLineOf(file).byteLength);
+  }
+
+  get #noun(): string {
+    return this.#file === "backup" ? "the backup" : "the file";
+  }
 
   /** The total size of the intact parts so far. */
   get checkedBytes(): number {
@@ -86,9 +109,9 @@ export class BackupParts {
   get digest(): string {
     if (this.#digest !== undefined) return this.#digest;
     const length = this.#checkedBytes + this.#filledBytes;
-    if (length === 0) throw new AspenError("corrupt", "the backup is empty");
-    if (this.#checkedBytes === 0) throw notBackupError();
-    throw new AspenError("corrupt", `the backup is incomplete: it ends after ${length} bytes`, {
+    if (length === 0) throw new AspenError("corrupt", `${this.#noun} is empty`);
+    if (this.#checkedBytes === 0) throw otherFileError(this.#file);
+    throw new AspenError("corrupt", `${this.#noun} is incomplete: it ends after ${length} bytes`, {
       details: { byteLength: length },
     });
   }
@@ -115,8 +138,8 @@ export class BackupParts {
   /** Consumes the first line or one part. For the header of a part, it only makes room for the rest. */
   #take(bytes: Uint8Array): BackupPart | undefined {
     if (this.#checkedBytes === 0) {
-      assertFirstLine(bytes);
-      this.#hash.update(FIRST_LINE);
+      assertFirstLine(bytes, this.#file);
+      this.#hash.update(bytes);
       this.#advance();
       return undefined;
     }
@@ -156,7 +179,7 @@ export class BackupParts {
   #kindOf(number: number): BackupPartKind {
     const kind = PART_KINDS[number];
     if (kind === undefined) {
-      throw new AspenError("unsupported", "the backup has a part that this release does not know");
+      throw new AspenError("unsupported", `${this.#noun} has a part that this release does not know`);
     }
     const isFirst = this.#last === undefined;
     if ((kind === "head") !== isFirst) throw this.#damage("its parts are not in order");
@@ -168,21 +191,21 @@ export class BackupParts {
 
   #damage(problem: string): AspenError {
     const offset = this.#checkedBytes;
-    return new AspenError("corrupt", `the backup is damaged at byte ${offset}: ${problem}`, { details: { offset } });
+    return new AspenError("corrupt", `${this.#noun} is damaged at byte ${offset}: ${problem}`, { details: { offset } });
   }
 }
 
-function assertFirstLine(bytes: Uint8Array): void {
-  if (FIRST_LINE.every((byte, at) => bytes[at] === byte)) return;
-  const [line = ""] = new TextDecoder("latin1").decode(bytes).split("\n");
-  const version = line.startsWith(TITLE) ? /^\d+/.exec(line.slice(TITLE.length))?.[0] : undefined;
-  if (version === undefined) throw notBackupError();
+function assertFirstLine(bytes: Uint8Array, file: FileKind): void {
+  if (equalBytes(firstLineOf(file), bytes)) return;
+  const version = /^aspen-backup (\d+)/.exec(new TextDecoder("latin1").decode(bytes))?.[1];
+  if (version === undefined || file === "changes") throw otherFileError(file);
   throw new AspenError(
     "unsupported",
     `the backup has format ${version}, and this release knows format ${FORMAT_VERSION}; use the release that made it, or a later one`,
   );
 }
 
-function notBackupError(): AspenError {
+function otherFileError(file: FileKind): AspenError {
+  if (file === "changes") return new AspenError("corrupt", "its first line is not that of a file of changes");
   return new AspenError("invalid_request", 'this is no backup that "aspen cluster backup" has written');
 }

@@ -19,7 +19,7 @@ import type {
   StoredLease,
   TakeSnapshotOutcome,
 } from "@aspenjs/api";
-import { AllLeases, scanTable, type KeyBounds } from "@aspenjs/kv-rules";
+import { AllLeases, scanTable, type KeyBounds, type SavedLease } from "@aspenjs/kv-rules";
 import { decodeEntries } from "../decoded-entry.ts";
 import { scanSystem } from "../scan-system.ts";
 import { Blake3 } from "../snapshots/blake3.ts";
@@ -116,6 +116,11 @@ class MemoryStateMachine implements KeyValueStateMachine {
 
   lease(leaseId: LeaseId): StoredLease | undefined {
     return this.#allLeases().status(leaseId);
+  }
+
+  /** @internal */
+  savedLease(leaseId: LeaseId): SavedLease | undefined {
+    return this.#allLeases().find(leaseId);
   }
 
   leases(after: LeaseId, limit: number): readonly StoredLease[] {

@@ -1,6 +1,6 @@
 import type { FileHandle } from "node:fs/promises";
 import { join } from "node:path";
-import type { KeyValueEntry } from "@aspenjs/api";
+import type { KeyValueEntry, LeaseId } from "@aspenjs/api";
 import { WRITE_LEVELS } from "@aspenjs/api/internal";
 import { expiryEntries, writeLevelEntry } from "@aspenjs/kv-rules/internal";
 import { makeDirectory, open, syncDirectory } from "@aspenjs/runtime/internal/fs";
@@ -71,6 +71,31 @@ export class SqliteStateBuilder {
     });
   }
 
+  /** Sets and deletes keys that may have been added before. No key may appear twice. @throws AspenError */
+  change(puts: readonly KeyValueEntry[], deletedKeys: readonly string[]): Promise<void> {
+    return guarded(async () => {
+      await this.#insertAll();
+      withDatabase(openBuilder(this.#path), (database) => {
+        const remove = database.prepare<[string]>("DELETE FROM entries WHERE key = ?");
+        database.exec("BEGIN");
+        for (const key of [...deletedKeys, ...puts.map((entry) => entry.key)]) remove.run(key);
+        insertEntries(database, puts, 6);
+        database.exec("COMMIT");
+      });
+    });
+  }
+
+  /** Returns the leases to which keys are bound, each with the number of its keys. @throws AspenError */
+  leaseKeyCounts(): Promise<readonly (readonly [LeaseId, number])[]> {
+    const sql = "SELECT lease_id, count(*) FROM entries WHERE lease_id IS NOT NULL GROUP BY lease_id";
+    return guarded(async () => {
+      await this.#insertAll();
+      return withDatabase(openBuilder(this.#path), (database) =>
+        database.prepare<[], [LeaseId, number]>(sql).raw().all(),
+      );
+    });
+  }
+
   /** Makes the state durable, and checks that keys and leases belong together. @throws AspenError */
   async finish(state: FoundingState): Promise<void> {
     try {
@@ -82,8 +107,7 @@ export class SqliteStateBuilder {
 
   async #complete(state: FoundingState): Promise<void> {
     const { logTimeMs, leases } = state;
-    await this.#awaitInserts(0);
-    insertPacked(this.#path, this.#batch.packed);
+    await this.#insertAll();
     withDatabase(openBuilder(this.#path), (database) => {
       database.exec("BEGIN");
       insertEntries(database, expiryIndexOf(leases.filter(isIndexed), logTimeMs), 6);
@@ -100,6 +124,13 @@ export class SqliteStateBuilder {
   async discard(): Promise<void> {
     await this.#thread.close();
     await this.#file.close();
+  }
+
+  async #insertAll(): Promise<void> {
+    await this.#awaitInserts(0);
+    if (this.#batch.byteLength === 0) return;
+    insertPacked(this.#path, this.#batch.packed);
+    this.#batch = new EntryBatch();
   }
 
   async #awaitInserts(leftCount: number): Promise<void> {

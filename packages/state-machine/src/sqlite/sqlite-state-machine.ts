@@ -26,6 +26,7 @@ import {
   type StoredLease,
   type TakeSnapshotOutcome,
 } from "@aspenjs/api";
+import type { SavedLease } from "@aspenjs/kv-rules";
 import { scanTable, type KeyBounds } from "@aspenjs/kv-rules";
 import { assert, SerialQueue } from "@aspenjs/runtime/internal";
 import { decodeEntries, type DecodedEntry } from "../decoded-entry.ts";
@@ -237,6 +238,11 @@ export class SqliteStateMachine implements CachingMachine {
 
   lease(leaseId: LeaseId): StoredLease | undefined {
     return this.#read(({ leases }) => leases.status(leaseId));
+  }
+
+  /** @internal */
+  savedLease(leaseId: LeaseId): SavedLease | undefined {
+    return this.#read(({ leases }) => leases.find(leaseId));
   }
 
   leases(after: LeaseId, limit: number): readonly StoredLease[] {

@@ -56,7 +56,13 @@ export function backupFeature(node: BackupNeeds, uses: Uses) {
     start: () => automatic.start(),
     extraStopMs: handOverMsOf(node.config),
     stop: (reason) => automatic.stop(reason),
+    onApplied: () => automatic.noteApplied(),
     leaderDuty: (term) => automatic.lead(term),
   };
-  return { name: "backup", ...tasks, automaticBackups: automatic };
+  const lastChanges: Feature = {
+    name: "last changes",
+    extraStopMs: handOverMsOf(node.config),
+    stop: (reason) => automatic?.close(reason),
+  };
+  return { name: "backup", ...tasks, automaticBackups: automatic, lastChanges };
 }

@@ -6,6 +6,8 @@ import { Departure, type DepartureDeps } from "./departure.ts";
 
 interface Uses extends Pick<DepartureDeps, "formation" | "content" | "standings" | "warnings"> {
   readonly registry: Pick<RegistryKeeper, "leave">;
+  /** Work that needs the cluster as it is. It counts towards `handOverMs`. */
+  readonly prepare: () => Promise<void> | undefined;
 }
 
 /**
@@ -19,10 +21,17 @@ export function departureFeature(
   const { standings, registry } = uses;
   const logger = node.logger.child({ part: "departure" });
   let departure: Promise<void> | undefined;
+  let isDeparting = false;
   let endMs = 0;
   const depart = (onWaiting: (reason: string) => void): Promise<void> => {
-    if (departure === undefined) endMs = node.clock.nowMs() + handOverMsOf(node.config);
-    return (departure ??= new Departure({ ...node, ...uses, logger, onWaiting }).run());
+    if (departure !== undefined) return departure;
+    const startMs = node.clock.nowMs();
+    endMs = startMs + handOverMsOf(node.config);
+    const run = (): Promise<void> => {
+      isDeparting = true;
+      return new Departure({ ...node, ...uses, logger, onWaiting }, startMs).run();
+    };
+    return (departure = uses.prepare()?.then(run) ?? run());
   };
   const feature = {
     name: "departure",
@@ -40,7 +49,7 @@ export function departureFeature(
     peerHandlers: {
       announceClosing: (_message, { peerId }) => {
         standings.noteClosing(peerId);
-        return departure !== undefined;
+        return isDeparting;
       },
     },
   } satisfies Feature;

@@ -49,9 +49,10 @@ export class Departure {
   #content: ContentHandOver = { kind: "pending", reason: "the members that stay fetch large values and documents" };
   #copying: Promise<void> | undefined;
 
-  constructor(deps: DepartureDeps) {
+  /** @param startMs when `close` was called */
+  constructor(deps: DepartureDeps, startMs = deps.clock.nowMs()) {
     this.#deps = deps;
-    this.#startMs = deps.clock.nowMs();
+    this.#startMs = startMs;
     // A node that is not a managed instance does not ask for the leader's consent, because an operator looks after its
     // vote.
     if (!deps.formation.isInstance) this.#leader = { answer: { kind: "agreed" }, sinceMs: 0 };

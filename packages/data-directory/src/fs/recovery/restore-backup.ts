@@ -2,6 +2,7 @@ import { AspenError, SILENT_LOGGER, type KeyValueEntry, type Logger, type NodeId
 import { clusterIdOf, ClusterSecret, type BackupHead } from "@aspenjs/protocol";
 import { createFile, isPresent, renameOver, rm } from "@aspenjs/runtime/internal/fs";
 import { createSystemRandom } from "@aspenjs/runtime/system";
+import type { Replay } from "../../backups/changes/replay.ts";
 import { dataPaths } from "../../data-paths.ts";
 import type { LogStoreKind } from "../../log-store-kind.ts";
 import { FileOwners } from "../directory/file-owners.ts";
@@ -34,6 +35,8 @@ export interface RestoreBackupOptions {
   readonly amend?: (entries: readonly KeyValueEntry[]) => readonly KeyValueEntry[];
   /** Adds entries that the backup does not have. @internal */
   readonly additions?: Additions | undefined;
+  /** Applies the changes that follow the backup at its destination. @internal */
+  readonly replay?: Replay | undefined;
 }
 
 /** The first node of a cluster that was restored from a backup. */

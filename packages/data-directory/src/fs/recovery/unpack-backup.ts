@@ -5,6 +5,7 @@ import { openBlobStore } from "@aspenjs/blobs/fs";
 import type { BackupDocument, BackupHead, BackupItem, BackupLease } from "@aspenjs/protocol";
 import { decodeDocumentCatalog, DOCUMENT_CATALOG_KEY } from "@aspenjs/protocol/internal";
 import { makeDirectory, PRIVATE_FILE_MODE, syncDirectory, syncFile, writeFile } from "@aspenjs/runtime/internal/fs";
+import type { Replay, ReplayTarget } from "../../backups/changes/replay.ts";
 import { scanBackup } from "../../backups/read-destination.ts";
 import { dataPaths, type DataPaths } from "../../data-paths.ts";
 import { assertRoom } from "../directory/disk-room.ts";
@@ -16,12 +17,14 @@ export interface UnpackOptions extends FoundedNodeOptions {
   /** Rewrites each batch of the backup's keys and values before the restore stores it. */
   readonly amend?: (entries: readonly KeyValueEntry[]) => readonly KeyValueEntry[];
   readonly additions?: Additions | undefined;
+  /** Applies the changes that follow the backup at its destination. */
+  readonly replay?: Replay | undefined;
 }
 
-/** Sees every entry of a backup, and then adds entries whose keys the backup does not have. */
+/** Sees every entry of a backup and of the changes after it, and then sets entries of its own. */
 export interface Additions {
   /** The values are valid only during the call. */
-  note(entries: readonly KeyValueEntry[]): void;
+  note(entries: readonly KeyValueEntry[], deletedKeys?: readonly string[]): void;
   entries(): readonly KeyValueEntry[];
 }
 
@@ -43,7 +46,7 @@ const WITHOUT_DOCUMENTS =
  * @throws AspenError as `restoreBackup`
  */
 export async function unpackBackup(options: UnpackOptions) {
-  const { directory, source, logger, onBegun } = options;
+  const { directory, source, logger, onBegun, additions, replay } = options;
   const items = scanBackup(source);
   const first = await items.next();
   if (first.done === true || first.value.kind !== "head") throw new AspenError("corrupt", "the backup has no head");
@@ -52,20 +55,35 @@ export async function unpackBackup(options: UnpackOptions) {
   const stateBytes = PAGE_FACTOR * (head.entryBytes + head.entryCount * ROW_BYTES);
   await assertRoom(directory, "the restore", stateBytes + head.blobBytes + head.documentBytes);
   const node = await FoundedNode.begin(options);
+  const staged = dataPaths(dataPaths(directory).staging);
+  const blobs = new StagedBlobs(staged.blobs);
   try {
-    const staged = dataPaths(dataPaths(directory).staging);
     if (head.documentCount > 0) await makeDirectory(staged.documents);
-    const { leases, digest, listedCount } = await takeItems(items, node, staged, options);
-    await node.state.add(options.additions?.entries() ?? []);
+    const { digest, listedCount, ...taken } = await takeItems(items, node, { blobs, staged }, options);
+    const leases = (await replay?.run(head, taken.leases, targetOf(node, blobs, additions))) ?? taken.leases;
+    await blobs.close();
+    if (additions !== undefined) await node.state.change(additions.entries(), []);
     if (listedCount > head.documentCount) logger.log("warn", WITHOUT_DOCUMENTS, { documents: listedCount });
     if (head.documentCount > 0) await syncDirectory(staged.documents);
-    const contentFolders = [...(head.blobCount > 0 ? ["blobs"] : []), ...(head.documentCount > 0 ? ["documents"] : [])];
-    const founded = await node.complete({ ...head, leases, wallMs: head.createdMs });
+    const contentFolders = [...(blobs.isUsed ? ["blobs"] : []), ...(head.documentCount > 0 ? ["documents"] : [])];
+    const { revision, logTimeMs, momentMs: wallMs } = replay?.outcome ?? { ...head, momentMs: head.createdMs };
+    const founded = await node.complete({ lastApplied: head.lastApplied, revision, logTimeMs, leases, wallMs });
     return { node, contentFolders, restored: { ...founded, head, digest } };
   } catch (error) {
-    await node.state.discard();
+    await Promise.all([blobs.close(), node.state.discard()]);
     throw error;
   }
+}
+
+function targetOf({ state }: FoundedNode, blobs: StagedBlobs, additions: Additions | undefined): ReplayTarget {
+  return {
+    addBlob: (blob, content) => blobs.add(blob, content),
+    change(puts, deletedKeys) {
+      additions?.note(puts, deletedKeys);
+      return state.change(puts, deletedKeys);
+    },
+    leaseKeyCounts: () => state.leaseKeyCounts(),
+  };
 }
 
 /**
@@ -75,36 +93,49 @@ export async function unpackBackup(options: UnpackOptions) {
 async function takeItems(
   items: Items,
   node: FoundedNode,
-  staging: DataPaths,
-  { amend, additions }: UnpackOptions,
+  { blobs, staged }: { readonly blobs: StagedBlobs; readonly staged: DataPaths },
+  { amend, additions, replay }: UnpackOptions,
 ): Promise<{ readonly leases: readonly BackupLease[]; readonly digest: string; readonly listedCount: number }> {
   const leases: BackupLease[] = [];
-  let blobs: BlobStore | undefined;
   let digest = "";
   let listedCount = 0;
-  try {
-    for await (const item of items) {
-      if (item.kind === "entries") {
-        const list = item.entries.find(({ key }) => key === DOCUMENT_CATALOG_KEY);
-        if (list !== undefined) listedCount = decodeDocumentCatalog(list.value).documents.length;
-        additions?.note(item.entries);
-        await node.state.add(amend?.(item.entries) ?? item.entries);
-      } else if (item.kind === "leases") leases.push(...item.leases);
-      else if (item.kind === "blob") {
-        blobs ??= await openBlobStore({ directory: staging.blobs });
-        await takeBlob(items, item.blob, blobs);
-      } else if (item.kind === "document") await takeDocument(items, item.document, staging.documents);
-      else if (item.kind === "end") digest = item.digest;
-    }
-  } finally {
-    await blobs?.close();
+  for await (const item of items) {
+    if (item.kind === "entries") {
+      const list = item.entries.find(({ key }) => key === DOCUMENT_CATALOG_KEY);
+      if (list !== undefined) listedCount = decodeDocumentCatalog(list.value).documents.length;
+      additions?.note(item.entries);
+      replay?.noteEntries(item.entries);
+      await node.state.add(amend?.(item.entries) ?? item.entries);
+    } else if (item.kind === "leases") leases.push(...item.leases);
+    else if (item.kind === "blob") await blobs.add(item.blob, contentFrom(items, item.blob.byteLength));
+    else if (item.kind === "document") await takeDocument(items, item.document, staged.documents);
+    else if (item.kind === "end") digest = item.digest;
   }
   return { leases, digest, listedCount };
 }
 
-async function takeBlob(items: Items, { hash, byteLength }: ValueBlob, blobs: BlobStore): Promise<void> {
-  const added = await blobs.add(contentFrom(items, byteLength));
-  if (added.hash !== hash) throw new AspenError("corrupt", `the backup has wrong content for the blob ${hash}`);
+/** The blob store of the new node. It is created with the first blob. */
+class StagedBlobs {
+  isUsed = false;
+  readonly #directory: string;
+  #store: BlobStore | undefined;
+
+  constructor(directory: string) {
+    this.#directory = directory;
+  }
+
+  async add({ hash }: ValueBlob, content: AsyncIterable<Uint8Array>): Promise<void> {
+    this.#store ??= await openBlobStore({ directory: this.#directory });
+    this.isUsed = true;
+    const added = await this.#store.add(content);
+    if (added.hash !== hash) throw new AspenError("corrupt", `the backup has wrong content for the blob ${hash}`);
+  }
+
+  async close(): Promise<void> {
+    const store = this.#store;
+    this.#store = undefined;
+    await store?.close();
+  }
 }
 
 async function takeDocument(items: Items, document: BackupDocument, directory: string): Promise<void> {

@@ -72,9 +72,9 @@ export async function unpack(
   copy: Copy,
   { clock, random }: SimulatedProcess,
   secret: ClusterSecret,
-  { source, clusterId, amend }: Parameters<BackupParts["stage"]>[0],
+  { source, replay, clusterId, amend }: Parameters<BackupParts["stage"]>[0],
 ): Promise<() => void> {
-  const { head, entries, leases, files } = await readWhole(source);
+  const { head, entries, files, ...backup } = await readWhole(source);
   const { machine } = copy;
   const { nodeId } = machine;
   const peerId = `restored${nodeId}`;
@@ -84,9 +84,26 @@ export async function unpack(
     if (documentId === undefined) await blobStore.add(new Uint8Array(Buffer.concat(chunks)));
     else if (chunks.length > 0) storage.documents.restore(documentId, Buffer.concat(chunks));
   }
-  await blobStore.close();
+  replay.noteEntries(entries);
+  const byKey = new Map(amend(entries).map((entry) => [entry.key, entry]));
+  const leases = await replay
+    .run(head, backup.leases, {
+      addBlob: async (_blob, content) => void (await blobStore.add(content)),
+      async change(puts, deletedKeys) {
+        for (const key of deletedKeys) byKey.delete(key);
+        for (const entry of puts) byKey.set(entry.key, { ...entry, value: new Uint8Array(entry.value) });
+      },
+      async leaseKeyCounts() {
+        const byLease = Map.groupBy(byKey.values(), ({ leaseId }) => leaseId);
+        return [...byLease].flatMap(([leaseId, bound]) =>
+          leaseId === undefined ? [] : [[leaseId, bound.length] as const],
+        );
+      },
+    })
+    .finally(() => blobStore.close());
+  const { logTimeMs } = replay.outcome;
 
-  const revision = Math.max(head.revision, head.lastApplied.index) + random.between(1, INDEX_GAP_MAX);
+  const revision = Math.max(replay.outcome.revision, head.lastApplied.index) + random.between(1, INDEX_GAP_MAX);
   const lastApplied = { term: head.lastApplied.term, index: revision };
   const log = new MemoryDisk();
   const opened = await createMemoryLogStore({ storeId: peerId, disk: log });
@@ -96,12 +113,11 @@ export async function unpack(
   await opened.store.close();
 
   const membership = { voters: [nodeId], outgoingVoters: [], learners: [], nodes: [{ nodeId, peerId, addresses: [] }] };
-  const amended = amend(entries);
   return () => {
     machine.storage = storage;
     machine.membership = membership;
     machine.logDisk.copyFrom(log);
-    copy.stateDisk.found(amended, { lastApplied, membership, revision, logTimeMs: head.logTimeMs, leases });
+    copy.stateDisk.found([...byKey.values()], { lastApplied, membership, revision, logTimeMs, leases });
   };
 }
 

@@ -1,9 +1,15 @@
-/** The leader's work on virtual time, with a replicated state of one key. */
+/** The leader's work on virtual time, with a replicated state of only the ledger and the cursor. */
 import { setImmediate } from "node:timers/promises";
 import { AspenError, SILENT_LOGGER } from "@aspenjs/api";
 import { createMemoryDestination } from "@aspenjs/data-directory";
 import { listSeries, restorableSeries } from "@aspenjs/data-directory/internal";
-import { BackupWriter, decodeBackupLedger, encodeBackupHead, encodeBackupLedger } from "@aspenjs/protocol/internal";
+import {
+  BACKUP_LEDGER_KEY,
+  BackupWriter,
+  decodeBackupLedger,
+  encodeBackupHead,
+  encodeBackupLedger,
+} from "@aspenjs/protocol/internal";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { sleep } from "@aspenjs/runtime/internal";
 import { beforeEach, expect, test } from "vitest";
@@ -89,15 +95,27 @@ function start({
   const destination = { ...memory };
   const warnings = [];
   const faults = new BackgroundFaults(SILENT_LOGGER);
-  const propose = async ({ value }) => {
-    disk.entry = { value, modRevision: (disk.entry?.modRevision ?? 0) + 1 };
+  const slotOf = (key) => ({ [BACKUP_LEDGER_KEY]: "entry", [`${BACKUP_LEDGER_KEY}/cursor`]: "cursor" })[key];
+  const machine = {
+    get: (key) => disk[slotOf(key)],
+    get revision() {
+      return disk.revision ?? 1;
+    },
+    firstRevision: 1,
+    logTimeMs: 0,
+    changesFrom: (revision) => ({ kind: "changes", revisions: [{ revision, changes: [] }] }),
+  };
+  const propose = async ({ key, value }) => {
+    disk.revision = machine.revision + 1;
+    disk[slotOf(key)] = { value, modRevision: disk.revision };
     return { kind: "written", result: { kind: "compare", outcome: "ok" } };
   };
   const backups = new AutomaticBackups({
     ...{ clock, random, faults, nodeId: 1, logClock: clock, logger: SILENT_LOGGER, identity: { clusterId } },
     backups: { destination, everyMs: MINUTE, keep: 2, ...settings },
-    state: { machine: { get: () => disk.entry }, propose },
-    raft: { view: { leader: 1, role: leads ? "leader" : "follower" } },
+    config: {},
+    state: { machine, propose },
+    raft: { view: { last: { index: 1 }, leader: 1, role: leads ? "leader" : "follower" } },
     directory: { membership: { nodes: [{ nodeId: 1 }] } },
     keyring,
     warnings: { emit: ({ code, message }) => warnings.push(`${code} ${message}`) },
@@ -113,8 +131,9 @@ function start({
   });
   backups.start();
   if (leads) backups.lead(new LeaderTerm(clock));
-  const stop = (waitMs = 4_000) => Promise.all([backups.stop("requested"), pass(waitMs)]);
-  return { backups, disk, destination, warnings, faults, stop, rotate };
+  const close = () => backups.stop("requested").then(() => backups.close("requested"));
+  const stop = (waitMs = 4_000) => Promise.all([close(), pass(waitMs)]);
+  return { backups, close, disk, destination, warnings, faults, stop, rotate };
 }
 
 test("leaders that live for a moment make one backup for each period, whatever their clocks say", async () => {
@@ -225,12 +244,12 @@ test("a follower warns if its leader makes no backups", async () => {
 });
 
 test("a node stops in time although the destination does not answer", async () => {
-  const { destination, backups } = start();
+  const { destination, close } = start();
   await pass(50_000);
   const stall = (...values) => sleep(clock, 1e9, values.at(-1)).then(() => values.at(-1).throwIfAborted());
   Object.assign(destination, { list: stall, write: stall, remove: stall });
   await pass(20_000);
-  const [stopped, passed] = [backups.stop("requested").then(() => "stopped"), pass(4_000)];
+  const [stopped, passed] = [close().then(() => "stopped"), pass(4_000)];
   const first = await Promise.race([stopped, passed]);
   // The time must pass to its end. Otherwise its loop would run for ever, beside the later tests of this process.
   await passed;

@@ -1,20 +1,28 @@
 import { AspenError } from "@aspenjs/api";
-import { mustDecode } from "@aspenjs/codec/internal";
+import { mustDecode, tryDecode } from "@aspenjs/codec/internal";
 import { backupOfName } from "@aspenjs/data-directory/internal";
 import {
   BACKUP_LEDGER_KEY,
   backupLimits,
   decodeBackupLedger,
+  decodeRestoreNote,
   encodeBackupLedger,
+  RESTORE_NOTE_KEY,
   type BackupLedger,
 } from "@aspenjs/protocol/internal";
 import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import type { LeaderTerm } from "../../../core/replication/leader-terms.ts";
 import { SystemValue } from "../../../core/replication/system-value.ts";
 import type { Needs } from "../../../foundation/feature.ts";
+import { handOverMsOf } from "../../../foundation/node-config.ts";
+import { isInitialized } from "../../../foundation/node-parts.ts";
 import type { NodeWarnings } from "../../../foundation/node-warnings.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
 import type { StopReason } from "../../../tasks/service.ts";
+import type { BackupBlobs } from "../backup-source.ts";
+import { ChangeSchedule } from "../changes/change-schedule.ts";
+import { ChangeShipper } from "../changes/change-shipper.ts";
+import { omissionWarning } from "../omission-warning.ts";
 import { BackupMaker, type BackupMakerDeps } from "./backup-maker.ts";
 import { BackupReports } from "./backup-reports.ts";
 import { OwnMarker, type MarkerContent } from "./own-marker.ts";
@@ -22,7 +30,10 @@ import { Restorer } from "./restorer.ts";
 import { retryMsAfter, timing } from "./timing.ts";
 
 export interface AutomaticBackupsDeps
-  extends Omit<BackupMakerDeps, "ledger" | "reports">, Needs<"nodeId" | "raft" | "state" | "transport" | "faults"> {
+  extends
+    Omit<BackupMakerDeps, "ledger" | "reports" | "shipper">,
+    Needs<"nodeId" | "config" | "raft" | "state" | "transport" | "faults"> {
+  readonly largeValues: BackupBlobs | undefined;
   readonly warnings: NodeWarnings;
   /** Whether the node still forms its cluster. It may yet be refused as a stray directory, so it makes no backup. */
   readonly isForming: () => boolean;
@@ -31,8 +42,8 @@ export interface AutomaticBackupsDeps
 }
 
 /**
- * Runs the three tasks of a node that has a destination for backups. An empty node guards the founding of a cluster,
- * every node with data renews its marker, and the leader makes the backups. BACKUPS.md has the design.
+ * Runs the tasks of a node that has a destination for backups. An empty node guards the founding of a cluster, every node
+ * with data renews its marker, and the leader stores full backups and changes. BACKUPS.md has the design.
  */
 export class AutomaticBackups {
   /** Guards the founding of a cluster. A node whose user has chosen to start empty has none. */
@@ -42,9 +53,15 @@ export class AutomaticBackups {
   readonly #reports: BackupReports;
   readonly #marker: OwnMarker;
   readonly #maker: BackupMaker;
-  /** A stop has two phases. After the first, no new work begins. The second aborts the work that is under way. */
+  readonly #shipper: ChangeShipper;
+  readonly #changes: ChangeSchedule;
+  /** A stop has three phases. After the first, no new work begins, and the second aborts a full backup. */
   readonly #finishing = new AbortController();
   readonly #stopping = new AbortController();
+  /** The last phase ends the storing of changes, and the marker. */
+  readonly #closing = new AbortController();
+  /** Ends the leader's pause between two rounds. */
+  #wake: (() => void) | undefined;
   #leading: Promise<void> | undefined;
   #storingSecrets: Promise<void> | undefined;
   #hasUnstoredSecrets = false;
@@ -57,8 +74,19 @@ export class AutomaticBackups {
     this.#ledger = ledgerOf(state);
     this.#reports = new BackupReports(deps, warnings);
     this.#marker = new OwnMarker(deps, backups.destination);
+    const reports = this.#reports;
+    const { destination } = backups;
+    const shipper = (this.#shipper = new ChangeShipper({
+      ...deps,
+      destination,
+      blobs: deps.largeValues,
+      ledger: () => this.#ownLedger,
+      onLost: (lostKeys) => this.showOmissions(omissionWarning({ lostKeys })),
+    }));
+    const onBackupNeeded = (): void => this.#wake?.();
+    this.#changes = new ChangeSchedule({ ...deps, shipper, reports, location: destination.location, onBackupNeeded });
     // The maker reads the ledger separately, so that its writes fail if the ledger has changed since it made its plan.
-    this.#maker = new BackupMaker({ ...deps, ledger: ledgerOf(state), reports: this.#reports });
+    this.#maker = new BackupMaker({ ...deps, ledger: ledgerOf(state), reports, shipper });
     const signal = this.#stopping.signal;
     this.restorer = backups.restore === "none" ? undefined : new Restorer({ ...deps, marker: this.#marker, signal });
   }
@@ -82,17 +110,25 @@ export class AutomaticBackups {
       if (raft.view.role === "leader" && !isForming() && !this.#stopping.signal.aborted) this.#storeSecrets();
     });
     void this.#keepMarker();
+    void this.#changes.watchLeader(this.#finishing.signal, this.#closing.signal);
+  }
+
+  noteApplied(): void {
+    this.#changes.noteApplied();
   }
 
   lead(term: LeaderTerm): void {
     // The work of an earlier term ends first, because both would use one maker.
     this.#leading = Promise.resolve(this.#leading).then(() => this.#makeBackups(term));
+    void this.#changes.lead(AbortSignal.any([term.signal, this.#finishing.signal]), this.#closing.signal);
   }
 
   /** Tells the program of a restore that another node has made while this one waited. Call it when the node is ready. */
   noteReady(): void {
     const ledger = this.restorer?.hasWaitedForRestore === true ? this.#ownLedger : undefined;
-    if (ledger !== undefined) this.#reports.showRestore(ledger);
+    if (ledger === undefined) return;
+    const note = this.#deps.state.machine.get(RESTORE_NOTE_KEY);
+    this.#reports.showRestore(ledger, note && tryDecode(decodeRestoreNote, note.value));
   }
 
   /** Reports what the latest backup has left out. A message of `undefined` says that it is complete. */
@@ -100,29 +136,103 @@ export class AutomaticBackups {
     this.#reports.show("content", message);
   }
 
+  /**
+   * Waits until the cluster has a full backup that changes can follow. Call it before the hand-over, because that backup
+   * needs a majority, and all instances may be closing. It takes at most half of `handOverMs`.
+   */
+  async awaitBase(): Promise<void> {
+    const { raft, state, config, isForming, clock } = this.#deps;
+    const startMs = clock.nowMs();
+    if (this.#isRestoredWithoutBackup && raft.view.leader !== undefined) {
+      // A follower may not have applied the first write yet. Without an answer, it goes by what it has.
+      await waitAtMost(clock, timing.localPollMs, state.freshen("linearizable").catch(asAspenError));
+    }
+    while (!isForming() && this.#lacksBase && !this.#reports.isFailing("backup")) {
+      const ledger = this.#ownLedger;
+      // A leader of release 0.7.0 may never begin such a backup, so the wait for its start is short.
+      const isUnderWay = ledger?.begun === undefined || ledger.begun.name !== ledger.verified?.name;
+      const isLong = isUnderWay && raft.view.leader !== undefined && !this.#reports.isFailing("marker");
+      if (clock.nowMs() - startMs >= Math.min(isLong ? Infinity : timing.finishMs, handOverMsOf(config) / 2)) return;
+      await sleep(clock, timing.readChangesMs);
+    }
+  }
+
+  /** The first part of the stop, while the node can still reach the other members for large values. */
   async stop(reason: StopReason): Promise<void> {
-    const { clock, logger } = this.#deps;
+    const { handOverMsLeft, clock } = this.#deps;
+    this.#finishing.abort(new AspenError("shutting_down", "the node stops"));
+    if (reason === "requested") {
+      if (this.#hasUnstoredSecrets) this.#storeSecrets();
+      const stored = this.#storeWithin(Math.max(handOverMsLeft(), timing.finishMs));
+      await Promise.all([this.#finishBackup(), stored]);
+    }
+    this.#stopping.abort(new AspenError("shutting_down", "the node has stopped"));
+    await waitAtMost(clock, timing.cleanUpMs, Promise.all([this.#leading, this.#storingSecrets]));
+    await this.restorer?.ended;
+  }
+
+  /** The last part of the stop. Consensus has ended, so no write can be acknowledged after the changes are stored. */
+  async close(reason: StopReason): Promise<void> {
+    const { backups, clock, logger } = this.#deps;
     const stopped = new AspenError("shutting_down", "the node has stopped");
-    this.#finishing.abort();
-    if (reason === "requested" && this.#hasUnstoredSecrets) this.#storeSecrets();
-    if (reason === "requested") await this.#finishBackup();
-    this.#stopping.abort(stopped);
+    if (reason === "requested") await this.#storeLastChanges();
+    this.#closing.abort(stopped);
     // The claim of a restore stays, and the restored node continues it.
     const removal = this.restorer?.isDecided === true ? undefined : this.#marker.set(undefined);
     const reported = removal?.catch((error: unknown) => {
       const fields = { reason: asAspenError(error).message, waitMs: timing.silenceMs };
       logger.log("warn", "the backup marker cannot be removed, so a restore would have to wait", fields);
     });
-    await waitAtMost(clock, timing.cleanUpMs, Promise.all([reported, this.#leading, this.#storingSecrets]));
+    await waitAtMost(clock, timing.cleanUpMs, reported);
     this.#marker.close(stopped);
-    await this.restorer?.ended;
-    await this.#deps.backups.destination.close();
+    await backups.destination.close();
   }
 
   /** Commits a restore, if this node has stopped for one. Call it when the stores are closed. */
   async commitRestore(): Promise<void> {
-    const ledger = await this.restorer?.commit();
-    if (ledger !== undefined) this.#reports.showRestore(ledger);
+    const restored = await this.restorer?.commit();
+    if (restored !== undefined) this.#reports.showRestore(restored.ledger, restored.note);
+  }
+
+  /** Stores the changes, and aborts all storing if that takes longer. A failure is left to `#storeLastChanges`. */
+  async #storeWithin(limitMs: number): Promise<void> {
+    const { clock, logger } = this.#deps;
+    const cancel = clock.setTimer(limitMs, () => this.#closing.abort(lateError()));
+    await this.#shipper.store(this.#closing.signal).catch((error: unknown) => {
+      logger.log("debug", "the changes cannot be stored yet", { reason: asAspenError(error).message });
+    });
+    cancel();
+  }
+
+  async #storeLastChanges(): Promise<void> {
+    const { backups, handOverMsLeft, isForming, clock } = this.#deps;
+    const cancel = clock.setTimer(Math.max(handOverMsLeft(), timing.cleanUpMs), () => this.#closing.abort(lateError()));
+    const failure = await this.#changes.storeAtStop(this.#closing.signal);
+    cancel();
+    const withoutBase =
+      "they need a full backup, which is not complete; let an instance run longer, or raise handOverMs";
+    const problem = failure?.message ?? (!isForming() && this.#lacksBase ? withoutBase : undefined);
+    if (problem === undefined) return;
+    this.#reports.showLoss(
+      `this instance stops before the latest changes are in ${backups.destination.location}. Keep its disk, unless ` +
+        `other instances go on. The reason: ${problem}`,
+    );
+  }
+
+  get #isRestoredWithoutBackup(): boolean {
+    const ledger = this.#ownLedger;
+    return ledger?.origin !== undefined && ledger.verified?.name === ledger.origin;
+  }
+
+  /** Whether the cluster has data that no full backup at the destination leads to. A drill is meant to have none. */
+  get #lacksBase(): boolean {
+    const isDrill = this.#ownLedger === undefined && this.#ledger.value?.role === "drill";
+    try {
+      return isInitialized(this.#deps) && !isDrill && !this.#shipper.hasBase;
+    } catch (error) {
+      if (error instanceof AspenError) return true;
+      throw error;
+    }
   }
 
   /**
@@ -133,7 +243,7 @@ export class AutomaticBackups {
     const { handOverMsLeft, clock } = this.#deps;
     const ended = Promise.all([this.#leading, this.#storingSecrets]).then(() => true);
     if ((await waitAtMost(clock, timing.finishMs, ended)) === true || !this.#maker.isCatchingUp) return;
-    if ((await waitAtMost(clock, handOverMsLeft(), ended)) === true) return;
+    if ((await waitAtMost(clock, handOverMsLeft(), ended)) === true || this.#lacksBase) return;
     this.#reports.show(
       "backup",
       "this instance stops before an overdue backup is complete; let an instance run longer, or raise handOverMs",
@@ -170,6 +280,7 @@ export class AutomaticBackups {
     while (isForming() && !ending.aborted) await sleep(clock, timing.localPollMs, ending);
     if (isForming()) return;
     for (let failureCount = 0; !signal.aborted;) {
+      const needed = new Promise<void>((resolve) => (this.#wake = resolve));
       const outcome = await this.#maker.runRound(signal).catch(asAspenError);
       if (ending.aborted && (signal.aborted || typeof outcome === "number")) break;
       const isDone = typeof outcome === "number";
@@ -179,7 +290,12 @@ export class AutomaticBackups {
         : `the backup to ${backups.destination.location} has failed, and is tried again: ${outcome.message}`;
       this.#reports.show("backup", failure);
       const retryMs = Math.min(retryMsAfter(failureCount), backups.everyMs ?? Infinity);
-      await sleep(clock, isDone ? Math.min(timing.renewalMs, Math.max(0, outcome)) : retryMs, ending);
+      await waitAtMost(
+        clock,
+        isDone ? Math.min(timing.lookMs, Math.max(0, outcome)) : retryMs,
+        isDone ? needed : undefined,
+        ending,
+      );
       if (ending.aborted) break;
     }
     // The next leader reports these problems if they last.
@@ -188,7 +304,7 @@ export class AutomaticBackups {
 
   async #keepMarker(): Promise<void> {
     const { backups, clock } = this.#deps;
-    const { signal } = this.#finishing;
+    const { signal } = this.#closing;
     while (!signal.aborted) {
       const outcome = await this.#renewMarker().catch(asAspenError);
       if (signal.aborted) return;
@@ -203,12 +319,15 @@ export class AutomaticBackups {
   async #renewMarker(): Promise<number> {
     const { raft } = this.#deps;
     const ledger = this.#ownLedger;
+    const isFinishing = this.#finishing.signal.aborted;
+    if (isFinishing && ledger === undefined) return timing.renewalMs;
     this.#checkSchedule(ledger);
     const state = raft.view.leader === undefined ? "leaderless" : "serving";
     const content: MarkerContent | undefined =
       ledger === undefined ? this.restorer?.claim : { seriesId: ledger.seriesId, state };
     await this.#marker.set(content);
     if (content === undefined) return timing.localPollMs;
+    if (isFinishing) return timing.renewalMs;
     if (content.state === "leaderless") {
       // No leader looks for other clusters now, and this node may belong to one that was replaced.
       await this.#maker.look(this.#stopping.signal);
@@ -232,6 +351,10 @@ export class AutomaticBackups {
       'so check that every instance has the same settings for backups, and run "aspen health --cluster"';
     this.#reports.show("overdue", waitedMs > periodsMs + timing.overdueMs ? problem : undefined);
   }
+}
+
+function lateError(): AspenError {
+  return new AspenError("timeout", "the time of handOverMs has run out");
 }
 
 function ledgerOf(state: AutomaticBackupsDeps["state"]): SystemValue<BackupLedger> {

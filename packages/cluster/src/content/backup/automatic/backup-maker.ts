@@ -21,6 +21,8 @@ import type { SystemValue } from "../../../core/replication/system-value.ts";
 import type { BackupParts } from "../../../foundation/backup-parts.ts";
 import type { Needs } from "../../../foundation/feature.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
+import type { ChangeShipper } from "../changes/change-shipper.ts";
+import { pruneChanges } from "../changes/prune-changes.ts";
 import {
   planBackup,
   rivalProblem,
@@ -39,6 +41,7 @@ export interface BackupMakerDeps extends Needs<
   readonly backups: BackupParts;
   readonly ledger: SystemValue<BackupLedger>;
   readonly reports: BackupReports;
+  readonly shipper: ChangeShipper;
   readonly takeBackup: (createdMs: number) => AsyncGenerator<Uint8Array, void>;
   /** Returns the date on which a majority of the voters' clocks agree. */
   readonly wallMs: () => number;
@@ -82,6 +85,7 @@ export class BackupMaker {
       secretName: keyring.preferred.name,
       secrets: keyring.names,
       isStartedEmpty: backups.restore === "none",
+      needsBackup: this.#deps.shipper.needsBackup,
       logTimeMs: logClock.nowMs(),
       everyMs: backups.everyMs ?? backupLimits.everyMsDefault,
     };
@@ -156,7 +160,9 @@ export class BackupMaker {
     const name = backupName(ledger.seriesId, number, createdMs);
     await this.#store({ ...ledger, begun: { name, logTimeMs: logClock.nowMs() } });
     logger.log("info", "an automatic backup begins", { name });
-    const content = freedAfterUse(takeBackup(createdMs));
+    const { shipper } = this.#deps;
+    await shipper.beginBackup(ledger.seriesId, number, signal);
+    const content = freedAfterUse(takeBackup(createdMs), () => shipper.storeBeforeBackup(signal));
     try {
       await destination.write(name, content, signal);
     } finally {
@@ -220,6 +226,7 @@ export class BackupMaker {
     // A restored cluster removes nothing until it has a backup of its own.
     const surplus = own.backups.length === 0 ? [] : surplusBackups(all, own, secrets, keep);
     for (const { name } of surplus) await destination.remove(name, signal);
+    await pruneChanges(destination, { own, others: ofService, removed: surplus }, signal);
     for (const { id, backups, markers, secrets: secretFiles } of ofService) {
       const isUsedUp = backups.length === 0;
       if (id === own.id || markers.length > 0 || !(isUsedUp || id === backupOfName(ledger?.origin)?.seriesId)) continue;
@@ -247,10 +254,17 @@ export class BackupMaker {
   }
 }
 
-/** Frees each chunk at once, because the garbage collector would let many megabytes of them pile up. */
-async function* freedAfterUse(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
+/**
+ * Frees each chunk at once, because the garbage collector would let many megabytes of them pile up.
+ * @param beforeEnd runs before the destination learns that the file is complete
+ */
+async function* freedAfterUse(
+  chunks: AsyncIterable<Uint8Array>,
+  beforeEnd: () => Promise<void>,
+): AsyncGenerator<Uint8Array, void> {
   for await (const chunk of chunks) {
     yield chunk;
     freeBytes(chunk);
   }
+  await beforeEnd();
 }

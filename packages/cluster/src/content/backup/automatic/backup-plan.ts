@@ -44,6 +44,8 @@ export interface BackupView {
   readonly secrets: OwnSecrets;
   /** Whether the user has chosen to start without the data of the backups at the destination. */
   readonly isStartedEmpty: boolean;
+  /** Whether files of changes cannot follow the latest backup. */
+  readonly needsBackup: boolean;
   readonly logTimeMs: number;
   readonly everyMs: number;
 }
@@ -107,7 +109,7 @@ export function planBackup(view: BackupView, random: Pick<Random, "bytes">): Bac
   const isRival = (each: Series): boolean => each.id !== own.id && !isForeign(each, view.secrets);
   const isPassedOver =
     !current.some(({ id }) => id === own.id) && (own.backups.length > 0 || currentSeries(all, own).some(isRival));
-  const dueInMs = verified.logTimeMs + everyMs - logTimeMs;
+  const dueInMs = view.needsBackup ? 0 : verified.logTimeMs + everyMs - logTimeMs;
   return { kind: "prune", own, dueInMs: isPassedOver ? 0 : dueInMs, upload };
 }
 

@@ -1,5 +1,5 @@
 import { backupOfName } from "@aspenjs/data-directory/internal";
-import { BACKUP_TASKS as TASKS, type BackupLedger } from "@aspenjs/protocol/internal";
+import { BACKUP_TASKS as TASKS, type BackupLedger, type RestoreNote } from "@aspenjs/protocol/internal";
 import type { Needs } from "../../../foundation/feature.ts";
 import type { NodeWarning, NodeWarnings } from "../../../foundation/node-warnings.ts";
 
@@ -27,8 +27,17 @@ export class BackupReports {
     }
   }
 
+  isFailing(kind: keyof typeof TASKS): boolean {
+    return this.#warnedMs.has(kind);
+  }
+
+  /** Reports what a node that stops could not store, even if it has warned of the cause before. */
+  showLoss(message: string): void {
+    this.#warn({ code: "ASPEN_BACKUP", message });
+  }
+
   /** Reports the moment to which the cluster of this ledger has gone back, if it was restored. */
-  showRestore({ origin, damaged }: BackupLedger): void {
+  showRestore({ origin, damaged }: BackupLedger, stored: RestoreNote | undefined): void {
     const backup = backupOfName(origin);
     if (backup === undefined) return;
     if (damaged.length > 0) {
@@ -37,10 +46,14 @@ export class BackupReports {
         message: `an older backup was restored, because these are damaged: ${damaged.join(", ")}`,
       });
     }
+    // After a restore by release 0.7.0, the note is missing, or is that of an earlier restore.
+    const note = stored?.origin === origin ? stored : undefined;
+    const date = new Date(note?.momentMs ?? backup.createdMs).toISOString();
+    if (note?.problem !== undefined) this.showLoss(`the restore has ended at ${date}: ${note.problem}`);
     const message =
-      `no instance had data, so the cluster was restored from the backup ${backup.name}. ` +
-      `It has gone back to ${backup.date}: later writes are lost, and jobs may run again`;
-    this.#warn({ code: "ASPEN_RESTORED", message, detail: backup.date });
+      `no instance had data, so the cluster was restored from the backup ${backup.name} and the changes after it. ` +
+      `It has gone back to ${date}: any later writes are lost, and jobs may run again`;
+    this.#warn({ code: "ASPEN_RESTORED", message, detail: date });
   }
 
   #warn(warning: NodeWarning): void {

@@ -30,7 +30,11 @@ async function start(files: string[], { stageMs = 10_000, part = "founder" } = {
     backups: {
       destination,
       restore: "latest",
-      stage: () => sleep(clock, stageMs).then(() => staged),
+      async stage({ replay }) {
+        await replay.run({ revision: 1, logTimeMs: 0, createdMs: 0 }, [], { change: async () => {} });
+        await sleep(clock, stageMs);
+        return staged;
+      },
       onRestartNeeded: () => calls.push("restart"),
     },
   };

@@ -11,17 +11,19 @@
 import { AspenError, type KeyValueEntry } from "@aspenjs/api";
 import {
   findDamage,
+  forkedFilesOf,
   FOUNDING_LEARNED,
   isDamageError,
   isForeign,
   listSeries,
   replacedBy,
+  Replay,
   unreadableMarkers,
   type Marker,
   type Series,
   type StoredBackup,
 } from "@aspenjs/data-directory/internal";
-import { amendLedger, type BackupLedger } from "@aspenjs/protocol/internal";
+import { amendLedger, type BackupLedger, type RestoreNote } from "@aspenjs/protocol/internal";
 import { bytesToHex, sleep } from "@aspenjs/runtime/internal";
 import type { BackupParts, StagedRestore } from "../../../foundation/backup-parts.ts";
 import type { Needs } from "../../../foundation/feature.ts";
@@ -50,8 +52,12 @@ interface Claim {
   readonly ended: readonly Marker[];
 }
 
-type Attempt = Claim &
-  ({ readonly kind: "claimed" } | { readonly kind: "staged" | "decided"; readonly staged: StagedRestore });
+interface Staged {
+  readonly staged: StagedRestore;
+  readonly note: RestoreNote;
+}
+
+type Attempt = Claim & ({ readonly kind: "claimed" } | ({ readonly kind: "staged" | "decided" } & Staged));
 
 const CLUSTER_ID_BYTES = 16;
 const PERCENT_STEP = 10;
@@ -69,6 +75,8 @@ export class Restorer implements FoundingGuard {
   /** The ids that all attempts use, so that a claim which could not be removed does not look like that of another node. */
   #blankLedger: BackupLedger | undefined;
   #failedRestoreCount = 0;
+  /** Files of changes that contradict each other. Another download is of no use while all of them are there. */
+  #fork: { readonly names: readonly string[]; readonly reason: string } | undefined;
   #claimedMs = 0;
   /** When this node was last free to found a cluster. */
   #freeMs = -Infinity;
@@ -108,13 +116,13 @@ export class Restorer implements FoundingGuard {
     this.ended ??= this.#run(() => (this.#isVacant ? part() : "none"));
   }
 
-  /** Commits a decided restore (KAR4). @returns the ledger of the new cluster, or `undefined` if there is none */
-  async commit(): Promise<BackupLedger | undefined> {
+  /** Commits a decided restore (KAR4). @returns what was restored, or `undefined` if nothing was */
+  async commit(): Promise<{ readonly ledger: BackupLedger; readonly note: RestoreNote } | undefined> {
     const attempt = this.#attempt;
     if (attempt?.kind !== "decided") return undefined;
     const isEmpty = !isInitialized(this.#deps) && this.#deps.raft.view.leader === undefined;
     await (isEmpty ? attempt.staged.commit() : attempt.staged.discard());
-    return isEmpty ? attempt.ledger : undefined;
+    return isEmpty ? attempt : undefined;
   }
 
   async #run(part: () => FoundingPart): Promise<void> {
@@ -173,6 +181,7 @@ export class Restorer implements FoundingGuard {
     }
     if (plan.kind !== "restore") this.obstacle = plan.kind === "wait" ? plan.reason : undefined;
     else if (attempt === undefined) {
+      if (await this.#isForked()) return timing.renewalRetryMs;
       if (part === "founder") return this.#claim(all, plan.backup);
       this.obstacle = `another instance has to restore the backup from ${plan.backup.date}, and reports if it cannot`;
     } else if (attempt.kind === "claimed") {
@@ -189,6 +198,15 @@ export class Restorer implements FoundingGuard {
     return timing.emptyPollMs;
   }
 
+  async #isForked(): Promise<boolean> {
+    const { backups, signal } = this.#deps;
+    for (const name of this.#fork?.names ?? []) {
+      if ((await backups.destination.list(name, signal)).length === 0) this.#fork = undefined;
+    }
+    if (this.#fork !== undefined) this.obstacle = this.#fork.reason;
+    return this.#fork !== undefined;
+  }
+
   async #claim(all: readonly Series[], backup: StoredBackup): Promise<number> {
     const { keyring, marker, random } = this.#deps;
     this.#blankLedger ??= newLedger(bytesToHex(random.bytes(CLUSTER_ID_BYTES)), random);
@@ -198,7 +216,7 @@ export class Restorer implements FoundingGuard {
       damaged: [...this.#damage.keys()],
       replaces: replacedBy(all, keyring.names, backup.name),
     };
-    this.#noteProgress(backup, 0);
+    this.#noteProgress(`the backup from ${backup.date}`, 0, 1);
     this.#claimedMs = this.#deps.clock.nowMs();
     this.#attempt = { kind: "claimed", ledger, ended: this.#watch.endedAmong(all) };
     await marker.set(this.claim).catch((error: unknown) => {
@@ -220,19 +238,31 @@ export class Restorer implements FoundingGuard {
 
   async #stage({ ledger, ended }: Claim, backup: StoredBackup, part: () => FoundingPart): Promise<number> {
     const { backups, logger, signal } = this.#deps;
-    const source = this.#download(backup, part);
+    const { destination } = backups;
+    const noteProgress = (what: string, doneBytes: number, totalBytes: number): void => {
+      if (part() === "none") throw new AspenError("conflict", "a member of the cluster has answered");
+      this.#noteProgress(`${what} ${backup.date}`, doneBytes, totalBytes);
+    };
+    const source = this.#download(backup, (doneBytes) => noteProgress("the backup from", doneBytes, backup.byteLength));
+    const onProgress = noteProgress.bind(undefined, "the changes since");
+    const replay = new Replay({ destination, backup, onProgress, signal });
     // The restored backup counts as the new cluster's latest, so that a service which loses its disks again and again
     // does not fill the destination with copies of one state.
     const amend = (entries: readonly KeyValueEntry[]) =>
       amendLedger(entries, ({ begun }) => ({ ...ledger, begun, verified: begun }));
     try {
-      const staged = await backups.stage({ source, clusterId: ledger.clusterId, amend });
-      this.#attempt = { kind: "staged", ledger, ended, staged };
+      const staged = await backups.stage({ source, replay, clusterId: ledger.clusterId, amend });
+      this.#attempt = { kind: "staged", ledger, ended, staged, note: { ...replay.outcome, origin: backup.name } };
       return 0;
     } catch (error) {
       // The second reading tells a damaged file from a fault of the transfer, or of this node's disk (KAR3).
-      const damage = isDamageError(error) ? await findDamage(backups.destination, backup.name, signal) : undefined;
+      const damage = isDamageError(error) ? await findDamage(destination, backup.name, signal) : undefined;
       await this.#withdraw();
+      const names = forkedFilesOf(error);
+      if (names !== undefined) {
+        this.#fork = { names, reason: asAspenError(error).message };
+        return 0;
+      }
       if (damage === undefined) {
         this.obstacle = `the restore of ${backup.name} has failed, and is tried again: ${asAspenError(error).message}`;
         return Math.min(timing.renewalMs, retryMsAfter((this.#failedRestoreCount += 1)));
@@ -245,19 +275,18 @@ export class Restorer implements FoundingGuard {
     }
   }
 
-  async *#download(backup: StoredBackup, part: () => FoundingPart): AsyncGenerator<Uint8Array, void> {
+  async *#download(backup: StoredBackup, onProgress: (doneBytes: number) => void): AsyncGenerator<Uint8Array, void> {
     const { backups, signal } = this.#deps;
     let doneBytes = 0;
     for await (const chunk of backups.destination.read(backup.name, signal)) {
-      if (part() === "none") throw new AspenError("conflict", "a member of the cluster has answered");
-      this.#noteProgress(backup, (doneBytes += chunk.byteLength));
+      onProgress((doneBytes += chunk.byteLength));
       yield chunk;
     }
   }
 
-  #noteProgress(backup: StoredBackup, doneBytes: number): void {
-    const percent = PERCENT_STEP * Math.floor((100 * doneBytes) / Math.max(1, backup.byteLength) / PERCENT_STEP);
-    this.obstacle = `this instance restores the backup from ${backup.date} (${percent} %)`;
+  #noteProgress(what: string, doneBytes: number, totalBytes: number): void {
+    const percent = PERCENT_STEP * Math.floor((100 * doneBytes) / Math.max(1, totalBytes) / PERCENT_STEP);
+    this.obstacle = `this instance restores ${what} (${percent} %)`;
   }
 
   async #withdraw(): Promise<void> {

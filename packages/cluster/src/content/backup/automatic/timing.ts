@@ -1,7 +1,15 @@
 /** The periods of automatic backups. */
 export const timing = {
-  /** How often a node renews its marker, and how often the leader looks at the destination. */
+  /** How often a node shows at the destination that it runs. */
   renewalMs: 15_000,
+  /** How often the leader looks at the destination. */
+  lookMs: 15_000,
+  /** The least time from one file of changes to the next, unless much has changed. */
+  changesMs: 4_000,
+  /** How often the leader reads new changes from the history. */
+  readChangesMs: 100,
+  /** After this time without a leader, a node stores its changes by itself. */
+  leaderlessMs: 10_000,
   /** How soon a node repeats a renewal that has failed. */
   renewalRetryMs: 3_000,
   /** A marker that has not changed for this time belongs to a node that has ended. It covers several failed renewals. */

@@ -1,0 +1,235 @@
+/**
+ * Stores the committed changes of this node at the destination. BACKUPS.md has the design.
+ *
+ * Invariants
+ * KAC1  A file begins at the committed cursor, or where a file of this node ends that descends from that cursor.
+ * KAC2  The cursor names only a position up to which the destination has all changes, or the start of a new run.
+ * KAC3  Every full backup holds a cursor with its own number, so the files that it needs have that number or a higher one.
+ */
+import { AspenError, type KeyChange, type Revision } from "@aspenjs/api";
+import { changedKey } from "@aspenjs/api/internal";
+import { backupOfName } from "@aspenjs/data-directory/internal";
+import {
+  CHAIN_HASH_BYTES,
+  CHANGE_CURSOR_KEY,
+  CLOCK_RECORD_KEY,
+  changeCursorOf,
+  encodeChangeCursor,
+  isInChangeFiles,
+  LARGE_VALUE_MEMBERS_KEY,
+  type BackupLedger,
+  type ChangeCursor,
+  type RevisionTime,
+} from "@aspenjs/protocol/internal";
+import { assert, bytesToHex, SerialQueue, unlessAborted } from "@aspenjs/runtime/internal";
+import type { Needs } from "../../../foundation/feature.ts";
+import { asAspenError } from "../../../tasks/background-faults.ts";
+import { ApplyTimes } from "./apply-times.ts";
+import { ChangeTail, readRevisionOf } from "./change-tail.ts";
+import { storeChanges, type StoreChangesDeps } from "./store-changes.ts";
+
+export interface ChangeShipperDeps extends Needs<"raft" | "state" | "clock" | "logger">, StoreChangesDeps {
+  /** Returns the ledger, if this cluster has begun a series of its own. */
+  readonly ledger: () => BackupLedger | undefined;
+  /** Returns the date on which a majority of the voters' clocks agree. Only the leader knows it. */
+  readonly wallMs: () => number;
+}
+
+const SCAN_BYTES = 65_536;
+
+export class ChangeShipper {
+  readonly #deps: ChangeShipperDeps;
+  readonly #times: ApplyTimes;
+  /** Files and cursors are written one at a time (KAC1). */
+  readonly #writes = new SerialQueue();
+  #tail: ChangeTail | undefined;
+  /** The revision that has stored the cursor which `#tail` continues. */
+  #cursorRevision: Revision | undefined;
+  /** Up to this revision, a restored cluster is known to have changed nothing. */
+  #unchangedRevision: Revision | undefined;
+
+  constructor(deps: ChangeShipperDeps) {
+    this.#deps = deps;
+    this.#times = new ApplyTimes(deps.state.machine, deps.clock);
+  }
+
+  /** Call it after entries were applied. @returns whether they have made a new revision */
+  noteApplied(): boolean {
+    return this.#times.note();
+  }
+
+  /** Whether the leader must make a full backup now, because no file of changes could follow the latest one. */
+  get needsBackup(): boolean {
+    const verified = backupOfName(this.#deps.ledger()?.verified?.name);
+    const tail = this.refresh();
+    if (tail === undefined) return verified !== undefined && !this.#isAsRestored;
+    return tail.hasGap || tail.cursor.backupNumber !== verified?.number;
+  }
+
+  /** Whether the destination has a full backup that files of changes can follow, or the cluster needs none yet. */
+  get hasBase(): boolean {
+    const verified = backupOfName(this.#deps.ledger()?.verified?.name);
+    const tail = this.refresh();
+    if (tail === undefined) return this.#isAsRestored;
+    return !tail.hasGap && verified?.seriesId === tail.cursor.seriesId && verified.number >= tail.cursor.baseNumber;
+  }
+
+  /** Whether the leader has a file or a cursor to store. Call `read` first. */
+  get hasWork(): boolean {
+    const tail = this.refresh();
+    if (tail === undefined || this.#cursorRevision === undefined) return false;
+    return tail.pending.length > 0 || tail.storedRevision > readRevisionOf(tail.cursor, this.#cursorRevision);
+  }
+
+  /** When this node applied the oldest change that the destination is not known to have. */
+  get unstoredSinceMs(): number | undefined {
+    const tail = this.refresh();
+    if (tail === undefined || tail.storedRevision >= this.#deps.state.machine.revision) return undefined;
+    return this.#times.timeOf(tail.storedRevision + 1).wallMs;
+  }
+
+  /**
+   * Follows the committed cursor, and returns the changes after it.
+   * @returns `undefined` if the cluster's series has no cursor yet
+   * @throws AspenError if the state cannot be read
+   */
+  refresh(): ChangeTail | undefined {
+    const { machine } = this.#deps.state;
+    const entry = machine.get(CHANGE_CURSOR_KEY);
+    if (entry !== undefined && entry.modRevision !== this.#cursorRevision) {
+      const cursor = changeCursorOf(entry);
+      if (this.#tail?.stored.hash === cursor.hash) this.#tail.continueAt(cursor, entry.modRevision);
+      else this.#tail = new ChangeTail(cursor, entry.modRevision, machine, (revision) => this.#timeOf(revision));
+      this.#cursorRevision = entry.modRevision;
+      this.#times.forgetBefore(cursor.readRevision);
+    }
+    return this.#tail?.cursor.seriesId === this.#deps.ledger()?.seriesId ? this.#tail : undefined;
+  }
+
+  /** Reads the new changes into memory, as far as they fit. @throws AspenError if the state cannot be read */
+  async read(): Promise<ChangeTail | undefined> {
+    const { clock, state } = this.#deps;
+    const { revision } = state.machine;
+    for (;;) {
+      const tail = this.refresh();
+      if (tail?.readPage() !== true || (tail.pending.at(-1)?.revision ?? 0) >= revision) return tail;
+      await new Promise<void>((resolve) => clock.defer(resolve));
+    }
+  }
+
+  /**
+   * Stores all changes that this node has applied by now, up to a gap. It needs no majority.
+   * @throws AspenError as `storeChanges`
+   */
+  store(signal: AbortSignal): Promise<void> {
+    return this.#writes.run(() => this.#store(signal));
+  }
+
+  /**
+   * Stores one file, and commits the cursor, so that every node knows where the next file begins.
+   * @param leading aborts only the commit, because a file is of use whoever leads
+   * @throws AspenError as `storeChanges` and `RaftNode.propose`
+   */
+  advance(signal: AbortSignal, leading: AbortSignal): Promise<void> {
+    return this.#writes.run(async () => {
+      const tail = await this.read();
+      if (tail === undefined) return;
+      await storeChanges(tail, this.#deps, signal);
+      if (tail !== this.refresh()) return;
+      await this.#commit({ ...tail.cursor, ...tail.stored, readRevision: tail.storedRevision }, leading);
+    });
+  }
+
+  /**
+   * Commits the cursor for the full backup that is taken next (KAC3). After a gap, it begins a new run of changes.
+   * @throws AspenError as `RaftNode.propose`
+   */
+  beginBackup(seriesId: string, backupNumber: number, signal: AbortSignal): Promise<void> {
+    return this.#writes.run(async () => {
+      const { state, random } = this.#deps;
+      const tail = await this.read();
+      const { revision } = state.machine;
+      const run =
+        tail === undefined || tail.hasGap
+          ? {
+              revision,
+              hash: bytesToHex(random.bytes(CHAIN_HASH_BYTES)),
+              readRevision: revision,
+              baseNumber: backupNumber,
+            }
+          : { ...tail.stored, readRevision: tail.storedRevision, baseNumber: tail.cursor.baseNumber };
+      await this.#commit({ ...run, seriesId, backupNumber }, signal);
+    });
+  }
+
+  /**
+   * Stores the changes that a full backup contains, before that backup is complete. A restore then sees a fork if a copy
+   * of this volume has stored other changes. The backup goes on after a failure, because it may be what ends the problem.
+   */
+  async storeBeforeBackup(signal: AbortSignal): Promise<void> {
+    await this.store(signal).catch((error: unknown) => {
+      const fields = { reason: asAspenError(error).message };
+      if (!signal.aborted) this.#deps.logger.log("warn", "the changes before a full backup cannot be stored", fields);
+    });
+  }
+
+  async #store(signal: AbortSignal): Promise<void> {
+    const { revision } = this.#deps.state.machine;
+    for (let tail = await this.read(); tail !== undefined; tail = await this.read()) {
+      if (tail.pending.length === 0 || tail.storedRevision >= revision) return;
+      await storeChanges(tail, this.#deps, signal);
+    }
+  }
+
+  async #commit(cursor: ChangeCursor, signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted();
+    const modRevision = this.#cursorRevision;
+    const proposal = this.#deps.state.propose({
+      kind: "compareAndSwap",
+      key: CHANGE_CURSOR_KEY,
+      value: encodeChangeCursor(cursor),
+      expected: modRevision === undefined ? { kind: "absent" } : { kind: "modRevision", modRevision },
+    });
+    const outcome = await unlessAborted(proposal, signal);
+    assert(outcome.kind === "written" && outcome.result.kind === "compare", "a compare-and-swap has its result");
+    if (outcome.result.outcome !== "ok")
+      throw new AspenError("unavailable", "another leader has stored changes meanwhile");
+  }
+
+  #timeOf(revision: Revision): RevisionTime {
+    const { raft, clock, wallMs } = this.#deps;
+    const time = this.#times.timeOf(revision);
+    // The two clocks are read one after the other, so a difference of a few milliseconds is none.
+    const offsetMs = raft.view.role === "leader" ? Math.round((wallMs() - clock.wallMs()) / 100) * 100 : 0;
+    return { wallMs: Math.max(0, time.wallMs + offsetMs), logTimeMs: time.logTimeMs };
+  }
+
+  /**
+   * Whether the cluster was restored by itself, and has changed nothing since. It needs no backup of its own then, so a
+   * service that loses its disks again and again does not fill the destination with copies of one state.
+   */
+  get #isAsRestored(): boolean {
+    const { machine } = this.#deps.state;
+    const ledger = this.#deps.ledger();
+    const verified = backupOfName(ledger?.verified?.name);
+    if (verified === undefined || verified.seriesId === ledger?.seriesId) return false;
+    if (this.#unchangedRevision === undefined) {
+      // The history of a restored cluster begins with a revision that has no changes.
+      const page = machine.changesFrom(machine.firstRevision, 1);
+      if (page.kind === "compacted" || page.revisions[0]?.changes.length !== 0) return false;
+      this.#unchangedRevision = machine.firstRevision;
+    }
+    while (this.#unchangedRevision < machine.revision) {
+      const page = machine.changesFrom(this.#unchangedRevision + 1, SCAN_BYTES);
+      if (page.kind === "compacted" || page.revisions.some(({ changes }) => changes.some(isChangeOfData))) return false;
+      this.#unchangedRevision = page.revisions.at(-1)?.revision ?? machine.revision;
+    }
+    return true;
+  }
+}
+
+/** Every new cluster writes two of the keys that backups hold by itself. */
+function isChangeOfData(change: KeyChange): boolean {
+  const key = changedKey(change);
+  return isInChangeFiles(key) && key !== CLOCK_RECORD_KEY && key !== LARGE_VALUE_MEMBERS_KEY;
+}

@@ -1,0 +1,79 @@
+import { AspenError, type BackupDestination, type Random, type ValueBlob } from "@aspenjs/api";
+import { changeName } from "@aspenjs/data-directory/internal";
+import { changeFileBytes } from "@aspenjs/protocol/internal";
+import { bytesToHex, unlessAborted } from "@aspenjs/runtime/internal";
+import { isLostError } from "../../blobs/lost-values.ts";
+import type { BackupBlobs } from "../backup-source.ts";
+import type { ChangeTail, PendingRevision } from "./change-tail.ts";
+
+export interface StoreChangesDeps {
+  readonly destination: BackupDestination;
+  /** `undefined` on a node that stores no large values. */
+  readonly blobs: BackupBlobs | undefined;
+  readonly random: Pick<Random, "bytes">;
+  /** Called with the keys of the lost values that a file goes without. */
+  readonly onLost: (keys: readonly string[]) => void;
+}
+
+const NONCE_BYTES = 4;
+
+/**
+ * Stores the pending revisions of the tail as one file. If a large value is on a member that is away, the file ends
+ * before the revision that names it.
+ * @throws AspenError as the destination; `unavailable` if the first revision names such a value
+ */
+export async function storeChanges(tail: ChangeTail, deps: StoreChangesDeps, signal: AbortSignal): Promise<void> {
+  const { destination, blobs, random } = deps;
+  const pending = [...tail.pending];
+  const hold = blobs?.hold(pending.flatMap((each) => each.blobs));
+  try {
+    const { count, fetched } = await fetchBlobs(pending, deps, signal);
+    const revisions = pending.slice(0, count);
+    const to = revisions.at(-1);
+    if (to === undefined) return;
+    const from = tail.stored;
+    const leases = new Map(revisions.flatMap((each) => each.leases.map((lease) => [lease.leaseId, lease] as const)));
+    const content = changeFileBytes({
+      from,
+      revisions,
+      leases: [...leases.values()],
+      blobs: (await blobs?.withChildren(fetched)) ?? [],
+      async *readBlob(blob) {
+        // The blob is here. Without its format, the read of a directory does not ask for lost children.
+        yield* blobs?.read({ hash: blob.hash, byteLength: blob.byteLength }) ?? [];
+      },
+    });
+    const name = changeName({ ...tail.cursor, from, to, momentMs: to.wallMs }, bytesToHex(random.bytes(NONCE_BYTES)));
+    await destination.write(name, content, signal).finally(() => content.return());
+    tail.noteStored(count);
+  } finally {
+    hold?.release();
+  }
+}
+
+/** @returns how many of the revisions can be stored, and those of their blobs that this node has now */
+async function fetchBlobs(
+  pending: readonly PendingRevision[],
+  { blobs, onLost }: StoreChangesDeps,
+  signal: AbortSignal,
+): Promise<{ readonly count: number; readonly fetched: readonly ValueBlob[] }> {
+  const fetched: ValueBlob[] = [];
+  for (const [count, revision] of pending.entries()) {
+    for (const blob of revision.blobs) {
+      if (blobs === undefined) throw new AspenError("unsupported", "this node stores no large values");
+      try {
+        await unlessAborted(blobs.fetch(blob), signal);
+      } catch (error) {
+        signal.throwIfAborted();
+        if (!(error instanceof AspenError)) throw error;
+        // The content of a value that has been replaced since may be collected already, and no member can bring it back.
+        const keys = blobs.lost.keysOf([blob.hash]);
+        if (isLostError(error)) onLost(keys);
+        else if (keys.length > 0 && count === 0) throw error;
+        else if (keys.length > 0) return { count, fetched };
+      }
+      if (blobs.isHere(blob)) fetched.push(blob);
+    }
+  }
+  return { count: pending.length, fetched };
+}

@@ -1,0 +1,62 @@
+import { AspenError, type Revision } from "@aspenjs/api";
+import type { ChangePosition, StoredRevision } from "@aspenjs/protocol/internal";
+import type { StoredChanges } from "./change-names.ts";
+
+/** Compares the chain hash along the path with the ends of all files, also those on other branches (KBC3). */
+export class ForkCheck {
+  /** The files whose ends the path has not passed yet. The one that ends first comes last. */
+  readonly #open: StoredChanges[];
+  readonly #location: string;
+  #position: ChangePosition;
+  #lastFile: StoredChanges | undefined;
+
+  constructor(files: Iterable<StoredChanges>, root: ChangePosition, location: string) {
+    this.#open = [...files].sort((left, right) => right.to.revision - left.to.revision);
+    this.#position = root;
+    this.#location = location;
+  }
+
+  get revision(): Revision {
+    return this.#position.revision;
+  }
+
+  /** Whether a file that has changes before this revision is still to be compared. */
+  isOpenBefore(revision: Revision): boolean {
+    return this.#open.some(({ from }) => from.revision + 1 < revision);
+  }
+
+  /** Returns those revisions of the file that are new. @throws AspenError `conflict` at a fork */
+  pass(file: StoredChanges, revisions: readonly StoredRevision[]): readonly StoredRevision[] {
+    const { revision: reached, hash: reachedHash } = this.#position;
+    const joint = [file.from, ...revisions].find(({ revision }) => revision === reached);
+    if (joint?.hash !== reachedHash) throw this.#forkError(file, this.#lastFile ?? file);
+    const added = revisions.filter(({ revision }) => revision > reached);
+    for (const { revision, hash } of added) {
+      for (
+        let other = this.#open.at(-1);
+        other !== undefined && other.to.revision <= revision;
+        other = this.#open.at(-1)
+      ) {
+        if (other.to.hash !== hash) throw this.#forkError(file, other);
+        this.#open.pop();
+      }
+    }
+    this.#position = file.to;
+    this.#lastFile = file;
+    return added;
+  }
+
+  #forkError(first: StoredChanges, second: StoredChanges): AspenError {
+    const message =
+      `two copies of one cluster have stored different changes in ${this.#location}, such as ${first.name} and ` +
+      `${second.name}. Choose the last file of one of them with "aspen backup ls", and run "aspen-node restore ` +
+      `${this.#location}/NAME --data-dir DIR". That loses the changes of the other`;
+    return new AspenError("conflict", message, { details: { reason: "fork", first: first.name, second: second.name } });
+  }
+}
+
+/** If a restore has failed at a fork, returns the names of two files that contradict each other. */
+export function forkedFilesOf(error: unknown): readonly string[] | undefined {
+  if (!AspenError.isCode(error, "conflict") || error.details["reason"] !== "fork") return undefined;
+  return [String(error.details["first"]), String(error.details["second"])];
+}

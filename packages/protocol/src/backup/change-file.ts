@@ -1,0 +1,172 @@
+/**
+ * The format of a file of changes. It has the checksummed parts of a backup: the head, the large values, the leases,
+ * and then the revisions. See SPEC.md, section 11.
+ */
+import { AspenError, SYSTEM_KEY_PREFIX, type KeyValueEntry, type Revision, type ValueBlob } from "@aspenjs/api";
+import { DecodeError, encodeRow } from "@aspenjs/codec";
+import { CellParser } from "@aspenjs/codec/internal";
+import { bytesToHex, concatBytes, equalBytes, hexToBytes, joinBytes } from "@aspenjs/runtime/internal";
+import { sha256 } from "@aspenjs/runtime/internal/crypto";
+import { encodeEntryList, readEntryList } from "../fields/entry-list.ts";
+import { isInteger } from "../fields/scalars.ts";
+import { protocolLimits } from "../limits.ts";
+import {
+  decodeBackupBlob,
+  decodeBackupLeases,
+  encodeBackupBlob,
+  encodeBackupLeases,
+  KEYS_WITHOUT_BACKUP,
+  type BackupLease,
+} from "./backup-contents.ts";
+import { BACKUP_LEDGER_KEY } from "./backup-ledger.ts";
+import { BackupParts, BackupWriter } from "./backup-parts.ts";
+import type { ChangePosition } from "./change-cursor.ts";
+
+/** What one revision has changed. */
+export interface RevisionEffects {
+  readonly revision: Revision;
+  readonly puts: readonly KeyValueEntry[];
+  readonly deletedKeys: readonly string[];
+}
+
+/** When a node applied a revision. Nodes differ in this, so the chain hash leaves it out. */
+export interface RevisionTime {
+  readonly wallMs: number;
+  readonly logTimeMs: number;
+}
+
+/** A revision as a file of changes holds it, with the chain hash up to it. */
+export interface EncodedRevision extends ChangePosition, RevisionTime {
+  readonly body: Uint8Array;
+}
+
+export type StoredRevision = RevisionEffects & RevisionTime & ChangePosition;
+
+export interface ChangeFileContents {
+  readonly from: ChangePosition;
+  readonly revisions: readonly EncodedRevision[];
+  readonly leases: readonly BackupLease[];
+  readonly blobs: readonly ValueBlob[];
+  readonly readBlob: (blob: ValueBlob) => AsyncIterable<Uint8Array>;
+}
+
+export type ChangeFileItem =
+  /** The content of the blob follows in `content` items. */
+  | { readonly kind: "blob"; readonly blob: ValueBlob }
+  | { readonly kind: "content"; readonly bytes: Uint8Array }
+  /** The last item. It comes only if the whole file is intact. */
+  | {
+      readonly kind: "changes";
+      readonly revisions: readonly StoredRevision[];
+      readonly leases: readonly BackupLease[];
+    };
+
+export const CHAIN_HASH_BYTES = 8;
+
+/** Whether files of changes hold this key. They leave out what a backup leaves out, and the records of the backups. */
+export function isInChangeFiles(key: string): boolean {
+  return (
+    !key.startsWith(SYSTEM_KEY_PREFIX) || !(KEYS_WITHOUT_BACKUP.includes(key) || key.startsWith(BACKUP_LEDGER_KEY))
+  );
+}
+
+export function encodeRevision(before: ChangePosition, effects: RevisionEffects, time: RevisionTime): EncodedRevision {
+  const { revision, puts, deletedKeys } = effects;
+  const body = encodeEntryList(puts, encodeRow([revision, deletedKeys]));
+  return { revision, hash: chainHash(before.hash, body), wallMs: time.wallMs, logTimeMs: time.logTimeMs, body };
+}
+
+function chainHash(before: string, body: Uint8Array): string {
+  return bytesToHex(sha256(joinBytes([hexToBytes(before), body])).subarray(0, CHAIN_HASH_BYTES));
+}
+
+/** Yields the bytes of a file of changes. @throws as `readBlob` */
+export async function* changeFileBytes(contents: ChangeFileContents): AsyncGenerator<Uint8Array, void> {
+  const { from, revisions, leases, blobs, readBlob } = contents;
+  const { backupPartBytes, backupPartEntriesMax } = protocolLimits;
+  const writer = new BackupWriter("changes");
+  yield writer.part("head", headOf(from));
+  for (const blob of blobs) {
+    yield writer.part("blob", encodeBackupBlob(blob));
+    for await (const bytes of readBlob(blob)) yield writer.part("content", bytes);
+  }
+  for (let at = 0; at < leases.length; at += backupPartEntriesMax) {
+    yield writer.part("leases", encodeBackupLeases(leases.slice(at, at + backupPartEntriesMax)));
+  }
+  // One revision can be larger than a part, so the revisions form one stream, which is cut at any byte.
+  const stream = concatBytes(
+    revisions.flatMap(({ wallMs, logTimeMs, body }) => [encodeRow([wallMs, logTimeMs]), body]),
+  );
+  for (let at = 0; at < stream.byteLength; at += backupPartBytes) {
+    yield writer.part("entries", stream.subarray(at, at + backupPartBytes));
+  }
+  yield writer.end();
+}
+
+function headOf({ revision, hash }: ChangePosition): Uint8Array {
+  return encodeRow([revision, hash]);
+}
+
+/**
+ * Reads a file of changes, and checks that its revisions lead from one position to the other.
+ * @throws AspenError `corrupt`; as the source
+ */
+export async function* readChangeFile(
+  source: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  { from, to }: Record<"from" | "to", ChangePosition>,
+): AsyncGenerator<ChangeFileItem, void> {
+  const parts = new BackupParts("changes");
+  const leases: BackupLease[] = [];
+  const stream: Uint8Array[] = [];
+  for await (const chunk of source) {
+    for (const { kind, content } of asDamage(() => parts.push(chunk))) {
+      if (kind === "blob") yield { kind, blob: asDamage(() => decodeBackupBlob(content)) };
+      else if (kind === "content") yield { kind, bytes: content };
+      else if (kind === "leases") leases.push(...asDamage(() => decodeBackupLeases(content)));
+      else if (kind === "entries") stream.push(content);
+      else if (kind === "head" && !equalBytes(content, headOf(from))) throw otherFileError();
+    }
+  }
+  asDamage(() => parts.digest);
+  const revisions = asDamage(() => decodeRevisions(concatBytes(stream), from));
+  if (revisions.at(-1)?.hash !== to.hash || revisions.at(-1)?.revision !== to.revision) throw otherFileError();
+  yield { kind: "changes", revisions, leases };
+}
+
+/** The values of the entries are views of `stream`. @throws DecodeError */
+function decodeRevisions(stream: Uint8Array, from: ChangePosition): readonly StoredRevision[] {
+  const cells = new CellParser(stream, stream.byteLength, true);
+  const revisions: StoredRevision[] = [];
+  for (let before = from; !cells.isDone;) {
+    const [wallMs, logTimeMs] = cells.skipsListHead(2) ? [cells.cell(), cells.cell()] : [];
+    const start = cells.offset;
+    const [revision, deletedKeys] = cells.skipsListHead(2) ? [cells.cell(), cells.cell()] : [];
+    const puts = readEntryList(cells, stream.byteLength);
+    const isTimed = isInteger(wallMs, 0) && isInteger(logTimeMs, 0);
+    if (!isTimed || !isInteger(revision, before.revision + 1) || puts === undefined || !areKeys(deletedKeys)) {
+      throw new DecodeError("it has an invalid revision");
+    }
+    const hash = chainHash(before.hash, stream.subarray(start, cells.offset));
+    revisions.push({ revision, hash, wallMs, logTimeMs, puts, deletedKeys });
+    before = { revision, hash };
+  }
+  return revisions;
+}
+
+function areKeys(cell: unknown): cell is readonly string[] {
+  return Array.isArray(cell) && cell.every((key) => typeof key === "string");
+}
+
+/** Reports every refusal as damage. One flipped bit in the first line would otherwise look like a later format. */
+function asDamage<Value>(decode: () => Value): Value {
+  try {
+    return decode();
+  } catch (error) {
+    if (!(error instanceof DecodeError || error instanceof AspenError)) throw error;
+    throw new AspenError("corrupt", error.message, { cause: error });
+  }
+}
+
+function otherFileError(): AspenError {
+  return new AspenError("corrupt", "it has other changes than its name says");
+}
