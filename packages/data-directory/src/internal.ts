@@ -9,6 +9,7 @@ export {
   backupName,
   backupOfName,
   backupPrefix,
+  FILE_PREFIX,
   markerName,
   recordName,
   secretFileName,
@@ -16,6 +17,7 @@ export {
   type MarkerState,
   type SecretFile,
 } from "./backups/destination-files.ts";
+export { endLife, latestOf, lifeName, listLives, type LifeOwner } from "./backups/life-files.ts";
 export {
   currentSeries,
   historyOf,
@@ -30,7 +32,7 @@ export {
   type Series,
   type StoredBackup,
 } from "./backups/lineage.ts";
-export { findDamage, isDamageError, listSeries } from "./backups/read-destination.ts";
+export { findDamage, isDamageError, listSeries, removeMarker } from "./backups/read-destination.ts";
 export {
   hasRetired,
   isForeign,

@@ -93,7 +93,10 @@ export function seriesOfSmallFile(name: string): string | undefined {
 export function writeSmallFile(
   destination: BackupDestination,
   name: string,
-  fields: SeriesRecord | { readonly state: MarkerState; readonly renewal: string } | undefined,
+  fields:
+    | SeriesRecord
+    | { readonly state: MarkerState; readonly renewal: string; readonly process?: string }
+    | undefined,
   signal: AbortSignal,
 ): Promise<void> {
   async function* content(): AsyncGenerator<Uint8Array, void> {
@@ -114,6 +117,11 @@ export function recordOfText(text: string): SeriesRecord | undefined {
 export function markerStateOfText(text: string): MarkerState {
   const { state } = fieldsOf(text);
   return state === "leaderless" || state === "restoring" ? state : "serving";
+}
+
+/** Returns the process that has written a marker. Release 0.7.0 names none, and writes no signs of life. */
+export function markerProcessOfText(text: string): unknown {
+  return fieldsOf(text)["process"];
 }
 
 function fieldsOf(text: string): Readonly<Record<string, unknown>> {

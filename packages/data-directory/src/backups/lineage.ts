@@ -12,6 +12,7 @@
  *       It removes none of a series that belongs to another secret.
  */
 import { backupOfName, recordName, type BackupName, type MarkerState } from "./destination-files.ts";
+import type { Life } from "./life-files.ts";
 import {
   belongsTo,
   isForeign,
@@ -25,11 +26,14 @@ export interface StoredBackup extends BackupName {
   readonly byteLength: number;
 }
 
-/** A file that a running node rewrites regularly, each time with another text. */
+/** What shows that a node runs: the signs of life of its process, or else its marker. The text changes at each renewal. */
 export interface Marker {
   readonly name: string;
+  readonly nodeId: number;
   readonly text: string;
   readonly state: MarkerState;
+  /** The signs of life, and the name of the marker file if the same process has written it. */
+  readonly life?: { readonly files: Life; readonly markerName: string | undefined };
 }
 
 /** A record or marker that is listed, but cannot be read. */

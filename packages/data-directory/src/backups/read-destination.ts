@@ -4,13 +4,16 @@ import { freeBytes, isError } from "@aspenjs/runtime/internal";
 import {
   backupOfName,
   FILE_PREFIX,
+  markerName,
+  markerProcessOfText,
   markerStateOfText,
   recordName,
   recordOfText,
   secretFileOfName,
   seriesOfSmallFile,
 } from "./destination-files.ts";
-import type { Series, UnreadableFile } from "./lineage.ts";
+import { endLife, latestOf, lifePrefix, listLives, type Life } from "./life-files.ts";
+import type { Marker, Series, UnreadableFile } from "./lineage.ts";
 
 const READS_AT_ONCE = 8;
 /** Aspen writes no longer record or marker, so the rest of a longer file is not read. */
@@ -21,9 +24,15 @@ type SmallFile = { readonly name: string; readonly text: string } | UnreadableFi
 /**
  * Lists the series at a destination, and ignores all other files. A record or marker that cannot be read does not fail
  * the call, because one archived file would then stop all backups.
+ * @param lives the signs of life, if the caller has listed them or needs none
  * @throws AspenError as the destination
  */
-export async function listSeries(destination: BackupDestination, signal: AbortSignal): Promise<readonly Series[]> {
+export async function listSeries(
+  destination: BackupDestination,
+  signal: AbortSignal,
+  lives?: readonly Life[],
+): Promise<readonly Series[]> {
+  const livesById = Map.groupBy(lives ?? (await listLives(destination, {}, signal)), (life) => latestOf(life).seriesId);
   const files = await destination.list(FILE_PREFIX, signal);
   const backups = files.flatMap(({ name, byteLength }) => {
     const backup = backupOfName(name);
@@ -43,24 +52,65 @@ export async function listSeries(destination: BackupDestination, signal: AbortSi
   const textsById = Map.groupBy(texts, ({ name }) => seriesOfSmallFile(name) ?? "");
   const secretFiles = files.flatMap(({ name }) => secretFileOfName(name) ?? []);
   const secretsById = Map.groupBy(secretFiles, ({ seriesId }) => seriesId);
-  return [...new Set([...backupsById.keys(), ...textsById.keys(), ...secretsById.keys()])].map((id) => ({
+  const ids = new Set([...backupsById.keys(), ...textsById.keys(), ...secretsById.keys(), ...livesById.keys()]);
+  const all = [...ids].map((id) => ({
     id,
     backups: backupsById.get(id) ?? [],
     secrets: secretsById.get(id) ?? [],
-    ...parseSmallFiles(id, textsById.get(id) ?? []),
+    ...parseSmallFiles(id, textsById.get(id) ?? [], livesById.get(id) ?? []),
   }));
+  // A withdrawn claim in a locked bucket leaves only the files of a stopped process.
+  const isUsed = ({ record, backups, secrets, markers, unreadable }: Series): boolean =>
+    record !== undefined || [backups, secrets, markers, unreadable].some(({ length }) => length > 0);
+  return all.filter(isUsed);
 }
 
-function parseSmallFiles(id: string, files: readonly SmallFile[]): Pick<Series, "record" | "markers" | "unreadable"> {
+function parseSmallFiles(
+  id: string,
+  files: readonly SmallFile[],
+  lives: readonly Life[],
+): Pick<Series, "record" | "markers" | "unreadable"> {
   const read = files.filter((file) => "text" in file);
-  const unreadable = files.filter((file) => "problem" in file);
+  // A locked bucket may archive a marker, which then says nothing that the node's signs of life do not say.
+  const superseded = lives.map((life) => markerName(id, latestOf(life).nodeId));
+  const unreadable = files.filter((file) => "problem" in file).filter(({ name }) => !superseded.includes(name));
   const recordFile = read.find(({ name }) => name === recordName(id));
   const record = recordFile && recordOfText(recordFile.text);
   if (recordFile !== undefined && record === undefined) {
     unreadable.push({ name: recordFile.name, problem: `${recordFile.name} is damaged` });
   }
-  const markers = read.filter((file) => file !== recordFile);
-  return { record, markers: markers.map((file) => ({ ...file, state: markerStateOfText(file.text) })), unreadable };
+  const markerFiles = read.filter((file) => file !== recordFile);
+  return { record, markers: markersOf(markerFiles, lives), unreadable };
+}
+
+/** A marker file counts only if its process has no signs of life, because a locked bucket keeps its first text for ever. */
+function markersOf(files: readonly { name: string; text: string }[], lives: readonly Life[]): readonly Marker[] {
+  const processes = new Map(files.map((file) => [file, markerProcessOfText(file.text)]));
+  const alone = files.filter((file) => !lives.some((life) => latestOf(life).process === processes.get(file)));
+  const ofLives = lives.flatMap((life) => {
+    const latest = latestOf(life);
+    const { name: text, nodeId, process, state } = latest;
+    const written = files.find((file) => processes.get(file) === process)?.name;
+    return state === "stopped"
+      ? []
+      : { name: lifePrefix(latest), nodeId, text, state, life: { files: life, markerName: written } };
+  });
+  const nodeIdOf = (name: string): number => Number(name.split(".")[1]);
+  return [
+    ...alone.map((file) => ({ ...file, nodeId: nodeIdOf(file.name), state: markerStateOfText(file.text) })),
+    ...ofLives,
+  ];
+}
+
+/** Removes the files of a node that has ended. @throws AspenError as the destination */
+export function removeMarker(
+  destination: BackupDestination,
+  { name, life }: Marker,
+  signal: AbortSignal,
+): Promise<void> {
+  return life === undefined
+    ? destination.remove(name, signal)
+    : endLife(destination, life.files, life.markerName, signal);
 }
 
 /** Returns `undefined` if the file was removed after it was listed. */

@@ -114,6 +114,7 @@ function start({
     ...{ clock, random, faults, nodeId: 1, logClock: clock, logger: SILENT_LOGGER, identity: { clusterId } },
     backups: { destination, everyMs: MINUTE, keep: 2, ...settings },
     config: {},
+    transport: { connectedPeers: [] },
     state: { machine, propose },
     raft: { view: { last: { index: 1 }, leader: 1, role: leads ? "leader" : "follower" } },
     directory: { membership: { nodes: [{ nodeId: 1 }] } },
@@ -268,7 +269,7 @@ test("instances that live shorter than a backup takes complete it when they stop
 test("after a crash and a restore by command, short-lived instances go on with the backups", async () => {
   const { disk, destination, stop } = start();
   await pass(1_000);
-  destination.remove = async () => {};
+  Object.assign(destination, { remove: async () => {}, write: async () => {} });
   await stop();
   const counts = [];
   for (let life = 0; life < 4; life += 1) {
@@ -420,7 +421,54 @@ test.each([".json", ".marker"])("a rival's %s that cannot be read is named, and 
   const [{ id }] = await list();
   const { destination, warnings } = start({ clusterId: "second", secrets: holding(B), restore: "none" });
   destination.read = archiving((name) => name.includes(id) && name.endsWith(end));
+  // The rival is of release 0.7.0, which has only its marker.
+  destination.list = async (...values) =>
+    (await memory.list(...values)).filter(({ name }) => !name.includes(`life-${id}`));
   await pass(3.5 * MINUTE);
   expect(await numbers()).toEqual(["1", "4 3 2 1"]);
   expect(warnings).toContainEqual(expect.stringMatching(`${id}.*${end} cannot be read`));
+});
+
+test("an idle node needs few requests, and writes no file twice except its marker", async () => {
+  const { destination, stop } = start({ everyMs: 120 * MINUTE });
+  const refused = lock(destination);
+  await pass(MINUTE);
+  const calls = [];
+  for (const [method, call] of Object.entries(destination).filter(([, each]) => typeof each === "function")) {
+    destination[method] = (...values) => (calls.push(method), call(...values));
+  }
+  await pass(60 * MINUTE);
+  const counts = Object.entries(Object.groupBy(calls, String)).map(([method, { length }]) => [method, length]);
+  // With two followers, each of which writes and removes as much, that makes 1,860 in an hour.
+  expect(Object.fromEntries(counts)).toEqual({ list: 240, write: 360, remove: 180 });
+  await stop();
+  expect([refused, await memory.list("aspen.life", new AbortController().signal)]).toEqual([[], []]);
+});
+
+test("in a bucket that locks every file, a node shows that it runs, and that it has stopped", async () => {
+  const { destination, warnings, stop } = start({ everyMs: 60 * MINUTE });
+  destination.remove = () => Promise.reject(failure("forbidden"));
+  destination.write = async (name, ...rest) =>
+    (await memory.list(name, rest[1])).length === 0
+      ? memory.write(name, ...rest)
+      : Promise.reject(failure("forbidden"));
+  const texts = new Set();
+  for (let look = 0; look < 6; look += 1) {
+    await pass(21_000);
+    for (const { text } of (await list())[0].markers) texts.add(text);
+  }
+  await stop();
+  expect([texts.size, (await list())[0].markers, warnings]).toEqual([6, [], []]);
+});
+
+test("a node that starts again ends the signs of life of its crashed process", async () => {
+  const crashed = start();
+  await pass(1_000);
+  Object.assign(crashed.destination, { remove: async () => {}, write: async () => {} });
+  await crashed.stop();
+  expect((await list())[0].markers).toHaveLength(1);
+  const { stop } = start({ disk: crashed.disk });
+  await pass(1_000);
+  await stop();
+  expect((await list())[0].markers).toEqual([]);
 });

@@ -30,9 +30,7 @@ import { Restorer } from "./restorer.ts";
 import { retryMsAfter, timing } from "./timing.ts";
 
 export interface AutomaticBackupsDeps
-  extends
-    Omit<BackupMakerDeps, "ledger" | "reports" | "shipper">,
-    Needs<"nodeId" | "config" | "raft" | "state" | "transport" | "faults"> {
+  extends Omit<BackupMakerDeps, "ledger" | "reports" | "shipper">, Needs<"config" | "raft" | "state" | "faults"> {
   readonly largeValues: BackupBlobs | undefined;
   readonly warnings: NodeWarnings;
   /** Whether the node still forms its cluster. It may yet be refused as a stray directory, so it makes no backup. */
@@ -309,7 +307,7 @@ export class AutomaticBackups {
       const outcome = await this.#renewMarker().catch(asAspenError);
       if (signal.aborted) return;
       const isDone = typeof outcome === "number";
-      const problem = `this instance cannot renew its marker next to the backups in ${backups.destination.location}`;
+      const problem = `this instance cannot renew its sign of life next to the backups in ${backups.destination.location}`;
       this.#reports.show("marker", isDone ? undefined : `${problem}: ${outcome.message}`);
       await sleep(clock, isDone ? outcome : timing.renewalRetryMs, signal);
     }

@@ -5,15 +5,15 @@ import {
   backupPrefix,
   findDamage,
   isForeign,
-  listSeries,
-  markerName,
   recordName,
+  removeMarker,
   rivalsOf,
   secretFileName,
   surplusBackups,
   unreadableMarkers,
   writeSmallFile,
   type SecretFile,
+  type StoredBackup,
 } from "@aspenjs/data-directory/internal";
 import { backupLimits, type BackupLedger, type LedgerBackup } from "@aspenjs/protocol/internal";
 import { freeBytes, SerialQueue } from "@aspenjs/runtime/internal";
@@ -33,10 +33,12 @@ import {
 } from "./backup-plan.ts";
 import type { BackupReports } from "./backup-reports.ts";
 import { MarkerWatch } from "./marker-watch.ts";
+import { pruneLives } from "./prune-lives.ts";
+import { QuietLook, type KnownNodes } from "./quiet-look.ts";
 import { timing } from "./timing.ts";
 
 export interface BackupMakerDeps extends Needs<
-  "identity" | "directory" | "keyring" | "logClock" | "clock" | "random" | "logger"
+  "nodeId" | "identity" | "directory" | "transport" | "keyring" | "logClock" | "clock" | "random" | "logger"
 > {
   readonly backups: BackupParts;
   readonly ledger: SystemValue<BackupLedger>;
@@ -56,10 +58,13 @@ export class BackupMaker {
   isCatchingUp = false;
   readonly #deps: BackupMakerDeps;
   readonly #watch = new MarkerWatch();
+  readonly #look = new QuietLook();
   /** Secret files are planned and written by one task at a time, so that each is written once. */
   readonly #secretWrites = new SerialQueue();
   /** The verified backup after which this node has last cleaned up. */
   #prunedAfter: string | undefined;
+  /** The verified backup after which it has last tried to remove old changes and signs of life. */
+  #sweptAfter: string | undefined;
 
   constructor(deps: BackupMakerDeps) {
     this.#deps = deps;
@@ -68,7 +73,7 @@ export class BackupMaker {
   /** Reads the destination, and reports other clusters there. @throws AspenError */
   async look(signal: AbortSignal): Promise<BackupView> {
     const { backups, ledger, reports, identity, keyring, logClock, clock } = this.#deps;
-    const all = await listSeries(backups.destination, signal).catch((error: unknown) => {
+    const all = await this.#look.list(backups.destination, this.#knownNodes, signal).catch((error: unknown) => {
       this.#watch.noteOutage();
       throw error;
     });
@@ -110,6 +115,13 @@ export class BackupMaker {
       const files: readonly SecretFile[] = plan.kind === "storeSecrets" ? plan.files : [];
       for (const file of files) await writeSmallFile(backups.destination, secretFileName(file), undefined, signal);
     });
+  }
+
+  get #knownNodes(): KnownNodes | undefined {
+    const { nodeId: ownId, ledger, identity, directory, transport } = this.#deps;
+    if (ledger.value?.clusterId !== identity.clusterId) return undefined;
+    const reached = directory.membership.nodes.filter(({ peerId }) => transport.connectedPeers.includes(peerId));
+    return { seriesId: ledger.value.seriesId, nodeIds: [ownId, ...reached.map(({ nodeId }) => nodeId)] };
   }
 
   async #takeSteps(signal: AbortSignal): Promise<number> {
@@ -216,17 +228,35 @@ export class BackupMaker {
     const { all, ledger } = view;
     const secrets = secretsOfSeries(view, own);
     const ofService = all.filter((series) => !isForeign(series, secrets));
-    const ofMembers = directory.membership.nodes.map(({ nodeId }) => markerName(own.id, nodeId));
-    const ofOthers = own.markers.filter(({ name }) => !ofMembers.includes(name));
-    for (const { name } of [...this.#watch.endedAmong(ofService), ...ofOthers]) await destination.remove(name, signal);
+    const ofOthers = own.markers.filter(
+      ({ nodeId }) => !directory.membership.nodes.some((node) => node.nodeId === nodeId),
+    );
+    for (const marker of [...this.#watch.endedAmong(ofService), ...ofOthers])
+      await removeMarker(destination, marker, signal);
     if (this.#prunedAfter === ledger?.verified?.name) return;
     // A rival may need any of the old backups, and only its record says which.
     const [unreadable] = rivalsOf(all, own).flatMap((rival) => rival.unreadable);
     if (unreadable !== undefined) throw new AspenError("unavailable", unreadable.problem);
     // A restored cluster removes nothing until it has a backup of its own.
     const surplus = own.backups.length === 0 ? [] : surplusBackups(all, own, secrets, keep);
-    for (const { name } of surplus) await destination.remove(name, signal);
-    await pruneChanges(destination, { own, others: ofService, removed: surplus }, signal);
+    const removed: StoredBackup[] = [];
+    try {
+      for (const backup of surplus) {
+        await destination.remove(backup.name, signal);
+        removed.push(backup);
+      }
+    } finally {
+      // A bucket that locks its files for a time always refuses one of the backups, and the other files must still go.
+      if (removed.length > 0 || this.#sweptAfter !== ledger?.verified?.name) {
+        this.#sweptAfter = ledger?.verified?.name;
+        await pruneLives(
+          this.#deps,
+          all.filter((series) => !ofService.includes(series)),
+          signal,
+        );
+        await pruneChanges(destination, { own, others: ofService, removed }, signal);
+      }
+    }
     for (const { id, backups, markers, secrets: secretFiles } of ofService) {
       const isUsedUp = backups.length === 0;
       if (id === own.id || markers.length > 0 || !(isUsedUp || id === backupOfName(ledger?.origin)?.seriesId)) continue;

@@ -11,8 +11,8 @@ test.each([
   ["-a", "running"],
   ["a!!!!!!aaa", "unknown"],
   ["a......aaa", "unknown"],
-  ["aaaaaa!aa", "unknown"],
-  ["aaaaaa!aaa", "ended"],
+  ["aaaaaa!aaa", "unknown"],
+  ["aaaaaa!aaaa", "ended"],
 ])("after the looks %s, a node is %s", (looks, expected) => {
   const watch = new MarkerWatch();
   for (const [at, text] of Array.from(looks).entries()) {

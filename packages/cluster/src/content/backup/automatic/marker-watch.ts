@@ -18,10 +18,11 @@ export class MarkerWatch {
   #watched: ReadonlyMap<string, Watched> = new Map();
   #lastLookMs: number | undefined;
 
-  note(all: readonly Series[], nowMs: number): void {
+  /** @param listingMs how long the listing may take by its size alone */
+  note(all: readonly Series[], nowMs: number, listingMs = 0): void {
     const gapMs = nowMs - (this.#lastLookMs ?? nowMs);
     // A long gap may hide an outage of the destination.
-    if (gapMs > 2 * timing.renewalMs) this.noteOutage();
+    if (gapMs > 2 * timing.lookMs + listingMs) this.noteOutage();
     const isSteady = this.#lastLookMs !== undefined;
     const next = ({ name, text }: Marker): readonly [string, Watched] => {
       const last = this.#watched.get(name);

@@ -1,51 +1,75 @@
 import { AspenError, type BackupDestination } from "@aspenjs/api";
-import { markerName, writeSmallFile, type MarkerState } from "@aspenjs/data-directory/internal";
+import {
+  endLife,
+  latestOf,
+  lifeName,
+  listLives,
+  markerName,
+  writeSmallFile,
+  type LifeOwner,
+  type MarkerState,
+} from "@aspenjs/data-directory/internal";
 import { bytesToHex, SerialQueue } from "@aspenjs/runtime/internal";
 import type { Needs } from "../../../foundation/feature.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
 import { timing } from "./timing.ts";
 
-const RENEWAL_BYTES = 8;
+const RANDOM_BYTES = 8;
 
 export interface MarkerContent {
   readonly seriesId: string;
   readonly state: MarkerState;
 }
 
-/** The file at the destination by which this node shows that it runs. */
+/** What this process has last written, or tried to write. */
+interface Shown {
+  readonly owner: LifeOwner;
+  readonly name: string;
+  readonly state: MarkerState;
+  /** When the write began, if it has succeeded. */
+  readonly writtenMs: number | undefined;
+}
+
+/**
+ * Shows at the destination that this node runs, by a new sign of life at each renewal. It also rewrites the node's
+ * marker, which is all that release 0.7.0 looks at. A bucket may refuse that, and so nothing depends on it.
+ */
 export class OwnMarker {
   readonly #deps: Needs<"nodeId" | "clock" | "random" | "logger"> & { readonly destination: BackupDestination };
-  /** Changes run one at a time, so that a slow renewal cannot bring back a marker that was removed. */
+  /** Changes run one at a time, so that a slow renewal cannot bring back a file that was removed. */
   readonly #changes = new SerialQueue();
   readonly #closing = new AbortController();
-  #name: string | undefined;
+  readonly #process: string;
+  /** The optional steps whose failure is logged already. */
+  readonly #failing = new Set<string>();
+  #count = 0;
+  #shown: Shown | undefined;
+  /** The series in which the files of this node's earlier processes have been dealt with. */
+  #tidiedSeriesId: string | undefined;
 
   constructor(deps: Needs<"nodeId" | "clock" | "random" | "logger">, destination: BackupDestination) {
     this.#deps = { ...deps, destination };
+    this.#process = bytesToHex(deps.random.bytes(RANDOM_BYTES));
   }
 
-  /** Writes the marker with a new text, or removes it if the content is `undefined`. @throws AspenError */
+  /**
+   * Shows this content, unless it was shown a moment ago. `undefined` shows that the node has stopped.
+   * @throws AspenError
+   */
   set(content: MarkerContent | undefined): Promise<void> {
     return this.#changes.run(async () => {
-      const { nodeId, destination, clock, random, logger } = this.#deps;
+      const { destination, clock } = this.#deps;
       const late = new AbortController();
-      const problem = `${destination.location} has not answered within ${timing.renewalMs} ms`;
-      const cancel = clock.setTimer(timing.renewalMs, () => late.abort(new AspenError("unavailable", problem)));
+      const problem = `${destination.location} has not answered within ${timing.renewalLateMs} ms`;
+      const cancel = clock.setTimer(timing.renewalLateMs, () => late.abort(new AspenError("unavailable", problem)));
       const signal = AbortSignal.any([late.signal, this.#closing.signal]);
       try {
-        const name = content && markerName(content.seriesId, nodeId);
-        const earlier = this.#name;
-        if (earlier !== undefined && earlier !== name) {
-          await destination.remove(earlier, signal).catch((error: unknown) => {
-            // A destination that forbids removals must still get the new marker.
-            if (name === undefined) throw error;
-            logger.log("warn", "an earlier backup marker cannot be removed", { reason: asAspenError(error).message });
-          });
-        }
-        this.#name = name;
-        if (content === undefined || name === undefined) return;
-        const renewal = bytesToHex(random.bytes(RENEWAL_BYTES));
-        await writeSmallFile(destination, name, { state: content.state, renewal }, signal);
+        const earlier = this.#shown?.owner;
+        if (content !== undefined) await this.#renew(content, signal);
+        if (earlier === undefined || earlier.seriesId === content?.seriesId) return;
+        if (content !== undefined) return await this.#attempt("end an earlier series", this.#end(earlier, signal));
+        await this.#end(earlier, signal);
+        this.#shown = undefined;
       } finally {
         cancel();
       }
@@ -54,5 +78,57 @@ export class OwnMarker {
 
   close(reason: AspenError): void {
     this.#closing.abort(reason);
+  }
+
+  async #renew({ seriesId, state }: MarkerContent, signal: AbortSignal): Promise<void> {
+    const { nodeId, destination, clock, random } = this.#deps;
+    const last = this.#shown?.owner.seriesId === seriesId ? this.#shown : undefined;
+    const startMs = clock.nowMs();
+    const isFresh = startMs - (last?.writtenMs ?? -Infinity) < timing.renewalMs - timing.renewalRetryMs;
+    if (last?.state === state && isFresh) return;
+    const owner = { seriesId, nodeId, process: this.#process };
+    const shown = { owner, state, name: lifeName(owner, (this.#count += 1), state), writtenMs: undefined };
+    this.#shown = shown;
+    const marker = { state, renewal: bytesToHex(random.bytes(RANDOM_BYTES)), process: this.#process };
+    const marked = writeSmallFile(destination, markerName(seriesId, nodeId), marker, signal);
+    const attempted = this.#attempt("rewrite the marker for release 0.7.0", marked);
+    await writeSmallFile(destination, shown.name, undefined, signal).finally(() => attempted);
+    this.#shown = { ...shown, writtenMs: startMs };
+    if (last !== undefined) await this.#attempt("remove a sign of life", destination.remove(last.name, signal));
+    if (this.#tidiedSeriesId === seriesId) return;
+    this.#tidiedSeriesId = seriesId;
+    await this.#attempt("end the signs of life of an earlier process", this.#endEarlierProcesses(owner, signal));
+  }
+
+  async #endEarlierProcesses({ seriesId, nodeId }: LifeOwner, signal: AbortSignal): Promise<void> {
+    const { destination } = this.#deps;
+    for (const life of await listLives(destination, { seriesId, nodeId }, signal)) {
+      if (latestOf(life).process !== this.#process) await endLife(destination, life, undefined, signal);
+    }
+  }
+
+  /** Says first that the process has stopped, because the removals take longer, and may be refused. */
+  async #end(owner: LifeOwner, signal: AbortSignal): Promise<void> {
+    const { destination } = this.#deps;
+    this.#shown &&= this.#shown.owner === owner ? { ...this.#shown, writtenMs: undefined } : this.#shown;
+    const stopped = writeSmallFile(destination, lifeName(owner, (this.#count += 1), "stopped"), undefined, signal);
+    const unmarked = destination.remove(markerName(owner.seriesId, owner.nodeId), signal);
+    const [stop, removal] = await Promise.allSettled([stopped, unmarked]);
+    // The signs of life stay while the marker does, because it would count again without them.
+    const tidy = async (): Promise<void> => {
+      if (removal.status === "rejected") throw removal.reason;
+      for (const life of await listLives(destination, owner, signal))
+        await endLife(destination, life, undefined, signal);
+    };
+    await (stop.status === "fulfilled" ? this.#attempt("remove its marker", tidy()) : tidy());
+  }
+
+  /** Awaits a step that a locked bucket refuses each time, and logs only the first of several failures. */
+  async #attempt(what: string, step: Promise<void>): Promise<void> {
+    const failure = await step.then(() => undefined, asAspenError);
+    if (failure === undefined) return void this.#failing.delete(what);
+    if (this.#failing.has(what) || this.#closing.signal.aborted) return;
+    this.#failing.add(what);
+    this.#deps.logger.log("info", `this node cannot ${what} next to the backups`, { reason: failure.message });
   }
 }

@@ -2,7 +2,7 @@
 import { setImmediate } from "node:timers/promises";
 import { AspenError, SILENT_LOGGER } from "@aspenjs/api";
 import { createMemoryDestination } from "@aspenjs/data-directory";
-import { backupName, markerName, writeSmallFile } from "@aspenjs/data-directory/internal";
+import { backupName, listSeries, markerName, writeSmallFile } from "@aspenjs/data-directory/internal";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { sleep } from "@aspenjs/runtime/internal";
 import { expect, test } from "vitest";
@@ -83,12 +83,14 @@ test("a marker that cannot be read holds up a restore, and is named", async () =
   expect([calls, restorer.obstacle]).toEqual([[], expect.stringContaining(`${markerName(SERIES, 2)} cannot be read`)]);
 });
 
-test("a node writes its new marker although the earlier one cannot be removed", async () => {
+test("a node shows its new series and its stop although no file can be removed", async () => {
   const { destination, marker } = await start([]);
   destination.remove = forbid;
   for (const seriesId of [SERIES, "b".repeat(16)]) await marker.set({ seriesId, state: "serving" });
-  expect(await destination.list("", signal)).toHaveLength(2);
-  await expect(marker.set(undefined)).rejects.toMatchObject({ code: "forbidden" });
+  const running = async () => (await listSeries(destination, signal)).map(({ id, markers }) => [id, markers.length]);
+  expect(await running()).toEqual([["b".repeat(16), 1]]);
+  await marker.set(undefined);
+  expect(await running()).toEqual([]);
 });
 
 test("an answer that has stalled does not decide a restore, which another node may have made meanwhile", async () => {

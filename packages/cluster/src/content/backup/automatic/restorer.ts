@@ -15,7 +15,9 @@ import {
   FOUNDING_LEARNED,
   isDamageError,
   isForeign,
+  listLives,
   listSeries,
+  removeMarker,
   replacedBy,
   Replay,
   unreadableMarkers,
@@ -61,6 +63,7 @@ type Attempt = Claim & ({ readonly kind: "claimed" } | ({ readonly kind: "staged
 
 const CLUSTER_ID_BYTES = 16;
 const PERCENT_STEP = 10;
+const LISTING_MS_PER_FILE = 1;
 
 export class Restorer implements FoundingGuard {
   obstacle: string | undefined;
@@ -152,11 +155,13 @@ export class Restorer implements FoundingGuard {
     const { backups, keyring, transport, clock, random, signal } = this.#deps;
     const { destination, restore } = backups;
     const attempt = this.#attempt;
+    const lives = await listLives(destination, {}, signal);
     const askedMs = clock.nowMs();
-    const all = (await listSeries(destination, signal)).filter(({ id }) => id !== this.#blankLedger?.seriesId);
+    const all = (await listSeries(destination, signal, lives)).filter(({ id }) => id !== this.#blankLedger?.seriesId);
     const [unreadable] = unreadableMarkers(all);
     if (unreadable !== undefined) throw new AspenError("unavailable", unreadable.problem);
-    this.#watch.note(all, clock.nowMs());
+    // A locked bucket keeps every sign of life, and a month of them takes minutes to list.
+    this.#watch.note(all, clock.nowMs(), lives.reduce((sum, { length }) => sum + length, 0) * LISTING_MS_PER_FILE);
     const plan = planRestore({
       location: destination.location,
       all,
@@ -192,7 +197,7 @@ export class Restorer implements FoundingGuard {
       (transport.addresses.length === 0 || clock.nowMs() - this.#claimedMs >= timing.survivorMs)
     ) {
       // During a long stall this node's claim may have lapsed, and the late answer would miss the claim of another node.
-      const isCurrent = clock.nowMs() - askedMs < 2 * timing.renewalMs;
+      const isCurrent = clock.nowMs() - askedMs < 2 * timing.lookMs;
       if (isCurrent && !signal.aborted) this.#attempt = { ...attempt, kind: "decided" };
     }
     return timing.emptyPollMs;
@@ -230,7 +235,7 @@ export class Restorer implements FoundingGuard {
   async #removeMarkers(markers: readonly Marker[]): Promise<void> {
     const { backups, logger, signal } = this.#deps;
     try {
-      for (const { name } of markers) await backups.destination.remove(name, signal);
+      for (const marker of markers) await removeMarker(backups.destination, marker, signal);
     } catch (error) {
       logger.log("warn", "the markers of ended nodes cannot be removed", { reason: asAspenError(error).message });
     }
@@ -265,7 +270,7 @@ export class Restorer implements FoundingGuard {
       }
       if (damage === undefined) {
         this.obstacle = `the restore of ${backup.name} has failed, and is tried again: ${asAspenError(error).message}`;
-        return Math.min(timing.renewalMs, retryMsAfter((this.#failedRestoreCount += 1)));
+        return Math.min(timing.lookMs, retryMsAfter((this.#failedRestoreCount += 1)));
       }
       logger.log("warn", "a backup is damaged", { name: backup.name, reason: damage });
       this.#damage.set(backup.name, damage);

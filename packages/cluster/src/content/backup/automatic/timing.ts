@@ -1,7 +1,9 @@
 /** The periods of automatic backups. */
 export const timing = {
   /** How often a node shows at the destination that it runs. */
-  renewalMs: 15_000,
+  renewalMs: 20_000,
+  /** A renewal that takes longer has failed. */
+  renewalLateMs: 15_000,
   /** How often the leader looks at the destination. */
   lookMs: 15_000,
   /** The least time from one file of changes to the next, unless much has changed. */

@@ -1,0 +1,82 @@
+/**
+ * The files by which a process shows that it runs. It writes a new one regularly, and removes the one before. No file is
+ * written twice or read, so this also works in a bucket that locks its files. The names do not begin with `FILE_PREFIX`,
+ * because in such a bucket they pile up.
+ */
+import type { BackupDestination } from "@aspenjs/api";
+import { writeSmallFile, type MarkerState } from "./destination-files.ts";
+
+/** One run of one node. */
+export interface LifeOwner {
+  readonly seriesId: string;
+  readonly nodeId: number;
+  /** Random hex digits. */
+  readonly process: string;
+}
+
+export interface LifeFile extends LifeOwner {
+  readonly name: string;
+  /** Orders the files of one process. */
+  readonly count: number;
+  readonly state: MarkerState | "stopped";
+}
+
+/** The files of one process. The last one says what the process does now. */
+export type Life = readonly [...LifeFile[], LifeFile];
+
+const LIFE_PREFIX = "aspen.life-";
+const LIFE_NAME = /^aspen\.life-([\da-f]{16})-(\d+)-([\da-f]+)-(\d{10})\.(serving|leaderless|restoring|stopped)$/;
+const COUNT_DIGITS = 10;
+
+/** Returns the start of the names of all signs of life, or of those of a series, a node or a process. */
+export function lifePrefix({ seriesId, nodeId, process }: Partial<LifeOwner> = {}): string {
+  return LIFE_PREFIX + [seriesId, nodeId, process].map((part) => (part === undefined ? "" : `${part}-`)).join("");
+}
+
+export function lifeName(owner: LifeOwner, count: number, state: LifeFile["state"]): string {
+  return `${lifePrefix(owner)}${String(count).padStart(COUNT_DIGITS, "0")}.${state}`;
+}
+
+export function latestOf(life: Life): LifeFile {
+  return life[life.length - 1] as LifeFile;
+}
+
+/** Lists the signs of life by process. @throws AspenError as the destination */
+export async function listLives(
+  destination: BackupDestination,
+  owner: Partial<LifeOwner>,
+  signal: AbortSignal,
+): Promise<readonly Life[]> {
+  const files = (await destination.list(lifePrefix(owner), signal)).flatMap(({ name }): LifeFile | [] => {
+    const [, seriesId, nodeId, process = "", count, state] = LIFE_NAME.exec(name) ?? [];
+    if (seriesId === undefined) return [];
+    return { name, seriesId, nodeId: Number(nodeId), process, count: Number(count), state: state as LifeFile["state"] };
+  });
+  // A process that another one has declared as stopped may go on with the same count. Its own file then comes last.
+  const rank = ({ count, state }: LifeFile): number => count + (state === "stopped" ? 0 : 0.5);
+  files.sort((left, right) => rank(left) - rank(right));
+  return [...Map.groupBy(files, (file) => lifePrefix(file)).values()] as unknown as Life[];
+}
+
+/**
+ * Removes the files of a process that has ended. If that fails, it adds a file which says so, so that no restore waits
+ * for the process.
+ * @param marker the name of its marker, which must go first, because it would count again without the other files
+ * @throws AspenError as the destination, if that file cannot be written either
+ */
+export async function endLife(
+  destination: BackupDestination,
+  life: Life,
+  marker: string | undefined,
+  signal: AbortSignal,
+): Promise<void> {
+  try {
+    if (marker !== undefined) await destination.remove(marker, signal);
+    for (const { name } of life) await destination.remove(name, signal);
+  } catch (error) {
+    const latest = latestOf(life);
+    if (signal.aborted) throw error;
+    if (latest.state === "stopped") return;
+    await writeSmallFile(destination, lifeName(latest, latest.count + 1, "stopped"), undefined, signal);
+  }
+}
