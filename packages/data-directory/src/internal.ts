@@ -2,7 +2,8 @@
 export { faultError } from "./fault-error.ts";
 export { limits, LOG_RETENTION_DEFAULTS } from "./limits.ts";
 export { FOUNDING_LEARNED } from "./node-identity.ts";
-export { changeName, changesPrefix, listFilesBefore } from "./backups/changes/change-names.ts";
+export { changeTree } from "./backups/changes/change-paths.ts";
+export { changeName, changesAmong, changesPrefix, listFilesBefore } from "./backups/changes/change-names.ts";
 export { forkedFilesOf } from "./backups/changes/fork-check.ts";
 export { Replay } from "./backups/changes/replay.ts";
 export {

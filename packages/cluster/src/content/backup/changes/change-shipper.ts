@@ -8,7 +8,7 @@
  */
 import { AspenError, type KeyChange, type Revision } from "@aspenjs/api";
 import { changedKey } from "@aspenjs/api/internal";
-import { backupOfName } from "@aspenjs/data-directory/internal";
+import { backupOfName, isForeign, listSeries } from "@aspenjs/data-directory/internal";
 import {
   CHAIN_HASH_BYTES,
   CHANGE_CURSOR_KEY,
@@ -26,9 +26,9 @@ import type { Needs } from "../../../foundation/feature.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
 import { ApplyTimes } from "./apply-times.ts";
 import { ChangeTail, readRevisionOf } from "./change-tail.ts";
-import { storeChanges, type StoreChangesDeps } from "./store-changes.ts";
+import { skipStored, storeChanges, type StoreChangesDeps } from "./store-changes.ts";
 
-export interface ChangeShipperDeps extends Needs<"raft" | "state" | "clock" | "logger">, StoreChangesDeps {
+export interface ChangeShipperDeps extends Needs<"raft" | "state" | "keyring" | "clock" | "logger">, StoreChangesDeps {
   /** Returns the ledger, if this cluster has begun a series of its own. */
   readonly ledger: () => BackupLedger | undefined;
   /** Returns the date on which a majority of the voters' clocks agree. Only the leader knows it. */
@@ -45,6 +45,8 @@ export class ChangeShipper {
   #tail: ChangeTail | undefined;
   /** The revision that has stored the cursor which `#tail` continues. */
   #cursorRevision: Revision | undefined;
+  /** The series that is known not to belong to another secret. */
+  #checkedSeriesId: string | undefined;
   /** Up to this revision, a restored cluster is known to have changed nothing. */
   #unchangedRevision: Revision | undefined;
 
@@ -134,6 +136,7 @@ export class ChangeShipper {
     return this.#writes.run(async () => {
       const tail = await this.read();
       if (tail === undefined) return;
+      await this.assertOwnSeries(tail.cursor.seriesId, signal);
       await storeChanges(tail, this.#deps, signal);
       if (tail !== this.refresh()) return;
       await this.#commit({ ...tail.cursor, ...tail.stored, readRevision: tail.storedRevision }, leading);
@@ -173,10 +176,28 @@ export class ChangeShipper {
     });
   }
 
+  /**
+   * Keeps a node that was started with another secret, perhaps on a copy of a volume, from adding files to the series of
+   * its disk (KAB5). It looks at the destination once for each series.
+   * @throws AspenError `conflict`; as the destination
+   */
+  async assertOwnSeries(seriesId: string, signal: AbortSignal): Promise<void> {
+    if (this.#checkedSeriesId === seriesId) return;
+    const { destination, keyring } = this.#deps;
+    const series = (await listSeries(destination, signal, [])).find(({ id }) => id === seriesId);
+    keyring.refresh();
+    if (series !== undefined && isForeign(series, keyring.names)) {
+      throw new AspenError("conflict", "the backups there belong to another secret, and this cluster has none yet");
+    }
+    this.#checkedSeriesId = seriesId;
+  }
+
   async #store(signal: AbortSignal): Promise<void> {
     const { revision } = this.#deps.state.machine;
     for (let tail = await this.read(); tail !== undefined; tail = await this.read()) {
       if (tail.pending.length === 0 || tail.storedRevision >= revision) return;
+      await this.assertOwnSeries(tail.cursor.seriesId, signal);
+      await skipStored(tail, this.#deps.destination, signal);
       await storeChanges(tail, this.#deps, signal);
     }
   }

@@ -1,5 +1,5 @@
 import { AspenError, type BackupDestination, type Random, type ValueBlob } from "@aspenjs/api";
-import { changeName } from "@aspenjs/data-directory/internal";
+import { changeName, changesAmong, changesPrefix, changeTree } from "@aspenjs/data-directory/internal";
 import { changeFileBytes } from "@aspenjs/protocol/internal";
 import { bytesToHex, unlessAborted } from "@aspenjs/runtime/internal";
 import { isLostError } from "../../blobs/lost-values.ts";
@@ -49,6 +49,19 @@ export async function storeChanges(tail: ChangeTail, deps: StoreChangesDeps, sig
   } finally {
     hold?.release();
   }
+}
+
+/**
+ * Drops the pending revisions that another node has stored. It asks only if they name large values, which this node may
+ * lack. Other changes cost less to store twice than to look for.
+ * @throws AspenError as the destination
+ */
+export async function skipStored(tail: ChangeTail, destination: BackupDestination, signal: AbortSignal): Promise<void> {
+  if (tail.pending.every(({ blobs }) => blobs.length === 0)) return;
+  const { seriesId, backupNumber } = tail.cursor;
+  const files = changesAmong(await destination.list(changesPrefix(seriesId, backupNumber), signal));
+  const ends = new Set([...changeTree(files, tail.stored).keys()].map(({ to }) => to.hash));
+  tail.noteStored(tail.pending.findLastIndex(({ hash }) => ends.has(hash)) + 1);
 }
 
 /** @returns how many of the revisions can be stored, and those of their blobs that this node has now */
