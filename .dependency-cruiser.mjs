@@ -445,11 +445,12 @@ export default {
     },
     {
       name: "contracts-hash-nothing",
-      comment: "of the contracts and bytes only protocol knows of keys and signatures",
+      comment:
+        "of the contracts and bytes only protocol knows of keys and signatures; one file of queue hashes job ids",
       severity: "error",
       from: {
         path: "^packages/(api|codec|coordination|coordination-core|queue|kv-rules|linearizability)/src/",
-        pathNot: TEST_FILES,
+        pathNot: [TEST_FILES, "^packages/queue/src/jobs/derived-ids\\.ts$"],
       },
       to: { path: "^packages/runtime/src/crypto/" },
     },

@@ -58,6 +58,19 @@ test("FS6: failing jobs do not stall the queue when their errors have used up th
   expect(await queue.counts()).toMatchObject({ active: 0, waiting: 0, dead: 100 });
 });
 
+test("FS6: when the derived ids of added jobs have used up the room, the end of those jobs frees it", async () => {
+  const aspen = await fullStore((first) => first.queue("orders").addMany(Array(2_000).fill("order")));
+  const [orders, payments] = [aspen.queue("orders"), aspen.queue("payments")];
+  const refusal = Promise.withResolvers();
+  orders.work((order, { tx }) => tx.enqueue(payments, order), { concurrency: 64, onError: refusal.resolve });
+  expect(await refusal.promise).toMatchObject(FULL);
+  const ids = new Set<string>();
+  payments.work((_, { id }) => void ids.add(id), { concurrency: 64, onError: () => undefined });
+  await orders.untilEmpty();
+  await payments.untilEmpty();
+  expect([...ids].filter((id) => /^[0-9a-f]{32}$/.test(id))).toHaveLength(2_000);
+});
+
 test("FS6: a clean-up takes a lock, and shrinks and deletes values", async () => {
   const aspen = await fullStore(async (first) => {
     await first.put("large", JOB.repeat(200));

@@ -16,6 +16,7 @@
  *     dates/offset                   turns a `runAt` into a due time; it expires some time after the last such date
  *     search/position, search/rest   how far the search of `jobs/repair-search.ts` has come, and its pause
  *     taken-back/STAMP               a job on its way back to its worker; the key exists only within a transaction
+ *     staged-ids/STAMP/…             keys for `job-ids/` that the large commit of this job will move there
  *     dead/ID/STAMP, schedules/ID, settings, paused, rate/…
  *     workers/WORKER, turns/WORKER/NUMBER/, totals/WORKER   bound to the worker's lease
  *
@@ -27,7 +28,7 @@
 import type { AppendStep, Compare, KeyRange, KeyValueEntry, RangeCompare, TransactionOperation } from "@aspenjs/api";
 import { formatStamp, STAMP_LENGTH, stampOf } from "@aspenjs/api/internal";
 import { escapeName, transaction } from "@aspenjs/coordination-core/internal";
-import { type JobHeader, type StoredJob, storedValue } from "./stored-job.ts";
+import { DERIVED_ID, type JobHeader, type StoredJob, storedValue } from "./stored-job.ts";
 
 export const PRIORITY_MAX = 1_000;
 /**
@@ -69,6 +70,11 @@ export function stampIn(key: string): string {
  */
 export function originOf({ key, version }: KeyValueEntry, header: JobHeader): string | undefined {
   return header.origin ?? (version > 1 ? stampIn(key) : undefined);
+}
+
+/** Returns the job's identity. Store it in the header whenever the job gets another stamp (QI1). */
+export function identityOf(key: string, header: JobHeader): string {
+  return header.identity ?? stampIn(key);
 }
 
 export function isEmpty(prefix: string): RangeCompare {
@@ -158,19 +164,24 @@ export class QueueKeys {
 
   /**
    * Returns the one step that adds a new job. With an id, it is a nested transaction, which fails if the id is taken.
+   * A derived id is not checked, and may take two steps (QI3).
    */
   add(job: StoredJob, isOnce = false): TransactionOperation[] {
-    const { id, group } = job.header;
-    if (id === undefined) return this.#lineUp(job);
+    const { id, identity } = job.header;
+    if (id === undefined || identity === DERIVED_ID) return this.#addUnchecked(job);
     const isFree = [
       isEmpty(this.idPrefix(id)),
       ...(isOnce ? [isAbsent(this.endedId(id)), isEmpty(this.deadPrefix(id))] : []),
     ];
-    if (group === undefined) return [transaction(this.#lineUp(job), isFree)];
+    return [transaction(this.#addUnchecked(job), isFree)];
+  }
+
+  #addUnchecked(job: StoredJob): TransactionOperation[] {
+    const { group } = job.header;
+    if (group === undefined) return this.#lineUp(job);
     const { key, blocked } = this.group(group);
     const first = [{ kind: "set", key, value: NO_BYTES } as const, ...this.#lineUp(job)];
-    const either = transaction(first, [isAbsent(key)], this.#append(blocked, job, { delayMs: 0 }));
-    return [transaction([either], isFree)];
+    return [transaction(first, [isAbsent(key)], this.#append(blocked, job, { delayMs: 0 }))];
   }
 
   /**

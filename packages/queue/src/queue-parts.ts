@@ -25,7 +25,7 @@ import type {
 } from "./job-options.ts";
 import { generatedId, PRIORITY_MAX, QueueKeys } from "./queue-keys.ts";
 import type { QueueOptions } from "./queue.ts";
-import type { JobHeader, StoredJob } from "./stored-job.ts";
+import { DERIVED_ID, type JobHeader, type StoredJob } from "./stored-job.ts";
 
 const JOB_OPTIONS: readonly string[] = [
   "id",
@@ -56,6 +56,12 @@ export interface NewJob {
   readonly steps: readonly TransactionOperation[];
   readonly isOnce: boolean;
   readonly replace?: AddOptions["replace"];
+}
+
+/** Makes a hash from `jobs/derived-ids.ts` the id of a job, or its identity if it has an id of its own (QI2). */
+export function withHash(settings: JobSettings, hash: string): JobSettings & { readonly id: string } {
+  const { id } = settings;
+  return id === undefined ? { ...settings, id: hash, identity: DERIVED_ID } : { ...settings, id, identity: hash };
 }
 
 /** Whether the steps that add the job depend on what the store holds, so that `planJobs` must build them. */
@@ -114,9 +120,13 @@ export class QueueParts<Job> {
     return this.#successor;
   }
 
-  /** @throws AspenError `invalid_request`, `key_too_large`, `value_too_large` */
-  newJob(job: Job, options?: AddOptions): NewJob {
-    const settings = this.#withTrace(this.#settingsOfJob(job, options));
+  /**
+   * @param hash is given for a job that a handler adds
+   * @throws AspenError `invalid_request`, `key_too_large`, `value_too_large`
+   */
+  newJob(job: Job, options?: AddOptions, hash?: string): NewJob {
+    const given = this.#withTrace(this.#settingsOfJob(job, options));
+    const settings = hash === undefined ? given : withHash(given, hash);
     const { id, group, once, replace } = options ?? {};
     const encoded = this.payloadOf(job, JOB_BYTES_MAX);
     // A plan may encode a job with an id or a date later. Its payload is copied, because the caller may reuse its buffer.

@@ -15,6 +15,10 @@ export type AsJson<Value> = Value extends JsonValue
 
 /** What a handler gets besides the job. */
 export interface JobContext {
+  /**
+   * A generated id stays the same when the job runs again, also after a restore, so it can be an idempotency key. An id
+   * that is used for several jobs, such as `schedule:ID`, cannot.
+   */
   readonly id: string;
   /** The number of this attempt, starting at 1. */
   readonly attempt: number;
@@ -225,8 +229,7 @@ export interface Schedule {
   readonly nextAtMs: number | undefined;
   /**
    * The last occurrence that has got a job, in milliseconds since 1970, and the id of that job for `get`. The id may be
-   * missing just after the job was added, after a crash or an outage at that moment, and if a process of release 0.5.0
-   * or earlier has written the schedule since.
+   * missing if a process of release 0.7.0 or earlier has added the job, or has written the schedule since.
    */
   readonly lastRun?: { readonly atMs: number; readonly jobId?: string } | undefined;
   /**

@@ -4,6 +4,8 @@ import type { JobError, JobInfo } from "./job-info.ts";
 import type { KeepOptions, RetryOptions } from "./job-options.ts";
 
 export const LISTED_SLEEPS_MAX = 10;
+/** The `identity` of a job whose id was derived from a schedule or a parent, and so is unique by itself. */
+export const DERIVED_ID = "";
 
 /**
  * The line of JSON that is stored with a job. Other releases read it, so a field must never change its meaning. Fields
@@ -17,6 +19,11 @@ export interface JobHeader extends RetryOptions {
   readonly at: number;
   /** The job's id. If it is missing, the id is derived from the job's key. */
   readonly id?: string;
+  /**
+   * Tells the job from others with its id (QI1). It is `DERIVED_ID` if the id needs no such addition. If it is missing,
+   * the stamp of the job's key is the identity.
+   */
+  readonly identity?: string;
   readonly delayMs?: number;
   /**
    * The date at which the job is due. Until the first attempt it overrides `delayMs`, which is then only the producer's

@@ -135,7 +135,7 @@ describe("schedules that are due at once", () => {
     client.calls.length = 0;
     await world.advance(60_000);
     const calls = Object.entries(Object.groupBy(client.calls, ({ method }) => method));
-    expect(Object.fromEntries(calls.map(([method, all]) => [method, all.length]))).toEqual({ get: 640, write: 8 });
+    expect(Object.fromEntries(calls.map(([method, all]) => [method, all.length]))).toEqual({ get: 640, write: 7 });
     for (const { id, lastRun } of await queue.schedules()) {
       expect((await queue.get(lastRun.jobId)).job).toBe(Number(id));
     }

@@ -68,7 +68,6 @@ async function stampsOf(jobs: readonly NewJob[], options: WaitOptions): Promise<
   const { offsetMs, revision, logTimeMs, wallMs } = agreed;
   const hasJobs = new Map<string, boolean>();
   const stamps: [NewJob, string][] = [];
-  let position = 0;
   for (const job of jobs) {
     const { runAt = 0, priority } = job.stored.header;
     const dueMs = runAt + offsetMs;
@@ -79,9 +78,7 @@ async function stampsOf(jobs: readonly NewJob[], options: WaitOptions): Promise<
       if (!hasJobs.has(name)) hasJobs.set(name, await hasJobsDueAt(queue, laneOf(priority), dueMs, options));
       if (hasJobs.get(name) === false) continue;
     }
-    stamps.push([job, formatStamp({ dueMs, revision, position })]);
-    // The key that reserves a job's id takes the position after the job's.
-    position += job.id === undefined ? 1 : 2;
+    stamps.push([job, formatStamp({ dueMs, revision, position: stamps.length })]);
   }
   return stamps;
 }

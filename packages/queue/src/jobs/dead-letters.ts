@@ -5,7 +5,7 @@ import type { WaitOptions } from "@aspenjs/coordination-core";
 import { assertInteger, assertWaitOptions, transaction } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { spanOf } from "../queue-counts.ts";
-import { exists, isEmpty, NO_BYTES, originOf, prefixRange } from "../queue-keys.ts";
+import { exists, identityOf, isEmpty, NO_BYTES, originOf, prefixRange } from "../queue-keys.ts";
 import type { AnyQueue, QueueParts } from "../queue-parts.ts";
 import type { DeadJob, DeadLetters } from "../queue.ts";
 import { readFailureKeys } from "../steps/records.ts";
@@ -84,7 +84,7 @@ async function retryCommand(
     ...settings
   } = header;
   const origin = originOf(entry, header);
-  const { steps } = queue.storeJob({ ...settings, id, origin }, payload);
+  const { steps } = queue.storeJob({ ...settings, id, identity: identityOf(entry.key, header), origin }, payload);
   const compares = [exists(entry.key), isEmpty(queue.keys.idPrefix(id))];
   const failures = repeatFailedSteps && origin !== undefined ? await readFailureKeys(queue, origin, call) : [];
   const deletions = failures.map((key): TransactionOperation => ({ kind: "delete", key }));

@@ -1,6 +1,7 @@
 /**
  * Searches a queue for two things to repair: ids whose job is lost (`lost-jobs.ts`), and jobs from `replace: "next"`
- * whose id is free, which a worker of release 0.4.0 leaves behind when it ends a job.
+ * whose id is free, which a worker of release 0.4.0 leaves behind when it ends a job. It also deletes the staged
+ * keys that were never committed (`staged-ids.ts`).
  *
  * No call here reads more than a fixed number of keys, unless it finds a lost job. A small queue is searched at once. A
  * large one is searched in a pass: a walk over its ids and then its successors, one page every `PAGE_INTERVAL_MS`. All
@@ -22,6 +23,7 @@ import { writeAll } from "./bulk.ts";
 import { idIn } from "./find.ts";
 import { emptyMove, promoteSuccessor, successorsPrefix } from "./job-steps.ts";
 import { deadLetterIfLost } from "./lost-jobs.ts";
+import { dropStagedIds } from "./staged-ids.ts";
 
 export const PAGE_INTERVAL_MS = 30_000;
 const PAGE_KEYS = 1_000;
@@ -39,6 +41,7 @@ type Report = (error: unknown) => void;
  */
 export async function searchQueue(queue: AnyQueue, report: Report, options: WaitOptions): Promise<boolean> {
   const { keys } = queue;
+  await dropStagedIds(queue, options);
   const areIdsLeft =
     (await hasKeys(queue, keys.ids, options)) &&
     !(await searchIfSmall(queue, report, options)) &&

@@ -9,7 +9,7 @@ import { stampOf } from "@aspenjs/api/internal";
 import type { WaitOptions } from "@aspenjs/coordination-core";
 import { assertWaitOptions, escapeName, transaction } from "@aspenjs/coordination-core/internal";
 import { readLogTime } from "../queue-counts.ts";
-import { isUnchanged, NO_BYTES, originOf, UNSORTED_LANE } from "../queue-keys.ts";
+import { identityOf, isUnchanged, NO_BYTES, originOf, UNSORTED_LANE } from "../queue-keys.ts";
 import { type AnyQueue, JSON_CODEC } from "../queue-parts.ts";
 import type { Queue } from "../queue.ts";
 import { changedJob } from "../read-job.ts";
@@ -76,7 +76,8 @@ async function wakeInLine(wake: Wake, found: Found, isInGroup: boolean): Promise
   const isNamed = typeof sleep === "string";
   const isDelayed = (header.delayMs ?? 0) > 0 && (isInGroup || (stampOf(entry.key)?.dueMs ?? 0) > logTimeMs);
   const makeDue = (asleep: string | undefined): Steps => {
-    const job = changedJob(found, context.clock.wallMs(), { id, delayMs: 0, runAt: undefined, asleep });
+    const identity = identityOf(entry.key, header);
+    const job = changedJob(found, context.clock.wallMs(), { id, identity, delayMs: 0, runAt: undefined, asleep });
     return isInGroup
       ? [{ kind: "set", key: entry.key, value: storedValue(job) }]
       : [...takeOut(keys, entry.key, header), ...keys.putInLine(job)];

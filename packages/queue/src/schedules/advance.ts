@@ -1,8 +1,9 @@
 /** Builds the transactions that add the jobs of a schedule's due occurrences, and move the schedule past them. */
-import type { OperationResult, TransactionCommand, TransactionOperation } from "@aspenjs/api";
+import type { TransactionCommand, TransactionOperation } from "@aspenjs/api";
 import { countFitting, transaction } from "@aspenjs/coordination-core/internal";
-import { generatedId, isEmpty, isUnchanged } from "../queue-keys.ts";
-import type { AnyQueue } from "../queue-parts.ts";
+import { occurrenceHash } from "../jobs/derived-ids.ts";
+import { isEmpty, isUnchanged } from "../queue-keys.ts";
+import { type AnyQueue, withHash } from "../queue-parts.ts";
 import { type Stored, storedValue } from "../stored-job.ts";
 import type { NextOccurrence } from "./cron-times.ts";
 import { lastOccurrence } from "./occurrences.ts";
@@ -13,23 +14,14 @@ const JOBS_MAX = 100;
 /** How many compares and steps of a transaction are kept free for checking and storing the schedule itself. */
 const SCHEDULE_ITEMS = 8;
 
-export interface Advance {
-  /** Adds the jobs and moves the schedule, if that is unchanged (QC1). */
-  readonly command: TransactionCommand;
-  /**
-   * Returns the write that records the id of the last job in the schedule, if the store has chosen that id. Choosing
-   * ids beforehand would save this write, but a job with an id of its own costs much more to add and to end.
-   */
-  recordId(result: OperationResult | undefined, revision: number): TransactionCommand | undefined;
-}
-
+/** Returns the transaction that adds the jobs and moves the schedule, if that is unchanged (QC1). */
 export function advance(
-  queue: Pick<AnyQueue, "keys" | "storeJob">,
+  queue: Pick<AnyQueue, "context" | "keys" | "storeJob">,
   { key, modRevision }: { readonly key: string; readonly modRevision: number },
   { header, payload }: Stored<ScheduleHeader>,
   nextAfter: NextOccurrence,
   nowMs: number,
-): Advance {
+): TransactionCommand {
   let atMs = header.next ?? undefined;
   if (atMs !== undefined && header.missed === "last") atMs = lastOccurrence(nextAfter, atMs, nowMs);
   if (atMs !== undefined && header.missed === "skip" && atMs < nowMs - SKIP_AFTER_MS) {
@@ -37,8 +29,12 @@ export function advance(
   }
   const jobs = [];
   for (; atMs !== undefined && atMs <= nowMs && jobs.length < JOBS_MAX; atMs = nextAfter(atMs)) {
-    const { id, steps } = queue.storeJob({ ...header.job, scheduledAt: atMs }, payload);
-    jobs.push({ run: { atMs, ...(id !== undefined && { jobId: id }) }, steps });
+    const settings = withHash({ ...header.job, scheduledAt: atMs }, occurrenceHash(queue, key, atMs));
+    const { id } = settings;
+    const { steps } = queue.storeJob(settings, payload);
+    // After a wrong clock, a schedule may reach an occurrence whose job still waits, so a derived id is checked here.
+    const ifFree = header.job.id === undefined ? [transaction(steps, [isEmpty(queue.keys.idPrefix(id))])] : steps;
+    jobs.push({ run: { atMs, jobId: id }, steps: ifFree });
   }
   const added = jobs.splice(
     0,
@@ -56,12 +52,5 @@ export function advance(
       ? store(added.at(-1)?.run)
       : transaction([store(added[0]?.run)], [isEmpty(queue.keys.idPrefix(header.job.id))], [store()]);
   const all = [move, ...added.flatMap((job) => job.steps)];
-  return {
-    command: transaction(all, [isUnchanged(key, modRevision)]),
-    recordId: (result, revision) => {
-      const job = result?.kind === "transaction" ? result.results.at(-1) : undefined;
-      if (job?.kind !== "append") return undefined;
-      return transaction([store({ atMs: last, jobId: generatedId(job.key) })], [isUnchanged(key, revision)]);
-    },
-  };
+  return transaction(all, [isUnchanged(key, modRevision)]);
 }

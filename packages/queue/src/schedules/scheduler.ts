@@ -26,7 +26,7 @@ import { retryUntilStored } from "../full-store.ts";
 import { follow } from "../follow.ts";
 import { prefixRange } from "../queue-keys.ts";
 import type { QueueParts } from "../queue-parts.ts";
-import { type Advance, advance } from "./advance.ts";
+import { advance } from "./advance.ts";
 import { timersAcrossSuspend } from "../suspend-timers.ts";
 import { AHEAD_MS_MAX, type occurrencesOf, sharedOccurrences } from "./occurrences.ts";
 import { noScheduleError, scheduleOf } from "./stored-schedule.ts";
@@ -243,7 +243,7 @@ class Scheduler {
   async #addJobs(keys: readonly string[], timesOf: typeof occurrencesOf, nowMs: number): Promise<void> {
     // Reading the schedules only now keeps their jobs out of memory, and saves the write if another process was first.
     const entries = await retryInOutage(this.#timing, this.#stopping.signal, () => this.#read(keys));
-    const advances: Advance[] = [];
+    const advances: TransactionCommand[] = [];
     for (const entry of entries) {
       const schedule = scheduleOf(entry.value);
       try {
@@ -258,16 +258,14 @@ class Scheduler {
       }
     }
     while (advances.length > 0) {
-      const count = countFitting(advances, ({ command }) => [command]);
+      const count = countFitting(advances, (command) => [command]);
       await this.#send(advances.splice(0, count));
     }
   }
 
-  async #send(sent: readonly Advance[]): Promise<void> {
+  async #send(sent: readonly TransactionCommand[]): Promise<void> {
     try {
-      const { results, revision } = await this.#write(transaction(sent.map(({ command }) => command)));
-      const records = sent.flatMap((each, position) => each.recordId(results[position], revision) ?? []);
-      if (records.length > 0) await this.#write(transaction(records));
+      await this.#write(transaction(sent));
     } catch (error) {
       if (!AspenError.isCode(error, "invalid_request")) throw error;
       // The schedules are sent again one by one, so that one that the store refuses does not stop the others.

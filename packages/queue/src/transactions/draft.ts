@@ -17,7 +17,8 @@ import {
 import { assertLeaseBinding, assertUserKey, blobReaderOf, integerOf, withWholeValues } from "@aspenjs/api/internal";
 import type { Context } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { nameOf, needsPlan, type NewJob } from "../queue-parts.ts";
+import type { AddOptions } from "../job-options.ts";
+import { nameOf, needsPlan, type NewJob, type QueueParts } from "../queue-parts.ts";
 
 interface Change {
   /** The last `set` or `delete` of the key. */
@@ -92,12 +93,18 @@ export class Draft {
    */
   end(): TransactionOperation[] {
     this.#isEnded = true;
+    const steps = this.keySteps();
+    return this.needsPlan ? steps : [...steps, ...this.jobs.flatMap((job) => job.steps)];
+  }
+
+  /** Returns the operations that apply the changes of keys, without the jobs. */
+  keySteps(): TransactionOperation[] {
     const steps: TransactionOperation[] = [];
     for (const [key, { step, amount }] of this.#changes) {
       if (step !== undefined) steps.push(step);
       if (amount !== undefined) steps.push({ kind: "add", key, amount });
     }
-    return this.needsPlan ? steps : [...steps, ...this.jobs.flatMap((job) => job.steps)];
+    return steps;
   }
 
   /**
@@ -158,7 +165,8 @@ export class Draft {
     this.#change(key, { step: before?.step, amount: (before?.amount ?? 0) + amount });
   }
 
-  addJob(job: NewJob): void {
+  addJob<Job>(queue: QueueParts<Job>, data: Job, options: AddOptions | undefined, hash?: string): void {
+    const job = queue.newJob(data, options, hash);
     this.#assertOpen();
     this.onChange?.();
     this.jobs.push(job);

@@ -88,7 +88,7 @@ class TransactionView<Value> implements Transaction<Value> {
     if (options?.deadlineMs !== undefined) {
       throw new AspenError("invalid_request", "enqueue does not wait, so it takes no deadlineMs");
     }
-    this.#draft.addJob(parts.newJob(job, options));
+    this.#draft.addJob(parts, job, options);
   }
 
   namespace(name: string): Transaction<Value> {

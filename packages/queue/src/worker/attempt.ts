@@ -15,6 +15,7 @@ import { hasStaleReads } from "../transactions/stale-reads.ts";
 import { infoOf, workerOf } from "../jobs/find.ts";
 import { retentionOf } from "../jobs/retention.ts";
 import type { QueueSettings } from "../jobs/settings.ts";
+import { isCrowded } from "../jobs/staged-ids.ts";
 import { exists, NO_BYTES } from "../queue-keys.ts";
 import type { Suspension } from "../steps/core/run-core.ts";
 import { ClaimedJob } from "./claimed-job.ts";
@@ -197,8 +198,9 @@ export class Attempt<Job> implements RunHost {
     this.#noteHandlerEnded();
     if (this.isOver) host.pool.noteHandlerEnded();
     else if (end.kind !== "done") this.#endUnfinished(end, draft).catch(host.fail);
-    else if (draft?.needsPlan === true) this.#completePlanned(end.result, draft, end.changes).catch(host.fail);
-    else {
+    else if (draft?.jobs[0] !== undefined && (draft.needsPlan || isCrowded(end.changes, draft.compares.length))) {
+      this.#completePlanned(end.result, draft).catch(host.fail);
+    } else {
       const outcome = completed(this.parts, this.claim, end.result, host.turns);
       const changes = { removals: [], steps: end.changes, compares: [] };
       this.end(draft === undefined ? outcome : committed(outcome, changes, draft.compares));
@@ -353,13 +355,15 @@ export class Attempt<Job> implements RunHost {
     this.#fail(end.error, end.kind === "fail");
   }
 
-  async #completePlanned(result: unknown, draft: Draft, changes: readonly TransactionOperation[]): Promise<void> {
+  async #completePlanned(result: unknown, draft: Draft): Promise<void> {
     const { parts, turns } = this.#host;
     // The handler has returned in time, so its time limit does not apply to the plan.
     this.#clearTimers();
     const done = completed(this.parts, this.claim, result, turns);
     const failedWith = (error: unknown) => failed(parts.queue, this.claim, error, this.claimed.isLast);
-    this.end(await plannedOutcome({ draft, changes, done, failedWith }, this.signal));
+    const parent = { queue: parts.queue, key: this.claimed.key };
+    const completion = { parent, draft, changes: draft.keySteps(), done, failedWith };
+    this.end(await plannedOutcome(completion, this.signal, this.parts.report));
   }
 
   #noteStart(): void {

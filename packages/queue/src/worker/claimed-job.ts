@@ -2,7 +2,7 @@
  * What the key and the header of a claimed job say about it: its attempt, its past crashes, and where its steps are.
  */
 import type { KeyValueEntry } from "@aspenjs/api";
-import { generatedId, NO_BYTES, stampIn, UNSORTED_LANE } from "../queue-keys.ts";
+import { generatedId, identityOf, NO_BYTES, stampIn, UNSORTED_LANE } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import { jobOf } from "../read-job.ts";
 import { ATTEMPTS_DEFAULT } from "../steps/backoff.ts";
@@ -54,6 +54,10 @@ export class ClaimedJob {
 
   get id(): string {
     return this.job.header.id ?? generatedId(this.key);
+  }
+
+  get identity(): string {
+    return identityOf(this.key, this.job.header);
   }
 
   /** The number of this attempt, from 1. */

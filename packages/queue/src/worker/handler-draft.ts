@@ -6,6 +6,9 @@
  *      the names of these reads, and a run that skips them may commit only if it has made the same reads itself.
  */
 import type { Context } from "@aspenjs/coordination-core/internal";
+import type { AddOptions } from "../job-options.ts";
+import { childHash, type Parent } from "../jobs/derived-ids.ts";
+import type { QueueParts } from "../queue-parts.ts";
 import { Draft } from "../transactions/draft.ts";
 import type { DurableRun } from "../steps/durable-run.ts";
 import type { Ending } from "../steps/records.ts";
@@ -68,12 +71,15 @@ export class StepGuard {
   }
 }
 
-/** A draft during whose reads the job is not suspended, and learns of no ending. */
+/** A draft during whose reads the job is not suspended, and learns of no ending. Its jobs get derived ids (QI2). */
 export class HandlerDraft extends Draft {
   readonly #guard: StepGuard;
+  readonly #parent: Parent;
+  #countsByQueue: Map<string, number> | undefined;
 
-  constructor(context: Context, signal: () => AbortSignal, guard: StepGuard) {
+  constructor(context: Context, signal: () => AbortSignal, guard: StepGuard, parent: Parent) {
     super(context, signal);
+    this.#parent = parent;
     this.#guard = guard;
     this.onChange = () => guard.noteChange();
     this.onRead = (name) => guard.noteRead(name);
@@ -85,6 +91,13 @@ export class HandlerDraft extends Draft {
 
   override scan(prefix: string, limit: number): ReturnType<Draft["scan"]> {
     return this.#inOrder(super.scan(prefix, limit));
+  }
+
+  override addJob<Job>(queue: QueueParts<Job>, data: Job, options: AddOptions | undefined): void {
+    const counts = (this.#countsByQueue ??= new Map<string, number>());
+    const position = counts.get(queue.keys.prefix) ?? 0;
+    super.addJob(queue, data, options, childHash(queue, this.#parent, position));
+    counts.set(queue.keys.prefix, position + 1);
   }
 
   #inOrder<Value>(read: Promise<Value>): Promise<Value> {

@@ -167,7 +167,7 @@ export class HandlerRun<Job> implements DurableHost {
   }
 
   get tx(): JobContext["tx"] {
-    this.draft ??= new HandlerDraft(this.#parts.queue.context, () => this.signal, this.#stepGuard);
+    this.draft ??= new HandlerDraft(this.#parts.queue.context, () => this.signal, this.#stepGuard, this.#host.claimed);
     if (this.#state === "ended") this.draft.end();
     return viewOf(this.draft);
   }

@@ -7,7 +7,7 @@ import type { JobsPlan } from "../jobs/replace.ts";
 import { keepAfterEnd, retentionOf } from "../jobs/retention.ts";
 import type { QueueSettings } from "../jobs/settings.ts";
 import { messageOf, reasonOf } from "../problems.ts";
-import { moveOne, stampIn } from "../queue-keys.ts";
+import { identityOf, moveOne, stampIn } from "../queue-keys.ts";
 import { type AnyQueue, JOB_BYTES_MAX, JSON_CODEC } from "../queue-parts.ts";
 import { changedJob } from "../read-job.ts";
 import { backoffMsOf } from "../steps/backoff.ts";
@@ -119,7 +119,7 @@ export function failed(queue: AnyQueue, claim: Claim, error: unknown, isDead: bo
   const { id, key, header, number } = claim;
   const change = { used: number, error: messageOf(error), reason: reasonOf(error) };
   if (isDead) {
-    const job = changedJob(claim, context.clock.wallMs(), change);
+    const job = changedJob(claim, context.clock.wallMs(), { ...change, identity: identityOf(key, header) });
     const steps = [
       ...finish(keys, key, header),
       { kind: "append", prefix: keys.deadPrefix(id), value: storedValue(job) } as const,
@@ -143,7 +143,8 @@ export function snoozed(
   wallMs: number = context.clock.wallMs(),
 ): Outcome {
   const { id, key, header, number } = claim;
-  const job = changedJob(claim, wallMs, { id, used: number - 1, runAt: undefined, ...change });
+  const identity = identityOf(key, header);
+  const job = changedJob(claim, wallMs, { id, identity, used: number - 1, runAt: undefined, ...change });
   const steps = [...takeOut(keys, key, header), ...keys.putInLine(job), ...(claim.unstored ?? [])];
   if (header.origin !== undefined) steps.push({ kind: "delete", key: `${dataPrefix(keys, header.origin)}status` });
   return { kind: "snoozed", steps, job };

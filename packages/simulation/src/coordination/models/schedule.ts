@@ -3,6 +3,10 @@ import type { Model, ModelTools } from "../model.ts";
 import type { Program } from "../program.ts";
 
 const PERIOD_MS = 2_000;
+const JOBS = "queue/ticks/jobs/";
+const SCHEDULES = "queue/ticks/schedules/";
+
+const headerOf = (text: string): unknown => JSON.parse(text.split("\n")[0] ?? "");
 
 /** Checks that every occurrence of a schedule gets one job, despite skewed clocks and repeated definitions. */
 export function scheduleModel({ expect, count }: ModelTools): Model {
@@ -12,11 +16,19 @@ export function scheduleModel({ expect, count }: ModelTools): Model {
   const latestWallMs = (programs: Iterable<Program>): number =>
     Math.max(...Array.from(programs, ({ host }) => host.process.clock.wallMs()));
   return {
-    prefixes: ["queue/ticks/jobs/"],
+    prefixes: [JOBS, SCHEDULES],
     situations: ["added"],
     onCommit(changes) {
-      for (const { after } of changes) {
-        const { scheduledAt } = JSON.parse(textOf(after).split("\n")[0] ?? "") as { scheduledAt: number };
+      for (const { key, before, after } of changes) {
+        if (key.includes(SCHEDULES)) {
+          if (before === undefined || after === undefined) continue;
+          // A second job for an occurrence is left out while the first waits, so only the schedule shows that attempt.
+          const { last: fromMs } = headerOf(textOf(before)) as { last: number };
+          const { last: toMs } = headerOf(textOf(after)) as { last: number };
+          expect(toMs > fromMs, `the schedule has moved from ${fromMs} to ${toMs}`);
+          continue;
+        }
+        const { scheduledAt } = headerOf(textOf(after)) as { scheduledAt: number };
         const isNext = lastMs === undefined || scheduledAt === lastMs + PERIOD_MS;
         expect(isNext, `the job for ${scheduledAt} follows that for ${lastMs}`);
         expect(scheduledAt <= latestWallMs(users), `the job for ${scheduledAt} is early by every clock`);
