@@ -74,6 +74,8 @@ export interface AspenClient extends Primitives, TextView, AsyncDisposable {
    * @throws AspenError `conflict` if the step is not possible now
    */
   rotateSecret(step: RotateSecretOptions, options?: CallOptions): Promise<SecretRotationStatus>;
+  /** For `aspen cluster resume-writes`. @returns whether the cluster was read-only @internal */
+  resumeWrites(): Promise<boolean>;
   /**
    * Writes a backup to a file that only its owner can read. An earlier file is replaced when the new one is complete.
    * @throws AspenError `unsupported` unless the client is from `open`, or from `connect` on Node.js

@@ -154,6 +154,10 @@ class RemoteClient extends TextCalls {
     return this.#driver.call(rotateSecretRequest(step), options);
   }
 
+  resumeWrites(): Promise<boolean> {
+    return this.#driver.call({ kind: "resumeWrites" }, undefined);
+  }
+
   async joinTicket(options?: CallOptions): Promise<string> {
     CLIENT_SIGNATURES.joinTicket(options);
     return this.#driver.call({ kind: "joinTicket" }, options);

@@ -13,6 +13,7 @@ import {
 } from "@aspenjs/protocol";
 import { createMemoryStateMachine, MemoryStateDisk } from "@aspenjs/state-machine/memory";
 import { createMemoryNetwork, type MemoryNetwork } from "@aspenjs/transport/memory";
+import type { BackupParts } from "../src/foundation/backup-parts.ts";
 import type { NodeConfig } from "../src/foundation/node-config.ts";
 import type { AspenNode } from "../src/node/aspen-node.ts";
 import { createAspenNode } from "../src/node/add-consensus.ts";
@@ -37,6 +38,7 @@ export interface NodeOverrides {
   readonly discovery?: Partial<DiscoveryWithSettings>;
   readonly observation?: ObservationParts;
   readonly traceStep?: TraceStep;
+  readonly backups?: BackupParts;
   readonly logDisk?: MemoryDisk;
   /** Switches the node registry on, whose writes take revisions at times that a test does not control. */
   readonly software?: NodeSoftware;
@@ -139,6 +141,7 @@ export class MemoryCluster {
         measureDisk: overrides.observation === undefined ? parts.measureDisk : undefined,
         software: overrides.software,
         traceStep: overrides.traceStep,
+        backups: overrides.backups,
         random: this.random.child(peerId),
         logger: this.#logger({}),
       },

@@ -37,6 +37,8 @@ export function createWriteDeps(level = WRITE_LEVEL_MAX) {
   };
   const deps = {
     state,
+    unfenced: state,
+    fence: { isClosed: false },
     space: {
       admitWrite(command, byteLength) {
         admitted.push([nameOf(command), byteLength]);

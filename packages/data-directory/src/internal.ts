@@ -42,3 +42,4 @@ export {
   sharesSecret,
   type OwnSecrets,
 } from "./backups/series-secrets.ts";
+export { predecessorIdsOf, successorsOf } from "./backups/succession.ts";

@@ -17,7 +17,13 @@
  * CR7  A call gives up when a node of a round refused the ticket and no other accepted it.
  */
 import { AspenError, isRetryable, type ErrorCode, type NodeId, type Random } from "@aspenjs/api";
-import { deniesMembership, isOfOtherCluster, leaderHintOf, type Repeatability } from "@aspenjs/protocol/internal";
+import {
+  deniesMembership,
+  isOfOtherCluster,
+  leaderHintOf,
+  READ_ONLY_REASON,
+  type Repeatability,
+} from "@aspenjs/protocol/internal";
 import { isUndialable } from "../connections/client-transport.ts";
 import type { Endpoint } from "../connections/endpoint-selector.ts";
 import { limits } from "../limits.ts";
@@ -226,7 +232,8 @@ export class RetryPolicy {
       this.#hasRepeatedHello = true;
       return { kind: "repeatHello" };
     }
-    if (!error.retryable) return { kind: "giveUp", error };
+    // A replaced cluster stays read-only until an operator acts, so the caller is told at once.
+    if (!error.retryable || error.details["reason"] === READ_ONLY_REASON) return { kind: "giveUp", error };
     if (error.code === "not_leader") return this.#decideNotLeader(endpoint, nodeId, error, status);
     if (error.code === "not_initialized") {
       this.#noteTried(endpoint);

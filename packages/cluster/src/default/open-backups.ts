@@ -2,7 +2,7 @@ import { isAbsolute, relative, sep } from "node:path";
 import { AspenError, type BackupDestination, type Logger, type NodeId, type Random } from "@aspenjs/api";
 import type { LogStoreKind } from "@aspenjs/data-directory";
 import { openBackupDestination } from "@aspenjs/data-directory/fs";
-import { stageRestore } from "@aspenjs/data-directory/internal/fs";
+import { readUndoneClusterIds, stageRestore } from "@aspenjs/data-directory/internal/fs";
 import { backupOptionsShape } from "@aspenjs/protocol/internal";
 import type { BackupParts, BackupSettings } from "../foundation/backup-parts.ts";
 
@@ -44,6 +44,7 @@ export async function openBackups(
       'backups.restore: "latest" needs backups.onRestartNeeded, and the built-in log store and state machine',
     );
   }
+  const undoneClusterIds = await readUndoneClusterIds(context.directory, context.logger);
   const destination = typeof to === "string" ? await openBackupDestination(to) : to;
   if (isWithin(context.directory, destination.location)) {
     await destination.close();
@@ -53,7 +54,7 @@ export async function openBackups(
     );
   }
   const stage: BackupParts["stage"] = (restore) => stageRestore({ ...context, ...restore });
-  return { ...settings, destination, stage, onRestartNeeded: () => onRestartNeeded?.() };
+  return { ...settings, destination, undoneClusterIds, stage, onRestartNeeded: () => onRestartNeeded?.() };
 }
 
 function isWithin(directory: string, location: string): boolean {

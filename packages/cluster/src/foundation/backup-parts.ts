@@ -24,6 +24,8 @@ export interface StagedRestore {
 /** What a node needs for automatic backups. The node closes the destination when it stops. @internal */
 export interface BackupParts extends BackupSettings {
   readonly destination: BackupDestination;
+  /** The recovered clusters that were undone in this node's directory. They no longer replace its cluster. */
+  readonly undoneClusterIds?: readonly string[];
   /** Makes the only member of a new cluster from a backup. That member keeps the id of this node. */
   readonly stage: (restore: {
     readonly source: AsyncIterable<Uint8Array>;

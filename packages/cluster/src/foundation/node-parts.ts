@@ -25,6 +25,7 @@ import type { ConsensusGateway } from "../core/replication/consensus-gateway.ts"
 import type { LogClock } from "../core/replication/log-clock.ts";
 import type { NextApply } from "../core/replication/next-apply.ts";
 import type { TermGate } from "../core/replication/term-gate.ts";
+import type { WriteFence } from "../core/replication/write-fence.ts";
 import type { TraceStep } from "../core/replication/trace-step.ts";
 import type { DiskUsage } from "../core/space/space-budget.ts";
 import type { SpaceGuard } from "../core/space/space-guard.ts";
@@ -116,6 +117,9 @@ export interface NodeFoundation extends AspenNodeParts {
   readonly nextApply: NextApply;
   readonly comparisonPoint: ComparisonPoint;
   readonly state: ConsensusGateway;
+  /** As `state`, for the writes of clients, which must pass `fence`. */
+  readonly clientState: ConsensusGateway;
+  readonly fence: WriteFence;
   /** Makes the transport connect to all members, at their latest addresses. */
   readonly dialMembers: () => void;
 }

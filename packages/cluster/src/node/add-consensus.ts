@@ -10,6 +10,7 @@ import { LogClock } from "../core/replication/log-clock.ts";
 import { NextApply } from "../core/replication/next-apply.ts";
 import { TermGate } from "../core/replication/term-gate.ts";
 import { WriteTrace } from "../core/replication/trace-step.ts";
+import { WriteFence } from "../core/replication/write-fence.ts";
 import { SpaceGuard } from "../core/space/space-guard.ts";
 import { StorageWatch } from "../core/space/storage-watch.ts";
 import { raftOptions, resolveNodeConfig, type NodeConfig } from "../foundation/node-config.ts";
@@ -90,14 +91,20 @@ export async function createAspenNode(
   if (created.kind === "fault") return created;
   const raft = created.node;
   const gate = new TermGate({ raft, proposer: traced.proposer(raft) });
-  const state = new ConsensusGateway({ raft: gate, machine: stateMachine, logClock });
+  const { state, ...forClients } = gatewaysOf(gate, stateMachine, logClock);
   space.attach(raft);
-  const consensus = { raft, gate, state, logClock, comparisonPoint };
+  const consensus = { raft, gate, state, ...forClients, logClock, comparisonPoint };
   const foundation = { ...consensus, space, storageWatch, clientLoad, config, knownPeers, dialMembers };
   const shared = { nodeId, identity, faults: new BackgroundFaults(logger), roster: new InstanceRoster(state) };
   const node = new AspenNode(addFeatures({ ...parts, ...foundation, ...shared, nextApply: new NextApply() }, blobs));
   reportTo.node = node;
   return { kind: "created", node };
+}
+
+function gatewaysOf(gate: TermGate, machine: AspenNodeParts["stateMachine"], logClock: LogClock) {
+  const fence = new WriteFence(gate);
+  const state = new ConsensusGateway({ raft: gate, machine, logClock });
+  return { state, fence, clientState: new ConsensusGateway({ raft: fence, machine, logClock }) };
 }
 
 function referencedBlobs({ blobStore, stateMachine, clock }: AspenNodeParts, config: NodeConfig) {

@@ -4,6 +4,7 @@ import { createClientEntrance } from "../clients/client-entrance.ts";
 import { ticketsFeature } from "../clients/tickets-feature.ts";
 import type { AutomaticBackups } from "../content/backup/automatic/automatic-backups.ts";
 import { backupFeature } from "../content/backup/backup-feature.ts";
+import { replacementFeature } from "../content/backup/replacement/replacement-feature.ts";
 import { blobsFeature } from "../content/blobs/blobs-feature.ts";
 import type { ReferencedBlobs } from "../content/blobs/referenced-blobs.ts";
 import { documentsFeature } from "../content/documents/documents-feature.ts";
@@ -29,7 +30,7 @@ import { MemberStandings } from "../membership/departure/member-standings.ts";
 import { formationFeature } from "../membership/formation/formation-feature.ts";
 import type { PeerRecords } from "../membership/peers/peer-records.ts";
 import { registryFeature } from "../membership/registry/registry-feature.ts";
-import { serviceOf, settled } from "../tasks/service.ts";
+import { serviceOf, settled, type Service } from "../tasks/service.ts";
 import { createAuthentication } from "./create-authentication.ts";
 
 export type NodeWithFeatures = ReturnType<typeof addFeatures>;
@@ -59,16 +60,14 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
   const warnings = new NodeWarnings();
   const isForming = (): boolean => formation.isWaiting;
   const handOverMsLeft = (): number => leaving.handOverMsLeft();
+  const { replacement, firstLook, ...replacing } = replacementFeature(node, { clients, warnings });
   const backupUses = { clients, largeValues, documents, warnings, isForming, handOverMsLeft, wallMs: time.wallMs };
-  const { automaticBackups, lastChanges, ...backingUp } = backupFeature(node, backupUses);
+  const { automaticBackups, lastChanges, ...backingUp } = backupFeature(node, { ...backupUses, replacement });
   const shared = { guard: automaticBackups?.restorer, registry, content, standings, warnings, writeLevel };
   const forming = formationFeature(node, { ...shared, clients, controller, founding, observer });
   const { formation, bootstrap, cloneCheck, explain } = forming;
-  const { depart, ...leaving } = departureFeature(node, {
-    ...shared,
-    formation,
-    prepare: () => automaticBackups?.awaitBase(),
-  });
+  const prepare = (): Promise<void> | undefined => automaticBackups?.awaitBase();
+  const { depart, ...leaving } = departureFeature(node, { ...shared, formation, prepare });
 
   // The services start from top to bottom, and stop from bottom to top.
   const list = [
@@ -76,15 +75,7 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
     // The last changes are stored when no write can be acknowledged any more.
     lastChanges,
     ticketsFeature(node, { clients, onRevoked: () => documents?.applyRevocations() }),
-    serviceOf("peer connections", node.connections),
-    serviceOf("transport", node.transport),
-    // The check for a clone of this node comes before anything that opens a session with a peer.
-    cloneCheck,
-    // The registry starts before consensus, which dials the members, because it may know newer addresses.
-    registration,
-    spaceFeature(node.space, documents && (() => documents.measure())),
-    serviceOf("consensus", node.raft),
-    { name: "polls", ...node.storageWatch.polling(pollScheduler), onApplied: () => pollScheduler.noteApplied() },
+    ...networkAndConsensus(node, { cloneCheck, registration, documents }),
     timing,
     { name: "leader duties", stop: (): void => leaderTerms.setLeading(false) },
     writeLevels,
@@ -96,6 +87,7 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
     blobs,
     sharing,
     membership,
+    replacing,
     backingUp,
     secretsFeature(node),
     forming,
@@ -109,7 +101,28 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
   clients.serve(merge(list, "handlers"));
   servePeers(node.transport, { ...merge(list, "peerHandlers"), listFeatures });
   const reached = { clients, registry, time, leases, documents, observe, controller, formation, bootstrap };
-  return { ...node, ...reached, automaticBackups, depart, warnings, features, leaderTerms, onApplied };
+  return { ...node, ...reached, automaticBackups, firstLook, depart, warnings, features, leaderTerms, onApplied };
+}
+
+/** The services that connect a node to the other members, in the order in which they start. */
+function networkAndConsensus<Registration extends Feature>(
+  node: NodeFoundation &
+    Pick<ReturnType<typeof createAuthentication>, "connections"> & { pollScheduler: PollScheduler },
+  parts: { cloneCheck: Service; registration: Registration; documents: NodeDocuments | undefined },
+) {
+  const { pollScheduler } = node;
+  const { cloneCheck, registration, documents } = parts;
+  return [
+    serviceOf("peer connections", node.connections),
+    serviceOf("transport", node.transport),
+    // The check for a clone of this node comes before anything that opens a session with a peer.
+    cloneCheck,
+    // The registry starts before consensus, which dials the members, because it may know newer addresses.
+    registration,
+    spaceFeature(node.space, documents && (() => documents.measure())),
+    serviceOf("consensus", node.raft),
+    { name: "polls", ...node.storageWatch.polling(pollScheduler), onApplied: () => pollScheduler.noteApplied() },
+  ] as const;
 }
 
 type Hooks = ReturnType<typeof hooksOf>;

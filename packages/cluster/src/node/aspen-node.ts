@@ -184,6 +184,7 @@ export class AspenNode {
   async formCluster(onWaiting: (reason: string) => void = () => {}): Promise<void> {
     await this.#node.formation.run(onWaiting);
     this.#node.automaticBackups?.noteReady();
+    await this.#node.firstLook?.untilReady();
     await this.#node.time.awaitExpiry(onWaiting);
   }
 

@@ -25,7 +25,10 @@ export interface SeriesRecord {
   readonly secretName: string;
   /** The backup of another series that the cluster continues. */
   readonly origin: string | undefined;
-  /** The newest backup of each series whose place the cluster has taken. */
+  /**
+   * The newest backup of each series whose place the cluster has taken. After a restore or a recovery it also has the
+   * id of each series whose cluster must not go on.
+   */
   readonly replaces: readonly string[];
 }
 
@@ -54,6 +57,10 @@ export function backupName(seriesId: string, number: number, createdMs: number):
 /** Returns the start of the names of a series' backups. The names of its record and markers start differently. */
 export function backupPrefix(seriesId: string): string {
   return `${FILE_PREFIX}${seriesId}-`;
+}
+
+export function isSeriesId(text: string): boolean {
+  return /^[\da-f]{16}$/.test(text);
 }
 
 export function recordName(seriesId: string): string {

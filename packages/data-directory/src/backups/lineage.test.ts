@@ -71,7 +71,11 @@ test("another service is not replaced, and its markers count only if it runs the
   expect(markersAround(all, A)).toEqual([{ name: "c" }, { name: "d" }]);
   expect(replacedBy(all, OWN, undefined)).toEqual([nameOf("a3")]);
   expect(replacedBy(all, OWN, nameOf("b1"))).toEqual([nameOf("a3")]);
-  expect(replacedBy(all, { ...OWN, isConfigured: false }, nameOf("b1"))).toEqual([nameOf("a3"), nameOf("b1")]);
+  expect(replacedBy(all, { ...OWN, isConfigured: false }, nameOf("b1"))).toEqual([
+    nameOf("a3"),
+    nameOf("b1"),
+    all[1].id,
+  ]);
 });
 
 test("files of format 1 are read, also after an editor has saved them, and other files are ignored", async () => {

@@ -4,12 +4,14 @@
  * The backups of one cluster are a series, in which numbers give the order. Two links order the series themselves. A
  * restored cluster names its origin, which is the backup that it continues. A cluster that takes the place of others
  * also names the newest backup of each, and they count as replaced until they make a newer one. A series that has
- * backups and is not replaced is current. Usually exactly one is.
+ * backups and is not replaced is current. Usually exactly one is. What a restore has replaced stays replaced, as
+ * `succession.ts` decides.
  *
  * Invariants
  * KBL1  If several current series could be meant, none of their backups is the latest.
  * KBL2  A cluster removes only backups of its own history, and neither its origin nor one in the history of a rival.
  *       It removes none of a series that belongs to another secret.
+ * KBL3  A backup that a cluster completes after a restore has replaced it is not the latest.
  */
 import { backupOfName, recordName, type BackupName, type MarkerState } from "./destination-files.ts";
 import type { Life } from "./life-files.ts";
@@ -21,6 +23,7 @@ import {
   type OwnSecrets,
   type SeriesSecrets,
 } from "./series-secrets.ts";
+import { idsToSucceed, succeeds } from "./succession.ts";
 
 export interface StoredBackup extends BackupName {
   readonly byteLength: number;
@@ -53,7 +56,7 @@ export interface Series extends SeriesSecrets {
 /** Returns the backups of a series, and those of its ancestors up to each restore, with the newest first. */
 export function historyOf(all: readonly Series[], series: Series): readonly StoredBackup[] {
   const unvisited = new Map(all.flatMap((each) => (each.id === series.id ? [] : [[each.id, each] as const])));
-  const history = [series.backups];
+  const history = [backupsBeforeRestore(all, series)];
   for (let child = series; ;) {
     const origin = backupOfName(child.record?.origin);
     const parent = origin && unvisited.get(origin.seriesId);
@@ -62,6 +65,16 @@ export function historyOf(all: readonly Series[], series: Series): readonly Stor
     history.push(parent.backups.filter(({ number }) => number <= origin.number));
     child = parent;
   }
+}
+
+/** Leaves out the backups after the one that a successor has restored (KBL3). It may have no backup of its own yet. */
+function backupsBeforeRestore(all: readonly Series[], series: Series): readonly StoredBackup[] {
+  const successors = all.filter((each) => succeeds(each, series));
+  const latest = successors.filter((each) => !successors.some((other) => succeeds(other, each)));
+  const origins = latest.flatMap(({ record }) => backupOfName(record?.origin) ?? []);
+  const numbers = origins.flatMap(({ seriesId, number }) => (seriesId === series.id ? number : []));
+  const earlier = series.backups.filter(({ number }) => number <= Math.max(...numbers));
+  return earlier.length === 0 ? series.backups : earlier;
 }
 
 /**
@@ -76,7 +89,10 @@ export function currentSeries(all: readonly Series[], own?: Series): readonly Se
     const { seriesId = "", number = 0 } = backupOfName(name) ?? {};
     replacedNumbers.set(seriesId, Math.max(number, replacedNumbers.get(seriesId) ?? 0));
   }
-  const current = withBackups.filter(({ id, backups }) => (backups[0]?.number ?? 0) > (replacedNumbers.get(id) ?? -1));
+  const isSucceeded = (old: Series): boolean => [...withBackups, own].some((each) => each && succeeds(each, old));
+  const current = withBackups.filter(
+    (series) => (series.backups[0]?.number ?? 0) > (replacedNumbers.get(series.id) ?? -1) && !isSucceeded(series),
+  );
   // Records that were edited could replace each other in a circle. The destination must not look empty then.
   return current.length === 0 && own === undefined ? withBackups : current;
 }
@@ -111,7 +127,12 @@ export function markersAround(all: readonly Series[], series: Series | undefined
     other.record === undefined ||
     secretNamesOf(other).some((name) => names.includes(name)) ||
     historyOf(all, other).some(({ seriesId }) => seriesId === series?.id);
-  return all.flatMap((other) => (other.markers.length > 0 && isRelated(other) ? other.markers : []));
+  // A replaced node without a leader cannot learn that it is replaced, and its data is older than that of its successor.
+  const mayServe = (other: Series): readonly Marker[] =>
+    all.some((each) => succeeds(each, other))
+      ? other.markers.filter(({ state }) => state !== "leaderless")
+      : other.markers;
+  return all.flatMap((other) => (other.markers.length > 0 && isRelated(other) ? mayServe(other) : []));
 }
 
 /** Returns the markers that cannot be read. Their nodes may still run. */
@@ -119,15 +140,27 @@ export function unreadableMarkers(all: readonly Series[]): readonly UnreadableFi
   return all.flatMap(({ id, unreadable }) => unreadable.filter(({ name }) => name !== recordName(id)));
 }
 
-/** Returns the field `replaces` for a cluster that takes the place of all series except those of other services. */
-export function replacedBy(all: readonly Series[], secrets: OwnSecrets, origin: string | undefined): readonly string[] {
+/**
+ * Returns the field `replaces` for a cluster that takes the place of all series except those of other services.
+ * @param origin the backup that it continues, or `undefined` if it starts empty
+ * @param sourceId the series that its data had, which may have no backups
+ */
+export function replacedBy(
+  all: readonly Series[],
+  secrets: OwnSecrets,
+  origin: string | undefined,
+  sourceId?: string,
+): readonly string[] {
   const parentId = backupOfName(origin)?.seriesId;
+  const sourceIds = [sourceId, parentId].filter((id) => id !== undefined);
+  const ids = idsToSucceed(all, secrets, sourceIds);
   const isOfService = (series: Series): boolean => {
+    if (ids.includes(series.id)) return true;
     if (series.id === parentId) return !isForeign(series, secrets);
     return sharesSecret(series, secrets) || (secretNamesOf(series).length === 0 && series.unreadable.length === 0);
   };
   const others = currentSeries(all).filter((series) => !isOfService(series));
-  return all.flatMap((series) => (others.includes(series) ? [] : (series.backups[0]?.name ?? [])));
+  return [...all.flatMap((series) => (others.includes(series) ? [] : (series.backups[0]?.name ?? []))), ...ids];
 }
 
 /** Returns the rivals of a series: the other ones that are current, or whose nodes may still run. */

@@ -10,5 +10,6 @@ export { FileOwners } from "./directory/file-owners.ts";
 export { closeToGroup, hideFromGit } from "./directory/own-files.ts";
 export { assertBuiltInMayOpen, recordPart } from "./directory/foreign-parts.ts";
 export { stageRestore } from "./recovery/staged-restore.ts";
+export { readUndoneClusterIds } from "./recovery/undone-clusters.ts";
 export { backupPlaceOf, chooseBackups, withBackupCatalog, type BackupCatalog } from "./recovery/backup-catalog.ts";
 export { destinationAddressOf } from "./destinations/destination-address.ts";

@@ -27,6 +27,10 @@ const REMEDIES: ReadonlyMap<string, string> = new Map([
     "let this node write to the destination; without markers, empty nodes elsewhere may restore the running cluster",
   ],
   [BACKUP_TASKS.cleanUp, "allow the nodes to delete files at the destination; backups go on until it is full"],
+  [
+    BACKUP_TASKS.replaced,
+    'stop this cluster; or run "aspen cluster resume-writes" against it, which makes the other cluster read-only',
+  ],
   [BACKUP_TASKS.rival, 'give each cluster a destination of its own; "aspen backup ls" lists the backups of both'],
 ]);
 
@@ -41,6 +45,8 @@ export function clusterBackupStatus(members: readonly MemberStatus[]): BackupSta
 
 export function backupAgeFindings(status: BackupStatus | undefined): readonly BackupFinding[] {
   if (status === undefined || !isOverdue(status)) return [];
+  // A replaced cluster makes no backups on purpose.
+  if (status.failingTasks.some(({ task }) => task === BACKUP_TASKS.replaced)) return [];
   return [{ severity: "notice", kind: "backupOverdue", ageMs: status.ageMs, everyMs: status.everyMs }];
 }
 

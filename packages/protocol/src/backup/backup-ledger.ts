@@ -22,7 +22,7 @@ export interface BackupLedger {
   readonly origin: string | undefined;
   /** The backups that the restore of `origin` has passed over, because they are damaged. */
   readonly damaged: readonly string[];
-  /** The newest backup of each series whose place this cluster has taken. */
+  /** The newest backup of each series whose place this cluster has taken, and the ids of those that it has restored. */
   readonly replaces: readonly string[];
   /** The latest attempt. It is stored before the backup is taken, so every backup contains its own name. */
   readonly begun: LedgerBackup | undefined;

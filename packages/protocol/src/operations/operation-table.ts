@@ -1,4 +1,5 @@
 /** All operations of `/aspen/client/1`. Every list and type of requests follows from this table. */
+import { BACKUP_OPERATIONS } from "../backup/backup-operations.ts";
 import { BLOB_OPERATIONS } from "../blobs/blob-operations.ts";
 import { DOCUMENT_OPERATIONS, type DocumentOperation } from "../documents/document-operations.ts";
 import { CLUSTER_OPERATIONS } from "../nodes/cluster-operations.ts";
@@ -11,6 +12,7 @@ import type { Operation } from "./operation.ts";
 
 // The type is written out, because with an inferred type the generated declaration file would import from `client`.
 const GROUPS: {
+  backups: typeof BACKUP_OPERATIONS;
   blobs: typeof BLOB_OPERATIONS;
   cluster: typeof CLUSTER_OPERATIONS;
   documents: typeof DOCUMENT_OPERATIONS;
@@ -19,6 +21,7 @@ const GROUPS: {
   tickets: typeof TICKET_OPERATIONS;
   writes: typeof WRITE_OPERATIONS;
 } = {
+  backups: BACKUP_OPERATIONS,
   blobs: BLOB_OPERATIONS,
   cluster: CLUSTER_OPERATIONS,
   documents: DOCUMENT_OPERATIONS,

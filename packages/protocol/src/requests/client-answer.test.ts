@@ -257,6 +257,7 @@ const GOLDEN: readonly Golden[] = [
   golden("checkState of whole data", "checkState", { nodeId: 2, damage: undefined, ...whole }, "8601181c02f60000"),
   golden("checkStateDetails", "checkStateDetails", STATE_DETAILS, "8a01183002030101810401816161f6"),
   golden("checkBackups without a destination", "checkBackups", { nodeId: 2 }, "8301183902"),
+  golden("resumeWrites", "resumeWrites", true, "8301183af5"),
   golden("triggerSnapshot", "triggerSnapshot", { term: 2, index: 40 }, "83010e82021828"),
   golden("getLeader", "getLeader", { nodeId: 2, addresses: ["/a"] }, "83010f820281622f61"),
   golden("getLeader without one", "getLeader", undefined, "83010ff6"),

@@ -170,6 +170,7 @@ const GOLDEN: readonly (readonly [string, number, ClientRequest, string])[] = [
   ["getTerm", 100, { kind: "getTerm" }, "8301182f1864"],
   ["getTime", 100, { kind: "getTime" }, "830118331864"],
   ["checkBackups", 100, { kind: "checkBackups" }, "830118391864"],
+  ["resumeWrites", 100, { kind: "resumeWrites" }, "8301183a1864"],
   ["checkStateDetails", 100, { kind: "checkStateDetails" }, "830118301864"],
   ["revokeDocumentTicket", 100, { kind: "revokeDocumentTicket", name: "a", ticket: "b" }, "85011831186461616162"],
   ["ensureDocument", 100, { kind: "ensureDocument", name: "a" }, "8401183418646161"],

@@ -25,6 +25,7 @@ export const BACKUP_TASKS = {
   marker: "the renewal of the backup marker",
   cleanUp: "the removal of old backups",
   rival: "the check of the backup destination",
+  replaced: "the check for a restored cluster",
 } as const;
 
 const LOST_KEYS_MAX = 100;

@@ -408,6 +408,7 @@ const requestByKind: { readonly [Kind in RequestKind]: fc.Arbitrary<Omit<Request
   checkState: fc.constant({}),
   checkStateDetails: fc.constant({}),
   checkBackups: fc.constant({}),
+  resumeWrites: fc.constant({}),
   observeLinks: fc.constant({}),
   exchangeFeatures: fc.record({ features }, plain),
   listBlobs: fc.record(

@@ -11,6 +11,7 @@ import { clusterInitCommand } from "./membership/init.ts";
 import { clusterReplaceCommand } from "./membership/replace.ts";
 import { clusterMetricsCommand } from "./metrics.ts";
 import { clusterNodesCommand } from "./nodes.ts";
+import { clusterResumeWritesCommand } from "./resume-writes.ts";
 import { clusterRotateSecretCommand } from "./secrets/rotate-secret.ts";
 import { clusterTicketCommand } from "./secrets/ticket.ts";
 import { clusterSnapshotCommand } from "./snapshot.ts";
@@ -33,6 +34,7 @@ export function clusterCommand(): AspenCommand {
       clusterRemoveCommand(),
       clusterTransferLeaderCommand(),
       clusterBackupCommand(),
+      clusterResumeWritesCommand(),
       clusterSnapshotCommand(),
       clusterMetricsCommand(),
       clusterTicketCommand(),

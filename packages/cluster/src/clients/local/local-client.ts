@@ -62,6 +62,11 @@ export class LocalClient {
     return this.#open().documents;
   }
 
+  /** Asks the leader to lift the read-only state of a replaced cluster. @throws AspenError */
+  async resumeWrites(): Promise<void> {
+    await this.#open().resumeWrites();
+  }
+
   /** Registers the handlers of a protocol, both for remote peers and for this in-process client. */
   handle(protocol: string, given: ProtocolHandlers): void {
     const { onStream } = given;

@@ -16,7 +16,10 @@ type BackupNeeds = Needs<
     readonly admission: Pick<AdmissionService, "mayLearnAgain">;
   };
 
-interface Uses extends Pick<AutomaticBackupsDeps, "warnings" | "isForming" | "handOverMsLeft" | "wallMs"> {
+interface Uses extends Pick<
+  AutomaticBackupsDeps,
+  "warnings" | "isForming" | "handOverMsLeft" | "wallMs" | "replacement"
+> {
   readonly clients: ClientEntrance;
   readonly largeValues: LargeValues | undefined;
   readonly documents: NodeDocuments | undefined;

@@ -13,6 +13,7 @@ import type {
 } from "@aspenjs/protocol/internal";
 import type { PeerDirectory } from "../../core/network/peer-directory.ts";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
+import type { WriteFence } from "../../core/replication/write-fence.ts";
 import type { SpaceGuard } from "../../core/space/space-guard.ts";
 import type { ShownTicket } from "../../core/tickets/ticket-checker.ts";
 import { assertEndsInTime } from "../../core/tickets/ticket-lineage.ts";
@@ -27,6 +28,7 @@ export interface DocumentAccessDeps {
   readonly directory: Pick<PeerDirectory, "membersForTicket">;
   readonly transport: Pick<Transport, "localPeerId" | "addresses">;
   readonly state: ConsensusGateway;
+  readonly fence: Pick<WriteFence, "admit">;
   readonly space?: SpaceGuard;
   readonly clock: Clock;
   readonly random: Random;

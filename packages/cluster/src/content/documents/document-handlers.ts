@@ -63,16 +63,19 @@ export function documentHandlers(available: DocumentAccessDeps | undefined): Han
     pageDocuments: (request, { ticket }) => pageDocuments(deps().documents, request, ticket, deps().clock),
     listHeldBack: (_request, { ticket }) => listHeldBack(deps().documents, ticket),
     async createDocument(request, { ticket }) {
+      await deps().fence.admit();
       await deps().space?.content.admitDocumentWrite(NEW_DOCUMENT_BYTES, false);
       return statusOf(deps().documents, await addDocument(deps(), request, ticket));
     },
     ensureDocument: ({ name }, { ticket }) => ensure(deps(), name, ticket),
     async changeDocument(request, context) {
+      await deps().fence.admit();
       await changeDocument(deps(), request, context.ticket);
       return statusOf(deps().documents, await find(request, context));
     },
     async removeDocument({ name }, { ticket }) {
-      const { documents } = deps();
+      const { documents, fence } = deps();
+      await fence.admit();
       const removed = await documents.catalog.remove(name, (row) => {
         if (isTransferred(row)) assertMayTransfer(ticket);
       });
@@ -88,6 +91,7 @@ export function documentHandlers(available: DocumentAccessDeps | undefined): Han
     readDocument: onReplica(({ document }, { key }) => readValue(document, key)),
     scanDocument: onReplica(({ document }, request) => scan(document, request)),
     writeDocument: onReplica(async ({ document }, { changes }): Promise<undefined> => {
+      await deps().fence.admit();
       await document.write(changes);
       const keys = changes.flatMap(({ kind, key }) => (kind === "put" ? key : []));
       await deps().documents.members.handOn(document, keys);
@@ -115,6 +119,7 @@ async function ensure(deps: DocumentAccessDeps, name: string, ticket: ShownTicke
   const { catalog } = deps.documents;
   await catalog.freshen();
   if (catalog.find(name) !== undefined) return;
+  await deps.fence.admit();
   await deps.space?.content.admitDocumentWrite(NEW_DOCUMENT_BYTES, false);
   try {
     await addDocument(deps, { kind: "createDocument", name, ticket: undefined, settings: {} }, ticket);

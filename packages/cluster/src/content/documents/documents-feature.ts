@@ -8,7 +8,8 @@ import { documentHandlers } from "./document-handlers.ts";
 import { NodeDocuments } from "./node-documents.ts";
 
 type DocumentNeeds = Needs<"documentFiles" | "blobStore" | "space" | "discovery" | "faults" | "revoked" | "config"> &
-  Needs<"raft" | "state" | "transport" | "directory" | "peers" | "unauthenticated" | "clock" | "random" | "logger">;
+  Needs<"raft" | "state" | "transport" | "directory" | "peers" | "unauthenticated" | "clock" | "random" | "logger"> &
+  Needs<"clientState" | "fence">;
 
 /** Adds documents to a node. Without `documentFiles`, the node refuses all requests about them. */
 export function documentsFeature(node: DocumentNeeds, { largeValues }: { largeValues: LargeValues | undefined }) {

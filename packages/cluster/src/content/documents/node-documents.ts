@@ -58,6 +58,7 @@ export interface NodeDocumentsDeps extends Pick<DocumentRevocationsDeps, "revoke
   /** Fetches large values from peers into the blob store. */
   readonly exchange: BlobExchange | undefined;
   readonly state: ConsensusGateway;
+  readonly clientState: ConsensusGateway;
   /** The transport, which must not have been started yet. */
   readonly transport: Transport;
   readonly directory: PeerDirectory;

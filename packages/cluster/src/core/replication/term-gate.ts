@@ -34,6 +34,10 @@ export class TermGate implements Proposer {
     this.#deps = deps;
   }
 
+  get term(): Term {
+    return this.#term;
+  }
+
   get isOpen(): boolean {
     return this.#openTerm === this.#term;
   }

@@ -32,8 +32,8 @@ function proposeAll(deps: WriteDeps, items: Uint8Array, ticket: ShownTicket): Pr
   const writes = mustDecode(decodeBatchItems, items, "invalid_request", (why) => `not a batch of writes: ${why}`);
   const mayShareEntry = deps.writeLevel.has(WRITE_LEVELS.batches);
   // Writes under a ticket with key prefixes cannot go into the log as encoded, because their session and lease numbers
-  // must be translated first.
-  const mayGroup = ticket.keyPrefixes.length === 0 && mayShareEntry;
+  // must be translated first. A closed fence lets only some writes pass.
+  const mayGroup = ticket.keyPrefixes.length === 0 && mayShareEntry && !deps.fence.isClosed;
   const outcomes: Promise<Outcomes>[] = [];
   let group = { start: 0, end: 0, writeCount: 0, weight: 0 };
   const endGroup = (next: number): void => {

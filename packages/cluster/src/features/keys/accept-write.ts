@@ -2,13 +2,20 @@
  * Checks the write of a client, and proposes it. Its arguments are validated here, so every replica applies what
  * passes.
  */
-import { AspenError, type CommandResult, type ValueBlob, type WriteCommand } from "@aspenjs/api";
+import {
+  AspenError,
+  type CommandResult,
+  type TransactionOperation,
+  type ValueBlob,
+  type WriteCommand,
+} from "@aspenjs/api";
 import { assertWriteCommand, WRITE_LEVELS, writeLevelOf } from "@aspenjs/api/internal";
 import type { SessionReference } from "@aspenjs/protocol";
 import { logCommandCells } from "@aspenjs/protocol/internal";
 import { writtenBlobs } from "../../clients/written-blobs.ts";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import type { WriteLevelKeeper } from "../../core/replication/write-level-keeper.ts";
+import type { WriteFence } from "../../core/replication/write-fence.ts";
 import type { SpaceGuard } from "../../core/space/space-guard.ts";
 import type { ShownTicket } from "../../core/tickets/ticket-checker.ts";
 import { LeaseAccess } from "../leases/lease-access.ts";
@@ -24,7 +31,11 @@ interface LargeValueWriter {
 }
 
 export interface WriteDeps {
+  /** Proposes through the fence. */
   readonly state: ConsensusGateway;
+  /** For sessions, and for transactions that only read, which a read-only cluster still serves. */
+  readonly unfenced: ConsensusGateway;
+  readonly fence: Pick<WriteFence, "isClosed" | "admit" | "assertNotRefusing">;
   readonly space?: Pick<SpaceGuard, "admitWrite">;
   readonly sessions: SessionNumbers;
   readonly writeLevel: Pick<WriteLevelKeeper, "has" | "require" | "refuseAndRaise">;
@@ -75,7 +86,7 @@ function propose(deps: WriteDeps, write: IncomingWrite): Promise<CommandResult> 
   const { command, cells, ticket, mayShareEntry } = write;
   // Most writes need no check of leases or of their session, and go into the log as the client has encoded them.
   if (ticket.keyPrefixes.length === 0 && command.kind !== "leaseRevoke") {
-    return deps.state.proposeWrite(command, cells, mayShareEntry);
+    return gatewayOf(deps, command).proposeWrite(command, cells, mayShareEntry);
   }
   return proposeChecked(deps, write);
 }
@@ -92,5 +103,15 @@ async function proposeChecked(
   if (command.kind === "transaction") access.assertVisibleLifetimes(command);
   const action = await access.usableCommand(command);
   const cells = logCommandCells(session === undefined ? { action } : { action, session });
-  return state.proposeWrite(action, cells, mayShareEntry);
+  return gatewayOf(deps, action).proposeWrite(action, cells, mayShareEntry);
+}
+
+function gatewayOf({ state, unfenced, fence }: WriteDeps, command: WriteCommand): ConsensusGateway {
+  return command.kind === "transaction" && fence.isClosed && isRead(command) ? unfenced : state;
+}
+
+/** A move of no keys is a read too: queues ask for log time that way. */
+function isRead(step: TransactionOperation): boolean {
+  if (step.kind === "transaction") return step.success.every(isRead) && step.failure.every(isRead);
+  return step.kind === "get" || step.kind === "scan" || (step.kind === "move" && step.limit === 0);
 }

@@ -5,13 +5,15 @@ import { SessionNumbers } from "./session-numbers.ts";
 import { writeHandlers, type WriteHandlerDeps } from "./write-handlers.ts";
 
 export function keysFeature(
-  node: Needs<"nodeId" | "raft" | "state" | "gate" | "space" | "directory" | "peers" | "tickets" | "clock" | "random">,
+  node: Needs<"nodeId" | "raft" | "state" | "gate" | "space" | "directory" | "peers" | "tickets" | "clock" | "random"> &
+    Needs<"clientState" | "fence">,
   uses: Pick<WriteHandlerDeps, "leases" | "writeLevel" | "largeValues">,
 ) {
-  const { nodeId, state, space, directory, peers, clock, random } = node;
+  const { nodeId, state, clientState, fence, space, directory, peers, clock, random } = node;
   const others = () => directory.membership.nodes.filter((member) => member.nodeId !== nodeId);
   const listFeatures = () => Promise.all(others().map((member) => peers.listFeatures(member)));
   const sessions = new SessionNumbers({ state, listFeatures, clock, random });
-  const handlers = { ...readHandlers({ ...node, ...uses }), ...writeHandlers({ ...uses, state, space, sessions }) };
+  const writes = writeHandlers({ ...uses, state: clientState, unfenced: state, fence, space, sessions });
+  const handlers = { ...readHandlers({ ...node, ...uses }), ...writes };
   return { name: "keys", handlers, offers: FEATURES };
 }

@@ -13,18 +13,18 @@ export interface WriteHandlerDeps extends WriteDeps {
 
 /** Creates the handlers of the requests that change the state, and so go through consensus. */
 export function writeHandlers(deps: WriteHandlerDeps): Handlers<"writes"> {
-  const { state, leases, sessions, writeLevel } = deps;
+  const { state, unfenced, fence, leases, sessions, writeLevel } = deps;
   return {
     write: ({ session, command }, { incoming, ticket }) =>
       acceptWrite(deps, { session, command, cells: writeRequestCells(incoming.body), ticket, mayShareEntry: false }),
     writeBatch: ({ items }, { ticket }) => acceptBatch(deps, items, ticket),
     async openSession(_request, { ticket }) {
-      const result = await state.propose({ kind: "openSession" });
+      const result = await unfenced.propose({ kind: "openSession" });
       if (result.kind === "sessionOpened") return sessions.numberFor(result.sessionId, ticket.keyPrefixes);
       throw new AspenError("internal", `opening a session ended as ${result.kind}`);
     },
     async closeSession({ session }, { ticket }) {
-      return state.propose({ kind: "closeSession" }, await sessions.resolve(session, ticket.keyPrefixes));
+      return unfenced.propose({ kind: "closeSession" }, await sessions.resolve(session, ticket.keyPrefixes));
     },
     async setLifetime({ key, modRevision, ttlMs }) {
       assertUserKey(key);
@@ -47,7 +47,11 @@ export function writeHandlers(deps: WriteHandlerDeps): Handlers<"writes"> {
     },
     async keepLeaseAlive({ leaseId }, { ticket }) {
       assertLeaseId(leaseId);
-      return leases.keepAlive(await new LeaseAccess(state, ticket.keyPrefixes).usable(leaseId));
+      // Renewals share entries that the leader proposes itself, so they do not pass the fence.
+      if (fence.isClosed) await fence.admit();
+      const status = await leases.keepAlive(await new LeaseAccess(state, ticket.keyPrefixes).usable(leaseId));
+      if (fence.isClosed) fence.assertNotRefusing();
+      return status;
     },
   };
 }

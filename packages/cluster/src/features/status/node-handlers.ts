@@ -1,6 +1,6 @@
 import type { BackupStatus, BlobRepairs, Logger, NodeId, NodeObservation, StateDetails } from "@aspenjs/api";
 import { writeLevelFeatures, writeLevelOfFeatures } from "@aspenjs/api/internal";
-import { BACKUP_TASKS, LARGE_VALUES, WITNESSED_READS, WRITE_BATCHES } from "@aspenjs/protocol/internal";
+import { BACKUP_TASKS, backupLimits, LARGE_VALUES, WITNESSED_READS, WRITE_BATCHES } from "@aspenjs/protocol/internal";
 import type { ClientEntrance } from "../../clients/client-entrance.ts";
 import { highestLevelOf, MANY_CLIENTS } from "../../core/network/features.ts";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
@@ -89,7 +89,9 @@ function backupDetails(
   keyPrefixes: readonly string[],
 ): Pick<StateDetails, "backups"> {
   const failingTasks = shownTasks(faults, keyPrefixes).filter(({ task }) => BACKUP_TASK_NAMES.has(task));
-  const status = backups()?.status;
+  // A replaced cluster says so even if this node has no destination any more.
+  const fallback = failingTasks.length === 0 ? undefined : { everyMs: backupLimits.everyMsDefault, ageMs: undefined };
+  const status = backups()?.status ?? fallback;
   return status === undefined ? {} : { backups: { ...status, failingTasks } };
 }
 

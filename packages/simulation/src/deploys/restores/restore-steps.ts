@@ -186,24 +186,19 @@ export const RESTORE_STEPS: Readonly<Record<string, RestoreStep>> = {
   },
 };
 
-/** After these steps a restore needs the choice of an operator, so they end a run. */
+/** These steps leave a second cluster behind, so they end a run. */
 export const LAST_RESTORE_STEPS: Readonly<Record<string, RestoreStep>> = {
   async "bring the old cluster back"(run) {
     const { model, service: old } = run;
-    const original = model.latest;
     await run.stop(old.instances, run.random.pick(["close", "close", "powerCut"]));
     run.service = new Group(run);
     await restart(run, AFTER_CRASH_MS);
     await run.pass(run.random.below(model.everyMs));
     model.isRegular = false;
     old.start();
+    await run.first(({ warnings }) => warnings.some((text) => text.includes("is read-only")), old.instances);
     await run.serves(AT_ONCE_MS, old);
-    await run.backsUp(1, original);
-    model.rivals = [original, model.latest];
     await run.backsUp(model.keep);
-    for (const { instances } of [old, run.service]) {
-      await run.first(({ warnings }) => warnings.some((text) => text.includes("also uses the bucket")), instances);
-    }
   },
 };
 

@@ -1,5 +1,5 @@
 /** Does on virtual disks what `stageRestore` and `IdentityFile` of `@aspenjs/data-directory` do with files. */
-import type { KeyValueEntry } from "@aspenjs/api";
+import { compareKeys, type KeyValueEntry } from "@aspenjs/api";
 import type { IdentityStore } from "@aspenjs/cluster";
 import { MemoryDocumentFiles, MemoryStorage, type BackupParts } from "@aspenjs/cluster/internal";
 import type { SortedRow } from "@aspenjs/docs-crdt";
@@ -117,7 +117,8 @@ export async function unpack(
     machine.storage = storage;
     machine.membership = membership;
     machine.logDisk.copyFrom(log);
-    copy.stateDisk.found([...byKey.values()], { lastApplied, membership, revision, logTimeMs, leases });
+    const sorted = [...byKey.values()].sort((left, right) => compareKeys(left.key, right.key));
+    copy.stateDisk.found(sorted, { lastApplied, membership, revision, logTimeMs, leases });
   };
 }
 

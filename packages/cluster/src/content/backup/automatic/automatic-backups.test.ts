@@ -110,6 +110,12 @@ function start({
     disk[slotOf(key)] = { value, modRevision: disk.revision };
     return { kind: "written", result: { kind: "compare", outcome: "ok" } };
   };
+  const replacement = {
+    isReplaced: false,
+    standingOf: () => (replacement.isReplaced ? "replaced" : "serving"),
+    noteSuccessors: async () => void (replacement.isReplaced = true),
+    noteRecorded() {},
+  };
   const backups = new AutomaticBackups({
     ...{ clock, random, faults, nodeId: 1, logClock: clock, logger: SILENT_LOGGER, identity: { clusterId } },
     backups: { destination, everyMs: MINUTE, keep: 2, ...settings },
@@ -119,6 +125,7 @@ function start({
     raft: { view: { last: { index: 1 }, leader: 1, role: leads ? "leader" : "follower" } },
     directory: { membership: { nodes: [{ nodeId: 1 }] } },
     keyring,
+    replacement,
     warnings: { emit: ({ code, message }) => warnings.push(`${code} ${message}`) },
     handOverMsLeft: () => 20_000,
     isForming: () => false,
@@ -134,7 +141,7 @@ function start({
   if (leads) backups.lead(new LeaderTerm(clock));
   const close = () => backups.stop("requested").then(() => backups.close("requested"));
   const stop = (waitMs = 4_000) => Promise.all([close(), pass(waitMs)]);
-  return { backups, close, disk, destination, warnings, faults, stop, rotate };
+  return { backups, close, disk, destination, warnings, faults, stop, rotate, replacement };
 }
 
 test("leaders that live for a moment make one backup for each period, whatever their clocks say", async () => {
@@ -209,7 +216,7 @@ test("a drill writes nothing to the destination of its original, even after that
   expect(await numbers()).toEqual(["1"]);
 });
 
-test("when the old cluster returns, both warn, and a restore has to ask", async () => {
+test("when the old cluster returns, it is replaced, and makes no backup", async () => {
   const old = start({ everyMs: 60 * MINUTE, keep: 1 });
   await old.stop();
   const restored = start({ disk: { ...old.disk }, clusterId: "second", keep: 1 });
@@ -217,9 +224,9 @@ test("when the old cluster returns, both warn, and a restore has to ask", async 
   expect([restorableSeries(await list(), holding(A)).length, restored.warnings]).toEqual([1, []]);
   const returned = start({ disk: old.disk, everyMs: 60 * MINUTE, keep: 1 });
   await pass(MINUTE);
-  expect([restorableSeries(await list(), holding(A)).length, await numbers()]).toEqual([2, ["2 1", "3"]]);
-  expect(returned.warnings).toEqual([expect.stringMatching(/^ASPEN_OTHER_CLUSTER .*from this one/)]);
-  expect(restored.warnings).toEqual([expect.stringMatching(/^ASPEN_OTHER_CLUSTER .*has run again/)]);
+  expect([restorableSeries(await list(), holding(A)).length, await numbers()]).toEqual([1, ["1", "3"]]);
+  expect([returned.replacement.isReplaced, restored.replacement.isReplaced]).toEqual([true, false]);
+  expect(restored.warnings).toEqual([expect.stringMatching(/^ASPEN_OTHER_CLUSTER .*has replaced runs again/)]);
 });
 
 test.each([

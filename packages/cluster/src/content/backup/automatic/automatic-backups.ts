@@ -82,6 +82,7 @@ export class AutomaticBackups {
       onLost: (lostKeys) => this.showOmissions(omissionWarning({ lostKeys })),
     }));
     const onBackupNeeded = (): void => this.#wake?.();
+    deps.replacement.onResumed = onBackupNeeded;
     this.#changes = new ChangeSchedule({ ...deps, shipper, reports, location: destination.location, onBackupNeeded });
     // The maker reads the ledger separately, so that its writes fail if the ledger has changed since it made its plan.
     this.#maker = new BackupMaker({ ...deps, ledger: ledgerOf(state), reports, shipper });
@@ -224,6 +225,7 @@ export class AutomaticBackups {
 
   /** Whether the cluster has data that no full backup at the destination leads to. A drill is meant to have none. */
   get #lacksBase(): boolean {
+    if (this.#deps.replacement.isReplaced) return false;
     const isDrill = this.#ownLedger === undefined && this.#ledger.value?.role === "drill";
     try {
       return isInitialized(this.#deps) && !isDrill && !this.#shipper.hasBase;
@@ -259,7 +261,7 @@ export class AutomaticBackups {
     });
   }
 
-  /** The ledger, if this cluster has begun a series of its own. */
+  /** The ledger, if this cluster has a series of its own. A replaced series gets no more files, not even markers. */
   get #ownLedger(): BackupLedger | undefined {
     try {
       this.#ledger.refresh();
@@ -268,6 +270,7 @@ export class AutomaticBackups {
       this.#deps.logger.log("debug", "the ledger of backups cannot be read", { reason: asAspenError(error).message });
     }
     const ledger = this.#ledger.value;
+    if (this.#deps.replacement.standingOf(ledger?.seriesId) !== "serving") return undefined;
     return ledger?.clusterId === this.#deps.identity.clusterId && ledger.role === "writer" ? ledger : undefined;
   }
 
@@ -290,7 +293,7 @@ export class AutomaticBackups {
       const retryMs = Math.min(retryMsAfter(failureCount), backups.everyMs ?? Infinity);
       await waitAtMost(
         clock,
-        isDone ? Math.min(timing.lookMs, Math.max(0, outcome)) : retryMs,
+        isDone ? Math.min(timing.lookMs, Math.max(0, outcome)) : Math.min(this.#maker.retryMsMax, retryMs),
         isDone ? needed : undefined,
         ending,
       );
@@ -339,7 +342,7 @@ export class AutomaticBackups {
   #checkSchedule(ledger: BackupLedger | undefined): void {
     const { backups, isForming, clock } = this.#deps;
     const name = ledger?.verified?.name;
-    if (this.#seen === undefined || this.#seen.name !== name || isForming()) {
+    if (this.#seen === undefined || this.#seen.name !== name || isForming() || this.#deps.replacement.isReplaced) {
       this.#seen = { name, sinceMs: clock.nowMs() };
     }
     const waitedMs = clock.nowMs() - this.#seen.sinceMs;
@@ -355,7 +358,7 @@ function lateError(): AspenError {
   return new AspenError("timeout", "the time of handOverMs has run out");
 }
 
-function ledgerOf(state: AutomaticBackupsDeps["state"]): SystemValue<BackupLedger> {
+export function ledgerOf(state: AutomaticBackupsDeps["state"]): SystemValue<BackupLedger> {
   return new SystemValue(state, {
     key: BACKUP_LEDGER_KEY,
     decode: (bytes) => mustDecode(decodeBackupLedger, bytes, "unsupported", "a later release has made the last backup"),

@@ -29,6 +29,7 @@ import {
   secretsOfSeries,
   type BackupView,
   type OwnSeries,
+  type Standing,
   type Upload,
 } from "./backup-plan.ts";
 import type { BackupReports } from "./backup-reports.ts";
@@ -37,6 +38,16 @@ import { pruneLives } from "./prune-lives.ts";
 import { QuietLook, type KnownNodes } from "./quiet-look.ts";
 import { timing } from "./timing.ts";
 
+/** What backups need of `replacement/replacement.ts`, which makes a replaced cluster read-only. */
+export interface ReplacementPort {
+  readonly isReplaced: boolean;
+  standingOf(seriesId: string | undefined): Standing;
+  noteSuccessors(seriesId: string, ids: readonly string[]): Promise<void>;
+  noteRecorded(): void;
+  /** Called when this node learns that the cluster was resumed. */
+  onResumed: (() => void) | undefined;
+}
+
 export interface BackupMakerDeps extends Needs<
   "nodeId" | "identity" | "directory" | "transport" | "keyring" | "logClock" | "clock" | "random" | "logger"
 > {
@@ -44,6 +55,7 @@ export interface BackupMakerDeps extends Needs<
   readonly ledger: SystemValue<BackupLedger>;
   readonly reports: BackupReports;
   readonly shipper: ChangeShipper;
+  readonly replacement: ReplacementPort;
   readonly takeBackup: (createdMs: number) => AsyncGenerator<Uint8Array, void>;
   /** Returns the date on which a majority of the voters' clocks agree. */
   readonly wallMs: () => number;
@@ -56,6 +68,8 @@ const STEPS_MAX = 12;
 export class BackupMaker {
   /** Whether the running round works on the first backup, or on one that an earlier round has left unfinished. */
   isCatchingUp = false;
+  /** The longest pause after a failed round. Only a failed backup may delay the next look for a successor. */
+  retryMsMax: number = timing.lookMs;
   readonly #deps: BackupMakerDeps;
   readonly #watch = new MarkerWatch();
   readonly #look = new QuietLook();
@@ -72,7 +86,7 @@ export class BackupMaker {
 
   /** Reads the destination, and reports other clusters there. @throws AspenError */
   async look(signal: AbortSignal): Promise<BackupView> {
-    const { backups, ledger, reports, identity, keyring, logClock, clock } = this.#deps;
+    const { backups, ledger, reports, identity, keyring, replacement, logClock, clock } = this.#deps;
     const all = await this.#look.list(backups.destination, this.#knownNodes, signal).catch((error: unknown) => {
       this.#watch.noteOutage();
       throw error;
@@ -89,6 +103,7 @@ export class BackupMaker {
       clusterId: identity.clusterId,
       secretName: keyring.preferred.name,
       secrets: keyring.names,
+      standing: replacement.standingOf(ledger.value?.seriesId),
       isStartedEmpty: backups.restore === "none",
       needsBackup: this.#deps.shipper.needsBackup,
       logTimeMs: logClock.nowMs(),
@@ -104,7 +119,16 @@ export class BackupMaker {
    * @throws AspenError
    */
   runRound(signal: AbortSignal): Promise<number> {
-    return this.#takeSteps(signal).finally(() => (this.isCatchingUp = false));
+    this.retryMsMax = timing.lookMs;
+    return this.#takeSteps(signal)
+      .catch((error: unknown) => {
+        if (this.isCatchingUp) this.retryMsMax = Infinity;
+        throw error;
+      })
+      .finally(() => {
+        this.isCatchingUp = false;
+        this.#deps.replacement.noteRecorded();
+      });
   }
 
   /** Writes the secret files that are missing. It may run during a round, whose upload can take long. @throws AspenError */
@@ -127,6 +151,7 @@ export class BackupMaker {
   async #takeSteps(signal: AbortSignal): Promise<number> {
     const {
       backups: { destination },
+      replacement,
       random,
     } = this.#deps;
     let hasUploaded = false;
@@ -134,6 +159,12 @@ export class BackupMaker {
       const view = await this.look(signal);
       const plan = planBackup(view, random);
       this.isCatchingUp ||= !hasUploaded && (plan.kind === "upload" || plan.kind === "verify");
+      if (plan.kind === "upload" || plan.kind === "verify" || plan.kind === "prune") replacement.noteRecorded();
+      if (plan.kind === "replaced") {
+        await replacement.noteSuccessors(plan.seriesId, plan.successorIds);
+        // An undone recovery does not stop the cluster, which goes on with a new series at once.
+        return replacement.isReplaced ? timing.lookMs : 0;
+      }
       if (plan.kind === "watch") return timing.emptyPollMs;
       if (plan.kind === "drill") {
         const problem =

@@ -9,6 +9,8 @@
  *       nothing to the original's destination.
  * KAB4  Two copies of one state, such as snapshots of a volume, do not continue one series.
  * KAB5  A cluster does not continue a series that belongs to another secret.
+ * KRP3  A replaced cluster writes and removes nothing at the destination. If an operator resumes it, it begins a series
+ *       that replaces its successors.
  */
 import { AspenError, type Random } from "@aspenjs/api";
 import {
@@ -17,11 +19,13 @@ import {
   isForeign,
   markersAround,
   missingSecretFiles,
+  predecessorIdsOf,
   recordName,
   replacedBy,
   rivalsOf,
   secretNamesOf,
   sharesSecret,
+  successorsOf,
   unreadableMarkers,
   type Marker,
   type OwnSecrets,
@@ -34,7 +38,11 @@ import { sha256 } from "@aspenjs/runtime/internal/crypto";
 import type { Liveness } from "./marker-watch.ts";
 import { timing } from "./timing.ts";
 
+/** Whether the cluster has committed that it was replaced, and whether an operator has resumed its series since. */
+export type Standing = "serving" | "replaced" | "resumed";
+
 export interface BackupView {
+  readonly standing: Standing;
   readonly ledger: BackupLedger | undefined;
   readonly all: readonly Series[];
   readonly livenessOf: (marker: Marker) => Liveness;
@@ -55,6 +63,7 @@ export type BackupPlan =
   /** The cluster was restored by command, and cannot tell yet whether its original still serves. */
   | { readonly kind: "watch" }
   | { readonly kind: "drill" }
+  | { readonly kind: "replaced"; readonly seriesId: string; readonly successorIds: readonly string[] }
   | { readonly kind: "storeSecrets"; readonly files: readonly SecretFile[] }
   | { readonly kind: "storeRecord"; readonly own: OwnSeries }
   | Upload
@@ -70,7 +79,23 @@ export interface Upload {
 
 export type OwnSeries = Series & { readonly record: NonNullable<Series["record"]> };
 
+type SeriesView = Pick<BackupView, "ledger" | "all" | "clusterId" | "secretName" | "secrets">;
+
 const SERIES_ID_BYTES = 8;
+
+/** The series of a recovered cluster has this id, by which a node that has undone the recovery recognizes it. */
+export function seriesIdOfCluster(clusterId: string): string {
+  return bytesToHex(sha256(`series of ${clusterId}`).subarray(0, SERIES_ID_BYTES));
+}
+
+/** Returns the series whose restore or recovery has replaced this cluster. */
+export function successorIdsOf(view: SeriesView): readonly string[] {
+  const { ledger, all, clusterId, secrets } = view;
+  if (ledger?.clusterId !== clusterId || ledger.role === "drill") return [];
+  const own = ownSeriesOf(view, ledger);
+  const complete = { ...own, secrets: [...own.secrets, ...missingSecretFiles(own, secrets)] };
+  return successorsOf(all, complete, secrets).map(({ id }) => id);
+}
 
 export function newLedger(clusterId: string, random: Pick<Random, "bytes">): BackupLedger {
   const seriesId = bytesToHex(random.bytes(SERIES_ID_BYTES));
@@ -84,6 +109,15 @@ export function planBackup(view: BackupView, random: Pick<Random, "bytes">): Bac
   if (ledger?.clusterId !== clusterId) return planSeries(view, newLedger(clusterId, random));
   if (ledger.role === "drill") return all.length > 0 ? { kind: "drill" } : store({ ...ledger, role: "writer" });
   const { begun, verified } = ledger;
+  if (view.standing === "resumed") {
+    const origin = verified?.name;
+    const replaces = replacedBy(all, view.secrets, origin, ledger.seriesId);
+    return store({ ...newLedger(clusterId, random), origin, replaces });
+  }
+  const successorIds = successorIdsOf(view);
+  if (view.standing === "replaced" || successorIds.length > 0) {
+    return { kind: "replaced", seriesId: ledger.seriesId, successorIds };
+  }
   const own = ownSeriesOf(view, ledger);
   const lastNumber = backupOfName(begun?.name)?.number ?? 0;
   if (own.backups.some(({ name, number }) => number >= lastNumber && name !== begun?.name)) {
@@ -163,13 +197,18 @@ function planSeries(
   const isServed = markers.some((marker) => marker.state !== "leaderless" && !isUnchanged(marker));
   if (role === "drill" || isServed) return store({ ...ledger, origin, role: "drill" });
   if (markers.some(isUnchanged) && logTimeMs - (watched?.logTimeMs ?? 0) < timing.silenceMs) return { kind: "watch" };
-  return store({ ...ledger, origin, replaces: replacedBy(all, secrets, origin) });
+  const derivedId = seriesIdOfCluster(ledger.clusterId);
+  // A copy of this directory may have begun that series already.
+  const isTaken = all.some(({ id, record }) => id === derivedId || record?.replaces.includes(derivedId) === true);
+  const seriesId = isTaken ? ledger.seriesId : derivedId;
+  return store({ ...ledger, seriesId, origin, replaces: replacedBy(all, secrets, origin, inherited.seriesId) });
 }
 
 /** Says which other cluster uses the destination, if one runs or has current backups there. */
 export function rivalProblem(view: BackupView, location: string): string | undefined {
   const { ledger, all, livenessOf, clusterId } = view;
   if (ledger?.clusterId !== clusterId || ledger.role === "drill") return undefined;
+  if (view.standing !== "serving" || successorIdsOf(view).length > 0) return undefined;
   const own = ownSeriesOf(view, ledger);
   const current = currentSeries(all, own);
   const isRunning = ({ markers }: Series): boolean =>
@@ -178,6 +217,12 @@ export function rivalProblem(view: BackupView, location: string): string | undef
   const rival = rivalsOf(all, own).find((each) => isRunning(each) || isChild(each) || current.includes(each));
   if (rival === undefined) return undefined;
   const files = `this cluster has aspen-${own.id}*, and the other aspen-${rival.id}*`;
+  if (predecessorIdsOf(own).includes(rival.id)) {
+    return (
+      `the cluster that this one has replaced runs again, and uses ${location}. It becomes read-only when it has a ` +
+      `leader, unless it runs release 0.7.0. Stop it, and keep its disks if you need its last writes: ${files}`
+    );
+  }
   const isParent = backupOfName(ledger.origin)?.seriesId === rival.id;
   if (isForeign(rival, view.secrets) && !isChild(rival) && !(isParent && isRunning(rival))) {
     return (
@@ -196,7 +241,7 @@ export function rivalProblem(view: BackupView, location: string): string | undef
   );
 }
 
-function ownSeriesOf({ all, secretName }: BackupView, { seriesId: id, origin, replaces }: BackupLedger): OwnSeries {
+function ownSeriesOf({ all, secretName }: SeriesView, { seriesId: id, origin, replaces }: BackupLedger): OwnSeries {
   const stored = all.find((series) => series.id === id);
   const record = { secretName: stored?.record?.secretName ?? secretName, origin, replaces };
   return { id, backups: [], markers: [], secrets: [], unreadable: [], ...stored, record };

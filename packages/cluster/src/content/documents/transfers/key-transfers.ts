@@ -41,6 +41,8 @@ export interface KeyTransfersDeps extends LargeContentsDeps {
   readonly space?: SpaceGuard;
   readonly files: Pick<DocumentFiles, "readProgress" | "writeProgress">;
   readonly state: ConsensusGateway;
+  /** Imported keys count as writes of clients. */
+  readonly clientState: ConsensusGateway;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -164,7 +166,7 @@ export class KeyTransfers {
    * are compared again.
    */
   async #readSettings(): Promise<void> {
-    const { documents, state, clock, files } = this.#deps;
+    const { documents, state, clientState, clock, files } = this.#deps;
     // All imports pause while an imported document is damaged. Otherwise its keys would count as deleted, or be
     // replaced from documents of lower priority.
     const mayImport = documents.isImportDamaged !== true;
@@ -182,7 +184,9 @@ export class KeyTransfers {
     const imports = open.filter(({ row }) => row.imported?.isEnabled === true);
     const comparisons: readonly KeyComparison[] = [
       ...exports.map((exported) => new KeyExport(state.machine, exported, new LargeContents(this.#deps))),
-      ...(imports.length === 0 ? [] : [new KeyImport(state, imports, new LargeContents(this.#deps), this.#deps.space)]),
+      ...(imports.length === 0
+        ? []
+        : [new KeyImport(clientState, imports, new LargeContents(this.#deps), this.#deps.space)]),
     ];
     this.#directions = comparisons.map((comparison) => {
       return { comparison, pending: new PendingKeys(comparison, state.machine, () => clock.nowMs()) };

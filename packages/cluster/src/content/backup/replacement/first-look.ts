@@ -1,0 +1,112 @@
+/**
+ * Looks at the destination once, when a node that has started first has a leader.
+ *
+ * Invariant
+ * KRP2  A node accepts no write before that look has ended, or has taken 2 s.
+ */
+import { listSeries, predecessorIdsOf, type Series } from "@aspenjs/data-directory/internal";
+import type { BackupLedger } from "@aspenjs/protocol/internal";
+import { waitAtMost } from "@aspenjs/runtime/internal";
+import type { BackupParts } from "../../../foundation/backup-parts.ts";
+import type { Needs } from "../../../foundation/feature.ts";
+import { asAspenError } from "../../../tasks/background-faults.ts";
+import { successorIdsOf } from "../automatic/backup-plan.ts";
+import type { Replacement } from "./replacement.ts";
+
+export interface FirstLookDeps extends Needs<"identity" | "keyring" | "raft" | "state" | "clock" | "logger"> {
+  readonly backups: BackupParts;
+  readonly replacement: Pick<Replacement, "noteSuccessors" | "recorded">;
+  /** @throws AspenError if the state cannot be read */
+  readonly readLedger: () => BackupLedger | undefined;
+}
+
+const LOOK_MS_MAX = 2_000;
+
+export class FirstLook {
+  readonly #deps: FirstLookDeps;
+  readonly #stopping = new AbortController();
+  /** `repeat` means that the node is a follower that has found a successor, or no leader. It looks again if it leads. */
+  #state: { readonly kind: "due" | "repeat" | "done" } | { readonly kind: "looking"; readonly ended: Promise<void> } = {
+    kind: "due",
+  };
+  #isRecordMissing = false;
+
+  constructor(deps: FirstLookDeps) {
+    this.#deps = deps;
+  }
+
+  /** Begins the look if it is due. @returns a promise for its end, or `undefined` if there is nothing to wait for */
+  readonly pending = (): Promise<void> | undefined => {
+    if (this.#state.kind === "done") return undefined;
+    const { raft, clock } = this.#deps;
+    const { role, leader } = raft.view;
+    if (this.#state.kind === "due" ? leader !== undefined : this.#state.kind === "repeat" && role === "leader") {
+      const ended = waitAtMost(clock, LOOK_MS_MAX, this.#look(), this.#stopping.signal).then((next = "done") => {
+        this.#state = { kind: next };
+      });
+      this.#state = { kind: "looking", ended };
+    }
+    return this.#state.kind === "looking" ? this.#state.ended : undefined;
+  };
+
+  /**
+   * Waits for the look on the leader. After a restore it also waits until the destination has the new record, so that
+   * the old cluster finds it even if this one ends at once.
+   */
+  async untilReady(): Promise<void> {
+    const { raft, replacement, clock } = this.#deps;
+    if (raft.view.role !== "leader") return;
+    const work = async (): Promise<void> => {
+      await this.pending();
+      if (this.#isRecordMissing) await replacement.recorded;
+    };
+    await waitAtMost(clock, LOOK_MS_MAX, work(), this.#stopping.signal);
+  }
+
+  stop(): void {
+    this.#stopping.abort();
+  }
+
+  /** It goes on after the 2 s, so that a slow destination still stops a cluster that is not ready for backups. */
+  async #look(): Promise<"done" | "repeat"> {
+    const { backups, identity, raft, state, replacement, readLedger, logger } = this.#deps;
+    const { signal } = this.#stopping;
+    let isFresh = false;
+    try {
+      // After a crash, the ledger may be among the entries that the node has not applied again yet.
+      await state.freshen("linearizable");
+      isFresh = true;
+      const ledger = readLedger();
+      if (ledger === undefined || ledger.role === "drill") return "done";
+      const all = await listSeries(backups.destination, signal, []);
+      signal.throwIfAborted();
+      this.#isRecordMissing = ledger.clusterId !== identity.clusterId || lacksRecord(all, ledger);
+      if (this.#successorsIn(all).ids.length === 0) return "done";
+      if (raft.view.role !== "leader") return "repeat";
+      // The node may have become the leader during the look.
+      await state.freshen("linearizable");
+      const { seriesId, ids } = this.#successorsIn(all);
+      await replacement.noteSuccessors(seriesId, ids);
+    } catch (error) {
+      if (signal.aborted) return "done";
+      // The rounds of backups report a destination that fails.
+      logger.log("debug", "the first look at the backups has failed", { reason: asAspenError(error).message });
+      if (!isFresh && raft.view.role !== "leader") return "repeat";
+    }
+    return "done";
+  }
+
+  #successorsIn(all: readonly Series[]): { readonly seriesId: string; readonly ids: readonly string[] } {
+    const { identity, keyring, readLedger } = this.#deps;
+    const ledger = readLedger();
+    keyring.refresh();
+    const { clusterId } = identity;
+    const ids = successorIdsOf({ all, ledger, clusterId, secretName: keyring.preferred.name, secrets: keyring.names });
+    return { seriesId: ledger?.seriesId ?? "", ids };
+  }
+}
+
+function lacksRecord(all: readonly Series[], ledger: BackupLedger): boolean {
+  const isStored = all.some(({ id, record }) => id === ledger.seriesId && record !== undefined);
+  return !isStored && predecessorIdsOf({ record: ledger }).length > 0;
+}

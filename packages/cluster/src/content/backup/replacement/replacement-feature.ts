@@ -1,0 +1,37 @@
+import type { ClientEntrance } from "../../../clients/client-entrance.ts";
+import type { Feature, Needs } from "../../../foundation/feature.ts";
+import type { NodeWarnings } from "../../../foundation/node-warnings.ts";
+import { ledgerOf } from "../automatic/automatic-backups.ts";
+import { FirstLook } from "./first-look.ts";
+import { Replacement } from "./replacement.ts";
+
+type ReplacementNeeds = Needs<"identity" | "backups" | "keyring" | "raft" | "state" | "fence"> &
+  Needs<"faults" | "clock" | "logger">;
+
+/** Adds the read-only state of a cluster that a restore or a recovery has replaced. */
+export function replacementFeature(
+  node: ReplacementNeeds,
+  { clients, warnings }: { readonly clients: ClientEntrance; readonly warnings: NodeWarnings },
+) {
+  const { backups } = node;
+  const logger = node.logger.child({ part: "backup" });
+  const replacement = new Replacement({ ...node, warnings, logger, askToResume: () => clients.local.resumeWrites() });
+  const ledger = ledgerOf(node.state);
+  const readLedger = () => {
+    ledger.refresh();
+    return ledger.value;
+  };
+  const firstLook = backups && new FirstLook({ ...node, backups, replacement, readLedger, logger });
+  replacement.firstLook = firstLook?.pending;
+  const feature = {
+    name: "replacement",
+    start: () => replacement.refresh(),
+    stop: () => firstLook?.stop(),
+    onApplied() {
+      replacement.refresh();
+      void firstLook?.pending();
+    },
+    handlers: { resumeWrites: () => replacement.resume() },
+  } satisfies Feature;
+  return { ...feature, replacement, firstLook };
+}
