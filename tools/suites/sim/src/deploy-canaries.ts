@@ -151,8 +151,8 @@ export const RESTORE_CANARIES: readonly (Canary & { readonly why: string })[] = 
     name: "marker-never-changes",
     why: "empty instances restore a cluster that still runs",
     file: `${BACKUPS}/own-marker.ts`,
-    find: "random.bytes(RENEWAL_BYTES)",
-    replace: "new Uint8Array(RENEWAL_BYTES)",
+    find: "last?.state === state && isFresh",
+    replace: "last?.state === state",
   },
   {
     name: "claims-are-ignored",

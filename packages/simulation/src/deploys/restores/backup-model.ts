@@ -1,52 +1,49 @@
+import { limits, SYSTEM_KEY_PREFIX, type KeyValueEntry, type KeyValueStateMachine } from "@aspenjs/api";
+import type { BackupLease } from "@aspenjs/protocol";
 import type { Deployment } from "../deployment.ts";
+import {
+  clientEntries,
+  deletionsOf,
+  digestOf,
+  emptyState,
+  pathOf,
+  putsOf,
+  type CommittedState,
+} from "./committed-states.ts";
+import { ModelCluster, type ModelBackup } from "./model-cluster.ts";
+import { revisionsOfName, seriesOfName } from "./virtual-destination.ts";
+import type { Unpacked } from "./virtual-restore.ts";
 
-export interface Write {
-  readonly place: "store" | "document";
-  readonly key: string;
-  readonly value: string;
-}
-
-export interface ModelBackup {
-  readonly name: string;
-  readonly beganMs: number;
-  /** What the cluster had acknowledged when the upload began. */
-  readonly writes: readonly Write[];
-  /** A backup that was damaged on its way must fail its verification. One that decays later has passed it. */
-  state: "intact" | "damagedOnUpload" | "decayed";
-}
-
-export interface ModelCluster {
-  /** The backup from which the cluster must have been restored. */
-  readonly origin: ModelBackup | undefined;
-  /** The writes that the cluster must have. */
-  readonly writes: Write[];
-  /** Its backups and those of its ancestors, with the newest first. Removed ones stay in the list. */
-  readonly history: ModelBackup[];
-}
-
+/** The revisions that the nodes keep in their histories. There are so few that an outage can open a gap. */
+export const HISTORY_REVISIONS = 100;
 /** A backup may begin this much early, because its upload follows the start of its period by a write to the log. */
 const EARLY_MS_MAX = 3_000;
+const REPLACED_KEY = `${SYSTEM_KEY_PREFIX}replaced`;
 
-/** Knows what each cluster has acknowledged and uploaded. It reads neither the ledger nor the records of the nodes. */
+/** Knows what each cluster has committed and uploaded. It reads neither the ledger nor the records of the nodes. */
 export class BackupModel {
   readonly everyMs: number;
   readonly keep: number;
   /** Whether backups must be a period apart. A jump of the clocks, or a second cluster, may bring one forward. */
   isRegular = true;
-  /** Clusters that serve side by side, so that neither may remove the newest backups of the other. */
-  rivals: readonly ModelCluster[] = [];
   /** The cluster that was founded or restored last. */
-  latest: ModelCluster = { origin: undefined, writes: [], history: [] };
+  latest = new ModelCluster(emptyState());
   /** The clusters of other environments, which have other secrets. */
   readonly strangers = new Set<ModelCluster>();
   readonly #founded = this.latest;
   /** The clusters that came after the first one, by their ids. */
   readonly #later = new Map<string, ModelCluster>();
+  /** The states of all clusters, with the oldest first. */
+  readonly #states: CommittedState[] = [this.latest.state];
+  /** The backups that are at the destination. */
+  readonly #backups = new Map<string, ModelBackup>();
+  /** For each file of changes or of documents, whether a restore of a backup needs it. */
+  readonly #isNeededBy = new Map<string, (backup: ModelBackup) => boolean>();
   readonly #deployment: Deployment;
 
   constructor(deployment: Deployment) {
     this.#deployment = deployment;
-    this.everyMs = deployment.random.pick([8_000, 12_000]);
+    this.everyMs = deployment.random.pick([8_000, 12_000, 20_000]);
     this.keep = deployment.random.pick([1, 2, 2, 3]);
   }
 
@@ -55,41 +52,142 @@ export class BackupModel {
   }
 
   addStranger(clusterId: string): ModelCluster {
-    const cluster = { origin: undefined, writes: [], history: [] };
+    const cluster = new ModelCluster(emptyState());
     this.strangers.add(cluster);
     this.#later.set(clusterId, cluster);
     return cluster;
   }
 
-  noteStored({ history, origin }: ModelCluster, backup: ModelBackup): void {
+  /** Notes that the cluster with this id goes on from copies of its volumes. */
+  noteCopied(clusterId: string, copy: ModelCluster): void {
+    this.#later.set(clusterId, (this.latest = copy));
+  }
+
+  /** Call it after each entry that a node applies. @param held returns all entries of that node's table */
+  noteApplied(cluster: ModelCluster, machine: KeyValueStateMachine, held: () => readonly KeyValueEntry[]): void {
+    const { revision } = machine;
+    if (revision <= cluster.revision) return;
+    cluster.revision = revision;
+    if (machine.get(REPLACED_KEY)?.modRevision === revision) {
+      this.#deployment.expect("false-alarm", cluster.isReplaced, "a cluster that no restore has replaced says so");
+      this.#deployment.count("replacements committed");
+      cluster.replacedRevision ??= revision;
+    }
+    const entries = clientEntries(held());
+    const digest = digestOf(entries);
+    if (digest === cluster.state.digest) return;
+    const leaseIds = entries.flatMap(({ leaseId }) => leaseId ?? []);
+    const leases = new Map(leaseIds.map((leaseId) => [leaseId, machine.savedLease?.(leaseId)]));
+    const atMs = this.#deployment.world.time.nowUs / 1_000;
+    const state = (cluster.state = { previous: cluster.state, revision, atMs, entries, leases, digest });
+    this.#states.push(state);
+    if (cluster.replacedRevision === undefined) return;
+    // Leases still end in a cluster that is read-only.
+    const [written] = [...putsOf(state), ...deletionsOf(state).filter(({ leaseId }) => leaseId === undefined)];
+    const problem = `${written?.key} is changed at revision ${revision}, after the replacement at ${cluster.replacedRevision}`;
+    this.#deployment.expect("write-after-replacement", written === undefined, problem);
+  }
+
+  noteStored(backup: ModelBackup): void {
+    this.#backups.set(backup.name, backup);
     if (backup.state !== "intact") return;
-    const [last] = history;
-    const gapMs = last === undefined || last === origin ? Infinity : backup.beganMs - last.beganMs;
-    const isDue = !this.isRegular || gapMs > this.everyMs - EARLY_MS_MAX;
+    const { cluster } = backup;
+    const last = cluster.hasOwnBackup ? cluster.history[0] : undefined;
+    const gapMs = backup.beganMs - (last?.beganMs ?? -Infinity);
+    // A full backup also follows when the history has dropped changes that were not stored.
+    const mayBridgeGap = backup.revision - (last?.revision ?? 0) >= HISTORY_REVISIONS / 2;
+    const isDue = !this.isRegular || mayBridgeGap || gapMs > this.everyMs - EARLY_MS_MAX;
     this.#deployment.expect("backup-period", isDue, `${backup.name} began ${gapMs} ms after the backup before`);
     this.#deployment.count("backups");
-    history.unshift(backup);
+    cluster.history.unshift(backup);
+    cluster.promise(backup.progress);
+  }
+
+  /** Notes that a cluster begins to write a file of changes or of documents. */
+  noteFollowing(cluster: ModelCluster, name: string): void {
+    const earlier = new Set(this.#backups.values());
+    const to = revisionsOfName(name)?.to;
+    this.#isNeededBy.set(name, (backup) => {
+      if (backup.cluster !== cluster || seriesOfName(backup.name) !== seriesOfName(name)) return false;
+      return to === undefined ? earlier.has(backup) : to > backup.revision;
+    });
+    this.#deployment.count(to === undefined ? "files of documents" : "files of changes");
   }
 
   noteRemoved(remover: ModelCluster, name: string): void {
-    const all = [this.#founded, ...this.#later.values()].flatMap(({ history }) => history);
-    const backup = all.find((each) => each.name === name);
+    const deployment = this.#deployment;
+    const isNeededBy = this.#isNeededBy.get(name);
+    if (isNeededBy !== undefined) {
+      const kept = [...this.#backups.values()].find((backup) => backup.state === "intact" && isNeededBy(backup));
+      deployment.expect("changes-kept", kept === undefined, `${name} is removed, although ${kept?.name} needs it`);
+      deployment.count("old changes removed");
+    }
+    const backup = this.#backups.get(name);
+    this.#backups.delete(name);
     if (backup?.state !== "intact") return;
-    const isNeeded = [remover, ...this.rivals].some(
+    const isNeeded = [remover, this.latest].some(
       ({ origin, history }) => backup === origin || history.slice(0, this.keep).includes(backup),
     );
-    this.#deployment.expect("backups-kept", !isNeeded, `${name} is removed, although it is still needed`);
-    this.#deployment.expect("backups-kept", remover.history.includes(backup), `another cluster removes ${name}`);
-    this.#deployment.count("old backups removed");
+    deployment.expect("backups-kept", !isNeeded, `${name} is removed, although it is still needed`);
+    deployment.expect("backups-kept", remover.history.includes(backup), `another cluster removes ${name}`);
+    deployment.count("old backups removed");
   }
 
-  noteRestored(clusterId: string): void {
-    const { history } = this.latest;
-    const at = history.findIndex(({ state }) => state === "intact");
-    const origin = history[at];
-    this.#deployment.expect("restored-data", origin !== undefined, "a damaged backup is restored");
-    this.#deployment.count("restores");
-    this.latest = { origin, writes: [...(origin?.writes ?? [])], history: history.slice(at) };
+  /** Checks what a restore has made from the backup with this name, and begins the cluster that has it. */
+  noteRestored(
+    clusterId: string,
+    backupName: string,
+    unpacked: Pick<Unpacked, "entries" | "leases" | "missing">,
+  ): void {
+    const deployment = this.#deployment;
+    const { latest } = this;
+    const origin = this.#backups.get(backupName);
+    const newest = latest.history.find(({ state }) => state === "intact");
+    deployment.expect("restored-data", origin === newest, `${backupName} is restored, and not ${newest?.name}`);
+    const state = this.#stateOf(clientEntries(unpacked.entries));
+    if (origin === undefined || state === undefined) return;
+    this.#checkLeases(state, unpacked.leases);
+    const [missing] = unpacked.missing;
+    deployment.expect("restored-data", missing === undefined, `the large value of ${missing} is not restored`);
+    deployment.count("restores");
+    if (state.revision > origin.revision) deployment.count("restores with changes");
+    const keys = new Set(state.entries.map(({ key }) => key));
+    const writes = [
+      ...latest.writes.filter(({ key }) => keys.has(key)),
+      ...latest.documentWrites.slice(0, latest.promised.documentWriteCount),
+    ];
+    latest.isReplaced = true;
+    const history = latest.history.slice(latest.history.indexOf(origin));
+    this.latest = new ModelCluster(state, { origin, history, writes });
     this.#later.set(clusterId, this.latest);
+  }
+
+  /** Finds the committed state that has these entries, and includes all that was promised. */
+  #stateOf(entries: readonly KeyValueEntry[]): CommittedState | undefined {
+    const { state: promised } = this.latest.promised;
+    const digest = digestOf(entries);
+    const equal = this.#states.filter((state) => state.digest === digest);
+    const found = equal.find((state) => pathOf(state).includes(promised));
+    this.#deployment.expect("restored-prefix", equal.length > 0, "the restored keys are no state that was committed");
+    const reached = `revision ${equal.at(-1)?.revision} of ${equal.at(-1)?.atMs} ms`;
+    const problem = `the restore ends at ${reached}, and lacks revision ${promised.revision} of ${promised.atMs} ms`;
+    this.#deployment.expect("restored-loss", found !== undefined, problem);
+    return found;
+  }
+
+  #checkLeases(state: CommittedState, restored: readonly BackupLease[]): void {
+    for (const [leaseId, committed] of state.leases) {
+      const lease = restored.find((each) => each.leaseId === leaseId);
+      // A lease that had ended when its key was stored comes back with the shortest time to live.
+      const hasEnded = this.#states.some(
+        ({ previous, leases }) => previous?.leases.has(leaseId) && !leases.has(leaseId),
+      );
+      const isRight =
+        (lease?.ttlMs === committed?.ttlMs && lease?.isOwnedByKey === committed?.isOwnedByKey) ||
+        (hasEnded && lease?.ttlMs === limits.leaseTtlMsMin);
+      const problem = `the lease ${JSON.stringify(committed)} is restored as ${JSON.stringify(lease)}`;
+      this.#deployment.expect("restored-leases", isRight, problem);
+      this.#deployment.count("leases restored");
+    }
   }
 }

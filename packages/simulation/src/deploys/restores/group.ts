@@ -20,8 +20,9 @@ export class Group {
   restore: "latest" | "none" | undefined = "latest";
   /** The secret that new instances are given. */
   secret: ClusterSecret;
-  /** What is wrong with the way from this group to the destination. */
-  fault: DestinationFault | undefined;
+  /** Since when all instances have served without a fault, if they do. */
+  steadySinceMs: number | undefined;
+  #fault: DestinationFault | undefined;
   readonly #run: GroupRun;
   readonly #name: string;
   readonly #discovery: VirtualDiscovery;
@@ -33,6 +34,16 @@ export class Group {
     this.#name = `app-${run.instances.length}`;
     this.#discovery = new VirtualDiscovery(world.time, world.network.conditions, random.child(this.#name));
     this.instances = Array.from({ length: VOTERS + random.pick([0, 0, 0, 1, 2]) }, () => this.#create(run.newHost()));
+  }
+
+  /** What is wrong with the way from this group to the destination. */
+  get fault(): DestinationFault | undefined {
+    return this.#fault;
+  }
+
+  set fault(fault: DestinationFault | undefined) {
+    this.#fault = fault;
+    this.steadySinceMs = undefined;
   }
 
   /** Starts those of the instances that are down. */

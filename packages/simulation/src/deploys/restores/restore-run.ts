@@ -1,11 +1,13 @@
 import { ClusterSecret } from "@aspenjs/protocol";
+import type { CrashKind } from "../../cluster/simulated-node.ts";
 import type { World } from "../../cluster/world.ts";
 import { expectSoon } from "../acknowledged.ts";
-import type { Running } from "../copy.ts";
+import type { Copy, Running } from "../copy.ts";
 import { Deployment } from "../deployment.ts";
 import { BackupModel } from "./backup-model.ts";
 import { Group, type Peers } from "./group.ts";
-import { DOCUMENT, type Instance, type Moment } from "./instance.ts";
+import type { Instance, Moment } from "./instance.ts";
+import { DOCUMENT } from "./restore-load.ts";
 import { VirtualDestination } from "./virtual-destination.ts";
 
 /** How long a service may take to become ready after the last crash or fault. */
@@ -14,6 +16,11 @@ export const AFTER_CRASH_MS = 120_000;
 export const AT_ONCE_MS = 30_000;
 /** How late a backup may be complete. */
 const BACKUP_DELAY_MS_MAX = 8_000;
+/** How long a change may stay on the disks alone, besides the time that messages to the destination take. */
+const CHANGES_LAG_MS = 5_000;
+/** The messages to and from the destination that one file of changes may wait for, and the first full backup. */
+const FILE_MESSAGES = 6;
+const BACKUP_MESSAGES = 30;
 
 /** A deployment that makes backups, and whose instances are in groups. */
 export class RestoreRun extends Deployment {
@@ -26,6 +33,8 @@ export class RestoreRun extends Deployment {
   /** The group that should serve. */
   service: Group;
   damagesUploads = false;
+  everyMs = this.model.everyMs;
+  isIdle = false;
 
   constructor(world: World, peers: Peers) {
     super(world);
@@ -35,6 +44,33 @@ export class RestoreRun extends Deployment {
 
   get nowMs(): number {
     return Math.floor(this.world.time.nowUs / 1_000);
+  }
+
+  /** The time that the messages for one file of changes may take. */
+  get latencyMs(): number {
+    return FILE_MESSAGES * this.destination.delayMsMax;
+  }
+
+  /** Stops instances, and notes what a restore must bring back if their disks are lost. */
+  override async stop(copies: readonly Copy[], how: "close" | CrashKind): Promise<void> {
+    const [first] = this.instances.filter((instance) => copies.includes(instance));
+    if (first === undefined) return;
+    const { group, cluster } = first;
+    const isWhole = group.steadySinceMs !== undefined && group.instances.every((each) => copies.includes(each));
+    this.endSteadiness(first);
+    await super.stop(copies, how);
+    if (!isWhole || how !== "close" || cluster.isReplaced) return;
+    cluster.promise({ state: cluster.state });
+    this.count("clean stops");
+  }
+
+  /** Call it before a fault hits the group of this instance. All changes but the latest must be stored by now. */
+  endSteadiness({ group, cluster }: Instance): void {
+    const sinceMs = group.steadySinceMs ?? Infinity;
+    group.steadySinceMs = undefined;
+    const backupMs = cluster.hasOwnBackup ? 0 : BACKUP_MESSAGES * this.destination.delayMsMax;
+    const dueMs = this.nowMs - CHANGES_LAG_MS - this.latencyMs - backupMs;
+    if (sinceMs <= dueMs) cluster.promise({ state: cluster.newestState(({ atMs }) => atMs <= dueMs) });
   }
 
   /** Checks a restore just before it is committed. */
@@ -77,13 +113,15 @@ export class RestoreRun extends Deployment {
   }
 
   /** Waits until all instances of a group are ready, and checks that they are one cluster with all its writes. */
-  async serves(limitMs: number, { instances } = this.service): Promise<void> {
+  async serves(limitMs: number, group = this.service): Promise<void> {
+    const { instances } = group;
     await this.within(limitMs, "liveness", () => {
       const refused = instances.find(({ refusal }) => refusal !== undefined);
       if (refused) this.world.fail("advice", `${refused.machine.name} is refused: ${refused.refusal?.message}`);
       const waiting = instances.find(({ running }) => running === undefined);
       return waiting && `${waiting.machine.name} is not ready: ${waiting.waitsFor}`;
     });
+    if (group.fault === undefined) group.steadySinceMs ??= this.nowMs;
     const reader = this.random.pick(instances);
     this.expect(
       "one-cluster",
@@ -102,6 +140,15 @@ export class RestoreRun extends Deployment {
         }),
       );
     await this.use("restored-data", read, reader);
+  }
+
+  /** Makes a write, and waits until the cluster has a backup of its own, which its first change must bring about. */
+  async hasOwnBackup(): Promise<void> {
+    const instance = this.random.pick(this.service.instances);
+    await this.use("liveness", (running) => instance.write(running, "newKey"), instance);
+    await this.within(BACKUP_DELAY_MS_MAX, "backup-period", () =>
+      instance.cluster.hasOwnBackup ? undefined : "no backup follows the first change",
+    );
   }
 
   /** Waits until the cluster has stored further backups, one in each period. */

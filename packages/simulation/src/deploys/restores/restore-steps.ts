@@ -105,6 +105,12 @@ export const RESTORE_STEPS: Readonly<Record<string, RestoreStep>> = {
       backup.state = "decayed";
       run.count("backups decayed");
     }
+    // The changes of a cluster follow only its own backups, and a document may be in no other file than a backup.
+    const { latest } = model;
+    const intact = stored.find(({ state }) => state === "intact");
+    if (intact !== undefined && intact !== stored[0]) {
+      latest.promised = { ...intact.progress, ...(intact.cluster === latest && { state: latest.promised.state }) };
+    }
     await restart(run, AT_ONCE_MS);
   },
 

@@ -3,9 +3,11 @@ import { assert } from "@aspenjs/runtime/internal";
 import { compileHashFunctions, World } from "../../cluster/world.ts";
 import type { SuiteReport } from "../../coordination/simulate-coordination.ts";
 import { watchRejections } from "../../event-loop/rejections.ts";
+import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import type { TraceLine } from "../../observation/trace.ts";
 import { RunOver } from "../deployment.ts";
 import { drawCluster } from "../simulate-deploys.ts";
+import { HISTORY_REVISIONS } from "./backup-model.ts";
 import { PEERS, type Peers } from "./group.ts";
 import { AT_ONCE_MS, RestoreRun } from "./restore-run.ts";
 import { LAST_RESTORE_STEPS, RESTORE_STEPS } from "./restore-steps.ts";
@@ -27,8 +29,14 @@ export async function simulateRestores(
 ): Promise<SuiteReport> {
   await compileHashFunctions();
   const cluster = drawCluster(new SeededRandom(seed).child("options"));
-  const world = new World({ ...cluster, seed, observers: [], peerIdPrefix: "peer", onTraceLine });
-  const run = new RestoreRun(world, peers);
+  const observer: ClusterObserver = {
+    name: "committed-states",
+    onApplied: (nodeId, _entry, _result, state) =>
+      run.instances.find(({ machine }) => machine.nodeId === nodeId)?.noteApplied(state),
+  };
+  const stateLimits = { historyRevisionsMax: HISTORY_REVISIONS };
+  const world = new World({ ...cluster, seed, observers: [observer], stateLimits, peerIdPrefix: "peer", onTraceLine });
+  const run: RestoreRun = new RestoreRun(world, peers);
   const { counts } = run;
   for (const name of Object.keys(STEPS)) counts[`step: ${name}`] = 0;
   run.count(`peers: ${peers}`);
@@ -62,6 +70,7 @@ async function takeSteps(run: RestoreRun, names: readonly string[]): Promise<voi
     run.world.trace.note("operator", "step", name);
     run.count(`step: ${name}`);
     await step(run);
+    if (run.service.steadySinceMs === undefined) await run.serves(AT_ONCE_MS);
   }
   await run.backsUp();
 }

@@ -10,8 +10,11 @@ export type DestinationFault = "outage" | "stall";
 export interface DestinationUser {
   readonly process: SimulatedProcess;
   readonly fault: () => DestinationFault | undefined;
-  /** Called when the upload of a backup begins. It returns a function to call when the file is stored. */
-  readonly onUpload: (name: string) => () => void;
+  /** Called when a write begins. It may return a function to call when the file is stored. */
+  readonly onWrite: (name: string) => (() => void) | undefined;
+  /** Called when a write arrives for a file that exists, even if the bucket then refuses it. */
+  readonly onOverwrite: (name: string) => void;
+  readonly onRead: (name: string) => void;
   readonly onRemove: (name: string) => void;
 }
 
@@ -19,22 +22,35 @@ const CHUNK_BYTES = 32_768;
 const TIMEOUT_MS = 30_000;
 const STALL_POLL_MS = 500;
 
+/** Returns the series of a backup, or of a file of changes or documents. */
+export function seriesOfName(name: string): string | undefined {
+  return /^aspen[.-]([\da-f]{16})-/.exec(name)?.[1];
+}
+
+/** Returns the revisions at which a file of changes begins and ends, and `undefined` for any other file. */
+export function revisionsOfName(name: string): { readonly from: number; readonly to: number } | undefined {
+  const [, , from, , to] = name.split("-");
+  return name.endsWith(".changes") ? { from: Number(from), to: Number(to) } : undefined;
+}
+
 /**
  * A simulated bucket. A request and its answer travel separately, so a call that fails may have had its effect, and an
  * answer may be out of date when it arrives.
  */
 export class VirtualDestination {
   forbidsRemovals = false;
+  forbidsOverwrites = false;
+  /** The longest time that a request or an answer travels. */
+  readonly delayMsMax: number;
   readonly #files = new Map<string, Uint8Array>();
   readonly #random: SeededRandom;
-  readonly #delayMsMax: number;
 
   constructor(random: SeededRandom) {
     this.#random = random;
-    this.#delayMsMax = random.pick([2, 30, 150]);
+    this.delayMsMax = random.pick([2, 30, 150]);
   }
 
-  namesOf(kind: "backup" | "marker"): readonly string[] {
+  namesOf(kind: "backup" | "marker" | "changes"): readonly string[] {
     return [...this.#files.keys()].filter((name) => name.endsWith(`.${kind}`));
   }
 
@@ -47,6 +63,11 @@ export class VirtualDestination {
     this.#files.set(name, isCut ? bytes.slice(0, at) : bytes.with(at, (bytes[at] ?? 0) ^ 1));
   }
 
+  /** Removes a file, as an operator or a rule of the bucket would. */
+  lose(name: string): void {
+    assert(this.#files.delete(name), "only a stored file is lost");
+  }
+
   connect(user: DestinationUser): BackupDestination {
     const files = this.#files;
     const travel = (signal: AbortSignal): Promise<void> => this.#travel(user, signal);
@@ -56,6 +77,11 @@ export class VirtualDestination {
       await travel(signal);
       return value;
     };
+    const store = (name: string, bytes: Uint8Array): void => {
+      if (files.has(name)) user.onOverwrite(name);
+      if (files.has(name) && this.forbidsOverwrites) throw new AspenError("forbidden", "the bucket locks its files");
+      files.set(name, bytes);
+    };
     return {
       location: "the bucket",
       list: (prefix, signal) =>
@@ -63,6 +89,7 @@ export class VirtualDestination {
           [...files].flatMap(([name, { byteLength }]) => (name.startsWith(prefix) ? { name, byteLength } : [])),
         ),
       async *read(name, signal) {
+        user.onRead(name);
         const bytes = await call(signal, () => files.get(name));
         if (bytes === undefined) throw new AspenError("not_found", `the bucket has no file ${name}`);
         for (let at = 0; at < bytes.byteLength; at += CHUNK_BYTES) {
@@ -71,7 +98,7 @@ export class VirtualDestination {
         }
       },
       async write(name, content, signal) {
-        const onStored = name.endsWith(".backup") ? user.onUpload(name) : undefined;
+        const onStored = user.onWrite(name);
         const chunks: Uint8Array[] = [];
         let unsentBytes = 0;
         for await (const chunk of content) {
@@ -81,7 +108,7 @@ export class VirtualDestination {
           }
         }
         await call(signal, () => {
-          files.set(name, new Uint8Array(Buffer.concat(chunks)));
+          store(name, new Uint8Array(Buffer.concat(chunks)));
           onStored?.();
         });
       },
@@ -97,7 +124,7 @@ export class VirtualDestination {
 
   /** Carries one message. It never ends if the process dies. */
   async #travel({ process: { clock }, fault }: DestinationUser, signal: AbortSignal): Promise<void> {
-    await sleep(clock, this.#random.between(1, this.#delayMsMax), signal);
+    await sleep(clock, this.#random.between(1, this.delayMsMax), signal);
     for (let waitedMs = 0; fault() === "stall" && waitedMs < TIMEOUT_MS && !signal.aborted; waitedMs += STALL_POLL_MS) {
       await sleep(clock, STALL_POLL_MS, signal);
     }

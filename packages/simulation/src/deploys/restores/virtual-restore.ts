@@ -1,5 +1,5 @@
 /** Does on virtual disks what `stageRestore` and `IdentityFile` of `@aspenjs/data-directory` do with files. */
-import { compareKeys, type KeyValueEntry } from "@aspenjs/api";
+import { compareKeys, decodeValueBlob, type KeyValueEntry } from "@aspenjs/api";
 import type { IdentityStore } from "@aspenjs/cluster";
 import { MemoryDocumentFiles, MemoryStorage, type BackupParts } from "@aspenjs/cluster/internal";
 import type { SortedRow } from "@aspenjs/docs-crdt";
@@ -64,43 +64,48 @@ export function openIdentity(
   return store;
 }
 
-/**
- * Builds the only member of a new cluster, with the node id of `copy` and a new peer id.
- * @returns a function that puts it on the disks of `copy`
- */
+export interface Unpacked {
+  readonly entries: readonly KeyValueEntry[];
+  readonly leases: readonly BackupLease[];
+  /** The keys whose large values have no content. */
+  readonly missing: readonly string[];
+  /** Puts the new member on the disks of its instance. */
+  install(): void;
+}
+
+/** Builds the only member of a new cluster, with the node id of `copy` and a new peer id. */
 export async function unpack(
   copy: Copy,
   { clock, random }: SimulatedProcess,
   secret: ClusterSecret,
   { source, replay, clusterId, amend }: Parameters<BackupParts["stage"]>[0],
-): Promise<() => void> {
+): Promise<Unpacked> {
   const { head, entries, files, ...backup } = await readWhole(source);
   const { machine } = copy;
   const { nodeId } = machine;
   const peerId = `restored${nodeId}`;
   const storage = new RestorableStorage(nodeId, peerId, secret, clusterId);
   const { blobStore } = storage.open(clock);
+  await using _closing = { [Symbol.asyncDispose]: () => blobStore.close() };
   for (const { documentId, chunks } of files) {
     if (documentId === undefined) await blobStore.add(new Uint8Array(Buffer.concat(chunks)));
     else if (chunks.length > 0) storage.documents.restore(documentId, Buffer.concat(chunks));
   }
   replay.noteEntries(entries);
   const byKey = new Map(amend(entries).map((entry) => [entry.key, entry]));
-  const leases = await replay
-    .run(head, backup.leases, {
-      addBlob: async (_blob, content) => void (await blobStore.add(content)),
-      async change(puts, deletedKeys) {
-        for (const key of deletedKeys) byKey.delete(key);
-        for (const entry of puts) byKey.set(entry.key, { ...entry, value: new Uint8Array(entry.value) });
-      },
-      async leaseKeyCounts() {
-        const byLease = Map.groupBy(byKey.values(), ({ leaseId }) => leaseId);
-        return [...byLease].flatMap(([leaseId, bound]) =>
-          leaseId === undefined ? [] : [[leaseId, bound.length] as const],
-        );
-      },
-    })
-    .finally(() => blobStore.close());
+  const leases = await replay.run(head, backup.leases, {
+    addBlob: async (_blob, content) => void (await blobStore.add(content)),
+    async change(puts, deletedKeys) {
+      for (const key of deletedKeys) byKey.delete(key);
+      for (const entry of puts) byKey.set(entry.key, { ...entry, value: new Uint8Array(entry.value) });
+    },
+    async leaseKeyCounts() {
+      const byLease = Map.groupBy(byKey.values(), ({ leaseId }) => leaseId);
+      return [...byLease].flatMap(([leaseId, bound]) =>
+        leaseId === undefined ? [] : [[leaseId, bound.length] as const],
+      );
+    },
+  });
   const { logTimeMs } = replay.outcome;
 
   const revision = Math.max(replay.outcome.revision, head.lastApplied.index) + random.between(1, INDEX_GAP_MAX);
@@ -113,13 +118,21 @@ export async function unpack(
   await opened.store.close();
 
   const membership = { voters: [nodeId], outgoingVoters: [], learners: [], nodes: [{ nodeId, peerId, addresses: [] }] };
-  return () => {
+  const restored = [...byKey.values()].sort((left, right) => compareKeys(left.key, right.key));
+  const install = (): void => {
     machine.storage = storage;
     machine.membership = membership;
     machine.logDisk.copyFrom(log);
-    const sorted = [...byKey.values()].sort((left, right) => compareKeys(left.key, right.key));
-    copy.stateDisk.found(sorted, { lastApplied, membership, revision, logTimeMs, leases });
+    copy.stateDisk.found(restored, { lastApplied, membership, revision, logTimeMs, leases });
   };
+  const missing = restored.filter((entry) => lacksContent(storage, entry)).map(({ key }) => key);
+  return { entries: restored, leases, missing, install };
+}
+
+/** Whether the entry has a large value, and the storage lacks its content. */
+export function lacksContent({ blobs }: MemoryStorage, { value }: KeyValueEntry): boolean {
+  const blob = decodeValueBlob(value);
+  return blob !== undefined && blobs.catalog.find(blob.hash) === undefined;
 }
 
 async function readWhole(source: AsyncIterable<Uint8Array>) {
