@@ -44,6 +44,7 @@ const REASONS: Readonly<Record<string, readonly string[]>> = {
     "Writes all keys with their revisions",
   ],
   "It is a command inside of another text, which says what is lost.": [
+    "aspen-node restore …/… --data-dir DIR$",
     "npx aspen-node recover --new-cluster --data-dir …$",
     'the old log and state are in …; "aspen-node undo-recovery" puts them back$',
   ],

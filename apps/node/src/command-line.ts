@@ -1,10 +1,11 @@
 import { withoutOwnSecrets, withoutToken } from "@aspenjs/runtime/internal";
 import { addRelayCommand, type RelayCommand } from "./run-relay.ts";
 import { createRequire } from "node:module";
-import { fittedHelp, printableLines, warnOfReplacedFlags } from "@aspenjs/operator/internal";
+import { fittedHelp, parseDate, printableLines, UsageError, warnOfReplacedFlags } from "@aspenjs/operator/internal";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { FILE_VARIABLE } from "./configuration/environment.ts";
 import { checkSetting, combineSettings, type ParsedSettings } from "./configuration/parsed-settings.ts";
+import type { RestoreRequest } from "./restore.ts";
 import { addServiceCommand, type Supervisor } from "./service/service-files.ts";
 import { flagOf, negatedFlagOf, PUBLIC_SETTING_NAMES, variableOf } from "./settings/setting-name.ts";
 import { defaultText, helpText, valueOfText } from "./settings/setting-value.ts";
@@ -19,7 +20,7 @@ export type NodeCommand =
   /** Returns the free space in a stopped node's files to the file system, and exits. */
   | { readonly kind: "compact"; readonly isUpgrading: boolean }
   /** Creates the first node of a new cluster from a backup, and exits. */
-  | { readonly kind: "restore"; readonly source: string; readonly isDrill: boolean; readonly pausesQueues: boolean }
+  | ({ readonly kind: "restore" } & RestoreRequest)
   /** Turns a node whose cluster has lost its majority into the first node of a new cluster, and exits. */
   | { readonly kind: "recover"; readonly isConfirmed: boolean }
   /** Makes a recovered node a member of its old cluster again, and exits. */
@@ -33,6 +34,12 @@ export interface CommandLine {
   readonly print: PrintFormat | "schema" | undefined;
   /** The supervisor whose service file to print instead of starting the node. */
   readonly supervisor: Supervisor | undefined;
+}
+
+interface RestoreFlags {
+  readonly at?: number;
+  readonly drill?: boolean;
+  readonly pauseQueues?: boolean;
 }
 
 /** The options that are not settings. */
@@ -68,14 +75,15 @@ export function defineProgram(
     .description("make the first node of a new cluster from a backup")
     .argument(
       "<source>",
-      "a file, - for standard input, a directory or s3://BUCKET/FOLDER for its latest backup, or DESTINATION/NAME",
+      "a file, - for standard input, a directory or s3://BUCKET/FOLDER for its latest state, or DESTINATION/NAME",
     )
+    .option("--at <time>", "restore the state at this time, such as 2030-01-31T09:00:00Z", parseTime)
     .option("--drill", "make a trial copy, which never writes to the original's backups")
     .option("--pause-queues", "make a drill that starts with every queue paused")
-    .usage("<source> --data-dir <path> [--drill] [--pause-queues]")
+    .usage("<source> --data-dir <path> [--at <time>] [--drill] [--pause-queues]")
     .addHelpText("after", fittedHelp(RESTORE_NOTES))
-    .action((source: string, { drill = false, pauseQueues = false }: Record<string, boolean | undefined>) => {
-      choose({ kind: "restore", source, isDrill: drill || pauseQueues, pausesQueues: pauseQueues });
+    .action((source: string, { at, drill = false, pauseQueues = false }: RestoreFlags) => {
+      choose({ kind: "restore", source, atMs: at, isDrill: drill || pauseQueues, pausesQueues: pauseQueues });
     });
   program
     .command("recover")
@@ -167,6 +175,14 @@ function parseFormat(text: string): PrintFormat {
   throw new InvalidArgumentError("Use toml or json.");
 }
 
+function parseTime(text: string): number {
+  try {
+    return parseDate(text);
+  } catch (error) {
+    throw error instanceof UsageError ? new InvalidArgumentError(`${error.message}.`) : error;
+  }
+}
+
 const PLACEHOLDERS = {
   choice: "word",
   addresses: "multiaddr...",
@@ -192,8 +208,10 @@ const RESTORE_NOTES = `
 The data directory must be empty or missing. The cluster has a new id and, unless one is given, a new secret: nodes and
 tickets of the old cluster do not fit. Start the node afterwards as usual, and let the others join it.
 Writes since the backup are lost, so move the old data directories aside instead of deleting them.
-If the latest backup of a destination is damaged, the one before it is restored, with a warning. The command writes nothing
-to the destination.
+From a destination, the command restores the latest full backup and the changes after it. If that backup is damaged, it
+takes the one before. It stops before a file of changes that is missing or damaged, and warns of both.
+DESTINATION/NAME.backup restores only that backup, and DESTINATION/NAME.changes ends with that file of changes.
+The command writes nothing to the destination.
 
 Examples:
   aspen-node restore aspen.backup --data-dir /var/lib/aspen-new`;

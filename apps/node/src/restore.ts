@@ -1,14 +1,24 @@
-import { AspenError, type Logger } from "@aspenjs/api";
+import { join } from "node:path";
+import { AspenError } from "@aspenjs/api";
 import {
+  changesAmong,
+  changesPrefix,
   findDamage,
   hasRetired,
   isDamageError,
+  isTooNewError,
   markersAround,
+  readBackupStart,
+  Replay,
+  type Replayed,
   type StoredBackup,
 } from "@aspenjs/data-directory/internal";
 import {
+  asOwnerOrReader,
   backupPlaceOf,
   chooseBackups,
+  destinationAddressOf,
+  meansChanges,
   withBackupCatalog,
   type BackupCatalog,
 } from "@aspenjs/data-directory/internal/fs";
@@ -16,18 +26,17 @@ import { printable } from "@aspenjs/operator/internal";
 import type { ClusterSecret } from "@aspenjs/protocol";
 import { amendLedger } from "@aspenjs/protocol/internal";
 import { RestoredPauses } from "@aspenjs/queue/internal";
-import { open, systemErrorCode } from "@aspenjs/runtime/internal/fs";
-import { asOwnerOfDataDirectory, readSecretFile, restoreBackup, type RestoredNode } from "@aspenjs/data-directory/fs";
+import { readSecretFile, restoreBackup, type RestoredNode } from "@aspenjs/data-directory/fs";
 import type { OfflineCommand } from "./offline-command.ts";
 import { IGNORED_CLUSTER_ID } from "./recover.ts";
 import { interruptionSignal } from "./interruption.ts";
+import { dateOf, originalWarning, pauseLines, resultLines } from "./restore-report.ts";
+import { interruptible, openSource, progressLog, withProgress } from "./restore-source.ts";
 
-const PROGRESS_MS = 2_000;
-const READ_BYTES = 1_048_576;
-const QUEUES_SHOWN_MAX = 20;
-
-interface RestoreRequest {
+export interface RestoreRequest {
   readonly source: string;
+  /** The moment to restore. By default it is the latest one. */
+  readonly atMs: number | undefined;
   readonly isDrill: boolean;
   readonly pausesQueues: boolean;
 }
@@ -35,44 +44,74 @@ interface RestoreRequest {
 type Restore = OfflineCommand &
   RestoreRequest & { readonly secret: ClusterSecret | undefined; readonly signal: AbortSignal };
 
+/** What a restore takes from a destination besides the full backup. */
+interface Changes {
+  readonly replay: Replay;
+  /** The paths that the restore must be able to read throughout. */
+  readonly paths: readonly string[];
+}
+
 /** Restores a backup into the data directory. After Ctrl-C or an error, no files are left behind. @throws AspenError */
 export async function restore(command: OfflineCommand, request: RestoreRequest): Promise<void> {
   const { secretFile } = command.options;
   const secret = command.options.secret ?? (secretFile === undefined ? undefined : await readSecretFile(secretFile));
   const begin = (): Restore => ({ ...command, ...request, secret, signal: interruptionSignal("nothing was restored") });
   const place = request.source === "-" ? undefined : await backupPlaceOf(request.source);
-  if (place === undefined) {
-    // Opening a named pipe waits for its writer, and Ctrl-C must still end the process then.
-    const chunks = await openSource(request.source, command.logger);
-    return restoreFrom(begin(), chunks);
+  if (place !== undefined) {
+    const task = begin();
+    return withBackupCatalog(place.to, task.signal, (catalog) => restoreStored(task, catalog, place.name));
   }
-  const task = begin();
-  return withBackupCatalog(place.to, task.signal, (catalog) => restoreStored(task, catalog, place.name));
+  if (request.atMs !== undefined) {
+    const advice = "give the directory or s3://BUCKET/FOLDER of the automatic backups, or leave out --at";
+    throw new AspenError("invalid_request", `--at needs a destination, because a file holds one moment; ${advice}`);
+  }
+  // Opening a named pipe waits for its writer, and Ctrl-C must still end the process then.
+  const chunks = await openSource(request.source, command.logger);
+  await restoreFrom(begin(), chunks, undefined);
 }
 
-/** Restores the backup of this name, or else the latest one that is intact. */
+/** Restores the newest intact backup that fits the name and the time, and the changes after it. */
 async function restoreStored(task: Restore, catalog: BackupCatalog, name: string | undefined): Promise<void> {
-  const { logger, write, signal } = task;
+  const { atMs, logger, write, signal } = task;
   const { destination, all } = catalog;
   const secretName = task.secret?.name();
   const backups = chooseBackups(catalog, name, secretName);
+  if (atMs !== undefined && atMs > Math.max(Date.now(), backups[0].createdMs)) {
+    const advice = "check its time zone, or leave out --at for the latest moment";
+    throw new AspenError("invalid_request", `${dateOf(atMs)} is in the future; ${advice}`);
+  }
   const damaged: string[] = [];
-  for (const backup of backups) {
+  for (const [at, backup] of backups.entries()) {
+    if (atMs !== undefined && backup.createdMs > atMs) continue;
     const series = all.find(({ id }) => id === backup.seriesId);
     if (series !== undefined && secretName !== undefined && hasRetired(series, secretName)) {
       const problem = `the cluster that made ${backup.name} has retired this secret`;
       throw new AspenError("unauthorized", `${problem}; give its current secret, or a new one`);
     }
+    const changes = atMs !== undefined || meansChanges(name) ? changesOf(task, catalog, backup, name) : undefined;
+    // These are read first, so that a failure of the destination cannot fail a restore that is complete.
+    const next = atMs === undefined ? undefined : await nextBackupOf(catalog, backup, backups[at - 1], signal);
+    const leftOut = changes === undefined ? await destination.list(changesPrefix(backup.seriesId), signal) : [];
+    let restored: RestoredNode;
     try {
-      await restoreOne(task, catalog, backup);
+      restored = await restoreOne(task, catalog, backup, changes);
     } catch (error) {
-      if (name !== undefined || !isDamageError(error)) throw error;
+      if (isTooNewError(error)) continue;
+      // Two copies of a cluster may each have made a backup with this number, and the chosen file follows only one.
+      const isTwin = name !== undefined && backups[at + 1]?.number === backup.number;
+      if (isTwin && AspenError.isCode(error, "not_found")) continue;
+      if (!meansChanges(name) || !isDamageError(error)) throw error;
       // The second reading tells a damaged file from a fault of the transfer, or of this machine's disk.
       const reason = await findDamage(destination, backup.name, signal);
       if (reason === undefined) throw error;
       logger.log("warn", "a backup is damaged", { name: backup.name, reason });
       damaged.push(backup.name);
       continue;
+    }
+    const shortfall = changes && shortfallOf(changes.replay.outcome, atMs, next);
+    if (shortfall !== undefined) write(`warning: ${printable(shortfall)}`);
+    if (changesAmong(leftOut).some(({ to }) => to.revision > restored.head.revision)) {
+      write('note:     the changes after this backup were left out; "aspen backup ls" names the command that has them');
     }
     if (damaged.length > 0) {
       write(`warning: an older backup was restored, because these are damaged: ${damaged.join(", ")}`);
@@ -81,10 +120,63 @@ async function restoreStored(task: Restore, catalog: BackupCatalog, name: string
     if (markersAround(all, series).length > 0) write(originalWarning(task));
     return;
   }
-  throw new AspenError("corrupt", `the backup ${backups[0].name} is damaged, and no earlier one is intact`);
+  if (damaged.length > 0 || atMs === undefined) {
+    throw new AspenError("corrupt", `the backup ${damaged[0]} is damaged, and no earlier one is intact`);
+  }
+  const { name: oldest, date } = backups.at(-1) ?? backups[0];
+  const problem = `no backup is as old as ${dateOf(atMs)}: ${name === oldest ? "this one" : "the oldest"} was begun at ${date}`;
+  throw new AspenError("not_found", `${problem}. Give a later time, or ${destination.location}/${oldest} without --at`);
 }
 
-async function restoreOne(task: Restore, { destination }: BackupCatalog, backup: StoredBackup): Promise<void> {
+function changesOf(
+  { atMs, logger, signal }: Restore,
+  { destination }: BackupCatalog,
+  backup: StoredBackup,
+  name: string | undefined,
+): Changes {
+  const { location } = destination;
+  const lastName = meansChanges(name) ? name : undefined;
+  const onProgress = progressLog(logger, "applying the changes after the backup");
+  return {
+    replay: new Replay({ destination, backup, atMs, lastName, onProgress, signal }),
+    paths: destinationAddressOf(location).kind === "directory" ? [location, join(location, backup.name)] : [],
+  };
+}
+
+/** The backup after the restored one, and the revision that changes must reach to lead up to it. */
+type NextBackup = StoredBackup & { readonly revision: number };
+
+/** @param inHistory the next backup of the history, which may be that of a cluster that was restored later */
+async function nextBackupOf(
+  { destination, all }: BackupCatalog,
+  { seriesId, number }: StoredBackup,
+  inHistory: StoredBackup | undefined,
+  signal: AbortSignal,
+): Promise<NextBackup | undefined> {
+  const next = all.find(({ id }) => id === seriesId)?.backups.findLast((backup) => backup.number > number);
+  if (next === undefined) return inHistory && { ...inHistory, revision: Infinity };
+  const start = await readBackupStart(destination, next, signal).catch((error: unknown) => {
+    // The restore does not need this backup. Without it, the changes are not known to be complete, and a warning says so.
+    if (signal.aborted || !(error instanceof AspenError)) throw error;
+  });
+  return { ...next, revision: start?.root?.revision ?? Infinity };
+}
+
+/** Says why the restore has not reached the moment that was meant, if it has not, or may not have. */
+function shortfallOf(outcome: Replayed, atMs: number | undefined, next: NextBackup | undefined): string | undefined {
+  const { momentMs, problem, isAtTime, revision } = outcome;
+  const ended = `the restore has ended at ${dateOf(momentMs)}${atMs === undefined ? "" : `, not at ${dateOf(atMs)}`}`;
+  if (problem !== undefined) return isAtTime ? problem : `${ended}: ${problem}`;
+  if (isAtTime || next === undefined || revision >= next.revision) return undefined;
+  return `${ended}: no changes are stored from then up to the next backup, ${next.name}, so writes in that gap are missing`;
+}
+
+async function restoreOne(
+  task: Restore,
+  { destination }: BackupCatalog,
+  backup: StoredBackup,
+  changes: Changes | undefined,
+): Promise<RestoredNode> {
   const chunks = withProgress(destination.read(backup.name, task.signal), backup.byteLength, task.logger);
   // The file is opened now, because root later acts as the owner of the data directory, who may have no access to it.
   const first = await chunks.next();
@@ -93,27 +185,25 @@ async function restoreOne(task: Restore, { destination }: BackupCatalog, backup:
     yield* chunks;
   }
   try {
-    await restoreFrom({ ...task, source: `${destination.location}/${backup.name}` }, whole());
+    return await restoreFrom({ ...task, source: `${destination.location}/${backup.name}` }, whole(), changes);
   } finally {
     await chunks.return();
   }
 }
 
-function originalWarning({ pausesQueues }: RestoreRequest): string {
-  const advice = pausesQueues
-    ? "if you resume the queues here"
-    : "once this node has workers; stop the original first, or restore again with --pause-queues";
-  return `warning: the original cluster has markers at the destination, so it may still run. Its jobs would run twice ${advice}`;
-}
-
-async function restoreFrom(task: Restore, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-  const { options, secret, logger, write } = task;
+async function restoreFrom(
+  task: Restore,
+  chunks: AsyncIterable<Uint8Array>,
+  changes: Changes | undefined,
+): Promise<RestoredNode> {
+  const { options, secret, source, logger, write } = task;
   const { dataDirectory, clusterId, nodeId, logStore } = options;
   const pauses = task.pausesQueues ? new RestoredPauses() : undefined;
-  const restored = await asOwnerOfDataDirectory(dataDirectory, () =>
+  const restored = await asOwnerOrReader(dataDirectory, changes?.paths ?? [], () =>
     restoreBackup({
       directory: dataDirectory,
       source: interruptible(chunks, task.signal),
+      replay: changes?.replay,
       additions: pauses,
       amend: (entries) => (task.isDrill ? amendLedger(entries, (ledger) => ({ ...ledger, role: "drill" })) : entries),
       logger,
@@ -123,100 +213,15 @@ async function restoreFrom(task: Restore, chunks: AsyncIterable<Uint8Array>): Pr
       onBegun: ({ clusterId: oldId, createdMs, keyCount, blobCount }) =>
         logger.log("info", "restoring a backup", {
           cluster: oldId,
-          created: new Date(createdMs).toISOString(),
+          created: dateOf(createdMs),
           keys: keyCount,
           largeValues: blobCount,
         }),
     }),
   );
-  for (const line of resultLines(restored, task)) write(line);
+  for (const line of resultLines(restored, changes?.replay.outcome, { source, dataDirectory })) write(line);
   for (const line of pauses === undefined ? [] : pauseLines(pauses)) write(line);
   if (task.isDrill) write("drill:    this cluster makes automatic backups only if it gets an empty destination");
   if (clusterId !== undefined) write(IGNORED_CLUSTER_ID);
-}
-
-function resultLines(
-  { head, nodeId, clusterId, revision, digest }: RestoredNode,
-  { source, options }: Restore,
-): string[] {
-  return [
-    `restored: ${head.keyCount} keys, ${head.leaseCount} leases, ${head.blobCount} large values, ${head.documentCount} documents`,
-    `as of:    ${new Date(head.createdMs).toISOString()}; later writes are lost, and jobs may run again`,
-    `from:     ${printable(source)}`,
-    `sha256:   ${digest}`,
-    `revision: ${head.revision} in the backup, ${revision} from now on`,
-    `cluster:  ${clusterId}, new; the backup is of ${head.clusterId}`,
-    `node:     ${nodeId}`,
-    `start it with "aspen-node --data-dir ${options.dataDirectory}" and your other settings, or start your program; ` +
-      `others join with the secret, or with a ticket of "aspen cluster ticket --join"`,
-  ];
-}
-
-function pauseLines({ queues }: RestoredPauses): string[] {
-  const moreCount = queues.length - QUEUES_SHOWN_MAX;
-  return [
-    `paused queues: ${queues.length}; "aspen queue resume NAME" lets one run`,
-    ...queues
-      .slice(0, QUEUES_SHOWN_MAX)
-      .map(
-        ({ name, prefix }) =>
-          `  ${printable(name)}${prefix === undefined ? "" : `, with --prefix "${printable(prefix)}"`}`,
-      ),
-    ...(moreCount > 0 ? [`  and ${moreCount} more`] : []),
-  ];
-}
-
-/** Yields the chunks of the source, but throws as soon as the signal aborts, even while it waits for a pipe. */
-async function* interruptible(
-  source: AsyncIterable<Uint8Array>,
-  signal: AbortSignal,
-): AsyncGenerator<Uint8Array, void> {
-  const chunks = source[Symbol.asyncIterator]();
-  for (;;) {
-    signal.throwIfAborted();
-    const next = Promise.withResolvers<IteratorResult<Uint8Array>>();
-    const onAbort = (): void => next.reject(signal.reason);
-    signal.addEventListener("abort", onAbort);
-    chunks.next().then(next.resolve, next.reject);
-    const result = await next.promise.finally(() => signal.removeEventListener("abort", onAbort));
-    if (result.done === true) return;
-    yield result.value;
-  }
-}
-
-async function openSource(file: string, logger: Logger): Promise<AsyncIterable<Uint8Array>> {
-  if (file === "-") return process.stdin;
-  try {
-    const handle = await open(file);
-    const { size } = await handle.stat();
-    return withProgress(handle.createReadStream({ highWaterMark: READ_BYTES }), size, logger);
-  } catch (error) {
-    const code = systemErrorCode(error);
-    if (code === "ENOENT") throw new AspenError("not_found", `there is no backup ${file}`);
-    if (code === "EACCES") throw new AspenError("forbidden", `this user may not read ${file}`);
-    throw error;
-  }
-}
-
-async function* withProgress(
-  source: AsyncIterable<Uint8Array>,
-  bytesTotal: number,
-  logger: Logger,
-): AsyncGenerator<Uint8Array, void> {
-  const startMs = performance.now();
-  let shownMs = startMs;
-  let doneBytes = 0;
-  for await (const chunk of source) {
-    yield chunk;
-    doneBytes += chunk.byteLength;
-    const nowMs = performance.now();
-    if (nowMs - shownMs < PROGRESS_MS) continue;
-    shownMs = nowMs;
-    const bytesPerSecond = (doneBytes * 1_000) / (nowMs - startMs);
-    logger.log("info", "restoring", {
-      percent: Math.floor((doneBytes * 100) / bytesTotal),
-      megabytesPerSecond: Math.round(bytesPerSecond / 100_000) / 10,
-      secondsLeft: Math.ceil((bytesTotal - doneBytes) / bytesPerSecond),
-    });
-  }
+  return restored;
 }

@@ -1,4 +1,5 @@
 // For the other packages of Aspen. Any release may change or remove these names.
+export { parseDate } from "./arguments/date-argument.ts";
 export { parseDuration } from "./arguments/duration.ts";
 export { irohArgument, listenArgument, parseEndpoint } from "./arguments/endpoint-address.ts";
 export { parseMember, parseNodeId, parseNodeIds } from "./arguments/node-argument.ts";

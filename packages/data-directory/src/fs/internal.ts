@@ -6,10 +6,16 @@ export { openNodeLog } from "./directory/node-log.ts";
 export { examine } from "./examination/examination.ts";
 export { SecretStoreFile } from "./secrets/secret-store-file.ts";
 export { assertLogStore, currentVersion, readLogStore, upgradeDirectory } from "./upgrade/directory-upgrade.ts";
-export { FileOwners } from "./directory/file-owners.ts";
+export { asOwnerOrReader, FileOwners } from "./directory/file-owners.ts";
 export { closeToGroup, hideFromGit } from "./directory/own-files.ts";
 export { assertBuiltInMayOpen, recordPart } from "./directory/foreign-parts.ts";
 export { stageRestore } from "./recovery/staged-restore.ts";
 export { readUndoneClusterIds } from "./recovery/undone-clusters.ts";
-export { backupPlaceOf, chooseBackups, withBackupCatalog, type BackupCatalog } from "./recovery/backup-catalog.ts";
+export {
+  backupPlaceOf,
+  chooseBackups,
+  meansChanges,
+  withBackupCatalog,
+  type BackupCatalog,
+} from "./recovery/backup-catalog.ts";
 export { destinationAddressOf } from "./destinations/destination-address.ts";

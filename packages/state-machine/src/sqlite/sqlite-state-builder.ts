@@ -96,6 +96,16 @@ export class SqliteStateBuilder {
     });
   }
 
+  /** Returns the number of keys that clients can see. @throws AspenError */
+  keyCount(): Promise<number> {
+    return guarded(async () => {
+      await this.#insertAll();
+      return withDatabase(openBuilder(this.#path), (database) =>
+        Number(database.prepare("SELECT count(*) FROM kv").pluck().get()),
+      );
+    });
+  }
+
   /** Makes the state durable, and checks that keys and leases belong together. @throws AspenError */
   async finish(state: FoundingState): Promise<void> {
     try {

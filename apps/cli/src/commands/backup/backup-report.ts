@@ -1,6 +1,6 @@
 import { formatBytes, formatCount, printable } from "@aspenjs/operator/internal";
 import type { BackupHead } from "@aspenjs/protocol";
-import type { Report } from "../../output/report.ts";
+import type { JsonValue, Report } from "../../output/report.ts";
 
 export interface DescribedBackup {
   readonly head: BackupHead;
@@ -9,7 +9,10 @@ export interface DescribedBackup {
   readonly digest: string;
 }
 
-export function backupReport({ head, byteLength, digest }: DescribedBackup, file: string): Report {
+/** A report to whose JSON output more fields can be added. */
+export type BackupReport = Omit<Report, "json"> & { readonly json: Readonly<Record<string, JsonValue | undefined>> };
+
+export function backupReport({ head, byteLength, digest }: DescribedBackup, file: string): BackupReport {
   const { lastApplied, createdMs, ...contents } = head;
   const created = new Date(createdMs).toISOString();
   return {

@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { backupName, recordName } from "@aspenjs/data-directory/internal";
+import { backupName, changeName, recordName } from "@aspenjs/data-directory/internal";
 import { BackupWriter, encodeBackupHead } from "@aspenjs/protocol/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { MemoryHost } from "../../../test/memory-host.ts";
@@ -41,6 +41,27 @@ test("with several clusters, the operator chooses", async () => {
   expect(rows.map(({ restore }) => restore)).toEqual(["candidate", null, "candidate"]);
   expect(await run("verify", ".")).toMatchObject({ exitCode: 3, errors: expect.stringContaining("/NAME") });
   expect((await run("verify", `./${OLD}`)).output).toContain(`${OLD}: complete and intact`);
+});
+
+test("ls sums up the files of changes, and names what it cannot read", async () => {
+  const { run, write } = await destinationWith(OLD, NEW);
+  const at = (revision: number) => ({ revision, hash: ONE });
+  for (const revision of [1, 2, 4, 5]) {
+    const named = { seriesId: ONE, backupNumber: 2, from: at(revision), to: at(revision + 1), momentMs: revision };
+    await write(changeName(named, "00"), "12345");
+  }
+  await write(recordName(ONE), "{");
+  const [newest, older] = JSON.parse((await run("ls", ".", "-o", "json")).output);
+  const gap = { after: "1970-01-01T00:00:00.002Z", before: "1970-01-01T00:00:00.004Z" };
+  // This backup has no cursor, so no file continues it.
+  expect(newest.changes).toMatchObject({ fileCount: 4, byteLength: 20, restoreName: NEW, gaps: [gap] });
+  expect(newest.unreadable).toMatchObject([{ name: recordName(ONE) }]);
+  expect(older.changes).toBeNull();
+  await write(NEW, "damaged");
+  const { output, exitCode } = await run("ls", ".");
+  expect(exitCode).toBe(0);
+  expect(output).toContain(`series 11111111: 4 files of changes, 20 bytes\n  ${NEW} cannot be read`);
+  expect(output).toContain(`warning: ${recordName(ONE)} is damaged`);
 });
 
 test("a mistyped directory is an error, and an empty one has nothing to verify", async () => {

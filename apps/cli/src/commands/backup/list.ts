@@ -9,6 +9,7 @@ import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Report } from "../../output/report.ts";
 import { itemTable, right } from "../../output/table.ts";
 import { printFromCatalog } from "./read-catalog.ts";
+import { readSeriesChanges, seriesLines, type SeriesChanges } from "./series-changes.ts";
 
 export function backupListCommand(): AspenCommand {
   return new AspenCommand("ls")
@@ -17,7 +18,9 @@ export function backupListCommand(): AspenCommand {
     .description(
       "Lists the automatic backups at a destination, with the newest first, and does not check them. The backups of one\n" +
         'cluster are a series. A restore takes the one that is marked "latest". If several clusters use the destination, the\n' +
-        'newest of each is a "candidate", and you choose one as DESTINATION/NAME.',
+        'newest of each is a "candidate", and you choose one as DESTINATION/NAME.\n' +
+        "For each series it sums up the files of changes: the moment that a restore reaches, the command for that, other\n" +
+        "branches, and gaps. In JSON, that is the field changes of the series' newest backup.",
     )
     .argument("<destination>", "a directory, or s3://BUCKET/FOLDER", argParser(parsePath))
     .examples(["aspen backup ls .", "in the directory of the backups"])
@@ -25,27 +28,39 @@ export function backupListCommand(): AspenCommand {
       const { host } = invocation;
       const isDirectory = destinationAddressOf(argument).kind === "directory";
       const to = isDirectory ? resolve(host.workingDirectory, argument) : argument;
-      return printFromCatalog(invocation, to, async (catalog) => listReport(catalog, createSystemClock().wallMs()));
+      return printFromCatalog(invocation, to, listReport);
     });
 }
 
-function listReport({ destination, all }: BackupCatalog, wallMs: number): Report {
+async function listReport({ destination, all }: BackupCatalog, signal: AbortSignal): Promise<Report> {
+  const backups = newestFirst(all);
+  /** Each series by the name of its newest backup, in the order of the rows. */
+  const summaries = new Map<string, { readonly series: Series; readonly changes: SeriesChanges }>();
+  for (const backup of backups) {
+    const series = all.find((each) => each.backups[0] === backup);
+    if (series === undefined) continue;
+    summaries.set(backup.name, { series, changes: await readSeriesChanges(destination, backup, signal) });
+  }
+  const wallMs = createSystemClock().wallMs();
   const location = printable(destination.location);
   const heads = currentSeries(all).map(({ backups }) => backups[0]?.name);
   const mark = heads.length === 1 ? "latest" : "candidate";
-  const rows = newestFirst(all).map(({ name, seriesId, createdMs, byteLength }) => ({
+  const rows = backups.map(({ name, seriesId, createdMs, byteLength }) => ({
     name,
     series: seriesId,
     created: new Date(createdMs).toISOString(),
     ageMs: Math.round(wallMs - createdMs),
     byteLength,
     restore: heads.includes(name) ? mark : null,
+    changes: summaries.get(name)?.changes ?? null,
+    unreadable: summaries.get(name)?.series.unreadable.map((file) => ({ ...file })) ?? [],
   }));
+  const warnings = all.flatMap(({ unreadable }) => unreadable.map(({ problem }) => `warning: ${printable(problem)}`));
   return {
     json: rows,
     jsonLines: rows,
     table: ({ style }) => {
-      if (rows.length === 0) return `${location} has no automatic backups`;
+      if (rows.length === 0) return [`${location} has no automatic backups`, ...warnings].join("\n");
       // The table is not cut to the terminal's width, because people copy the names.
       const table = itemTable(
         rows,
@@ -59,9 +74,11 @@ function listReport({ destination, all }: BackupCatalog, wallMs: number): Report
           NAME: ({ name }) => name,
         },
       );
-      return heads.length === 1
-        ? table
-        : `${table}\n${heads.length} clusters have backups here; choose one as ${location}/NAME`;
+      const lines = [...summaries].flatMap(([name, { series, changes }]) =>
+        seriesLines(series, changes, location, heads.length === 1 && heads[0] === name),
+      );
+      const choice = `${heads.length} clusters have backups here; choose one as ${location}/NAME, with the command of its series`;
+      return [table, "", ...lines.map(printable), ...warnings, ...(heads.length === 1 ? [] : [choice])].join("\n");
     },
     raw: () => rows.map(({ name }) => `${name}\n`).join(""),
   };

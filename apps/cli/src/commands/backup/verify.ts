@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
-import { AspenError } from "@aspenjs/api";
-import { isDamageError } from "@aspenjs/data-directory/internal";
-import { backupPlaceOf, chooseBackups, type BackupCatalog } from "@aspenjs/data-directory/internal/fs";
+import { AspenError, type BackupDestination, type KeyValueEntry } from "@aspenjs/api";
+import { isDamageError, type StoredBackup } from "@aspenjs/data-directory/internal";
+import { backupPlaceOf, chooseBackups, meansChanges, type BackupCatalog } from "@aspenjs/data-directory/internal/fs";
 import { open, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { UsageError } from "@aspenjs/operator/internal";
 import { readBackup, type BackupHead } from "@aspenjs/protocol";
@@ -12,16 +12,24 @@ import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import type { Report } from "../../output/report.ts";
 import { showBytes } from "../../output/transfer-progress.ts";
+import type { Host } from "../../terminal/host.ts";
 import { keepYoungGeneration } from "../../young-generation.ts";
 import { backupReport, type DescribedBackup } from "./backup-report.ts";
 import { printFromCatalog } from "./read-catalog.ts";
+import { ChangeCheck, withChanges } from "./verify-changes.ts";
+
+type OnEntries = (entries: readonly KeyValueEntry[]) => void;
 
 const READ_BYTES = 1_048_576;
 
 export function backupVerifyCommand(): AspenCommand {
   return new AspenCommand("verify")
     .summary("check a backup and print what it holds")
-    .description("Reads a whole backup, compares all its checksums, and prints what it holds. Needs no cluster.")
+    .description(
+      "Reads a whole backup, compares all its checksums, and prints what it holds. Needs no cluster. At a destination it also\n" +
+        "reads the changes after the backup, and fails if a restore would stop early or need a choice. With\n" +
+        "DESTINATION/NAME.backup it reads only that backup.",
+    )
     .argument(
       "<source>",
       "a file, - for standard input, a directory or s3://BUCKET/FOLDER for its latest backup, or DESTINATION/NAME",
@@ -48,15 +56,29 @@ async function verifyStored(
   signal: AbortSignal,
 ): Promise<Report> {
   const { destination } = catalog;
-  const [{ name, byteLength: bytesTotal }] = chooseBackups(catalog, chosen);
-  const file = `${destination.location}/${name}`;
+  const [backup] = chooseBackups(catalog, chosen);
+  const file = `${destination.location}/${backup.name}`;
+  const check = meansChanges(chosen) ? new ChangeCheck(destination, backup, chosen, signal) : undefined;
+  const onEntries = (entries: readonly KeyValueEntry[]): void => check?.replay.noteEntries(entries);
+  const described = await describeStored(host, destination, backup, { onEntries, signal });
+  const report = backupReport(described, file);
+  return check === undefined ? report : withChanges(report, await check.run(host, described.head, file));
+}
+
+/** Reads a whole backup at a destination. @throws AspenError `corrupt`; as the destination */
+export async function describeStored(
+  host: Host,
+  destination: BackupDestination,
+  { name, byteLength: bytesTotal }: Pick<StoredBackup, "name" | "byteLength">,
+  { onEntries, signal }: { readonly onEntries?: OnEntries; readonly signal: AbortSignal },
+): Promise<DescribedBackup> {
   let doneBytes = 0;
   using _status = showBytes(host, () => doneBytes, { bytesTotal });
   try {
     const source = counted(destination.read(name, signal), (byteLength) => (doneBytes += byteLength));
-    return backupReport(await describe(source), file);
+    return await describe(source, onEntries);
   } catch (error) {
-    throw isDamageError(error) ? new AspenError("corrupt", `${file}: ${error.message}`) : error;
+    throw isDamageError(error) ? new AspenError("corrupt", `${destination.location}/${name}: ${error.message}`) : error;
   }
 }
 
@@ -92,11 +114,12 @@ async function* counted(
  * Reads a whole backup, which checks its checksums, and returns its header, size and digest.
  * @throws AspenError `corrupt`, `unsupported`, `invalid_request`
  */
-async function describe(source: AsyncIterable<Uint8Array>): Promise<DescribedBackup> {
+async function describe(source: AsyncIterable<Uint8Array>, onEntries?: OnEntries): Promise<DescribedBackup> {
   let head: BackupHead | undefined;
   let end: { readonly digest: string; readonly byteLength: number } | undefined;
   for await (const item of readBackup(source)) {
     if (item.kind === "head") head = item.head;
+    else if (item.kind === "entries") onEntries?.(item.entries);
     else if (item.kind === "end") end = item;
   }
   if (head === undefined || end === undefined) throw new AspenError("corrupt", "the backup is incomplete");

@@ -1,7 +1,7 @@
 import type { LeaseBinding, LeaseId } from "@aspenjs/api";
+import { parseDate } from "@aspenjs/operator/internal";
 import { Option } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
-import { parseDate } from "../../arguments/date-argument.ts";
 import { parseLeaseId, parseTimeToLive } from "../../arguments/lease-argument.ts";
 import type { AspenCommand } from "../../invocation/aspen-command.ts";
 

@@ -32,11 +32,15 @@ export function changesPrefix(seriesId: string, backupNumber?: number): string {
   return `aspen.${seriesId}-${backupNumber === undefined ? "" : `${String(backupNumber).padStart(NUMBER_DIGITS, "0")}-`}`;
 }
 
+/** Formats a moment in ISO 8601. */
+export function dateOfMoment(momentMs: number): string {
+  return new Date(Math.min(Math.max(0, momentMs), DATE_MS_MAX)).toISOString();
+}
+
 /** @param nonce hex digits that make the name unique, so that no file is written twice */
 export function changeName({ seriesId, backupNumber, from, to, momentMs }: ChangeName, nonce: string): string {
-  const date = new Date(Math.min(Math.max(0, momentMs), DATE_MS_MAX)).toISOString();
   const ends = [from, to].map(({ revision, hash }) => `${String(revision).padStart(REVISION_DIGITS, "0")}-${hash}`);
-  const time = date.replaceAll(/[-:.]/g, "").toLowerCase();
+  const time = dateOfMoment(momentMs).replaceAll(/[-:.]/g, "").toLowerCase();
   return `${changesPrefix(seriesId, backupNumber)}${ends.join("-")}-${time}-${nonce}.changes`;
 }
 

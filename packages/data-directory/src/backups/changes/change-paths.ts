@@ -41,6 +41,6 @@ export function furthestOf(files: Iterable<StoredChanges>): StoredChanges | unde
   return furthest;
 }
 
-function keyOf({ revision, hash }: ChangePosition): string {
+export function keyOf({ revision, hash }: ChangePosition): string {
   return `${revision}-${hash}`;
 }

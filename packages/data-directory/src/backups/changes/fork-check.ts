@@ -1,9 +1,11 @@
 import { AspenError, type Revision } from "@aspenjs/api";
 import type { ChangePosition, StoredRevision } from "@aspenjs/protocol/internal";
-import type { StoredChanges } from "./change-names.ts";
+import { dateOfMoment, type StoredChanges } from "./change-names.ts";
+import { changeTree, furthestOf } from "./change-paths.ts";
 
 /** Compares the chain hash along the path with the ends of all files, also those on other branches (KBC3). */
 export class ForkCheck {
+  readonly #files: readonly StoredChanges[];
   /** The files whose ends the path has not passed yet. The one that ends first comes last. */
   readonly #open: StoredChanges[];
   readonly #location: string;
@@ -11,7 +13,8 @@ export class ForkCheck {
   #lastFile: StoredChanges | undefined;
 
   constructor(files: Iterable<StoredChanges>, root: ChangePosition, location: string) {
-    this.#open = [...files].sort((left, right) => right.to.revision - left.to.revision);
+    this.#files = [...files];
+    this.#open = this.#files.toSorted((left, right) => right.to.revision - left.to.revision);
     this.#position = root;
     this.#location = location;
   }
@@ -47,10 +50,14 @@ export class ForkCheck {
   }
 
   #forkError(first: StoredChanges, second: StoredChanges): AspenError {
+    const choices = [first, second].map((file) => {
+      const { name, momentMs } = furthestOf(changeTree(this.#files, file.to).keys()) ?? file;
+      const command = `aspen-node restore ${this.#location}/${name} --data-dir DIR`;
+      return `"${command}" for the copy that went on until ${dateOfMoment(momentMs)}`;
+    });
     const message =
-      `two copies of one cluster have stored different changes in ${this.#location}, such as ${first.name} and ` +
-      `${second.name}. Choose the last file of one of them with "aspen backup ls", and run "aspen-node restore ` +
-      `${this.#location}/NAME --data-dir DIR". That loses the changes of the other`;
+      `two copies of one cluster have stored different changes in ${this.#location}. Choose one, which loses the changes ` +
+      `of the other: stop all instances, and with a new directory DIR run ${choices.join(", or ")}`;
     return new AspenError("conflict", message, { details: { reason: "fork", first: first.name, second: second.name } });
   }
 }

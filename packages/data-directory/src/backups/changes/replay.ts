@@ -18,7 +18,7 @@ import {
 } from "@aspenjs/protocol/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import type { BackupName } from "../destination-files.ts";
-import { changesAmong, changesPrefix, type StoredChanges } from "./change-names.ts";
+import { changesAmong, changesPrefix, dateOfMoment, type StoredChanges } from "./change-names.ts";
 import { changeTree, furthestOf, pathTo } from "./change-paths.ts";
 import { ForkCheck } from "./fork-check.ts";
 import { ChangeReader, type AddBlob } from "./read-changes.ts";
@@ -52,6 +52,8 @@ export interface Replayed {
   readonly momentMs: number;
   /** How many files of changes were read. */
   readonly fileCount: number;
+  /** Whether the restore has come up to a change that was made after `atMs`. */
+  readonly isAtTime: boolean;
   /** Why later changes at the destination were left out, if any were. */
   readonly problem: string | undefined;
 }
@@ -95,7 +97,7 @@ export class Replay {
     const state = new ReplayedState(head, leases, target);
     const problem = await this.#walk(changesAmong(listed), head, state);
     const settled = await state.finish();
-    const { revision } = (this.#outcome = { ...state.reached, problem });
+    const { revision } = (this.#outcome = { ...state.reached, isAtTime: state.isAtTime, problem });
     const value = encodeRestoreNote({ origin: backup.name, momentMs: state.reached.momentMs, problem });
     const note = { key: RESTORE_NOTE_KEY, value, createRevision: revision, modRevision: revision, version: 1 };
     await target.change([note], []);
@@ -109,7 +111,8 @@ export class Replay {
     const tree = changeTree(files, root);
     const last = files.find(({ name }) => name === lastName);
     if (lastName !== undefined && (last === undefined || !tree.has(last))) {
-      throw new AspenError("not_found", `${lastName} is not among the files of changes that follow ${backup.name}`);
+      const problem = `${lastName} is not among the files of changes that follow ${backup.name} without a gap`;
+      throw new AspenError("not_found", `${problem}; "aspen backup ls" names the last one that does`);
     }
     const usable = new Set(last === undefined ? tree.keys() : pathTo(tree, last));
     const check = new ForkCheck(usable, root, destination.location);
@@ -135,6 +138,7 @@ export class Replay {
         }
         const revisions = check.pass(file, read.revisions);
         endRevision = Math.min(endRevision, revisions.find(({ wallMs }) => wallMs > atMs)?.revision ?? Infinity);
+        state.isAtTime = endRevision < Infinity;
         if (endRevision <= head.revision) throw tooNewError(backup);
         const wanted = revisions.filter(({ revision }) => revision > head.revision && revision < endRevision);
         await state.apply(wanted, read.leases, file.byteLength);
@@ -144,13 +148,14 @@ export class Replay {
     const later = last ?? furthestOf(files.filter((file) => tree.has(file) || file.backupNumber >= backup.number));
     if (endRevision < Infinity || later === undefined || later.to.revision <= state.reached.revision) return undefined;
     const cause = problem ?? "a file of changes is missing, or the cluster could not store some changes";
-    return `${cause}, so the changes up to ${new Date(later.momentMs).toISOString()} cannot be restored`;
+    return `${cause}, so the changes up to ${dateOfMoment(later.momentMs)} cannot be restored`;
   }
 }
 
 /** Merges revisions, and passes them to the target. */
 class ReplayedState {
-  reached: Omit<Replayed, "problem">;
+  reached: Omit<Replayed, "isAtTime" | "problem">;
+  isAtTime = false;
   readonly addBlob: AddBlob;
   readonly #ofBackup: readonly BackupLease[];
   readonly #target: ReplayTarget;

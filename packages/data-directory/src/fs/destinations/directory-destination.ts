@@ -30,11 +30,16 @@ const UNFINISHED_NAME = /^[a-z0-9.-]+_[0-9a-f]{16}\.unfinished$/;
 export class DirectoryDestination implements BackupDestination {
   readonly location: string;
   readonly #queue: MountQueue;
+  readonly #statsAtOnce: number;
   /** Where `location` led when it last existed. */
   #directory: string;
 
-  /** @param directory an absolute path */
-  constructor(directory: string, clock: Clock) {
+  /**
+   * @param directory an absolute path
+   * @param statsAtOnce more than one speeds up a listing, but a hung mount then takes all threads of the process
+   */
+  constructor(directory: string, clock: Clock, statsAtOnce = 1) {
+    this.#statsAtOnce = statsAtOnce;
     this.location = directory;
     this.#directory = directory;
     this.#queue = new MountQueue(directory, clock);
@@ -42,9 +47,13 @@ export class DirectoryDestination implements BackupDestination {
 
   async list(prefix: string, signal: AbortSignal): Promise<readonly DestinationFile[]> {
     const files: DestinationFile[] = [];
-    for (const name of (await this.#names(prefix, signal)).filter(isDestinationName)) {
-      const stats = await this.#run(() => this.#ifPresent(stat(join(this.#directory, name))), signal);
+    const names = (await this.#names(prefix, signal)).filter(isDestinationName);
+    const addFile = async (name: string): Promise<void> => {
+      const stats = await this.#ifPresent(stat(join(this.#directory, name)));
       if (stats?.isFile() === true) files.push({ name, byteLength: stats.size });
+    };
+    for (let at = 0; at < names.length; at += this.#statsAtOnce) {
+      await this.#run(() => Promise.all(names.slice(at, at + this.#statsAtOnce).map(addFile)), signal);
     }
     return files;
   }

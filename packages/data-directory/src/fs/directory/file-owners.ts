@@ -88,7 +88,16 @@ export class FileOwners {
  * read the directory or this program, as with a container's volume. The commands then change the owner of each file as
  * they finish it.
  */
-export async function asOwnerOfDataDirectory<Result>(directory: string, work: () => Promise<Result>): Promise<Result> {
+export function asOwnerOfDataDirectory<Result>(directory: string, work: () => Promise<Result>): Promise<Result> {
+  return asOwnerOrReader(directory, [], work);
+}
+
+/** Works like `asOwnerOfDataDirectory`, but also stays root if the node's user cannot read one of these paths. */
+export async function asOwnerOrReader<Result>(
+  directory: string,
+  paths: readonly string[],
+  work: () => Promise<Result>,
+): Promise<Result> {
   const found = await ifPresent(stat(directory));
   if (process.geteuid?.() !== ROOT_ID || found?.isDirectory() !== true) return work();
   const owners = await FileOwners.note(directory);
@@ -104,7 +113,7 @@ export async function asOwnerOfDataDirectory<Result>(directory: string, work: ()
     process.seteuid?.(owners.owner.uid);
     // The default is for a CommonJS bundle, which has no `import.meta`.
     const { filename: ownFile = process.execPath } = import.meta as Partial<ImportMeta>;
-    const reached = await Promise.all([resolve(directory), ownFile, process.execPath].map(canRead));
+    const reached = await Promise.all([resolve(directory), ownFile, process.execPath, ...paths].map(canRead));
     if (reached.includes(false)) becomeRoot();
     return await work();
   } finally {

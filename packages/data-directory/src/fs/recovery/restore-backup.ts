@@ -9,6 +9,7 @@ import { FileOwners } from "../directory/file-owners.ts";
 import { StoppedDirectory } from "../directory/stopped-directory.ts";
 import { upgradeDirectory } from "../upgrade/directory-upgrade.ts";
 import { randomId, type Founded } from "./founded-node.ts";
+import { ContentCounter, type RestoredCounts } from "./restored-counts.ts";
 import { unpackBackup, type Additions } from "./unpack-backup.ts";
 
 /** Which backup to restore, and into which directory. */
@@ -42,6 +43,8 @@ export interface RestoreBackupOptions {
 /** The first node of a cluster that was restored from a backup. */
 export interface RestoredNode extends Founded {
   readonly head: BackupHead;
+  /** What the node has, after any changes that follow the backup. @internal */
+  readonly counts: RestoredCounts;
   /** SHA-256 of the backup. */
   readonly digest: string;
   /** Whether other nodes can derive the cluster's id from its secret. If not, they learn the id from a member. */
@@ -95,11 +98,21 @@ async function restore(options: RestoreBackupOptions): Promise<RestoredNode> {
   // The id is derived only from a newly generated secret. The id of a given secret may be that of the old cluster, or
   // of another restore of the same backup.
   const clusterId = secret === undefined ? randomId(random) : clusterIdOf(secret);
-  const { node, contentFolders, restored } = await unpackBackup({ ...options, nodeId, clusterId, random, logger });
+  const counter = options.replay && new ContentCounter();
+  const additions: Additions | undefined = counter && {
+    note(entries, deletedKeys) {
+      counter.note(entries, deletedKeys);
+      options.additions?.note(entries, deletedKeys);
+    },
+    entries: () => options.additions?.entries() ?? [],
+  };
+  const unpacking = { ...options, additions: additions ?? options.additions, nodeId, clusterId, random, logger };
+  const { node, contentFolders, counts, restored } = await unpackBackup(unpacking);
   if (secret !== undefined) await placeSecret(directory, secret);
   await node.commit(async () => ({ replaced: ["state", "log", ...contentFolders], removed: [] }));
   await upgradeDirectory(directory, logger);
-  return { ...restored, isClusterIdOfSecret: secret !== undefined };
+  const { blobCount, documentCount } = counter?.countsAfter(restored.head) ?? restored.head;
+  return { ...restored, counts: { ...counts, blobCount, documentCount }, isClusterIdOfSecret: secret !== undefined };
 }
 
 /**

@@ -62,13 +62,14 @@ export async function unpackBackup(options: UnpackOptions) {
     const { digest, listedCount, ...taken } = await takeItems(items, node, { blobs, staged }, options);
     const leases = (await replay?.run(head, taken.leases, targetOf(node, blobs, additions))) ?? taken.leases;
     await blobs.close();
+    const counts = { keyCount: await node.state.keyCount(), leaseCount: leases.length };
     if (additions !== undefined) await node.state.change(additions.entries(), []);
     if (listedCount > head.documentCount) logger.log("warn", WITHOUT_DOCUMENTS, { documents: listedCount });
     if (head.documentCount > 0) await syncDirectory(staged.documents);
     const contentFolders = [...(blobs.isUsed ? ["blobs"] : []), ...(head.documentCount > 0 ? ["documents"] : [])];
     const { revision, logTimeMs, momentMs: wallMs } = replay?.outcome ?? { ...head, momentMs: head.createdMs };
     const founded = await node.complete({ lastApplied: head.lastApplied, revision, logTimeMs, leases, wallMs });
-    return { node, contentFolders, restored: { ...founded, head, digest } };
+    return { node, contentFolders, counts, restored: { ...founded, head, digest } };
   } catch (error) {
     await Promise.all([blobs.close(), node.state.discard()]);
     throw error;

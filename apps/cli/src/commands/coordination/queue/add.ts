@@ -1,7 +1,6 @@
 import type { AddedJob, JobOptions } from "@aspenjs/coordination";
-import { encodeText, formatCount, parseDuration, printable, UsageError } from "@aspenjs/operator/internal";
+import { encodeText, formatCount, parseDate, parseDuration, printable, UsageError } from "@aspenjs/operator/internal";
 import { argParser, countParser } from "../../../arguments/arg-parser.ts";
-import { parseDate } from "../../../arguments/date-argument.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";
 import { EXIT_CODES } from "../../../exit-code.ts";
 import type { AspenCommand } from "../../../invocation/aspen-command.ts";

@@ -1,4 +1,4 @@
-import { UsageError } from "@aspenjs/operator/internal";
+import { UsageError } from "../usage-error.ts";
 
 /**
  * Parses a date and time into milliseconds since 1970. The text must have a time zone, so that a script means the same

@@ -1,11 +1,11 @@
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { bytesOf, textOf } from "@aspenjs/fuzz/text-bytes";
-import { UsageError } from "@aspenjs/operator/internal";
 import fc from "fast-check";
 import { parseDate } from "../../src/arguments/date-argument.ts";
+import { UsageError } from "../../src/usage-error.ts";
 
 export const target = defineTarget<number>({
-  name: "cli/date",
+  name: "operator/date",
   decodes: "a date on the command line",
   covers: ["parseDate"],
   frameBytesMax: 4_096,
@@ -16,7 +16,7 @@ export const target = defineTarget<number>({
   canaries: [
     {
       name: "an hour that does not exist",
-      file: "apps/cli/src/arguments/date-argument.ts",
+      file: "packages/operator/src/arguments/date-argument.ts",
       find: "!Number.isNaN(epochMs) &&",
       replace: "",
     },

@@ -1,0 +1,69 @@
+/** Reads the bytes that `aspen-node restore` restores, and logs how far it has come. */
+import { AspenError, type Logger } from "@aspenjs/api";
+import { open, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+
+const PROGRESS_MS = 2_000;
+const READ_BYTES = 1_048_576;
+
+/** Yields the chunks of the source, but throws as soon as the signal aborts, even while it waits for a pipe. */
+export async function* interruptible(
+  source: AsyncIterable<Uint8Array>,
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array, void> {
+  const chunks = source[Symbol.asyncIterator]();
+  for (;;) {
+    signal.throwIfAborted();
+    const next = Promise.withResolvers<IteratorResult<Uint8Array>>();
+    const onAbort = (): void => next.reject(signal.reason);
+    signal.addEventListener("abort", onAbort);
+    chunks.next().then(next.resolve, next.reject);
+    const result = await next.promise.finally(() => signal.removeEventListener("abort", onAbort));
+    if (result.done === true) return;
+    yield result.value;
+  }
+}
+
+export async function openSource(file: string, logger: Logger): Promise<AsyncIterable<Uint8Array>> {
+  if (file === "-") return process.stdin;
+  try {
+    const handle = await open(file);
+    const { size } = await handle.stat();
+    return withProgress(handle.createReadStream({ highWaterMark: READ_BYTES }), size, logger);
+  } catch (error) {
+    const code = systemErrorCode(error);
+    if (code === "ENOENT") throw new AspenError("not_found", `there is no backup ${file}`);
+    if (code === "EACCES") throw new AspenError("forbidden", `this user may not read ${file}`);
+    throw error;
+  }
+}
+
+export async function* withProgress(
+  source: AsyncIterable<Uint8Array>,
+  bytesTotal: number,
+  logger: Logger,
+): AsyncGenerator<Uint8Array, void> {
+  const show = progressLog(logger, "restoring");
+  let doneBytes = 0;
+  for await (const chunk of source) {
+    yield chunk;
+    show((doneBytes += chunk.byteLength), bytesTotal);
+  }
+}
+
+/** Returns a function that logs the progress every few seconds. The rate counts from its first call. */
+export function progressLog(logger: Logger, message: string): (doneBytes: number, bytesTotal: number) => void {
+  let startMs: number | undefined;
+  let shownMs = 0;
+  return (doneBytes, bytesTotal) => {
+    const nowMs = performance.now();
+    startMs ??= shownMs = nowMs;
+    if (nowMs - shownMs < PROGRESS_MS) return;
+    shownMs = nowMs;
+    const bytesPerSecond = (doneBytes * 1_000) / (nowMs - startMs);
+    logger.log("info", message, {
+      percent: Math.floor((doneBytes * 100) / bytesTotal),
+      megabytesPerSecond: Math.round(bytesPerSecond / 100_000) / 10,
+      secondsLeft: Math.ceil((bytesTotal - doneBytes) / bytesPerSecond),
+    });
+  };
+}
