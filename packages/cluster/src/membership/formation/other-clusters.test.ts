@@ -102,6 +102,18 @@ test("MF7: instances that join, are forgotten and return are no other cluster", 
   expect([states.get(4), warnings]).toEqual(["ready", []]);
 });
 
+test("MF7: the last member of a lost cluster is no other cluster once it has stopped", async () => {
+  await formThree();
+  await Promise.all([2, 3].map((nodeId) => cluster.node(nodeId).stop()));
+  await Promise.all([start(12, "b"), start(13, "c")]);
+  await cluster.pass(3_000);
+  await cluster.node(1).stop();
+  await start(11, "a");
+  await expectVoters(11, 12, 13);
+  await cluster.pass(10_000);
+  expect(warnings.filter(({ code }) => code === "ASPEN_OTHER_CLUSTER")).toEqual([]);
+});
+
 test("MF7: a node of another cluster is noticed at the address that a member has just left", async () => {
   await formThree();
   await formSecond();

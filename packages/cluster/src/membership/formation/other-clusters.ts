@@ -25,6 +25,13 @@ export interface OtherClustersDeps extends Needs<"transport" | "directory" | "pe
   readonly warnings: NodeWarnings;
 }
 
+interface Answer {
+  readonly stranger: Stranger | undefined;
+  readonly atMs: number;
+  /** The founding id of this node at that time. */
+  readonly ownId: string | undefined;
+}
+
 const ADDRESSES_IN_MESSAGE_MAX = 5;
 
 export class OtherClusters {
@@ -38,7 +45,7 @@ export class OtherClusters {
    * The latest answer of each non-member. Answers stay for a while, so that a node that is restarted again and again is
    * reported only once.
    */
-  readonly #answers = new Map<PeerId, { readonly stranger: Stranger | undefined; readonly atMs: number }>();
+  readonly #answers = new Map<PeerId, Answer>();
   /** Since when each listed address refuses this node, as the nodes of a restored or recovered cluster do. */
   #refusingSinceMs = new Map<string, number>();
   #isReported = false;
@@ -54,7 +61,7 @@ export class OtherClusters {
 
   /** Asks each connected non-member with the secret for its founding id, unless it has just answered. */
   async askStrangers(): Promise<void> {
-    const { peers, clock } = this.#deps;
+    const { peers, foundingId, clock } = this.#deps;
     for (const [peerId, { atMs }] of this.#answers) {
       if (clock.nowMs() - atMs > timing.strangerMemoryMs) this.#answers.delete(peerId);
     }
@@ -69,7 +76,7 @@ export class OtherClusters {
           if (error instanceof AspenError) return last?.stranger;
           throw error;
         });
-      this.#answers.set(peerId, { stranger, atMs: clock.nowMs() });
+      this.#answers.set(peerId, { stranger, atMs: clock.nowMs(), ownId: foundingId.value });
       if (stranger?.isPermanentLearner === true) this.survivor = stranger.node;
     };
     await Promise.all(this.#connectedStrangers.map(ask));
@@ -91,7 +98,11 @@ export class OtherClusters {
   #withOtherId(): readonly string[] {
     const own = this.#deps.foundingId.value;
     if (own === undefined) return [];
-    const strangers = [...this.#answers.values()].flatMap(({ stranger }) => stranger ?? []);
+    // An answer from before this cluster may be that of the last member of a lost one, whose address a member has now.
+    // A stranger that still runs is asked again.
+    const strangers = [...this.#answers.values()].flatMap(({ stranger, ownId }) =>
+      ownId === own ? (stranger ?? []) : [],
+    );
     return strangers.filter(({ foundingId = own }) => foundingId !== own).map(({ node }) => addressOf(node));
   }
 
