@@ -2,7 +2,7 @@
  * Looks at the destination once, when a node that has started first has a leader.
  *
  * Invariant
- * KRP2  A node accepts no write before that look has ended, or has taken 2 s.
+ * KRP2  A node accepts no write before that look has ended, or has waited 2 s for the destination.
  */
 import { listSeries, predecessorIdsOf, type Series } from "@aspenjs/data-directory/internal";
 import type { BackupLedger } from "@aspenjs/protocol/internal";
@@ -38,10 +38,9 @@ export class FirstLook {
   /** Begins the look if it is due. @returns a promise for its end, or `undefined` if there is nothing to wait for */
   readonly pending = (): Promise<void> | undefined => {
     if (this.#state.kind === "done") return undefined;
-    const { raft, clock } = this.#deps;
-    const { role, leader } = raft.view;
+    const { role, leader } = this.#deps.raft.view;
     if (this.#state.kind === "due" ? leader !== undefined : this.#state.kind === "repeat" && role === "leader") {
-      const ended = waitAtMost(clock, LOOK_MS_MAX, this.#look(), this.#stopping.signal).then((next = "done") => {
+      const ended = this.#look().then((next) => {
         this.#state = { kind: next };
       });
       this.#state = { kind: "looking", ended };
@@ -67,33 +66,46 @@ export class FirstLook {
     this.#stopping.abort();
   }
 
-  /** It goes on after the 2 s, so that a slow destination still stops a cluster that is not ready for backups. */
   async #look(): Promise<"done" | "repeat"> {
-    const { backups, identity, raft, state, replacement, readLedger, logger } = this.#deps;
+    const { backups, raft, state, readLedger, clock } = this.#deps;
     const { signal } = this.#stopping;
-    let isFresh = false;
+    const { term } = raft.view.hardState;
     try {
-      // After a crash, the ledger may be among the entries that the node has not applied again yet.
+      // After a crash, the ledger may be among the entries that the node has not applied again yet. This can take as
+      // long as a new leader needs to begin serving, which is no time of the destination.
       await state.freshen("linearizable");
-      isFresh = true;
       const ledger = readLedger();
-      if (ledger === undefined || ledger.role === "drill") return "done";
-      const all = await listSeries(backups.destination, signal, []);
-      signal.throwIfAborted();
-      this.#isRecordMissing = ledger.clusterId !== identity.clusterId || lacksRecord(all, ledger);
-      if (this.#successorsIn(all).ids.length === 0) return "done";
-      if (raft.view.role !== "leader") return "repeat";
-      // The node may have become the leader during the look.
-      await state.freshen("linearizable");
-      const { seriesId, ids } = this.#successorsIn(all);
-      await replacement.noteSuccessors(seriesId, ids);
+      if (ledger === undefined || ledger.role === "drill" || signal.aborted) return "done";
+      const listing = listSeries(backups.destination, signal, []).catch((error: unknown) => this.#noteFailure(error));
+      const all = await waitAtMost(clock, LOOK_MS_MAX, listing, signal);
+      if (all !== undefined) return await this.#act(all, ledger);
+      // A late answer still counts, because a cluster that waits for its members makes no rounds of backups.
+      listing.then((late) => late && this.#act(late, ledger)).catch((error: unknown) => this.#noteFailure(error));
+      return "done";
     } catch (error) {
-      if (signal.aborted) return "done";
-      // The rounds of backups report a destination that fails.
-      logger.log("debug", "the first look at the backups has failed", { reason: asAspenError(error).message });
-      if (!isFresh && raft.view.role !== "leader") return "repeat";
+      this.#noteFailure(error);
+      return raft.view.role === "leader" && raft.view.hardState.term === term ? "done" : "repeat";
     }
+  }
+
+  /** @throws AspenError if the node loses its leadership, or cannot read its state */
+  async #act(all: readonly Series[], ledger: BackupLedger): Promise<"done" | "repeat"> {
+    const { identity, raft, state, replacement } = this.#deps;
+    if (this.#stopping.signal.aborted) return "done";
+    this.#isRecordMissing = ledger.clusterId !== identity.clusterId || lacksRecord(all, ledger);
+    if (this.#successorsIn(all).ids.length === 0) return "done";
+    if (raft.view.role !== "leader") return "repeat";
+    // The node may have become the leader during the look.
+    await state.freshen("linearizable");
+    const { seriesId, ids } = this.#successorsIn(all);
+    await replacement.noteSuccessors(seriesId, ids);
     return "done";
+  }
+
+  /** The rounds of backups report a destination that fails. */
+  #noteFailure(error: unknown): undefined {
+    if (this.#stopping.signal.aborted) return;
+    this.#deps.logger.log("debug", "the first look at the backups has failed", { reason: asAspenError(error).message });
   }
 
   #successorsIn(all: readonly Series[]): { readonly seriesId: string; readonly ids: readonly string[] } {

@@ -141,6 +141,17 @@ test.each([
   await expect(write(1)).rejects.toMatchObject(READ_ONLY);
 });
 
+test("KRP2: the time in which a new leader waits for its voters does not shorten the look", async () => {
+  await form(LIST);
+  await Promise.all([1, 2, 3].map((nodeId) => cluster.node(nodeId).stop()));
+  await replace();
+  destination.list = (prefix, ending) => sleep(cluster.clock, 1_990, ending).then(() => memory.list(prefix, ending));
+  // The leader waits for the clock of the third voter, because the other two disagree.
+  const overrides = (id: number) => ({ backups: backups(), keepsDisks: true, wallAheadMs: id * 3_600_000 });
+  await Promise.all([1, 2].map((id) => start(id, LIST[id - 1], LIST, overrides(id))));
+  await expect(write(1)).rejects.toMatchObject({ details: { reason: "readOnly" } });
+});
+
 test("a cluster that cannot reach the destination serves, and is read-only 15 s after a long outage", async () => {
   await form(["a"]);
   destination.list = () => Promise.reject(new AspenError("unavailable", "down"));
