@@ -3,6 +3,7 @@ export { News } from "./document/news.ts";
 export { coveringPrefixes } from "./document/scope.ts";
 export { visibleChanges, visibleValue } from "./document/visible-changes.ts";
 export { hasOwnerKey } from "./document/membership.ts";
+export { mergeReplica } from "./document/merge-replica.ts";
 export { Table } from "./rows/table.ts";
 export { documentNotFound, readablePrefixes, type PeerProof } from "./sync/peer-proof.ts";
 export { placeOf } from "./snapshots/spans.ts";
