@@ -178,6 +178,7 @@ test("PB4: a backup has the clocks, and no key that describes members, tickets o
     "\u0000documents",
     expect.stringContaining("\u0000documents/by-id/"),
     "\u0000documents/by-name/notes",
+    expect.stringContaining("\u0000import-times/"),
     keyOriginKey("imported/a"),
     "\u0000large-value-members",
   ]);

@@ -9,7 +9,7 @@ import { NodeDocuments } from "./node-documents.ts";
 
 type DocumentNeeds = Needs<"documentFiles" | "blobStore" | "space" | "discovery" | "faults" | "revoked" | "config"> &
   Needs<"raft" | "state" | "transport" | "directory" | "peers" | "unauthenticated" | "clock" | "random" | "logger"> &
-  Needs<"clientState" | "fence">;
+  Needs<"clientState" | "fence" | "identity">;
 
 /** Adds documents to a node. Without `documentFiles`, the node refuses all requests about them. */
 export function documentsFeature(node: DocumentNeeds, { largeValues }: { largeValues: LargeValues | undefined }) {

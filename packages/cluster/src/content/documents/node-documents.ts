@@ -59,6 +59,7 @@ export interface NodeDocumentsDeps extends Pick<DocumentRevocationsDeps, "revoke
   readonly exchange: BlobExchange | undefined;
   readonly state: ConsensusGateway;
   readonly clientState: ConsensusGateway;
+  readonly identity: { readonly clusterId: string };
   /** The transport, which must not have been started yet. */
   readonly transport: Transport;
   readonly directory: PeerDirectory;

@@ -25,9 +25,17 @@ import type { SpaceGuard } from "../../../core/space/space-guard.ts";
 import { isLackOfSpace } from "../../../core/space/space-refusal.ts";
 import { isContentAwaited } from "../sync/proven-content.ts";
 import { documentOfOrigin } from "./document-of-origin.ts";
+import { isBehindImport, noteImportTime } from "./import-times.ts";
 import { isBelow, type KeyComparison, type SkippedKeys, type TransferredDocument } from "./key-comparison.ts";
 import { KeyCounts } from "./key-count.ts";
 import type { LargeContents } from "./large-contents.ts";
+
+export interface KeyImportDeps {
+  /** Imported keys count as writes of clients. */
+  readonly clientState: ConsensusGateway;
+  readonly space?: Pick<SpaceGuard, "admitWrite">;
+  readonly identity: { readonly clusterId: string };
+}
 
 /** One key that has to change, and what its write depends on. */
 interface KeyWrite {
@@ -36,6 +44,8 @@ interface KeyWrite {
   readonly operations: readonly TransactionOperation[];
   readonly byteLength: number;
   readonly documentId: string;
+  /** The document from which the present value of the key was imported. */
+  readonly origin: string | undefined;
   /** Set if the value that is written is a reference to this blob. */
   readonly blob?: ValueBlob | undefined;
 }
@@ -61,7 +71,10 @@ export class KeyImport implements KeyComparison {
   readonly #state: ConsensusGateway;
   readonly #contents: LargeContents;
   readonly #space: Pick<SpaceGuard, "admitWrite"> | undefined;
+  readonly #clusterId: string;
   #spaceProblem: string | undefined;
+  /** The last document for which a key had to wait (DK7). */
+  #awaited: TransferredDocument | undefined;
   readonly #local = new KeyCounts();
   readonly #outranked = new KeyCounts();
   readonly #unfit = new KeyCounts();
@@ -69,13 +82,13 @@ export class KeyImport implements KeyComparison {
 
   /** @param documents the documents whose import is enabled */
   constructor(
-    state: ConsensusGateway,
+    { clientState, space, identity }: KeyImportDeps,
     documents: readonly TransferredDocument[],
     contents: LargeContents,
-    space?: Pick<SpaceGuard, "admitWrite">,
   ) {
+    this.#clusterId = identity.clusterId;
     this.#space = space;
-    this.#state = state;
+    this.#state = clientState;
     this.#contents = contents;
     const priorityOf = ({ row }: TransferredDocument): number => row.imported?.priority ?? 0;
     this.documents = documents.toSorted((left, right) => priorityOf(left) - priorityOf(right));
@@ -88,6 +101,12 @@ export class KeyImport implements KeyComparison {
   }
 
   get problem(): string | undefined {
+    if (this.#awaited !== undefined && this.#isBehind(this.#awaited)) {
+      return (
+        `the restored document "${this.#awaited.row.name}" is older than the keys that were imported from it. ` +
+        "They stay as they are until a peer sends the missing changes, or the document is changed again"
+      );
+    }
     return this.#spaceProblem ?? this.#contents.problem;
   }
 
@@ -100,7 +119,7 @@ export class KeyImport implements KeyComparison {
     const writes: KeyWrite[] = [];
     for (const key of keys) {
       const write = await this.#writeOf(key);
-      if (write === "later") again.push(key);
+      if (write === "later" || (write !== undefined && this.#mustWait(write))) again.push(key);
       else if (write?.blob !== undefined) {
         if (this.#hasRoom(write)) this.#contents.write(key, write.blob, () => this.#write([write]));
         again.push(key);
@@ -124,6 +143,23 @@ export class KeyImport implements KeyComparison {
 
   changedOf(documentId: string): number {
     return this.#changed.get(documentId) ?? 0;
+  }
+
+  /** Whether this write could undo a change that the cluster had imported before it was restored (DK7). */
+  #mustWait(write: KeyWrite): boolean {
+    const behind = this.#documentsOf([write]).find((document) => this.#isBehind(document));
+    this.#awaited = behind ?? this.#awaited;
+    return behind !== undefined;
+  }
+
+  #isBehind(document: TransferredDocument): boolean {
+    return isBehindImport(this.#state.machine, document, this.#clusterId);
+  }
+
+  /** Returns the documents that provide the new values of these writes, or have provided the present ones. */
+  #documentsOf(writes: readonly KeyWrite[]): readonly TransferredDocument[] {
+    const ids = new Set(writes.flatMap(({ documentId, origin }) => [documentId, origin]));
+    return this.documents.filter(({ row }) => ids.has(row.documentId));
   }
 
   /**
@@ -179,6 +215,7 @@ export class KeyImport implements KeyComparison {
     return {
       key,
       documentId,
+      origin,
       blob,
       byteLength: value.byteLength + key.length,
       compares: this.#comparesOf(key, entry),
@@ -223,6 +260,7 @@ export class KeyImport implements KeyComparison {
     return {
       key,
       documentId,
+      origin: documentId,
       byteLength: key.length,
       compares: this.#comparesOf(key, entry),
       operations: [
@@ -244,7 +282,10 @@ export class KeyImport implements KeyComparison {
     const outcome = await this.#state.propose({
       kind: "transaction",
       compares: writes.flatMap(({ compares }) => compares),
-      success: writes.flatMap(({ operations }) => operations),
+      success: [
+        ...writes.flatMap(({ operations }) => operations),
+        ...this.#documentsOf(writes).map((document) => noteImportTime(document, this.#clusterId)),
+      ],
       failure: [],
     });
     assert(outcome.kind === "written" && outcome.result.kind === "transaction", "a transaction has its result");

@@ -15,7 +15,6 @@ import { placeOf } from "@aspenjs/docs-crdt/internal";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
 import type { ConsensusGateway } from "../../../core/replication/consensus-gateway.ts";
 import type { LeaderTerm } from "../../../core/replication/leader-terms.ts";
-import type { SpaceGuard } from "../../../core/space/space-guard.ts";
 import type { DocumentFiles } from "../../../foundation/document-files.ts";
 import { limits } from "../../../limits.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
@@ -23,12 +22,12 @@ import type { DocumentPeers } from "../sync/document-peers.ts";
 import { heldBackEntries } from "./held-back.ts";
 import type { KeyComparison, TransferredDocument } from "./key-comparison.ts";
 import { KeyExport } from "./key-export.ts";
-import { KeyImport } from "./key-import.ts";
+import { KeyImport, type KeyImportDeps } from "./key-import.ts";
 import { LargeContents, type LargeContentsDeps } from "./large-contents.ts";
 import { PendingKeys } from "./pending-keys.ts";
 import { decodeTransferProgress, encodeTransferProgress } from "./transfer-progress.ts";
 
-export interface KeyTransfersDeps extends LargeContentsDeps {
+export interface KeyTransfersDeps extends LargeContentsDeps, KeyImportDeps {
   readonly documents: {
     readonly sync: Pick<DocumentSync, "statusOf">;
     readonly open: readonly TransferredDocument[];
@@ -38,11 +37,8 @@ export interface KeyTransfersDeps extends LargeContentsDeps {
     /** Returns why the cluster's own ticket for a document is no longer valid, or `undefined` while it is. */
     endOf(documentId: string): string | undefined;
   };
-  readonly space?: SpaceGuard;
   readonly files: Pick<DocumentFiles, "readProgress" | "writeProgress">;
   readonly state: ConsensusGateway;
-  /** Imported keys count as writes of clients. */
-  readonly clientState: ConsensusGateway;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -166,7 +162,7 @@ export class KeyTransfers {
    * are compared again.
    */
   async #readSettings(): Promise<void> {
-    const { documents, state, clientState, clock, files } = this.#deps;
+    const { documents, state, clock, files } = this.#deps;
     // All imports pause while an imported document is damaged. Otherwise its keys would count as deleted, or be
     // replaced from documents of lower priority.
     const mayImport = documents.isImportDamaged !== true;
@@ -184,9 +180,7 @@ export class KeyTransfers {
     const imports = open.filter(({ row }) => row.imported?.isEnabled === true);
     const comparisons: readonly KeyComparison[] = [
       ...exports.map((exported) => new KeyExport(state.machine, exported, new LargeContents(this.#deps))),
-      ...(imports.length === 0
-        ? []
-        : [new KeyImport(clientState, imports, new LargeContents(this.#deps), this.#deps.space)]),
+      ...(imports.length === 0 ? [] : [new KeyImport(this.#deps, imports, new LargeContents(this.#deps))]),
     ];
     this.#directions = comparisons.map((comparison) => {
       return { comparison, pending: new PendingKeys(comparison, state.machine, () => clock.nowMs()) };
