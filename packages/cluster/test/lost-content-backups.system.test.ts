@@ -1,6 +1,6 @@
 /** Automatic backups while the content of a large value is lost, or out of reach. */
 import { rmSync } from "node:fs";
-import { readdir, readFile, rm, stat, truncate, writeFile } from "node:fs/promises";
+import { mkdir, readdir, readFile, rm, stat, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createMemoryDestination } from "@aspenjs/data-directory";
 import { listSeries } from "@aspenjs/data-directory/internal";
@@ -137,4 +137,29 @@ test("KK5: the last backup with a value stays while a member that may have it is
   await cluster.start(3);
   expect(await nextBackup("after")).toBe(0);
   await logged(PLACES.key.warning);
+});
+
+test.for([
+  ["overwritten", (path) => writeFile(path, "damage".repeat(1_000))],
+  ["changed", async (path) => writeFile(path, (await readFile(path, "latin1")).replaceAll("Trees", "Weeds"), "latin1")],
+  ["a directory", (path) => rm(path).then(() => mkdir(path))],
+])("KK4: backups go on without a document whose file is %s, and warn of it", async ([, damage]) => {
+  const { documents } = await form(1);
+  const { documentId } = await documents.create("notes");
+  await documents.create("intact");
+  await documents.open("notes").put("title", "Trees");
+  await documents.open("intact").put("film", FILM.subarray(100_000));
+  await cluster.stop(1);
+  const path = join(cluster.directory(1), "documents", `${documentId}.sqlite`);
+  await damage(path);
+  await cluster.start(1);
+  expect(await nextBackup("after")).toBe(1);
+  const warning = expect.stringMatching(/lacks the content of the document "notes", which this instance cannot read/);
+  await expect.poll(() => failingTasks(1), PATIENT).toContainEqual(warning);
+  await cluster.stop(1);
+  await rm(path, { recursive: true });
+  await cluster.start(1);
+  await (await cluster.connect()).documents.remove("notes");
+  expect(await nextBackup("removed")).toBe(1);
+  await expect.poll(() => failingTasks(1), PATIENT).toEqual([]);
 });

@@ -49,6 +49,7 @@ export function backupFeature(node: BackupNeeds, uses: Uses) {
       wallMs: () => createdMs,
       isSkippingLostValues: true,
       onSkipped: (keys) => (leftOut.lostKeys = keys),
+      onUnreadable: ({ name }) => (leftOut.unreadable ??= []).push(name),
       onOmitted: (omissions) => (leftOut.documents = omissions),
     });
     automatic?.showOmissions(omissionWarning(leftOut));

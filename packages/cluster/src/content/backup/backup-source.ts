@@ -7,7 +7,7 @@
  *      more.
  * KK3  Memory holds two parts at most, however large the state is.
  * KK4  Every document that an entry lists is there, with all that this node and the members it can reach have of it.
- *      Keys of documents whose content is left out are reported.
+ *      Keys of documents whose content is left out are reported, and so are documents that cannot be read.
  * KK5  The large value of an entry is left out only if it is lost (KLV1). While a member that may have it is away, the
  *      backup fails.
  */
@@ -20,6 +20,7 @@ import {
   encodeBackupDocument,
   encodeBackupHead,
   encodeBackupLeases,
+  type CatalogedDocument,
 } from "@aspenjs/protocol/internal";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import { isLostError, lostError, type LostValues } from "../blobs/lost-values.ts";
@@ -61,6 +62,8 @@ export interface BackupSourceDeps {
   readonly isSkippingLostValues: boolean;
   /** Called with the keys of the lost values that the backup goes on without. */
   readonly onSkipped?: (keys: readonly string[]) => void;
+  /** Lets the backup go on without a document whose replica cannot be read. The backup then has it as an empty one. */
+  readonly onUnreadable?: (document: CatalogedDocument) => void;
   readonly onOmitted: (omissions: BackupOmissions) => void;
 }
 
@@ -79,7 +82,7 @@ export async function* backupBytes(deps: BackupSourceDeps): AsyncGenerator<Uint8
     held = deps.blobs?.hold(reader.contents.blobs);
     const fetched = await fetchBlobs(reader.contents.blobs, deps);
     const content = documentContentOf(deps.blobs);
-    copies = await DocumentCopies.make(deps.documents, reader, content);
+    copies = await DocumentCopies.make(deps.documents, reader, content, deps.onUnreadable);
     for (const blob of copies?.missingBlobs ?? []) await content.fetch(blob);
     const named = withDocumentBlobs(fetched, copies, deps);
     const contents = { ...reader.contents, blobs: (await deps.blobs?.withChildren(named)) ?? named };

@@ -2,14 +2,14 @@ import { join } from "node:path";
 import { AspenError, type SnapshotReader, type ValueBlob } from "@aspenjs/api";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
 import type { BackupDocument } from "@aspenjs/protocol";
-import { documentsIn } from "@aspenjs/protocol/internal";
+import { documentsIn, type CatalogedDocument } from "@aspenjs/protocol/internal";
 import type { TemporaryFiles } from "../../foundation/document-files.ts";
 import type { NodeDocuments } from "../documents/node-documents.ts";
 import { temporaryFilesOnDisk } from "../../foundation/temporary-files.ts";
 
 export type CopiedDocuments = Pick<
   NodeDocuments,
-  "gather" | "catalog" | "replicas" | "keeper" | "createTemporaryDirectory" | "temporary"
+  "gather" | "isDamage" | "catalog" | "replicas" | "keeper" | "createTemporaryDirectory" | "temporary"
 >;
 
 interface MissingKey {
@@ -55,17 +55,19 @@ export class DocumentCopies {
    * Copies each document into a temporary file. The files must be newer than the snapshot: if they were older, a
    * restored cluster would delete the keys that it had imported from the document in between.
    * @param source `undefined` on a node without documents
+   * @param onUnreadable if it is given, a document whose replica cannot be read is copied as an empty one
    * @throws AspenError if a document of the snapshot cannot be copied
    */
   static async make(
     source: CopiedDocuments | undefined,
     snapshot: SnapshotReader,
     content: DocumentContent,
+    onUnreadable?: (row: CatalogedDocument) => void,
   ): Promise<DocumentCopies | undefined> {
     using _hold = source?.keeper.hold();
     source?.catalog.refresh();
     const removedIds = new Set(source?.catalog.removedIds);
-    await source?.gather();
+    await source?.gather({ isSkippingDamage: onUnreadable !== undefined });
     const { documents: listed } = await documentsIn(snapshot);
     if (listed.length === 0) return undefined;
     if (source === undefined) throw new AspenError("unsupported", "this node has no documents; ask another one");
@@ -88,8 +90,15 @@ export class DocumentCopies {
           await document.copyTo(path);
           values.add(name, document);
         };
-        const outcome = await source.keeper.copyClosed(documentId, path);
-        if (outcome === undefined) await source.replicas.use(row, copyOpen, { isBrief: true });
+        let outcome = await source.keeper.copyClosed(documentId, path);
+        try {
+          if (outcome === undefined) await source.replicas.use(row, copyOpen, { isBrief: true });
+        } catch (error) {
+          if (onUnreadable === undefined || !(error instanceof AspenError) || !source.isDamage(name, error))
+            throw error;
+          onUnreadable(row);
+          outcome = "empty";
+        }
         documents.push({ documentId, byteLength: outcome === "empty" ? 0 : await files.sizeOf(path) });
       }
       return new DocumentCopies(files, directory, documents, values);

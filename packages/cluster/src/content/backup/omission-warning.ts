@@ -6,10 +6,26 @@ export interface LeftOut {
   /** The keys whose large value no member has. */
   lostKeys?: readonly string[];
   documents?: BackupOmissions;
+  /** The names of the documents whose replica cannot be read. */
+  unreadable?: string[];
 }
 
 /** Says what an automatic backup lacks, or returns `undefined` if it lacks nothing. */
-export function omissionWarning({ lostKeys, documents }: LeftOut): string | undefined {
+export function omissionWarning(leftOut: LeftOut): string | undefined {
+  const warnings = [valuesWarning(leftOut), documentsWarning(leftOut)].filter((warning) => warning !== undefined);
+  return warnings.length === 0 ? undefined : warnings.join(". Also, ");
+}
+
+function documentsWarning({ unreadable: [first, ...others] = [] }: LeftOut): string | undefined {
+  if (first === undefined) return undefined;
+  const more = others.length > 0 ? ` and of ${others.length} more` : "";
+  return (
+    `the latest backup lacks the content of the document "${first}"${more}, which this instance cannot read. ` +
+    "If you need that content, copy an older backup before it is removed. The log of this instance says how to repair the document"
+  );
+}
+
+function valuesWarning({ lostKeys, documents }: LeftOut): string | undefined {
   const parts: string[] = [];
   if (lostKeys !== undefined) parts.push(`${keysText(lostKeys)}, which no member has`);
   const [first] = documents?.keys ?? [];

@@ -19,6 +19,8 @@ export interface DocumentGatheringDeps {
   readonly clock: Clock;
   readonly differences: MemberDifferences;
   readonly members: MemberReplicas;
+  /** Whether to go on although the comparison of this document has failed. */
+  readonly isSkipped: (name: string, cause: AspenError) => boolean;
 }
 
 /** Fetches the changes of documents from all reachable members. @throws AspenError `unavailable` */
@@ -32,7 +34,7 @@ export async function gatherDocuments(deps: DocumentGatheringDeps): Promise<void
  * or be busy.
  */
 async function gatherFrom(
-  { transport, clock, differences, members }: DocumentGatheringDeps,
+  { transport, clock, differences, members, isSkipped }: DocumentGatheringDeps,
   member: NodeRecord,
 ): Promise<void> {
   const { nodeId } = member;
@@ -43,7 +45,10 @@ async function gatherFrom(
     const [failure] = await differences
       .compare(member, (document) => members.exchange(document, member))
       .then(
-        ({ failures }) => Array.from(failures, ([name, cause]) => ({ what: `the document "${name}"`, cause })),
+        ({ failures }) =>
+          [...failures].flatMap(([name, cause]) =>
+            isSkipped(name, cause) ? [] : { what: `the document "${name}"`, cause },
+          ),
         (error: unknown) => [{ what: "documents", cause: asAspenError(error) }],
       );
     if (failure === undefined) return;

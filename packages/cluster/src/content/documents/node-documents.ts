@@ -297,13 +297,21 @@ export class NodeDocuments implements MemberDocuments {
 
   /**
    * Fetches all changes of documents that the reachable members had before the call (DP2).
+   * @param isSkippingDamage whether to go on without the replicas that this node or a member cannot read
    * @throws AspenError why a replica cannot be used, or may lack something
    */
-  async gather(): Promise<void> {
+  async gather({ isSkippingDamage = false } = {}): Promise<void> {
     await this.review();
     if (!this.catalog.isUsed) return;
-    await this.assertReadable();
-    await gatherDocuments({ ...this.#deps, differences: this.differences, members: this.members });
+    await (isSkippingDamage ? this.keeper.readAll() : this.assertReadable());
+    const isSkipped = (name: string, cause: AspenError): boolean => isSkippingDamage && this.isDamage(name, cause);
+    await gatherDocuments({ ...this.#deps, differences: this.differences, members: this.members, isSkipped });
+  }
+
+  /** Whether work on this document has failed because a replica cannot be read, so that another attempt would too. */
+  isDamage(name: string, cause: AspenError): boolean {
+    const row = this.catalog.find(name);
+    return cause.code === "corrupt" || (row !== undefined && this.#isUnusable(row));
   }
 
   /**
