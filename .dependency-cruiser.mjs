@@ -154,6 +154,8 @@ const clusterLayers = [
   ["content/documents/sync"],
   ["content/documents/replicas", "content/documents/transfers"],
   ["content/documents"],
+  ["content/backup/parts"],
+  ["content/backup/documents"],
   ["content/backup/automatic"],
   ["content/backup/replacement"],
   ["content/backup"],

@@ -37,6 +37,12 @@ export {
 } from "./backups/lineage.ts";
 export { findDamage, isDamageError, listSeries, removeMarker } from "./backups/read-destination.ts";
 export {
+  DOCUMENT_FILES_PREFIX,
+  documentsName,
+  documentsOfName,
+  type DocumentsName,
+} from "./backups/documents/document-names.ts";
+export {
   hasRetired,
   isForeign,
   missingSecretFiles,

@@ -3,7 +3,8 @@ import { createMemoryDocument } from "../memory/create-memory-document.ts";
 import { mergeReplica } from "./merge-replica.ts";
 
 const values = { add: () => expect.unreachable(), read: () => expect.unreachable() };
-const textsOf = (document) => document.list().map(({ key, content }) => `${key}=${Buffer.from(content.value)}`);
+const textsOf = (document) =>
+  document.list().map(({ key, content }) => `${key}=${Buffer.from(content.value).toString()}`);
 
 function copyOf(document, options = {}) {
   const copy = createMemoryDocument({ keys: document.keys, values, ...options });

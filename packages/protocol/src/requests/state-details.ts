@@ -20,6 +20,7 @@ export const OTHER_CLUSTER_TASK = "the check for a second cluster";
 export const BACKUP_TASKS = {
   backup: "the automatic backup",
   changes: "the backup of changes",
+  documents: "the backup of documents",
   content: "the backup of large values",
   overdue: "the schedule of backups",
   marker: "the renewal of the backup marker",

@@ -49,12 +49,13 @@ export function backupFeature(node: BackupNeeds, uses: Uses) {
       wallMs: () => createdMs,
       isSkippingLostValues: true,
       onSkipped: (keys) => (leftOut.lostKeys = keys),
-      onUnreadable: ({ name }) => (leftOut.unreadable ??= []).push(name),
+      ...automatic?.documents?.hooksOfBackup((name) => (leftOut.unreadable ??= []).push(name)),
       onOmitted: (omissions) => (leftOut.documents = omissions),
     });
     automatic?.showOmissions(omissionWarning(leftOut));
   }
-  const automatic = backups && new AutomaticBackups({ ...node, ...uses, backups, takeBackup, logger });
+  const automatic =
+    backups && new AutomaticBackups({ ...node, ...uses, release: source.release, backups, takeBackup, logger });
   if (automatic?.restorer !== undefined) node.admission.mayLearnAgain = automatic.restorer.mayLearnAgain;
   const tasks: Omit<Feature, "name"> | undefined = automatic && {
     start: () => automatic.start(),

@@ -14,40 +14,16 @@
 import { AspenError, type SnapshotContents, type SnapshotReader, type ValueBlob } from "@aspenjs/api";
 import { leasePagesOf } from "@aspenjs/api/internal";
 import { protocolLimits, type BackupDocument, type BackupHead, type BackupOmissions } from "@aspenjs/protocol";
-import {
-  BackupWriter,
-  encodeBackupBlob,
-  encodeBackupDocument,
-  encodeBackupHead,
-  encodeBackupLeases,
-  type CatalogedDocument,
-} from "@aspenjs/protocol/internal";
+import { BackupWriter, encodeBackupDocument, encodeBackupHead, encodeBackupLeases } from "@aspenjs/protocol/internal";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
-import { isLostError, lostError, type LostValues } from "../blobs/lost-values.ts";
+import { isLostError, lostError } from "../blobs/lost-values.ts";
 import { DocumentCopies, type CopiedDocuments, type DocumentContent } from "./document-copies.ts";
+import { blobParts, isMissingError, totalBytes, type BackupBlobs } from "./parts/blob-parts.ts";
+import type { CopyHooks } from "./parts/copy-hooks.ts";
 
-/** The access that a backup needs to the blobs (large values) of this node. */
-export interface BackupBlobs {
-  /**
-   * Protects these blobs from garbage collection on this node until `release`, whether or not they have arrived yet.
-   */
-  hold(blobs: readonly ValueBlob[]): { release(): void };
-  readonly lost: Pick<LostValues, "keysOf">;
-  isHere(blob: ValueBlob): boolean;
-  /** Returns these blobs, plus those child blobs of directories among them that this node has. @throws AspenError */
-  withChildren(blobs: readonly ValueBlob[]): Promise<readonly ValueBlob[]>;
-  /** Returns the blob with this hash, or `undefined` if this node lacks all or part of it. */
-  find(hash: string): ValueBlob | undefined;
-  /** Fetches the blob from other members to this node. @throws AspenError */
-  fetch(blob: ValueBlob): Promise<void>;
-  /**
-   * Reads the content of the blob, which is first fetched from other members if this node lacks it.
-   * @throws AspenError
-   */
-  read(blob: ValueBlob): AsyncIterable<Uint8Array>;
-}
+export type { BackupBlobs };
 
-export interface BackupSourceDeps {
+export interface BackupSourceDeps extends CopyHooks {
   readonly state: Pick<ConsensusGateway, "freshen">;
   /** `undefined` on a node that stores no large values. */
   readonly blobs: BackupBlobs | undefined;
@@ -62,8 +38,6 @@ export interface BackupSourceDeps {
   readonly isSkippingLostValues: boolean;
   /** Called with the keys of the lost values that the backup goes on without. */
   readonly onSkipped?: (keys: readonly string[]) => void;
-  /** Lets the backup go on without a document whose replica cannot be read. The backup then has it as an empty one. */
-  readonly onUnreadable?: (document: CatalogedDocument) => void;
   readonly onOmitted: (omissions: BackupOmissions) => void;
 }
 
@@ -82,13 +56,14 @@ export async function* backupBytes(deps: BackupSourceDeps): AsyncGenerator<Uint8
     held = deps.blobs?.hold(reader.contents.blobs);
     const fetched = await fetchBlobs(reader.contents.blobs, deps);
     const content = documentContentOf(deps.blobs);
-    copies = await DocumentCopies.make(deps.documents, reader, content, deps.onUnreadable);
+    copies = await DocumentCopies.make(deps.documents, reader, content, deps);
     for (const blob of copies?.missingBlobs ?? []) await content.fetch(blob);
     const named = withDocumentBlobs(fetched, copies, deps);
     const contents = { ...reader.contents, blobs: (await deps.blobs?.withChildren(named)) ?? named };
     const heldAll = deps.blobs?.hold(contents.blobs);
     held?.release();
     held = heldAll;
+    await deps.onCopied?.(contents.blobs);
     const writer = new BackupWriter();
     yield writer.part("head", encodeBackupHead(headOf(contents, copies?.documents ?? [], deps)));
     yield* entryParts(reader, writer);
@@ -221,10 +196,6 @@ function headOf(
   };
 }
 
-function totalBytes(items: readonly { readonly byteLength: number }[]): number {
-  return items.reduce((sum, { byteLength }) => sum + byteLength, 0);
-}
-
 /** Yields the key-value entries page by page, and reads the next page while the current one is being sent. */
 async function* entryParts(reader: SnapshotReader, writer: BackupWriter): AsyncGenerator<Uint8Array, void> {
   let next = reader.entriesAfter("");
@@ -239,42 +210,4 @@ async function* entryParts(reader: SnapshotReader, writer: BackupWriter): AsyncG
     page.release?.();
     yield part;
   }
-}
-
-async function* blobParts(
-  named: readonly ValueBlob[],
-  writer: BackupWriter,
-  { blobs, isSkippingLostValues }: BackupSourceDeps,
-): AsyncGenerator<Uint8Array, void> {
-  if (named.length === 0) return;
-  if (blobs === undefined) throw new AspenError("unsupported", "this node has no large values; ask another one");
-  for (const [at, blob] of named.entries()) {
-    yield writer.part("blob", encodeBackupBlob(blob));
-    try {
-      for await (const bytes of blobs.read(blob)) yield writer.part("content", bytes);
-    } catch (error) {
-      if (isSkippingLostValues && isMissingError(error)) await noteDamageOf(named.slice(at + 1), blobs);
-      throw error;
-    }
-  }
-}
-
-/**
- * Reads these blobs, so that the node notes which of them are damaged. A backup that meets damage fails, because its
- * head has already counted that blob. Without this pass, each damaged file would cost one more attempt.
- */
-async function noteDamageOf(named: readonly ValueBlob[], blobs: BackupBlobs): Promise<void> {
-  for (const blob of named) {
-    try {
-      for await (const _bytes of blobs.read(blob));
-    } catch (error) {
-      // The next attempt fetches this blob, or reports it.
-      if (!isMissingError(error)) throw error;
-    }
-  }
-}
-
-/** Whether a fetch or read has failed because this node lacks the content, or lacked it when the read began. */
-function isMissingError(error: unknown): boolean {
-  return AspenError.isCode(error, "not_found") || AspenError.isCode(error, "unavailable") || isLostError(error);
 }

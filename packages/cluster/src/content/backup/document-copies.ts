@@ -2,21 +2,17 @@ import { join } from "node:path";
 import { AspenError, type SnapshotReader, type ValueBlob } from "@aspenjs/api";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
 import type { BackupDocument } from "@aspenjs/protocol";
-import { documentsIn, type CatalogedDocument } from "@aspenjs/protocol/internal";
+import { documentsIn } from "@aspenjs/protocol/internal";
 import type { TemporaryFiles } from "../../foundation/document-files.ts";
 import type { NodeDocuments } from "../documents/node-documents.ts";
 import { temporaryFilesOnDisk } from "../../foundation/temporary-files.ts";
+import type { CopyHooks } from "./parts/copy-hooks.ts";
+import { NamedValues, type MissingKey } from "./parts/named-values.ts";
 
 export type CopiedDocuments = Pick<
   NodeDocuments,
   "gather" | "isDamage" | "catalog" | "replicas" | "keeper" | "createTemporaryDirectory" | "temporary"
 >;
-
-interface MissingKey {
-  readonly document: string;
-  readonly key: string;
-  readonly hash: string;
-}
 
 /** The content of the large values of documents. */
 export interface DocumentContent {
@@ -55,19 +51,19 @@ export class DocumentCopies {
    * Copies each document into a temporary file. The files must be newer than the snapshot: if they were older, a
    * restored cluster would delete the keys that it had imported from the document in between.
    * @param source `undefined` on a node without documents
-   * @param onUnreadable if it is given, a document whose replica cannot be read is copied as an empty one
    * @throws AspenError if a document of the snapshot cannot be copied
    */
   static async make(
     source: CopiedDocuments | undefined,
     snapshot: SnapshotReader,
     content: DocumentContent,
-    onUnreadable?: (row: CatalogedDocument) => void,
+    { onGathered, onUnreadable }: CopyHooks = {},
   ): Promise<DocumentCopies | undefined> {
     using _hold = source?.keeper.hold();
     source?.catalog.refresh();
     const removedIds = new Set(source?.catalog.removedIds);
     await source?.gather({ isSkippingDamage: onUnreadable !== undefined });
+    await onGathered?.();
     const { documents: listed } = await documentsIn(snapshot);
     if (listed.length === 0) return undefined;
     if (source === undefined) throw new AspenError("unsupported", "this node has no documents; ask another one");
@@ -94,8 +90,8 @@ export class DocumentCopies {
         try {
           if (outcome === undefined) await source.replicas.use(row, copyOpen, { isBrief: true });
         } catch (error) {
-          if (onUnreadable === undefined || !(error instanceof AspenError) || !source.isDamage(name, error))
-            throw error;
+          const isDamage = error instanceof AspenError && source.isDamage(name, error);
+          if (onUnreadable === undefined || !isDamage) throw error;
           onUnreadable(row);
           outcome = "empty";
         }
@@ -127,39 +123,6 @@ async function fetchAwaited({ replica }: SharedDocument, content: DocumentConten
     if (value?.kind !== "blob") continue;
     await content.fetch({ hash: value.hash, byteLength: value.byteLength });
     if (content.isHere(value.hash)) replica.setMissing(position, value.hash, false);
-  }
-}
-
-/** Collects the large values that documents reference, and notes which of them this node lacks. */
-class NamedValues {
-  readonly hashes = new Set<string>();
-  readonly missing = new Map<string, ValueBlob>();
-  readonly missingKeys = new Map<string, MissingKey>();
-  readonly #isHere: (hash: string) => boolean;
-
-  constructor(isHere: (hash: string) => boolean) {
-    this.#isHere = isHere;
-  }
-
-  /**
-   * Adds the large values of one document. It asks the blob store which are present, because the document does not know
-   * about content that the store has lost.
-   */
-  add(name: string, document: SharedDocument): void {
-    const { set } = document.replica;
-    for (const { hash } of document.references()) {
-      this.hashes.add(hash);
-      if (this.#isHere(hash)) continue;
-      for (const id of set.blobs.idsOf(hash)) {
-        const head = set.headOf(id);
-        const entry = head && set.read(head).entry;
-        if (entry?.content.kind !== "blob") continue;
-        const { key, content } = entry;
-        this.missing.set(hash, { hash, byteLength: content.byteLength });
-        if (set.deciding(key)?.position !== head?.position) continue;
-        this.missingKeys.set(JSON.stringify([name, key]), { document: name, key, hash });
-      }
-    }
   }
 }
 

@@ -85,14 +85,14 @@ export function documentHandlers(available: DocumentAccessDeps | undefined): Han
     shareDocument: async (request, context) =>
       shareDocument(deps(), await find(request, context), request, context.ticket),
     revokeDocumentTicket: onReplica(async ({ document }, { ticket }): Promise<undefined> => {
-      await document.revokeTicket(ticket);
+      await deps().documents.writes.run(() => document.revokeTicket(ticket));
       await deps().documents.spread(document);
     }),
     readDocument: onReplica(({ document }, { key }) => readValue(document, key)),
     scanDocument: onReplica(({ document }, request) => scan(document, request)),
     writeDocument: onReplica(async ({ document }, { changes }): Promise<undefined> => {
       await deps().fence.admit();
-      await document.write(changes);
+      await deps().documents.writes.run(() => document.write(changes));
       const keys = changes.flatMap(({ kind, key }) => (kind === "put" ? key : []));
       await deps().documents.members.handOn(document, keys);
     }),

@@ -31,6 +31,7 @@ import { settled } from "../../tasks/service.ts";
 import type { LargeValues } from "../blobs/large-values.ts";
 import { DocumentCatalog, documentMissing, usesRows } from "./catalog/document-catalog.ts";
 import { DocumentTickets } from "./catalog/document-tickets.ts";
+import { ClientWrites } from "./client-writes.ts";
 import { gatherDocuments } from "./document-gathering.ts";
 import { DocumentRevocations, type DocumentRevocationsDeps } from "./document-revocations.ts";
 import { documentRoom, exchangeWithinRoom } from "./document-space.ts";
@@ -88,6 +89,7 @@ export class NodeDocuments implements MemberDocuments {
   readonly members: MemberReplicas;
   readonly tickets: DocumentTickets;
   readonly transfers: KeyTransfers;
+  readonly writes = new ClientWrites();
   readonly temporary: TemporaryFiles | undefined;
   readonly #deps: NodeDocumentsDeps;
   readonly #values: DocumentValues | undefined;
@@ -289,9 +291,10 @@ export class NodeDocuments implements MemberDocuments {
 
   /**
    * Creates a directory for temporary copies of the documents, if the disk has room for them. The caller removes it.
+   * @param byteLength the size of the copies; by default that of all documents
    */
-  async createTemporaryDirectory(): Promise<string> {
-    await this.#deps.space?.content.admitDocumentCopies();
+  async createTemporaryDirectory(byteLength?: number): Promise<string> {
+    await this.#deps.space?.content.admitDocumentCopies(byteLength);
     return this.#deps.files.createTemporaryDirectory();
   }
 

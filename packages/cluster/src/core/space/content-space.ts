@@ -108,12 +108,13 @@ export class ContentSpace {
   }
 
   /**
-   * Charges the space for the temporary copies of all documents that a backup makes.
+   * Charges the space for the temporary copies of documents that a backup makes.
+   * @param copiedBytes by default the size of all documents
    * @throws AspenError `resource_exhausted`
    */
-  async admitDocumentCopies(): Promise<void> {
+  async admitDocumentCopies(copiedBytes?: number): Promise<void> {
     await this.#deps.refresh();
-    const byteLength = this.#deps.reading()?.disk.documentBytes ?? 0;
+    const byteLength = copiedBytes ?? this.#deps.reading()?.disk.documentBytes ?? 0;
     await this.#whenFitting(
       () => this.#refusalOfReplica(byteLength, 3 / 4),
       () => this.#charge(byteLength),

@@ -18,6 +18,7 @@ import {
 } from "@aspenjs/protocol/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import type { BackupName } from "../destination-files.ts";
+import { DocumentReplay, type DocumentTarget } from "../documents/replay-documents.ts";
 import { changesAmong, changesPrefix, dateOfMoment, type StoredChanges } from "./change-names.ts";
 import { changeTree, furthestOf, pathTo } from "./change-paths.ts";
 import { ForkCheck } from "./fork-check.ts";
@@ -39,6 +40,8 @@ export interface ReplayOptions {
 /** The state that is being restored. It has the entries of the full backup already. */
 export interface ReplayTarget {
   readonly addBlob: AddBlob;
+  /** A target without it keeps the documents of the full backup. */
+  readonly addDocument?: DocumentTarget["addDocument"];
   /** Sets and deletes keys. No key appears twice. */
   change(puts: readonly KeyValueEntry[], deletedKeys: readonly string[]): Promise<void>;
   leaseKeyCounts(): Promise<LeaseKeyCounts>;
@@ -64,11 +67,13 @@ const MERGED_BYTES_MAX = 16 * 1_048_576;
 /** Carries one restore from its full backup to the latest change. */
 export class Replay {
   readonly #options: ReplayOptions;
+  readonly #documents: DocumentReplay;
   #cursor: ChangeCursor | undefined;
   #outcome: Replayed | undefined;
 
   constructor(options: ReplayOptions) {
     this.#options = options;
+    this.#documents = new DocumentReplay(options);
   }
 
   /** The result of `run`. */
@@ -79,6 +84,7 @@ export class Replay {
 
   /** Call it with all entries of the full backup. @throws AspenError `unsupported` */
   noteEntries(entries: readonly KeyValueEntry[]): void {
+    this.#documents.noteEntries(entries);
     const entry = entries.find(({ key }) => key === CHANGE_CURSOR_KEY);
     if (entry === undefined) return;
     const cursor = changeCursorOf(entry);
@@ -94,9 +100,16 @@ export class Replay {
   async run(head: BackupHead, leases: readonly BackupLease[], target: ReplayTarget): Promise<readonly BackupLease[]> {
     const { destination, backup, signal } = this.#options;
     const listed = await destination.list(changesPrefix(backup.seriesId), signal);
-    const state = new ReplayedState(head, leases, target);
-    const problem = await this.#walk(changesAmong(listed), head, state);
+    const change: ReplayTarget["change"] = (puts, deletedKeys) => {
+      this.#documents.noteEntries(puts, deletedKeys);
+      return target.change(puts, deletedKeys);
+    };
+    const state = new ReplayedState(head, leases, { ...target, change });
+    const ofKeys = await this.#walk(changesAmong(listed), head, state);
     const settled = await state.finish();
+    const { addBlob, addDocument } = target;
+    const ofDocuments = addDocument && (await this.#documents.run(listed, { addBlob, addDocument }));
+    const problem = ofKeys && ofDocuments ? `${ofKeys}. Also, ${ofDocuments}` : (ofKeys ?? ofDocuments);
     const { revision } = (this.#outcome = { ...state.reached, isAtTime: state.isAtTime, problem });
     const value = encodeRestoreNote({ origin: backup.name, momentMs: state.reached.momentMs, problem });
     const note = { key: RESTORE_NOTE_KEY, value, createRevision: revision, modRevision: revision, version: 1 };

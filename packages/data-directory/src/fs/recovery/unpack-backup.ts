@@ -1,15 +1,14 @@
-import { join } from "node:path";
 import { AspenError, type KeyValueEntry, type ValueBlob } from "@aspenjs/api";
 import type { BlobStore } from "@aspenjs/blobs";
 import { openBlobStore } from "@aspenjs/blobs/fs";
-import type { BackupDocument, BackupHead, BackupItem, BackupLease } from "@aspenjs/protocol";
+import type { BackupHead, BackupItem, BackupLease } from "@aspenjs/protocol";
 import { decodeDocumentCatalog, DOCUMENT_CATALOG_KEY } from "@aspenjs/protocol/internal";
-import { makeDirectory, PRIVATE_FILE_MODE, syncDirectory, syncFile, writeFile } from "@aspenjs/runtime/internal/fs";
 import type { Replay, ReplayTarget } from "../../backups/changes/replay.ts";
 import { scanBackup } from "../../backups/read-destination.ts";
-import { dataPaths, type DataPaths } from "../../data-paths.ts";
+import { dataPaths } from "../../data-paths.ts";
 import { assertRoom } from "../directory/disk-room.ts";
 import { FoundedNode, type FoundedNodeOptions } from "./founded-node.ts";
+import { StagedDocuments } from "./staged-documents.ts";
 
 export interface UnpackOptions extends FoundedNodeOptions {
   readonly source: AsyncIterable<Uint8Array>;
@@ -26,6 +25,11 @@ export interface Additions {
   /** The values are valid only during the call. */
   note(entries: readonly KeyValueEntry[], deletedKeys?: readonly string[]): void;
   entries(): readonly KeyValueEntry[];
+}
+
+interface StagedContent {
+  readonly blobs: StagedBlobs;
+  readonly documents: StagedDocuments;
 }
 
 type Items = AsyncGenerator<BackupItem, void>;
@@ -57,16 +61,17 @@ export async function unpackBackup(options: UnpackOptions) {
   const node = await FoundedNode.begin(options);
   const staged = dataPaths(dataPaths(directory).staging);
   const blobs = new StagedBlobs(staged.blobs);
+  const documents = new StagedDocuments(staged.documents);
+  const content = { blobs, documents };
   try {
-    if (head.documentCount > 0) await makeDirectory(staged.documents);
-    const { digest, listedCount, ...taken } = await takeItems(items, node, { blobs, staged }, options);
-    const leases = (await replay?.run(head, taken.leases, targetOf(node, blobs, additions))) ?? taken.leases;
+    const { digest, listedCount, ...taken } = await takeItems(items, node, content, options);
+    const leases = (await replay?.run(head, taken.leases, targetOf(node, content, additions))) ?? taken.leases;
     await blobs.close();
     const counts = { keyCount: await node.state.keyCount(), leaseCount: leases.length };
     if (additions !== undefined) await node.state.change(additions.entries(), []);
     if (listedCount > head.documentCount) logger.log("warn", WITHOUT_DOCUMENTS, { documents: listedCount });
-    if (head.documentCount > 0) await syncDirectory(staged.documents);
-    const contentFolders = [...(blobs.isUsed ? ["blobs"] : []), ...(head.documentCount > 0 ? ["documents"] : [])];
+    await documents.sync();
+    const contentFolders = [...(blobs.isUsed ? ["blobs"] : []), ...(documents.isUsed ? ["documents"] : [])];
     const { revision, logTimeMs, momentMs: wallMs } = replay?.outcome ?? { ...head, momentMs: head.createdMs };
     const founded = await node.complete({ lastApplied: head.lastApplied, revision, logTimeMs, leases, wallMs });
     return { node, contentFolders, counts, restored: { ...founded, head, digest } };
@@ -76,9 +81,14 @@ export async function unpackBackup(options: UnpackOptions) {
   }
 }
 
-function targetOf({ state }: FoundedNode, blobs: StagedBlobs, additions: Additions | undefined): ReplayTarget {
+function targetOf(
+  { state }: FoundedNode,
+  { blobs, documents }: StagedContent,
+  additions: Additions | undefined,
+): ReplayTarget {
   return {
     addBlob: (blob, content) => blobs.add(blob, content),
+    addDocument: (document, content, isNewest) => documents.add(document, content, isNewest),
     change(puts, deletedKeys) {
       additions?.note(puts, deletedKeys);
       return state.change(puts, deletedKeys);
@@ -94,7 +104,7 @@ function targetOf({ state }: FoundedNode, blobs: StagedBlobs, additions: Additio
 async function takeItems(
   items: Items,
   node: FoundedNode,
-  { blobs, staged }: { readonly blobs: StagedBlobs; readonly staged: DataPaths },
+  { blobs, documents }: StagedContent,
   { amend, additions, replay }: UnpackOptions,
 ): Promise<{ readonly leases: readonly BackupLease[]; readonly digest: string; readonly listedCount: number }> {
   const leases: BackupLease[] = [];
@@ -109,7 +119,7 @@ async function takeItems(
       await node.state.add(amend?.(item.entries) ?? item.entries);
     } else if (item.kind === "leases") leases.push(...item.leases);
     else if (item.kind === "blob") await blobs.add(item.blob, contentFrom(items, item.blob.byteLength));
-    else if (item.kind === "document") await takeDocument(items, item.document, staged.documents);
+    else if (item.kind === "document") await documents.add(item.document, contentFrom(items, item.document.byteLength));
     else if (item.kind === "end") digest = item.digest;
   }
   return { leases, digest, listedCount };
@@ -137,14 +147,6 @@ class StagedBlobs {
     this.#store = undefined;
     await store?.close();
   }
-}
-
-async function takeDocument(items: Items, document: BackupDocument, directory: string): Promise<void> {
-  // A document that was never used has no file.
-  if (document.byteLength === 0) return;
-  const path = join(directory, `${document.documentId}.sqlite`);
-  await writeFile(path, contentFrom(items, document.byteLength), { mode: PRIVATE_FILE_MODE });
-  await syncFile(path);
 }
 
 /**

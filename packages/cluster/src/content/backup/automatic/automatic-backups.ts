@@ -19,9 +19,11 @@ import { isInitialized } from "../../../foundation/node-parts.ts";
 import type { NodeWarnings } from "../../../foundation/node-warnings.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
 import type { StopReason } from "../../../tasks/service.ts";
+import type { NodeDocuments } from "../../documents/node-documents.ts";
 import type { BackupBlobs } from "../backup-source.ts";
 import { ChangeSchedule } from "../changes/change-schedule.ts";
 import { ChangeShipper } from "../changes/change-shipper.ts";
+import { DocumentShipper } from "../documents/document-shipper.ts";
 import { omissionWarning } from "../omission-warning.ts";
 import { BackupMaker, type BackupMakerDeps } from "./backup-maker.ts";
 import { BackupReports } from "./backup-reports.ts";
@@ -32,6 +34,8 @@ import { retryMsAfter, timing } from "./timing.ts";
 export interface AutomaticBackupsDeps
   extends Omit<BackupMakerDeps, "ledger" | "reports" | "shipper">, Needs<"config" | "raft" | "state" | "faults"> {
   readonly largeValues: BackupBlobs | undefined;
+  readonly documents: NodeDocuments | undefined;
+  readonly release: string;
   readonly warnings: NodeWarnings;
   /** Whether the node still forms its cluster. It may yet be refused as a stray directory, so it makes no backup. */
   readonly isForming: () => boolean;
@@ -46,6 +50,8 @@ export interface AutomaticBackupsDeps
 export class AutomaticBackups {
   /** Guards the founding of a cluster. A node whose user has chosen to start empty has none. */
   readonly restorer: Restorer | undefined;
+  /** `undefined` on a node without documents. */
+  readonly documents: DocumentShipper | undefined;
   readonly #deps: AutomaticBackupsDeps;
   readonly #ledger: SystemValue<BackupLedger>;
   readonly #reports: BackupReports;
@@ -81,6 +87,9 @@ export class AutomaticBackups {
       ledger: () => this.#ownLedger,
       onLost: (lostKeys) => this.showOmissions(omissionWarning({ lostKeys })),
     }));
+    const { documents, largeValues: blobs } = deps;
+    const ledger = (): BackupLedger | undefined => this.#ownLedger;
+    this.documents = documents && new DocumentShipper({ ...deps, documents, destination, blobs, ledger, reports });
     const onBackupNeeded = (): void => this.#wake?.();
     deps.replacement.onResumed = onBackupNeeded;
     this.#changes = new ChangeSchedule({ ...deps, shipper, reports, location: destination.location, onBackupNeeded });
@@ -110,6 +119,7 @@ export class AutomaticBackups {
     });
     void this.#keepMarker();
     void this.#changes.watchLeader(this.#finishing.signal, this.#closing.signal);
+    void this.documents?.run(this.#finishing.signal, this.#closing.signal);
   }
 
   noteApplied(): void {
@@ -162,8 +172,8 @@ export class AutomaticBackups {
     this.#finishing.abort(new AspenError("shutting_down", "the node stops"));
     if (reason === "requested") {
       if (this.#hasUnstoredSecrets) this.#storeSecrets();
-      const stored = this.#storeWithin(Math.max(handOverMsLeft(), timing.finishMs));
-      await Promise.all([this.#finishBackup(), stored]);
+      const limitMs = Math.max(handOverMsLeft(), timing.finishMs);
+      await Promise.all([this.#finishBackup(), this.#storeWithin(limitMs), this.documents?.storeAtStop(limitMs)]);
     }
     this.#stopping.abort(new AspenError("shutting_down", "the node has stopped"));
     await waitAtMost(clock, timing.cleanUpMs, Promise.all([this.#leading, this.#storingSecrets]));

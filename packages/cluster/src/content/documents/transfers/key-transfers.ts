@@ -92,6 +92,7 @@ export class KeyTransfers {
       imported && direction?.comparison.documents.find(({ row }) => row.documentId === documentId)?.document;
     const apart =
       documents.endOf(documentId) ?? unreachable ?? (replica && heldBackEntries(documents.sync, replica)[0]);
+    const held = direction?.comparison.problem;
     const skipped = direction?.comparison.skippedOf(documentId) ?? { localKeys: 0, outrankedKeys: 0, unfitKeys: 0 };
     return {
       ...skipped,
@@ -99,7 +100,7 @@ export class KeyTransfers {
       equalForMs:
         this.#equalSinceMs === undefined || apart !== undefined ? undefined : clock.nowMs() - this.#equalSinceMs,
       changedKeys: direction?.comparison.changedOf(documentId) ?? 0,
-      problem: this.#problem ?? apart ?? direction?.comparison.problem,
+      problem: this.#problem ?? (apart && held ? `${apart}; ${held}` : (apart ?? held)),
     };
   }
 
