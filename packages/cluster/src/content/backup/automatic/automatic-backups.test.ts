@@ -106,6 +106,7 @@ function start({
     changesFrom: (revision) => ({ kind: "changes", revisions: [{ revision, changes: [] }] }),
   };
   const propose = async ({ key, value }) => {
+    if (disk.isHandingOver) throw new AspenError("unavailable", "no", { details: { reason: "transferring" } });
     disk.revision = machine.revision + 1;
     disk[slotOf(key)] = { value, modRevision: disk.revision };
     return { kind: "written", result: { kind: "compare", outcome: "ok" } };
@@ -185,6 +186,15 @@ test("the next leader verifies a backup that was only uploaded, and only then re
   expect(await numbers()).toEqual(["2 1"]);
   await start({ disk: first.disk, keep: 1 }).stop();
   expect(await numbers()).toEqual(["2"]);
+});
+
+test("a leader that hands over its leadership does not warn, and makes the backup if it stays", async () => {
+  const disk = { isHandingOver: true };
+  const { warnings } = start({ disk });
+  await pass(2_000);
+  disk.isHandingOver = false;
+  await pass(MINUTE / 2);
+  expect([await numbers(), warnings]).toEqual([["1"], []]);
 });
 
 test("a destination that forbids removals gets backups all the same", async () => {

@@ -299,7 +299,8 @@ export class AutomaticBackups {
       const failure = isDone
         ? undefined
         : `the backup to ${backups.destination.location} has failed, and is tried again: ${outcome.message}`;
-      this.#reports.show("backup", failure);
+      // A leader that hands over refuses every write for a moment, and its successor makes the backup.
+      if (isDone || outcome.details["reason"] !== "transferring") this.#reports.show("backup", failure);
       const retryMs = Math.min(retryMsAfter(failureCount), backups.everyMs ?? Infinity);
       await waitAtMost(
         clock,
