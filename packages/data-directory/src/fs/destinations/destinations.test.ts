@@ -5,8 +5,10 @@ import { reportedMode } from "@aspenjs/helpers/windows";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { BackupDestination } from "@aspenjs/api";
 import { backupDestinationCases, failingCases } from "@aspenjs/api/testing";
+import { createSystemClock } from "@aspenjs/runtime/system";
 import { createMemoryDestination } from "../../memory-destination.ts";
 import { destinationAddressOf } from "./destination-address.ts";
+import { DirectoryDestination } from "./directory-destination.ts";
 import { openBackupDestination } from "./open-destination.ts";
 
 const { signal } = new AbortController();
@@ -84,6 +86,13 @@ test("removeUnfinished removes the file of an unfinished write, and nothing else
   expect(await readdir(to)).toEqual(["a-folder", "a_notes.unfinished"]);
   expect(await destination.list("", signal)).toEqual([]);
   await expect(destination.remove("../a", signal)).rejects.toMatchObject({ code: "invalid_request" });
+});
+
+test.for([1, 4])("a listing with %i stats at once has each of many files once", async (statsAtOnce) => {
+  const files = Array.from({ length: 150 }, (_, at) => ({ name: `a${100 + at}`, byteLength: at }));
+  await Promise.all(files.map(({ name, byteLength }) => writeFile(join(parent, name), new Uint8Array(byteLength))));
+  const listed = await new DirectoryDestination(parent, createSystemClock(), statsAtOnce).list("a", signal);
+  expect(listed.toSorted((left, right) => left.byteLength - right.byteLength)).toEqual(files);
 });
 
 test("an aborted write removes its file", async () => {

@@ -23,6 +23,8 @@ import { MountQueue } from "./mount-queue.ts";
 const READ_BYTES = 256 * 1024;
 /** A large file is synced in steps, because one long sync would hold up the other calls and look like a hung mount. */
 const UNSYNCED_BYTES_MAX = 8 * 1024 * 1024;
+/** A turn in the queue costs as much as a `stat`. Longer turns would hold up the signs of life on a slow mount. */
+const STATS_IN_A_TURN = 16;
 /** The name of a file while it is written. No finished file has an underscore in its name. */
 const UNFINISHED_NAME = /^[a-z0-9.-]+_[0-9a-f]{16}\.unfinished$/;
 
@@ -48,12 +50,14 @@ export class DirectoryDestination implements BackupDestination {
   async list(prefix: string, signal: AbortSignal): Promise<readonly DestinationFile[]> {
     const files: DestinationFile[] = [];
     const names = (await this.#names(prefix, signal)).filter(isDestinationName);
-    const addFile = async (name: string): Promise<void> => {
-      const stats = await this.#ifPresent(stat(join(this.#directory, name)));
-      if (stats?.isFile() === true) files.push({ name, byteLength: stats.size });
+    const addFiles = async (): Promise<void> => {
+      for (const name of names.splice(-STATS_IN_A_TURN)) {
+        const stats = await this.#ifPresent(stat(join(this.#directory, name)));
+        if (stats?.isFile() === true) files.push({ name, byteLength: stats.size });
+      }
     };
-    for (let at = 0; at < names.length; at += this.#statsAtOnce) {
-      await this.#run(() => Promise.all(names.slice(at, at + this.#statsAtOnce).map(addFile)), signal);
+    while (names.length > 0) {
+      await this.#run(() => Promise.all(Array.from({ length: this.#statsAtOnce }, addFiles)), signal);
     }
     return files;
   }
