@@ -23,8 +23,8 @@ export const ERROR_CODES = [
    */
   "not_found",
   /**
-   * The call contradicts the current state: a name or directory is taken, or an update has lost too many races. Write:
-   * not applied. Read the state again, and decide whether to repeat the call.
+   * The call contradicts the current state: a name or directory is taken, an update has lost too many races, or a restore
+   * has made the cluster read-only. Write: not applied. Read the state again, and decide whether to repeat the call.
    */
   "conflict",
   /**

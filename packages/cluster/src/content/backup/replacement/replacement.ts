@@ -40,7 +40,6 @@ export class Replacement implements ReplacementPort {
   #seen: { readonly seriesId: string; readonly term: Term } | undefined;
   readonly #recorded = Promise.withResolvers<void>();
   #isWarned = false;
-  #resuming: Promise<void> | undefined;
 
   constructor(deps: ReplacementDeps) {
     this.#deps = deps;
@@ -142,20 +141,24 @@ export class Replacement implements ReplacementPort {
   }
 
   #noteMark(): void {
-    const { fence, faults, warnings, logger } = this.#deps;
+    const { fence, faults, logger } = this.#deps;
     const mark = this.#ownMark;
     fence.reconsider();
     if (mark?.seriesId === this.#seen?.seriesId) this.#seen = undefined;
     if (mark?.kind !== "replaced") {
       if (this.#isWarned) logger.log("info", "the cluster accepts writes again");
       this.#isWarned = false;
-      this.#resuming = undefined;
       if (mark !== undefined) this.onResumed?.();
       return faults.show(BACKUP_TASKS.replaced, undefined);
     }
     const problem = `${PROBLEM}; the other cluster has the backups aspen-${mark.successorIds[0]}*`;
     faults.show(BACKUP_TASKS.replaced, problem);
-    if (this.#areUndone(mark.successorIds)) return void (this.#resuming ??= this.#resumeAfterUndo());
+    if (this.#areUndone(mark.successorIds)) void this.#resumeAfterUndo(problem);
+    else this.#warn(problem);
+  }
+
+  #warn(problem: string): void {
+    const { warnings, logger } = this.#deps;
     if (this.#isWarned) return;
     this.#isWarned = true;
     const message = `${problem}. This one keeps its data and serves reads, but runs no jobs. ${CHOICE}`;
@@ -163,14 +166,15 @@ export class Replacement implements ReplacementPort {
     warnings.emit({ code: "ASPEN_OTHER_CLUSTER", message, detail: READ_ONLY_REASON });
   }
 
-  async #resumeAfterUndo(): Promise<void> {
+  async #resumeAfterUndo(problem: string): Promise<void> {
     const { askToResume, logger } = this.#deps;
     try {
       await askToResume();
     } catch (error) {
-      logger.log("warn", `the recovery was undone, but the leader cannot be told. ${CHOICE}`, {
+      logger.log("warn", "the recovery was undone, but the leader cannot be told", {
         reason: asAspenError(error).message,
       });
+      if (this.isReplaced) this.#warn(problem);
     }
   }
 }
