@@ -148,6 +148,16 @@ describe("health", () => {
       0,
       /notice: reports that the removal of old backups fails\n.+delete files/,
     ],
+    [
+      {
+        backups: {
+          everyMs: 60_000,
+          failingTasks: [{ task: "the check for a restored cluster", reason: "it is read-only" }],
+        },
+      },
+      0,
+      /^(?![^]*notice: there is no good backup)[^]*notice: reports that it is read-only\n.+resume-writes/,
+    ],
     [{ disputedWith: [2] }, 1, /fault: has different data than node 2, and no majority/],
     [{ stateRepairs: 1, failedComparisons: 1 }, 0, /notice: has replaced its copy .+repairs 1, failed comparisons 1/],
   ])("the details %j of a node's own checks are shown", async (found, exitCode, text) => {
