@@ -55,6 +55,10 @@ export class Copy {
     return this.#running?.process.isAlive === true && !this.#running.isClosing ? this.#running : undefined;
   }
 
+  get isClosing(): boolean {
+    return this.#running?.process.isAlive === true && this.#running.isClosing;
+  }
+
   get isDown(): boolean {
     return this.machine.process === undefined;
   }

@@ -28,6 +28,8 @@ export class BackupModel {
   isRegular = true;
   /** The cluster that was founded or restored last. */
   latest = new ModelCluster(emptyState());
+  /** The revision of the state that the last restore has brought back. */
+  restoredRevision = 0;
   /** The clusters of other environments, which have other secrets. */
   readonly strangers = new Set<ModelCluster>();
   readonly #founded = this.latest;
@@ -63,12 +65,23 @@ export class BackupModel {
     this.#later.set(clusterId, (this.latest = copy));
   }
 
+  /** Notes that an operator chooses a replaced cluster, which then replaces the latest one. */
+  noteChosen(cluster: ModelCluster): void {
+    this.latest.isReplaced = cluster.isResuming = true;
+    this.latest = cluster;
+    this.isRegular = false;
+  }
+
   /** Call it after each entry that a node applies. @param held returns all entries of that node's table */
   noteApplied(cluster: ModelCluster, machine: KeyValueStateMachine, held: () => readonly KeyValueEntry[]): void {
     const { revision } = machine;
     if (revision <= cluster.revision) return;
     cluster.revision = revision;
-    if (machine.get(REPLACED_KEY)?.modRevision === revision) {
+    const isMarked = machine.get(REPLACED_KEY)?.modRevision === revision;
+    if (isMarked && cluster.isResuming) {
+      cluster.isResuming = cluster.isReplaced = false;
+      cluster.replacedRevision = undefined;
+    } else if (isMarked) {
       this.#deployment.expect("false-alarm", cluster.isReplaced, "a cluster that no restore has replaced says so");
       this.#deployment.count("replacements committed");
       cluster.replacedRevision ??= revision;
@@ -157,6 +170,7 @@ export class BackupModel {
       ...latest.documentWrites.slice(0, latest.promised.documentWriteCount),
     ];
     latest.isReplaced = true;
+    this.restoredRevision = state.revision;
     const history = latest.history.slice(latest.history.indexOf(origin));
     this.latest = new ModelCluster(state, { origin, history, writes });
     this.#later.set(clusterId, this.latest);

@@ -58,6 +58,7 @@ export class Instance extends Copy {
   readonly #run: InstanceRun;
   /** The identity in the latest process, which may not be on the disk yet. */
   #identityStore: IdentityStore | undefined;
+  #earlierWarnings: readonly string[] = [];
   #writeCount = 0;
 
   constructor(run: InstanceRun, group: InstanceGroup, host: number) {
@@ -82,6 +83,11 @@ export class Instance extends Copy {
 
   get cluster(): ModelCluster {
     return this.#run.model.clusterOf(this.machine.storage.identity.clusterId);
+  }
+
+  /** Whether the instance has said that its restore has left out changes. It restarts after a restore that it makes. */
+  get hasWarnedOfLoss(): boolean {
+    return [...this.#earlierWarnings, ...this.warnings].some((text) => text.includes("cannot be restored"));
   }
 
   /** The newest state that this node can store without the others: it has applied it, and has its large values. */
@@ -113,7 +119,8 @@ export class Instance extends Copy {
   async write({ client, process: { random } }: Running, kind = random.pick(KINDS)): Promise<void> {
     const run = this.#run;
     const { cluster } = this;
-    const isReadOnly = this.stateDisk.contents.state.revision >= (cluster.replacedRevision ?? Infinity);
+    const isReadOnly =
+      !cluster.isResuming && this.stateDisk.contents.state.revision >= (cluster.replacedRevision ?? Infinity);
     const write = await WRITE_KINDS[kind]({ client, random, id: `${this.machine.nodeId}-${(this.#writeCount += 1)}` });
     if (write === undefined) return;
     run.expect("write-after-replacement", !isReadOnly, `${this.machine.name} accepts ${write.key} (${write.place})`);
@@ -171,6 +178,7 @@ export class Instance extends Copy {
     await node.stop();
     // An instance that was told to close meanwhile ends before this callback.
     process.clock.defer(() => {
+      this.#earlierWarnings = this.warnings;
       this.kill();
       this.group.start([this]);
     });

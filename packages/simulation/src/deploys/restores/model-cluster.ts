@@ -42,6 +42,8 @@ export class ModelCluster {
   promised: Progress;
   /** Whether a later restore has taken the place of this cluster. */
   isReplaced = false;
+  /** Whether an operator has told it to accept writes again, and it has not committed that yet. */
+  isResuming = false;
   /** The revision at which the cluster has committed that it is replaced. */
   replacedRevision: Revision | undefined;
 

@@ -7,6 +7,7 @@ import { Deployment } from "../deployment.ts";
 import { BackupModel } from "./backup-model.ts";
 import { Group, type Peers } from "./group.ts";
 import type { Instance, Moment } from "./instance.ts";
+import type { ModelCluster } from "./model-cluster.ts";
 import { DOCUMENT } from "./restore-load.ts";
 import { VirtualDestination } from "./virtual-destination.ts";
 
@@ -18,6 +19,8 @@ export const AT_ONCE_MS = 30_000;
 const BACKUP_DELAY_MS_MAX = 8_000;
 /** How long a change may stay on the disks alone, besides the time that messages to the destination take. */
 const CHANGES_LAG_MS = 5_000;
+/** After this time without a leader, a node has begun to store its changes. It looks once a second. */
+export const LEADERLESS_MS = 11_000;
 /** The messages to and from the destination that one file of changes may wait for, and the first full backup. */
 const FILE_MESSAGES = 6;
 const BACKUP_MESSAGES = 30;
@@ -51,25 +54,43 @@ export class RestoreRun extends Deployment {
     return FILE_MESSAGES * this.destination.delayMsMax;
   }
 
+  get backupLatencyMs(): number {
+    return BACKUP_MESSAGES * this.destination.delayMsMax;
+  }
+
+  /** Lets time pass, in which a group makes many writes. It goes on with them for `furtherMs`. */
+  async rush(durationMs: number, furtherMs = 500, { instances } = this.service): Promise<void> {
+    for (const instance of instances) instance.rush(durationMs + furtherMs);
+    await this.pass(durationMs);
+  }
+
   /** Stops instances, and notes what a restore must bring back if their disks are lost. */
   override async stop(copies: readonly Copy[], how: "close" | CrashKind): Promise<void> {
-    const [first] = this.instances.filter((instance) => copies.includes(instance));
+    const first = this.instances.find((instance) => copies.includes(instance));
     if (first === undefined) return;
     const { group, cluster } = first;
     const isWhole = group.steadySinceMs !== undefined && group.instances.every((each) => copies.includes(each));
-    this.endSteadiness(first);
-    await super.stop(copies, how);
+    if (how === "close") group.steadySinceMs = undefined;
+    else this.endSteadiness(first);
+    await super.stop(
+      copies.filter((copy) => how !== "close" || !copy.isClosing),
+      how,
+    );
+    await this.down(copies);
     if (!isWhole || how !== "close" || cluster.isReplaced) return;
     cluster.promise({ state: cluster.state });
     this.count("clean stops");
   }
 
-  /** Call it before a fault hits the group of this instance. All changes but the latest must be stored by now. */
+  /** Call it before a fault hits the group of this instance. */
   endSteadiness({ group, cluster }: Instance): void {
-    const sinceMs = group.steadySinceMs ?? Infinity;
+    this.promiseLagged(cluster, group.steadySinceMs ?? Infinity);
     group.steadySinceMs = undefined;
-    const backupMs = cluster.hasOwnBackup ? 0 : BACKUP_MESSAGES * this.destination.delayMsMax;
-    const dueMs = this.nowMs - CHANGES_LAG_MS - this.latencyMs - backupMs;
+  }
+
+  /** Notes that a cluster which has had a leader and its destination since that time has stored all but its latest changes. */
+  promiseLagged(cluster: ModelCluster, sinceMs: number): void {
+    const dueMs = this.nowMs - CHANGES_LAG_MS - this.latencyMs - (cluster.hasOwnBackup ? 0 : this.backupLatencyMs);
     if (sinceMs <= dueMs) cluster.promise({ state: cluster.newestState(({ atMs }) => atMs <= dueMs) });
   }
 
@@ -88,7 +109,7 @@ export class RestoreRun extends Deployment {
       this.expect("one-restore", !group.instances.includes(other), `${problem} and belongs to its group`);
       this.expect(
         "one-restore",
-        other.isDown || other.group.fault !== undefined,
+        other.isDown || other.group.fault !== undefined || other.cluster.replacedRevision !== undefined,
         `${problem} and can renew its marker`,
       );
     }

@@ -3,8 +3,8 @@ import { Group } from "./group.ts";
 import type { Instance } from "./instance.ts";
 import { AFTER_CRASH_MS, AT_ONCE_MS, type RestoreRun } from "./restore-run.ts";
 
-const CRASHES = ["killed", "powerCut"] as const;
-const FAULTS = ["outage", "stall"] as const;
+export const CRASHES = ["killed", "powerCut"] as const;
+export const FAULTS = ["outage", "stall"] as const;
 /** Empty instances that took a running node for an ended one would have restored after this time. */
 export const TEMPTATION_MS = 95_000;
 const DAY_MS = 86_400_000;
@@ -13,7 +13,7 @@ export type RestoreStep = (run: RestoreRun) => Promise<void>;
 
 export const RESTORE_STEPS: Readonly<Record<string, RestoreStep>> = {
   async "lose all disks in a crash"(run) {
-    if (run.random.below(2) === 0) await duringUpload(run);
+    await (run.random.below(2) === 0 ? duringUpload(run) : run.rush(run.random.between(5_000, 12_000)));
     await run.service.loseDisks(run.random.pick(CRASHES));
     await restart(run, AFTER_CRASH_MS);
   },
@@ -161,11 +161,14 @@ export const RESTORE_STEPS: Readonly<Record<string, RestoreStep>> = {
 
   async "leave one survivor"(run) {
     const { random, service } = run;
+    await run.hasOwnBackup();
+    await run.rush(random.below(3_000));
     const survivor = random.pick(service.instances);
     await service.loseDisks(
       random.pick(CRASHES),
       service.instances.filter((each) => each !== survivor),
     );
+    const { cluster, storableState } = survivor;
     // Either the survivor answers the new instances, or only its marker tells of it.
     if (random.below(2) === 0) run.service = new Group(run);
     else service.fault = random.pick([undefined, "outage"]);
@@ -173,6 +176,7 @@ export const RESTORE_STEPS: Readonly<Record<string, RestoreStep>> = {
     await run.pass(5_000);
     service.fault = undefined;
     await run.pass(TEMPTATION_MS);
+    cluster.promise({ state: storableState });
     await service.loseDisks(
       "close",
       service.instances.filter(({ hasData }) => hasData),
@@ -192,22 +196,6 @@ export const RESTORE_STEPS: Readonly<Record<string, RestoreStep>> = {
   },
 };
 
-/** These steps leave a second cluster behind, so they end a run. */
-export const LAST_RESTORE_STEPS: Readonly<Record<string, RestoreStep>> = {
-  async "bring the old cluster back"(run) {
-    const { model, service: old } = run;
-    await run.stop(old.instances, run.random.pick(["close", "close", "powerCut"]));
-    run.service = new Group(run);
-    await restart(run, AFTER_CRASH_MS);
-    await run.pass(run.random.below(model.everyMs));
-    model.isRegular = false;
-    old.start();
-    await run.first(({ warnings }) => warnings.some((text) => text.includes("is read-only")), old.instances);
-    await run.serves(AT_ONCE_MS, old);
-    await run.backsUp(model.keep);
-  },
-};
-
 export async function restart(run: RestoreRun, limitMs: number): Promise<void> {
   await run.service.startOneByOne();
   await run.serves(limitMs);
@@ -215,6 +203,7 @@ export async function restart(run: RestoreRun, limitMs: number): Promise<void> {
 
 export async function loseDisksCleanly(run: RestoreRun): Promise<void> {
   await awaitCleanUp(run);
+  await run.rush(run.random.below(1_000));
   await run.service.loseDisks("close");
 }
 

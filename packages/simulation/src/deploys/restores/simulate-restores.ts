@@ -8,13 +8,14 @@ import type { TraceLine } from "../../observation/trace.ts";
 import { RunOver } from "../deployment.ts";
 import { drawCluster } from "../simulate-deploys.ts";
 import { HISTORY_REVISIONS } from "./backup-model.ts";
+import { CHANGE_STEPS } from "./change-steps.ts";
 import { PEERS, type Peers } from "./group.ts";
+import { PARTITION_STEPS } from "./partition-steps.ts";
 import { AT_ONCE_MS, RestoreRun } from "./restore-run.ts";
-import { LAST_RESTORE_STEPS, RESTORE_STEPS } from "./restore-steps.ts";
+import { RESTORE_STEPS } from "./restore-steps.ts";
 import { SECRET_STEPS } from "./secret-steps.ts";
 
-const FIRST_STEPS = { ...RESTORE_STEPS, ...SECRET_STEPS };
-const STEPS = { ...FIRST_STEPS, ...LAST_RESTORE_STEPS };
+const STEPS = { ...RESTORE_STEPS, ...SECRET_STEPS, ...CHANGE_STEPS, ...PARTITION_STEPS };
 
 export interface RestoreScript {
   readonly peers: Peers;
@@ -56,7 +57,7 @@ function drawScript(seed: number): RestoreScript {
   // The last step rotates with the seed, so that a few consecutive seeds cover every step.
   const all = Object.keys(STEPS);
   const last = all.slice(seed % all.length).slice(0, 1);
-  return { peers: random.pick(PEERS), steps: [random.pick(Object.keys(FIRST_STEPS)), ...last] };
+  return { peers: random.pick(PEERS), steps: [random.pick(all), ...last] };
 }
 
 async function takeSteps(run: RestoreRun, names: readonly string[]): Promise<void> {

@@ -13,12 +13,21 @@ import type { Copy } from "../copy.ts";
 const SYNC_MS_MAX = 20;
 /** A restored cluster continues at most this far above the revisions and log indexes of its backup. */
 const INDEX_GAP_MAX = 1_000_000;
+const ALL_ROWS = { from: Uint8Array.of(), before: Uint8Array.of(0xff, 0xff), limit: Infinity };
 
 /** Writes the copy of a document as JSON, from which a restore can take the rows again. */
 class RestorableDocuments extends MemoryDocumentFiles {
   protected override writeCopy(path: string, rows: readonly SortedRow[]): Promise<void> {
     const pairs = rows.map(({ key, value }) => [key, value].map((bytes) => Buffer.from(bytes).toString("base64")));
     return super.writeCopy(path, [{ key: Uint8Array.of(), value: Buffer.from(JSON.stringify(pairs)) }]);
+  }
+
+  copyFrom({ stores }: MemoryDocumentFiles): void {
+    for (const [documentId, source] of stores) {
+      const store = new MemoryStore();
+      for (const { key, value } of source.range(ALL_ROWS)) store.put(key, value);
+      this.stores.set(documentId, store);
+    }
   }
 
   restore(documentId: string, file: Buffer): void {
