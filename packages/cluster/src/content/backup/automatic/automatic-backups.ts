@@ -66,6 +66,10 @@ export class AutomaticBackups {
   readonly #closing = new AbortController();
   /** Ends the leader's pause between two rounds. */
   #wake: (() => void) | undefined;
+  /** Ends its pause after a round that has failed. */
+  #retry: (() => void) | undefined;
+  /** When the latest round that has failed began. */
+  #failedRoundMs = -Infinity;
   #leading: Promise<void> | undefined;
   #storingSecrets: Promise<void> | undefined;
   #hasUnstoredSecrets = false;
@@ -156,7 +160,9 @@ export class AutomaticBackups {
       // A follower may not have applied the first write yet. Without an answer, it goes by what it has.
       await waitAtMost(clock, timing.localPollMs, state.freshen("linearizable").catch(asAspenError));
     }
-    while (!isForming() && this.#lacksBase && !this.#reports.isFailing("backup")) {
+    // An earlier failure says nothing about the destination now, so the leader tries once more.
+    if (this.#lacksBase) this.#retry?.();
+    while (!isForming() && this.#lacksBase && this.#failedRoundMs < startMs) {
       const ledger = this.#ownLedger;
       // A leader of release 0.7.0 may never begin such a backup, so the wait for its start is short.
       const isUnderWay = ledger?.begun === undefined || ledger.begun.name !== ledger.verified?.name;
@@ -292,10 +298,13 @@ export class AutomaticBackups {
     if (isForming()) return;
     for (let failureCount = 0; !signal.aborted;) {
       const needed = new Promise<void>((resolve) => (this.#wake = resolve));
+      const mayWork = new Promise<void>((resolve) => (this.#retry = resolve));
+      const startMs = clock.nowMs();
       const outcome = await this.#maker.runRound(signal).catch(asAspenError);
       if (ending.aborted && (signal.aborted || typeof outcome === "number")) break;
       const isDone = typeof outcome === "number";
       failureCount = isDone ? 0 : failureCount + 1;
+      if (!isDone) this.#failedRoundMs = startMs;
       const failure = isDone
         ? undefined
         : `the backup to ${backups.destination.location} has failed, and is tried again: ${outcome.message}`;
@@ -305,7 +314,7 @@ export class AutomaticBackups {
       await waitAtMost(
         clock,
         isDone ? Math.min(timing.lookMs, Math.max(0, outcome)) : Math.min(this.#maker.retryMsMax, retryMs),
-        isDone ? needed : undefined,
+        isDone ? needed : mayWork,
         ending,
       );
       if (ending.aborted) break;
@@ -321,6 +330,8 @@ export class AutomaticBackups {
       const outcome = await this.#renewMarker().catch(asAspenError);
       if (signal.aborted) return;
       const isDone = typeof outcome === "number";
+      // The destination is back, and the changes may be waiting for a full backup.
+      if (isDone && this.#reports.isFailing("marker")) this.#retry?.();
       const problem = `this instance cannot renew its sign of life next to the backups in ${backups.destination.location}`;
       this.#reports.show("marker", isDone ? undefined : `${problem}: ${outcome.message}`);
       await sleep(clock, isDone ? outcome : timing.renewalRetryMs, signal);
