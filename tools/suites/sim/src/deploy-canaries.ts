@@ -144,6 +144,9 @@ export const DISCOVERY_CANARIES: readonly (Canary & { readonly why: string })[] 
 ];
 
 const BACKUPS = `${CLUSTER}/content/backup/automatic`;
+const CHANGES = `${CLUSTER}/content/backup/changes`;
+const REPLACEMENT = `${CLUSTER}/content/backup/replacement`;
+const REPLAY = "packages/data-directory/src/backups/changes";
 
 /** Bugs in automatic backups and restores. */
 export const RESTORE_CANARIES: readonly (Canary & { readonly why: string })[] = [
@@ -189,5 +192,54 @@ export const RESTORE_CANARIES: readonly (Canary & { readonly why: string })[] = 
     file: `${BACKUPS}/restorer.ts`,
     find: "founding === FOUNDING_LEARNED || hasLapsed",
     replace: "false",
+  },
+  {
+    name: "transaction-is-torn",
+    why: "a file of changes lacks the deletions of a revision that also sets keys",
+    file: `${CHANGES}/change-tail.ts`,
+    find: "{ revision, puts, deletedKeys }",
+    replace: "{ revision, puts, deletedKeys: puts.length > 0 ? [] : deletedKeys }",
+  },
+  {
+    name: "stop-stores-nothing",
+    why: "a clean stop loses the changes since the last file",
+    file: `${CHANGES}/change-shipper.ts`,
+    find: "tail.pending.length === 0 || tail.storedRevision >= revision",
+    replace: "true",
+  },
+  {
+    name: "leaderless-node-stores-nothing",
+    why: "the last changes of a cluster without a majority are lost with its disks",
+    file: `${CHANGES}/change-schedule.ts`,
+    find: "clock.nowMs() - ledMs >= timing.leaderlessMs",
+    replace: "false",
+  },
+  {
+    name: "needed-changes-are-pruned",
+    why: "the older backups that are kept lose their changes",
+    file: `${CHANGES}/prune-changes.ts`,
+    find: "kept.at(-1)?.number",
+    replace: "kept.at(0)?.number",
+  },
+  {
+    name: "fork-is-not-noticed",
+    why: "a restore chooses one of two copies of a volume by itself",
+    file: `${REPLAY}/fork-check.ts`,
+    find: "other.to.hash !== hash",
+    replace: "false",
+  },
+  {
+    name: "replacement-binds-one-leader",
+    why: "a replaced cluster accepts writes again after it has committed the mark",
+    file: `${REPLACEMENT}/replacement.ts`,
+    find: 'this.#ownMark?.kind === "replaced" || this.#seenSeriesId !== undefined',
+    replace: "this.#seenSeriesId !== undefined",
+  },
+  {
+    name: "writes-precede-the-first-look",
+    why: "a replaced cluster that returns accepts writes until it has read the destination",
+    file: `${REPLACEMENT}/first-look.ts`,
+    find: "const LOOK_MS_MAX = 2_000;",
+    replace: "const LOOK_MS_MAX = 0;",
   },
 ];

@@ -9,9 +9,11 @@ import { revisionsOfName } from "./virtual-destination.ts";
 import { copyVolume } from "./volume-copy.ts";
 
 /** A period of full backups that does not end within a run. */
-const NEVER_MS = 3_600_000;
-/** The longest pause after a failed backup, and the time for the next one. */
-const RETRY_MS_MAX = 70_000;
+const NEVER_MS = 86_400_000;
+/** Longer than the history keeps a change. */
+const NIGHT_MS = 36_000_000;
+/** How soon the leader must notice that the destination is back. */
+const NOTICE_MS = 5_000;
 
 export const CHANGE_STEPS: Readonly<Record<string, RestoreStep>> = {
   async "close the instances one by one"(run) {
@@ -63,29 +65,47 @@ export const CHANGE_STEPS: Readonly<Record<string, RestoreStep>> = {
   },
 
   async "let an outage outlast the history"(run) {
-    const { random, service, model } = run;
-    await restartWithoutSchedule(run);
-    const { history } = model.latest;
+    const { history } = await openGap(run);
     const backupCount = history.length;
-    service.fault = random.pick(FAULTS);
-    const instance = random.pick(service.instances);
-    const writes = Array.from({ length: HISTORY_REVISIONS + 10 }, () => "transaction" as const);
-    await run.use("liveness", (each) => Promise.all(writes.map((kind) => instance.write(each, kind))), instance);
-    // A leader keeps unstored changes in its memory, so they are gone only when it ends.
-    await run.stop(service.instances, random.pick(CRASHES));
-    await restart(run, AT_ONCE_MS);
-    await run.pass(random.below(random.pick([2_000, 20_000])));
-    service.fault = undefined;
-    if (random.below(3) > 0) {
-      await run.within(RETRY_MS_MAX, "backup-period", () =>
-        history.length > backupCount ? undefined : "no full backup follows the gap",
-      );
-      run.count("gaps bridged");
-    }
+    await run.within(NOTICE_MS + run.backupLatencyMs, "backup-period", () =>
+      history.length > backupCount ? undefined : "no full backup follows the gap",
+    );
     await run.serves(AT_ONCE_MS);
-    await run.rush(random.below(3_000));
-    await service.loseDisks("close");
+    await run.rush(run.random.below(8_000));
+    await run.service.loseDisks(run.random.pick(["close", "close", "killed"]));
     await restartWithSchedule(run, AFTER_CRASH_MS);
+  },
+
+  async "stop right after an outage that has outlasted the history"(run) {
+    await openGap(run);
+    await run.serves(AT_ONCE_MS);
+    await run.service.loseDisks("close");
+    await restartWithSchedule(run, AFTER_CRASH_MS);
+  },
+
+  async "run for a moment after a night"(run) {
+    const { random, service } = run;
+    await restartWithoutSchedule(run);
+    await run.rush(random.below(2_000));
+    await run.stop(service.instances, random.pick(["close", "killed"]));
+    await run.pass(NIGHT_MS);
+    await restart(run, AT_ONCE_MS);
+    await run.rush(random.below(random.pick([100, 3_000])));
+    await service.loseDisks("close");
+    await restartWithSchedule(run, AT_ONCE_MS);
+  },
+
+  async "replace the instances one by one"(run) {
+    const { random, service } = run;
+    await awaitCleanUp(run);
+    for (const instance of random.shuffled(service.instances)) {
+      await run.rush(random.below(1_000));
+      await service.loseDisks("close", [instance]);
+      await restart(run, AFTER_CRASH_MS);
+    }
+    await run.rush(random.below(random.pick([100, 8_000])));
+    await service.loseDisks(random.pick(["close", "close", "killed"]));
+    await restart(run, AFTER_CRASH_MS);
   },
 
   async "damage a file of changes"(run) {
@@ -150,6 +170,22 @@ export const CHANGE_STEPS: Readonly<Record<string, RestoreStep>> = {
     await run.serves(AT_ONCE_MS);
   },
 };
+
+/** Lets the history drop changes during an outage of the destination. It returns at the end of that outage. */
+async function openGap(run: RestoreRun): Promise<ModelCluster> {
+  const { random, service } = run;
+  await restartWithoutSchedule(run);
+  service.fault = random.pick(FAULTS);
+  const instance = random.pick(service.instances);
+  const kinds = Array.from({ length: HISTORY_REVISIONS + 10 }, () => "transaction" as const);
+  await run.use("liveness", (each) => Promise.all(kinds.map((kind) => instance.write(each, kind))), instance);
+  // A leader keeps unstored changes in its memory, so they are gone only when it ends.
+  await run.stop(service.instances, random.pick(CRASHES));
+  await restart(run, AT_ONCE_MS);
+  await run.pass(random.between(2_000, 20_000));
+  service.fault = undefined;
+  return instance.cluster;
+}
 
 /** Restarts the service so that only a gap can bring about another full backup. */
 async function restartWithoutSchedule(run: RestoreRun): Promise<void> {

@@ -57,6 +57,23 @@ export const PARTITION_STEPS: Readonly<Record<string, RestoreStep>> = {
     await restart(run, AFTER_CRASH_MS);
   },
 
+  async "let faults come and go"(run) {
+    const { random, service, model } = run;
+    await busyLeader(run);
+    model.isRegular = false;
+    for (let count = 6; count > 0; count -= 1) {
+      const ends = [await beginFault(run), await beginFault(run)];
+      await run.rush(random.below(random.pick([1_000, 5_000, 13_000])), 0);
+      for (const end of ends) end();
+      await run.pass(random.below(random.pick([100, 2_000])));
+    }
+    const isSettled = random.below(4) > 0;
+    if (isSettled) await run.serves(AT_ONCE_MS);
+    await service.loseDisks(isSettled ? "close" : random.pick(CRASHES));
+    await restart(run, AFTER_CRASH_MS);
+    model.isRegular = true;
+  },
+
   async "replace a cluster that cannot reach the destination"(run) {
     const { random, service: old } = run;
     const leader = await busyLeader(run);
@@ -108,6 +125,29 @@ async function busyLeader(run: RestoreRun): Promise<Instance> {
   const leader = await run.first(({ machine }) => machine.isLeading);
   run.endSteadiness(leader);
   return leader;
+}
+
+/** Begins a fault that hits the leader more often than the others. @returns a function that ends it */
+async function beginFault(run: RestoreRun): Promise<() => void> {
+  const { random, service } = run;
+  const leaders = service.instances.filter(({ machine }) => machine.isLeading);
+  const victim = random.pick([...service.instances, ...leaders, ...leaders, ...leaders]);
+  const kind = random.pick(["cut", "destination", "whole destination", "stop", "pause", "clock"] as const);
+  run.world.trace.note("fault", victim.machine.name, kind);
+  if (kind === "cut") return cut(run, [[victim], service.instances.filter((each) => each !== victim)]);
+  if (kind === "pause") return victim.machine.process?.pause() ?? (() => {});
+  if (kind === "clock") {
+    const byMs = random.pick([-1, 1]) * random.pick([5_000, 7_200_000]);
+    victim.machine.machineClock.jumpWall(byMs);
+    return () => victim.machine.machineClock.jumpWall(-byMs);
+  }
+  if (kind === "stop") {
+    await run.stop([victim], random.pick(CRASHES));
+    return () => service.start([victim]);
+  }
+  const target = kind === "destination" ? victim : service;
+  target.fault = random.pick(FAULTS);
+  return () => (target.fault = undefined);
 }
 
 /** Stops all bytes between the sides. @returns a function that ends this */
