@@ -3,7 +3,7 @@ import { assert } from "@aspenjs/runtime/internal";
 import { HISTORY_REVISIONS } from "./backup-model.ts";
 import { Group } from "./group.ts";
 import { ModelCluster } from "./model-cluster.ts";
-import { AFTER_CRASH_MS, AT_ONCE_MS, type RestoreRun } from "./restore-run.ts";
+import { AFTER_CRASH_MS, AT_ONCE_MS, DOCUMENTS_LAG_MS, type RestoreRun } from "./restore-run.ts";
 import { awaitCleanUp, CRASHES, FAULTS, restart, TEMPTATION_MS, type RestoreStep } from "./restore-steps.ts";
 import { revisionsOfName } from "./virtual-destination.ts";
 import { copyVolume } from "./volume-copy.ts";
@@ -28,6 +28,16 @@ export const CHANGE_STEPS: Readonly<Record<string, RestoreStep>> = {
     }
     await service.loseDisks("close");
     await restart(run, AT_ONCE_MS);
+  },
+
+  async "crash long after a full backup"(run) {
+    const { random, service } = run;
+    await restartWithoutSchedule(run);
+    const instance = random.pick(service.instances);
+    await run.use("liveness", (each) => instance.write(each, "document"), instance);
+    await run.pass(DOCUMENTS_LAG_MS + random.below(5_000));
+    await service.loseDisks(random.pick(CRASHES));
+    await restartWithSchedule(run, AFTER_CRASH_MS);
   },
 
   async "run only for moments"(run) {

@@ -41,6 +41,7 @@ export const PARTITION_STEPS: Readonly<Record<string, RestoreStep>> = {
     const how = random.pick(["close", ...CRASHES] as const);
     await run.pass(how === "close" ? random.below(3_000) : ELECTION_MS + LEADERLESS_MS + run.latencyMs);
     for (const state of storable) cluster.promise({ state });
+    if (how === "close") cluster.promise({ documentWriteCount: cluster.documentWrites.length });
     await service.loseDisks(how);
     heal();
     await restart(run, how === "close" ? AT_ONCE_MS : AFTER_CRASH_MS);

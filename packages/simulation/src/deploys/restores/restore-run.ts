@@ -19,6 +19,7 @@ export const AT_ONCE_MS = 30_000;
 const BACKUP_DELAY_MS_MAX = 8_000;
 /** How long a change may stay on the disks alone, besides the time that messages to the destination take. */
 const CHANGES_LAG_MS = 5_000;
+export const DOCUMENTS_LAG_MS = 60_000;
 /** After this time without a leader, a node has begun to store its changes. It looks once a second. */
 export const LEADERLESS_MS = 11_000;
 /** The messages to and from the destination that one file of changes may wait for, and the first full backup. */
@@ -78,7 +79,7 @@ export class RestoreRun extends Deployment {
     );
     await this.down(copies);
     if (!isWhole || how !== "close" || cluster.isReplaced) return;
-    cluster.promise({ state: cluster.state });
+    cluster.promise(cluster.progress);
     this.count("clean stops");
   }
 
@@ -92,6 +93,9 @@ export class RestoreRun extends Deployment {
   promiseLagged(cluster: ModelCluster, sinceMs: number): void {
     const dueMs = this.nowMs - CHANGES_LAG_MS - this.latencyMs - (cluster.hasOwnBackup ? 0 : this.backupLatencyMs);
     if (sinceMs <= dueMs) cluster.promise({ state: cluster.newestState(({ atMs }) => atMs <= dueMs) });
+    const documentsDueMs = this.nowMs - DOCUMENTS_LAG_MS;
+    const due = cluster.documentWrites.filter(({ acknowledgedMs }) => acknowledgedMs <= documentsDueMs);
+    if (sinceMs <= documentsDueMs) cluster.promise({ documentWriteCount: due.length });
   }
 
   /** Checks a restore just before it is committed. */

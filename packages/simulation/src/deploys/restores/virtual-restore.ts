@@ -2,7 +2,8 @@
 import { compareKeys, decodeValueBlob, type KeyValueEntry } from "@aspenjs/api";
 import type { IdentityStore } from "@aspenjs/cluster";
 import { MemoryDocumentFiles, MemoryStorage, type BackupParts } from "@aspenjs/cluster/internal";
-import type { SortedRow } from "@aspenjs/docs-crdt";
+import { SharedDocument, type SortedRow } from "@aspenjs/docs-crdt";
+import { mergeReplica } from "@aspenjs/docs-crdt/internal";
 import { MemoryStore } from "@aspenjs/docs-crdt/memory";
 import { createMemoryLogStore, MemoryDisk } from "@aspenjs/log-store/memory";
 import { readBackup, type BackupHead, type BackupLease, type ClusterSecret } from "@aspenjs/protocol";
@@ -30,11 +31,19 @@ class RestorableDocuments extends MemoryDocumentFiles {
     }
   }
 
-  restore(documentId: string, file: Buffer): void {
+  /** Takes a copy of a document, and adds to it what an earlier copy has. */
+  async restore(documentId: string, file: Buffer): Promise<void> {
+    if (file.byteLength === 0) return;
     const store = new MemoryStore();
     const bytesOf = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, "base64"));
     for (const [key, value] of JSON.parse(file.toString()) as [string, string][]) {
       store.put(bytesOf(key), bytesOf(value));
+    }
+    const earlier = this.stores.get(documentId);
+    if (earlier !== undefined) {
+      const { replica } = new SharedDocument(store);
+      mergeReplica(replica, new SharedDocument(earlier).replica);
+      await replica.flush();
     }
     this.stores.set(documentId, store);
   }
@@ -98,12 +107,16 @@ export async function unpack(
   await using _closing = { [Symbol.asyncDispose]: () => blobStore.close() };
   for (const { documentId, chunks } of files) {
     if (documentId === undefined) await blobStore.add(new Uint8Array(Buffer.concat(chunks)));
-    else if (chunks.length > 0) storage.documents.restore(documentId, Buffer.concat(chunks));
+    else await storage.documents.restore(documentId, Buffer.concat(chunks));
   }
   replay.noteEntries(entries);
   const byKey = new Map(amend(entries).map((entry) => [entry.key, entry]));
   const leases = await replay.run(head, backup.leases, {
     addBlob: async (_blob, content) => void (await blobStore.add(content)),
+    async addDocument({ documentId }, content) {
+      const chunks = await Array.fromAsync(content, (chunk) => new Uint8Array(chunk));
+      await storage.documents.restore(documentId, Buffer.concat(chunks));
+    },
     async change(puts, deletedKeys) {
       for (const key of deletedKeys) byKey.delete(key);
       for (const entry of puts) byKey.set(entry.key, { ...entry, value: new Uint8Array(entry.value) });
