@@ -117,7 +117,8 @@ export class OwnMarker {
     // The signs of life stay while the marker does, because it would count again without them.
     const tidy = async (): Promise<void> => {
       if (removal.status === "rejected") throw removal.reason;
-      for (const life of await listLives(destination, owner, signal))
+      // Those of the node's earlier processes are still there if no renewal of this one has succeeded.
+      for (const life of await listLives(destination, { seriesId: owner.seriesId, nodeId: owner.nodeId }, signal))
         await endLife(destination, life, undefined, signal);
     };
     await (stop.status === "fulfilled" ? this.#attempt("remove its marker", tidy()) : tidy());
