@@ -90,7 +90,7 @@ export const CHANGE_STEPS: Readonly<Record<string, RestoreStep>> = {
     await openGap(run);
     await run.serves(AT_ONCE_MS);
     await run.service.loseDisks("close");
-    await restartWithSchedule(run, AFTER_CRASH_MS);
+    await restartWithSchedule(run, AT_ONCE_MS);
   },
 
   async "run for a moment after a night"(run) {
