@@ -166,7 +166,9 @@ export class AutomaticBackups {
       const ledger = this.#ownLedger;
       // A leader of release 0.7.0 may never begin such a backup, so the wait for its start is short.
       const isUnderWay = ledger?.begun === undefined || ledger.begun.name !== ledger.verified?.name;
-      const isLong = isUnderWay && raft.view.leader !== undefined && !this.#reports.isFailing("marker");
+      const mayComplete = isUnderWay && raft.view.leader !== undefined && !this.#reports.isFailing("marker");
+      // The leader need not guess, because the end of its own attempt ends the wait.
+      const isLong = raft.view.role === "leader" || mayComplete;
       if (clock.nowMs() - startMs >= Math.min(isLong ? Infinity : timing.finishMs, handOverMsOf(config) / 2)) return;
       await sleep(clock, timing.readChangesMs);
     }
