@@ -17,7 +17,7 @@ test("so do copies that have no list, and find each other by discovery", async (
   });
 });
 
-test("a service that loses its disks is restored once, with the data of its last backup", async () => {
+test("a service that loses its disks is restored once, to a state that it has committed", async () => {
   await searchSeeds(async (seed) => {
     const { violation } = await simulateRestores(seed);
     expect(violation, `pnpm sim restores --seed ${seed} --trace`).toBeUndefined();

@@ -10,6 +10,19 @@ test.each([
   ["lose all disks during a rotation", "list", 1],
   ["lose all disks after a rotation", "discovery", 1],
   ["restore from a destination that forbids removals", "list", 1],
+  ["close the instances one by one", "list", 1],
+  ["crash long after a full backup", "one name", 1],
+  ["run only for moments", "discovery", 3],
+  ["lock the bucket", "list", 2],
+  ["let an outage outlast the history", "one name", 1],
+  ["stop right after an outage that has outlasted the history", "list", 1],
+  ["run for a moment after a night", "discovery", 1],
+  ["damage a file of changes", "list", 1],
+  ["go back to copies of the volumes", "one name", 1],
+  ["cut the leader off from the others", "discovery", 1],
+  ["cut all instances off from each other", "list", 1],
+  ["replace a cluster that cannot reach the destination", "one name", 2],
+  ["bring the old cluster back", "discovery", 2],
 ] as const)("the service returns without a command: %s", async (step, peers, restoreCount) => {
   const { violation, counts } = await simulateRestores(1, undefined, { peers, steps: [step] });
   expect([violation, counts["restores"]]).toEqual([undefined, restoreCount]);
@@ -25,6 +38,11 @@ test.each([
     340,
     "a peer that was storing the cluster id was taken for a node of another cluster",
     { peers: "discovery", steps: ["lose the restorer when others follow it", "set the wall clocks wrong"] },
+  ],
+  [
+    12,
+    "a leader stopped before the full backup that a gap needed, because its sign of life had just failed",
+    { peers: "list", steps: ["stop right after an outage that has outlasted the history"] },
   ],
 ])("restores, seed %i: %s", async (seed, _fault, script) => {
   expect((await simulateRestores(seed, undefined, script)).violation).toBeUndefined();
