@@ -40,7 +40,7 @@ export interface ReplayOptions {
 /** The state that is being restored. It has the entries of the full backup already. */
 export interface ReplayTarget {
   readonly addBlob: AddBlob;
-  /** A target without it keeps the documents of the full backup. */
+  /** Without it, the files of documents are only checked for damage. */
   readonly addDocument?: DocumentTarget["addDocument"];
   /** Sets and deletes keys. No key appears twice. */
   change(puts: readonly KeyValueEntry[], deletedKeys: readonly string[]): Promise<void>;
@@ -107,8 +107,8 @@ export class Replay {
     const state = new ReplayedState(head, leases, { ...target, change });
     const ofKeys = await this.#walk(changesAmong(listed), head, state);
     const settled = await state.finish();
-    const { addBlob, addDocument } = target;
-    const ofDocuments = addDocument && (await this.#documents.run(listed, { addBlob, addDocument }));
+    const { addBlob, addDocument = async () => {} } = target;
+    const ofDocuments = await this.#documents.run(listed, { addBlob, addDocument });
     const problem = ofKeys && ofDocuments ? `${ofKeys}. Also, ${ofDocuments}` : (ofKeys ?? ofDocuments);
     const { revision } = (this.#outcome = { ...state.reached, isAtTime: state.isAtTime, problem });
     const value = encodeRestoreNote({ origin: backup.name, momentMs: state.reached.momentMs, problem });
