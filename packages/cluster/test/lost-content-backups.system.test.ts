@@ -163,3 +163,18 @@ test.for([
   expect(await nextBackup("removed")).toBe(1);
   await expect.poll(() => failingTasks(1), PATIENT).toEqual([]);
 });
+
+test("KK4: backups go on while each of three members cannot read another document", async () => {
+  const { documents } = await form(1, 2, 3);
+  const paths: string[] = [];
+  for (const nodeId of [1, 2, 3]) {
+    const { documentId } = await documents.create(`notes-${nodeId}`);
+    await (await cluster.connect(nodeId)).documents.open(`notes-${nodeId}`).put("title", "Trees");
+    paths.push(join(cluster.directory(nodeId), "documents", `${documentId}.sqlite`));
+  }
+  await Promise.all([1, 2, 3].map((nodeId) => cluster.stop(nodeId)));
+  for (const path of paths) await rm(path).then(() => mkdir(path));
+  await Promise.all([1, 2, 3].map((nodeId) => cluster.start(nodeId)));
+  expect(await nextBackup("after")).toBe(0);
+  await logged(/lacks the content of the document "notes-\d", which this instance cannot read/);
+});
