@@ -11,7 +11,7 @@ import type {
 } from "@aspenjs/api";
 import type { Lease, LeaseOptions, Namespace, TextView } from "@aspenjs/api/views";
 import type { ClientNamespace, Primitives } from "@aspenjs/coordination";
-import type { SecretRotationStatus } from "@aspenjs/protocol";
+import type { AnswerOfKind, SecretRotationStatus } from "@aspenjs/protocol";
 import type { IssueTicketOptions, RotateSecretOptions } from "./arguments/request-validation.ts";
 import type { BackupOptions } from "./backup/remote-backup.ts";
 import type { BlobClient } from "./blobs/blob-client.ts";
@@ -76,6 +76,10 @@ export interface AspenClient extends Primitives, TextView, AsyncDisposable {
   rotateSecret(step: RotateSecretOptions, options?: CallOptions): Promise<SecretRotationStatus>;
   /** For `aspen cluster resume-writes`. @returns whether the cluster was read-only @internal */
   resumeWrites(): Promise<boolean>;
+  /** For `aspen cluster backup DESTINATION`. @internal */
+  describeBackups(options: CallOptions): Promise<AnswerOfKind<"describeBackups">>;
+  /** For `aspen cluster backup DESTINATION`. @internal */
+  requestBackup(after: string | undefined, options: CallOptions): Promise<AnswerOfKind<"requestBackup">>;
   /**
    * Writes a backup to a file that only its owner can read. An earlier file is replaced when the new one is complete.
    * @throws AspenError `unsupported` unless the client is from `open`, or from `connect` on Node.js

@@ -15,7 +15,7 @@ import {
 } from "@aspenjs/api";
 import { ClientEnvironment, Keyspace, limitArguments, TextCalls, type Tracer } from "@aspenjs/api/internal";
 import { createNamespace, openLease, type Lease, type LeaseOptions, type Namespace } from "@aspenjs/api/views";
-import { encodeClientCall, PROTOCOL_IDS, type SecretRotationStatus } from "@aspenjs/protocol";
+import { encodeClientCall, PROTOCOL_IDS, type AnswerOfKind, type SecretRotationStatus } from "@aspenjs/protocol";
 import { bindCallbacks } from "@aspenjs/runtime/internal";
 import {
   issueTicketRequest,
@@ -94,7 +94,7 @@ class RemoteClient extends TextCalls {
   static {
     limitArguments(
       this.prototype as Omit<RemoteClient, keyof TextCalls>,
-      { ...ARGUMENTS, backup: 2 },
+      { ...ARGUMENTS, backup: 2, describeBackups: 1, requestBackup: 2 },
       { namespace: 1 },
     );
   }
@@ -156,6 +156,14 @@ class RemoteClient extends TextCalls {
 
   resumeWrites(): Promise<boolean> {
     return this.#driver.call({ kind: "resumeWrites" }, undefined);
+  }
+
+  describeBackups(options: CallOptions): Promise<AnswerOfKind<"describeBackups">> {
+    return this.#driver.call({ kind: "describeBackups" }, options);
+  }
+
+  requestBackup(after: string | undefined, options: CallOptions): Promise<AnswerOfKind<"requestBackup">> {
+    return this.#driver.call({ kind: "requestBackup", after }, options);
   }
 
   async joinTicket(options?: CallOptions): Promise<string> {

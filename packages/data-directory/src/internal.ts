@@ -35,6 +35,7 @@ export {
   type Series,
   type StoredBackup,
 } from "./backups/lineage.ts";
+export { storeManualBackup } from "./backups/manual-series.ts";
 export { findDamage, isDamageError, listSeries, removeMarker } from "./backups/read-destination.ts";
 export {
   DOCUMENT_FILES_PREFIX,

@@ -144,7 +144,7 @@ export type {
 export type { ProtocolId } from "./protocol-ids.ts";
 export { leaderHintOf, notLeaderError } from "./requests/leader-hint.ts";
 export { WITNESSED_READS, type GetKeyRequest, type TermAnswer } from "./requests/read-operations.ts";
-export { READ_ONLY_REASON } from "./backup/backup-operations.ts";
+export { READ_ONLY_REASON, type BackupDescription, type BackupRequestStatus } from "./backup/backup-operations.ts";
 export { BACKUP_TASKS, OTHER_CLUSTER_TASK } from "./requests/state-details.ts";
 export { deniesMembership, notMemberError, removedNodeError } from "./requests/removed-node.ts";
 export type { WriteRequest } from "./requests/write-operations.ts";

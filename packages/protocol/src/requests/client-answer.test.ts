@@ -11,6 +11,7 @@ import {
 import { DecodeError, encodeRow, type Cell } from "@aspenjs/codec";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { BACKUP_ANSWERS } from "../../test/backup-answer-samples.ts";
 import { fromHex, toHex } from "../../test/values/bytes.ts";
 import {
   clusterState,
@@ -256,8 +257,7 @@ const GOLDEN: readonly Golden[] = [
   golden("checkState", "checkState", STATE_CHECK, "8601181c02626e6f0301"),
   golden("checkState of whole data", "checkState", { nodeId: 2, damage: undefined, ...whole }, "8601181c02f60000"),
   golden("checkStateDetails", "checkStateDetails", STATE_DETAILS, "8a01183002030101810401816161f6"),
-  golden("checkBackups without a destination", "checkBackups", { nodeId: 2 }, "8301183902"),
-  golden("resumeWrites", "resumeWrites", true, "8301183af5"),
+  ...BACKUP_ANSWERS,
   golden("triggerSnapshot", "triggerSnapshot", { term: 2, index: 40 }, "83010e82021828"),
   golden("getLeader", "getLeader", { nodeId: 2, addresses: ["/a"] }, "83010f820281622f61"),
   golden("getLeader without one", "getLeader", undefined, "83010ff6"),

@@ -409,6 +409,8 @@ const requestByKind: { readonly [Kind in RequestKind]: fc.Arbitrary<Omit<Request
   checkStateDetails: fc.constant({}),
   checkBackups: fc.constant({}),
   resumeWrites: fc.constant({}),
+  describeBackups: fc.constant({}),
+  requestBackup: fc.record({ after: fc.option(fc.string({ maxLength: 20 }), { nil: undefined }) }, plain),
   observeLinks: fc.constant({}),
   exchangeFeatures: fc.record({ features }, plain),
   listBlobs: fc.record(

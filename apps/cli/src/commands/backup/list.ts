@@ -34,16 +34,20 @@ export function backupListCommand(): AspenCommand {
 
 async function listReport({ destination, all }: BackupCatalog, signal: AbortSignal): Promise<Report> {
   const backups = newestFirst(all);
-  /** Each series by the name of its newest backup, in the order of the rows. */
+  const current = currentSeries(all);
+  const headOf = (series: Series): StoredBackup | undefined =>
+    (current.includes(series) ? historyOf(all, series) : series.backups)[0];
+  const seriesByHead = new Map(all.map((series) => [headOf(series), series]));
+  /** Each series by the name of the backup with which its restore begins, in the order of the rows. */
   const summaries = new Map<string, { readonly series: Series; readonly changes: SeriesChanges }>();
   for (const backup of backups) {
-    const series = all.find((each) => each.backups[0] === backup);
+    const series = seriesByHead.get(backup);
     if (series === undefined) continue;
     summaries.set(backup.name, { series, changes: await readSeriesChanges(destination, backup, signal) });
   }
   const wallMs = createSystemClock().wallMs();
   const location = printable(destination.location);
-  const heads = currentSeries(all).map(({ backups }) => backups[0]?.name);
+  const heads = current.map((series) => headOf(series)?.name);
   const mark = heads.length === 1 ? "latest" : "candidate";
   const rows = backups.map(({ name, seriesId, createdMs, byteLength }) => ({
     name,
@@ -88,5 +92,6 @@ async function listReport({ destination, all }: BackupCatalog, signal: AbortSign
 function newestFirst(all: readonly Series[]): readonly StoredBackup[] {
   const newestMs = ({ backups }: Series): number => backups[0]?.createdMs ?? 0;
   const byTime = all.toSorted((one, other) => newestMs(other) - newestMs(one));
-  return [...new Set([...currentSeries(byTime), ...byTime].flatMap((series) => historyOf(all, series)))];
+  const ofHistories = currentSeries(byTime).flatMap((series) => historyOf(all, series));
+  return [...new Set([...ofHistories, ...byTime.flatMap((series) => [...series.backups, ...historyOf(all, series)])])];
 }

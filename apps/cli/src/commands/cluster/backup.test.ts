@@ -91,6 +91,14 @@ describe("aspen cluster backup", () => {
     expect(await host.run("cluster", "backup", "new.backup", "-o", "json")).toMatchObject({ exitCode: 0, errors });
   });
 
+  test("takes a name for a destination only if no file can have it, and repeats no credentials", async () => {
+    const host = hostWith(() => {});
+    expect((await host.run("cluster", "backup", "backups")).exitCode).toBe(0);
+    expect((await stat(join(directory, "backups"))).isFile()).toBe(true);
+    const { exitCode, errors } = await host.run("cluster", "backup", "s3://key:hush@bucket/shop");
+    expect({ exitCode, errors }).toEqual({ exitCode: 2, errors: expect.not.stringContaining("hush") });
+  });
+
   test("names the right command for the words of other stores", async () => {
     const host = hostWith(() => {});
     expect((await host.run("backup", "x.backup")).errors).toContain("aspen cluster backup x.backup");

@@ -14,6 +14,7 @@ import { bytesText } from "../../output/transfer-progress.ts";
 import type { Host, ClusterClient } from "../../terminal/host.ts";
 import { watchForInterruption } from "../../terminal/interruption.ts";
 import { backupReport, type DescribedBackup } from "../backup/backup-report.ts";
+import { backUpToDestination, destinationOf } from "./backup-to-destination.ts";
 
 interface BackupFlags {
   readonly skipLostValues?: boolean;
@@ -24,24 +25,29 @@ export function clusterBackupCommand(): AspenCommand {
     .summary("write a backup of the whole cluster")
     .description(
       "Writes all keys with their revisions, the leases, large values and documents to one file, as of one moment. The\n" +
-        "cluster keeps working. Restore it with aspen-node restore.",
+        "cluster keeps working. Restore it with aspen-node restore.\n" +
+        "Given the destination of the cluster's automatic backups, it has the leader make the next one now, and waits until\n" +
+        "that is verified. Any other directory or s3://BUCKET/FOLDER gets a backup without changes, unless another cluster uses it.",
     )
     .argument(
       "<file>",
-      "the file to write, replaced when the backup is complete; - is standard output",
+      "the file to write, replaced when the backup is complete; - is standard output; or a destination",
       argParser(parsePath),
     )
     .option("--skip-lost-values", "leave out the content of large values that no member has, and keep their keys")
     .notes(`
 Needs a ticket with admin access to all keys. One node makes the backup; choose it with --endpoint. It needs free disk space
-for a copy of the keys.
+for a copy of the keys. To create a directory as a destination, end its name with a slash.
 `)
     .examples(
       "aspen cluster backup aspen.backup",
       ["aspen cluster backup - | gzip > aspen.backup.gz", "without a file in between"],
+      ["aspen cluster backup backups/", "at a destination"],
       ["aspen backup verify aspen.backup", "reads it without a cluster"],
     )
     .run(async (invocation, file: string, options: BackupFlags) => {
+      const to = file === "-" ? undefined : await destinationOf(file, invocation.host.workingDirectory);
+      if (to !== undefined) return backUpTo(invocation, to, options);
       if (file !== "-") return backUpToFile(invocation, file, options);
       const { output } = invocation.host.terminal;
       if (output.isTty) throw new UsageError("a backup is binary; write it to a file, or pipe it into a program");
@@ -69,18 +75,65 @@ async function backUpToFile(invocation: Invocation, file: string, flags: BackupF
   }
 }
 
+async function backUpTo(invocation: Invocation, to: string, flags: BackupFlags): Promise<ExitCode> {
+  using interruption = watchForInterruption(invocation.host);
+  const { signal } = interruption;
+  try {
+    const report = await invocation.withClient((client) => {
+      const source = fetchBackup(invocation, client, { ...flags, signal });
+      return backUpToDestination(to, { invocation, client, source, signal });
+    });
+    await invocation.print(report);
+    return EXIT_CODES.ok;
+  } catch (error) {
+    if (!signal.aborted) throw error;
+    invocation.hint('aspen: interrupted: the backup is not verified; "aspen backup ls" shows whether it was stored');
+    return EXIT_CODES.failed;
+  }
+}
+
 function backUp(invocation: Invocation, target: OutputFile, options: BackupOptions): Promise<DescribedBackup> {
   return invocation.withClient(async (client) => {
-    const progress = new BackupProgress(invocation.host);
-    let omissions: BackupOmissions | undefined;
-    const onOmitted = (omitted: BackupOmissions): void => void (omissions = omitted);
-    const backup = await copyBackup(client, target, progress, { ...options, onOmitted }).finally(() => progress.end());
-    if (omissions !== undefined) for (const line of omissionLines(omissions)) invocation.hint(line);
-    if (options.skipLostValues === true) {
-      invocation.hint('aspen: the content of lost values is left out; "aspen health --cluster" names their keys');
+    let byteLength = 0;
+    let head: BackupHead | undefined;
+    let digest: string | undefined;
+    const onBegun = (begun: BackupHead): void => void (head = begun);
+    const onDigest = (whole: string): void => void (digest = whole);
+    for await (const bytes of fetchBackup(invocation, client, { ...options, onBegun, onDigest })) {
+      await target.write(bytes);
+      byteLength += bytes.byteLength;
     }
-    return backup;
+    if (head === undefined || digest === undefined) throw new Error("a complete backup has a head and a digest");
+    return { head, byteLength, digest };
   });
+}
+
+/** Yields the bytes of a backup, shows its progress, and says what it lacks. A chunk is valid until the next one. */
+async function* fetchBackup(
+  invocation: Invocation,
+  client: ClusterClient,
+  options: BackupOptions,
+): AsyncGenerator<Uint8Array, void> {
+  const progress = new BackupProgress(invocation.host);
+  let omissions: BackupOmissions | undefined;
+  const onOmitted = (omitted: BackupOmissions): void => void (omissions = omitted);
+  const onBegun = (head: BackupHead): void => {
+    options.onBegun?.(head);
+    progress.begin(head);
+  };
+  try {
+    for await (const bytes of client.backup({ ...options, onBegun, onOmitted })) {
+      yield bytes;
+      progress.doneBytes += bytes.byteLength;
+      freeBytes(bytes);
+    }
+  } finally {
+    progress.end();
+  }
+  if (omissions !== undefined) for (const line of omissionLines(omissions)) invocation.hint(line);
+  if (options.skipLostValues === true) {
+    invocation.hint('aspen: the content of lost values is left out; "aspen health --cluster" names their keys');
+  }
 }
 
 function omissionLines({ keyCount, keys }: BackupOmissions): readonly string[] {
@@ -91,30 +144,6 @@ function omissionLines({ keyCount, keys }: BackupOmissions): readonly string[] {
     "Connect the member or peer that has the content and back up again, or write the values again, or delete the keys.",
     "The last two replace the old content in every copy, so it is lost even if a peer still has it.",
   ];
-}
-
-async function copyBackup(
-  client: ClusterClient,
-  target: OutputFile,
-  progress: BackupProgress,
-  options: BackupOptions,
-): Promise<DescribedBackup> {
-  let byteLength = 0;
-  let head: BackupHead | undefined;
-  let digest: string | undefined;
-  const onDigest = (whole: string): void => void (digest = whole);
-  const onBegun = (begun: BackupHead): void => {
-    head = begun;
-    progress.begin(begun);
-  };
-  for await (const bytes of client.backup({ ...options, onBegun, onDigest })) {
-    await target.write(bytes);
-    byteLength += bytes.byteLength;
-    progress.doneBytes = byteLength;
-    freeBytes(bytes);
-  }
-  if (head === undefined || digest === undefined) throw new Error("a complete backup has a head and a digest");
-  return { head, byteLength, digest };
 }
 
 /**

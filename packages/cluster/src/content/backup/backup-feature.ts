@@ -5,6 +5,7 @@ import type { AdmissionService } from "../../membership/admission/admission-serv
 import type { LargeValues } from "../blobs/large-values.ts";
 import type { NodeDocuments } from "../documents/node-documents.ts";
 import { AutomaticBackups, type AutomaticBackupsDeps } from "./automatic/automatic-backups.ts";
+import { backupHandlers } from "./backup-handlers.ts";
 import { serveBackups } from "./backup-service.ts";
 import { backupBytes } from "./backup-source.ts";
 import { omissionWarning, type LeftOut } from "./omission-warning.ts";
@@ -69,5 +70,6 @@ export function backupFeature(node: BackupNeeds, uses: Uses) {
     extraStopMs: handOverMsOf(node.config),
     stop: (reason) => automatic?.close(reason),
   };
-  return { name: "backup", ...tasks, automaticBackups: automatic, lastChanges };
+  const handlers = backupHandlers({ ...node, requests: automatic?.requests, replacement: uses.replacement });
+  return { name: "backup", ...tasks, handlers, automaticBackups: automatic, lastChanges };
 }

@@ -92,7 +92,7 @@ test("a restore has the changes, counts the restored state, and stops before a f
 });
 
 test("--at restores the moment before a wrong deletePrefix, and later automatic restores continue from there", async () => {
-  const { root, to, production, verified, names, openIn, restore, restored } = await service({ everyMs: 1_000 });
+  const { root, to, production, verified, names, openIn, aspen, restore, restored } = await service({ everyMs: 1_000 });
   const backedUp = async () => {
     const count = (await names(".backup")).length;
     await expect.poll(async () => (await names(".backup")).length, PATIENT).toBeGreaterThan(count + 1);
@@ -128,6 +128,8 @@ test("--at restores the moment before a wrong deletePrefix, and later automatic 
   const again = await openIn("again", { backups: { to, restore: "latest" } });
   expect(await keysOf(again)).toEqual(["a", "b", "c"]);
   await again.close();
+  const listed = (await aspen("backup", "ls", "backups", "-o", "raw")).output;
+  expect(listed.trim().split("\n").sort()).toEqual(await names(".backup"));
   expect((await restored("backups", "--at", early)).keys).toEqual(["a"]);
 
   // Without the files of changes, only the next backup shows that something is missing.

@@ -27,6 +27,7 @@ import { DocumentShipper } from "../documents/document-shipper.ts";
 import { omissionWarning } from "../omission-warning.ts";
 import { BackupMaker, type BackupMakerDeps } from "./backup-maker.ts";
 import { BackupReports } from "./backup-reports.ts";
+import { BackupRequests } from "./backup-requests.ts";
 import { OwnMarker, type MarkerContent } from "./own-marker.ts";
 import { Restorer } from "./restorer.ts";
 import { retryMsAfter, timing } from "./timing.ts";
@@ -52,6 +53,7 @@ export class AutomaticBackups {
   readonly restorer: Restorer | undefined;
   /** `undefined` on a node without documents. */
   readonly documents: DocumentShipper | undefined;
+  readonly requests = new BackupRequests({ ledger: () => this.#ownLedger, onBackupNeeded: () => this.#wake?.() });
   readonly #deps: AutomaticBackupsDeps;
   readonly #ledger: SystemValue<BackupLedger>;
   readonly #reports: BackupReports;
@@ -89,6 +91,7 @@ export class AutomaticBackups {
       destination,
       blobs: deps.largeValues,
       ledger: () => this.#ownLedger,
+      isBackupRequested: () => this.requests.isPending,
       onLost: (lostKeys) => this.showOmissions(omissionWarning({ lostKeys })),
     }));
     const { documents, largeValues: blobs } = deps;
@@ -311,7 +314,10 @@ export class AutomaticBackups {
         ? undefined
         : `the backup to ${backups.destination.location} has failed, and is tried again: ${outcome.message}`;
       // A leader that hands over refuses every write for a moment, and its successor makes the backup.
-      if (isDone || outcome.details["reason"] !== "transferring") this.#reports.show("backup", failure);
+      if (isDone || outcome.details["reason"] !== "transferring") {
+        this.#reports.show("backup", failure);
+        this.requests.noteRound(failure);
+      }
       const retryMs = Math.min(retryMsAfter(failureCount), backups.everyMs ?? Infinity);
       await waitAtMost(
         clock,

@@ -31,6 +31,8 @@ import { skipStored, storeChanges, type StoreChangesDeps } from "./store-changes
 export interface ChangeShipperDeps extends Needs<"raft" | "state" | "keyring" | "clock" | "logger">, StoreChangesDeps {
   /** Returns the ledger, if this cluster has begun a series of its own. */
   readonly ledger: () => BackupLedger | undefined;
+  /** Whether an operator has asked for a full backup. */
+  readonly isBackupRequested?: () => boolean;
   /** Returns the date on which a majority of the voters' clocks agree. Only the leader knows it. */
   readonly wallMs: () => number;
 }
@@ -60,8 +62,9 @@ export class ChangeShipper {
     return this.#times.note();
   }
 
-  /** Whether the leader must make a full backup now, because no file of changes could follow the latest one. */
+  /** Whether the leader must make a full backup now, because no file of changes could follow the latest one, or on request. */
   get needsBackup(): boolean {
+    if (this.#deps.isBackupRequested?.() === true) return true;
     const verified = backupOfName(this.#deps.ledger()?.verified?.name);
     const tail = this.refresh();
     if (tail === undefined) return verified !== undefined && !this.#isAsRestored;
@@ -213,8 +216,9 @@ export class ChangeShipper {
     });
     const outcome = await unlessAborted(proposal, signal);
     assert(outcome.kind === "written" && outcome.result.kind === "compare", "a compare-and-swap has its result");
-    if (outcome.result.outcome !== "ok")
+    if (outcome.result.outcome !== "ok") {
       throw new AspenError("unavailable", "another leader has stored changes meanwhile");
+    }
   }
 
   #timeOf(revision: Revision): RevisionTime {
