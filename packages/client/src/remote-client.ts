@@ -203,9 +203,13 @@ class RemoteClient extends TextCalls {
       this.#driver.call({ kind: "checkBackups" }, options).catch(ifKnown),
     ]);
     if (state === undefined) return check;
+    const stored = backups?.backups && (await this.#driver.call({ kind: "checkChanges" }, options).catch(ifKnown));
     const { nodeId, ...details } = { ...state, ...backups };
-    if (nodeId === check.nodeId && nodeId === state.nodeId) return { ...check, details };
-    throw new AspenError("unavailable", "the connection changed to another node during the call");
+    if ([check, state, stored].some((answer) => answer !== undefined && answer.nodeId !== nodeId)) {
+      throw new AspenError("unavailable", "the connection changed to another node during the call");
+    }
+    if (details.backups === undefined || stored?.changes === undefined) return { ...check, details };
+    return { ...check, details: { ...details, backups: { ...details.backups, changes: stored.changes } } };
   }
 
   backup(path: string, options?: BackupOptions): Promise<void>;

@@ -14,7 +14,7 @@ export {
   type HealthBounds,
   type HealthFinding,
 } from "./health/health-finding.ts";
-export { backupAgeText, clusterBackupStatus } from "./health/backup-health.ts";
+export { backupAgeText, changesText, clusterBackupStatus } from "./health/backup-health.ts";
 export { healthText, IF_MAJORITY_LOST } from "./health/health-text.ts";
 export { logEntryText } from "./log/log-entry-text.ts";
 export {

@@ -178,6 +178,18 @@ const RULES: readonly FamilyRule[] = [
     ({ details }) => seconds(details?.backups?.everyMs),
   ),
   gauge(
+    "aspen_backup_unstored_seconds",
+    "Age of the oldest change that the destination of backups lacks, or 0.",
+    ({ details }) => {
+      const changes = details?.backups?.changes;
+      return seconds(changes?.unstoredMs ?? (changes?.hasBase === true ? 0 : undefined));
+    },
+  ),
+  gauge("aspen_backup_has_base", "1 if the changes have a full backup to follow, 0 if not.", ({ details }) => {
+    const changes = details?.backups?.changes;
+    return changes && Number(changes.hasBase);
+  }),
+  gauge(
     "aspen_backup_failing_tasks",
     "Tasks for automatic backups that currently fail on the node.",
     ({ details }) => details?.backups?.failingTasks.length,

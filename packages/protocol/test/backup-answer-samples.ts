@@ -4,6 +4,7 @@ const SECRETS = { secretName: "d", secrets: { accepted: ["d"], retired: [], isCo
 export const BACKUP_ANSWERS = (
   [
     ["checkBackups", { nodeId: 2 }, "8301183902"],
+    ["checkChanges", { nodeId: 2, changes: { unstoredMs: 7, hasBase: true } }, "8401183d028207f5"],
     ["resumeWrites", true, "8301183af5"],
     [
       "describeBackups",

@@ -101,7 +101,8 @@ test("the age of the last backup is the leader's, and is not shown without a des
     [2, "leader", 12_000],
   ] as const) {
     const metrics = { ...(await memory.controller.getMetrics()), nodeId, role };
-    const details = { disputedWith: [], backups: { everyMs: 60_000, ageMs, failingTasks: [] } };
+    const changes = { unstoredMs: ageMs / 4, hasBase: true };
+    const details = { disputedWith: [], backups: { everyMs: 60_000, ageMs, changes, failingTasks: [] } };
     const given = { answer: { kind: "answered", metrics, details } };
     memory.dashboard.dispatch({
       kind: "clusterChanged",
@@ -110,5 +111,6 @@ test("the age of the last backup is the leader's, and is not shown without a des
   }
   await memory.poll([3]);
   expect(memory.text).toContain("Backup  the last good backup is 12 s old");
+  expect(memory.text).toContain("Changes the changes of the last 3.0 s are not stored yet");
   expect(memory.text).toContain("all members are healthy");
 });

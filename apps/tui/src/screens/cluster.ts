@@ -3,6 +3,7 @@ import type { NodeActivity } from "@aspenjs/api";
 import { isIrohAddress, relayNodeOf } from "@aspenjs/api/internal";
 import {
   backupAgeText,
+  changesText,
   clusterBackupStatus,
   formatDuration,
   healthText,
@@ -215,7 +216,9 @@ function linkLines({ nodes }: ClusterView): readonly Line[] {
 
 function backupLines({ cluster, nowMs }: ScreenContext): readonly Line[] {
   const status = clusterBackupStatus(statusesOf(cluster, nowMs));
-  return status === undefined ? [] : [[toned("strong", "Backup  "), backupAgeText(status)]];
+  if (status === undefined) return [];
+  const changes = status.changes === undefined ? [] : [[toned("strong", "Changes "), changesText(status.changes)]];
+  return [[toned("strong", "Backup  "), backupAgeText(status)], ...changes];
 }
 
 function healthLines(context: ScreenContext): readonly Line[] {

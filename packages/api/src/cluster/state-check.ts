@@ -57,6 +57,19 @@ export interface BackupStatus {
    * on the wall clock.
    */
   readonly ageMs: number | undefined;
+  /**
+   * The state of the changes that follow the full backups. Left out by a node of release 0.7.0, and by a cluster that
+   * stores none on purpose, such as a drill.
+   */
+  readonly changes?: {
+    /**
+     * The age of the oldest change that the destination is not known to have, or `undefined` if the node knows of none.
+     * It counts from the node's start at the earliest.
+     */
+    readonly unstoredMs: number | undefined;
+    /** Whether the destination has a full backup that the changes can follow. Otherwise a restore loses them. */
+    readonly hasBase: boolean;
+  };
   /** The node's tasks for backups that currently fail. The reason is empty for a ticket with key prefixes. */
   readonly failingTasks: readonly { readonly task: string; readonly reason: string }[];
 }

@@ -74,6 +74,7 @@ export function healthText(finding: HealthFinding): HealthText {
       };
     case "backupOverdue":
     case "backupFailing":
+    case "changesUnstored":
       return backupFindingText(finding);
     case "diskLow":
       return diskText(finding);

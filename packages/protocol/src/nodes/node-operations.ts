@@ -2,7 +2,20 @@
 import { limits, type StateCheck } from "@aspenjs/api";
 import { errorMessageCell, readErrorMessage } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
-import { cell, fields, ID, integer, message, NUMBER, optional, plain, type Field } from "../operations/field.ts";
+import {
+  BOOLEAN,
+  cell,
+  COUNT,
+  fields,
+  ID,
+  integer,
+  message,
+  NUMBER,
+  optional,
+  plain,
+  record,
+  type Field,
+} from "../operations/field.ts";
 import { operation, ROUTING } from "../operations/operation.ts";
 import { BACKUP_STATUS_CODEC, STATE_DETAILS_CODEC } from "../requests/state-details.ts";
 import { NODE_ACTIVITY } from "./node-activity.ts";
@@ -91,5 +104,12 @@ export const NODE_OPERATIONS = [
     tag: 57,
     ...ABOUT_NODE,
     scope: () => "filteredByHandler",
+  }),
+  // This is a request of its own, because a client of release 0.7.0 refuses a longer answer to `checkBackups`.
+  operation({
+    request: message("checkChanges"),
+    answer: fields({ nodeId: ID, changes: optional(record({ unstoredMs: optional(COUNT), hasBase: BOOLEAN })) }),
+    tag: 61,
+    ...ABOUT_NODE,
   }),
 ];

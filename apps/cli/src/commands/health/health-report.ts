@@ -1,5 +1,12 @@
 import type { BackupStatus, NodeRole } from "@aspenjs/api";
-import { backupAgeText, healthText, isHealthy, printable, type HealthFinding } from "@aspenjs/operator/internal";
+import {
+  backupAgeText,
+  changesText,
+  healthText,
+  isHealthy,
+  printable,
+  type HealthFinding,
+} from "@aspenjs/operator/internal";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
 import type { JsonValue, Report, Style } from "../../output/report.ts";
 
@@ -19,20 +26,26 @@ export interface Health {
 
 export function healthReport(health: Health): Report {
   const { backups } = health;
+  const changes = backups?.changes;
   const lines = health.nodes.map(nodeJson);
   return {
     json: {
       verdict: verdictOf(allFindings(health)),
       nodes: lines,
       findings: health.findings.map(findingJson),
-      backups: backups && { ageMs: backups.ageMs ?? null, everyMs: backups.everyMs },
+      backups: backups && {
+        ageMs: backups.ageMs ?? null,
+        everyMs: backups.everyMs,
+        changes: changes && { unstoredMs: changes.unstoredMs ?? null, hasBase: changes.hasBase },
+      },
     },
     table: ({ style }) => {
       const nodes = health.nodes.map((node) => section(nameOf(node), node.findings, style));
       const cluster =
         health.findings.length === 0 ? [] : [section("cluster", health.findings, style, allFindings(health))];
       const age = backups === undefined ? [] : [`${style.heading("backups")}: ${backupAgeText(backups)}`];
-      return [...nodes, ...cluster, ...age].join("\n");
+      const stored = changes === undefined ? [] : [`${style.heading("changes")}: ${changesText(changes)}`];
+      return [...nodes, ...cluster, ...stored, ...age].join("\n");
     },
     raw: () => `${verdictOf(allFindings(health))}\n`,
   };

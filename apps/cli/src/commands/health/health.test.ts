@@ -51,6 +51,10 @@ const DOWN = new AspenError("unavailable", "no answer", { cause: new Error("conn
 const SILENT_PEER = { nodeId: 3, matchIndex: 0, replication: "probe", lastContactMs: 60_000 } as const;
 const NODE_1 = ["health", "--endpoint", "127.0.0.1:7001"];
 
+function withChanges(unstoredMs: number | undefined, hasBase: boolean) {
+  return { backups: { everyMs: 60_000, ageMs: 0, changes: { unstoredMs, hasBase }, failingTasks: [] } };
+}
+
 describe("health", () => {
   test("a healthy node is one line", async () => {
     const run = await (await hostWith()).run(...NODE_1);
@@ -157,6 +161,15 @@ describe("health", () => {
       },
       0,
       /^(?![^]*notice: there is no good backup)[^]*notice: reports that it is read-only\n.+resume-writes/,
+    ],
+    [withChanges(undefined, true), 0, /healthy\nchanges: all changes are stored/],
+    [withChanges(60_000, true), 0, /healthy\nchanges: the changes of the last 1 min 0 s are not stored yet/],
+    [withChanges(61_000, true), 0, /notice: the changes of the last 1 min 1 s are not stored yet\n.+keep the disks/],
+    [withChanges(undefined, false), 0, /notice: the latest changes have no full backup to follow/],
+    [
+      { backups: { everyMs: 60_000, ageMs: 0, failingTasks: [{ task: "the backup of changes", reason: "" }] } },
+      0,
+      /notice: reports that the backup of changes fails\n.+keep the disks/,
     ],
     [{ disputedWith: [2] }, 1, /fault: has different data than node 2, and no majority/],
     [{ stateRepairs: 1, failedComparisons: 1 }, 0, /notice: has replaced its copy .+repairs 1, failed comparisons 1/],

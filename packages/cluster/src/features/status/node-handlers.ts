@@ -22,6 +22,11 @@ interface LargeValueStatus {
   };
 }
 
+interface NodeBackups {
+  readonly status: Pick<BackupStatus, "everyMs" | "ageMs">;
+  readonly changeStatus: BackupStatus["changes"];
+}
+
 export interface NodeHandlerDeps {
   readonly nodeId: NodeId;
   readonly config: NodeConfig;
@@ -37,7 +42,7 @@ export interface NodeHandlerDeps {
   readonly logger: Logger;
   readonly space: SpaceGuard;
   /** Returns `undefined` on a node without a destination for backups. */
-  readonly backups: () => { readonly status: Omit<BackupStatus, "failingTasks"> } | undefined;
+  readonly backups: () => NodeBackups | undefined;
 }
 
 const BACKUP_TASK_NAMES: ReadonlySet<string> = new Set(Object.values(BACKUP_TASKS));
@@ -71,6 +76,7 @@ export function nodeHandlers(deps: NodeHandlerDeps): Handlers<"nodes"> {
     }),
     checkStateDetails: (_request, { ticket }) => ({ nodeId, ...stateDetails(deps, ticket.keyPrefixes) }),
     checkBackups: (_request, { ticket }) => ({ nodeId, ...backupDetails(deps, ticket.keyPrefixes) }),
+    checkChanges: () => ({ nodeId, changes: deps.backups()?.changeStatus }),
   };
 }
 

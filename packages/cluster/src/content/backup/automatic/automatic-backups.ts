@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError, type BackupStatus } from "@aspenjs/api";
 import { mustDecode, tryDecode } from "@aspenjs/codec/internal";
 import { backupOfName } from "@aspenjs/data-directory/internal";
 import {
@@ -117,6 +117,23 @@ export class AutomaticBackups {
     const ageMs =
       raft.view.role === "leader" ? logClock.nowMs() - verified.logTimeMs : clock.wallMs() - backup.createdMs;
     return { everyMs, ageMs: Math.max(0, Math.round(ageMs)) };
+  }
+
+  /** What the destination lacks. It is `undefined` if this node is meant to store no changes. */
+  get changeStatus(): BackupStatus["changes"] {
+    if (this.#lacksBase) return { unstoredMs: this.#unstoredMs, hasBase: false };
+    return this.#ownLedger && { unstoredMs: this.#unstoredMs, hasBase: true };
+  }
+
+  get #unstoredMs(): number | undefined {
+    try {
+      const sinceMs = this.#shipper.unstoredSinceMs;
+      return sinceMs === undefined ? undefined : Math.max(0, Math.round(this.#deps.clock.wallMs() - sinceMs));
+    } catch (error) {
+      // The health check must still answer, and reports a state that cannot be read.
+      if (error instanceof AspenError) return undefined;
+      throw error;
+    }
   }
 
   start(): void {
