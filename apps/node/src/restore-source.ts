@@ -42,28 +42,30 @@ export async function* withProgress(
   bytesTotal: number,
   logger: Logger,
 ): AsyncGenerator<Uint8Array, void> {
-  const show = progressLog(logger, "restoring");
+  const startMs = performance.now();
+  let shownMs = startMs;
   let doneBytes = 0;
   for await (const chunk of source) {
     yield chunk;
-    show((doneBytes += chunk.byteLength), bytesTotal);
-  }
-}
-
-/** Returns a function that logs the progress every few seconds. The rate counts from its first call. */
-export function progressLog(logger: Logger, message: string): (doneBytes: number, bytesTotal: number) => void {
-  let startMs: number | undefined;
-  let shownMs = 0;
-  return (doneBytes, bytesTotal) => {
+    doneBytes += chunk.byteLength;
     const nowMs = performance.now();
-    startMs ??= shownMs = nowMs;
-    if (nowMs - shownMs < PROGRESS_MS) return;
+    if (nowMs - shownMs < PROGRESS_MS) continue;
     shownMs = nowMs;
     const bytesPerSecond = (doneBytes * 1_000) / (nowMs - startMs);
-    logger.log("info", message, {
+    logger.log("info", "restoring", {
       percent: Math.floor((doneBytes * 100) / bytesTotal),
       megabytesPerSecond: Math.round(bytesPerSecond / 100_000) / 10,
       secondsLeft: Math.ceil((bytesTotal - doneBytes) / bytesPerSecond),
     });
+  }
+}
+
+/** Returns a function that logs the share of the work every few seconds. It counts twice: for keys, then for documents. */
+export function progressOfChanges(logger: Logger): (done: number, total: number) => void {
+  let shownMs = -Infinity;
+  return (done, total) => {
+    if (performance.now() - shownMs < PROGRESS_MS) return;
+    shownMs = performance.now();
+    logger.log("info", "applying the changes after the backup", { percent: Math.floor((done * 100) / total) });
   };
 }

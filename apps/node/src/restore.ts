@@ -31,7 +31,7 @@ import type { OfflineCommand } from "./offline-command.ts";
 import { IGNORED_CLUSTER_ID } from "./recover.ts";
 import { interruptionSignal } from "./interruption.ts";
 import { dateOf, originalWarning, pauseLines, resultLines } from "./restore-report.ts";
-import { interruptible, openSource, progressLog, withProgress } from "./restore-source.ts";
+import { interruptible, openSource, progressOfChanges, withProgress } from "./restore-source.ts";
 
 export interface RestoreRequest {
   readonly source: string;
@@ -108,8 +108,8 @@ async function restoreStored(task: Restore, catalog: BackupCatalog, name: string
       damaged.push(backup.name);
       continue;
     }
-    const shortfall = changes && shortfallOf(changes.replay.outcome, atMs, next);
-    if (shortfall !== undefined) write(`warning: ${printable(shortfall)}`);
+    const shortfalls = changes === undefined ? [] : shortfallsOf(changes.replay.outcome, atMs, next);
+    for (const shortfall of shortfalls) write(`warning: ${printable(shortfall)}`);
     if (changesAmong(leftOut).some(({ to }) => to.revision > restored.head.revision)) {
       write('note:     the changes after this backup were left out; "aspen backup ls" names the command that has them');
     }
@@ -136,7 +136,7 @@ function changesOf(
 ): Changes {
   const { location } = destination;
   const lastName = meansChanges(name) ? name : undefined;
-  const onProgress = progressLog(logger, "applying the changes after the backup");
+  const onProgress = progressOfChanges(logger);
   return {
     replay: new Replay({ destination, backup, atMs, lastName, onProgress, signal }),
     paths: destinationAddressOf(location).kind === "directory" ? [location, join(location, backup.name)] : [],
@@ -163,12 +163,14 @@ async function nextBackupOf(
 }
 
 /** Says why the restore has not reached the moment that was meant, if it has not, or may not have. */
-function shortfallOf(outcome: Replayed, atMs: number | undefined, next: NextBackup | undefined): string | undefined {
-  const { momentMs, problem, isAtTime, revision } = outcome;
+function shortfallsOf(outcome: Replayed, atMs: number | undefined, next: NextBackup | undefined): readonly string[] {
+  const { momentMs, problem, isAtTime, isEarly, revision } = outcome;
   const ended = `the restore has ended at ${dateOf(momentMs)}${atMs === undefined ? "" : `, not at ${dateOf(atMs)}`}`;
-  if (problem !== undefined) return isAtTime ? problem : `${ended}: ${problem}`;
-  if (isAtTime || next === undefined || revision >= next.revision) return undefined;
-  return `${ended}: no changes are stored from then up to the next backup, ${next.name}, so writes in that gap are missing`;
+  if (isEarly) return [`${ended}: ${problem}`];
+  const ofDocuments = problem === undefined ? [] : [problem];
+  if (isAtTime || next === undefined || revision >= next.revision) return ofDocuments;
+  const gap = `no changes are stored from then up to the next backup, ${next.name}, so writes in that gap are missing`;
+  return [`${ended}: ${gap}`, ...ofDocuments];
 }
 
 async function restoreOne(

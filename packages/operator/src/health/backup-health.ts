@@ -29,6 +29,7 @@ const REMEDIES: ReadonlyMap<string, string> = new Map([
   [BACKUP_TASKS.overdue, CHECK_LEADER],
   [BACKUP_TASKS.content, "backups of all other data go on; this notice ends with the first one that lacks nothing"],
   [BACKUP_TASKS.changes, `keep the disks of the nodes until the changes are stored; ${CHECK_DESTINATION}`],
+  [BACKUP_TASKS.documents, `keep the disks of the nodes until the documents are stored; ${CHECK_DESTINATION}`],
   [
     BACKUP_TASKS.marker,
     "let this node write to the destination; without markers, empty nodes elsewhere may restore the running cluster",

@@ -4,6 +4,7 @@ import {
   branchEndsOf,
   changesAmong,
   changesPrefix,
+  documentsOfName,
   gapsOf,
   readBackupStart,
   type Series,
@@ -13,7 +14,9 @@ import { formatBytes, formatCount } from "@aspenjs/operator/internal";
 
 /** The field `changes` of the JSON output. */
 export type SeriesChanges = {
+  /** The files of changed documents count too. */
   readonly fileCount: number;
+  readonly documentFileCount: number;
   readonly byteLength: number;
   /** The moment up to which a restore gets, if all files are intact. */
   readonly reaches: string;
@@ -48,6 +51,7 @@ export async function readSeriesChanges(
   const reachedRevision = last?.to.revision ?? root?.revision ?? Infinity;
   return {
     fileCount: listed.length,
+    documentFileCount: listed.filter(({ name }) => documentsOfName(name) !== undefined).length,
     byteLength: listed.reduce((sum, { byteLength }) => sum + byteLength, 0),
     reaches: dateOf(Math.max(newest.createdMs, last?.momentMs ?? 0)),
     restoreName: (last ?? newest).name,
@@ -63,8 +67,9 @@ export async function readSeriesChanges(
 
 /** @param isLatest whether a restore takes this series unless it is given a name */
 export function seriesLines({ id }: Series, changes: SeriesChanges, location: string, isLatest: boolean): string[] {
-  const { fileCount, byteLength, reaches, restoreName, branches, gaps, problem } = changes;
-  const files = `${formatCount(fileCount)} ${fileCount === 1 ? "file" : "files"} of changes, ${formatBytes(byteLength)}`;
+  const { fileCount, documentFileCount, byteLength, reaches, restoreName, branches, gaps, problem } = changes;
+  const ofDocuments = documentFileCount === 0 ? "" : ` (${formatCount(documentFileCount)} for documents)`;
+  const files = `${formatCount(fileCount)} ${fileCount === 1 ? "file" : "files"} of changes${ofDocuments}, ${formatBytes(byteLength)}`;
   const heading = `series ${id.slice(0, 8)}: ${fileCount === 0 ? "no files of changes" : files}`;
   if (problem !== null) return [heading, `  ${problem}`];
   const gapLines = gaps.toReversed().map(({ after, before, stopsRestore }) => {

@@ -2,7 +2,7 @@ import { AspenError, type BackupDestination } from "@aspenjs/api";
 import { Replay, type Replayed, type ReplayTarget, type StoredBackup } from "@aspenjs/data-directory/internal";
 import type { BackupHead } from "@aspenjs/protocol";
 import type { Report } from "../../output/report.ts";
-import { showBytes } from "../../output/transfer-progress.ts";
+import { StatusLine } from "../../output/status-line.ts";
 import type { Host } from "../../terminal/host.ts";
 import type { BackupReport } from "./backup-report.ts";
 
@@ -10,33 +10,35 @@ async function discard(_described: unknown, content: AsyncIterable<Uint8Array>):
   for await (const _bytes of content);
 }
 
-const NO_TARGET: ReplayTarget = { addBlob: discard, change: async () => {}, leaseKeyCounts: async () => [] };
+const NO_TARGET: ReplayTarget = {
+  addBlob: discard,
+  addDocument: discard,
+  change: async () => {},
+  leaseKeyCounts: async () => [],
+};
 
 /** Reads the changes after a backup as a restore does, and keeps none of them. */
 export class ChangeCheck {
   /** It must see the entries of the backup before `run`. */
   readonly replay: Replay;
-  #progress = { doneBytes: 0, bytesTotal: 0 };
+  #percent = 0;
 
   constructor(destination: BackupDestination, backup: StoredBackup, lastName: string | undefined, signal: AbortSignal) {
-    const onProgress = (doneBytes: number, bytesTotal: number): void =>
-      void (this.#progress = { doneBytes, bytesTotal });
+    const onProgress = (done: number, total: number): void => void (this.#percent = Math.floor((100 * done) / total));
     this.replay = new Replay({ destination, backup, lastName, onProgress, signal });
   }
 
   /** @throws AspenError `corrupt` if a restore would lack something; `conflict` at a fork; as `Replay.run` */
   async run(host: Host, head: BackupHead, file: string): Promise<Replayed> {
-    using _status = showBytes(host, () => this.#progress.doneBytes, { bytesTotal: () => this.#progress.bytesTotal });
+    using _status = new StatusLine(host, (columns) => (columns === undefined ? "" : `changes: ${this.#percent} %`));
     await this.replay.run(head, [], NO_TARGET);
     const { outcome } = this.replay;
     if (outcome.problem === undefined) return outcome;
     const moment = new Date(outcome.momentMs).toISOString();
+    const effect = outcome.isEarly ? `end at ${moment}` : "be incomplete";
     const advice =
       'If the cluster runs, "aspen cluster backup DESTINATION" makes a full backup that needs none of this';
-    throw new AspenError(
-      "corrupt",
-      `${file} is intact, but a restore would end at ${moment}: ${outcome.problem}. ${advice}`,
-    );
+    throw new AspenError("corrupt", `${file} is intact, but a restore would ${effect}: ${outcome.problem}. ${advice}`);
   }
 }
 

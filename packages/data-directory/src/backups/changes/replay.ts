@@ -57,6 +57,8 @@ export interface Replayed {
   readonly fileCount: number;
   /** Whether the restore has come up to a change that was made after `atMs`. */
   readonly isAtTime: boolean;
+  /** Whether the keys end before a gap or a damaged file. Otherwise a problem concerns only documents. */
+  readonly isEarly: boolean;
   /** Why later changes at the destination were left out, if any were. */
   readonly problem: string | undefined;
 }
@@ -110,7 +112,8 @@ export class Replay {
     const { addBlob, addDocument = async () => {} } = target;
     const ofDocuments = await this.#documents.run(listed, { addBlob, addDocument });
     const problem = ofKeys && ofDocuments ? `${ofKeys}. Also, ${ofDocuments}` : (ofKeys ?? ofDocuments);
-    const { revision } = (this.#outcome = { ...state.reached, isAtTime: state.isAtTime, problem });
+    const ending = { isAtTime: state.isAtTime, isEarly: ofKeys !== undefined };
+    const { revision } = (this.#outcome = { ...state.reached, ...ending, problem });
     const value = encodeRestoreNote({ origin: backup.name, momentMs: state.reached.momentMs, problem });
     const note = { key: RESTORE_NOTE_KEY, value, createRevision: revision, modRevision: revision, version: 1 };
     await target.change([note], []);
@@ -167,7 +170,7 @@ export class Replay {
 
 /** Merges revisions, and passes them to the target. */
 class ReplayedState {
-  reached: Omit<Replayed, "isAtTime" | "problem">;
+  reached: Omit<Replayed, "isAtTime" | "isEarly" | "problem">;
   isAtTime = false;
   readonly addBlob: AddBlob;
   readonly #ofBackup: readonly BackupLease[];

@@ -9,7 +9,7 @@ import { expect, onTestFinished } from "vitest";
 import { createProgramFolder } from "../../../../../apps/node/test/node-program.ts";
 
 export const PATIENT = { timeout: 60_000 };
-export const SECRET = "5e".repeat(32);
+const SECRET = "5e".repeat(32);
 const ASPEN = fileURLToPath(new URL("../../../../../apps/cli/src/main.ts", import.meta.url));
 
 export type Opened = Awaited<ReturnType<typeof open>>;

@@ -198,6 +198,21 @@ test("between two clusters, ls names the commands that keep their changes", asyn
   expect(choices).toEqual([["second"], ["first"]]);
 });
 
+test("the commands count and check the files of documents", async () => {
+  const { to, production, names, aspen, restore } = await service();
+  for (const name of ["notes", "plans"]) await production.documents.create(name);
+  await production.documents.open("notes").put("title", "Trees");
+  await production.close();
+  const files = await names(".documents");
+  expect((await restore("backups")).output).toContain("0 large values, 2 documents");
+  expect((await aspen("backup", "ls", "backups")).output).toContain(`(${files.length} for documents)`);
+  expect(await aspen("backup", "verify", "backups")).toMatchObject({ exitCode: 0 });
+  await writeFile(join(to, files[0] ?? ""), "damaged");
+  const errors = expect.stringContaining(`a restore would be incomplete: ${files[0]} is damaged`);
+  expect(await aspen("backup", "verify", "backups")).toMatchObject({ exitCode: 1, errors });
+  expect((await restore("backups")).output).toContain(`warning: ${files[0]} is damaged`);
+});
+
 test("a drill pauses the queues that only the changes have, and writes nothing to the destination", async () => {
   const { to, production, openIn, restore } = await service();
   await production.queue("late").add(1);
