@@ -155,6 +155,7 @@ const clusterLayers = [
   ["content/documents/replicas", "content/documents/transfers"],
   ["content/documents"],
   ["content/backup/parts"],
+  ["content/backup/changes"],
   ["content/backup/documents"],
   ["content/backup/automatic"],
   ["content/backup/replacement"],

@@ -8,7 +8,7 @@ import { AutomaticBackups, type AutomaticBackupsDeps } from "./automatic/automat
 import { backupHandlers } from "./backup-handlers.ts";
 import { serveBackups } from "./backup-service.ts";
 import { backupBytes } from "./backup-source.ts";
-import { omissionWarning, type LeftOut } from "./omission-warning.ts";
+import { omissionWarning, type LeftOut } from "./parts/omission-warning.ts";
 
 type BackupNeeds = Needs<
   "nodeId" | "config" | "identity" | "software" | "backups" | "keyring" | "raft" | "state" | "logClock"

@@ -1,18 +1,9 @@
 import { AspenError, type BackupStatus } from "@aspenjs/api";
-import { mustDecode, tryDecode } from "@aspenjs/codec/internal";
+import { tryDecode } from "@aspenjs/codec/internal";
 import { backupOfName } from "@aspenjs/data-directory/internal";
-import {
-  BACKUP_LEDGER_KEY,
-  backupLimits,
-  decodeBackupLedger,
-  decodeRestoreNote,
-  encodeBackupLedger,
-  RESTORE_NOTE_KEY,
-  type BackupLedger,
-} from "@aspenjs/protocol/internal";
+import { backupLimits, decodeRestoreNote, RESTORE_NOTE_KEY } from "@aspenjs/protocol/internal";
 import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import type { LeaderTerm } from "../../../core/replication/leader-terms.ts";
-import { SystemValue } from "../../../core/replication/system-value.ts";
 import type { Needs } from "../../../foundation/feature.ts";
 import { handOverMsOf } from "../../../foundation/node-config.ts";
 import { isInitialized } from "../../../foundation/node-parts.ts";
@@ -20,17 +11,20 @@ import type { NodeWarnings } from "../../../foundation/node-warnings.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
 import type { StopReason } from "../../../tasks/service.ts";
 import type { NodeDocuments } from "../../documents/node-documents.ts";
-import type { BackupBlobs } from "../backup-source.ts";
+import type { BackupBlobs } from "../parts/blob-parts.ts";
 import { ChangeSchedule } from "../changes/change-schedule.ts";
 import { ChangeShipper } from "../changes/change-shipper.ts";
 import { DocumentShipper } from "../documents/document-shipper.ts";
-import { omissionWarning } from "../omission-warning.ts";
+import { omissionWarning } from "../parts/omission-warning.ts";
 import { BackupMaker, type BackupMakerDeps } from "./backup-maker.ts";
-import { BackupReports } from "./backup-reports.ts";
+import { BackupReports } from "../parts/backup-reports.ts";
 import { BackupRequests } from "./backup-requests.ts";
-import { OwnMarker, type MarkerContent } from "./own-marker.ts";
+import { BackupRounds } from "./backup-rounds.ts";
+import { ledgerOf, OwnLedger } from "./own-ledger.ts";
+import { OwnMarker } from "./own-marker.ts";
+import { Presence } from "./presence.ts";
 import { Restorer } from "./restorer.ts";
-import { retryMsAfter, timing } from "./timing.ts";
+import { timing } from "../parts/timing.ts";
 
 export interface AutomaticBackupsDeps
   extends Omit<BackupMakerDeps, "ledger" | "reports" | "shipper">, Needs<"config" | "raft" | "state" | "faults"> {
@@ -45,20 +39,22 @@ export interface AutomaticBackupsDeps
 }
 
 /**
- * Runs the tasks of a node that has a destination for backups. An empty node guards the founding of a cluster, every node
- * with data renews its marker, and the leader stores full backups and changes. BACKUPS.md has the design.
+ * Starts and stops the tasks of a node that has a destination for backups. An empty node guards the founding of a cluster,
+ * every node with data shows that it runs, and the leader stores full backups and changes. BACKUPS.md has the design.
  */
 export class AutomaticBackups {
   /** Guards the founding of a cluster. A node whose user has chosen to start empty has none. */
   readonly restorer: Restorer | undefined;
   /** `undefined` on a node without documents. */
   readonly documents: DocumentShipper | undefined;
-  readonly requests = new BackupRequests({ ledger: () => this.#ownLedger, onBackupNeeded: () => this.#wake?.() });
+  readonly requests: BackupRequests;
   readonly #deps: AutomaticBackupsDeps;
-  readonly #ledger: SystemValue<BackupLedger>;
+  readonly #ledger: OwnLedger;
   readonly #reports: BackupReports;
   readonly #marker: OwnMarker;
   readonly #maker: BackupMaker;
+  readonly #rounds: BackupRounds;
+  readonly #presence: Presence;
   readonly #shipper: ChangeShipper;
   readonly #changes: ChangeSchedule;
   /** A stop has three phases. After the first, no new work begins, and the second aborts a full backup. */
@@ -66,51 +62,43 @@ export class AutomaticBackups {
   readonly #stopping = new AbortController();
   /** The last phase ends the storing of changes, and the marker. */
   readonly #closing = new AbortController();
-  /** Ends the leader's pause between two rounds. */
-  #wake: (() => void) | undefined;
-  /** Ends its pause after a round that has failed. */
-  #retry: (() => void) | undefined;
-  /** When the latest round that has failed began. */
-  #failedRoundMs = -Infinity;
-  #leading: Promise<void> | undefined;
-  #storingSecrets: Promise<void> | undefined;
-  #hasUnstoredSecrets = false;
-  /** The latest verified backup, and when this node first saw it. */
-  #seen: { readonly name: string | undefined; readonly sinceMs: number } | undefined;
 
   constructor(deps: AutomaticBackupsDeps) {
-    const { backups, state, warnings } = deps;
-    this.#deps = deps;
-    this.#ledger = ledgerOf(state);
-    this.#reports = new BackupReports(deps, warnings);
-    this.#marker = new OwnMarker(deps, backups.destination);
-    const reports = this.#reports;
+    const { backups, state, warnings, documents, largeValues: blobs } = deps;
     const { destination } = backups;
+    this.#deps = deps;
+    this.#ledger = new OwnLedger(deps);
+    const ledger = this.#ledger.read;
+    const signals = { finishing: this.#finishing.signal, stopping: this.#stopping.signal };
+    const onBackupNeeded = (): void => this.#rounds.wake();
+    deps.replacement.onResumed = onBackupNeeded;
+    const reports = (this.#reports = new BackupReports(deps, warnings));
+    const marker = (this.#marker = new OwnMarker(deps, destination));
+    const requests = (this.requests = new BackupRequests({ ledger, onBackupNeeded }));
+    const shared = { ...deps, destination, blobs, ledger, reports };
     const shipper = (this.#shipper = new ChangeShipper({
-      ...deps,
-      destination,
-      blobs: deps.largeValues,
-      ledger: () => this.#ownLedger,
-      isBackupRequested: () => this.requests.isPending,
+      ...shared,
+      isBackupRequested: () => requests.isPending,
       onLost: (lostKeys) => this.showOmissions(omissionWarning({ lostKeys })),
     }));
-    const { documents, largeValues: blobs } = deps;
-    const ledger = (): BackupLedger | undefined => this.#ownLedger;
-    this.documents = documents && new DocumentShipper({ ...deps, documents, destination, blobs, ledger, reports });
-    const onBackupNeeded = (): void => this.#wake?.();
-    deps.replacement.onResumed = onBackupNeeded;
-    this.#changes = new ChangeSchedule({ ...deps, shipper, reports, location: destination.location, onBackupNeeded });
+    this.documents = documents && new DocumentShipper({ ...shared, documents, shipper });
+    this.#changes = new ChangeSchedule({ ...shared, shipper, location: destination.location, onBackupNeeded });
     // The maker reads the ledger separately, so that its writes fail if the ledger has changed since it made its plan.
-    this.#maker = new BackupMaker({ ...deps, ledger: ledgerOf(state), reports, shipper });
-    const signal = this.#stopping.signal;
-    this.restorer = backups.restore === "none" ? undefined : new Restorer({ ...deps, marker: this.#marker, signal });
+    const maker = (this.#maker = new BackupMaker({ ...shared, ledger: ledgerOf(state), shipper }));
+    this.#rounds = new BackupRounds({ ...shared, ...signals, maker, requests });
+    const restorer =
+      backups.restore === "none" ? undefined : new Restorer({ ...deps, marker, signal: signals.stopping });
+    this.restorer = restorer;
+    // The changes may be waiting for a full backup.
+    const onDestinationBack = (): void => this.#rounds.retry();
+    this.#presence = new Presence({ ...shared, ...signals, marker, maker, restorer, onDestinationBack });
   }
 
   /** The period, and the age of the latest verified backup if there is one. */
   get status(): { readonly everyMs: number; readonly ageMs: number | undefined } {
     const { backups, raft, logClock, clock } = this.#deps;
     const { everyMs = backupLimits.everyMsDefault } = backups;
-    const verified = this.#ownLedger?.verified;
+    const verified = this.#ledger.read()?.verified;
     const backup = backupOfName(verified?.name);
     if (verified === undefined || backup === undefined) return { everyMs, ageMs: undefined };
     // Only the leader knows the current log time.
@@ -122,7 +110,7 @@ export class AutomaticBackups {
   /** What the destination lacks. It is `undefined` if this node is meant to store no changes. */
   get changeStatus(): BackupStatus["changes"] {
     if (this.#lacksBase) return { unstoredMs: this.#unstoredMs, hasBase: false };
-    return this.#ownLedger && { unstoredMs: this.#unstoredMs, hasBase: true };
+    return this.#ledger.read() && { unstoredMs: this.#unstoredMs, hasBase: true };
   }
 
   get #unstoredMs(): number | undefined {
@@ -139,9 +127,9 @@ export class AutomaticBackups {
   start(): void {
     const { keyring, raft, isForming } = this.#deps;
     keyring.onRotationChanged(() => {
-      if (raft.view.role === "leader" && !isForming() && !this.#stopping.signal.aborted) this.#storeSecrets();
+      if (raft.view.role === "leader" && !isForming() && !this.#stopping.signal.aborted) this.#rounds.storeSecrets();
     });
-    void this.#keepMarker();
+    void this.#presence.run(this.#closing.signal);
     void this.#changes.watchLeader(this.#finishing.signal, this.#closing.signal);
     void this.documents?.run(this.#finishing.signal, this.#closing.signal);
   }
@@ -151,14 +139,13 @@ export class AutomaticBackups {
   }
 
   lead(term: LeaderTerm): void {
-    // The work of an earlier term ends first, because both would use one maker.
-    this.#leading = Promise.resolve(this.#leading).then(() => this.#makeBackups(term));
+    this.#rounds.lead(term);
     void this.#changes.lead(AbortSignal.any([term.signal, this.#finishing.signal]), this.#closing.signal);
   }
 
   /** Tells the program of a restore that another node has made while this one waited. Call it when the node is ready. */
   noteReady(): void {
-    const ledger = this.restorer?.hasWaitedForRestore === true ? this.#ownLedger : undefined;
+    const ledger = this.restorer?.hasWaitedForRestore === true ? this.#ledger.read() : undefined;
     if (ledger === undefined) return;
     const note = this.#deps.state.machine.get(RESTORE_NOTE_KEY);
     this.#reports.showRestore(ledger, note && tryDecode(decodeRestoreNote, note.value));
@@ -176,18 +163,22 @@ export class AutomaticBackups {
   async awaitBase(): Promise<void> {
     const { raft, state, config, isForming, clock } = this.#deps;
     const startMs = clock.nowMs();
-    if (this.#isRestoredWithoutBackup && raft.view.leader !== undefined) {
+    if (this.#ledger.isRestoredWithoutBackup && raft.view.leader !== undefined) {
       // A follower may not have applied the first write yet. Without an answer, it goes by what it has.
       await waitAtMost(clock, timing.localPollMs, state.freshen("linearizable").catch(asAspenError));
     }
-    // An earlier failure says nothing about the destination now, so the leader tries once more.
-    if (this.#lacksBase) this.#retry?.();
-    while (!isForming() && this.#lacksBase && this.#failedRoundMs < startMs) {
-      const ledger = this.#ownLedger;
+    let triedMs = -Infinity;
+    while (!isForming() && this.#lacksBase && this.#rounds.refusedMs < startMs) {
+      if (clock.nowMs() - triedMs >= timing.retryMsMin) {
+        // The pause after earlier failures may be longer than the stop.
+        this.#rounds.retry();
+        triedMs = clock.nowMs();
+      }
+      const ledger = this.#ledger.read();
       // A leader of release 0.7.0 may never begin such a backup, so the wait for its start is short.
       const isUnderWay = ledger?.begun === undefined || ledger.begun.name !== ledger.verified?.name;
       const mayComplete = isUnderWay && raft.view.leader !== undefined && !this.#reports.isFailing("marker");
-      // The leader need not guess, because the end of its own attempt ends the wait.
+      // The leader need not guess, because it knows how its own attempts end.
       const isLong = raft.view.role === "leader" || mayComplete;
       if (clock.nowMs() - startMs >= Math.min(isLong ? Infinity : timing.finishMs, handOverMsOf(config) / 2)) return;
       await sleep(clock, timing.readChangesMs);
@@ -199,12 +190,12 @@ export class AutomaticBackups {
     const { handOverMsLeft, clock } = this.#deps;
     this.#finishing.abort(new AspenError("shutting_down", "the node stops"));
     if (reason === "requested") {
-      if (this.#hasUnstoredSecrets) this.#storeSecrets();
+      this.#rounds.retrySecrets();
       const limitMs = Math.max(handOverMsLeft(), timing.finishMs);
       await Promise.all([this.#finishBackup(), this.#storeWithin(limitMs), this.documents?.storeAtStop(limitMs)]);
     }
     this.#stopping.abort(new AspenError("shutting_down", "the node has stopped"));
-    await waitAtMost(clock, timing.cleanUpMs, Promise.all([this.#leading, this.#storingSecrets]));
+    await waitAtMost(clock, timing.cleanUpMs, this.#rounds.ended);
     await this.restorer?.ended;
   }
 
@@ -256,17 +247,11 @@ export class AutomaticBackups {
     );
   }
 
-  get #isRestoredWithoutBackup(): boolean {
-    const ledger = this.#ownLedger;
-    return ledger?.origin !== undefined && ledger.verified?.name === ledger.origin;
-  }
-
   /** Whether the cluster has data that no full backup at the destination leads to. A drill is meant to have none. */
   get #lacksBase(): boolean {
-    if (this.#deps.replacement.isReplaced) return false;
-    const isDrill = this.#ownLedger === undefined && this.#ledger.value?.role === "drill";
+    if (this.#deps.replacement.isReplaced || this.#ledger.isDrill) return false;
     try {
-      return isInitialized(this.#deps) && !isDrill && !this.#shipper.hasBase;
+      return isInitialized(this.#deps) && !this.#shipper.hasBase;
     } catch (error) {
       if (error instanceof AspenError) return true;
       throw error;
@@ -279,7 +264,7 @@ export class AutomaticBackups {
    */
   async #finishBackup(): Promise<void> {
     const { handOverMsLeft, clock } = this.#deps;
-    const ended = Promise.all([this.#leading, this.#storingSecrets]).then(() => true);
+    const { ended } = this.#rounds;
     if ((await waitAtMost(clock, timing.finishMs, ended)) === true || !this.#maker.isCatchingUp) return;
     if ((await waitAtMost(clock, handOverMsLeft(), ended)) === true || this.#lacksBase) return;
     this.#reports.show(
@@ -287,129 +272,8 @@ export class AutomaticBackups {
       "this instance stops before an overdue backup is complete; let an instance run longer, or raise handOverMs",
     );
   }
-
-  /** Records a step of a rotation at once, because the disks may be lost before the next round. */
-  #storeSecrets(): void {
-    this.#hasUnstoredSecrets = false;
-    this.#storingSecrets = this.#maker.storeSecrets(this.#stopping.signal).catch((error: unknown) => {
-      const problem =
-        "the backups do not know of the change of the secret yet, so the old secret may still restore them";
-      this.#deps.logger.log("warn", problem, { reason: asAspenError(error).message });
-      this.#hasUnstoredSecrets = true;
-    });
-  }
-
-  /** The ledger, if this cluster has a series of its own. A replaced series gets no more files, not even markers. */
-  get #ownLedger(): BackupLedger | undefined {
-    try {
-      this.#ledger.refresh();
-    } catch (error) {
-      // The marker is still needed while a snapshot replaces the state. The leader reports a ledger that it cannot read.
-      this.#deps.logger.log("debug", "the ledger of backups cannot be read", { reason: asAspenError(error).message });
-    }
-    const ledger = this.#ledger.value;
-    if (this.#deps.replacement.standingOf(ledger?.seriesId) !== "serving") return undefined;
-    return ledger?.clusterId === this.#deps.identity.clusterId && ledger.role === "writer" ? ledger : undefined;
-  }
-
-  async #makeBackups(term: LeaderTerm): Promise<void> {
-    const { backups, isForming, clock } = this.#deps;
-    const signal = AbortSignal.any([term.signal, this.#stopping.signal]);
-    const ending = AbortSignal.any([term.signal, this.#finishing.signal]);
-    while (isForming() && !ending.aborted) await sleep(clock, timing.localPollMs, ending);
-    if (isForming()) return;
-    for (let failureCount = 0; !signal.aborted;) {
-      const needed = new Promise<void>((resolve) => (this.#wake = resolve));
-      const mayWork = new Promise<void>((resolve) => (this.#retry = resolve));
-      const startMs = clock.nowMs();
-      const outcome = await this.#maker.runRound(signal).catch(asAspenError);
-      if (ending.aborted && (signal.aborted || typeof outcome === "number")) break;
-      const isDone = typeof outcome === "number";
-      failureCount = isDone ? 0 : failureCount + 1;
-      if (!isDone) this.#failedRoundMs = startMs;
-      const failure = isDone
-        ? undefined
-        : `the backup to ${backups.destination.location} has failed, and is tried again: ${outcome.message}`;
-      // A leader that hands over refuses every write for a moment, and its successor makes the backup.
-      if (isDone || outcome.details["reason"] !== "transferring") {
-        this.#reports.show("backup", failure);
-        this.requests.noteRound(failure);
-      }
-      const retryMs = Math.min(retryMsAfter(failureCount), backups.everyMs ?? Infinity);
-      await waitAtMost(
-        clock,
-        isDone ? Math.min(timing.lookMs, Math.max(0, outcome)) : Math.min(this.#maker.retryMsMax, retryMs),
-        isDone ? needed : mayWork,
-        ending,
-      );
-      if (ending.aborted) break;
-    }
-    // The next leader reports these problems if they last.
-    for (const kind of ["backup", "content", "cleanUp", "rival"] as const) this.#reports.show(kind, undefined);
-  }
-
-  async #keepMarker(): Promise<void> {
-    const { backups, clock } = this.#deps;
-    const { signal } = this.#closing;
-    while (!signal.aborted) {
-      const outcome = await this.#renewMarker().catch(asAspenError);
-      if (signal.aborted) return;
-      const isDone = typeof outcome === "number";
-      // The destination is back, and the changes may be waiting for a full backup.
-      if (isDone && this.#reports.isFailing("marker")) this.#retry?.();
-      const problem = `this instance cannot renew its sign of life next to the backups in ${backups.destination.location}`;
-      this.#reports.show("marker", isDone ? undefined : `${problem}: ${outcome.message}`);
-      await sleep(clock, isDone ? outcome : timing.renewalRetryMs, signal);
-    }
-  }
-
-  /** @returns the pause in milliseconds until the next renewal */
-  async #renewMarker(): Promise<number> {
-    const { raft } = this.#deps;
-    const ledger = this.#ownLedger;
-    const isFinishing = this.#finishing.signal.aborted;
-    if (isFinishing && ledger === undefined) return timing.renewalMs;
-    this.#checkSchedule(ledger);
-    const state = raft.view.leader === undefined ? "leaderless" : "serving";
-    const content: MarkerContent | undefined =
-      ledger === undefined ? this.restorer?.claim : { seriesId: ledger.seriesId, state };
-    await this.#marker.set(content);
-    if (content === undefined) return timing.localPollMs;
-    if (isFinishing) return timing.renewalMs;
-    if (content.state === "leaderless") {
-      // No leader looks for other clusters now, and this node may belong to one that was replaced.
-      await this.#maker.look(this.#stopping.signal);
-      return timing.renewalRetryMs;
-    }
-    if (raft.view.role !== "leader") this.#reports.show("rival", undefined);
-    return timing.renewalMs;
-  }
-
-  /** Warns if backups are overdue. A leader without the settings makes none, and has no failure to report. */
-  #checkSchedule(ledger: BackupLedger | undefined): void {
-    const { backups, isForming, clock } = this.#deps;
-    const name = ledger?.verified?.name;
-    if (this.#seen === undefined || this.#seen.name !== name || isForming() || this.#deps.replacement.isReplaced) {
-      this.#seen = { name, sinceMs: clock.nowMs() };
-    }
-    const waitedMs = clock.nowMs() - this.#seen.sinceMs;
-    const periodsMs = name === undefined ? 0 : 2 * (backups.everyMs ?? backupLimits.everyMsDefault);
-    const problem =
-      `the cluster has completed no backup for ${Math.round(waitedMs / 60_000)} minutes. The leader makes them, ` +
-      'so check that every instance has the same settings for backups, and run "aspen health --cluster"';
-    this.#reports.show("overdue", waitedMs > periodsMs + timing.overdueMs ? problem : undefined);
-  }
 }
 
 function lateError(): AspenError {
   return new AspenError("timeout", "the time of handOverMs has run out");
-}
-
-export function ledgerOf(state: AutomaticBackupsDeps["state"]): SystemValue<BackupLedger> {
-  return new SystemValue(state, {
-    key: BACKUP_LEDGER_KEY,
-    decode: (bytes) => mustDecode(decodeBackupLedger, bytes, "unsupported", "a later release has made the last backup"),
-    encode: encodeBackupLedger,
-    onChange: () => {},
-  });
 }

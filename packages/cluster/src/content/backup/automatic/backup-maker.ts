@@ -32,11 +32,11 @@ import {
   type Standing,
   type Upload,
 } from "./backup-plan.ts";
-import type { BackupReports } from "./backup-reports.ts";
+import type { BackupReports } from "../parts/backup-reports.ts";
 import { MarkerWatch } from "./marker-watch.ts";
 import { pruneLives } from "./prune-lives.ts";
 import { QuietLook, type KnownNodes } from "./quiet-look.ts";
-import { timing } from "./timing.ts";
+import { timing } from "../parts/timing.ts";
 
 /** What backups need of `replacement/replacement.ts`, which makes a replaced cluster read-only. */
 export interface ReplacementPort {

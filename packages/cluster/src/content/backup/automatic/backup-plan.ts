@@ -36,7 +36,7 @@ import type { BackupLedger, LedgerBackup } from "@aspenjs/protocol/internal";
 import { bytesToHex } from "@aspenjs/runtime/internal";
 import { sha256 } from "@aspenjs/runtime/internal/crypto";
 import type { Liveness } from "./marker-watch.ts";
-import { timing } from "./timing.ts";
+import { timing } from "../parts/timing.ts";
 
 /** Whether the cluster has committed that it was replaced, and whether an operator has resumed its series since. */
 export type Standing = "serving" | "replaced" | "resumed";

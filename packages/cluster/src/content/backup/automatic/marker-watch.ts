@@ -1,5 +1,5 @@
 import type { Marker, Series } from "@aspenjs/data-directory/internal";
-import { timing } from "./timing.ts";
+import { timing } from "../parts/timing.ts";
 
 /** What repeated looks at a marker have shown about its node. */
 export type Liveness = "running" | "unknown" | "ended";

@@ -12,7 +12,7 @@ import {
 import { bytesToHex, SerialQueue } from "@aspenjs/runtime/internal";
 import type { Needs } from "../../../foundation/feature.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
-import { timing } from "./timing.ts";
+import { timing } from "../parts/timing.ts";
 
 const RANDOM_BYTES = 8;
 

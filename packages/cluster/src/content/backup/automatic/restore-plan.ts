@@ -22,7 +22,7 @@ import {
   type StoredBackup,
 } from "@aspenjs/data-directory/internal";
 import type { Liveness } from "./marker-watch.ts";
-import { timing } from "./timing.ts";
+import { timing } from "../parts/timing.ts";
 
 export interface RestoreView {
   readonly location: string;

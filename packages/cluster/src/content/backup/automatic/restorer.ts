@@ -37,7 +37,7 @@ import { newLedger } from "./backup-plan.ts";
 import { MarkerWatch } from "./marker-watch.ts";
 import type { MarkerContent, OwnMarker } from "./own-marker.ts";
 import { planRestore } from "./restore-plan.ts";
-import { retryMsAfter, timing } from "./timing.ts";
+import { retryMsAfter, timing } from "../parts/timing.ts";
 
 export interface RestorerDeps extends Needs<
   "raft" | "state" | "transport" | "keyring" | "clock" | "random" | "logger"

@@ -2,8 +2,8 @@ import type { AspenError } from "@aspenjs/api";
 import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import type { Needs } from "../../../foundation/feature.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
-import type { BackupReports } from "../automatic/backup-reports.ts";
-import { timing } from "../automatic/timing.ts";
+import type { BackupReports } from "../parts/backup-reports.ts";
+import { timing } from "../parts/timing.ts";
 import type { ChangeShipper } from "./change-shipper.ts";
 
 export interface ChangeScheduleDeps extends Needs<"raft" | "clock"> {

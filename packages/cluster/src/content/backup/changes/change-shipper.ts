@@ -47,8 +47,8 @@ export class ChangeShipper {
   #tail: ChangeTail | undefined;
   /** The revision that has stored the cursor which `#tail` continues. */
   #cursorRevision: Revision | undefined;
-  /** The series that is known not to belong to another secret. */
-  #checkedSeriesId: string | undefined;
+  /** The series that are known not to belong to another secret. */
+  readonly #checkedSeriesIds = new Set<string>();
   /** Up to this revision, a restored cluster is known to have changed nothing. */
   #unchangedRevision: Revision | undefined;
 
@@ -185,14 +185,14 @@ export class ChangeShipper {
    * @throws AspenError `conflict`; as the destination
    */
   async assertOwnSeries(seriesId: string, signal: AbortSignal): Promise<void> {
-    if (this.#checkedSeriesId === seriesId) return;
+    if (this.#checkedSeriesIds.has(seriesId)) return;
     const { destination, keyring } = this.#deps;
     const series = (await listSeries(destination, signal, [])).find(({ id }) => id === seriesId);
     keyring.refresh();
     if (series !== undefined && isForeign(series, keyring.names)) {
       throw new AspenError("conflict", "the backups there belong to another secret, and this cluster has none yet");
     }
-    this.#checkedSeriesId = seriesId;
+    this.#checkedSeriesIds.add(seriesId);
   }
 
   async #store(signal: AbortSignal): Promise<void> {

@@ -3,7 +3,7 @@ import { changeName, changesAmong, changesPrefix, changeTree } from "@aspenjs/da
 import { changeFileBytes } from "@aspenjs/protocol/internal";
 import { bytesToHex, unlessAborted } from "@aspenjs/runtime/internal";
 import { isLostError } from "../../blobs/lost-values.ts";
-import type { BackupBlobs } from "../backup-source.ts";
+import type { BackupBlobs } from "../parts/blob-parts.ts";
 import type { ChangeTail, PendingRevision } from "./change-tail.ts";
 
 export interface StoreChangesDeps {

@@ -14,6 +14,7 @@ import { bytesToHex, SerialQueue, sleep, throwIfAborted, unlessAborted, waitAtMo
 import type { Needs } from "../../../foundation/feature.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
 import type { NodeDocuments } from "../../documents/node-documents.ts";
+import type { ChangeShipper } from "../changes/change-shipper.ts";
 import type { CopyHooks } from "../parts/copy-hooks.ts";
 import {
   storeDocuments,
@@ -26,6 +27,7 @@ import { StoredDocuments } from "./stored-documents.ts";
 export interface DocumentShipperDeps
   extends StoreDocumentsDeps, Needs<"raft" | "state" | "clock" | "random" | "logger"> {
   readonly documents: NodeDocuments;
+  readonly shipper: Pick<ChangeShipper, "assertOwnSeries">;
   /** Returns the ledger, if this cluster has begun a series of its own. */
   readonly ledger: () => BackupLedger | undefined;
   readonly reports: {
@@ -241,6 +243,7 @@ export class DocumentShipper {
     const known = [ledger.verified, ledger.begun].flatMap((each) => backupOfName(each?.name) ?? []);
     const places: DocumentsPlace[] = [];
     for (const seriesId of new Set([...known.map((backup) => backup.seriesId), ledger.seriesId])) {
+      await this.#deps.shipper.assertOwnSeries(seriesId, signal);
       // Only the leader is sure to know the latest backup. Another node also allows for one that is under way.
       const listed = raft.view.role === "leader" ? [] : await destination.list(backupPrefix(seriesId), signal);
       const numbers = [

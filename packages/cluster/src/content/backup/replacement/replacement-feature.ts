@@ -1,7 +1,7 @@
 import type { ClientEntrance } from "../../../clients/client-entrance.ts";
 import type { Feature, Needs } from "../../../foundation/feature.ts";
 import type { NodeWarnings } from "../../../foundation/node-warnings.ts";
-import { ledgerOf } from "../automatic/automatic-backups.ts";
+import { ledgerOf } from "../automatic/own-ledger.ts";
 import { FirstLook } from "./first-look.ts";
 import { Replacement } from "./replacement.ts";
 

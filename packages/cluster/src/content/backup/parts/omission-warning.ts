@@ -1,5 +1,5 @@
 import type { BackupOmissions } from "@aspenjs/protocol";
-import { keysText } from "../blobs/lost-values.ts";
+import { keysText } from "../../blobs/lost-values.ts";
 
 /** The content that a backup has left out. It still has the keys. */
 export interface LeftOut {
