@@ -63,6 +63,8 @@ export class DocumentShipper {
   readonly #late = new AbortController();
   #writer: string | undefined;
   #fileCount = 0;
+  /** Whether a full backup may still remove receipts of large values. A file must not rely on them meanwhile. */
+  #isCopying = false;
   #lastWarning: string | undefined;
 
   constructor(deps: DocumentShipperDeps) {
@@ -139,13 +141,17 @@ export class DocumentShipper {
   hooksOfBackup(onUnreadable: (name: string) => void): CopyHooks {
     const { catalog, replicas } = this.#deps.documents;
     const unreadableIds: string[] = [];
+    this.#isCopying = true;
     return {
       onGathered: async () => (catalog.isUsed ? this.#stored.keepDigests(await replicas.currentIndex()) : undefined),
       onUnreadable({ name, documentId }) {
         unreadableIds.push(documentId);
         onUnreadable(name);
       },
-      onCopied: (blobs) => this.#stored.keepCopied(new Set(blobs.map(({ hash }) => hash)), unreadableIds),
+      onCopied: async (blobs) => {
+        await this.#stored.keepCopied(new Set(blobs.map(({ hash }) => hash)), unreadableIds);
+        this.#isCopying = false;
+      },
     };
   }
 
@@ -221,7 +227,8 @@ export class DocumentShipper {
       const ledger = this.#readLedger();
       const places = await this.#placesOf(ledger, signal);
       // A receipt says nothing about the series from which the cluster was restored, once it has begun its own.
-      const hasValue = (hash: string): boolean => places.length === 1 && this.#stored.hasValue(hash);
+      const hasValue = (hash: string): boolean =>
+        places.length === 1 && !this.#isCopying && this.#stored.hasValue(hash);
       const writer = (this.#writer ??= bytesToHex(this.#deps.random.bytes(WRITER_BYTES)));
       const sequence = (this.#fileCount += 1);
       const outcome = await storeDocuments({ ...batch, places, hasValue, writer, sequence }, this.#deps, signal);
