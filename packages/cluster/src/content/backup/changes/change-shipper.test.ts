@@ -110,17 +110,18 @@ test("an idle cluster comes to rest, and has no gap after its history has expire
 });
 
 test("memory is bounded while the destination is down, and a gap asks for a full backup", async () => {
-  const { leader, destination, memory, put, backUp, advance, files } = await cluster({ historyRevisionsMax: 5 });
+  const { leader, follower, destination, memory, put, backUp, advance, files } = await cluster({
+    historyRevisionsMax: 5,
+  });
   destination.write = down;
   for (let n = 0; n < 40; n += 1) {
     await put("a", { value: new Uint8Array(1_000_000) });
     await leader.read();
   }
   expect(leader.refresh().pending).toHaveLength(17);
+  // A stop must know of the gap before it has stored anything, because the backup needs the other members.
+  expect([leader.needsBackup, leader.hasBase, follower.hasBase]).toEqual([true, false, false]);
   destination.write = memory.write;
-  await advance();
-  await leader.read();
-  expect([leader.needsBackup, leader.hasBase]).toEqual([true, false]);
   await backUp(2);
   await put("b");
   await advance();

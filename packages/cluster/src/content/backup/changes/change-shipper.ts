@@ -150,7 +150,9 @@ export class ChangeShipper {
    * Commits the cursor for the full backup that is taken next (KAC3). After a gap, it begins a new run of changes.
    * @throws AspenError as `RaftNode.propose`
    */
-  beginBackup(seriesId: string, backupNumber: number, signal: AbortSignal): Promise<void> {
+  async beginBackup(seriesId: string, backupNumber: number, signal: AbortSignal): Promise<void> {
+    // The changes before a gap are all that a restore has if this backup is never complete.
+    if (this.refresh()?.hasGap === true) await this.storeBeforeBackup(signal);
     return this.#writes.run(async () => {
       const { state, random } = this.#deps;
       const tail = await this.read();

@@ -23,7 +23,10 @@ export interface PendingRevision extends EncodedRevision {
   readonly blobs: readonly ValueBlob[];
 }
 
-export type ChangeHistory = Pick<KeyValueStateMachine, "revision" | "changesFrom" | "lease" | "savedLease">;
+export type ChangeHistory = Pick<
+  KeyValueStateMachine,
+  "revision" | "firstRevision" | "changesFrom" | "lease" | "savedLease"
+>;
 
 /** How much of the history is read in one turn of the event loop. */
 const PAGE_BYTES = 131_072;
@@ -42,8 +45,6 @@ export class ChangeTail {
   cursor: ChangeCursor;
   /** The end of the last file that is known to be stored. */
   stored: ChangePosition;
-  /** Whether the history has dropped revisions that were not read. Only a full backup can bridge that. */
-  hasGap = false;
   readonly pending: PendingRevision[] = [];
   readonly #history: ChangeHistory;
   readonly #timeOf: (revision: Revision) => RevisionTime;
@@ -70,17 +71,19 @@ export class ChangeTail {
     return first === undefined ? this.#readRevision : first.revision - 1;
   }
 
+  /** Whether the history has dropped revisions that were not read. Only a full backup can bridge that. */
+  get hasGap(): boolean {
+    return this.#readRevision + 1 < this.#history.firstRevision;
+  }
+
   get isFileFull(): boolean {
     return this.#pendingBytes >= FILE_BYTES;
   }
 
   /** Takes a newer cursor that names the position `stored`. */
   continueAt(cursor: ChangeCursor, cursorRevision: Revision): void {
-    const readRevision = readRevisionOf(cursor, cursorRevision);
     this.cursor = cursor;
-    if (readRevision <= this.#readRevision) return;
-    this.#readRevision = readRevision;
-    this.hasGap = false;
+    this.#readRevision = Math.max(this.#readRevision, readRevisionOf(cursor, cursorRevision));
   }
 
   /** Reads one page of the history. @returns whether more can be read now @throws AspenError as the state machine */
@@ -88,7 +91,6 @@ export class ChangeTail {
     if (this.hasGap || this.#readRevision >= this.#history.revision || this.#pendingBytes >= 2 * FILE_BYTES)
       return false;
     const page = this.#history.changesFrom(this.#readRevision + 1, PAGE_BYTES);
-    this.hasGap = page.kind === "compacted";
     if (page.kind === "compacted") return false;
     for (const { revision, changes } of page.revisions) {
       this.#add(revision, changes);
