@@ -1,11 +1,8 @@
 /** Steps in which instances cannot reach each other, or the destination. */
 import { Group } from "./group.ts";
 import type { Instance } from "./instance.ts";
-import { AFTER_CRASH_MS, AT_ONCE_MS, LEADERLESS_MS, type RestoreRun } from "./restore-run.ts";
+import { AFTER_CRASH_MS, AT_ONCE_MS, ELECTION_MS, type RestoreRun } from "./restore-run.ts";
 import { awaitCleanUp, CRASHES, FAULTS, restart, type RestoreStep } from "./restore-steps.ts";
-
-/** How long the members take to elect another leader, or to notice that they have none. */
-const ELECTION_MS = 4_000;
 
 export const PARTITION_STEPS: Readonly<Record<string, RestoreStep>> = {
   async "cut the leader off from the others"(run) {
@@ -39,7 +36,8 @@ export const PARTITION_STEPS: Readonly<Record<string, RestoreStep>> = {
     );
     const storable = service.instances.map(({ storableState }) => storableState);
     const how = random.pick(["close", ...CRASHES] as const);
-    await run.pass(how === "close" ? random.below(3_000) : ELECTION_MS + LEADERLESS_MS + run.latencyMs);
+    if (how === "close") await run.pass(random.below(3_000));
+    else for (const state of storable) await run.storesWithoutLeader(cluster, state);
     for (const state of storable) cluster.promise({ state });
     if (how === "close") cluster.promise({ documentWriteCount: cluster.documentWrites.length });
     await service.loseDisks(how);

@@ -5,11 +5,12 @@ import { expectSoon } from "../acknowledged.ts";
 import type { Copy, Running } from "../copy.ts";
 import { Deployment } from "../deployment.ts";
 import { BackupModel } from "./backup-model.ts";
+import type { CommittedState } from "./committed-states.ts";
 import { Group, type Peers } from "./group.ts";
 import type { Instance, Moment } from "./instance.ts";
 import type { ModelCluster } from "./model-cluster.ts";
 import { DOCUMENT } from "./restore-load.ts";
-import { VirtualDestination } from "./virtual-destination.ts";
+import { revisionsOfName, VirtualDestination } from "./virtual-destination.ts";
 
 /** How long a service may take to become ready after the last crash or fault. */
 export const AFTER_CRASH_MS = 120_000;
@@ -21,7 +22,9 @@ const BACKUP_DELAY_MS_MAX = 8_000;
 const CHANGES_LAG_MS = 5_000;
 export const DOCUMENTS_LAG_MS = 60_000;
 /** After this time without a leader, a node has begun to store its changes. It looks once a second. */
-export const LEADERLESS_MS = 11_000;
+const LEADERLESS_MS = 11_000;
+/** How long the members take to elect another leader, or to notice that they have none. */
+export const ELECTION_MS = 4_000;
 /** The messages to and from the destination that one file of changes may wait for, and the first full backup. */
 const FILE_MESSAGES = 6;
 const BACKUP_MESSAGES = 30;
@@ -96,6 +99,18 @@ export class RestoreRun extends Deployment {
     const documentsDueMs = this.nowMs - DOCUMENTS_LAG_MS;
     const due = cluster.documentWrites.filter(({ acknowledgedMs }) => acknowledgedMs <= documentsDueMs);
     if (sinceMs <= documentsDueMs) cluster.promise({ documentWriteCount: due.length });
+  }
+
+  /** Waits until nodes that have just lost their leader have stored this state by themselves. */
+  async storesWithoutLeader(cluster: ModelCluster, state: CommittedState): Promise<void> {
+    cluster.promise({ state });
+    const isStored = (name: string): boolean => (revisionsOfName(name)?.to ?? 0) >= state.revision;
+    const isBackedUp = (): boolean => state.revision <= (cluster.history[0]?.revision ?? 0);
+    await this.within(ELECTION_MS + LEADERLESS_MS + this.latencyMs, "leaderless-changes", () =>
+      isBackedUp() || this.destination.namesOf("changes").some(isStored)
+        ? undefined
+        : `revision ${state.revision} is not stored`,
+    );
   }
 
   /** Checks a restore just before it is committed. */

@@ -175,8 +175,8 @@ export const RESTORE_STEPS: Readonly<Record<string, RestoreStep>> = {
     await run.service.startOneByOne();
     await run.pass(5_000);
     service.fault = undefined;
+    await run.storesWithoutLeader(cluster, storableState);
     await run.pass(TEMPTATION_MS);
-    cluster.promise({ state: storableState });
     await service.loseDisks(
       "close",
       service.instances.filter(({ hasData }) => hasData),
