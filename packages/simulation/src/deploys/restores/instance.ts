@@ -122,6 +122,7 @@ export class Instance extends Copy {
     const isReadOnly =
       !cluster.isResuming && this.stateDisk.contents.state.revision >= (cluster.replacedRevision ?? Infinity);
     const write = await WRITE_KINDS[kind]({ client, random, id: `${this.machine.nodeId}-${(this.#writeCount += 1)}` });
+    cluster.acknowledgedCount += 1;
     if (write === undefined) return;
     run.expect("write-after-replacement", !isReadOnly, `${this.machine.name} accepts ${write.key} (${write.place})`);
     cluster.writes.push({ ...write, acknowledgedMs: run.nowMs });

@@ -35,6 +35,8 @@ export class ModelCluster {
   readonly history: ModelBackup[];
   /** The writes that the cluster must have. */
   readonly writes: Write[];
+  /** How many writes of any kind it has acknowledged. */
+  acknowledgedCount = 0;
   /** The latest state, and the highest revision that a node has applied. */
   state: CommittedState;
   revision: Revision = 0;

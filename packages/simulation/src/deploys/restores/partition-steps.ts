@@ -91,10 +91,14 @@ export const PARTITION_STEPS: Readonly<Record<string, RestoreStep>> = {
     const old = await replace(run);
     await run.pass(random.below(model.everyMs));
     const { cluster } = random.pick(old.instances);
-    const writeCount = cluster.writes.length;
+    const { acknowledgedCount } = cluster;
     old.start();
     await expectReadOnly(run, old);
-    run.expect("write-after-replacement", cluster.writes.length === writeCount, "the old cluster accepts a write");
+    run.expect(
+      "write-after-replacement",
+      cluster.acknowledgedCount === acknowledgedCount,
+      "the old cluster accepts a write",
+    );
     await run.backsUp(model.keep);
     await restoreBeside(run, old);
   },
