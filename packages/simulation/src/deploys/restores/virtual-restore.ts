@@ -114,7 +114,8 @@ export async function unpack(
   const leases = await replay.run(head, backup.leases, {
     addBlob: async (_blob, content) => void (await blobStore.add(content)),
     async addDocument({ documentId }, content) {
-      const chunks = await Array.fromAsync(content, (chunk) => new Uint8Array(chunk));
+      const chunks: Uint8Array[] = [];
+      for await (const chunk of content) chunks.push(new Uint8Array(chunk));
       await storage.documents.restore(documentId, Buffer.concat(chunks));
     },
     async change(puts, deletedKeys) {
