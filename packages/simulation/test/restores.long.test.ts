@@ -44,6 +44,11 @@ test.each([
     "a leader stopped before the full backup that a gap needed, because its sign of life had just failed",
     { peers: "list", steps: ["stop right after an outage that has outlasted the history"] },
   ],
+  [
+    2005,
+    "a follower that had found a successor accepted a write to a document before the leader's mark",
+    { peers: "discovery", steps: ["bring the old cluster back"] },
+  ],
 ])("restores, seed %i: %s", async (seed, _fault, script) => {
   expect((await simulateRestores(seed, undefined, script)).violation).toBeUndefined();
 });

@@ -118,8 +118,9 @@ export class OwnMarker {
     const tidy = async (): Promise<void> => {
       if (removal.status === "rejected") throw removal.reason;
       // Those of the node's earlier processes are still there if no renewal of this one has succeeded.
-      for (const life of await listLives(destination, { seriesId: owner.seriesId, nodeId: owner.nodeId }, signal))
+      for (const life of await listLives(destination, { seriesId: owner.seriesId, nodeId: owner.nodeId }, signal)) {
         await endLife(destination, life, undefined, signal);
+      }
     };
     await (stop.status === "fulfilled" ? this.#attempt("remove its marker", tidy()) : tidy());
   }

@@ -6,7 +6,7 @@
  */
 import { listSeries, predecessorIdsOf, type Series } from "@aspenjs/data-directory/internal";
 import type { BackupLedger } from "@aspenjs/protocol/internal";
-import { waitAtMost } from "@aspenjs/runtime/internal";
+import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import type { BackupParts } from "../../../foundation/backup-parts.ts";
 import type { Needs } from "../../../foundation/feature.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
@@ -15,12 +15,13 @@ import type { Replacement } from "./replacement.ts";
 
 export interface FirstLookDeps extends Needs<"identity" | "keyring" | "raft" | "state" | "clock" | "logger"> {
   readonly backups: BackupParts;
-  readonly replacement: Pick<Replacement, "noteSuccessors" | "recorded">;
+  readonly replacement: Pick<Replacement, "isReplaced" | "noteSuccessors" | "recorded">;
   /** @throws AspenError if the state cannot be read */
   readonly readLedger: () => BackupLedger | undefined;
 }
 
 const LOOK_MS_MAX = 2_000;
+const MARK_POLL_MS = 50;
 
 export class FirstLook {
   readonly #deps: FirstLookDeps;
@@ -94,12 +95,23 @@ export class FirstLook {
     if (this.#stopping.signal.aborted) return "done";
     this.#isRecordMissing = ledger.clusterId !== identity.clusterId || lacksRecord(all, ledger);
     if (this.#successorsIn(all).ids.length === 0) return "done";
+    await this.#awaitMark();
     if (raft.view.role !== "leader") return "repeat";
     // The node may have become the leader during the look.
     await state.freshen("linearizable");
     const { seriesId, ids } = this.#successorsIn(all);
     await replacement.noteSuccessors(seriesId, ids);
     return "done";
+  }
+
+  /** A follower changes documents without the leader, so it holds writes back until the leader's mark can have arrived. */
+  async #awaitMark(): Promise<void> {
+    const { raft, replacement, clock } = this.#deps;
+    const { signal } = this.#stopping;
+    const endMs = clock.nowMs() + LOOK_MS_MAX;
+    while (raft.view.role !== "leader" && !replacement.isReplaced && clock.nowMs() < endMs && !signal.aborted) {
+      await sleep(clock, MARK_POLL_MS, signal);
+    }
   }
 
   /** The rounds of backups report a destination that fails. */
