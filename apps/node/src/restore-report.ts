@@ -52,3 +52,10 @@ export function originalWarning({ pausesQueues }: { readonly pausesQueues: boole
     : "once this node has workers; stop the original first, or restore again with --pause-queues";
   return `warning: the original cluster has markers at the destination, so it may still run. Its jobs would run twice ${advice}`;
 }
+
+export function firstBackupNote(location: string): string {
+  return (
+    "note:     until the new cluster has made a backup, automatic restores take the latest state of the old one; " +
+    `"aspen cluster backup ${printable(location)}" waits for that backup`
+  );
+}

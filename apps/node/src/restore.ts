@@ -30,7 +30,7 @@ import { readSecretFile, restoreBackup, type RestoredNode } from "@aspenjs/data-
 import type { OfflineCommand } from "./offline-command.ts";
 import { IGNORED_CLUSTER_ID } from "./recover.ts";
 import { interruptionSignal } from "./interruption.ts";
-import { dateOf, originalWarning, pauseLines, resultLines } from "./restore-report.ts";
+import { dateOf, firstBackupNote, originalWarning, pauseLines, resultLines } from "./restore-report.ts";
 import { interruptible, openSource, progressOfChanges, withProgress } from "./restore-source.ts";
 
 export interface RestoreRequest {
@@ -113,6 +113,7 @@ async function restoreStored(task: Restore, catalog: BackupCatalog, name: string
     if (changesAmong(leftOut).some(({ to }) => to.revision > restored.head.revision)) {
       write('note:     the changes after this backup were left out; "aspen backup ls" names the command that has them');
     }
+    if (atMs !== undefined && !task.isDrill) write(firstBackupNote(destination.location));
     if (damaged.length > 0) {
       write(`warning: an older backup was restored, because these are damaged: ${damaged.join(", ")}`);
     }

@@ -37,7 +37,7 @@ export function clusterBackupCommand(): AspenCommand {
     .option("--skip-lost-values", "leave out the content of large values that no member has, and keep their keys")
     .notes(`
 Needs a ticket with admin access to all keys. One node makes the backup; choose it with --endpoint. It needs free disk space
-for a copy of the keys. To create a directory as a destination, end its name with a slash.
+for a copy of the keys. A destination needs the leader, so leave out --endpoint. End the name of a new directory with a slash.
 `)
     .examples(
       "aspen cluster backup aspen.backup",

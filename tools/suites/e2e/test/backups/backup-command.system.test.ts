@@ -3,6 +3,7 @@ import { cp, mkdir, readdir, rename, rm, symlink, writeFile } from "node:fs/prom
 import { join } from "node:path";
 import { open } from "@aspenjs/embedded";
 import { startFakeS3 } from "@aspenjs/helpers/fake-s3";
+import { freePorts } from "@aspenjs/helpers/free-ports";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { backupsOf, keysOf, operatorFolder, PATIENT } from "./operator.ts";
 
@@ -43,6 +44,21 @@ test("the leader backs up to its own destination, by any path, and goes on with 
   expect((await restored("elsewhere")).keys).toEqual(["a", "b"]);
   expect(await names(".backup")).toEqual(files);
   expect((await backupsOf(production))?.failingTasks).toEqual([]);
+});
+
+test("the command works next to the leader and next to a follower", async () => {
+  const { to, openIn, names, aspen } = await operatorFolder();
+  const peers = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
+  const instances = await Promise.all(peers.map((listen, at) => openIn(`${at}`, { listen, peers, backups: { to } })));
+  const made = new Set<string>();
+  for (const at of peers.keys()) {
+    // The cluster may not have created the directory yet, and without the slash the name would then be that of a file.
+    const { output, errors } = await aspen("--data-dir", `${at}`, "cluster", "backup", `${to}/`, "-o", "raw");
+    expect(await names(".backup"), errors).toContain(output.trim());
+    made.add(output);
+  }
+  expect(made.size).toBe(3);
+  await Promise.all(instances.map((instance) => instance.close()));
 });
 
 test("a backup that the leader cannot store fails the command", async () => {

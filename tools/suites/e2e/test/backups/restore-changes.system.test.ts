@@ -114,6 +114,7 @@ test("--at restores the moment before a wrong deletePrefix, and later automatic 
   const inZone = new Date(Date.parse(beforeMistake) + 3_600_000).toISOString().replace("Z", "+01:00");
   const { output, directory } = await restore("backups", "--at", inZone);
   expect(output).not.toContain("warning");
+  expect(output).toContain(`"aspen cluster backup ${to}" waits for that backup`);
   const [, used = ""] = /^from: +.+[/\\](.+)$/m.exec(output) ?? [];
   expect(backups.slice(1, -1)).toContain(used);
   await writeFile(join(to, used), "damaged");
