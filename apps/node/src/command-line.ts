@@ -80,7 +80,7 @@ export function defineProgram(
     .option("--at <time>", "restore the state at this time, such as 2030-01-31T09:00:00Z", parseTime)
     .option("--drill", "make a trial copy, which never writes to the original's backups")
     .option("--pause-queues", "make a drill that starts with every queue paused")
-    .usage("<source> --data-dir <path> [--at <time>] [--drill] [--pause-queues]")
+    .usage("<source> --data-dir <path> [options]")
     .addHelpText("after", fittedHelp(RESTORE_NOTES))
     .action((source: string, { at, drill = false, pauseQueues = false }: RestoreFlags) => {
       choose({ kind: "restore", source, atMs: at, isDrill: drill || pauseQueues, pausesQueues: pauseQueues });
