@@ -110,7 +110,6 @@ test("an upgrade from 0.6.0 turns on backups, from which the data of 0.6.0 is la
   expect(await copy.get("client/done")).toBe(`${jobCount}`);
   expect([client.clusterId, copy.clusterId]).toEqual([clusterId, clusterId]);
   expect(running.map(hasRestored)).toEqual([false, false, false]);
-  await untilBackedUp(backups.to);
   const { voters } = await membership();
   expect(voters).toHaveLength(3);
   expect(voters).not.toContain(copy.nodeId);
@@ -119,7 +118,9 @@ test("an upgrade from 0.6.0 turns on backups, from which the data of 0.6.0 is la
   // The instances finish their calls before any closes, because a call without a majority would fail.
   await Promise.all(running.map((instance) => instance.rest()));
   await Promise.all(running.map((instance) => instance.stop()));
-  expect((await readdir(backups.to)).filter((name) => name.endsWith(".marker"))).toEqual([]);
+  expect(
+    (await readdir(backups.to)).filter((name) => name.endsWith(".marker") || name.startsWith("aspen.life-")),
+  ).toEqual([]);
   await rm(disks, { recursive: true });
 
   const restored = peers.map((_, place) => startCurrent("restored", place));

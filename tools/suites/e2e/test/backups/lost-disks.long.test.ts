@@ -79,7 +79,11 @@ test.concurrent("a full destination, a clean stop, and wrong credentials", async
     return operation === "part" || operation === "put" ? FULL : undefined;
   });
   await until(async () => refused.size >= KEEP && (await service.reports()).some(warnsOf("XMinioStorageFull")));
-  await service.close();
+  {
+    await using aspen = await service.connect();
+    await aspen.put("moment", "not stored");
+  }
+  expect((await service.close()).every(warnsOf("stops before the latest changes"))).toBe(true);
   expect(await folder.names(".backup")).toEqual(last.names);
   expect(await folder.names(".marker")).toEqual([]);
 
@@ -90,7 +94,7 @@ test.concurrent("a full destination, a clean stop, and wrong credentials", async
   await until(async () => (await service.reports()).every(warnsOf("AWS_SECRET_ACCESS_KEY")));
   {
     await using aspen = await service.connect();
-    expect(await aspen.get("moment")).toBe("after the backup");
+    expect(await aspen.get("moment")).toBe("not stored");
   }
   await service.kill();
 
@@ -116,7 +120,10 @@ async function startAndFill(service: Service): Promise<void> {
   await aspen.queue("scheduled").schedule("tick", { everyMs: 2_000 }, "ran/schedule");
 }
 
-/** Waits for a backup that has a sleeping job, and gives the fault to the second part of every later upload. */
+/**
+ * Waits for a backup that has a sleeping job, and gives the fault to the second part of every later backup. Then it waits
+ * for a write that only a file of changes has.
+ */
 async function makeLastBackup(service: Service, fault: S3Fault) {
   await using aspen = await service.connect();
   const naps = aspen.queue("naps");
@@ -136,6 +143,8 @@ async function makeLastBackup(service: Service, fault: S3Fault) {
   });
   await until(() => failedName);
   await aspen.put("moment", "after the backup");
+  const changedMs = Date.now();
+  await until(async () => (await service.folder.names(".changes")).some((name) => createdMsOf(name) > changedMs));
   const names = await service.folder.names(".backup");
   expect(names).toHaveLength(KEEP);
   const name = names.at(-1) ?? "";
@@ -168,7 +177,7 @@ async function expectRestore(
   }
 
   await using aspen = await service.connect();
-  expect(await aspen.get("moment")).toBe("last backup");
+  expect(await aspen.get("moment")).toBe("after the backup");
   expect(await Promise.all(KEYS.map((key) => aspen.get(key)))).toEqual(KEYS);
   expect((await aspen.get("large")) === LARGE).toBe(true);
   // A new member receives documents later than keys.
@@ -202,11 +211,11 @@ function requestsFromNow({ proxies }: Service) {
 }
 
 function createdMsOf(name: string): number {
-  return Date.parse(name.replace(/.*-(\d{4})(\d\d)(\d\d)t(\d\d)(\d\d)(\d\d)(\d{3})z\.backup/, "$1-$2-$3T$4:$5:$6.$7Z"));
+  return Date.parse(name.replace(/.*-(\d{4})(\d\d)(\d\d)t(\d\d)(\d\d)(\d\d)(\d{3})z.*/, "$1-$2-$3T$4:$5:$6.$7Z"));
 }
 
-function isSecondPart({ query }: S3Request): boolean {
-  return query.get("partNumber") === "2";
+function isSecondPart({ path, query }: S3Request): boolean {
+  return path.endsWith(".backup") && query.get("partNumber") === "2";
 }
 
 function warnsOf(text: string) {

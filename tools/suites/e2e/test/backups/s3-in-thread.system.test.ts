@@ -34,13 +34,13 @@ test.for(["AWS_*", "ASPEN_S3_*"])(
         return isPlain || !headers.authorization?.includes("=own-id/") ? s3Error(403, "AccessDenied") : undefined;
       };
     }
-    const backups = { to: `s3://${server.bucket}/shop`, everyMs: 1_000, restore: "latest" } as const;
+    const backups = { to: `s3://${server.bucket}/shop`, restore: "latest" } as const;
     const backupCount = () => [...server.objects.keys()].filter((key) => key.endsWith(".backup")).length;
     {
       await using lost = await open({ directory: join(root, "lost"), backups });
+      await expect.poll(backupCount, { timeout: 60_000 }).toBe(1);
+      // The full backup is complete, so only a file of changes has this write.
       await lost.put("a", "1");
-      // The next backup may have begun before the write, so this waits for two.
-      await expect.poll(backupCount, { timeout: 60_000 }).toBeGreaterThan(backupCount() + 1);
     }
     await using restored = await open({ directory: join(root, "new"), backups });
     expect(await restored.get("a")).toBe("1");

@@ -25,11 +25,16 @@ export function until<Value>(check: () => Value | Promise<Value>) {
   return vi.waitUntil(check, PATIENT);
 }
 
-function startProgram(variables: Record<string, string | undefined>): InstanceProcess<BackedUpInstance> {
+/** Returns the command that runs a program with these variables set or unset. */
+export function withVariables(variables: Record<string, string | undefined>): string[] {
   const entries = Object.entries(variables);
   const unset = entries.flatMap(([name, value]) => (value === undefined ? ["-u", name] : []));
   const set = entries.flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`));
-  return new InstanceProcess(PROGRAM, [], ["env", ...unset, ...set, "NODE_NO_WARNINGS=1"]);
+  return ["env", ...unset, ...set, "NODE_NO_WARNINGS=1"];
+}
+
+function startProgram(variables: Record<string, string | undefined>): InstanceProcess<BackedUpInstance> {
+  return new InstanceProcess(PROGRAM, [], withVariables(variables));
 }
 
 export async function createService(server: SeaweedFs, name: string) {
@@ -67,9 +72,12 @@ export async function createService(server: SeaweedFs, name: string) {
       }
     },
     opened: () => until(async () => (await reports()).every(({ clusterId }) => clusterId !== undefined)),
+    /** @returns the last reports */
     async close() {
       await Promise.all(instances.map((instance) => instance.call("close")));
+      const last = await reports();
       await kill();
+      return last;
     },
     startWorkers: () => Promise.all(WORKERS.map((worker) => run().call("work", worker, peers, secret))),
     connect: () => connect({ peers, secret, deadlineMs: 60_000 }),
