@@ -31,7 +31,7 @@ const USES_BOTH_CORES = /^tools\/suites\/(sim|fuzz)\//;
  * their leases within the real deadlines of the product.
  */
 const NEEDS_THE_MACHINE =
-  /\/(service-example\/|backups\/lost-disks|backups-upgrade\.|upgrades-from-|embedded-upgrade\.|platforms\/)/;
+  /\/(service-example\/|backups\/(lost-disks|two-releases)|backups-upgrade\.|upgrades-from-|embedded-upgrade\.|platforms\/)/;
 /**
  * Node.js loads these modules itself, as it does for users. It compiles each once for all processes of a run, whereas Vitest's
  * loader compiles them again for each test file, and makes every use of an import a call.
