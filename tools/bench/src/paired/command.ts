@@ -5,10 +5,10 @@ import { someOf, wholeNumber, wholeNumbers } from "../flags.ts";
 import { commandWithProjects, prepareProjects, type ProjectFlags } from "../projects.ts";
 import { requireRedis } from "../redis-server.ts";
 import { quantile } from "../statistics.ts";
-import { MISSING, printTable } from "../table.ts";
+import { printTable } from "../table.ts";
 import { GROUPS, measureRun, type MeasuredRow, type Plan } from "./rows.ts";
 import { aspenSide, redisSide, type Side } from "./sides.ts";
-import { compareFigures, type Comparison } from "./verdict.ts";
+import { compareFigures, ratioCell } from "./verdict.ts";
 
 interface PairedFlags extends Plan, ProjectFlags {
   readonly redis?: true;
@@ -64,8 +64,4 @@ function report(sides: readonly Side[], runs: readonly (readonly MeasuredRow[])[
     rows.map(({ cells }) => cells),
   );
   return rows.filter(({ verdict }) => verdict === "behind").map(({ title }) => title);
-}
-
-function ratioCell({ ratio, noise }: Comparison): string {
-  return `${ratio.toFixed(2)} ± ${noise === undefined ? MISSING : `${Math.round(100 * noise)} %`}`;
 }

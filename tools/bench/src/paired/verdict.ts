@@ -3,6 +3,7 @@
  * that becomes slower changes both alike. Ratios are averaged as logarithms, so that twice and half cancel out.
  */
 import { mean, sum } from "../statistics.ts";
+import { MISSING } from "../table.ts";
 
 /** The figures of one system: for each of its processes, those of its turns. */
 export type Figures = readonly (readonly number[])[];
@@ -40,6 +41,10 @@ export function compareFigures(ours: Figures, theirs: Figures, better: "more" | 
   const lead = better === "more" ? middle : -middle;
   const verdict = lead > margin ? "ahead" : lead < -margin ? "behind" : "level";
   return { ratio, noise: Math.expm1(margin), verdict };
+}
+
+export function ratioCell({ ratio, noise }: Comparison): string {
+  return `${ratio.toFixed(2)} ± ${noise === undefined ? MISSING : `${Math.round(100 * noise)} %`}`;
 }
 
 function standardError(values: readonly number[]): number {

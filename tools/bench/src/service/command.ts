@@ -2,6 +2,7 @@ import { Command } from "commander";
 import { someOf, wholeNumber } from "../flags.ts";
 import { prepareVersion, VERSION_CHOICES, versionList } from "../projects.ts";
 import { printTable } from "../table.ts";
+import { compareBackups, RATIO_COLUMNS } from "./backups-ratio.ts";
 import { DISTURBANCE_NAMES } from "./disturbances.ts";
 import type { Outcome } from "./instance.ts";
 import { LAYOUTS, measureLayout, type Layout, type Plan } from "./layout.ts";
@@ -11,6 +12,8 @@ interface ServiceFlags extends Plan {
   readonly versions: readonly string[];
   readonly layouts: readonly Layout[];
   readonly byKind?: true;
+  readonly backupsRatio?: true;
+  readonly rounds: number;
 }
 
 export const serviceCommand = new Command("service")
@@ -21,12 +24,16 @@ export const serviceCommand = new Command("service")
   .option("--rate <n>", "requests a second", wholeNumber, 300)
   .option("--seconds <n>", "the least duration of a row", wholeNumber, 6)
   .option("--backups-to <destination>", "make an automatic backup there every 3 s, during all rows")
+  .option("--backups-ratio", "instead of the disturbances, compare backups with their default period to no backups")
+  .option("--rounds <n>", "the turns of each side in a run of --backups-ratio", wholeNumber, 4)
   .option("--by-kind", "also print a row for each kind of request")
   .action(async (flags: ServiceFlags) => {
     for (const version of flags.versions) {
       const project = await prepareVersion(version);
       for (const layout of flags.layouts) {
-        await report(`${version}, ${layout}, ${flags.rate}/s`, measureLayout(project, layout, flags), flags);
+        const title = `${version}, ${layout}, ${flags.rate}/s`;
+        if (flags.backupsRatio === undefined) await report(title, measureLayout(project, layout, flags), flags);
+        else printTable([title, ...RATIO_COLUMNS], await compareBackups(project, layout, flags, flags.rounds));
       }
     }
   });

@@ -8,7 +8,7 @@ import { cleanUpOnExit, TemporaryDirectory } from "../clean-up.ts";
 import { costOf } from "../process-usage.ts";
 import { HOST, untilReady } from "../servers.ts";
 import { DISTURBANCE_NAMES, type DisturbanceName } from "./disturbances.ts";
-import type { Order, Outcome } from "./instance.ts";
+import type { Load, Order, Outcome } from "./instance.ts";
 
 export const LAYOUTS = ["one-node", "follower"] as const;
 export type Layout = (typeof LAYOUTS)[number];
@@ -20,12 +20,13 @@ export interface Plan {
   readonly backupsTo?: string;
 }
 
+export type Cluster = Awaited<ReturnType<typeof startLayout>>;
 type Instance = ChildWorker<Order, Outcome | undefined>;
 
 /** This limit should catch only a process that hangs. */
 const ORDER_MS_MAX = 180_000;
 const BACKUP_PERIOD_MS = 3_000;
-const WARM_UP_MS = 8_000;
+export const WARM_UP_MS = 8_000;
 /** The processes are at rest when together they use less than a fifth of a core for this long. */
 const REST_MS = 300;
 const REST_CHECKS_MAX = 20;
@@ -37,33 +38,48 @@ export function disturbancesIn(layout: Layout, chosen: readonly DisturbanceName[
 }
 
 export async function* measureLayout(project: string, layout: Layout, plan: Plan): AsyncGenerator<Outcome> {
-  const { path, remove } = new TemporaryDirectory();
-  const [own = {}, ...ofPeers] = layout === "follower" ? await optionsOfThree() : [];
   const backups = plan.backupsTo && { to: plan.backupsTo, everyMs: BACKUP_PERIOD_MS, keep: 2, restore: "none" };
-  const service = startInstance(project, path, { ...own, backups, directory: join(path, "service") });
-  const peers = ofPeers.map((options, place) =>
-    startInstance(project, path, { ...options, backups, directory: join(path, `peer-${place}`) }),
-  );
+  await using cluster = await startLayout(project, layout, { backups });
+  await cluster.prepare();
+  await cluster.send({ disturbance: "none", perSecond: plan.rate, durationMs: WARM_UP_MS });
+  for (const disturbance of disturbancesIn(layout, plan.disturbances)) {
+    if (disturbance === "backup" || disturbance === "clear") await cluster.fill();
+    await cluster.settle();
+    if (disturbance === "quorum") await cluster.killPeers();
+    yield await cluster.send({ disturbance, perSecond: plan.rate, durationMs: 1_000 * plan.seconds });
+  }
+}
+
+/** Opens the instances of a layout. @param shared options of `open` for all of them */
+export async function startLayout(project: string, layout: Layout, shared: object) {
+  await using resources = new AsyncDisposableStack();
+  const { path, remove } = new TemporaryDirectory();
+  resources.defer(remove);
+  const start = (options: object, name: string): Instance => {
+    const instance = startInstance(project, path, { ...options, ...shared, directory: join(path, name) });
+    return resources.adopt(instance, () => instance.stop());
+  };
+  const [own = {}, ...ofPeers] = layout === "follower" ? await optionsOfThree() : [];
+  const service = start(own, "service");
+  const peers = ofPeers.map((options, place) => start(options, `peer-${place}`));
   const instances = [service, ...peers];
-  const send = (disturbance: DisturbanceName, durationMs: number): Promise<Outcome> =>
-    service.ask({ disturbance, perSecond: plan.rate, durationMs }, durationMs + ORDER_MS_MAX) as Promise<Outcome>;
-  try {
-    await Promise.all(instances.map((instance) => instance.ask("open", ORDER_MS_MAX)));
-    await leadAt(peers[0]);
-    await service.ask("prepare", ORDER_MS_MAX);
-    await send("none", WARM_UP_MS);
-    for (const disturbance of disturbancesIn(layout, plan.disturbances)) {
-      if (disturbance === "backup" || disturbance === "clear") await service.ask("fill", ORDER_MS_MAX);
+  await Promise.all(instances.map((instance) => instance.ask("open", ORDER_MS_MAX)));
+  await leadAt(peers[0]);
+  const pids = instances.map((instance) => Number(instance.process.pid));
+  const running = resources.move();
+  return {
+    pids,
+    prepare: () => service.ask("prepare", ORDER_MS_MAX),
+    fill: () => service.ask("fill", ORDER_MS_MAX),
+    send: (load: Load) => service.ask(load, load.durationMs + ORDER_MS_MAX) as Promise<Outcome>,
+    async settle(): Promise<void> {
       // An overload may have caused an election, which the measured instance may have won.
       await leadAt(peers[0]);
-      await untilAtRest(instances);
-      if (disturbance === "quorum") await Promise.all(peers.map((peer) => peer.stop()));
-      yield await send(disturbance, 1_000 * plan.seconds);
-    }
-  } finally {
-    await Promise.all(instances.map((instance) => instance.stop()));
-    remove();
-  }
+      await untilAtRest(pids);
+    },
+    killPeers: () => Promise.all(peers.map((peer) => peer.stop())),
+    [Symbol.asyncDispose]: () => running.disposeAsync(),
+  };
 }
 
 async function optionsOfThree(): Promise<object[]> {
@@ -88,8 +104,7 @@ async function leadAt(peer: Instance | undefined): Promise<void> {
 }
 
 /** Work that one load has left behind must not count against the next. */
-async function untilAtRest(instances: readonly Instance[]): Promise<void> {
-  const pids = instances.map((instance) => Number(instance.process.pid));
+async function untilAtRest(pids: readonly number[]): Promise<void> {
   for (let check = 0; check < REST_CHECKS_MAX; check += 1) {
     if ((await costOf(pids, () => sleep(REST_MS))).cpuUs < 200 * REST_MS) return;
   }
