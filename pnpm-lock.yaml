@@ -1228,6 +1228,9 @@ importers:
       '@aspenjs/client':
         specifier: workspace:^
         version: link:../../packages/client
+      '@aspenjs/data-directory':
+        specifier: workspace:^
+        version: link:../../packages/data-directory
       '@aspenjs/docs-crdt':
         specifier: workspace:^
         version: link:../../packages/docs-crdt

@@ -2,6 +2,7 @@ import { program } from "commander";
 import { setup as bundlePrograms } from "../../support/test-runner/bundle-programs.ts";
 import { backupsCommand } from "./backups/command.ts";
 import { browserCommand } from "./browser/command.ts";
+import { changesCommand } from "./changes/command.ts";
 import { exitOnSignals } from "./clean-up.ts";
 import { compareCommand } from "./compare/compare.ts";
 import { coordinationCommand } from "./coordination/compare.ts";
@@ -32,6 +33,7 @@ await program
   .addCommand(pairedCommand)
   .addCommand(serviceCommand)
   .addCommand(backupsCommand)
+  .addCommand(changesCommand)
   .addCommand(buildCommand)
   .addCommand(coordinationCommand)
   .addCommand(failoverCommand)
@@ -48,9 +50,19 @@ await program
   // The benchmarks run bundled programs, as users do. From the sources, a node needs 30 MiB more and starts half as
   // fast.
   .hook("preAction", (_, command) =>
-    ["backups", "browser", "build", "costs", "embedded", "instances", "jobs", "paired", "repeat", "service"].includes(
-      command.name(),
-    )
+    [
+      "backups",
+      "browser",
+      "build",
+      "changes",
+      "costs",
+      "embedded",
+      "instances",
+      "jobs",
+      "paired",
+      "repeat",
+      "service",
+    ].includes(command.name())
       ? undefined
       : bundlePrograms(),
   )

@@ -12,6 +12,7 @@ const BUCKET = "backups";
 const PAGE_ENTRIES = 2;
 
 interface Contents {
+  readonly pageEntries: number;
   readonly objects: Map<string, Buffer>;
   /** The unfinished uploads by their ids. */
   readonly uploads: Map<string, { readonly key: string; readonly parts: Buffer[] }>;
@@ -31,8 +32,8 @@ interface Answer {
   readonly etag?: string;
 }
 
-export async function startFakeS3(): Promise<FakeS3> {
-  const contents: Contents = { objects: new Map(), uploads: new Map() };
+export async function startFakeS3(pageEntries = PAGE_ENTRIES): Promise<FakeS3> {
+  const contents: Contents = { pageEntries, objects: new Map(), uploads: new Map() };
   let number = 0;
   const server = createServer((incoming, response) => {
     const respond = (content: Buffer): void => {
@@ -89,20 +90,20 @@ function continueUpload({ objects, uploads }: Contents, { operation, query }: S3
   return { body: xml({ CompleteMultipartUploadResult: xml({ ETag: "1" }) }) };
 }
 
-function listObjects({ objects }: Contents, query: URLSearchParams): Answer {
+function listObjects({ objects, pageEntries }: Contents, query: URLSearchParams): Answer {
   const [prefix, after] = [query.get("prefix") ?? "", query.get("continuation-token") ?? ""];
   const keys = [...objects.keys()].filter((key) => key.startsWith(prefix) && key > after).toSorted();
-  const page = keys.slice(0, PAGE_ENTRIES);
+  const page = keys.slice(0, pageEntries);
   const entries = page.map((Key) => xml({ Contents: xml({ Key, Size: objects.get(Key)?.length }) }));
   const head = xml({ IsTruncated: keys.length > page.length, NextContinuationToken: page.at(-1) });
   return { body: xml({ ListBucketResult: head + entries.join("") }) };
 }
 
-function listUploads({ uploads }: Contents, query: URLSearchParams): Answer {
+function listUploads({ uploads, pageEntries }: Contents, query: URLSearchParams): Answer {
   const all = [...uploads].filter(([, { key }]) => key.startsWith(query.get("prefix") ?? ""));
   const start =
     1 + all.findIndex(([id, { key }]) => id === query.get("upload-id-marker") && key === query.get("key-marker"));
-  const page = all.slice(start, start + PAGE_ENTRIES);
+  const page = all.slice(start, start + pageEntries);
   const entries = page.map(([UploadId, { key }]) => xml({ Upload: xml({ Key: key, UploadId }) }));
   const [id, last] = page.at(-1) ?? [];
   const head = xml({ IsTruncated: start + page.length < all.length, NextKeyMarker: last?.key, NextUploadIdMarker: id });

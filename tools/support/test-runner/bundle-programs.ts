@@ -83,7 +83,12 @@ async function installS3(directory: string): Promise<void> {
   const outfile = join(directory, "dist/index.js");
   await build({ ...BUNDLE_OPTIONS, entryPoints: [join(source, "src/index.ts")], format: "esm", outfile });
   writeFileSync(join(directory, "package.json"), JSON.stringify(publishedManifest(readManifest(source))));
-  linkDependency("@aws-sdk/client-s3", source, directory);
+  linkS3Client(directory);
+}
+
+/** Gives a project or package the client of S3, which users install themselves. */
+export function linkS3Client(directory: string): void {
+  linkDependency("@aws-sdk/client-s3", join(ROOT_DIRECTORY, "packages/s3"), directory);
 }
 
 function linkDependency(name: string, source: string, directory: string): void {
