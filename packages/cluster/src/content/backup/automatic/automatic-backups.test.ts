@@ -407,7 +407,9 @@ test.each([
   expect(all.find(({ id }) => id === before.id)).toEqual(before);
   expect([await restoredBy(holding(A)), await restoredBy(holding(C))]).toEqual([restoredByOld, 5]);
   const own = all.find(({ id }) => id !== before.id).backups;
-  expect(await restoredBy(holding(C), own)).toContain(`aspen-node restore there/${before.backups[0].name}`);
+  expect(await restoredBy(holding(C), own)).toMatch(
+    /older ones belong to another secret.*"aspen-node restore there --data-dir/,
+  );
   await start({ disk: original.disk, everyMs: 60 * MINUTE }).stop();
   expect(await restoredBy(holding(A))).toEqual(expect.any(Number));
 });

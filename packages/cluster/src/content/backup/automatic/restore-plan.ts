@@ -70,7 +70,7 @@ export function planRestore(view: RestoreView): RestorePlan {
   if (older !== undefined) {
     return wait(
       `the backups of this secret in ${location} are damaged (${newest.name}: ${damage.get(newest.name)}), and the ` +
-        `older ones belong to another secret. ${byCommand(`${location}/${older.name}`)}; ${OTHER_CHOICES}`,
+        `older ones belong to another secret. ${byCommand(location)}; ${OTHER_CHOICES}`,
     );
   }
   return wait(
