@@ -4,7 +4,13 @@ export { limits, LOG_RETENTION_DEFAULTS } from "./limits.ts";
 export { FOUNDING_LEARNED } from "./node-identity.ts";
 export { changeTree } from "./backups/changes/change-paths.ts";
 export { readBackupStart } from "./backups/changes/backup-start.ts";
-export { changeName, changesAmong, changesPrefix, listFilesBefore } from "./backups/changes/change-names.ts";
+export {
+  changeName,
+  changesAmong,
+  changesPrefix,
+  dateOfMoment,
+  listFilesBefore,
+} from "./backups/changes/change-names.ts";
 export { branchEndsOf, gapsOf } from "./backups/changes/change-summary.ts";
 export { forkedFilesOf } from "./backups/changes/fork-check.ts";
 export { isTooNewError, Replay, type Replayed, type ReplayTarget } from "./backups/changes/replay.ts";

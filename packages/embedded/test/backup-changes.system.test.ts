@@ -49,9 +49,11 @@ test("a crash keeps transactions, deletions, times to live and large values", as
   await backedUp();
   await old.put("gone", "soon");
   await old.put("scan", LARGE);
-  await old.transact(
-    (tx) => void (tx.put("order", "paid", { ttlMs: 3_600_000 }), tx.add("total", 1), tx.delete("gone")),
-  );
+  await old.transact((tx) => {
+    tx.put("order", "paid", { ttlMs: 3_600_000 });
+    tx.add("total", 1);
+    tx.delete("gone");
+  });
   await old.queue("mails").add("welcome");
   await old.put("last", "the last write");
   await stored("the last write");
@@ -68,7 +70,7 @@ test("a service that lives for one write keeps it, and one that writes nothing a
   const { start, files, problems } = await service();
   for (const life of [1, 2, 3]) {
     const aspen = await start(`life-${life}`);
-    await aspen.transact((tx) => void tx.add("lives", 1));
+    await aspen.transact((tx) => tx.add("lives", 1));
     await aspen.close();
   }
   const before = await files(".backup");

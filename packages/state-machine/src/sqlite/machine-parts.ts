@@ -74,3 +74,8 @@ export function liveIn(phase: Phase): LiveState {
   if (phase.kind === "installing") throw new AspenError("unavailable", "a snapshot is being installed");
   throw storageFaultError(phase.kind === "faulted" ? phase.fault : CLOSED);
 }
+
+/** Returns what a machine that is not open answers to a call. */
+export function refusalIn(phase: Phase): Faulted {
+  return { kind: "fault", fault: phase.kind === "faulted" ? phase.fault : CLOSED };
+}

@@ -26,8 +26,7 @@ import {
   type StoredLease,
   type TakeSnapshotOutcome,
 } from "@aspenjs/api";
-import type { SavedLease } from "@aspenjs/kv-rules";
-import { scanTable, type KeyBounds } from "@aspenjs/kv-rules";
+import { scanTable, type KeyBounds, type SavedLease } from "@aspenjs/kv-rules";
 import { assert, SerialQueue } from "@aspenjs/runtime/internal";
 import { decodeEntries, type DecodedEntry } from "../decoded-entry.ts";
 import { scanSystem } from "../scan-system.ts";
@@ -38,7 +37,7 @@ import { FileReaders } from "./file-readers.ts";
 import { isExpensive } from "./flushing/flush-plan.ts";
 import { Flusher } from "./flushing/flusher.ts";
 import { isExpiry, LiveState } from "./flushing/live-state.ts";
-import { BUG, CLOSED, committedOf, faultedPhase, liveIn } from "./machine-parts.ts";
+import { BUG, committedOf, faultedPhase, liveIn, refusalIn } from "./machine-parts.ts";
 import type { Committed, Faulted, MachineParts, Phase } from "./machine-parts.ts";
 import { InlineMaintenance } from "./maintenance/inline-maintenance.ts";
 import type { Maintenance, MaintenanceOutcome, MaintenanceTask } from "./maintenance/maintenance.ts";
@@ -159,7 +158,7 @@ export class SqliteStateMachine implements CachingMachine {
   async apply(entries: readonly LogEntry[]): Promise<ApplyOutcome<CommandResult>> {
     while (this.#flusher.room !== undefined) await this.#flusher.room;
     assert(this.#phase.kind !== "installing", "nothing is applied while a snapshot is installed");
-    if (this.#phase.kind !== "open") return this.#refusal();
+    if (this.#phase.kind !== "open") return refusalIn(this.#phase);
     if (entries.length === 0) return { kind: "applied", results: [] };
     if (this.#blocked !== undefined) return { kind: "damaged", fault: this.#blocked };
     const { live } = this.#phase;
@@ -197,7 +196,7 @@ export class SqliteStateMachine implements CachingMachine {
 
   async sync(): Promise<FlushOutcome> {
     if (this.#phase.kind === "installing") return this.#exclusive.run(() => this.sync());
-    if (this.#phase.kind !== "open") return this.#refusal();
+    if (this.#phase.kind !== "open") return refusalIn(this.#phase);
     const { live } = this.#phase;
     // The position is read before the sync, because a flush that ends during the sync may not be durable (MQ2).
     const durable = live.storedThrough;
@@ -240,7 +239,6 @@ export class SqliteStateMachine implements CachingMachine {
     return this.#read(({ leases }) => leases.status(leaseId));
   }
 
-  /** @internal */
   savedLease(leaseId: LeaseId): SavedLease | undefined {
     return this.#read(({ leases }) => leases.find(leaseId));
   }
@@ -283,7 +281,7 @@ export class SqliteStateMachine implements CachingMachine {
     const { snapshots, databasePath, logger } = this.#parts;
     return this.#exclusive.run(async () => {
       await this.#flusher.flush();
-      if (this.#phase.kind !== "open") return this.#refusal();
+      if (this.#phase.kind !== "open") return refusalIn(this.#phase);
       if (this.#blocked !== undefined) return { kind: "fault", fault: this.#blocked };
       const { live } = this.#phase;
       const { latest, takingPath: targetPath } = snapshots;
@@ -345,7 +343,7 @@ export class SqliteStateMachine implements CachingMachine {
         const sink = await SnapshotFileSink.open(meta, this.#parts.snapshots.incomingPath, receivedBytes, {
           install: () => this.#exclusive.run(() => this.#install(meta)),
           discard: () => this.#parts.snapshots.dropIncoming(),
-          fault: () => (this.#phase.kind === "open" ? undefined : this.#refusal().fault),
+          fault: () => (this.#phase.kind === "open" ? undefined : refusalIn(this.#phase).fault),
           fail: (error) => this.#fail(error),
         });
         this.#sink = sink;
@@ -379,14 +377,14 @@ export class SqliteStateMachine implements CachingMachine {
     const path = snapshots.incomingPath;
     const early = snapshotOrderProblem(meta, this.#committed.lastApplied);
     if (early !== undefined) return rejectIncoming(this.#parts, early);
-    if (this.#phase.kind !== "open") return this.#refusal();
+    if (this.#phase.kind !== "open") return refusalIn(this.#phase);
     const staging = this.#maintain({ kind: "stage", path, meta, databasePath, format: this.#phase.live.format });
     const refusal = await checkIncoming(this.#parts, this.#checked, meta, staging);
     if (refusal !== undefined) return refusal;
     try {
       const problem = await this.#flusher.afterCheckpoint(() => this.#replaceState(meta));
       if (problem !== undefined) return await rejectIncoming(this.#parts, problem);
-      if (this.#phase.kind !== "open") return this.#refusal();
+      if (this.#phase.kind !== "open") return refusalIn(this.#phase);
       await snapshots.dropIncoming();
       logger.log("info", "a snapshot was installed", logFieldsOf(meta));
       return { kind: "installed" };
@@ -474,21 +472,17 @@ export class SqliteStateMachine implements CachingMachine {
     return { kind: "damaged", fault, refusable: { index, prepare } };
   }
 
-  #refusal(): Faulted {
-    return { kind: "fault", fault: this.#phase.kind === "faulted" ? this.#phase.fault : CLOSED };
-  }
-
   /** Stops the machine at its first fault (MQ3). An error that is no disk fault is a bug, and is thrown again. */
   #fail(error: unknown): Faulted {
     this.#endWith(BUG);
     const fault = storageFaultOf(error);
     if (this.#phase.kind === "faulted" && this.#phase.fault === BUG) this.#phase = { ...this.#phase, fault };
-    return this.#refusal();
+    return refusalIn(this.#phase);
   }
 
   #endWith(fault: StorageFault): Faulted {
     this.#enter(faultedPhase(this.#phase, fault));
-    return this.#refusal();
+    return refusalIn(this.#phase);
   }
 
   #enter(phase: Phase): void {

@@ -262,8 +262,9 @@ export class BackupMaker {
     const ofOthers = own.markers.filter(
       ({ nodeId }) => !directory.membership.nodes.some((node) => node.nodeId === nodeId),
     );
-    for (const marker of [...this.#watch.endedAmong(ofService), ...ofOthers])
+    for (const marker of [...this.#watch.endedAmong(ofService), ...ofOthers]) {
       await removeMarker(destination, marker, signal);
+    }
     if (this.#prunedAfter === ledger?.verified?.name) return;
     // A rival may need any of the old backups, and only its record says which.
     const [unreadable] = rivalsOf(all, own).flatMap((rival) => rival.unreadable);

@@ -92,7 +92,11 @@ export class OwnMarker {
     const marker = { state, renewal: bytesToHex(random.bytes(RANDOM_BYTES)), process: this.#process };
     const marked = writeSmallFile(destination, markerName(seriesId, nodeId), marker, signal);
     const attempted = this.#attempt("rewrite the marker for release 0.7.0", marked);
-    await writeSmallFile(destination, shown.name, undefined, signal).finally(() => attempted);
+    try {
+      await writeSmallFile(destination, shown.name, undefined, signal);
+    } finally {
+      await attempted;
+    }
     this.#shown = { ...shown, writtenMs: startMs };
     if (last !== undefined) await this.#attempt("remove a sign of life", destination.remove(last.name, signal));
     if (this.#tidiedSeriesId === seriesId) return;
@@ -116,7 +120,7 @@ export class OwnMarker {
     const [stop, removal] = await Promise.allSettled([stopped, unmarked]);
     // The signs of life stay while the marker does, because it would count again without them.
     const tidy = async (): Promise<void> => {
-      if (removal.status === "rejected") throw removal.reason;
+      if (removal.status === "rejected") throw asAspenError(removal.reason);
       // Those of the node's earlier processes are still there if no renewal of this one has succeeded.
       for (const life of await listLives(destination, { seriesId: owner.seriesId, nodeId: owner.nodeId }, signal)) {
         await endLife(destination, life, undefined, signal);

@@ -88,8 +88,8 @@ export class ChangeTail {
 
   /** Reads one page of the history. @returns whether more can be read now @throws AspenError as the state machine */
   readPage(): boolean {
-    if (this.hasGap || this.#readRevision >= this.#history.revision || this.#pendingBytes >= 2 * FILE_BYTES)
-      return false;
+    const isFull = this.#pendingBytes >= 2 * FILE_BYTES;
+    if (isFull || this.hasGap || this.#readRevision >= this.#history.revision) return false;
     const page = this.#history.changesFrom(this.#readRevision + 1, PAGE_BYTES);
     if (page.kind === "compacted") return false;
     for (const { revision, changes } of page.revisions) {

@@ -44,7 +44,11 @@ export async function storeChanges(tail: ChangeTail, deps: StoreChangesDeps, sig
       },
     });
     const name = changeName({ ...tail.cursor, from, to, momentMs: to.wallMs }, bytesToHex(random.bytes(NONCE_BYTES)));
-    await destination.write(name, content, signal).finally(() => content.return());
+    try {
+      await destination.write(name, content, signal);
+    } finally {
+      await content.return();
+    }
     tail.noteStored(count);
   } finally {
     hold?.release();

@@ -1,4 +1,4 @@
-import { backupOfName } from "@aspenjs/data-directory/internal";
+import { backupOfName, dateOfMoment } from "@aspenjs/data-directory/internal";
 import { BACKUP_TASKS as TASKS, type BackupLedger, type RestoreNote } from "@aspenjs/protocol/internal";
 import type { Needs } from "../../../foundation/feature.ts";
 import type { NodeWarning, NodeWarnings } from "../../../foundation/node-warnings.ts";
@@ -48,7 +48,7 @@ export class BackupReports {
     }
     // After a restore by release 0.7.0, the note is missing, or is that of an earlier restore.
     const note = stored?.origin === origin ? stored : undefined;
-    const date = new Date(note?.momentMs ?? backup.createdMs).toISOString();
+    const date = dateOfMoment(note?.momentMs ?? backup.createdMs);
     if (note?.problem !== undefined) this.showLoss(`the restore has ended at ${date}: ${note.problem}`);
     const message =
       `no instance had data, so the cluster was restored from the backup ${backup.name} and the changes after it. ` +
