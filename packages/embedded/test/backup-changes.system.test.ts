@@ -1,5 +1,5 @@
 /** The changes after a full backup, on real disks. A copy of the destination without its signs of life stands for a crash. */
-import { cp, mkdir, readdir, readFile, rename, writeFile } from "node:fs/promises";
+import { cp, mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { freePorts, openForTest, scratchDirectory, SECRET } from "./places.ts";
@@ -80,6 +80,26 @@ test("a service that lives for one write keeps it, and one that writes nothing a
     await aspen.close();
   }
   expect([await files(".backup"), problems()]).toEqual([before, []]);
+});
+
+test("KAC4: a restored cluster keeps its writes although its first full backup is never complete", async () => {
+  const { to, start, files, problems } = await service();
+  await (await start("first")).close();
+  const [origin] = await files(".backup");
+  for (const life of [1, 2, 3]) {
+    const aspen = await start(`life-${life}`);
+    expect([await aspen.count("orders/"), (await aspen.get(`scans/${life - 1}`))?.length]).toEqual([
+      life - 1,
+      life === 1 ? undefined : LARGE.length + 1,
+    ]);
+    await Promise.all([
+      aspen.put(`orders/${life}`, "paid", { ttlMs: 3_600_000 }),
+      aspen.put(`scans/${life}`, life + LARGE),
+    ]);
+    await aspen.close();
+    for (const name of await files(".backup")) if (name !== origin) await rm(join(to, name));
+  }
+  expect(problems()).toEqual([]);
 });
 
 test("three instances that close at once under load, right after their start, lose no acknowledged write", async () => {

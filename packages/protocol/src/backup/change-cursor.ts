@@ -2,7 +2,7 @@
 import { limits, type KeyValueEntry, type Revision } from "@aspenjs/api";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
 import { mustDecode } from "@aspenjs/codec/internal";
-import { COUNT, fields, optional, text, type Field } from "../operations/field.ts";
+import { COUNT, fields, optional, record, text, type Field } from "../operations/field.ts";
 import { BACKUP_LEDGER_KEY } from "./backup-ledger.ts";
 
 /** A point in the history of a cluster. Two copies of a cluster that have diverged have different hashes there. */
@@ -30,6 +30,10 @@ export interface RestoreNote {
   readonly momentMs: number;
   /** Why later changes at the destination were left out, if any were. */
   readonly problem: string | undefined;
+  /** The first revision of the restored cluster. */
+  readonly firstRevision: Revision;
+  /** The end of the origin's changes, if the restore has applied all of them. The cluster's own changes follow there. */
+  readonly end: ChangePosition | undefined;
 }
 
 export const CHANGE_CURSOR_KEY = `${BACKUP_LEDGER_KEY}/cursor`;
@@ -45,7 +49,13 @@ const CURSOR = fields({
   backupNumber: COUNT,
   baseNumber: COUNT,
 });
-const NOTE = fields({ origin: NAME, momentMs: COUNT, problem: optional(text(limits.valueBytesMax)) });
+const NOTE = fields({
+  origin: NAME,
+  momentMs: COUNT,
+  problem: optional(text(limits.valueBytesMax)),
+  firstRevision: COUNT,
+  end: optional(record({ revision: COUNT, hash: NAME })),
+});
 
 export function encodeChangeCursor(cursor: ChangeCursor): Uint8Array {
   return encodeRow([VERSION, ...CURSOR.cells(cursor)]);

@@ -19,6 +19,10 @@ export class ForkCheck {
     this.#location = location;
   }
 
+  get position(): ChangePosition {
+    return this.#position;
+  }
+
   get revision(): Revision {
     return this.#position.revision;
   }

@@ -2,9 +2,9 @@ import { AspenError } from "@aspenjs/api";
 import {
   CHANGE_CURSOR_KEY,
   changeFileBytes,
+  decodeRestoreNote,
   encodeChangeCursor,
   encodeRevision,
-  RESTORE_NOTE_KEY,
 } from "@aspenjs/protocol/internal";
 import { beforeEach, expect, test } from "vitest";
 import { createMemoryDestination } from "../../index.ts";
@@ -53,7 +53,7 @@ async function restore({ revision = 10, entries = [], leases = [], cursor = {}, 
     addBlob: async (_blob, content) => void blobs.push(Buffer.concat(await Array.fromAsync(content)).toString()),
     async change(puts, deletedKeys) {
       for (const key of deletedKeys) state.delete(key);
-      for (const entry of puts) if (entry.key !== RESTORE_NOTE_KEY) state.set(entry.key, entry);
+      for (const entry of puts) state.set(entry.key, entry);
     },
     leaseKeyCounts: async () =>
       [...Map.groupBy(state.values(), ({ leaseId }) => leaseId)].flatMap(([id, { length }]) =>
@@ -61,7 +61,13 @@ async function restore({ revision = 10, entries = [], leases = [], cursor = {}, 
       ),
   });
   const pairs = [...state.values()].map((entry) => `${entry.key}=${Buffer.from(entry.value ?? "").toString()}`);
-  return { ...replay.outcome, keys: pairs.sort().join(" "), leases: restoredLeases, blobs };
+  return {
+    ...replay.outcome,
+    keys: pairs.sort().join(" "),
+    leases: restoredLeases,
+    blobs,
+    end: decodeRestoreNote(replay.noteEntry(99).value).end,
+  };
 }
 
 const bytesOf = async (name) =>
@@ -143,6 +149,16 @@ test("a time ends the restore within a file, and a backup with a later change is
   expect(await restore({ atMs: 12_999 })).toMatchObject({ keys: "a=2 b=1", momentMs: 12_000, problem: undefined });
   expect(await restore({ atMs: 10_500 })).toMatchObject({ keys: "", momentMs: 10_000 });
   expect(isTooNewError(await restore({ atMs: 12_000, revision: 13 }).catch((error) => error))).toBe(true);
+});
+
+test("the restored cluster may continue the changes only if none were left out", async () => {
+  const store = history(...STEPS);
+  expect((await restore()).end).toEqual(ROOT);
+  const [, last] = await Promise.all([store(10, 12), store(12, 15)]);
+  expect((await restore()).end).toEqual(changesOfName(last).to);
+  expect((await restore({ atMs: 12_000 })).end).toBeUndefined();
+  await replace(last, Uint8Array.of(1));
+  expect((await restore()).end).toBeUndefined();
 });
 
 test("a backup whose cursor belongs to another series gets no changes", async () => {

@@ -14,6 +14,7 @@ import {
   encodeRestoreNote,
   RESTORE_NOTE_KEY,
   type ChangeCursor,
+  type ChangePosition,
   type StoredRevision,
 } from "@aspenjs/protocol/internal";
 import { assert } from "@aspenjs/runtime/internal";
@@ -72,6 +73,7 @@ export class Replay {
   readonly #documents: DocumentReplay;
   #cursor: ChangeCursor | undefined;
   #outcome: Replayed | undefined;
+  #end: ChangePosition | undefined;
 
   constructor(options: ReplayOptions) {
     this.#options = options;
@@ -113,11 +115,19 @@ export class Replay {
     const ofDocuments = await this.#documents.run(listed, { addBlob, addDocument });
     const problem = ofKeys && ofDocuments ? `${ofKeys}. Also, ${ofDocuments}` : (ofKeys ?? ofDocuments);
     const ending = { isAtTime: state.isAtTime, isEarly: ofKeys !== undefined };
-    const { revision } = (this.#outcome = { ...state.reached, ...ending, problem });
-    const value = encodeRestoreNote({ origin: backup.name, momentMs: state.reached.momentMs, problem });
-    const note = { key: RESTORE_NOTE_KEY, value, createRevision: revision, modRevision: revision, version: 1 };
-    await target.change([note], []);
+    this.#outcome = { ...state.reached, ...ending, problem };
     return settled;
+  }
+
+  /** Returns the entry by which the restored cluster knows what was restored. Call it after `run`. */
+  noteEntry(firstRevision: Revision): KeyValueEntry {
+    const { backup, atMs, lastName } = this.#options;
+    const { revision, momentMs, problem, isEarly } = this.outcome;
+    // Files that were left out would contradict those that the restored cluster adds.
+    const isWhole = this.#cursor !== undefined && !isEarly && atMs === undefined && lastName === undefined;
+    const note = { origin: backup.name, momentMs, problem, firstRevision, end: isWhole ? this.#end : undefined };
+    const value = encodeRestoreNote(note);
+    return { key: RESTORE_NOTE_KEY, value, createRevision: revision, modRevision: revision, version: 1 };
   }
 
   /** Follows the longest path. After an unusable file, it tries the other branches. @returns why it ended early */
@@ -161,6 +171,8 @@ export class Replay {
         onProgress?.((doneBytes += file.byteLength), totalBytes);
       }
     }
+    // After an unusable file, the end of another branch may still be unchecked.
+    if (problem === undefined) this.#end = check.position;
     const later = last ?? furthestOf(files.filter((file) => tree.has(file) || file.backupNumber >= backup.number));
     if (endRevision < Infinity || later === undefined || later.to.revision <= state.reached.revision) return undefined;
     const cause = problem ?? "a file of changes is missing, or the cluster could not store some changes";

@@ -8,7 +8,7 @@
  * KFN3  Until the identity is replaced, the data directory is unchanged. After that, the next start completes an
  *      interrupted change.
  */
-import type { Logger, LogId, NodeId, Random, Revision } from "@aspenjs/api";
+import type { KeyValueEntry, Logger, LogId, NodeId, Random, Revision } from "@aspenjs/api";
 import { readFile } from "@aspenjs/runtime/internal/fs";
 import { SqliteStateBuilder, type FoundingState } from "@aspenjs/state-machine/internal/sqlite";
 import { createSystemClock } from "@aspenjs/runtime/system";
@@ -74,8 +74,11 @@ export class FoundedNode {
     return new FoundedNode(options, identity, await SqliteStateBuilder.create(dataPaths(staging).state));
   }
 
-  /** Completes the new state and log in the staging directory. */
-  async complete(old: OldState): Promise<Founded> {
+  /**
+   * Completes the new state and log in the staging directory.
+   * @param lastEntries returns entries that depend on the first revision of the new cluster
+   */
+  async complete(old: OldState, lastEntries?: (revision: Revision) => readonly KeyValueEntry[]): Promise<Founded> {
     const { directory, random, logger } = this.#options;
     const { nodeId, peerId, clusterId, storeId } = this.#identity.identity;
     const staging = dataPaths(dataPaths(directory).staging);
@@ -86,6 +89,7 @@ export class FoundedNode {
     // The addresses are left empty, because the node writes them into the registry as soon as it runs.
     const nodes = [{ nodeId, peerId, addresses: [] }];
     const membership = { voters: [nodeId], outgoingVoters: [], learners: [], nodes };
+    if (lastEntries !== undefined) await this.state.change(lastEntries(revision), []);
     await this.state.finish({ ...old, lastApplied, revision, membership });
     await createLog({ directory: staging.log, logStore: this.#identity.logStore, storeId }, lastApplied);
     await this.#identity.recordLogMade();

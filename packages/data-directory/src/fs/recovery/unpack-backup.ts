@@ -73,7 +73,10 @@ export async function unpackBackup(options: UnpackOptions) {
     await documents.sync();
     const contentFolders = [...(blobs.isUsed ? ["blobs"] : []), ...(documents.isUsed ? ["documents"] : [])];
     const { revision, logTimeMs, momentMs: wallMs } = replay?.outcome ?? { ...head, momentMs: head.createdMs };
-    const founded = await node.complete({ lastApplied: head.lastApplied, revision, logTimeMs, leases, wallMs });
+    const founded = await node.complete(
+      { lastApplied: head.lastApplied, revision, logTimeMs, leases, wallMs },
+      replay && ((first) => [replay.noteEntry(first)]),
+    );
     return { node, contentFolders, counts, restored: { ...founded, head, digest } };
   } catch (error) {
     await Promise.all([blobs.close(), node.state.discard()]);

@@ -150,7 +150,7 @@ export class BackupModel {
   noteRestored(
     clusterId: string,
     backupName: string,
-    unpacked: Pick<Unpacked, "entries" | "leases" | "missing">,
+    unpacked: Pick<Unpacked, "entries" | "leases" | "missing" | "isWhole">,
   ): void {
     const deployment = this.#deployment;
     const { latest } = this;
@@ -173,6 +173,7 @@ export class BackupModel {
     this.restoredRevision = state.revision;
     const history = latest.history.slice(latest.history.indexOf(origin));
     this.latest = new ModelCluster(state, { origin, history, writes });
+    this.latest.continuesOrigin = unpacked.isWhole;
     this.#later.set(clusterId, this.latest);
   }
 

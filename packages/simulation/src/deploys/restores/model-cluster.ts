@@ -42,6 +42,8 @@ export class ModelCluster {
   revision: Revision = 0;
   /** What a restore must bring back. */
   promised: Progress;
+  /** Whether its changes need no full backup of its own, because they follow those that it was restored from. */
+  continuesOrigin = false;
   /** Whether a later restore has taken the place of this cluster. */
   isReplaced = false;
   /** Whether an operator has told it to accept writes again, and it has not committed that yet. */

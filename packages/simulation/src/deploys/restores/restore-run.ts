@@ -94,7 +94,8 @@ export class RestoreRun extends Deployment {
 
   /** Notes that a cluster which has had a leader and its destination since that time has stored all but its latest changes. */
   promiseLagged(cluster: ModelCluster, sinceMs: number): void {
-    const dueMs = this.nowMs - CHANGES_LAG_MS - this.latencyMs - (cluster.hasOwnBackup ? 0 : this.backupLatencyMs);
+    const hasBase = cluster.hasOwnBackup || cluster.continuesOrigin;
+    const dueMs = this.nowMs - CHANGES_LAG_MS - this.latencyMs - (hasBase ? 0 : this.backupLatencyMs);
     if (sinceMs <= dueMs) cluster.promise({ state: cluster.newestState(({ atMs }) => atMs <= dueMs) });
     const documentsDueMs = this.nowMs - DOCUMENTS_LAG_MS;
     const due = cluster.documentWrites.filter(({ acknowledgedMs }) => acknowledgedMs <= documentsDueMs);

@@ -87,6 +87,8 @@ export interface Unpacked {
   readonly leases: readonly BackupLease[];
   /** The keys whose large values have no content. */
   readonly missing: readonly string[];
+  /** Whether the restore has reported no damage or gap. */
+  readonly isWhole: boolean;
   /** Puts the new member on the disks of its instance. */
   install(): void;
 }
@@ -132,6 +134,8 @@ export async function unpack(
   const { logTimeMs } = replay.outcome;
 
   const revision = Math.max(replay.outcome.revision, head.lastApplied.index) + random.between(1, INDEX_GAP_MAX);
+  const note = replay.noteEntry(revision);
+  byKey.set(note.key, note);
   const lastApplied = { term: head.lastApplied.term, index: revision };
   const log = new MemoryDisk();
   const opened = await createMemoryLogStore({ storeId: peerId, disk: log });
@@ -149,7 +153,7 @@ export async function unpack(
     copy.stateDisk.found(restored, { lastApplied, membership, revision, logTimeMs, leases });
   };
   const missing = restored.filter((entry) => lacksContent(storage, entry)).map(({ key }) => key);
-  return { entries: restored, leases, missing, install };
+  return { entries: restored, leases, missing, isWhole: replay.outcome.problem === undefined, install };
 }
 
 /** Whether the entry has a large value, and the storage lacks its content. */

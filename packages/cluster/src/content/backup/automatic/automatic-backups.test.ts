@@ -9,6 +9,7 @@ import {
   decodeBackupLedger,
   encodeBackupHead,
   encodeBackupLedger,
+  encodeRestoreNote,
 } from "@aspenjs/protocol/internal";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { sleep } from "@aspenjs/runtime/internal";
@@ -95,7 +96,12 @@ function start({
   const destination = { ...memory };
   const warnings = [];
   const faults = new BackgroundFaults(SILENT_LOGGER);
-  const slotOf = (key) => ({ [BACKUP_LEDGER_KEY]: "entry", [`${BACKUP_LEDGER_KEY}/cursor`]: "cursor" })[key];
+  const slotOf = (key) =>
+    ({
+      [BACKUP_LEDGER_KEY]: "entry",
+      [`${BACKUP_LEDGER_KEY}/cursor`]: "cursor",
+      [`${BACKUP_LEDGER_KEY}/restored`]: "note",
+    })[key];
   const machine = {
     get: (key) => disk[slotOf(key)],
     get revision() {
@@ -373,7 +379,12 @@ test("a rotation covers the ancestor, which has the latest backup of a restored 
   const ledger = decodeBackupLedger(old.disk.entry.value);
   const origin = ledger.begun.name;
   const value = encodeBackupLedger({ ...ledger, seriesId: "2".repeat(16), origin, replaces: [origin] });
-  const { rotate } = start({ disk: { entry: { value, modRevision: 1 } } });
+  const { rotate } = start({
+    disk: {
+      entry: { value, modRevision: 1 },
+      note: { value: encodeRestoreNote({ origin, momentMs: 0, firstRevision: 1 }) },
+    },
+  });
   await pass(1_000);
   rotate([B], [A]);
   await pass(1_000);

@@ -168,7 +168,7 @@ export class AutomaticBackups {
       await waitAtMost(clock, timing.localPollMs, state.freshen("linearizable").catch(asAspenError));
     }
     let triedMs = -Infinity;
-    while (!isForming() && this.#lacksBase && this.#rounds.refusedMs < startMs) {
+    while (!isForming() && this.#lacksBackup(true) && this.#rounds.refusedMs < startMs) {
       if (clock.nowMs() - triedMs >= timing.retryMsMin) {
         // The pause after earlier failures may be longer than the stop.
         this.#rounds.retry();
@@ -249,9 +249,14 @@ export class AutomaticBackups {
 
   /** Whether the cluster has data that no full backup at the destination leads to. A drill is meant to have none. */
   get #lacksBase(): boolean {
+    return this.#lacksBackup(false);
+  }
+
+  /** @param isOwn whether the backup from which the cluster was restored does not count */
+  #lacksBackup(isOwn: boolean): boolean {
     if (this.#deps.replacement.isReplaced || this.#ledger.isDrill) return false;
     try {
-      return isInitialized(this.#deps) && !this.#shipper.hasBase;
+      return isInitialized(this.#deps) && (!this.#shipper.hasBase || (isOwn && this.#shipper.isOnOrigin));
     } catch (error) {
       if (error instanceof AspenError) return true;
       throw error;

@@ -25,7 +25,7 @@ import {
   type Series,
   type StoredBackup,
 } from "@aspenjs/data-directory/internal";
-import { amendLedger, type BackupLedger, type RestoreNote } from "@aspenjs/protocol/internal";
+import { amendLedger, type BackupLedger } from "@aspenjs/protocol/internal";
 import { bytesToHex, sleep } from "@aspenjs/runtime/internal";
 import type { BackupParts, StagedRestore } from "../../../foundation/backup-parts.ts";
 import type { Needs } from "../../../foundation/feature.ts";
@@ -33,6 +33,7 @@ import { isInitialized } from "../../../foundation/node-parts.ts";
 import { limits } from "../../../limits.ts";
 import type { FoundingGuard, FoundingPart } from "../../../membership/bootstrap/founding-guard.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
+import type { ShownRestore } from "../parts/backup-reports.ts";
 import { newLedger } from "./backup-plan.ts";
 import { MarkerWatch } from "./marker-watch.ts";
 import type { MarkerContent, OwnMarker } from "./own-marker.ts";
@@ -56,7 +57,7 @@ interface Claim {
 
 interface Staged {
   readonly staged: StagedRestore;
-  readonly note: RestoreNote;
+  readonly note: ShownRestore;
 }
 
 type Attempt = Claim & ({ readonly kind: "claimed" } | ({ readonly kind: "staged" | "decided" } & Staged));
@@ -120,7 +121,7 @@ export class Restorer implements FoundingGuard {
   }
 
   /** Commits a decided restore (KAR4). @returns what was restored, or `undefined` if nothing was */
-  async commit(): Promise<{ readonly ledger: BackupLedger; readonly note: RestoreNote } | undefined> {
+  async commit(): Promise<{ readonly ledger: BackupLedger; readonly note: ShownRestore } | undefined> {
     const attempt = this.#attempt;
     if (attempt?.kind !== "decided") return undefined;
     const isEmpty = !isInitialized(this.#deps) && this.#deps.raft.view.leader === undefined;

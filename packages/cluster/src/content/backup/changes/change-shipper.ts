@@ -5,18 +5,15 @@
  * KAC1  A file begins at the committed cursor, or where a file of this node ends that descends from that cursor.
  * KAC2  The cursor names only a position up to which the destination has all changes, or the start of a new run.
  * KAC3  Every full backup holds a cursor with its own number, so the files that it needs have that number or a higher one.
+ * KAC4  Until a restored cluster has a verified backup of its own, its changes also continue those of its origin.
  */
-import { AspenError, type KeyChange, type Revision } from "@aspenjs/api";
-import { changedKey } from "@aspenjs/api/internal";
+import { AspenError, type Revision } from "@aspenjs/api";
 import { backupOfName, isForeign, listSeries } from "@aspenjs/data-directory/internal";
 import {
   CHAIN_HASH_BYTES,
   CHANGE_CURSOR_KEY,
-  CLOCK_RECORD_KEY,
   changeCursorOf,
   encodeChangeCursor,
-  isInChangeFiles,
-  LARGE_VALUE_MEMBERS_KEY,
   type BackupLedger,
   type ChangeCursor,
   type RevisionTime,
@@ -26,7 +23,8 @@ import type { Needs } from "../../../foundation/feature.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
 import { ApplyTimes } from "./apply-times.ts";
 import { ChangeTail, readRevisionOf } from "./change-tail.ts";
-import { skipStored, storeChanges, type StoreChangesDeps } from "./store-changes.ts";
+import { RestoredStart } from "./restored-start.ts";
+import { skipStored, storeChanges, type ChangePlace, type StoreChangesDeps } from "./store-changes.ts";
 
 export interface ChangeShipperDeps extends Needs<"raft" | "state" | "keyring" | "clock" | "logger">, StoreChangesDeps {
   /** Returns the ledger, if this cluster has begun a series of its own. */
@@ -36,8 +34,6 @@ export interface ChangeShipperDeps extends Needs<"raft" | "state" | "keyring" | 
   /** Returns the date on which a majority of the voters' clocks agree. Only the leader knows it. */
   readonly wallMs: () => number;
 }
-
-const SCAN_BYTES = 65_536;
 
 export class ChangeShipper {
   readonly #deps: ChangeShipperDeps;
@@ -49,12 +45,12 @@ export class ChangeShipper {
   #cursorRevision: Revision | undefined;
   /** The series that are known not to belong to another secret. */
   readonly #checkedSeriesIds = new Set<string>();
-  /** Up to this revision, a restored cluster is known to have changed nothing. */
-  #unchangedRevision: Revision | undefined;
+  readonly #restored: RestoredStart;
 
   constructor(deps: ChangeShipperDeps) {
     this.#deps = deps;
     this.#times = new ApplyTimes(deps.state.machine, deps.clock);
+    this.#restored = new RestoredStart(deps.state.machine);
   }
 
   /** Call it after entries were applied. @returns whether they have made a new revision */
@@ -68,7 +64,7 @@ export class ChangeShipper {
     const verified = backupOfName(this.#deps.ledger()?.verified?.name);
     const tail = this.refresh();
     if (tail === undefined) return verified !== undefined && !this.#isAsRestored;
-    return tail.hasGap || tail.cursor.backupNumber !== verified?.number;
+    return tail.hasGap || tail.cursor.backupNumber !== verified?.number || tail.cursor.seriesId !== verified.seriesId;
   }
 
   /** Whether the destination has a full backup that files of changes can follow, or the cluster needs none yet. */
@@ -76,7 +72,13 @@ export class ChangeShipper {
     const verified = backupOfName(this.#deps.ledger()?.verified?.name);
     const tail = this.refresh();
     if (tail === undefined) return this.#isAsRestored;
-    return !tail.hasGap && verified?.seriesId === tail.cursor.seriesId && verified.number >= tail.cursor.baseNumber;
+    return !tail.hasGap && verified !== undefined && verified.number >= tail.cursor.baseNumber;
+  }
+
+  /** Whether the changes follow only a full backup of the cluster from which this one was restored. */
+  get isOnOrigin(): boolean {
+    const tail = this.refresh();
+    return tail !== undefined && backupOfName(this.#deps.ledger()?.verified?.name)?.seriesId !== tail.cursor.seriesId;
   }
 
   /** Whether the leader has a file or a cursor to store. Call `read` first. */
@@ -108,6 +110,7 @@ export class ChangeShipper {
       this.#cursorRevision = entry.modRevision;
       this.#times.forgetBefore(cursor.readRevision);
     }
+    if (!this.#isAsRestored) this.#continueOrigin();
     return this.#tail?.cursor.seriesId === this.#deps.ledger()?.seriesId ? this.#tail : undefined;
   }
 
@@ -139,8 +142,7 @@ export class ChangeShipper {
     return this.#writes.run(async () => {
       const tail = await this.read();
       if (tail === undefined) return;
-      await this.assertOwnSeries(tail.cursor.seriesId, signal);
-      await storeChanges(tail, this.#deps, signal);
+      await storeChanges(tail, await this.#placesOf(tail, signal), this.#deps, signal);
       if (tail !== this.refresh()) return;
       await this.#commit({ ...tail.cursor, ...tail.stored, readRevision: tail.storedRevision }, leading);
     });
@@ -155,6 +157,9 @@ export class ChangeShipper {
     if (this.refresh()?.hasGap === true) await this.storeBeforeBackup(signal);
     return this.#writes.run(async () => {
       const { state, random } = this.#deps;
+      // The first write of a restored cluster may come while this backup is under way.
+      this.refresh();
+      this.#continueOrigin();
       const tail = await this.read();
       const { revision } = state.machine;
       const run =
@@ -201,10 +206,31 @@ export class ChangeShipper {
     const { revision } = this.#deps.state.machine;
     for (let tail = await this.read(); tail !== undefined; tail = await this.read()) {
       if (tail.pending.length === 0 || tail.storedRevision >= revision) return;
-      await this.assertOwnSeries(tail.cursor.seriesId, signal);
-      await skipStored(tail, this.#deps.destination, signal);
-      await storeChanges(tail, this.#deps, signal);
+      const places = await this.#placesOf(tail, signal);
+      await skipStored(tail, places, this.#deps.destination, signal);
+      await storeChanges(tail, places, this.#deps, signal);
     }
+  }
+
+  /** Gives a restored cluster that has no cursor yet the one at which its origin ends (KAC4). */
+  #continueOrigin(): void {
+    const { state, ledger: readLedger } = this.#deps;
+    const ledger = readLedger();
+    if (ledger === undefined || this.#tail?.cursor.seriesId === ledger.seriesId) return;
+    const cursor = this.#restored.cursor(ledger);
+    if (cursor !== undefined)
+      this.#tail = new ChangeTail(cursor, 0, state.machine, (revision) => this.#timeOf(revision));
+  }
+
+  /** Returns the backups that the next file must follow: the latest one that was begun, and perhaps the origin (KAC4). */
+  async #placesOf({ cursor }: ChangeTail, signal: AbortSignal): Promise<readonly ChangePlace[]> {
+    const verified = backupOfName(this.#deps.ledger()?.verified?.name);
+    const isOnOrigin =
+      verified !== undefined && verified.seriesId !== cursor.seriesId && verified.number >= cursor.baseNumber;
+    const places: ChangePlace[] = isOnOrigin ? [{ seriesId: verified.seriesId, backupNumber: verified.number }] : [];
+    if (!isOnOrigin || cursor.backupNumber > verified.number) places.push(cursor);
+    for (const { seriesId } of places) await this.assertOwnSeries(seriesId, signal);
+    return places;
   }
 
   async #commit(cursor: ChangeCursor, signal: AbortSignal): Promise<void> {
@@ -231,32 +257,7 @@ export class ChangeShipper {
     return { wallMs: Math.max(0, time.wallMs + offsetMs), logTimeMs: time.logTimeMs };
   }
 
-  /**
-   * Whether the cluster was restored by itself, and has changed nothing since. It needs no backup of its own then, so a
-   * service that loses its disks again and again does not fill the destination with copies of one state.
-   */
   get #isAsRestored(): boolean {
-    const { machine } = this.#deps.state;
-    const ledger = this.#deps.ledger();
-    const verified = backupOfName(ledger?.verified?.name);
-    if (verified === undefined || verified.seriesId === ledger?.seriesId) return false;
-    if (this.#unchangedRevision === undefined) {
-      // The history of a restored cluster begins with a revision that has no changes.
-      const page = machine.changesFrom(machine.firstRevision, 1);
-      if (page.kind === "compacted" || page.revisions[0]?.changes.length !== 0) return false;
-      this.#unchangedRevision = machine.firstRevision;
-    }
-    while (this.#unchangedRevision < machine.revision) {
-      const page = machine.changesFrom(this.#unchangedRevision + 1, SCAN_BYTES);
-      if (page.kind === "compacted" || page.revisions.some(({ changes }) => changes.some(isChangeOfData))) return false;
-      this.#unchangedRevision = page.revisions.at(-1)?.revision ?? machine.revision;
-    }
-    return true;
+    return this.#restored.isUnchanged(this.#deps.ledger());
   }
-}
-
-/** Every new cluster writes two of the keys that backups hold by itself. */
-function isChangeOfData(change: KeyChange): boolean {
-  const key = changedKey(change);
-  return isInChangeFiles(key) && key !== CLOCK_RECORD_KEY && key !== LARGE_VALUE_MEMBERS_KEY;
 }

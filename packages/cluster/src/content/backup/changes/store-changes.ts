@@ -15,14 +15,25 @@ export interface StoreChangesDeps {
   readonly onLost: (keys: readonly string[]) => void;
 }
 
+/** A full backup that a file of changes follows. */
+export interface ChangePlace {
+  readonly seriesId: string;
+  readonly backupNumber: number;
+}
+
 const NONCE_BYTES = 4;
 
 /**
- * Stores the pending revisions of the tail as one file. If a large value is on a member that is away, the file ends
+ * Stores the pending revisions of the tail as one file at each place. If a large value is on a member that is away, the file ends
  * before the revision that names it.
  * @throws AspenError as the destination; `unavailable` if the first revision names such a value
  */
-export async function storeChanges(tail: ChangeTail, deps: StoreChangesDeps, signal: AbortSignal): Promise<void> {
+export async function storeChanges(
+  tail: ChangeTail,
+  places: readonly ChangePlace[],
+  deps: StoreChangesDeps,
+  signal: AbortSignal,
+): Promise<void> {
   const { destination, blobs, random } = deps;
   const pending = [...tail.pending];
   const hold = blobs?.hold(pending.flatMap((each) => each.blobs));
@@ -33,21 +44,24 @@ export async function storeChanges(tail: ChangeTail, deps: StoreChangesDeps, sig
     if (to === undefined) return;
     const from = tail.stored;
     const leases = new Map(revisions.flatMap((each) => each.leases.map((lease) => [lease.leaseId, lease] as const)));
-    const content = changeFileBytes({
+    const contents = {
       from,
       revisions,
       leases: [...leases.values()],
       blobs: (await blobs?.withChildren(fetched)) ?? [],
-      async *readBlob(blob) {
+      async *readBlob(blob: ValueBlob) {
         // The blob is here. Without its format, the read of a directory does not ask for lost children.
         yield* blobs?.read({ hash: blob.hash, byteLength: blob.byteLength }) ?? [];
       },
-    });
-    const name = changeName({ ...tail.cursor, from, to, momentMs: to.wallMs }, bytesToHex(random.bytes(NONCE_BYTES)));
-    try {
-      await destination.write(name, content, signal);
-    } finally {
-      await content.return();
+    };
+    for (const place of places) {
+      const name = changeName({ ...place, from, to, momentMs: to.wallMs }, bytesToHex(random.bytes(NONCE_BYTES)));
+      const content = changeFileBytes(contents);
+      try {
+        await destination.write(name, content, signal);
+      } finally {
+        await content.return();
+      }
     }
     tail.noteStored(count);
   } finally {
@@ -60,12 +74,19 @@ export async function storeChanges(tail: ChangeTail, deps: StoreChangesDeps, sig
  * lack. Other changes cost less to store twice than to look for.
  * @throws AspenError as the destination
  */
-export async function skipStored(tail: ChangeTail, destination: BackupDestination, signal: AbortSignal): Promise<void> {
+export async function skipStored(
+  tail: ChangeTail,
+  places: readonly ChangePlace[],
+  destination: BackupDestination,
+  signal: AbortSignal,
+): Promise<void> {
   if (tail.pending.every(({ blobs }) => blobs.length === 0)) return;
-  const { seriesId, backupNumber } = tail.cursor;
-  const files = changesAmong(await destination.list(changesPrefix(seriesId, backupNumber), signal));
-  const ends = new Set([...changeTree(files, tail.stored).keys()].map(({ to }) => to.hash));
-  tail.noteStored(tail.pending.findLastIndex(({ hash }) => ends.has(hash)) + 1);
+  const ends: ReadonlySet<string>[] = [];
+  for (const { seriesId, backupNumber } of places) {
+    const files = changesAmong(await destination.list(changesPrefix(seriesId, backupNumber), signal));
+    ends.push(new Set([...changeTree(files, tail.stored).keys()].map(({ to }) => to.hash)));
+  }
+  tail.noteStored(tail.pending.findLastIndex(({ hash }) => ends.every((hashes) => hashes.has(hash))) + 1);
 }
 
 /** @returns how many of the revisions can be stored, and those of their blobs that this node has now */

@@ -3,6 +3,8 @@ import { BACKUP_TASKS as TASKS, type BackupLedger, type RestoreNote } from "@asp
 import type { Needs } from "../../../foundation/feature.ts";
 import type { NodeWarning, NodeWarnings } from "../../../foundation/node-warnings.ts";
 
+export type ShownRestore = Pick<RestoreNote, "origin" | "momentMs" | "problem">;
+
 const REMINDER_MS = 3_600_000;
 
 /** Tells the program, the log and the health check about backups and restores. */
@@ -37,7 +39,7 @@ export class BackupReports {
   }
 
   /** Reports the moment to which the cluster of this ledger has gone back, if it was restored. */
-  showRestore({ origin, damaged }: BackupLedger, stored: RestoreNote | undefined): void {
+  showRestore({ origin, damaged }: BackupLedger, stored: ShownRestore | undefined): void {
     const backup = backupOfName(origin);
     if (backup === undefined) return;
     if (damaged.length > 0) {
