@@ -49,6 +49,11 @@ test.each([
     "a follower that had found a successor accepted a write to a document before the leader's mark",
     { peers: "discovery", steps: ["bring the old cluster back"] },
   ],
+  [
+    4005,
+    "a survivor ended its file between a large value that it lacked and the write that replaced it",
+    { peers: "discovery", steps: ["start a second group beside the cluster", "leave one survivor"] },
+  ],
 ])("restores, seed %i: %s", async (seed, _fault, script) => {
   expect((await simulateRestores(seed, undefined, script)).violation).toBeUndefined();
 });

@@ -96,6 +96,8 @@ async function fetchBlobs(
   signal: AbortSignal,
 ): Promise<{ readonly count: number; readonly fetched: readonly ValueBlob[] }> {
   const fetched: ValueBlob[] = [];
+  /** The first revision that goes without a replaced value. A file that ends early may lack the replacement too. */
+  let firstIncomplete = Infinity;
   for (const [count, revision] of pending.entries()) {
     for (const blob of revision.blobs) {
       if (blobs === undefined) throw new AspenError("unsupported", "this node stores no large values");
@@ -107,8 +109,9 @@ async function fetchBlobs(
         // The content of a value that has been replaced since may be collected already, and no member can bring it back.
         const keys = blobs.lost.keysOf([blob.hash]);
         if (isLostError(error)) onLost(keys);
-        else if (keys.length > 0 && count === 0) throw error;
-        else if (keys.length > 0) return { count, fetched };
+        else if (keys.length === 0) firstIncomplete = Math.min(firstIncomplete, count);
+        else if (Math.min(firstIncomplete, count) === 0) throw error;
+        else return { count: Math.min(firstIncomplete, count), fetched };
       }
       if (blobs.isHere(blob)) fetched.push(blob);
     }
