@@ -54,6 +54,11 @@ test.each([
     "a survivor ended its file between a large value that it lacked and the write that replaced it",
     { peers: "discovery", steps: ["start a second group beside the cluster", "leave one survivor"] },
   ],
+  [
+    5012,
+    "a leader whose clock was behind backed up an entry of a document that it held back, without its large value",
+    { peers: "discovery", steps: ["lose all disks after a clean stop", "let faults come and go"] },
+  ],
 ])("restores, seed %i: %s", async (seed, _fault, script) => {
   expect((await simulateRestores(seed, undefined, script)).violation).toBeUndefined();
 });

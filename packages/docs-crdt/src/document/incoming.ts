@@ -47,6 +47,10 @@ export class Incoming {
     return this.#waiting.count;
   }
 
+  get waitingBlobs(): WaitingEntries["blobs"] {
+    return this.#waiting.blobs;
+  }
+
   get waitingTimesUs(): readonly number[] {
     return this.#waiting.timesUs;
   }

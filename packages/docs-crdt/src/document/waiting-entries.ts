@@ -43,6 +43,13 @@ export class WaitingEntries {
     return Array.from(this.#names.values(), ({ timeUs }) => timeUs);
   }
 
+  /** The large values that the entries name. */
+  get blobs(): readonly { readonly hash: string; readonly byteLength: number }[] {
+    if (this.count === 0) return [];
+    const contents = Array.from(this.#rows.rows(), ({ value }) => storedEntry(value).entry.content);
+    return contents.filter((content) => content.kind === "blob");
+  }
+
   timeOf(name: string): number | undefined {
     return this.#names.get(name)?.timeUs;
   }

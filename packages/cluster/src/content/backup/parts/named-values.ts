@@ -23,7 +23,12 @@ export class NamedValues {
    * about content that the store has lost.
    */
   add(name: string, document: SharedDocument): void {
-    const { set } = document.replica;
+    const { set, incoming } = document.replica;
+    // A node whose clock is behind holds back entries. They are in its file, and count at once after a restore.
+    for (const { hash, byteLength } of incoming.waitingBlobs) {
+      this.hashes.add(hash);
+      if (!this.#isHere(hash)) this.missing.set(hash, { hash, byteLength });
+    }
     for (const { hash } of document.references()) {
       this.hashes.add(hash);
       if (this.#isHere(hash)) continue;
