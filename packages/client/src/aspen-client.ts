@@ -75,7 +75,7 @@ export interface AspenClient extends Primitives, TextView, AsyncDisposable {
    */
   rotateSecret(step: RotateSecretOptions, options?: CallOptions): Promise<SecretRotationStatus>;
   /** For `aspen cluster resume-writes`. @returns whether the cluster was read-only @internal */
-  resumeWrites(): Promise<boolean>;
+  resumeWrites(options?: CallOptions): Promise<boolean>;
   /** For `aspen cluster backup DESTINATION`. @internal */
   describeBackups(options: CallOptions): Promise<AnswerOfKind<"describeBackups">>;
   /** For `aspen cluster backup DESTINATION`. @internal */

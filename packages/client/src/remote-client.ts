@@ -94,7 +94,7 @@ class RemoteClient extends TextCalls {
   static {
     limitArguments(
       this.prototype as Omit<RemoteClient, keyof TextCalls>,
-      { ...ARGUMENTS, backup: 2, describeBackups: 1, requestBackup: 2 },
+      { ...ARGUMENTS, backup: 2, describeBackups: 1, requestBackup: 2, resumeWrites: 1 },
       { namespace: 1 },
     );
   }
@@ -154,8 +154,8 @@ class RemoteClient extends TextCalls {
     return this.#driver.call(rotateSecretRequest(step), options);
   }
 
-  resumeWrites(): Promise<boolean> {
-    return this.#driver.call({ kind: "resumeWrites" }, undefined);
+  resumeWrites(options?: CallOptions): Promise<boolean> {
+    return this.#driver.call({ kind: "resumeWrites" }, options);
   }
 
   describeBackups(options: CallOptions): Promise<AnswerOfKind<"describeBackups">> {
