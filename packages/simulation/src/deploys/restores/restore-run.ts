@@ -112,6 +112,8 @@ export class RestoreRun extends Deployment {
         ? undefined
         : `revision ${state.revision} is not stored`,
     );
+    // A cluster that is making its first backup stores each file twice, and a restore may need the second.
+    await this.pass(this.latencyMs);
   }
 
   /** Checks a restore just before it is committed. */
