@@ -45,7 +45,7 @@ export interface Faulted {
   readonly fault: StorageFault;
 }
 
-export const CLOSED: StorageFault = { code: "closed", message: "the state machine is closed" };
+const CLOSED: StorageFault = { code: "closed", message: "the state machine is closed" };
 export const BUG: StorageFault = {
   code: "io_failed",
   message: "the state machine has a bug and may have applied half of a batch",

@@ -79,8 +79,8 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
     name: "queue-snooze-uses-an-attempt",
     why: "a snooze counts like a failure",
     file: `${SOURCES}/worker/outcomes.ts`,
-    find: "id, used: number - 1,",
-    replace: "id, used: number,",
+    find: "identity, used: number - 1,",
+    replace: "identity, used: number,",
   },
   {
     name: "queue-snooze-ends-early",

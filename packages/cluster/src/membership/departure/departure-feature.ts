@@ -7,7 +7,7 @@ import { Departure, type DepartureDeps } from "./departure.ts";
 interface Uses extends Pick<DepartureDeps, "formation" | "content" | "standings" | "warnings"> {
   readonly registry: Pick<RegistryKeeper, "leave">;
   /** Work that needs the cluster as it is. It counts towards `handOverMs`. */
-  readonly prepare: () => Promise<void> | undefined;
+  readonly prepare?: () => Promise<void> | undefined;
 }
 
 /**
@@ -31,7 +31,7 @@ export function departureFeature(
       isDeparting = true;
       return new Departure({ ...node, ...uses, logger, onWaiting }, startMs).run();
     };
-    return (departure = uses.prepare()?.then(run) ?? run());
+    return (departure = uses.prepare?.()?.then(run) ?? run());
   };
   const feature = {
     name: "departure",

@@ -96,12 +96,7 @@ function start({
   const destination = { ...memory };
   const warnings = [];
   const faults = new BackgroundFaults(SILENT_LOGGER);
-  const slotOf = (key) =>
-    ({
-      [BACKUP_LEDGER_KEY]: "entry",
-      [`${BACKUP_LEDGER_KEY}/cursor`]: "cursor",
-      [`${BACKUP_LEDGER_KEY}/restored`]: "note",
-    })[key];
+  const slotOf = (key) => ({ "": "entry", "/cursor": "cursor", "/restored": "note" })[key.split(BACKUP_LEDGER_KEY)[1]];
   const machine = {
     get: (key) => disk[slotOf(key)],
     get revision() {
@@ -379,12 +374,8 @@ test("a rotation covers the ancestor, which has the latest backup of a restored 
   const ledger = decodeBackupLedger(old.disk.entry.value);
   const origin = ledger.begun.name;
   const value = encodeBackupLedger({ ...ledger, seriesId: "2".repeat(16), origin, replaces: [origin] });
-  const { rotate } = start({
-    disk: {
-      entry: { value, modRevision: 1 },
-      note: { value: encodeRestoreNote({ origin, momentMs: 0, firstRevision: 1 }) },
-    },
-  });
+  const note = { value: encodeRestoreNote({ origin, momentMs: 0, firstRevision: 1 }) };
+  const { rotate } = start({ disk: { entry: { value, modRevision: 1 }, note } });
   await pass(1_000);
   rotate([B], [A]);
   await pass(1_000);

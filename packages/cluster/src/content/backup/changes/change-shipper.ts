@@ -218,8 +218,8 @@ export class ChangeShipper {
     const ledger = readLedger();
     if (ledger === undefined || this.#tail?.cursor.seriesId === ledger.seriesId) return;
     const cursor = this.#restored.cursor(ledger);
-    if (cursor !== undefined)
-      this.#tail = new ChangeTail(cursor, 0, state.machine, (revision) => this.#timeOf(revision));
+    if (cursor === undefined) return;
+    this.#tail = new ChangeTail(cursor, 0, state.machine, (revision) => this.#timeOf(revision));
   }
 
   /** Returns the backups that the next file must follow: the latest one that was begun, and perhaps the origin (KAC4). */
