@@ -19,7 +19,7 @@ type Network = Needs<"transport" | "directory" | "unauthenticated" | "keyring" |
  * both remote clients and the program that runs the node.
  */
 export function createClientEntrance(
-  node: Network & Needs<"raft" | "identity" | "config" | "observation" | "clock" | "random">,
+  node: Network & Needs<"raft" | "identity" | "config" | "observation" | "background" | "clock" | "random">,
   registry: { readonly isRemoved: boolean },
   explain: (error: unknown) => unknown,
 ) {
@@ -58,7 +58,7 @@ export function createClientEntrance(
   const memoryBytes = node.observation?.memoryBytes ?? (() => undefined);
   const activity = new ActivityRecorder({ nodeId: identity.nodeId, clock, memoryBytes, openWatches });
   const serve = (handlers: Handlers): void =>
-    serveRequests({ transport: local, access, handlers, refuse, activity, clock });
+    serveRequests({ transport: local, access, handlers, refuse, activity, clock, onRequest: node.background.noteRequest });
   return { issuer, local, connected, access, openWatches, activity, refuse, serve };
 }
 

@@ -22,6 +22,8 @@ export interface ClientServiceDeps {
   readonly refuse: (error: unknown) => Promise<never>;
   readonly activity: Pick<ActivityRecorder, "noteAnswer">;
   readonly clock: Pick<Clock, "nowMs">;
+  /** Is called for each request that passes the check of its ticket. */
+  readonly onRequest?: () => void;
 }
 
 /** Serves `/aspen/client/1`: checks each request as the definition of its operation says, and calls its handler. */
@@ -45,6 +47,7 @@ export function serveRequests(deps: ClientServiceDeps): void {
     const operation = operationOf<RequestKind>(request.kind);
     const ticket = access.authorize(operation, incoming.peerId, request);
     access.assertReady(operation.routing.needs);
+    deps.onRequest?.();
     const startMs = clock.nowMs();
     return Promise.resolve(handler(request, { incoming, deadlineMs, ticket })).then((answer) => {
       if (ticket.knowsLargeValues !== true) assertWithoutBlobs(answer);

@@ -31,6 +31,7 @@ import type { DiskUsage } from "../core/space/space-budget.ts";
 import type { SpaceGuard } from "../core/space/space-guard.ts";
 import type { StorageGuard, StorageWatch } from "../core/space/storage-watch.ts";
 import type { BackgroundFaults } from "../tasks/background-faults.ts";
+import type { BackgroundShare } from "../tasks/background-share.ts";
 import type { BackupParts } from "./backup-parts.ts";
 import type { DocumentFiles } from "./document-files.ts";
 import type { NodeConfig } from "./node-config.ts";
@@ -113,6 +114,7 @@ export interface NodeFoundation extends AspenNodeParts {
   readonly space: SpaceGuard;
   readonly storageWatch: StorageWatch;
   readonly faults: BackgroundFaults;
+  readonly background: BackgroundShare;
   readonly clientLoad: ClientLoad;
   readonly nextApply: NextApply;
   readonly comparisonPoint: ComparisonPoint;

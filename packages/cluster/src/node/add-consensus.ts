@@ -18,6 +18,7 @@ import type { AspenNodeParts } from "../foundation/node-parts.ts";
 import { InstanceRoster } from "../membership/peers/instance-roster.ts";
 import { KnownPeers } from "../membership/peers/known-peers.ts";
 import { BackgroundFaults } from "../tasks/background-faults.ts";
+import { BackgroundShare } from "../tasks/background-share.ts";
 import { addFeatures } from "./add-features.ts";
 import { AspenNode } from "./aspen-node.ts";
 
@@ -71,6 +72,7 @@ export async function createAspenNode(
     onFailed: (failure) => storageWatch.fail(failure),
   };
   const clientLoad = new ClientLoad(transport);
+  const background = new BackgroundShare(clock);
   const traced = new WriteTrace(parts.traceStep);
   const created = await createRaftNode<CommandResult>(
     {
@@ -85,6 +87,7 @@ export async function createAspenNode(
       room: space,
       findLoss: parts.storageGuard?.findLossQuickly,
       electionGraceMs: () => clientLoad.electionGraceMs,
+      onForwardedRead: background.noteRequest,
     },
     raftOptions(nodeId, config),
   );
@@ -93,7 +96,7 @@ export async function createAspenNode(
   const gate = new TermGate({ raft, proposer: traced.proposer(raft) });
   const { state, ...forClients } = gatewaysOf(gate, stateMachine, logClock);
   space.attach(raft);
-  const consensus = { raft, gate, state, ...forClients, logClock, comparisonPoint };
+  const consensus = { raft, gate, state, ...forClients, logClock, comparisonPoint, background };
   const foundation = { ...consensus, space, storageWatch, clientLoad, config, knownPeers, dialMembers };
   const shared = { nodeId, identity, faults: new BackgroundFaults(logger), roster: new InstanceRoster(state) };
   const node = new AspenNode(addFeatures({ ...parts, ...foundation, ...shared, nextApply: new NextApply() }, blobs));

@@ -55,6 +55,8 @@ export interface RaftNodeDeps<Result> {
    * Returns how much longer than an election timeout a leader, or its quorum, may be silent at the moment. @internal
    */
   readonly electionGraceMs?: () => number;
+  /** Is called when a follower asks for a read index, which shows that its clients are waiting. @internal */
+  readonly onForwardedRead?: () => void;
   /** Is asked before each write to the log, and returns a fault if the files of the log are gone. @internal */
   readonly findLoss?: (() => StorageFault | undefined) | undefined;
   /** Keeps other nodes from filling the disk of this one. Without it, the node stores whatever it is sent. */

@@ -332,6 +332,7 @@ export class RaftNode<Result> {
       const message = decodeMessage(body, true);
       const hasEntries = message.kind === "appendRequest" && message.entries.length > 0;
       if (hasEntries && this.#deps.room?.admitEntries(body.byteLength) === false) return;
+      if (message.kind === "readIndexRequest") this.#deps.onForwardedRead?.();
       this.#enqueue({ kind: "receive", from, peerId, message }, this.#core.isAwaiting(from, message));
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
