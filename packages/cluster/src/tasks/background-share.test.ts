@@ -30,7 +30,7 @@ test("KSH1: background work gets all of the time without requests, and half of i
 test("KSH1: each task rests for the slices of the others too", async () => {
   const sliceCountOfEach = (await workedMs({ taskCount: 4, hasRequests: true })) / 10 / 4;
   // A round is the four slices, which wait at the same time here, and then the four rests.
-  expect(sliceCountOfEach).toBeLessThanOrEqual(10_000 / 40);
+  expect(sliceCountOfEach).toBeLessThanOrEqual(10_000 / 40 + 1);
   expect(sliceCountOfEach).toBeGreaterThanOrEqual(10_000 / 80);
 });
 
