@@ -1,5 +1,14 @@
 // For the other packages of Aspen. Any release may change or remove these names.
 export { SortedKeys } from "./keys/sorted-keys.ts";
 export { ExpiryAudit } from "./leases/expiry-audit.ts";
-export { blockIn, EXPIRY_LAYOUT, expiryEntries, leasesIn } from "./leases/expiry-block.ts";
+export {
+  blockIn,
+  blockKey,
+  blockOf,
+  EXPIRY_LAYOUT,
+  expiryEntries,
+  findRecord,
+  leasesIn,
+} from "./leases/expiry-block.ts";
+export { leaseDeadlinesOf } from "./leases/lease-deadlines.ts";
 export { raiseWriteLevel, writeLevelEntry } from "./commands/raise-write-level.ts";

@@ -88,6 +88,21 @@ export interface KeyValueStateMachine extends StateMachine<CommandResult> {
    * same grace period as granted leases after a change of leader.
    */
   keyLeasesDueBy?(logTimeMs: number, limit: number): readonly LeaseId[];
+  /**
+   * Quick ways to find due leases. Without them a node uses the two methods above, which is slow while many keys are due.
+   * @internal
+   */
+  readonly deadlines?: {
+    /** No key's own time to live ends before this log time. It reads no file, and never throws. */
+    readonly keyFloorMs: () => number;
+    /** Like `leasesDueBy`, but only for granted leases. */
+    readonly grantedDueBy: (logTimeMs: number, limit: number) => readonly LeaseId[];
+    /** A page of the leases of keys that are due by this log time. Pass `next` as `after` for the following page. */
+    readonly keysDueBy: (
+      logTimeMs: number,
+      after: string | undefined,
+    ) => { readonly leaseIds: readonly LeaseId[]; readonly next: string | undefined };
+  };
   leaseKeys(leaseId: LeaseId, limit: number): LeaseKeys;
   /**
    * Changes from this revision on: about `bytesMax` bytes at most, but at least one revision. `compacted` below

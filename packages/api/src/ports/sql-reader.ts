@@ -1,3 +1,4 @@
+import type { KeyRange } from "../entries/key-range.ts";
 import type { Revision } from "../entries/key-value-entry.ts";
 import type { LogIndex } from "../log/log-id.ts";
 import type { SqlParameter, SqlTable } from "../sql/sql-query.ts";
@@ -26,4 +27,6 @@ export interface SqlReadResult extends SqlTable {
 export interface SqlReader {
   /** @throws AspenError as `SqlStore.query` does; retryable `unavailable` while the state is being replaced */
   read(reading: SqlReading): Promise<SqlReadResult>;
+  /** Ranges that have all keys on which the result can depend. Without this method, that is all keys. @internal */
+  rangesOf?(query: Pick<SqlReading, "sql" | "parameters" | "keyPrefixes">): readonly KeyRange[];
 }

@@ -12,7 +12,7 @@
 import type { LeaseId, StoredLease } from "@aspenjs/api";
 import { WRITE_LEVELS, writeLevelIn } from "@aspenjs/api/internal";
 import { assert } from "@aspenjs/runtime/internal";
-import type { KeyValueTable } from "../keys/key-value-table.ts";
+import { NAMES_ASCENDING, type KeyValueTable } from "../keys/key-value-table.ts";
 import {
   blockIn,
   blockKey,
@@ -58,7 +58,13 @@ export class ExpiryIndex {
    * skip all entries that were deleted lately.
    */
   #floor = deadlines.lower;
+  #floorMs = 0;
   #batch: Batch | undefined;
+
+  /** No lease of the index is due before this log time. Searches for due leases raise it to the earliest deadline. */
+  get floorMs(): number {
+    return this.#floorMs;
+  }
 
   /**
    * Runs a batch of commands, and saves repeated writes of the newest block of leases and of the next free number. Each
@@ -113,7 +119,7 @@ export class ExpiryIndex {
    */
   dueBy(table: ReadTable, logTimeMs: number, leasesMax: number): LeaseId[] {
     const due: LeaseId[] = [];
-    if (leasesMax === 0 || this.#floor === deadlines.upper || deadlineIn(this.#floor) > logTimeMs) return due;
+    if (leasesMax === 0 || this.#floor === deadlines.upper || this.#floorMs > logTimeMs) return due;
     const bounds = { lower: this.#floor, upper: deadlines.upper };
     let first: string | undefined;
     for (const { key } of table.entriesIn(bounds, { reverse: false, keysOnly: true }, leasesMax)) {
@@ -123,8 +129,23 @@ export class ExpiryIndex {
       leases.sort((left, right) => left.deadlineMs - right.deadlineMs);
       for (const { leaseId, deadlineMs } of leases) if (deadlineMs <= logTimeMs) due.push(leaseId);
     }
-    this.#floor = first ?? deadlines.upper;
+    this.#setFloor(first);
     return due.slice(0, leasesMax);
+  }
+
+  /**
+   * Returns the due leases of one block, and where to go on. Leases may end between two calls: their block is then listed
+   * under a later deadline, so no due lease is missed, but one may be returned twice.
+   */
+  dueAfter(table: ReadTable, logTimeMs: number, after?: string): { leaseIds: LeaseId[]; next: string | undefined } {
+    const isFirst = after === undefined || after < this.#floor;
+    const bounds = { lower: isFirst ? this.#floor : `${after}\u0000`, upper: deadlines.upper };
+    const [listed] = bounds.lower === bounds.upper ? [] : table.entriesIn(bounds, NAMES_ASCENDING, 1);
+    if (isFirst) this.#setFloor(listed?.key);
+    if (listed === undefined || deadlineIn(listed.key) > logTimeMs) return { leaseIds: [], next: undefined };
+    const leases = leasesIn(blockIn(listed.key), this.#recordsOf(table, blockIn(listed.key)));
+    const leaseIds = leases.filter(({ deadlineMs }) => deadlineMs <= logTimeMs).map(({ leaseId }) => leaseId);
+    return { leaseIds, next: listed.key };
   }
 
   /** Adds the lease, or replaces its times. */
@@ -146,6 +167,12 @@ export class ExpiryIndex {
   setNextNumber(table: KeyValueTable, leaseId: LeaseId): void {
     if (this.#batch?.nextNumber === undefined) table.put(nextNumberEntry(leaseId));
     if (this.#batch !== undefined) this.#batch.nextNumber = leaseId;
+  }
+
+  /** @param listed a deadline key, or `undefined` if the index is empty */
+  #setFloor(listed: string | undefined): void {
+    this.#floor = listed ?? deadlines.upper;
+    this.#floorMs = listed === undefined ? Infinity : deadlineIn(listed);
   }
 
   #recordsOf(table: ReadTable, block: number): Uint8Array {
@@ -181,7 +208,7 @@ export class ExpiryIndex {
     if (afterMs === Infinity) return previous;
     const listed = deadlineKey(block, afterMs);
     table.put(systemEntry(listed));
-    if (listed < this.#floor) this.#floor = listed;
+    if (listed < this.#floor) this.#setFloor(listed);
     return previous;
   }
 }

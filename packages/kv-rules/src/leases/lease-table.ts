@@ -60,11 +60,13 @@ export class LeaseTable {
   readonly #keyCounts = new Map<LeaseId, number>();
   readonly #changed = new Set<LeaseId>();
   #extendedAtMs: number;
+  /** No key's own lease in this table is due before this log time. `dueBy` raises it to the earliest deadline. */
+  #keyFloorMs = Infinity;
 
   /** @param keyCounts how many keys are bound to each lease that has any */
   constructor(saved: SavedLeases, keyCounts: Iterable<readonly [LeaseId, number]> = []) {
     this.#extendedAtMs = saved.extendedAtMs;
-    for (const lease of saved.leases) this.#leases.set(lease.leaseId, lease);
+    for (const lease of saved.leases) this.#hold(lease);
     this.#numbers = new LeaseNumbers(this.#leases.keys());
     for (const [leaseId, count] of keyCounts) {
       assert(this.#leases.has(leaseId), "AL3: keys are bound to existing leases");
@@ -78,6 +80,11 @@ export class LeaseTable {
 
   get extendedAtMs(): number {
     return this.#extendedAtMs;
+  }
+
+  /** No key's own time to live ends before this log time, here or in the expiry index. @internal */
+  get keyFloorMs(): number {
+    return Math.min(this.#keyFloorMs, this.expiry.floorMs);
   }
 
   find(leaseId: LeaseId): SavedLease | undefined {
@@ -114,7 +121,7 @@ export class LeaseTable {
 
   put(lease: SavedLease): void {
     if (!this.#leases.has(lease.leaseId)) this.#numbers.add(lease.leaseId);
-    this.#leases.set(lease.leaseId, lease);
+    this.#hold(lease);
     this.#changed.add(lease.leaseId);
   }
 
@@ -166,11 +173,13 @@ export class LeaseTable {
    * leases.
    */
   dueBy(logTimeMs: number, leasesMax: number, isKeysOnly = false): readonly LeaseId[] {
-    const due: LeaseId[] = [];
-    for (const [leaseId, lease] of this.#leases) {
-      if (this.#deadlineOf(lease) <= logTimeMs && (lease.isOwnedByKey || !isKeysOnly)) due.push(leaseId);
-    }
-    return due.sort((left, right) => left - right).slice(0, leasesMax);
+    if (isKeysOnly && this.#keyFloorMs > logTimeMs) return [];
+    return this.#due(logTimeMs, leasesMax, (lease) => lease.isOwnedByKey || !isKeysOnly);
+  }
+
+  /** Like `dueBy`, but only for granted leases. @internal */
+  grantedDueBy(logTimeMs: number, leasesMax: number): readonly LeaseId[] {
+    return this.#due(logTimeMs, leasesMax, (lease) => !lease.isOwnedByKey);
   }
 
   /** The numbers of leases that were granted, renewed or ended since the last call, in ascending order. */
@@ -178,6 +187,22 @@ export class LeaseTable {
     const changed = [...this.#changed].sort((left, right) => left - right);
     this.#changed.clear();
     return changed;
+  }
+
+  #hold(lease: SavedLease): void {
+    this.#leases.set(lease.leaseId, lease);
+    if (lease.isOwnedByKey) this.#keyFloorMs = Math.min(this.#keyFloorMs, lease.deadlineMs);
+  }
+
+  #due(logTimeMs: number, leasesMax: number, isWanted: (lease: SavedLease) => boolean): readonly LeaseId[] {
+    const due: LeaseId[] = [];
+    this.#keyFloorMs = Infinity;
+    for (const [leaseId, lease] of this.#leases) {
+      const deadlineMs = this.#deadlineOf(lease);
+      if (lease.isOwnedByKey) this.#keyFloorMs = Math.min(this.#keyFloorMs, deadlineMs);
+      if (deadlineMs <= logTimeMs && isWanted(lease)) due.push(leaseId);
+    }
+    return due.sort((left, right) => left - right).slice(0, leasesMax);
   }
 
   #deadlineOf({ deadlineMs, ttlMs }: SavedLease): number {

@@ -20,6 +20,7 @@ import type {
   TakeSnapshotOutcome,
 } from "@aspenjs/api";
 import { AllLeases, scanTable, type KeyBounds, type SavedLease } from "@aspenjs/kv-rules";
+import { leaseDeadlinesOf } from "@aspenjs/kv-rules/internal";
 import { decodeEntries } from "../decoded-entry.ts";
 import { scanSystem } from "../scan-system.ts";
 import { Blake3 } from "../snapshots/blake3.ts";
@@ -44,6 +45,14 @@ export function createMemoryStateMachine(options: MemoryStateMachineOptions = {}
 class MemoryStateMachine implements KeyValueStateMachine {
   readonly hasExpiryIndex = true;
   readonly appliesBatches = true;
+  /** @internal */
+  readonly deadlines = leaseDeadlinesOf({
+    peek: () => this.#disk.contents.state.leases,
+    read: (read) => {
+      this.#assertReadable();
+      return read(this.#disk.contents.state.leases, this.#disk.contents.table);
+    },
+  });
   readonly #disk: MemoryStateDisk;
   readonly #generation: number;
   #fault: StorageFault | undefined;

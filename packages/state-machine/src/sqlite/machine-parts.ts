@@ -56,10 +56,12 @@ export const BUG: StorageFault = {
  * batch has failed halfway.
  */
 export type Committed = Pick<ReplicaState, "lastApplied" | "membership" | "revision" | "logTimeMs"> &
-  Pick<ReplicaState["history"], "firstRevision">;
+  Pick<ReplicaState["history"], "firstRevision"> & { readonly keyFloorMs: number };
 
-export function committedOf({ lastApplied, membership, revision, logTimeMs, history }: ReplicaState): Committed {
-  return { lastApplied, membership, revision, logTimeMs, firstRevision: history.firstRevision };
+export function committedOf(state: ReplicaState): Committed {
+  const { lastApplied, membership, revision, logTimeMs, history, leases } = state;
+  const { keyFloorMs } = leases;
+  return { lastApplied, membership, revision, logTimeMs, firstRevision: history.firstRevision, keyFloorMs };
 }
 
 /** Returns the phase after a fault. A state machine that has already failed keeps its first fault. */

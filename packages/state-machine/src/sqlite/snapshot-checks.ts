@@ -1,9 +1,11 @@
 /** What the machine checks before it installs a received snapshot, or sends one that an earlier process has taken. */
 import { Buffer } from "node:buffer";
-import type { SnapshotInstallOutcome, SnapshotMeta, StorageFault } from "@aspenjs/api";
+import type { SnapshotInstallOutcome, SnapshotMeta, SnapshotSource, StorageFault } from "@aspenjs/api";
+import { storageFaultError } from "../storage-fault-error.ts";
 import { removeDatabase, stagedPath } from "./database/state-files.ts";
 import type { Faulted, MachineParts } from "./machine-parts.ts";
 import type { Maintenance, MaintenanceOutcome } from "./maintenance/maintenance.ts";
+import { SnapshotFileSource } from "./snapshots/snapshot-file-source.ts";
 import { logFieldsOf } from "./snapshots/snapshot-meta-file.ts";
 
 type Parts = Pick<MachineParts, "snapshots" | "databasePath" | "logger" | "newMaintenance">;
@@ -65,4 +67,24 @@ export async function verifyLatest(
     await snapshots.dropLatest().catch((error: unknown) => machine.fail(error));
   }
   return isWhole;
+}
+
+/** Opens the latest snapshot for sending, after verifying it if an earlier process has taken it. */
+export async function openLatest(
+  { snapshots }: Parts,
+  machine: Pick<CheckedMachine, "fail"> & { assertOpen(): void; verify(): Promise<boolean> },
+): Promise<SnapshotSource | undefined> {
+  if (snapshots.latest?.isVerified === false) await machine.verify();
+  for (;;) {
+    machine.assertOpen();
+    const { latest } = snapshots;
+    if (latest === undefined) return undefined;
+    try {
+      return await SnapshotFileSource.open(latest);
+    } catch (error) {
+      // A newer snapshot may have replaced this one meanwhile.
+      if (latest !== snapshots.latest) continue;
+      if (await machine.verify()) throw storageFaultError(machine.fail(error).fault);
+    }
+  }
 }

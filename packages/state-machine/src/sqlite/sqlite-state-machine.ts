@@ -27,6 +27,7 @@ import {
   type TakeSnapshotOutcome,
 } from "@aspenjs/api";
 import { scanTable, type KeyBounds, type SavedLease } from "@aspenjs/kv-rules";
+import { leaseDeadlinesOf } from "@aspenjs/kv-rules/internal";
 import { assert, SerialQueue } from "@aspenjs/runtime/internal";
 import { decodeEntries, type DecodedEntry } from "../decoded-entry.ts";
 import { scanSystem } from "../scan-system.ts";
@@ -45,9 +46,9 @@ import { PatientMaintenance, reopenPatiently } from "./maintenance/patient-maint
 import type { CachePart } from "./memtable/cache-layout.ts";
 import type { CachingMachine } from "./memtable/share-cache.ts";
 import { SharedCache } from "./memtable/shared-cache.ts";
-import { checkIncoming, rejectIncoming, verifyLatest, type CheckedMachine } from "./snapshot-checks.ts";
+import { sqlReaderOf } from "./queries/sql-reader.ts";
+import { checkIncoming, openLatest, rejectIncoming, verifyLatest, type CheckedMachine } from "./snapshot-checks.ts";
 import { SnapshotFileSink } from "./snapshots/snapshot-file-sink.ts";
-import { SnapshotFileSource } from "./snapshots/snapshot-file-source.ts";
 import { logFieldsOf } from "./snapshots/snapshot-meta-file.ts";
 import { isDamagedPart } from "./sqlite-fault.ts";
 import { storageFaultOf } from "./state-fault.ts";
@@ -56,6 +57,10 @@ import { prepareState } from "./upgrade/prepare-state.ts";
 export class SqliteStateMachine implements CachingMachine {
   readonly hasExpiryIndex = true;
   readonly appliesBatches = true;
+  readonly deadlines = leaseDeadlinesOf({
+    peek: () => (this.#phase.kind === "open" ? this.#phase.live.state.leases : undefined),
+    read: (read) => this.#read(({ state, table }) => read(state.leases, table)),
+  });
   readonly #parts: Omit<MachineParts, "live">;
   readonly #maintenance: Maintenance;
   readonly #flusher: Flusher;
@@ -132,14 +137,13 @@ export class SqliteStateMachine implements CachingMachine {
   get sql(): SqlReader | undefined {
     const processes = this.#parts.sqlProcesses;
     if (processes === undefined) return undefined;
-    const read: SqlReader["read"] = async (reading) => {
+    return sqlReaderOf(async (reading) => {
       liveIn(this.#phase);
       if (this.damage !== undefined) throw storageFaultError(this.damage);
       const result = await this.#readers.query(processes, reading);
       liveIn(this.#phase);
       return result;
-    };
-    return { read };
+    });
   }
 
   get space(): KeyValueStateMachine["space"] {
@@ -319,19 +323,11 @@ export class SqliteStateMachine implements CachingMachine {
   async openSnapshot(): Promise<SnapshotSource | undefined> {
     liveIn(this.#phase);
     if (this.#parts.damage.isTotal) return undefined;
-    if (this.#parts.snapshots.latest?.isVerified === false) await this.#exclusive.run(() => this.#verifyLatest());
-    for (;;) {
-      liveIn(this.#phase);
-      const { latest } = this.#parts.snapshots;
-      if (latest === undefined) return undefined;
-      try {
-        return await SnapshotFileSource.open(latest);
-      } catch (error) {
-        // A newer snapshot may have replaced this one meanwhile.
-        if (latest !== this.#parts.snapshots.latest) continue;
-        if (await this.#exclusive.run(() => this.#verifyLatest())) throw storageFaultError(this.#fail(error).fault);
-      }
-    }
+    return openLatest(this.#parts, {
+      assertOpen: () => void liveIn(this.#phase),
+      verify: () => this.#exclusive.run(this.#verifyLatest),
+      fail: (error) => this.#fail(error),
+    });
   }
 
   receiveSnapshot(meta: SnapshotMeta): Promise<SnapshotSink> {
