@@ -143,6 +143,7 @@ const clusterLayers = [
   ["membership/formation"],
   ["membership/departure"],
 
+  ["features/expiry"],
   ["features/comparison", "features/leases", "features/rotation", "features/write-level"],
   ["features/keys", "features/status", "features/time"],
   ["features/streams/sending"],

@@ -137,7 +137,7 @@ const bounds = {
    * How many leases one log entry may end. It is limited because a node does nothing else while it applies the entry.
    */
   expiryBatchMax: 1_000,
-  /** How many writes and reads may wait for a new leader to delete the expired keys. */
+  /** How many writes and reads may wait for a new leader to set log time. */
   heldCallsMax: 65_536,
   /** The least time between two entries that end leases, unless more than a batch is due. */
   expirySpacingMs: 25,

@@ -39,6 +39,7 @@ export function createWriteDeps(level = WRITE_LEVEL_MAX) {
     state,
     unfenced: state,
     fence: { isClosed: false },
+    overdue: { admits: () => true },
     space: {
       admitWrite(command, byteLength) {
         admitted.push([nameOf(command), byteLength]);

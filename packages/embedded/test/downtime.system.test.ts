@@ -20,7 +20,7 @@ test("the first calls of a program that was off find keys, leases, delays and ra
   }
   await sleep(2_100);
   await using aspen = await open({ directory });
-  expect(await aspen.get("keys/short", { consistency: "stale" })).toBeUndefined();
+  expect(await aspen.get("keys/short")).toBeUndefined();
   expect(await aspen.count("keys/")).toBe(1);
   expect(await aspen.queue("reminders").counts()).toMatchObject({ waiting: 1, delayed: 0 });
   expect(await take(aspen)).toMatchObject({ ok: true });

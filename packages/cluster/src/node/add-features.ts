@@ -14,6 +14,7 @@ import { LeaderTerms, type LeaderTermsDeps } from "../core/replication/leader-te
 import { PollScheduler } from "../core/replication/poll-scheduler.ts";
 import { spaceFeature } from "../core/space/space-feature.ts";
 import { comparisonFeature } from "../features/comparison/comparison-feature.ts";
+import { expiryFeature } from "../features/expiry/expiry-feature.ts";
 import { keysFeature } from "../features/keys/keys-feature.ts";
 import { leasesFeature } from "../features/leases/leases-feature.ts";
 import { secretsFeature } from "../features/rotation/secrets-feature.ts";
@@ -46,6 +47,7 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
   const clients = createClientEntrance(node, registry, (error): unknown => explain(error));
   const { time, ...timing } = timeFeature(node);
   const { leases, ...leasing } = leasesFeature(node, time);
+  const { overdue, endOverdueKeys, ...expiring } = expiryFeature(node);
   // Documents are passed lazily, because they store their content as large values, so each needs the other.
   const findDocuments = (): NodeDocuments | undefined => documents;
   const { largeValues, ...blobs } = blobsFeature(node, { clients, registry, references, documents: findDocuments });
@@ -62,7 +64,8 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
   const handOverMsLeft = (): number => leaving.handOverMsLeft();
   const { replacement, firstLook, ...replacing } = replacementFeature(node, { clients, warnings });
   const backupUses = { clients, largeValues, documents, warnings, isForming, handOverMsLeft, wallMs: time.wallMs };
-  const { automaticBackups, lastChanges, ...backingUp } = backupFeature(node, { ...backupUses, replacement });
+  const guards = { replacement, endOverdueKeys };
+  const { automaticBackups, lastChanges, ...backingUp } = backupFeature(node, { ...backupUses, ...guards });
   const shared = { guard: automaticBackups?.restorer, registry, content, standings, warnings, writeLevel };
   const forming = formationFeature(node, { ...shared, clients, controller, founding, observer });
   const { formation, bootstrap, cloneCheck, explain } = forming;
@@ -80,7 +83,8 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
     { name: "leader duties", stop: (): void => leaderTerms.setLeading(false) },
     writeLevels,
     leasing,
-    keysFeature(node, { leases, writeLevel, largeValues }),
+    expiring,
+    keysFeature(node, { leases, overdue, writeLevel, largeValues }),
     watchesFeature(node, { clients }),
     serviceOf("peer discovery", node.knownPeers),
     observation,

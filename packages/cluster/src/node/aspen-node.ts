@@ -45,6 +45,8 @@ interface SharedState {
    * the only member, and serves.
    */
   setAlone(isAlone: boolean): void;
+  /** Tells them log time, as an offset from the monotonic clock, so that they return no overdue key. */
+  setClockOffset(offsetMs: number): void;
   /** How many reads the other threads have answered. */
   readonly readCount: number;
 }
@@ -53,6 +55,7 @@ interface SharedState {
 export class AspenNode {
   readonly #node: NodeWithFeatures;
   #loneLeader: LoneLeader | undefined;
+  #shareClock: (() => void) | undefined;
   #hasFailed = false;
   #stopping: Promise<void> | undefined;
 
@@ -120,7 +123,11 @@ export class AspenNode {
   /** Lets another thread read the state of this node. Call it once, before `start`. @internal */
   shareState(share: (machine: KeyValueStateMachine) => SharedState): void {
     const shared = share(this.#node.stateMachine);
-    this.#loneLeader = new LoneLeader(this.#node, (isAlone) => shared.setAlone(isAlone));
+    this.#shareClock = () => shared.setClockOffset(this.#node.logClock.offsetMs);
+    this.#loneLeader = new LoneLeader(this.#node, (isAlone) => {
+      this.#shareClock?.();
+      shared.setAlone(isAlone);
+    });
     this.#node.clients.activity.countSharedReads = () => shared.readCount;
   }
 
@@ -184,7 +191,6 @@ export class AspenNode {
   async formCluster(onWaiting: (reason: string) => void = () => {}): Promise<void> {
     await this.#node.formation.run(onWaiting);
     this.#node.automaticBackups?.noteReady();
-    await this.#node.time.awaitExpiry(onWaiting);
     await this.#node.firstLook?.untilReady();
   }
 
@@ -280,6 +286,8 @@ export class AspenNode {
   /** Raft calls it after entries were applied. @internal */
   noteApplied(): void {
     for (const onApplied of this.#node.onApplied) onApplied();
+    // Log time jumps after a suspend, and an entry follows.
+    if (this.#loneLeader?.isAlone === true) this.#shareClock?.();
     this.#loneLeader?.noteApplied();
   }
 

@@ -95,6 +95,7 @@ const GOLDEN: readonly (readonly [string, ClusterMessage, string])[] = [
   ["digestDocuments", { kind: "digestDocuments", prefix: "a" }, "8301146161"],
   ["announceClosing", { kind: "announceClosing" }, "820115"],
   ["describeFounding", { kind: "describeFounding" }, "820116"],
+  ["endOverdue", { kind: "endOverdue", leaseIds: [3, 4] }, "830117820304"],
 ];
 
 const message: fc.Arbitrary<ClusterMessage> = fc.oneof(

@@ -189,8 +189,8 @@ export const PEER_EXCHANGES = [
   { request: message("fetchContent", { voters: NODE_IDS }), answer: NOTHING, tag: 17 },
   // Asks a new node whether its configured list of members consists of exactly these addresses.
   { request: message("hasOnlyName", { addresses: ADDRESSES }), answer: BOOLEAN, tag: 18 },
-  // A member sends this to the leader before its first read in a term. The leader answers when it has deleted expired
-  // keys.
+  // A member of release 0.7.0 or earlier sends this to the leader before its first read in a term. The leader answers
+  // when it has deleted expired keys.
   { request: message("awaitLeader"), answer: NOTHING, tag: 19 },
   // Asks a member for digests of its replicas of documents, grouped by the next longer prefixes of the documents' ids.
   {
@@ -207,6 +207,9 @@ export const PEER_EXCHANGES = [
     answer: markable(fields({ node: NODE_RECORD, foundingId: optional(text(64)), hasLeader: BOOLEAN })),
     tag: 22,
   },
+  // Asks the leader to end those of these leases that belong to overdue keys. It answers with its log
+  // time when it has applied that. A member sends it without leases before its first read in a term.
+  { request: message("endOverdue", { leaseIds: list(protocolLimits.leaseBatchMax, ID) }), answer: NUMBER, tag: 23 },
 ] as const;
 
 function checksumAnswerCells(answer: ChecksumAnswer): Row {

@@ -22,6 +22,7 @@ interface Uses extends Pick<
   "warnings" | "isForming" | "handOverMsLeft" | "wallMs" | "replacement"
 > {
   readonly clients: ClientEntrance;
+  readonly endOverdueKeys: () => Promise<void>;
   readonly largeValues: LargeValues | undefined;
   readonly documents: NodeDocuments | undefined;
 }
@@ -29,8 +30,9 @@ interface Uses extends Pick<
 /** Adds backups to a node: those that clients ask for, and automatic ones if the node has a destination. */
 export function backupFeature(node: BackupNeeds, uses: Uses) {
   const { backups, identity, state, clock } = node;
-  const { clients, largeValues, documents } = uses;
-  const source = { state, documents, blobs: largeValues, release: node.software?.release ?? "unknown" };
+  const { clients, largeValues, documents, endOverdueKeys } = uses;
+  const release = node.software?.release ?? "unknown";
+  const source = { state, documents, blobs: largeValues, endOverdueKeys, release };
   serveBackups({
     ...source,
     clock,
@@ -55,8 +57,7 @@ export function backupFeature(node: BackupNeeds, uses: Uses) {
     });
     automatic?.showOmissions(omissionWarning(leftOut));
   }
-  const automatic =
-    backups && new AutomaticBackups({ ...node, ...uses, release: source.release, backups, takeBackup, logger });
+  const automatic = backups && new AutomaticBackups({ ...node, ...uses, release, backups, takeBackup, logger });
   if (automatic?.restorer !== undefined) node.admission.mayLearnAgain = automatic.restorer.mayLearnAgain;
   const tasks: Omit<Feature, "name"> | undefined = automatic && {
     start: () => automatic.start(),

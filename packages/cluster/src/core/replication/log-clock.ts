@@ -25,6 +25,12 @@ export class LogClock {
     this.#startFrom(this.#applied.logTimeMs);
   }
 
+  /** Log time minus the monotonic clock, before rounding. */
+  get offsetMs(): number {
+    this.nowMs();
+    return this.#baseMs - this.#startMs;
+  }
+
   advance(gapMs: number): void {
     this.#baseMs += gapMs;
   }

@@ -1,4 +1,4 @@
-/** Holds writes and reads back until a new leader has set log time and deleted the keys that have expired (KTI3). */
+/** Holds writes and reads back until a new leader has set log time (KTI3). */
 import { AspenError, type CommandResult, type NodeRecord, type Term } from "@aspenjs/api";
 import { notLeaderError } from "@aspenjs/protocol/internal";
 import type { RaftNode } from "@aspenjs/raft";
@@ -13,13 +13,13 @@ export interface TermGateDeps {
 
 export class TermGate implements Proposer {
   /**
-   * Asks the leader, and resolves when it has begun to serve. `timeFeature` sets this function, because the client for
+   * Asks the leader, and resolves when it has begun to serve. `expiryFeature` sets this function, because the client for
    * peers is created after the gate.
    */
   askLeader: (leader: NodeRecord) => Promise<void> = () => Promise.resolve();
   /**
    * Closes the gate if the leader's wall clock has jumped ahead, as it does after a suspend of the machine. Calls then
-   * wait until the leader has decided whether that time counts (KTI6). `timeFeature` sets this function too.
+   * wait until the leader has decided whether that time counts (KTI6). `timeFeature` sets this function.
    */
   checkClock: () => void = () => {};
   readonly #deps: TermGateDeps;
@@ -38,8 +38,18 @@ export class TermGate implements Proposer {
     return this.#term;
   }
 
+  get isLeading(): boolean {
+    return this.#isLeading;
+  }
+
   get isOpen(): boolean {
     return this.#openTerm === this.#term;
+  }
+
+  /** Whether this node leads and has set log time, so that a proposal would pass at once. */
+  isServing(): boolean {
+    this.checkClock();
+    return this.#isLeading && this.isOpen;
   }
 
   noteRole(isLeading: boolean, term: Term): void {
@@ -60,8 +70,7 @@ export class TermGate implements Proposer {
 
   propose(command: Parameters<Proposer["propose"]>[0]): Promise<CommandResult> {
     const { proposer } = this.#deps;
-    this.checkClock();
-    return this.#isLeading && this.isOpen ? proposer.propose(command) : this.asLeader(() => proposer.propose(command));
+    return this.isServing() ? proposer.propose(command) : this.asLeader(() => proposer.propose(command));
   }
 
   readIndex(mode: Parameters<Proposer["readIndex"]>[0]): Promise<void> {
@@ -84,7 +93,7 @@ export class TermGate implements Proposer {
     if (this.isOpen) return work();
     if (this.#held.length >= limits.heldCallsMax) {
       const details = { outcome: "not_applied" } as const;
-      throw new AspenError("unavailable", "the leader is still deleting expired keys; try again", { details });
+      throw new AspenError("unavailable", "the new leader does not serve yet; try again", { details });
     }
     return new Promise((resolve) => void this.#held.push(() => resolve(this.asLeader(work))));
   }

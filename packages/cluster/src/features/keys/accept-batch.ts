@@ -68,12 +68,14 @@ function proposeAll(deps: WriteDeps, items: Uint8Array, ticket: ShownTicket): Pr
 
 /**
  * Runs the checks of `acceptWrite` synchronously, for a cluster whose members all support batches.
- * @returns `false` if the write references blobs, whose check is asynchronous, or needs a higher write level
+ * @returns `false` if the write references blobs, whose check is asynchronous, needs a higher write level, or
+ * touches overdue keys
  * @throws AspenError
  */
-function admitAtOnce({ space, writeLevel }: WriteDeps, { command, start, end }: BatchItem): boolean {
+function admitAtOnce({ space, writeLevel, overdue }: WriteDeps, { command, start, end }: BatchItem): boolean {
   assertWriteCommand(command);
   if (writtenBlobs(command) !== undefined || !writeLevel.has(writeLevelOf(command))) return false;
+  if (!overdue.admits(command)) return false;
   space?.admitWrite(command, end - start);
   return true;
 }

@@ -18,6 +18,7 @@ import type { WriteLevelKeeper } from "../../core/replication/write-level-keeper
 import type { WriteFence } from "../../core/replication/write-fence.ts";
 import type { SpaceGuard } from "../../core/space/space-guard.ts";
 import type { ShownTicket } from "../../core/tickets/ticket-checker.ts";
+import type { OverdueKeys } from "../expiry/overdue-keys.ts";
 import { LeaseAccess } from "../leases/lease-access.ts";
 import type { SessionNumbers } from "./session-numbers.ts";
 
@@ -37,6 +38,7 @@ export interface WriteDeps {
   readonly unfenced: ConsensusGateway;
   readonly fence: Pick<WriteFence, "isClosed" | "admit" | "assertNotRefusing">;
   readonly space?: Pick<SpaceGuard, "admitWrite">;
+  readonly overdue: Pick<OverdueKeys, "admits" | "prepare">;
   readonly sessions: SessionNumbers;
   readonly writeLevel: Pick<WriteLevelKeeper, "has" | "require" | "refuseAndRaise">;
   /** `undefined` on a node that refuses large values. */
@@ -65,9 +67,16 @@ export function acceptWrite(deps: WriteDeps, write: IncomingWrite): Promise<Comm
     throw new AspenError("unsupported", "not every member can order writes; send this one after the earlier ones");
   }
   const level = writeLevelOf(write.command);
-  if (writeLevel.has(level)) return admit(deps, write);
+  if (writeLevel.has(level)) return admitWhenClear(deps, write);
   if (level === WRITE_LEVELS.ttlStep) return writeLevel.refuseAndRaise(level);
-  return writeLevel.require(level).then(() => admit(deps, write));
+  return writeLevel.require(level).then(() => admitWhenClear(deps, write));
+}
+
+/** Admits a write once the overdue keys that it touches are gone (KOV1). */
+function admitWhenClear(deps: WriteDeps, write: IncomingWrite): Promise<CommandResult> {
+  const { overdue } = deps;
+  if (overdue.admits(write.command)) return admit(deps, write);
+  return overdue.prepare(write.command).then(() => admit(deps, write));
 }
 
 function admit(deps: WriteDeps, write: IncomingWrite): Promise<CommandResult> {

@@ -5,7 +5,7 @@
  *
  * Invariants
  * KAL1  The node counts as alone only after a linearizable read has succeeded while it led without other members. So it
- *       has applied all that earlier terms and members have committed, and has deleted the expired keys (KTI3).
+ *       has applied all that earlier terms and members have committed, and has set log time (KTI3).
  * KAL2  That ends with every change of its role or its members, before it can send anything to a new one. It ends for
  *       good when the node fails or begins to stop.
  */
@@ -28,6 +28,10 @@ export class LoneLeader {
   constructor(deps: LoneLeaderDeps, listener: (isAlone: boolean) => void) {
     this.#deps = deps;
     this.#listener = listener;
+  }
+
+  get isAlone(): boolean {
+    return this.#standing.kind === "alone";
   }
 
   /**
@@ -75,7 +79,7 @@ export class LoneLeader {
   }
 
   #become(standing: Standing): void {
-    const wasAlone = this.#standing.kind === "alone";
+    const wasAlone = this.isAlone;
     this.#standing = standing;
     if (wasAlone !== (standing.kind === "alone")) this.#listener(!wasAlone);
   }

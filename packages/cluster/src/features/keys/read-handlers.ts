@@ -4,6 +4,7 @@ import {
   type Clock,
   type KeyValueEntry,
   type KeyValueStateMachine,
+  type LeaseId,
   type ReadConsistency,
   type ReadLabel,
   type ScanResult,
@@ -29,6 +30,9 @@ import type { ConsensusGateway } from "../../core/replication/consensus-gateway.
 import type { TermGate } from "../../core/replication/term-gate.ts";
 import type { TicketChecker } from "../../core/tickets/ticket-checker.ts";
 import type { Handlers, RequestContext } from "../../foundation/request-handlers.ts";
+import type { OverdueKeys } from "../expiry/overdue-keys.ts";
+import { SLICE_KEYS } from "../expiry/overdue-search.ts";
+import { ALL_KEYS } from "../expiry/touched-keys.ts";
 import { LeaseAccess } from "../leases/lease-access.ts";
 import type { LeaseKeeper } from "../leases/lease-keeper.ts";
 import { WitnessPolicy } from "./witness-policy.ts";
@@ -36,7 +40,8 @@ import { WitnessPolicy } from "./witness-policy.ts";
 export interface ReadHandlerDeps {
   readonly raft: { readonly view: RaftView };
   readonly state: ConsensusGateway;
-  readonly gate: Pick<TermGate, "isOpen">;
+  readonly gate: Pick<TermGate, "isServing">;
+  readonly overdue: OverdueKeys;
   readonly leases: LeaseKeeper;
   readonly tickets: Pick<TicketChecker, "clientCount">;
   readonly clock: Pick<Clock, "nowMs">;
@@ -44,17 +49,22 @@ export interface ReadHandlerDeps {
 
 /**
  * Creates the handlers of reads. Each waits until the state machine is as fresh as the client asks for, and then reads
- * from it.
+ * from it. If it has met an overdue key, it ends the key and reads again (KOV1).
  */
 export function readHandlers(deps: ReadHandlerDeps): Omit<Handlers<"reads">, "getTime"> {
-  const { raft, state, leases } = deps;
+  const { raft, state, leases, overdue } = deps;
   const witnessPolicy = new WitnessPolicy(deps.clock, deps.tickets);
   return {
     async get({ key, consistency }, { incoming }) {
       assertUserKey(key);
       if (consistency === "linearizable") witnessPolicy.noteGet(incoming.peerId);
       const machine = await state.freshen(consistency);
-      return { ...labelOf(machine, consistency), entry: machine.get(key) };
+      let entry = machine.get(key);
+      if (overdue.mayBeOverdue(entry?.leaseId, consistency)) {
+        await overdue.end({ keys: [key] });
+        entry = machine.get(key);
+      }
+      return { ...labelOf(machine, consistency), entry };
     },
     // Witnesses are the followers that the client asks for their term in parallel. If the answer has a term, the client
     // must confirm with them that this node still leads.
@@ -68,22 +78,34 @@ export function readHandlers(deps: ReadHandlerDeps): Omit<Handlers<"reads">, "ge
       }
       const { machine } = state;
       const { index } = machine.appliedState.lastApplied;
-      const term = deps.gate.isOpen ? termToWitness(raft.view, index, witnesses) : undefined;
-      if (term === undefined) await state.freshen("linearizable");
-      return { term, ...labelOf(machine, "linearizable"), entry: machine.get(key) };
+      const term = deps.gate.isServing() ? termToWitness(raft.view, index, witnesses) : undefined;
+      const entry = term === undefined ? undefined : machine.get(key);
+      if (term !== undefined && !overdue.mayBeOverdue(entry?.leaseId, "linearizable")) {
+        return { term, ...labelOf(machine, "linearizable"), entry };
+      }
+      await state.freshen("linearizable");
+      await overdue.end({ keys: [key] });
+      return { term: undefined, ...labelOf(machine, "linearizable"), entry: machine.get(key) };
     },
     getTerm: () => termOf(raft.view),
     async getMulti({ keys, consistency }, { incoming }) {
       assertReadKeys(keys);
       if (consistency === "linearizable") witnessPolicy.noteGet(incoming.peerId);
       const machine = await state.freshen(consistency);
-      return { ...labelOf(machine, consistency), entries: entriesOf(machine, keys) };
+      let entries = entriesOf(machine, keys);
+      if (entries.some((entry) => overdue.mayBeOverdue(entry?.leaseId, consistency))) {
+        await overdue.end({ keys });
+        entries = entriesOf(machine, keys);
+      }
+      assertReadEntries(entries);
+      return { ...labelOf(machine, consistency), entries };
     },
-    scan: (request) => scanKeys(state, request),
+    scan: (request, context) => scanKeys(deps, request, context),
     async getLease({ leaseId, keysLimit, consistency }, { ticket }) {
       assertLeaseId(leaseId);
       assertScanLimit(keysLimit);
       const machine = await state.freshen(consistency);
+      if (overdue.mayBeOverdue(leaseId, consistency)) await overdue.end({ leaseIds: [leaseId] });
       const access = new LeaseAccess(state, ticket.keyPrefixes);
       const { lease: stored, keyCount, keys } = access.view(machine, leaseId, keysLimit);
       const lease = stored === undefined ? undefined : leases.statusOf(stored);
@@ -93,6 +115,7 @@ export function readHandlers(deps: ReadHandlerDeps): Omit<Handlers<"reads">, "ge
       assertLeasePosition(after);
       assertScanLimit(limit);
       const machine = await state.freshen(consistency);
+      if (overdue.mayHaveOverdue(consistency)) await endOverdueOfPage(deps, after, limit);
       const found = machine.leases(after, limit + 1);
       const page = found.slice(0, limit).map((lease) => leases.statusOf(lease));
       return { ...labelOf(machine, consistency), leases: page, isTruncated: found.length > limit };
@@ -101,10 +124,7 @@ export function readHandlers(deps: ReadHandlerDeps): Omit<Handlers<"reads">, "ge
   };
 }
 
-/**
- * Reads the keys, but stops once the entries exceed an answer, so that a refusal does not load all the large values.
- * @throws AspenError `batch_too_large`
- */
+/** Reads the keys, but stops once the entries exceed an answer, so that a refusal does not load all the large values. */
 function entriesOf(machine: KeyValueStateMachine, keys: readonly string[]): readonly (KeyValueEntry | undefined)[] {
   const entries: (KeyValueEntry | undefined)[] = [];
   let valueBytes = 0;
@@ -114,19 +134,38 @@ function entriesOf(machine: KeyValueStateMachine, keys: readonly string[]): read
     valueBytes += entry?.value.byteLength ?? 0;
     if (valueBytes > limits.scanPageBytesMax) break;
   }
-  assertReadEntries(entries);
   return entries;
 }
 
-async function scanKeys(state: ConsensusGateway, { continuation, ...scan }: ScanKeysRequest): Promise<ScanResult> {
+async function scanKeys(
+  { state, overdue }: ReadHandlerDeps,
+  { continuation, ...scan }: ScanKeysRequest,
+  { incoming }: RequestContext,
+): Promise<ScanResult> {
   const { consistency } = scan;
   const query = scanQuery(continuation === undefined ? scan : { ...scan, continuation });
   const machine = await state.freshen(consistency);
-  const page = machine.scan(query);
+  const isCount = query.limit === 0;
+  let page = isCount && overdue.mayHaveOverdue(consistency) ? undefined : machine.scan(query);
+  if (page === undefined || page.entries.some(({ leaseId }) => overdue.mayBeOverdue(leaseId, consistency))) {
+    await overdue.end({ ranges: [{ ...query, limit: isCount ? Infinity : query.limit + 1 }] }, incoming.signal);
+    page = machine.scan(query);
+  }
   const result = { ...labelOf(machine, consistency), ...page };
   const last = page.entries.at(-1);
   if (!page.isTruncated || last === undefined) return result;
   return { ...result, continuation: encodeContinuation({ after: last.key, reverse: query.reverse }) };
+}
+
+/** Ends the leases of overdue keys from `after` on, until more than a page of other leases has been passed. */
+async function endOverdueOfPage({ state, overdue }: ReadHandlerDeps, after: LeaseId, limit: number): Promise<void> {
+  for (let from: LeaseId | undefined = after, liveCount = 0; from !== undefined && liveCount <= limit;) {
+    const all: LeaseId[] = state.machine.leases(from, SLICE_KEYS).map(({ leaseId }) => leaseId);
+    const leaseIds = all.filter((leaseId) => overdue.mayBeOverdue(leaseId, "linearizable"));
+    if (leaseIds.length > 0) await overdue.end({ leaseIds });
+    liveCount += all.length - leaseIds.length;
+    from = all[SLICE_KEYS - 1];
+  }
 }
 
 /**
@@ -134,7 +173,7 @@ async function scanKeys(state: ConsensusGateway, { continuation, ...scan }: Scan
  * now.
  */
 async function runQuery(
-  { state, clock }: ReadHandlerDeps,
+  { state, overdue, clock }: ReadHandlerDeps,
   request: SqlQueryCallRequest,
   context: RequestContext,
 ): Promise<SqlQueryResult> {
@@ -147,6 +186,10 @@ async function runQuery(
   if (reader === undefined) throw new AspenError("unsupported", "the state machine of this node has no SQL");
   const endMs = clock.nowMs() + deadlineMs;
   const machine = await state.freshen(consistency);
+  if (overdue.mayHaveOverdue(consistency)) {
+    const ranges = reader.rangesOf?.({ sql, parameters, keyPrefixes }).map((range) => ({ range, limit: Infinity }));
+    await overdue.end(ranges === undefined ? ALL_KEYS : { ranges }, incoming.signal);
+  }
   const appliedIndexMin = machine.appliedState.lastApplied.index;
   const remainingMs = Math.max(1, endMs - clock.nowMs());
   const reading = { sql, parameters, keyPrefixes, appliedIndexMin, deadlineMs: remainingMs, signal: incoming.signal };

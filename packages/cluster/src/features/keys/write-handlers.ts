@@ -2,6 +2,7 @@ import { AspenError } from "@aspenjs/api";
 import { assertLeaseId, assertUserKey, WRITE_LEVELS, writeRefusalError } from "@aspenjs/api/internal";
 import { writeRequestCells } from "@aspenjs/protocol/internal";
 import type { Handlers } from "../../foundation/request-handlers.ts";
+import type { OverdueKeys } from "../expiry/overdue-keys.ts";
 import { LeaseAccess } from "../leases/lease-access.ts";
 import type { LeaseKeeper } from "../leases/lease-keeper.ts";
 import { acceptBatch } from "./accept-batch.ts";
@@ -9,11 +10,12 @@ import { acceptWrite, type WriteDeps } from "./accept-write.ts";
 
 export interface WriteHandlerDeps extends WriteDeps {
   readonly leases: LeaseKeeper;
+  readonly overdue: OverdueKeys;
 }
 
 /** Creates the handlers of the requests that change the state, and so go through consensus. */
 export function writeHandlers(deps: WriteHandlerDeps): Handlers<"writes"> {
-  const { state, unfenced, fence, leases, sessions, writeLevel } = deps;
+  const { state, unfenced, fence, leases, overdue, sessions, writeLevel } = deps;
   return {
     write: ({ session, command }, { incoming, ticket }) =>
       acceptWrite(deps, { session, command, cells: writeRequestCells(incoming.body), ticket, mayShareEntry: false }),
@@ -30,6 +32,7 @@ export function writeHandlers(deps: WriteHandlerDeps): Handlers<"writes"> {
       assertUserKey(key);
       // Waiting for the write level also brings this node's state up to date for the read below.
       await writeLevel.require(WRITE_LEVELS.coordination);
+      await overdue.end({ keys: [key] });
       const entry = state.machine.get(key);
       if (entry?.modRevision !== modRevision) return false;
       // The value may be a reference to a blob. It needs no check, because the swap succeeds only while the key still
@@ -49,7 +52,10 @@ export function writeHandlers(deps: WriteHandlerDeps): Handlers<"writes"> {
       assertLeaseId(leaseId);
       // Renewals share entries that the leader proposes itself, so they do not pass the fence.
       if (fence.isClosed) await fence.admit();
-      const status = await leases.keepAlive(await new LeaseAccess(state, ticket.keyPrefixes).usable(leaseId));
+      const usableId = await new LeaseAccess(state, ticket.keyPrefixes).usable(leaseId);
+      // A renewal of an overdue key would bring it back.
+      await overdue.prepareRenewal(usableId);
+      const status = await leases.keepAlive(usableId);
       if (fence.isClosed) fence.assertNotRefusing();
       return status;
     },

@@ -301,25 +301,21 @@ describe("the leader", () => {
     expect(remainingMs(1)).toBeUndefined();
   });
 
-  test("KL5: ends keys that are due together in batches, and granted leases first", async () => {
+  test("KL5: ends granted leases that are due together in batches, however many keys are due before them", async () => {
     await consensus.apply({ kind: "raiseWriteLevel", level: 2 });
     for (const prefix of ["a", "b", "c"]) {
       const set = (_: unknown, at: number) =>
-        ({ kind: "set", key: prefix + at, value: new Uint8Array(), ttlMs: 1_000 }) as const;
-      await consensus.apply({
-        kind: "transaction",
-        compares: [],
-        success: Array.from({ length: 800 }, set),
-        failure: [],
-      });
+        ({ kind: "set", key: prefix + at, value: new Uint8Array(), ttlMs: 500 }) as const;
+      const success = Array.from({ length: 800 }, set);
+      await consensus.apply({ kind: "transaction", compares: [], success, failure: [] });
     }
-    await grant(9_999, 1_000);
+    for (let leaseId = 10_001; leaseId <= 12_401; leaseId += 1) await grant(leaseId, 1_000);
     terms.setLeading(true);
     await clock.advance(1_100);
     const batches = consensus.proposed.flatMap((action) => (action.kind === "expireLeases" ? [action.leaseIds] : []));
     expect(batches.map(({ length }) => length)).toEqual([1_000, 1_000, 401]);
-    expect(batches[0]).toContain(9_999);
-    expect([consensus.machine.leases(0, 1), consensus.machine.get("c799")]).toEqual([[], undefined]);
+    expect(batches[0]?.[0]).toBe(10_001);
+    expect(consensus.machine.leases(10_000, 1)).toEqual([]);
   });
 
   test("ends no lease once another node leads", async () => {

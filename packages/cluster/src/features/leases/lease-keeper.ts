@@ -1,10 +1,12 @@
 /**
- * Renews leases for clients, and ends expired leases while this node leads. Both go through the log.
+ * Renews leases for clients, and ends granted leases that have expired while this node leads. Both go through the log.
+ * `features/expiry` ends the keys with a time to live, so that no number of them delays a lock or a worker.
  *
  * Invariants
  * KL1  If a lease has little or no time left under a new leader, its holder gets a grace to reconnect. The graces of
  *      successive leaders do not add up. A key with a time to live has no holder, and gets none.
- * KL2  A lease lives at least its whole time from the call of a keep-alive, and from this node's answer to it.
+ * KL2  A lease lives at least its whole time from the call of a keep-alive, and a granted one from this node's
+ *      answer to it.
  * KL3  Leases are measured in log time. Where an end is applied, the state machine checks again that the lease is due,
  *      so one that was renewed in the meantime stays.
  * KL4  While there are leases, the leader of an idle cluster records log time, by which followers tell what is left.
@@ -33,6 +35,7 @@ import type { LogClock } from "../../core/replication/log-clock.ts";
 import type { NextApply } from "../../core/replication/next-apply.ts";
 import { limits } from "../../limits.ts";
 import { RetryLog } from "../../tasks/retry-log.ts";
+import { deadlinesOf } from "../expiry/due-leases.ts";
 import {
   graceEndMs,
   isInherited,
@@ -265,7 +268,7 @@ export class LeaseKeeper {
   }
 
   /**
-   * Makes a lease live its whole time from this answer to its keep-alive (KL2). There may be a million leases, so only
+   * Makes a lease live its whole time from this answer to its keep-alive (KL2). There may be many leases, so only
    * late answers are remembered, and old records are dropped in rare passes.
    */
   #keep({ leaseId, ttlMs, deadlineMs }: StoredLease): void {
@@ -334,23 +337,18 @@ export class LeaseKeeper {
 
   /** Returns a batch of leases that are due by this log time, each with the time from which it may be ended. */
   #endsOfDue(logTimeMs: number, start: TermStart): Map<LeaseId, number> {
-    const { machine } = this.#deps.state;
-    const query = [logTimeMs - limits.leaseGraceMs, limits.expiryBatchMax] as const;
-    const ends = new Map(machine.leasesDueBy(...query).map((leaseId) => [leaseId, this.#endMs(leaseId, start)]));
-    if (this.#deps.outage?.() === undefined || Math.max(...ends.values()) <= logTimeMs) return ends;
-    // Leases in their grace may fill the batch, so keys with a time to live are looked up separately. They have no
-    // holder, and get no grace (KL1).
-    for (const leaseId of machine.keyLeasesDueBy?.(...query) ?? []) ends.set(leaseId, this.#endMs(leaseId));
-    return ends;
+    const { grantedDueBy } = deadlinesOf(this.#deps.state.machine);
+    const leaseIds = grantedDueBy(logTimeMs - limits.leaseGraceMs, limits.expiryBatchMax);
+    return new Map(leaseIds.map((leaseId) => [leaseId, this.#endMs(leaseId, start)]));
   }
 
-  /** The log time from which this leader may end the lease. Without `start`, it gets no grace. */
-  #endMs(leaseId: LeaseId, start?: TermStart): number {
+  /** The log time from which this leader may end the lease. */
+  #endMs(leaseId: LeaseId, start: TermStart): number {
     const lease = this.#deps.state.machine.lease(leaseId);
     // A lease whose keep-alive is waiting for its batch must not end (KL7).
     if (lease === undefined || this.#waiting.has(leaseId)) return Infinity;
     const wokeMs = this.#deps.wokeMs?.() ?? -Infinity;
-    const graceMs = start ? Math.max(graceEndMs(lease, start, this.#returns), suspendGraceEndMs(lease, wokeMs)) : 0;
+    const graceMs = Math.max(graceEndMs(lease, start, this.#returns), suspendGraceEndMs(lease, wokeMs));
     const dueMs = Math.max(lease.deadlineMs, graceMs);
     return Math.max(dueMs + limits.leaseGraceMs, this.#keptUntilMs.get(leaseId) ?? 0);
   }

@@ -5,7 +5,7 @@
  * KTI1  The leader keeps each member's wall clock, as an offset from log time, in the replicated state. A minority of
  *       clocks that are set while a leader runs change only their offsets.
  * KTI2  A new leader adds the time that a majority of the voters has measured, each on its own clock.
- * KTI3  It does so before the first command of its term, and deletes the expired keys before any node answers a read.
+ * KTI3  It does so before the first command of its term, and before any node answers a read.
  * KTI5  The correction of a clock does not count as time. The record has the trusted offset, which is the highest that
  *       a right clock can have, and a clock that was behind measures from there.
  * KTI6  The monotonic clock of Linux stops while the machine is suspended. So if most wall clocks jump ahead together,

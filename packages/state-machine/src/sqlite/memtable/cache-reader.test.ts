@@ -1,4 +1,5 @@
 import type { KeyValueEntry } from "@aspenjs/api";
+import { expiryEntries } from "@aspenjs/kv-rules/internal";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { SEQUENCE, type CachePart } from "./cache-layout.ts";
@@ -23,7 +24,7 @@ function createPair(bytesMax: number, pieceBytes: number) {
   const cache = new EntryCache(bytesMax, pieceBytes);
   cache.beginWhole();
   cache.moveTo(shared);
-  shared.setPosition({ revision: 5, lastApplied: { term: 1, index: 9 } });
+  shared.setPosition({ revision: 5, lastApplied: { term: 1, index: 9 }, keyFloorMs: Infinity });
   shared.setAlone(true);
   return { cache, shared, reader, parts, read: (...keys: string[]) => reader.read(keys, BYTES_MAX)?.entries };
 }
@@ -177,4 +178,22 @@ test.each([
   const checks = watchChecks();
   expect(pair.reader.waitUntilReadable()).toBe(false);
   expect(checks.count).toBeLessThan(5);
+});
+
+test("MSC8: a read of the latest state misses an overdue key, and still finds the others", () => {
+  const { cache, shared, reader } = createPair(2 ** 30, 8_192);
+  const deadlines = [1_000, 2_000].map((deadlineMs, at) => ({ leaseId: at + 1, ttlMs: 500, deadlineMs }));
+  for (const entry of expiryEntries(deadlines)) cache.put(entry);
+  cache.put({ ...entryOf("early"), leaseId: 1 });
+  cache.put({ ...entryOf("late"), leaseId: 2 });
+  cache.put({ ...entryOf("unlisted"), leaseId: 99 });
+  cache.put(entryOf("plain"));
+  shared.setPosition({ revision: 5, lastApplied: { term: 1, index: 9 }, keyFloorMs: 1_000 });
+  shared.setClockOffset(900);
+  const hitsAt = (nowMs: number, oldest: number | "latest" = "latest") =>
+    ["early", "late", "unlisted", "plain"].filter((key) => reader.read([key], BYTES_MAX, false, oldest, nowMs));
+  expect(hitsAt(99)).toEqual(["early", "late", "unlisted", "plain"]);
+  expect(hitsAt(100)).toEqual(["late", "plain"]);
+  expect(hitsAt(1_100)).toEqual(["plain"]);
+  expect(hitsAt(1_100, 5)).toEqual(["early", "late", "unlisted", "plain"]);
 });

@@ -8,14 +8,18 @@
  * MSC6  A record that is about to be evicted counts as missing. The node then reads it, which keeps it in the cache
  *       (MY2).
  * MSC7  The reader waits for each change at most once, for a bounded number of steps.
+ * MSC8  A read of the latest state misses if a key may be overdue. The node then ends the key before it answers.
  */
-import type { KeyValueEntry, ReadLabel, Revision } from "@aspenjs/api";
+import type { KeyValueEntry, LeaseId, ReadLabel, Revision } from "@aspenjs/api";
 import { SlabAllocator } from "@aspenjs/codec/internal";
+import { blockKey, blockOf, findRecord } from "@aspenjs/kv-rules/internal";
 import {
   APPLIED_INDEX,
+  CLOCK_OFFSET_MS,
   IS_ALONE,
   IS_GROWING,
   IS_WHOLE,
+  KEY_FLOOR_MS,
   READ_COUNT,
   REVISION,
   SEQUENCE,
@@ -111,6 +115,7 @@ export class CacheReader {
    * Reads the entries of some keys from the cache, all at one revision.
    * @param isPooled whether the copies of short values may share an `ArrayBuffer`, which saves a quarter of the time of
    * a get
+   * @param nowMs the time of the read, by `performance.now()`
    * @returns `undefined` if the node must be asked. That includes keys and values that may exceed `bytesMax`
    */
   read(
@@ -118,6 +123,7 @@ export class CacheReader {
     bytesMax: number,
     isPooled = false,
     oldest: Oldest = "latest",
+    nowMs = Infinity,
   ): CachedEntries | undefined {
     const sequence = Atomics.load(this.#words, SEQUENCE);
     if ((sequence & 1) === 1 || !this.#hasReached(oldest)) return undefined;
@@ -127,7 +133,11 @@ export class CacheReader {
     for (const key of keys) {
       const found = this.#find(key);
       if (found === "unknown") return undefined;
-      entries.push(found === "absent" ? undefined : found);
+      const entry = found === "absent" ? undefined : found;
+      if (entry?.leaseId !== undefined && oldest === "latest" && this.#mayBeOverdue(entry.leaseId, nowMs)) {
+        return undefined;
+      }
+      entries.push(entry);
     }
     const appliedIndex = this.#numbers[APPLIED_INDEX] as number;
     const revision = this.#numbers[REVISION] as number;
@@ -141,6 +151,15 @@ export class CacheReader {
 
   #hasReached(oldest: Oldest): boolean {
     return oldest === "latest" ? this.#words[IS_ALONE] === 1 : (this.#numbers[REVISION] as number) >= oldest;
+  }
+
+  /** Looks a lease up in the expiry index, unless no key at all is due. The index is in the cache as other keys are. */
+  #mayBeOverdue(leaseId: LeaseId, nowMs: number): boolean {
+    const logTimeMs = nowMs + (this.#numbers[CLOCK_OFFSET_MS] as number);
+    const floorMs = this.#numbers[KEY_FLOOR_MS] as number;
+    if (floorMs > logTimeMs || floorMs === Infinity) return false;
+    const block = this.#find(blockKey(blockOf(leaseId)));
+    return typeof block === "string" || !((findRecord(block.value, leaseId)?.deadlineMs ?? 0) > logTimeMs);
   }
 
   #find(key: string): Found {

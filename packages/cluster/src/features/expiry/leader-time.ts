@@ -1,0 +1,31 @@
+/**
+ * Gives a follower an upper bound of its leader's log time, without a request for each read.
+ *
+ * The leader's answer is at most as old as the follower's question. So the answer, plus the time since the question, is
+ * not behind the leader. The bound runs 1 % fast, which covers the drift of monotonic clocks. It only decides whether the
+ * follower asks the leader about a key, and each answer makes it tight again. So a wrong clock ends no key early.
+ */
+import type { Term } from "@aspenjs/api";
+
+const RATE = 1.01;
+
+export type LeaderTime =
+  /** The leader of this term runs release 0.7.0 or earlier, and cannot end keys for a follower. */
+  | { readonly kind: "unsupported"; readonly term: Term }
+  | { readonly kind: "answered"; readonly term: Term; readonly logTimeMs: number; readonly askedMs: number };
+
+export interface FollowerNow {
+  readonly term: Term;
+  readonly nowMs: number;
+  readonly appliedLogTimeMs: number;
+}
+
+/** Returns the bound. It is `Infinity` if the leader must be asked first, and `-Infinity` if it cannot be. */
+export function logTimeBoundMs(known: LeaderTime | undefined, { term, nowMs, appliedLogTimeMs }: FollowerNow): number {
+  if (known?.term !== term) return Infinity;
+  if (known.kind === "unsupported") return -Infinity;
+  // The leader has rounded its answer down.
+  const boundMs = known.logTimeMs + 1 + RATE * (nowMs - known.askedMs);
+  // An entry from beyond the bound shows that log time has jumped, or that this machine was suspended.
+  return appliedLogTimeMs > boundMs ? Infinity : boundMs;
+}

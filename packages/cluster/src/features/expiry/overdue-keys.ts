@@ -1,0 +1,172 @@
+/**
+ * Lets a call first end the overdue keys that it touches. A key is overdue when the deadline of its own time to live has
+ * passed by the leader's log time. It is gone only when the entry that ends its lease is applied.
+ *
+ * Invariants
+ * KOV1  No write, and no read except a `stale` one, sees a key that was overdue when the call reached the node.
+ * KOV2  A call waits only for the overdue keys that it touches.
+ * KOV3  Only the leader decides that a key is overdue, and each replica checks it again (KL3). So no key ends early.
+ */
+import { AspenError, type LeaseId, type NodeRecord, type ReadConsistency, type WriteCommand } from "@aspenjs/api";
+import { notLeaderError } from "@aspenjs/protocol/internal";
+import type { Needs } from "../../foundation/feature.ts";
+import { asAspenError } from "../../tasks/background-faults.ts";
+import { deadlinesOf, isKeyDue } from "./due-leases.ts";
+import { logTimeBoundMs, type LeaderTime } from "./leader-time.ts";
+import { LeaseBatches } from "./lease-batches.ts";
+import { namedOverdue, overdueInRanges } from "./overdue-search.ts";
+import { touchedBy, type TouchedKeys } from "./touched-keys.ts";
+
+export interface OverdueKeysDeps extends Needs<
+  "raft" | "state" | "gate" | "logClock" | "peers" | "background" | "clock"
+> {
+  /** Is told how many keys get a time to live while others are overdue. */
+  readonly onTtlWrite: (keyCount: number) => void;
+}
+
+export class OverdueKeys {
+  readonly #deps: OverdueKeysDeps;
+  readonly #floorMs: () => number;
+  readonly #batches: LeaseBatches;
+  #leaderTime: LeaderTime | undefined;
+
+  constructor(deps: OverdueKeysDeps) {
+    this.#deps = deps;
+    this.#floorMs = deadlinesOf(deps.state.machine).keyFloorMs;
+    this.#batches = new LeaseBatches(deps.clock, (leaseIds) => this.#send(leaseIds));
+  }
+
+  /** Whether a read with this consistency must call `end` before it may return a key with this lease. */
+  mayBeOverdue(leaseId: LeaseId | undefined, consistency: ReadConsistency): boolean {
+    if (leaseId === undefined || consistency === "stale") return false;
+    const logTimeMs = this.#logTimeBoundMs();
+    return this.#floorMs() <= logTimeMs && isKeyDue(this.#deps.state.machine, leaseId, logTimeMs);
+  }
+
+  /** Whether a read with this consistency must call `end` before it counts or queries keys. */
+  mayHaveOverdue(consistency: ReadConsistency): boolean {
+    const floorMs = this.#floorMs();
+    return consistency !== "stale" && floorMs < Infinity && floorMs <= this.#logTimeBoundMs();
+  }
+
+  /**
+   * Whether a valid write may be proposed at once. If not, `prepare` must come first.
+   * @throws AspenError if the state cannot be read
+   */
+  admits(command: WriteCommand): boolean {
+    const { gate, state, logClock, onTtlWrite } = this.#deps;
+    // A new leader knows its log time only when it serves.
+    if (!gate.isServing()) return false;
+    const logTimeMs = logClock.nowMs();
+    if (this.#floorMs() > logTimeMs) return true;
+    const touched = touchedBy(command);
+    if (namedOverdue(state.machine, touched, logTimeMs).length > 0) return false;
+    const { ranges = [], ttlCount } = touched;
+    if (ranges.length > 0 && overdueInRanges(state.machine, ranges, logTimeMs).next().done !== true) return false;
+    onTtlWrite(ttlCount);
+    return true;
+  }
+
+  /**
+   * Ends the overdue keys that a write touches. A later write of its client may overtake it meanwhile, and is then
+   * refused and sent again if it depends on this one (CO2).
+   * @throws AspenError as `RaftNode.propose`
+   */
+  prepare(command: WriteCommand): Promise<void> {
+    const touched = touchedBy(command);
+    this.#deps.onTtlWrite(touched.ttlCount);
+    return this.#deps.gate.asLeader(() => this.end(touched));
+  }
+
+  /** Ends the lease if it belongs to an overdue key. @throws AspenError as `RaftNode.propose` */
+  prepareRenewal(leaseId: LeaseId): Promise<void> | undefined {
+    const { gate } = this.#deps;
+    if (gate.isServing() && !this.mayBeOverdue(leaseId, "linearizable")) return undefined;
+    return gate.asLeader(() => this.end({ leaseIds: [leaseId] }));
+  }
+
+  /**
+   * Ends the touched keys that are overdue now, and resolves when this node has applied that. A follower must have made a
+   * linearizable read first. Keys that fall due meanwhile stay, because a steady trickle would keep the call waiting.
+   * @param signal stops a long search, for a caller that has gone
+   * @throws AspenError as `RaftNode.propose` and `RaftNode.readIndex`; `unavailable`
+   */
+  async end(touched: TouchedKeys, signal?: AbortSignal): Promise<void> {
+    const { state, background } = this.#deps;
+    while (this.#logTimeBoundMs() === Infinity) await this.#batches.add([]);
+    const logTimeMs = this.#logTimeBoundMs();
+    if (this.#floorMs() > logTimeMs) return;
+    const named = namedOverdue(state.machine, touched, logTimeMs);
+    if (named.length > 0) await this.#batches.add(named);
+    const slices = overdueInRanges(state.machine, touched.ranges ?? [], logTimeMs);
+    const endSlice = async (): Promise<boolean> => {
+      if (signal?.aborted === true) throw new AspenError("unavailable", "the call has ended before its overdue keys");
+      const { done, value: leaseIds } = slices.next();
+      if (done === true) return false;
+      if (leaseIds.length > 0) await this.#batches.add(leaseIds);
+      else await new Promise<void>((resolve) => this.#deps.clock.defer(resolve));
+      return true;
+    };
+    // Beyond its first slice, a call does the work of the background, and gives way to other requests as that does.
+    for (let hasMore = await endSlice(); hasMore;) hasMore = await background.run(endSlice, signal);
+  }
+
+  /**
+   * Ends those of the leases that belong to overdue keys (KOV3), and returns the log time afterwards.
+   * @throws AspenError as `RaftNode.propose`
+   */
+  endAsLeader(leaseIds: readonly LeaseId[]): Promise<number> {
+    const { gate, state, logClock } = this.#deps;
+    return gate.asLeader(async () => {
+      const logTimeMs = logClock.nowMs();
+      const due = [...new Set(leaseIds)].filter((leaseId) => isKeyDue(state.machine, leaseId, logTimeMs));
+      due.sort((left, right) => left - right);
+      if (due.length > 0) await state.propose({ kind: "expireLeases", leaseIds: due });
+      return logClock.nowMs();
+    });
+  }
+
+  /**
+   * Asks the leader to end these leases, and notes its log time. It resolves only when the leader serves.
+   * @throws AspenError `invalid_request` from a leader of release 0.4.0 or earlier; as `PeerClient.request`
+   */
+  async askLeader({ peerId }: NodeRecord, leaseIds: readonly LeaseId[]): Promise<void> {
+    const { gate, peers, clock } = this.#deps;
+    const { term } = gate;
+    const askedMs = clock.nowMs();
+    let known: LeaderTime;
+    try {
+      const logTimeMs = await peers.request(peerId, { kind: "endOverdue", leaseIds });
+      known = { kind: "answered", term, logTimeMs, askedMs };
+    } catch (error) {
+      if (!AspenError.isCode(error, "invalid_request")) throw error;
+      known = { kind: "unsupported", term };
+    }
+    if (term === gate.term) this.#leaderTime = known;
+    // A leader of an earlier release deletes all overdue keys before it serves.
+    if (known.kind === "unsupported") await peers.request(peerId, { kind: "awaitLeader" });
+  }
+
+  /** The leader's log time, or at a follower an upper bound of it. See `logTimeBoundMs` for the infinite values. */
+  #logTimeBoundMs(): number {
+    const { gate, state, logClock, clock } = this.#deps;
+    if (gate.isLeading) return gate.isServing() ? logClock.nowMs() : Infinity;
+    const now = { term: gate.term, nowMs: clock.nowMs(), appliedLogTimeMs: state.machine.logTimeMs };
+    return logTimeBoundMs(this.#leaderTime, now);
+  }
+
+  async #send(leaseIds: readonly LeaseId[]): Promise<unknown> {
+    const { raft, gate, state } = this.#deps;
+    if (gate.isLeading) return this.endAsLeader(leaseIds);
+    raft.assertApplying();
+    const { leader, membership } = raft.view;
+    const record = membership.membership.nodes.find(({ nodeId }) => nodeId === leader);
+    if (record === undefined) throw notLeaderError(undefined);
+    await this.askLeader(record, leaseIds).catch((cause: unknown) => {
+      const message = `the leader has not deleted the expired keys of this call: ${asAspenError(cause).message}`;
+      throw new AspenError("unavailable", message, { cause, details: { outcome: "not_applied" } });
+    });
+    // The leader answers when it has applied the entry, so a linearizable read here waits for it.
+    return state.freshen("linearizable");
+  }
+}
