@@ -17,6 +17,7 @@ import { jobsCommand } from "./jobs/command.ts";
 import { buildCommand, pairedCommand } from "./paired/command.ts";
 import { repeatCommand } from "./repeat/command.ts";
 import { serviceCommand } from "./service/command.ts";
+import { soakCommand } from "./service/soak.ts";
 import { sqlCommand } from "./sql-beside-writer.ts";
 import { unauthenticatedCommand } from "./strangers-beside-writer.ts";
 import { throughputCommand } from "./throughput.ts";
@@ -32,6 +33,7 @@ await program
   .addCommand(costsCommand)
   .addCommand(pairedCommand)
   .addCommand(serviceCommand)
+  .addCommand(soakCommand)
   .addCommand(backupsCommand)
   .addCommand(changesCommand)
   .addCommand(buildCommand)
@@ -62,6 +64,7 @@ await program
       "paired",
       "repeat",
       "service",
+      "soak",
     ].includes(command.name())
       ? undefined
       : bundlePrograms(),

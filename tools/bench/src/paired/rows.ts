@@ -3,7 +3,7 @@ import { inTurns } from "../turns.ts";
 import type { Side, Subject } from "./sides.ts";
 import type { Turn } from "./subject.ts";
 
-export const GROUPS = ["start", "put", "get", "mix", "ttl", "memory", "job"] as const;
+export const GROUPS = ["start", "put", "get", "mix", "ttl", "memory", "job", "ttl-ratio"] as const;
 
 export interface Plan {
   readonly rows: readonly (typeof GROUPS)[number][];
@@ -43,6 +43,9 @@ export async function measureRun(sides: readonly Side[], plan: Plan): Promise<Me
     if (group === "memory") {
       const figures = await inTurns(subjects, 1, (subject) => subject.ask({ kind: "peak" }));
       rows.push({ title: "most MiB after the rows above", better: "less", figures });
+    } else if (group === "ttl-ratio") {
+      await fill(2 * CACHED_KEYS);
+      rows.push(...(await measureTtlRatios(subjects, plan)));
     } else if (group !== "start") {
       rows.push(...(await measureRates(subjects, plan, TITLES[group], { kind: group, keys: CACHED_KEYS })));
     }
@@ -69,6 +72,29 @@ async function measureRates(
     await inTurns(subjects, WARM_UP_TURNS, turn);
     const title = `${name} a second, ${callers} at a time`;
     rows.push({ title, better: "more", figures: await inTurns(subjects, rounds, turn) });
+  }
+  return rows;
+}
+
+/**
+ * Each figure compares two turns of one process that follow each other, in changing order. The two kinds of puts have
+ * keys of their own, because a plain put would otherwise have to remove a time to live.
+ */
+async function measureTtlRatios(subjects: readonly Subject[], plan: Plan): Promise<MeasuredRow[]> {
+  const rows: MeasuredRow[] = [];
+  for (const callers of plan.callers) {
+    const common = { keys: CACHED_KEYS, callers, durationMs: plan.turnMs };
+    const loads: Turn[] = [
+      { ...common, kind: "ttl" },
+      { ...common, kind: "put", firstKey: CACHED_KEYS },
+    ];
+    const figures: number[][] = [];
+    for (const subject of subjects) {
+      await inTurns(loads, WARM_UP_TURNS, (load) => subject.ask(load));
+      const [withTtl = [], plain = []] = await inTurns(loads, plan.rounds, (load) => subject.ask(load));
+      figures.push(withTtl.map((rate, round) => (100 * rate) / (plain[round] ?? Number.NaN)));
+    }
+    rows.push({ title: `${TITLES.ttl} for 100 plain puts, ${callers} at a time`, better: "more", figures });
   }
   return rows;
 }

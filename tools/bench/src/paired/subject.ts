@@ -10,6 +10,8 @@ export interface Turn {
   readonly kind: "put" | "ttl" | "get" | "mix" | "job";
   readonly callers: number;
   readonly keys: number;
+  /** The number of the first key. Default: 0. */
+  readonly firstKey?: number;
   readonly durationMs: number;
 }
 
@@ -118,11 +120,13 @@ async function fill(keys: number): Promise<void> {
   });
 }
 
-async function callRate({ callers, keys, durationMs }: Turn, call: (key: string) => Promise<unknown>): Promise<number> {
+async function callRate(turn: Turn, call: (key: string) => Promise<unknown>): Promise<number> {
+  const { callers, keys, firstKey = 0, durationMs } = turn;
   const fromMs = performance.now();
   let count = 0;
   await inParallel(callers, async () => {
-    for (; performance.now() < fromMs + durationMs; count += 1) await call(keyOf(Math.floor(Math.random() * keys)));
+    for (; performance.now() < fromMs + durationMs; count += 1)
+      await call(keyOf(firstKey + Math.floor(Math.random() * keys)));
   });
   return (1_000 * count) / (performance.now() - fromMs);
 }

@@ -1,16 +1,20 @@
 import { Command } from "commander";
+import { TemporaryDirectory } from "../clean-up.ts";
 import { someOf, wholeNumber } from "../flags.ts";
 import { prepareVersion, VERSION_CHOICES, versionList } from "../projects.ts";
 import { printTable } from "../table.ts";
 import { compareBackups, RATIO_COLUMNS } from "./backups-ratio.ts";
 import { DISTURBANCE_NAMES } from "./disturbances.ts";
+import { filledIn } from "./filled.ts";
 import type { Outcome } from "./instance.ts";
 import { LAYOUTS, measureLayout, type Layout, type Plan } from "./layout.ts";
-import { COLUMNS, failureLinesOf, rowsOf } from "./report.ts";
+import { COLUMNS, expiredReadLinesOf, failureLinesOf, rowsOf } from "./report.ts";
 
 interface ServiceFlags extends Plan {
   readonly versions: readonly string[];
   readonly layouts: readonly Layout[];
+  readonly keys?: number;
+  readonly filled?: string;
   readonly byKind?: true;
   readonly backupsRatio?: true;
   readonly rounds: number;
@@ -23,16 +27,21 @@ export const serviceCommand = new Command("service")
   .option("--disturbances <list>", "those to run; none always runs", someOf(DISTURBANCE_NAMES), DISTURBANCE_NAMES)
   .option("--rate <n>", "requests a second", wholeNumber, 300)
   .option("--seconds <n>", "the least duration of a row", wholeNumber, 6)
+  .option("--keys <n>", "store this many sessions of 400 bytes, which the requests use", wholeNumber)
+  .option("--filled <directory>", "keep the data directories of --keys there, so that later runs need not fill them")
   .option("--backups-to <destination>", "make an automatic backup there every 3 s, during all rows")
   .option("--backups-ratio", "instead of the disturbances, compare backups with their default period to no backups")
   .option("--rounds <n>", "the turns of each side in a run of --backups-ratio", wholeNumber, 4)
   .option("--by-kind", "also print a row for each kind of request")
   .action(async (flags: ServiceFlags) => {
+    if (flags.backupsRatio && flags.keys !== undefined) serviceCommand.error("--backups-ratio takes no --keys");
+    const folder = flags.filled ?? new TemporaryDirectory().path;
     for (const version of flags.versions) {
       const project = await prepareVersion(version);
       for (const layout of flags.layouts) {
         const title = `${version}, ${layout}, ${flags.rate}/s`;
-        if (flags.backupsRatio === undefined) await report(title, measureLayout(project, layout, flags), flags);
+        const filled = flags.keys === undefined ? undefined : await filledIn(folder, project, layout, flags.keys);
+        if (flags.backupsRatio === undefined) await report(title, measureLayout(project, layout, flags, filled), flags);
         else printTable([title, ...RATIO_COLUMNS], await compareBackups(project, layout, flags, flags.rounds));
       }
     }
@@ -48,7 +57,7 @@ async function report(title: string, measuring: AsyncIterable<Outcome>, { byKind
   } finally {
     // The earlier rows stay valid if a disturbance ends the process.
     printTable([title, ...COLUMNS], rowsOf(outcomes, byKind));
-    const lines = outcomes.flatMap(failureLinesOf);
+    const lines = [...outcomes.flatMap(expiredReadLinesOf), ...outcomes.flatMap(failureLinesOf)];
     if (lines.length > 0) console.log(`${lines.join("\n")}\n`);
   }
 }

@@ -3,14 +3,34 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AspenClient } from "@aspenjs/client";
 import { inBatches, inParallel } from "../callers.ts";
+import { prepareExpiry } from "./expiry.ts";
 import { sampleOf, sendAtRate, type Request, type Sample } from "./open-loop.ts";
 import { TTL_MS, VALUE } from "./requests.ts";
+import { until } from "./until.ts";
 
-/** They run in this order on one cluster: first those with a small store, and last the one that ends the cluster. */
-export const DISTURBANCE_NAMES = ["none", "upload", "hot-key", "burst", "backup", "clear", "quorum"] as const;
+/** They run in this order on one cluster: first the one that its start causes, and last the one that ends it. */
+export const DISTURBANCE_NAMES = [
+  "comparison",
+  "none",
+  "upload",
+  "hot-key",
+  "burst",
+  "expiry",
+  "backup",
+  "clear",
+  "deploy",
+  "quorum",
+] as const;
 export type DisturbanceName = (typeof DISTURBANCE_NAMES)[number];
 
+/** The sessions of `--keys`, and the time that it took to write them. */
+export interface Sessions {
+  readonly keys: number;
+  readonly fillMs: number;
+}
+
 interface Scene {
+  readonly sessions?: Sessions | undefined;
   readonly aspen: AspenClient;
   readonly durationMs: number;
   readonly scratchDirectory: string;
@@ -20,6 +40,10 @@ interface Scene {
 type Run = () => Promise<Sample[]>;
 
 const CACHE_KEY_COUNT = 200_000;
+/** Without `--keys`, the expiry is that of a service of this size. */
+const SESSIONS_DEFAULT: Sessions = { keys: CACHE_KEY_COUNT, fillMs: 20_000 };
+const EXPIRING_SHARE = 0.25;
+const DEPLOYED_KEY = "deployed";
 const CLEARED_GET_COUNT = 2_000;
 const BURST_CALL_COUNT = 10_000;
 const HOT_CALLS_PER_SECOND = 1_000;
@@ -31,17 +55,42 @@ const OUTAGE_MS_MIN = 12_000;
 
 /** Each function makes the preparations, which are not measured. */
 export const DISTURBANCES: Record<DisturbanceName, (scene: Scene) => Run | Promise<Run>> = {
+  comparison:
+    ({ aspen }) =>
+    () =>
+      until("a comparison has matched", () => hasMatched(aspen)),
   none: () => async () => [],
   upload,
   "hot-key": hotKey,
   burst,
+  expiry: ({ aspen, sessions: { keys, fillMs } = SESSIONS_DEFAULT }) =>
+    prepareExpiry(aspen, { count: Math.ceil(EXPIRING_SHARE * keys), fillMs: EXPIRING_SHARE * fillMs }),
   backup,
   clear,
+  // The command starts the new instance, because that is one of its processes.
+  deploy:
+    ({ aspen }) =>
+    () =>
+      until("the new instance is ready", () => isDeployed(aspen)),
   // The command has killed the other nodes by now, because they are its processes.
   quorum: (scene) => () => sleep(Math.max(scene.durationMs, OUTAGE_MS_MIN), []),
 };
 
-/** Writes the keys that `backup` copies and `clear` deletes, unless they exist. */
+/** Ends the row `deploy`. The new instance calls this when it is ready. */
+export async function reportDeployed(aspen: AspenClient): Promise<void> {
+  await aspen.put(DEPLOYED_KEY, VALUE);
+}
+
+async function isDeployed(aspen: AspenClient): Promise<boolean> {
+  return (await aspen.get(DEPLOYED_KEY, { consistency: "stale" })) !== undefined;
+}
+
+async function hasMatched(aspen: AspenClient): Promise<boolean> {
+  const { details } = await aspen.checkState({ withDetails: true });
+  return (details?.matchedComparisons ?? 0) > 0;
+}
+
+/** Writes the keys that `clear` deletes, unless they exist. Without `--keys`, `backup` and `deploy` copy them. */
 export async function fillCache(aspen: AspenClient): Promise<void> {
   if ((await aspen.get(cacheKeyOf(0))) !== undefined) return;
   const value = new Uint8Array(20);

@@ -1,14 +1,17 @@
 /** A process with an embedded node. One instance runs the service, and any others only complete its cluster. */
 import { answerOrders } from "../child-worker.ts";
 import { leadThreeVoters, openInstalled } from "../installed-aspen.ts";
-import { DISTURBANCES, fillCache, type DisturbanceName } from "./disturbances.ts";
+import { DISTURBANCES, fillCache, reportDeployed, type DisturbanceName, type Sessions } from "./disturbances.ts";
+import { startFlood, type Flood, type Reading } from "./flood.ts";
 import { failureOf, sendAtRate, type Sample } from "./open-loop.ts";
 import { prepareRequests, requestAt } from "./requests.ts";
+import { fillSessions } from "./sessions.ts";
 
 export interface Load {
   readonly disturbance: DisturbanceName;
   readonly perSecond: number;
   readonly durationMs: number;
+  readonly sessions?: Sessions | undefined;
 }
 
 export interface Outcome {
@@ -20,35 +23,54 @@ export interface Outcome {
   readonly backgroundFailures: readonly string[];
 }
 
-/** Only a load is answered with an outcome. */
-export type Order = "open" | "lead" | "prepare" | "fill" | Load;
+/** A load is answered with an outcome, and `gauge` with a reading. */
+export type Order =
+  | "open"
+  | "lead"
+  | "prepare"
+  | "fill"
+  | "deployed"
+  | "gauge"
+  | "close"
+  | { readonly sessionCount: number }
+  | { readonly flood: Flood }
+  | Load;
+export type Answer = Outcome | Reading | undefined;
 
 /** The requests go on for a disturbance that outlasts the planned duration, but not for ever. */
-const OVERTIME_MS_MAX = 60_000;
+const OVERTIME_MS_MAX = 300_000;
 
 const [project = "", scratchDirectory = "", options = ""] = process.argv.slice(2);
 const opening = openInstalled(project, JSON.parse(options) as object);
 const backgroundFailures: string[] = [];
 let requestCount = 0;
+let gauge: (() => Promise<Reading>) | undefined;
 
-answerOrders(async (order: Order): Promise<Outcome | undefined> => {
-  if (typeof order === "object") return measure(order);
+answerOrders(async (order: Order): Promise<Answer> => {
   const aspen = await opening;
+  if (typeof order === "object") {
+    if ("disturbance" in order) return measure(order);
+    if ("flood" in order) gauge = startFlood(aspen, order.flood);
+    else await fillSessions(aspen, order.sessionCount);
+  }
+  if (order === "gauge") return gauge?.();
   if (order === "lead") await leadThreeVoters(aspen);
   if (order === "prepare") await prepareRequests(aspen, (error) => backgroundFailures.push(failureOf(error)));
   if (order === "fill") await fillCache(aspen);
+  if (order === "deployed") await reportDeployed(aspen);
+  if (order === "close") await aspen.close();
   return undefined;
 });
 
-async function measure({ disturbance, perSecond, durationMs }: Load): Promise<Outcome> {
+async function measure({ disturbance, perSecond, durationMs, sessions }: Load): Promise<Outcome> {
   const aspen = await opening;
-  const disturb = await DISTURBANCES[disturbance]({ aspen, durationMs, scratchDirectory });
+  const disturb = await DISTURBANCES[disturbance]({ aspen, durationMs, sessions, scratchDirectory });
   const startMs = performance.now();
   let disturbedMs = durationMs + OVERTIME_MS_MAX;
   const continues = (offsetMs: number): boolean => offsetMs < Math.max(durationMs, disturbedMs);
   // The requests start first, so that they also count the time for which the disturbance blocks the thread.
   const [requests, ownCalls] = await Promise.all([
-    sendAtRate({ perSecond, continues }, () => requestAt(aspen, requestCount++)),
+    sendAtRate({ perSecond, continues }, () => requestAt(aspen, requestCount++, sessions?.keys)),
     disturb().finally(() => (disturbedMs = performance.now() - startMs)),
   ]);
   return { disturbance, disturbedMs, requests, ownCalls, backgroundFailures: backgroundFailures.splice(0) };

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
+import { EXPIRED_GET, STILL_THERE } from "./expiry.ts";
 import type { Outcome } from "./instance.ts";
-import { failureLinesOf, rowsOf } from "./report.ts";
+import { expiredReadLinesOf, failureLinesOf, rowsOf } from "./report.ts";
 import { STALE_GET } from "./requests.ts";
 
 const stale = { kind: STALE_GET, latencyMs: 6 };
@@ -37,6 +38,16 @@ test("without a quorum, only stale gets count, also on the undisturbed side", ()
     "6.00",
     "3.00",
   ]);
+});
+
+test("gets that read an expired key are a figure of their own, and no failures", () => {
+  const get = { kind: EXPIRED_GET, latencyMs: 4 };
+  const ownCalls = [get, { ...get, failure: STILL_THERE }, { ...get, failure: "timeout" }];
+  const expiry: Outcome = { ...none, disturbance: "expiry", ownCalls };
+  expect([none, expiry].flatMap(expiredReadLinesOf)).toEqual([
+    "- expiry: 1 of 3 gets of expired keys still read them; their p99 is 4.00 ms",
+  ]);
+  expect(failureLinesOf(expiry)).toEqual(["- expiry, failures of its own calls: 1 × get of an expired key (timeout)"]);
 });
 
 test("failures are listed by kind and code", () => {

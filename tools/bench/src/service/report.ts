@@ -1,5 +1,6 @@
 import { latencyOf } from "../statistics.ts";
 import { formatCell, formatFigure, formatRatio, MISSING, type Cell } from "../table.ts";
+import { EXPIRED_GET, STILL_THERE } from "./expiry.ts";
 import type { Outcome } from "./instance.ts";
 import type { Sample } from "./open-loop.ts";
 import { STALE_GET } from "./requests.ts";
@@ -21,11 +22,21 @@ export function rowsOf(outcomes: readonly Outcome[], byKind = false): Cell[][] {
   });
 }
 
+/** Returns a line that counts the gets that have read an expired key, if the disturbance made any such gets. */
+export function expiredReadLinesOf({ disturbance, ownCalls }: Outcome): string[] {
+  const gets = ownCalls.filter(({ kind }) => kind === EXPIRED_GET);
+  if (gets.length === 0) return [];
+  const readCount = gets.filter(({ failure }) => failure === STILL_THERE).length;
+  const p99 = formatFigure(latencyOf(gets.map(({ latencyMs }) => latencyMs)).p99Ms);
+  const counts = `${formatCell(readCount)} of ${formatCell(gets.length)}`;
+  return [`- ${disturbance}: ${counts} gets of expired keys still read them; their p99 is ${p99} ms`];
+}
+
 /** Returns lines that count the failures, also those that the table leaves out. */
 export function failureLinesOf(outcome: Outcome): string[] {
   const groups = {
     "other requests": failuresOf(otherRequestsOf(outcome)),
-    "its own calls": failuresOf(outcome.ownCalls),
+    "its own calls": failuresOf(outcome.ownCalls.filter(({ failure }) => failure !== STILL_THERE)),
     "worker and subscriber": outcome.backgroundFailures,
   };
   return Object.entries(groups).flatMap(([title, failures]) => {

@@ -2,6 +2,7 @@
 import type { AspenClient } from "@aspenjs/client";
 import { inParallel } from "../callers.ts";
 import type { Request } from "./open-loop.ts";
+import { hashedKey, SESSION, SESSION_TTL_MS } from "./sessions.ts";
 
 export const VALUE = "v".repeat(256);
 export const TTL_MS = 3_600_000;
@@ -10,6 +11,8 @@ export const STALE_GET = "stale get";
 
 /** This is a prime, so that every user meets every kind of request. */
 const USER_COUNT = 499;
+/** This prime spreads the requests over old and new sessions. */
+const SESSION_STRIDE = 104_729;
 /** A lock has no deadline of its own, so it gets that of the other calls. */
 const LOCK_WAIT_MS_MAX = 10_000;
 
@@ -42,9 +45,21 @@ const COMMON = ["session", "post", "listing", "cache", "counter", STALE_GET, "ra
 /** The requests follow each other in this order, so every version gets the same ones. */
 const ROTATION = [...COMMON, "lock", "cache", "job", ...COMMON, "message", "cache", STALE_GET] as const;
 
-export function requestAt(aspen: AspenClient, position: number): Request {
+/** @param sessionCount the number of sessions that `fillSessions` has stored, if it has run */
+export function requestAt(aspen: AspenClient, position: number, sessionCount?: number): Request {
   const kind = ROTATION[position % ROTATION.length] ?? "session";
+  if (kind === "session" && sessionCount !== undefined) {
+    return {
+      kind,
+      send: () => renewSession(aspen, hashedKey("sessions/", (position * SESSION_STRIDE) % sessionCount)),
+    };
+  }
   return { kind, send: () => HANDLERS[kind](aspen, position % USER_COUNT, position) };
+}
+
+async function renewSession(aspen: AspenClient, key: string): Promise<void> {
+  if ((await aspen.get(key)) === undefined) throw new Error("a stored session is missing");
+  await aspen.put(key, SESSION, { ttlMs: SESSION_TTL_MS });
 }
 
 /** Writes what the requests read, and starts the worker and the subscriber, which run until the process ends. */
