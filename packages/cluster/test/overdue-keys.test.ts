@@ -104,6 +104,23 @@ describe.each([
     expect(await storedCount("k/")).toBe(2);
   });
 
+  test("KOV1: a scan finds no overdue key behind those that are deleted while it waits", async () => {
+    const live = numbered("k/b", 50);
+    await setAll(live);
+    await setAll(["k/c"], TTL_MS);
+    await setAll(["k/d"]);
+    await cluster.pass(TTL_MS);
+    const { store: other } = await cluster.connect();
+    const { end } = OverdueKeys.prototype;
+    vi.spyOn(OverdueKeys.prototype, "end").mockImplementationOnce(async function (touched, signal) {
+      await end.call(this, touched, signal);
+      await other.write({ kind: "deleteMulti", keys: ["k/b", ...live] });
+      // A follower has applied the deletion once it has answered a read.
+      await store.get({ key: "first" });
+    });
+    expect(keysOf(await store.scan({ range, limit: 1 }))).toEqual(["k/d"]);
+  });
+
   test("a watch hears the expiry once, before the write that has ended the key", async () => {
     const watch = await store.watch({ filter: range });
     await Promise.all([

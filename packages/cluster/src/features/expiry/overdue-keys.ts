@@ -7,7 +7,14 @@
  * KOV2  A call waits only for the overdue keys that it touches.
  * KOV3  Only the leader decides that a key is overdue, and each replica checks it again (KL3). So no key ends early.
  */
-import { AspenError, type LeaseId, type NodeRecord, type ReadConsistency, type WriteCommand } from "@aspenjs/api";
+import {
+  AspenError,
+  type KeyValueEntry,
+  type LeaseId,
+  type NodeRecord,
+  type ReadConsistency,
+  type WriteCommand,
+} from "@aspenjs/api";
 import { notLeaderError } from "@aspenjs/protocol/internal";
 import type { Needs } from "../../foundation/feature.ts";
 import { asAspenError } from "../../tasks/background-faults.ts";
@@ -109,6 +116,24 @@ export class OverdueKeys {
     };
     // Beyond its first slice, a call does the work of the background, and gives way to other requests as that does.
     for (let hasMore = await endSlice(); hasMore;) hasMore = await background.run(endSlice, signal);
+  }
+
+  /**
+   * Returns a function that picks the leases of those entries that may be overdue now. It picks each lease once, because
+   * the leader keeps a key that is due only by a follower's bound. Its time stands still, so that a loop over it ends.
+   * @throws AspenError as `end`
+   */
+  async finderOfDue(): Promise<(entries: readonly KeyValueEntry[]) => readonly LeaseId[]> {
+    while (this.#logTimeBoundMs() === Infinity) await this.#batches.add([]);
+    const logTimeMs = this.#logTimeBoundMs();
+    const picked = new Set<LeaseId>();
+    return (entries) => {
+      const due = entries
+        .flatMap(({ leaseId }) => leaseId ?? [])
+        .filter((leaseId) => !picked.has(leaseId) && isKeyDue(this.#deps.state.machine, leaseId, logTimeMs));
+      for (const leaseId of due) picked.add(leaseId);
+      return due;
+    };
   }
 
   /**

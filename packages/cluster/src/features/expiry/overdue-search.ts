@@ -8,7 +8,8 @@
  * three times as much as the shorter way.
  *
  * The state may change between two steps. That loses nothing, because the log time of a search is fixed, and a key that
- * was overdue at that time can only be deleted: each write first ends the overdue keys that it touches.
+ * was overdue at that time can only be deleted: each write first ends the overdue keys that it touches. But a
+ * range with a limit reaches further once keys that the search has passed are deleted, so a scan checks its page again.
  */
 import type { KeyValueStateMachine, LeaseId } from "@aspenjs/api";
 import { BEHIND_STAMPS, isKeyInRange, STAMP_LENGTH, stampOf } from "@aspenjs/api/internal";

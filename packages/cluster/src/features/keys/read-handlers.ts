@@ -148,8 +148,15 @@ async function scanKeys(
   const isCount = query.limit === 0;
   let page = isCount && overdue.mayHaveOverdue(consistency) ? undefined : machine.scan(query);
   if (page === undefined || page.entries.some(({ leaseId }) => overdue.mayBeOverdue(leaseId, consistency))) {
-    await overdue.end({ ranges: [{ ...query, limit: isCount ? Infinity : query.limit + 1 }] }, incoming.signal);
-    page = machine.scan(query);
+    const ranges = [{ ...query, limit: isCount ? Infinity : query.limit + 1 }];
+    const newlyDue = await overdue.finderOfDue();
+    let leaseIds: readonly LeaseId[] = [];
+    // If keys of the page are deleted while the scan waits, the page reaches further than the search has looked.
+    do {
+      await overdue.end({ leaseIds, ranges }, incoming.signal);
+      page = machine.scan(query);
+      leaseIds = newlyDue(page.entries);
+    } while (leaseIds.length > 0);
   }
   const result = { ...labelOf(machine, consistency), ...page };
   const last = page.entries.at(-1);
