@@ -24,6 +24,8 @@ const EVERYTHING = {
   after: undefined,
 } as const;
 
+type Query = Pick<SqlReading, "sql" | "parameters" | "keyPrefixes">;
+
 interface StateCopy {
   readonly appliedIndex: LogIndex;
   readonly revision: Revision;
@@ -45,10 +47,12 @@ export class SimulatedSql implements SqlReader {
     this.#pace = pace;
   }
 
-  async read({ sql, parameters, keyPrefixes, appliedIndexMin }: SqlReading): Promise<SqlReadResult> {
-    assert(sql === SCAN_IN_SQL && keyPrefixes.length === 0, "simulated clients send one statement, for all keys");
-    const [start, end] = parameters;
-    assert(typeof start === "string" && typeof end === "string", "the statement takes two keys");
+  rangesOf(query: Query) {
+    return [rangeOf(query)];
+  }
+
+  async read({ appliedIndexMin, ...query }: SqlReading): Promise<SqlReadResult> {
+    const { start, end } = rangeOf(query);
     await this.#pace();
     if (this.#copy === undefined || this.#copy.appliedIndex < appliedIndexMin) this.#copy = this.#copyState();
     const { appliedIndex, revision, entries } = this.#copy;
@@ -62,6 +66,12 @@ export class SimulatedSql implements SqlReader {
     assert(!isTruncated, "simulated clients write few keys");
     return { appliedIndex: appliedState.lastApplied.index, revision, entries };
   }
+}
+
+function rangeOf({ sql, parameters: [start, end], keyPrefixes }: Query) {
+  assert(sql === SCAN_IN_SQL && keyPrefixes.length === 0, "simulated clients send one statement, for all keys");
+  assert(typeof start === "string" && typeof end === "string", "the statement takes two keys");
+  return { kind: "range", start, end } as const;
 }
 
 function rowOf({ key, value, version, createRevision, modRevision, leaseId }: KeyValueEntry): readonly SqlCell[] {
