@@ -24,7 +24,7 @@ import { scheduleModel } from "./models/schedule.ts";
 import { transactModel } from "./models/transact.ts";
 import type { Program } from "./program.ts";
 
-/** The result of a run of coordination, deploys or texts. It has passed if `violation` is `undefined`. */
+/** The result of a run of coordination, deploys, expiry or texts. It has passed if `violation` is `undefined`. */
 export interface SuiteReport {
   readonly violation: Violation | undefined;
   readonly traceHash: string;
@@ -66,7 +66,7 @@ const NODE_FAULTS = new Set([
   ...["kill-process", "kill-midway", "power-cut", "power-cut-everywhere", "pause-process", "transfer-leadership"],
   ...["isolate-node", "split-cluster", "one-way-cut", "reset-connections", "bad-network", "clock-jump"],
 ]);
-const NO_WORKLOAD = { clientCount: 0, lockHolderCount: 0, watcherCount: 0, thinkMsMax: 0, consistencies: [] };
+export const NO_WORKLOAD = { clientCount: 0, lockHolderCount: 0, watcherCount: 0, thinkMsMax: 0, consistencies: [] };
 
 export const CLUSTER: Pick<WorldOptions, "config" | "quality" | "pace" | "driftPpmMax"> = {
   config: { tickMs: 50, heartbeatMs: 150, electionMsMin: 450, electionMsMax: 900 },

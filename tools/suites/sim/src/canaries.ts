@@ -2,6 +2,7 @@ import type { Canary } from "@aspenjs/canary";
 import { BATCH_CANARIES } from "./batch-canaries.ts";
 import { COORDINATION_CANARIES } from "./coordination-canaries.ts";
 import { DEPLOY_CANARIES, DISCOVERY_CANARIES, RESTORE_CANARIES } from "./deploy-canaries.ts";
+import { EXPIRY_CANARIES } from "./expiry-canaries.ts";
 import { QUEUE_CANARIES } from "./queue-canaries.ts";
 import { READ_CANARIES } from "./read-canaries.ts";
 import type { StateKind } from "./state-directory.ts";
@@ -452,6 +453,7 @@ export const CANARIES: readonly SimulationCanary[] = [
   ...STORED_STATE_CANARIES.map((canary) => ({ ...canary, stateKind: "sqlite" as const })),
   ...DEPLOY_CANARIES.map((canary) => ({ ...canary, suite: "deploys" as const })),
   ...DISCOVERY_CANARIES.map((canary) => ({ ...canary, suite: "discovery" as const })),
+  ...EXPIRY_CANARIES.map((canary) => ({ ...canary, suite: "expiry" as const })),
   ...RESTORE_CANARIES.map((canary) => ({ ...canary, suite: "restores" as const })),
   ...[...COORDINATION_CANARIES, ...QUEUE_CANARIES].map((canary) => ({ ...canary, suite: "coordination" as const })),
 ];

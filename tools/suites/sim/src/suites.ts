@@ -2,6 +2,7 @@ import {
   simulateCoordination,
   simulateDeploys,
   simulateDiscovery,
+  simulateExpiry,
   simulateRestores,
 } from "@aspenjs/simulation/internal";
 import { simulateTexts } from "@aspenjs/simulation/yjs/internal";
@@ -19,6 +20,10 @@ export const SUITES = {
   discovery: {
     simulate: simulateDiscovery,
     description: "simulate deploys of copies that have no list of members, and find each other by discovery",
+  },
+  expiry: {
+    simulate: simulateExpiry,
+    description: "simulate bursts of expiring keys beside calls, changes of leader and wrong clocks",
   },
   restores: {
     simulate: simulateRestores,

@@ -5,6 +5,8 @@ import type { WatchDelivery, WatchStart } from "../../observation/client-events.
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import type { AppliedHistory, KeyVersion } from "../state/applied-history.ts";
 
+type History = Pick<AppliedHistory, "revision" | "changesAt" | "versionOf">;
+
 /**
  * Checks that a watch delivers every revision that changed one of its keys once, completely and in order, even when
  * nodes die and the client continues at another node. A new watch must start after every revision that a client knew
@@ -12,7 +14,7 @@ import type { AppliedHistory, KeyVersion } from "../state/applied-history.ts";
  */
 export class WatchOrder implements ClusterObserver {
   readonly name = "watch-order";
-  readonly #history: AppliedHistory;
+  readonly #history: History;
   readonly #revisionKnownBefore: (us: number) => Revision;
   /** Deliveries of revisions that no node has reported as applied yet. */
   #unchecked: WatchDelivery[] = [];
@@ -22,7 +24,7 @@ export class WatchOrder implements ClusterObserver {
   laggedCount = 0;
 
   /** @param revisionKnownBefore the latest revision that any client knew before a time */
-  constructor(history: AppliedHistory, revisionKnownBefore: (us: number) => Revision) {
+  constructor(history: History, revisionKnownBefore: (us: number) => Revision) {
     this.#history = history;
     this.#revisionKnownBefore = revisionKnownBefore;
   }

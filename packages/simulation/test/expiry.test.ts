@@ -1,0 +1,11 @@
+import { expect, test } from "vitest";
+import { metOverdue } from "../src/expiry/check-calls.ts";
+import { CIRCUMSTANCES } from "../src/expiry/expiry-load.ts";
+import { simulateExpiry } from "../src/expiry/simulate-expiry.ts";
+import { findRun } from "./find-run.ts";
+
+test("KOV1, KOV3: no call sees an overdue key, none goes early, and a seed repeats exactly", async () => {
+  const wanted = [CIRCUMSTANCES.backlog, CIRCUMSTANCES.follower, CIRCUMSTANCES.election].map(metOverdue);
+  const { seed, report } = await findRun(simulateExpiry, ({ counts }) => wanted.every((name) => counts[name] > 0));
+  expect(await simulateExpiry(seed)).toEqual(report);
+});
