@@ -20,6 +20,8 @@ const DIGITS = 16;
 const TTL_DIGITS = 12;
 const RECORD_BYTES = 1 + TTL_DIGITS + DIGITS;
 const ZERO = 0x30;
+const PART_DIGITS = 8;
+const PART_RANGE = 10 ** PART_DIGITS;
 const NO_VALUE = new Uint8Array();
 
 interface Bounds {
@@ -42,6 +44,11 @@ export const EXPIRY_LAYOUT: Readonly<Record<"all" | "blocks" | "deadlines", Boun
 
 export const NEXT_NUMBER_KEY = `${START}n`;
 
+/** The texts that go before a number, by the count of its digits. `padStart` would take longer than a lookup of the key. */
+const ZEROS = /* @__PURE__ */ startsOf("");
+const BLOCK_STARTS = /* @__PURE__ */ startsOf(`${START}b`);
+const DEADLINE_STARTS = /* @__PURE__ */ startsOf(`${START}d`);
+
 export function blockOf(leaseId: LeaseId): number {
   return Math.floor(leaseId / BLOCK_LEASES);
 }
@@ -50,12 +57,12 @@ export function blockOf(leaseId: LeaseId): number {
 let last = { block: -1, key: "" };
 
 export function blockKey(block: number): string {
-  if (block !== last.block) last = { block, key: EXPIRY_LAYOUT.blocks.lower + digitsOf(block) };
+  if (block !== last.block) last = { block, key: padded(BLOCK_STARTS, block) };
   return last.key;
 }
 
 export function deadlineKey(block: number, deadlineMs: number): string {
-  return EXPIRY_LAYOUT.deadlines.lower + digitsOf(deadlineMs) + digitsOf(block);
+  return padded(DEADLINE_STARTS, deadlineMs) + padded(ZEROS, block);
 }
 
 /** The block number in a block key or a deadline key. */
@@ -79,11 +86,12 @@ export function findRecord(records: Uint8Array, leaseId: LeaseId): StoredLease |
   return records[at] === letterOf(leaseId) ? leaseAt(blockOf(leaseId), records, at) : undefined;
 }
 
-/** Returns the earliest deadline among a block's records, or `Infinity` if it has none. */
-export function earliestIn(records: Uint8Array): number {
+/** Returns the earliest deadline among a block's records, apart from that of one lease, or `Infinity` if there is none. */
+export function earliestIn(records: Uint8Array, exceptId?: LeaseId): number {
+  const skipped = exceptId === undefined ? undefined : letterOf(exceptId);
   let earliestMs = Infinity;
-  for (let at = 1 + TTL_DIGITS; at < records.length; at += RECORD_BYTES) {
-    earliestMs = Math.min(earliestMs, readNumber(records, at, DIGITS));
+  for (let at = 0; at < records.length; at += RECORD_BYTES) {
+    if (records[at] !== skipped) earliestMs = Math.min(earliestMs, readNumber(records, at + 1 + TTL_DIGITS, DIGITS));
   }
   return earliestMs;
 }
@@ -94,27 +102,39 @@ export function firstDeadlineIn(records: Uint8Array): number {
 }
 
 /**
- * Returns a copy of a block's records in which this lease is added or replaced, or removed if `times` is `undefined`.
- * @param memory the buffer for the copy. By default a new one is allocated.
+ * Returns a block's records with this lease added or replaced, or removed if `times` is `undefined`.
+ * @param memory the memory for the result. It may hold `records` already, which are then changed in place. By default
+ * the result is a copy.
  */
 export function withRecord(
   records: Uint8Array,
   leaseId: LeaseId,
   times: Omit<StoredLease, "leaseId"> | undefined,
-  memory?: ArrayBuffer,
+  memory?: BlockMemory,
 ): Uint8Array {
   const at = placeOf(records, leaseId);
   const rest = records[at] === letterOf(leaseId) ? at + RECORD_BYTES : at;
   const end = times === undefined ? at : at + RECORD_BYTES;
   const length = end + records.length - rest;
-  const changed = memory === undefined ? new Uint8Array(length) : new Uint8Array(memory, 0, length);
-  changed.set(at === records.length ? records : records.subarray(0, at));
-  if (rest < records.length) changed.set(records.subarray(rest), end);
-  if (times === undefined) return changed;
-  changed[at] = letterOf(leaseId);
-  writeNumber(changed, at + 1, TTL_DIGITS, times.ttlMs);
-  writeNumber(changed, at + 1 + TTL_DIGITS, DIGITS, times.deadlineMs);
-  return changed;
+  const bytes = memory?.bytes ?? new Uint8Array(Math.max(length, records.length));
+  if (memory?.viewOf(records.length) !== records) bytes.set(records);
+  if (end !== rest && rest < records.length) bytes.copyWithin(end, rest, records.length);
+  if (times !== undefined) {
+    bytes[at] = letterOf(leaseId);
+    writeNumber(bytes, at + 1, TTL_DIGITS, times.ttlMs);
+    writeNumber(bytes, at + 1 + TTL_DIGITS, DIGITS, times.deadlineMs);
+  }
+  return memory?.viewOf(length) ?? (length === bytes.length ? bytes : bytes.slice(0, length));
+}
+
+/** Reusable memory for the records of one block. It keeps a view of each length, because making one is slow. */
+export class BlockMemory {
+  readonly bytes: Uint8Array = new Uint8Array(BLOCK_LEASES * RECORD_BYTES);
+  readonly #views: Uint8Array[] = [];
+
+  viewOf(length: number): Uint8Array {
+    return (this.#views[length / RECORD_BYTES] ??= this.bytes.subarray(0, length));
+  }
 }
 
 /** Yields the system entries of an expiry index with these leases, which must be sorted by number. */
@@ -173,16 +193,27 @@ function leaseAt(block: number, records: Uint8Array, at: number): StoredLease {
   };
 }
 
-function digitsOf(number: number): string {
-  return String(number).padStart(DIGITS, "0");
+function startsOf(prefix: string): readonly string[] {
+  return Array.from({ length: DIGITS + 1 }, (_, digitCount) => prefix + "0".repeat(DIGITS - digitCount));
+}
+
+function padded(starts: readonly string[], number: number): string {
+  const digits = String(number);
+  return (starts[Math.min(digits.length, DIGITS)] as string) + digits;
 }
 
 function writeNumber(bytes: Uint8Array, start: number, digits: number, number: number): void {
-  for (let at = start + digits - 1, rest = number; at >= start; at -= 1) {
-    const digit = rest === 0 ? 0 : rest % 10;
-    bytes[at] = ZERO + digit;
-    rest = (rest - digit) / 10;
+  let at = start + digits - 1;
+  // A remainder of a number beyond 32 bits is slow, so such a number is divided into parts first.
+  for (let high = number; high > 0 && at >= start; high = Math.floor(high / PART_RANGE)) {
+    let part = (high < PART_RANGE ? high : high % PART_RANGE) | 0;
+    for (const end = Math.max(start - 1, at - PART_DIGITS); at > end; at -= 1) {
+      const rest = (part / 10) | 0;
+      bytes[at] = ZERO + part - 10 * rest;
+      part = rest;
+    }
   }
+  for (; at >= start; at -= 1) bytes[at] = ZERO;
 }
 
 function readNumber(bytes: Uint8Array, start: number, digits: number): number {

@@ -15,6 +15,7 @@ import { assert } from "@aspenjs/runtime/internal";
 import { NAMES_ASCENDING, type KeyValueTable } from "../keys/key-value-table.ts";
 import {
   blockIn,
+  BlockMemory,
   blockKey,
   blockOf,
   deadlineIn,
@@ -33,8 +34,6 @@ import {
 
 const { blocks, deadlines } = EXPIRY_LAYOUT;
 const NO_VALUE = new Uint8Array();
-const BLOCK_BYTES = EXPIRY_LAYOUT.blockLeases * EXPIRY_LAYOUT.recordBytes;
-const SCRATCH = new ArrayBuffer(BLOCK_BYTES);
 
 /**
  * What the expiry index caches during a batch of commands: the system entries that every new lease reads or changes.
@@ -60,6 +59,9 @@ export class ExpiryIndex {
   #floor = deadlines.lower;
   #floorMs = 0;
   #batch: Batch | undefined;
+  /** The memory of the batch's block, and that in which any other block is changed. */
+  readonly #batchMemory = new BlockMemory();
+  readonly #scratch = new BlockMemory();
 
   /** No lease of the index is due before this log time. Searches for due leases raise it to the earliest deadline. */
   get floorMs(): number {
@@ -179,30 +181,32 @@ export class ExpiryIndex {
     return this.#batch?.block === block ? this.#batch.records : peek(table, blockKey(block));
   }
 
+  /** Stores a block. The batch keeps the block to which a lease was added last, because the next lease goes there too. */
   #store(table: KeyValueTable, block: number, records: Uint8Array, isAdded: boolean): void {
     const batch = this.#batch;
-    if (batch?.block !== block) storeBlock(table, block, records);
-    if (batch === undefined || (batch.block !== block && !isAdded)) return;
-    if (batch.block !== undefined && batch.block !== block) storeBlock(table, batch.block, batch.records);
-    const memory = batch.block === block ? batch.records.buffer : new ArrayBuffer(BLOCK_BYTES);
+    if (batch?.block === block) return void (batch.records = records);
+    storeBlock(table, block, records);
+    if (batch === undefined || !isAdded) return;
+    if (batch.block !== undefined) storeBlock(table, batch.block, batch.records);
+    this.#batchMemory.bytes.set(records);
     batch.block = block;
-    batch.records = new Uint8Array(memory, 0, records.length);
-    batch.records.set(records);
+    batch.records = this.#batchMemory.viewOf(records.length);
   }
 
   #change(table: KeyValueTable, leaseId: LeaseId, lease: StoredLease | undefined): StoredLease | undefined {
     const block = blockOf(leaseId);
     const before = this.#recordsOf(table, block);
     const previous = findRecord(before, leaseId);
-    // A table with `peek` copies what it stores, so the shared scratch buffer can be used instead of a new one.
-    const records = withRecord(before, leaseId, lease, table.peek === undefined ? undefined : SCRATCH);
     // This shortcut avoids searching the block for its earliest deadline. If the first record's deadline is earlier
     // than the old one and not after the new one, the earliest cannot change. That is usual, as deadlines mostly rise
     // with lease numbers.
     const firstMs = firstDeadlineIn(before);
     const isEarliestKept = firstMs < (previous?.deadlineMs ?? Infinity) && firstMs <= (lease?.deadlineMs ?? Infinity);
-    const [beforeMs, afterMs] = isEarliestKept ? [0, 0] : [earliestIn(before), earliestIn(records)];
-    this.#store(table, block, records, previous === undefined);
+    const othersMs = isEarliestKept ? 0 : earliestIn(before, leaseId);
+    const beforeMs = Math.min(othersMs, previous?.deadlineMs ?? Infinity);
+    const afterMs = Math.min(othersMs, lease?.deadlineMs ?? Infinity);
+    const memory = this.#batch?.block === block ? this.#batchMemory : this.#scratch;
+    this.#store(table, block, withRecord(before, leaseId, lease, memory), previous === undefined);
     if (afterMs === beforeMs) return previous;
     if (beforeMs < Infinity) table.delete(deadlineKey(block, beforeMs));
     if (afterMs === Infinity) return previous;
@@ -215,7 +219,8 @@ export class ExpiryIndex {
 
 function storeBlock(table: KeyValueTable, block: number, records: Uint8Array): void {
   if (records.length === 0) table.delete(blockKey(block));
-  else table.put(systemEntry(blockKey(block), records));
+  // The records are in reused memory. Only a table with `peek` copies what it stores.
+  else table.put(systemEntry(blockKey(block), table.peek === undefined ? records.slice() : records));
 }
 
 /** Returns a key's value, or an empty one if the key is absent. The next call of the table may overwrite the value. */
