@@ -157,6 +157,45 @@ test("KOV1: a step that reaches behind the keys of earlier steps finds no overdu
   expect(results[1].entries).toEqual([]);
 });
 
+test.each([
+  ["deletions", (keys) => keys.map((key) => ({ kind: "delete", key })), false],
+  ["one large deletion", (keys) => [{ kind: "deleteMulti", keys }], false],
+  ["moves", (keys) => keys.map(() => ({ kind: "move", from: "k/0", limit: 1 })), false],
+  ["a revocation", () => [{ kind: "leaseRevoke", leaseId: 10 ** 9 }], true],
+])("KOV1: a step finds no overdue key behind the keys of %s that it has not awaited", async (_, writesOf, isLeased) => {
+  await form([1, 2, 3], "follower");
+  const keys = numbered("k/", 200);
+  await store.write({ kind: "leaseGrant", leaseId: 10 ** 9, ttlMs: 10 * TTL_MS });
+  await transact(keys.map((key) => ({ kind: "set", key, value, ...(isLeased && { leaseId: 10 ** 9 }) })));
+  await setAll(["k/overdue"], TTL_MS);
+  await setAll(numbered("other/", OTHER_COUNT), TTL_MS / 2);
+  await cluster.pass(TTL_MS);
+  const earlier = writesOf(keys).map((write) => (write.kind === "move" ? transact([write]) : store.write(write)));
+  // Another client sends the step, because this one would hold it back behind so many writes to its range.
+  const { store: other } = cluster.node(leaderId());
+  const { admits } = OverdueKeys.prototype;
+  const arrived = Promise.withResolvers();
+  vi.spyOn(OverdueKeys.prototype, "admits").mockImplementation(function (command) {
+    arrived.resolve();
+    return admits.call(this, command);
+  });
+  await arrived.promise;
+  const scan = { kind: "scan", range: prefix("k/"), limit: 1 };
+  const { results } = await other.write({ kind: "transaction", compares: [], success: [scan], failure: [] });
+  await Promise.all(earlier);
+  expect(results[0].entries.map(({ key }) => key)).not.toContain("k/overdue");
+});
+
+test("KOV2: a move from a long line does not wait while many other keys are overdue", async () => {
+  await form([1], "leader");
+  for (const line of ["q/a", "q/b", "q/c"]) await setAll(numbered(line, 1_000));
+  for (const other of ["other/a", "other/b", "other/c"]) await setAll(numbered(other, 1_000), TTL_MS);
+  await cluster.pass(TTL_MS);
+  const waits = vi.spyOn(OverdueKeys.prototype, "end");
+  for (let count = 0; count < 20; count += 1) await transact([{ kind: "move", from: "q/", to: "held/", limit: 100 }]);
+  expect([await storedCount("held/"), waits.mock.calls.length]).toEqual([2_000, 0]);
+});
+
 test("KOV1: a move finds no overdue key behind the keys that are not due", async () => {
   await form([1], "leader");
   const stamped = (line, dueMs, position) => line + formatStamp({ dueMs, revision: 1, position });
@@ -198,6 +237,18 @@ test("a follower of an earlier release reads only when the new leader has delete
   await cluster.node(1).store.write({ kind: "set", key: "first", value });
   ({ store } = cluster.node(leaderId() === 1 ? 2 : 1));
   expect((await store.scan({ range: prefix("other/"), limit: 0 })).count).toBe(0);
+});
+
+test("after a night, a node is ready without deleting its overdue keys", async () => {
+  await form([1], "leader");
+  await setAll(numbered("other/", OTHER_COUNT), TTL_MS);
+  await cluster.node(1).stop();
+  await cluster.pass(TTL_MS);
+  const node = await cluster.startNode(1, { keepsDisks: true });
+  await node.formCluster();
+  ({ store } = node);
+  expect((await store.get({ key: "other/0000" })).entry).toBeUndefined();
+  expect(await storedCount("other/")).toBe(OTHER_COUNT - 1);
 });
 
 test("a backup has no overdue key, which a restore would bring back", async () => {

@@ -102,15 +102,3 @@ test("a lack of space starts a collection, so a quota for two versions is enough
   // The version that was replaced in this run is in its grace.
   await expect(put(9, 6 * MIB)).rejects.toMatchObject({ code: "resource_exhausted" });
 });
-
-test.each([
-  [DAY_MS, true],
-  [0, false],
-])("after %i ms down, a node says that it deletes expired keys: %s", async (offMs, isSaid) => {
-  await cluster.formWith({ config }, 1);
-  await putSmallKeys(2_100, { ttlMs: 3_600_000 });
-  await restartAfter(offMs);
-  const reasons = [];
-  await cluster.node(1).formCluster((reason) => reasons.push(reason));
-  expect(reasons.some((reason) => reason.includes("expired"))).toBe(isSaid);
-});

@@ -39,7 +39,7 @@ export function createWriteDeps(level = WRITE_LEVEL_MAX) {
     state,
     unfenced: state,
     fence: { isClosed: false },
-    overdue: { admits: () => true },
+    overdue: { admits: () => true, write: (_command, propose) => propose(), countRemovals() {} },
     space: {
       admitWrite(command, byteLength) {
         admitted.push([nameOf(command), byteLength]);

@@ -58,7 +58,15 @@ export function createClientEntrance(
   const memoryBytes = node.observation?.memoryBytes ?? (() => undefined);
   const activity = new ActivityRecorder({ nodeId: identity.nodeId, clock, memoryBytes, openWatches });
   const serve = (handlers: Handlers): void =>
-    serveRequests({ transport: local, access, handlers, refuse, activity, clock, onRequest: node.background.noteRequest });
+    serveRequests({
+      transport: local,
+      access,
+      handlers,
+      refuse,
+      activity,
+      clock,
+      onRequest: node.background.noteRequest,
+    });
   return { issuer, local, connected, access, openWatches, activity, refuse, serve };
 }
 

@@ -31,11 +31,16 @@ export interface OverdueKeysDeps extends Needs<
   readonly onTtlWrite: (keyCount: number) => void;
 }
 
+/** How many slices of a search a write may take without waiting, which covers about a thousand keys of a range. */
+const SLICES_AT_ONCE = 4;
+
 export class OverdueKeys {
   readonly #deps: OverdueKeysDeps;
   readonly #floorMs: () => number;
   readonly #batches: LeaseBatches;
   #leaderTime: LeaderTime | undefined;
+  /** How many keys the proposed writes of clients can remove before they are answered. */
+  #removingCount = 0;
 
   constructor(deps: OverdueKeysDeps) {
     this.#deps = deps;
@@ -57,7 +62,20 @@ export class OverdueKeys {
   }
 
   /**
-   * Whether a valid write may be proposed at once. If not, `prepare` must come first.
+   * Proposes a valid write once the overdue keys that it touches are gone. If it has to wait, a later write of its client
+   * may overtake it, and is then refused and sent again if it depends on this one (CO2).
+   * @throws AspenError as `RaftNode.propose`
+   */
+  write<Result>(command: WriteCommand, propose: () => Promise<Result>): Promise<Result> {
+    if (this.admits(command)) return this.#proposeCounted(command, propose);
+    // Any number of keys may be removed while the write waits, so it needs its whole ranges free of overdue keys.
+    const touched = touchedBy(command, Infinity);
+    this.#deps.onTtlWrite(touched.ttlCount);
+    return this.#deps.gate.asLeader(() => this.end(touched)).then(() => this.#proposeCounted(command, propose));
+  }
+
+  /**
+   * Whether a valid write may be proposed at once, without `write`. The caller must then call `countRemovals`.
    * @throws AspenError if the state cannot be read
    */
   admits(command: WriteCommand): boolean {
@@ -66,23 +84,26 @@ export class OverdueKeys {
     if (!gate.isServing()) return false;
     const logTimeMs = logClock.nowMs();
     if (this.#floorMs() > logTimeMs) return true;
-    const touched = touchedBy(command);
+    const touched = touchedBy(command, this.#removingCount);
     if (namedOverdue(state.machine, touched, logTimeMs).length > 0) return false;
-    const { ranges = [], ttlCount } = touched;
-    if (ranges.length > 0 && overdueInRanges(state.machine, ranges, logTimeMs).next().done !== true) return false;
-    onTtlWrite(ttlCount);
+    let sliceCount = 0;
+    for (const found of overdueInRanges(state.machine, touched.ranges ?? [], logTimeMs)) {
+      sliceCount += 1;
+      if (found.length > 0 || sliceCount === SLICES_AT_ONCE) return false;
+    }
+    onTtlWrite(touched.ttlCount);
     return true;
   }
 
   /**
-   * Ends the overdue keys that a write touches. A later write of its client may overtake it meanwhile, and is then
-   * refused and sent again if it depends on this one (CO2).
-   * @throws AspenError as `RaftNode.propose`
+   * Notes that a write is proposed, because the keys that it removes let later writes reach further into their ranges.
+   * @returns the function to call when the write has its answer, or `undefined` if it removes no keys
    */
-  prepare(command: WriteCommand): Promise<void> {
-    const touched = touchedBy(command);
-    this.#deps.onTtlWrite(touched.ttlCount);
-    return this.#deps.gate.asLeader(() => this.end(touched));
+  countRemovals(command: WriteCommand): (() => void) | undefined {
+    const count = command.kind === "set" ? 0 : touchedBy(command, 0).removedCount;
+    if (count === 0) return undefined;
+    this.#removingCount += count;
+    return () => void (this.#removingCount -= count);
   }
 
   /** Ends the lease if it belongs to an overdue key. @throws AspenError as `RaftNode.propose` */
@@ -170,6 +191,13 @@ export class OverdueKeys {
     if (term === gate.term) this.#leaderTime = known;
     // A leader of an earlier release deletes all overdue keys before it serves.
     if (known.kind === "unsupported") await peers.request(peerId, { kind: "awaitLeader" });
+  }
+
+  #proposeCounted<Result>(command: WriteCommand, propose: () => Promise<Result>): Promise<Result> {
+    const result = propose();
+    const onAnswer = this.countRemovals(command);
+    if (onAnswer !== undefined) result.then(onAnswer, onAnswer);
+    return result;
   }
 
   /** The leader's log time, or at a follower an upper bound of it. See `logTimeBoundMs` for the infinite values. */

@@ -58,5 +58,5 @@ test.each([
   ]);
   const lookups = [vi.spyOn(machine, "savedLease"), vi.spyOn(machine, "leaseKeys")];
   expect([...overdueInRanges(machine, [all("own/")], NOW_MS)]).toEqual([]);
-  expect(lookups.reduce((sum, { mock }) => sum + mock.calls.length, 0)).toBeLessThan(50);
+  expect(lookups.reduce((sum, { mock }) => sum + mock.calls.length, 0)).toBeLessThan(100);
 });

@@ -4,8 +4,8 @@
  * A single key needs one lookup. For a range there are two ways: read the keys of the range and look up their deadlines,
  * or list all overdue leases and look up their keys. Either can take seconds. A count of a million live sessions needs
  * the second way, and a scan of ten keys beside a million expired ones needs the first. Nothing tells in advance which is
- * shorter, so the search takes steps on both in turn, and ends with the first that ends. It therefore costs at most about
- * three times as much as the shorter way.
+ * shorter, so the search takes steps on both in turn, and ends with the first that ends. It therefore costs at most a few
+ * times as much as the shorter way.
  *
  * The state may change between two steps. That loses nothing, because the log time of a search is fixed, and a key that
  * was overdue at that time can only be deleted: each write first ends the overdue keys that it touches. But a
@@ -19,8 +19,10 @@ import type { TouchedKeys, TouchedRange } from "./touched-keys.ts";
 /** How many keys one slice of work looks at or deletes. Deleting them takes about 10 ms among a million keys. */
 export const SLICE_KEYS = 128;
 const FIRST_STEP_KEYS = 16;
+/** Reading the next key of a range is about this many times as fast as finding the key of a lease. */
+const KEYS_PER_LEASE = 4;
 
-/** Looks at up to `count` more keys, adds the leases of overdue ones to `found`, and returns whether it has ended. */
+/** Takes a step whose work grows with `count`, adds the leases of overdue ones to `found`, and returns whether it has ended. */
 type Walk = (count: number, found: Set<LeaseId>) => boolean;
 
 /** Returns the leases of the overdue keys that a call names, directly or by their leases. */
@@ -47,7 +49,7 @@ export function* overdueInRanges(
   for (const touched of ranges) {
     const walks = [walkKeys(machine, touched, logTimeMs), walkDeadlines(machine, touched, logTimeMs)] as const;
     for (let step = 0, hasEnded = false; !hasEnded; step += 1) {
-      if (stepKeys >= SLICE_KEYS) {
+      if (stepKeys >= SLICE_KEYS || found.size >= SLICE_KEYS) {
         yield [...found];
         found = new Set();
         stepKeys = 0;
@@ -62,10 +64,10 @@ export function* overdueInRanges(
 
 /** Walks through the keys of the range, until it has passed as many live ones as the call can reach. */
 function walkKeys(machine: KeyValueStateMachine, touched: TouchedRange, logTimeMs: number): Walk {
-  const { range, reverse, isDueOnly } = touched;
+  const { range, reverse, isDueOnly, skipsLeased } = touched;
   let { after, limit: liveLeft } = touched;
   return (count, found) => {
-    const limit = Math.min(count, Math.max(liveLeft, FIRST_STEP_KEYS));
+    const limit = Math.min(KEYS_PER_LEASE * count, Math.max(liveLeft, FIRST_STEP_KEYS));
     const page = machine.scan({ range, limit, reverse: reverse === true, keysOnly: true, after });
     for (const { key, leaseId } of page.entries) {
       after = key;
@@ -74,8 +76,9 @@ function walkKeys(machine: KeyValueStateMachine, touched: TouchedRange, logTimeM
         // As a `move` does, skip the keys that differ from this one only in a later stamp.
         after = key.slice(0, -STAMP_LENGTH) + BEHIND_STAMPS;
         return false;
-      } else liveLeft -= 1;
+      } else if (leaseId === undefined || skipsLeased !== true) liveLeft -= 1;
       if (liveLeft <= 0) return true;
+      if (found.size >= SLICE_KEYS) return false;
     }
     return !page.isTruncated;
   };

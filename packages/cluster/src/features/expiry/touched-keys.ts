@@ -11,6 +11,8 @@ export interface TouchedRange {
   readonly after?: string | undefined;
   /** As in a `move`: the call skips the keys whose stamps are not due. */
   readonly isDueOnly?: boolean | undefined;
+  /** Whether keys with a lease do not count towards `limit`. A write needs that, as they may end before it is applied. */
+  readonly skipsLeased?: boolean | undefined;
 }
 
 export interface TouchedKeys {
@@ -23,6 +25,8 @@ export interface TouchedKeys {
 export interface TouchedByWrite extends TouchedKeys {
   /** How many keys the write can give a time to live. */
   readonly ttlCount: number;
+  /** How many keys the write can delete or move. */
+  readonly removedCount: number;
 }
 
 export const ALL_KEYS: TouchedKeys = { ranges: [{ range: { kind: "prefix", prefix: "" }, limit: Infinity }] };
@@ -32,17 +36,20 @@ interface Collected {
   readonly ranges: TouchedRange[];
   readonly leaseIds: LeaseId[];
   ttlCount: number;
-  /** How many keys the write can delete or move. */
   removedCount: number;
 }
 
-/** Returns the keys that a valid write touches, in both branches of a transaction. */
-export function touchedBy(command: WriteCommand): TouchedByWrite {
+/**
+ * Returns the keys that a valid write touches, in both branches of a transaction. A step reaches further into its range if
+ * the first keys are removed before it runs, by other steps or by earlier writes.
+ * @param removedBefore how many keys the writes that are not applied yet can remove
+ */
+export function touchedBy(command: WriteCommand, removedBefore: number): TouchedByWrite {
   const all: Collected = { keys: [], ranges: [], leaseIds: [], ttlCount: 0, removedCount: 0 };
   collect(command, all);
   if (all.ranges.length === 0) return all;
-  // A step reaches further into its range if earlier steps have removed the first keys.
-  return { ...all, ranges: all.ranges.map((range) => ({ ...range, limit: range.limit + all.removedCount })) };
+  const margin = all.removedCount + removedBefore;
+  return { ...all, ranges: all.ranges.map((range) => ({ ...range, limit: range.limit + margin, skipsLeased: true })) };
 }
 
 function collect(write: WriteCommand | TransactionOperation, all: Collected): void {
@@ -63,6 +70,7 @@ function collect(write: WriteCommand | TransactionOperation, all: Collected): vo
     case "setMulti":
       return void all.keys.push(...write.pairs.map(({ key }) => key));
     case "deleteMulti":
+      all.removedCount += write.keys.length;
       return void all.keys.push(...write.keys);
     case "deleteRange":
       // The write is refused if the range has more keys than it may delete, so it reaches no further.

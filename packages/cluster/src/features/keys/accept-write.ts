@@ -38,7 +38,7 @@ export interface WriteDeps {
   readonly unfenced: ConsensusGateway;
   readonly fence: Pick<WriteFence, "isClosed" | "admit" | "assertNotRefusing">;
   readonly space?: Pick<SpaceGuard, "admitWrite">;
-  readonly overdue: Pick<OverdueKeys, "admits" | "prepare">;
+  readonly overdue: Pick<OverdueKeys, "write" | "admits" | "countRemovals">;
   readonly sessions: SessionNumbers;
   readonly writeLevel: Pick<WriteLevelKeeper, "has" | "require" | "refuseAndRaise">;
   /** `undefined` on a node that refuses large values. */
@@ -67,16 +67,9 @@ export function acceptWrite(deps: WriteDeps, write: IncomingWrite): Promise<Comm
     throw new AspenError("unsupported", "not every member can order writes; send this one after the earlier ones");
   }
   const level = writeLevelOf(write.command);
-  if (writeLevel.has(level)) return admitWhenClear(deps, write);
+  if (writeLevel.has(level)) return admit(deps, write);
   if (level === WRITE_LEVELS.ttlStep) return writeLevel.refuseAndRaise(level);
-  return writeLevel.require(level).then(() => admitWhenClear(deps, write));
-}
-
-/** Admits a write once the overdue keys that it touches are gone (KOV1). */
-function admitWhenClear(deps: WriteDeps, write: IncomingWrite): Promise<CommandResult> {
-  const { overdue } = deps;
-  if (overdue.admits(write.command)) return admit(deps, write);
-  return overdue.prepare(write.command).then(() => admit(deps, write));
+  return writeLevel.require(level).then(() => admit(deps, write));
 }
 
 function admit(deps: WriteDeps, write: IncomingWrite): Promise<CommandResult> {
@@ -95,7 +88,7 @@ function propose(deps: WriteDeps, write: IncomingWrite): Promise<CommandResult> 
   const { command, cells, ticket, mayShareEntry } = write;
   // Most writes need no check of leases or of their session, and go into the log as the client has encoded them.
   if (ticket.keyPrefixes.length === 0 && command.kind !== "leaseRevoke") {
-    return gatewayOf(deps, command).proposeWrite(command, cells, mayShareEntry);
+    return deps.overdue.write(command, () => gatewayOf(deps, command).proposeWrite(command, cells, mayShareEntry));
   }
   return proposeChecked(deps, write);
 }
@@ -104,15 +97,15 @@ async function proposeChecked(
   deps: WriteDeps,
   { command, session: given, ticket, mayShareEntry }: IncomingWrite,
 ): Promise<CommandResult> {
-  const { state, sessions } = deps;
+  const { state, sessions, overdue } = deps;
   const session = given && (await sessions.resolve(given, ticket.keyPrefixes));
   const access = new LeaseAccess(state, ticket.keyPrefixes);
-  if (command.kind === "leaseGrant") return access.grant(command, session);
-  if (command.kind === "leaseRevoke") return access.revoke(command, session);
+  if (command.kind === "leaseGrant") return overdue.write(command, () => access.grant(command, session));
+  if (command.kind === "leaseRevoke") return overdue.write(command, () => access.revoke(command, session));
   if (command.kind === "transaction") access.assertVisibleLifetimes(command);
   const action = await access.usableCommand(command);
   const cells = logCommandCells(session === undefined ? { action } : { action, session });
-  return gatewayOf(deps, action).proposeWrite(action, cells, mayShareEntry);
+  return overdue.write(action, () => gatewayOf(deps, action).proposeWrite(action, cells, mayShareEntry));
 }
 
 function gatewayOf({ state, unfenced, fence }: WriteDeps, command: WriteCommand): ConsensusGateway {

@@ -23,7 +23,7 @@ test("KAL1: a node is alone after one read has succeeded, and tries again after 
   const { leader, reads, heard } = createLeader();
   leader.noteApplied();
   leader.noteApplied();
-  reads[0]?.reject(new AspenError("unavailable", "the leader is still deleting expired keys"));
+  reads[0]?.reject(new AspenError("unavailable", "the new leader does not serve yet"));
   await setImmediate();
   leader.noteApplied();
   expect([reads.length, heard]).toEqual([2, []]);
