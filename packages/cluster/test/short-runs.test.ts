@@ -31,11 +31,6 @@ async function restartAfter(offMs: number): Promise<void> {
   for (const nodeId of cluster.nodes.keys()) await cluster.startNode(nodeId, { config, keepsDisks: true });
 }
 
-async function putSmallKeys(count: number, fields = {}): Promise<void> {
-  const write = (_, index) => store().write({ kind: "set", key: `k${index}`, value: new Uint8Array(), ...fields });
-  await Promise.all(Array.from({ length: count }, write));
-}
-
 test.each([
   [[1], DAY_MS, 3],
   [[1, 2, 3], DAY_MS, 3],

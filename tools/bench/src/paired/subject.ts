@@ -128,6 +128,7 @@ async function callRate(turn: Turn, call: (key: string) => Promise<unknown>): Pr
     for (; performance.now() < fromMs + durationMs; count += 1)
       await call(keyOf(firstKey + Math.floor(Math.random() * keys)));
   });
+    }
   return (1_000 * count) / (performance.now() - fromMs);
 }
 

@@ -31,7 +31,8 @@ beforeEach(async () => {
   consensus = new LoneConsensus(clock);
   Object.defineProperty(consensus, "held", { get: () => sleep(clock, COMMIT_MS) });
   background = new BackgroundShare(clock);
-  sweeper = new KeySweeper({ ...consensus, background, clock, logger: SILENT_LOGGER });
+  const { state, logClock } = consensus;
+  sweeper = new KeySweeper({ state, logClock, background, clock, logger: SILENT_LOGGER });
   await consensus.apply({ kind: "raiseWriteLevel", level: 2 });
   term = new LeaderTerm(clock);
   sweeper.beginTerm(term);

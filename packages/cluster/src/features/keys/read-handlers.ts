@@ -111,15 +111,7 @@ export function readHandlers(deps: ReadHandlerDeps): Omit<Handlers<"reads">, "ge
       const lease = stored === undefined ? undefined : leases.statusOf(stored);
       return { ...labelOf(machine, consistency), lease, keyCount, keys: keysOfOnePage(keys) };
     },
-    async listLeases({ after, limit, consistency }) {
-      assertLeasePosition(after);
-      assertScanLimit(limit);
-      const machine = await state.freshen(consistency);
-      if (overdue.mayHaveOverdue(consistency)) await endOverdueOfPage(deps, after, limit);
-      const found = machine.leases(after, limit + 1);
-      const page = found.slice(0, limit).map((lease) => leases.statusOf(lease));
-      return { ...labelOf(machine, consistency), leases: page, isTruncated: found.length > limit };
-    },
+    listLeases: (request) => listLeases(deps, request),
     query: (request, context) => runQuery(deps, request, context),
   };
 }
@@ -162,6 +154,17 @@ async function scanKeys(
   const last = page.entries.at(-1);
   if (!page.isTruncated || last === undefined) return result;
   return { ...result, continuation: encodeContinuation({ after: last.key, reverse: query.reverse }) };
+}
+
+async function listLeases(deps: ReadHandlerDeps, request: Parameters<Handlers<"reads">["listLeases"]>[0]) {
+  const { after, limit, consistency } = request;
+  assertLeasePosition(after);
+  assertScanLimit(limit);
+  const machine = await deps.state.freshen(consistency);
+  if (deps.overdue.mayHaveOverdue(consistency)) await endOverdueOfPage(deps, after, limit);
+  const found = machine.leases(after, limit + 1);
+  const page = found.slice(0, limit).map((lease) => deps.leases.statusOf(lease));
+  return { ...labelOf(machine, consistency), leases: page, isTruncated: found.length > limit };
 }
 
 /** Ends the leases of overdue keys from `after` on, until more than a page of other leases has been passed. */
