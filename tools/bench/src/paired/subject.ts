@@ -125,10 +125,10 @@ async function callRate(turn: Turn, call: (key: string) => Promise<unknown>): Pr
   const fromMs = performance.now();
   let count = 0;
   await inParallel(callers, async () => {
-    for (; performance.now() < fromMs + durationMs; count += 1)
+    for (; performance.now() < fromMs + durationMs; count += 1) {
       await call(keyOf(firstKey + Math.floor(Math.random() * keys)));
-  });
     }
+  });
   return (1_000 * count) / (performance.now() - fromMs);
 }
 
