@@ -9,3 +9,11 @@ test("KOV1, KOV3: no call sees an overdue key, none goes early, and a seed repea
   const { seed, report } = await findRun(simulateExpiry, ({ counts }) => wanted.every((name) => counts[name] > 0));
   expect(await simulateExpiry(seed)).toEqual(report);
 });
+
+test.for([67, 90, 166])(
+  "seed %i, in which other writes brought an overdue key into the reach of a write",
+  async (seed) => {
+    const { violation } = await simulateExpiry(seed);
+    expect(violation).toBeUndefined();
+  },
+);

@@ -98,13 +98,13 @@ export const CALLS = {
   },
   "scan in a transaction": ({ client, prefix }) => {
     const result = transact(client, [{ kind: "scan", range: rangeOf(prefix), limit: 3 }]);
-    return started({ prefix, limit: 3, isWrite: true }, result, ({ results: [step] }) => ({
+    return started({ prefix, limit: 3 }, result, ({ results: [step] }) => ({
       fits: (entries) => step?.kind === "scan" && shows(step.entries)(entries),
     }));
   },
   move: ({ client, prefix }) => {
     const result = transact(client, [{ kind: "move", from: prefix, limit: 2 }]);
-    return started({ prefix, limit: 2, isWrite: true }, result, ({ results: [step] }) => {
+    return started({ prefix, limit: 2 }, result, ({ results: [step] }) => {
       const taken = step?.kind === "move" ? step.entries : [];
       return { isChange: taken.length > 0, fits: shows(taken) };
     });

@@ -3,7 +3,6 @@
  *
  * - No call sees a key whose deadline the leader's log time had reached when the call began. There is no tolerance,
  *   but a deadline does not count while the leader has yet to apply the write that gives it: those calls are concurrent.
- *   `#wasOutOfReach` has the one other exception.
  * - No key expires before its time to live has passed since its put or keep-alive began, by the simulation's own time.
  * - No key returns: each answer fits a committed state, which is as new as any that a client knew when the call began.
  */
@@ -13,7 +12,7 @@ import type { Lifetime, Lifetimes, Moment } from "./lifetimes.ts";
 /** The keys that a call touches: those named, or the first of a prefix. With `leaseId`, only those of that lease. */
 export type Reach =
   | { readonly keys: readonly string[]; readonly leaseId?: LeaseId }
-  | { readonly prefix: string; readonly limit?: number; readonly reverse?: boolean; readonly isWrite?: boolean };
+  | { readonly prefix: string; readonly limit?: number; readonly reverse?: boolean };
 
 export type Answer =
   | {
@@ -82,10 +81,7 @@ export class CallChecker {
     if (!answer.fits(entries)) this.#report("answers", call, `does not fit revision ${revision}`);
     for (const entry of entries) {
       const lateMs = logTimeMs - this.#deadlineMsOf(entry, call);
-      if (lateMs < 0) continue;
-      const isExcused = this.#wasOutOfReach(call, entry.key, revision, logTimeMs);
-      if (isExcused) this.#count("writes that reach an overdue key late");
-      else this.#report("overdue", call, `sees ${entry.key}, ${lateMs} ms after its deadline`);
+      if (lateMs >= 0) this.#report("overdue", call, `sees ${entry.key}, ${lateMs} ms after its deadline`);
     }
     if (answer.isChange !== true) return;
     for (const { entry } of this.#lifetimes.changesAt(answer.revision)) {
@@ -93,22 +89,6 @@ export class CallChecker {
       const isNew = entry && entry.leaseId !== this.#lifetimes.versionOf(entry.key, revision)?.leaseId;
       if (lease?.isOwnedByKey === true && isNew === true) this.#checkFullTime(call, lease);
     }
-  }
-
-  /**
-   * Whether a write with a limit has come to this key only because concurrent writes have removed live keys before it. The
-   * leader searches a range when the write arrives, and does not know what the entries before it will remove.
-   */
-  #wasOutOfReach(call: AnsweredCall, key: string, revision: Revision, logTimeMs: number): boolean {
-    const { reach, start } = call;
-    if ("keys" in reach || reach.isWrite !== true) return false;
-    const wasLive = (other: string): boolean =>
-      this.#lifetimes
-        .versionsBetween(other, start.leaderRevision, revision)
-        .some((entry) => entry !== undefined && this.#deadlineMsOf(entry, call) > logTimeMs);
-    return (
-      this.#keysWith(reach.prefix).filter((other) => other < key && wasLive(other)).length >= (reach.limit ?? Infinity)
-    );
   }
 
   #checkPresence(call: AnsweredCall, { key, exists }: Extract<Answer, { kind: "presence" }>, logTimeMs: number): void {

@@ -44,7 +44,6 @@ export interface Moment {
   readonly index: LogIndex;
   /** The last entry that a leader has applied. No later write has been answered. */
   readonly leaderIndex: LogIndex;
-  readonly leaderRevision: Revision;
 }
 
 type Step = LogAction | TransactionOperation;
@@ -70,7 +69,7 @@ export class Lifetimes implements ClusterObserver {
   readonly #offsetsUs = new Map<Term, number>();
   readonly #leaders = new Set<NodeId>();
   #index: LogIndex = 0;
-  #ofLeader = { leaderIndex: 0, leaderRevision: 0 };
+  #leaderIndex: LogIndex = 0;
   #term: Term = 0;
   #logTimeMs = 0;
 
@@ -81,7 +80,7 @@ export class Lifetimes implements ClusterObserver {
 
   get now(): Moment {
     const { revision } = this;
-    return { atUs: this.#nowUs(), term: this.#term, revision, index: this.#index, ...this.#ofLeader };
+    return { atUs: this.#nowUs(), term: this.#term, revision, index: this.#index, leaderIndex: this.#leaderIndex };
   }
 
   /** All keys that ever existed. */
@@ -133,9 +132,7 @@ export class Lifetimes implements ClusterObserver {
 
   onApplied(nodeId: NodeId, entry: LogEntry, result: CommandResult | undefined, machine: KeyValueStateMachine): void {
     const { term, index, payload } = entry;
-    if (this.#leaders.has(nodeId) && index > this.#ofLeader.leaderIndex) {
-      this.#ofLeader = { leaderIndex: index, leaderRevision: machine.revision };
-    }
+    if (this.#leaders.has(nodeId)) this.#leaderIndex = Math.max(this.#leaderIndex, index);
     if (index <= this.#index) return;
     assert(index === this.#index + 1, `entry ${index} is applied, but no node has applied the one before`);
     this.#index = index;
