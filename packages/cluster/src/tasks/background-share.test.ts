@@ -44,3 +44,39 @@ test("a slice that hangs holds up no other task, and a failure reaches its calle
   await expect(share.run(() => Promise.reject(new Error("failed")))).rejects.toThrow("failed");
   expect(await share.run(() => 7)).toBe(7);
 });
+
+test("KSH1: requests between two slices count, because a slice that never waits sees none arrive", async () => {
+  const clock = createVirtualClock();
+  const share = new BackgroundShare(clock);
+  const startsMs: number[] = [];
+  const firstMs = clock.nowMs();
+  for (const hasRequest of [false, true, false, false]) {
+    if (hasRequest) share.noteRequest();
+    await clock.settle(share.run(() => sleep(clock, 10, void startsMs.push(clock.nowMs() - firstMs))));
+  }
+  expect(startsMs).toEqual([0, 10, 30, 40]);
+});
+
+test.each([
+  { isSlice: true, hasOthers: true, callerCount: 1, answerMs: 20 },
+  { isSlice: true, hasOthers: false, callerCount: 1, answerMs: 10 },
+  { isSlice: false, hasOthers: true, callerCount: 1, answerMs: 10 },
+  { isSlice: true, hasOthers: true, callerCount: 1_000, answerMs: 260 },
+])(
+  "KSH1: requests of 10 ms are answered after their rest: %o",
+  async ({ isSlice, hasOthers, callerCount, answerMs }) => {
+    const clock = createVirtualClock();
+    const share = new BackgroundShare(clock);
+    const startMs = clock.nowMs();
+    // This is the request itself.
+    share.noteRequest();
+    const request = async (): Promise<boolean> => {
+      await sleep(clock, 10);
+      // The other request is read only in the next turn of the event loop.
+      if (hasOthers) clock.setTimer(0, share.noteRequest);
+      return isSlice;
+    };
+    await clock.settle(Promise.all(Array.from({ length: callerCount }, () => share.runRequest(request, Boolean))));
+    expect(clock.nowMs() - startMs).toBe(answerMs);
+  },
+);

@@ -2,19 +2,24 @@
  * Divides a node's time between requests and background work, such as the deletion of expired keys.
  *
  * Invariant
- * KSH1  Background work runs in short slices. If requests arrived during a slice or the rest before it, all background
- *       work then rests for as long as that slice took. So it gets half of the time while there are requests, and all
- *       of it otherwise.
+ * KSH1  Background work runs in short slices. If requests have arrived between the end of the slice before and that of
+ *       this one, all background work then rests for as long as this one took. So it gets half of the time while there
+ *       are requests, and all of it otherwise.
  */
 import type { Clock } from "@aspenjs/api";
 import { sleep } from "@aspenjs/runtime/internal";
 
-/** The longest rest for one slice. A slice that takes longer has mostly waited, for example for a quorum. */
+/**
+ * The longest rest. A slice that takes longer has mostly waited, for example for a quorum, and many slices that overlap
+ * have mostly waited for each other.
+ */
 const REST_MS_MAX = 250;
 
 export class BackgroundShare {
   readonly #clock: Pick<Clock, "nowMs" | "setTimer">;
   #requestCount = 0;
+  /** A slice that never waits sees no request arrive, so those between two slices must count too. */
+  #requestCountAtLastSlice = 0;
   #restUntilMs = -Infinity;
 
   constructor(clock: Pick<Clock, "nowMs" | "setTimer">) {
@@ -33,17 +38,40 @@ export class BackgroundShare {
    */
   async run<Value>(slice: () => Value | Promise<Value>, signal?: AbortSignal): Promise<Value> {
     const clock = this.#clock;
-    const requestCount = this.#requestCount;
+    const requestCount = this.#requestCountAtLastSlice;
     const restMs = this.#restUntilMs - clock.nowMs();
     if (restMs > 0) await sleep(clock, restMs, signal);
     const startMs = clock.nowMs();
     try {
       return await slice();
     } finally {
-      const endMs = clock.nowMs();
-      if (this.#requestCount !== requestCount) {
-        this.#restUntilMs = Math.max(this.#restUntilMs, endMs) + Math.min(endMs - startMs, REST_MS_MAX);
-      }
+      this.#endSlice(clock.nowMs() - startMs, requestCount);
     }
+  }
+
+  /**
+   * Runs a request whose result shows whether it was a slice of background work. Its client starts the next slice when
+   * it has the answer, so the rest comes before the answer. Only requests that arrive meanwhile count, because the
+   * earlier ones may be this client's own.
+   */
+  async runRequest<Value>(request: () => Promise<Value>, isSlice: (result: Value) => boolean): Promise<Value> {
+    const clock = this.#clock;
+    const [startMs, requestCount] = [clock.nowMs(), this.#requestCount];
+    const result = await request();
+    if (!isSlice(result)) return result;
+    const tookMs = clock.nowMs() - startMs;
+    // The node first reads the requests that have arrived while the slice kept its thread busy.
+    await sleep(clock, 0);
+    this.#endSlice(tookMs, requestCount);
+    const restMs = this.#restUntilMs - clock.nowMs();
+    if (restMs > 0) await sleep(clock, restMs);
+    return result;
+  }
+
+  #endSlice(tookMs: number, earlierRequestCount: number): void {
+    this.#requestCountAtLastSlice = this.#requestCount;
+    if (this.#requestCount === earlierRequestCount) return;
+    const nowMs = this.#clock.nowMs();
+    this.#restUntilMs = Math.min(Math.max(this.#restUntilMs, nowMs) + tookMs, nowMs + REST_MS_MAX);
   }
 }
