@@ -11,6 +11,7 @@ export {
 export { AdmissionChallenges } from "./admission/admission-challenges.ts";
 export { admissionProof, isAdmissionProof } from "./admission/admission-proof.ts";
 export {
+  BACKUP_PART_LEASES,
   decodeBackupEntries,
   encodeBackupBlob,
   encodeBackupDocument,

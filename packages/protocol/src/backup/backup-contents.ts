@@ -56,6 +56,12 @@ export function viewBackupEntries(content: Uint8Array): readonly KeyValueEntry[]
   return entries;
 }
 
+/**
+ * How many leases a node puts into one part. It is below the bound of the format, because the node's own thread encodes
+ * them, and 10,000 keep it busy for 20 ms.
+ */
+export const BACKUP_PART_LEASES = 2_000;
+
 /** @param leases in the order of their ids, up to `backupPartEntriesMax` */
 export function encodeBackupLeases(leases: readonly BackupLease[]): Uint8Array {
   assert(leases.length <= protocolLimits.backupPartEntriesMax, "the leases of a part fit their bound");

@@ -13,7 +13,7 @@ import { omissionWarning, type LeftOut } from "./parts/omission-warning.ts";
 type BackupNeeds = Needs<
   "nodeId" | "config" | "identity" | "software" | "backups" | "keyring" | "raft" | "state" | "logClock"
 > &
-  Needs<"transport" | "directory" | "faults" | "clock" | "random" | "logger" | "peerLogger"> & {
+  Needs<"transport" | "directory" | "faults" | "background" | "clock" | "random" | "logger" | "peerLogger"> & {
     readonly admission: Pick<AdmissionService, "mayLearnAgain">;
   };
 
@@ -29,10 +29,10 @@ interface Uses extends Pick<
 
 /** Adds backups to a node: those that clients ask for, and automatic ones if the node has a destination. */
 export function backupFeature(node: BackupNeeds, uses: Uses) {
-  const { backups, identity, state, clock } = node;
+  const { backups, identity, state, background, clock } = node;
   const { clients, largeValues, documents, endOverdueKeys } = uses;
   const release = node.software?.release ?? "unknown";
-  const source = { state, documents, blobs: largeValues, endOverdueKeys, release };
+  const source = { state, background, documents, blobs: largeValues, endOverdueKeys, release };
   serveBackups({
     ...source,
     clock,

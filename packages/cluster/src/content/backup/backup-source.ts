@@ -10,12 +10,20 @@
  *      Keys of documents whose content is left out are reported, and so are documents that cannot be read.
  * KK5  The large value of an entry is left out only if it is lost (KLV1). While a member that may have it is away, the
  *      backup fails.
+ * KK6  Each part is made in a slice of background work, so a backup gives way to requests (KSH1).
  */
 import { AspenError, type SnapshotContents, type SnapshotReader, type ValueBlob } from "@aspenjs/api";
 import { leasePagesOf } from "@aspenjs/api/internal";
-import { protocolLimits, type BackupDocument, type BackupHead, type BackupOmissions } from "@aspenjs/protocol";
-import { BackupWriter, encodeBackupDocument, encodeBackupHead, encodeBackupLeases } from "@aspenjs/protocol/internal";
+import type { BackupDocument, BackupHead, BackupOmissions } from "@aspenjs/protocol";
+import {
+  BACKUP_PART_LEASES,
+  BackupWriter,
+  encodeBackupDocument,
+  encodeBackupHead,
+  encodeBackupLeases,
+} from "@aspenjs/protocol/internal";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
+import type { BackgroundShare } from "../../tasks/background-share.ts";
 import { isLostError, lostError } from "../blobs/lost-values.ts";
 import { DocumentCopies, type CopiedDocuments, type DocumentContent } from "./document-copies.ts";
 import { blobParts, isMissingError, totalBytes, type BackupBlobs } from "./parts/blob-parts.ts";
@@ -25,6 +33,7 @@ export type { BackupBlobs };
 
 export interface BackupSourceDeps extends CopyHooks {
   readonly state: Pick<ConsensusGateway, "freshen">;
+  readonly background: Pick<BackgroundShare, "run">;
   /** Deletes the overdue keys. A backup must not have them, because a restore starts each time to live anew. */
   readonly endOverdueKeys?: () => Promise<void>;
   /** `undefined` on a node that stores no large values. */
@@ -68,15 +77,10 @@ export async function* backupBytes(deps: BackupSourceDeps): AsyncGenerator<Uint8
     await deps.onCopied?.(contents.blobs);
     const writer = new BackupWriter();
     yield writer.part("head", encodeBackupHead(headOf(contents, copies?.documents ?? [], deps)));
-    yield* entryParts(reader, writer);
-    for await (const leases of leasePagesOf(reader, protocolLimits.backupPartEntriesMax)) {
-      yield writer.part("leases", encodeBackupLeases(leases));
-    }
-    yield* blobParts(contents.blobs, writer, deps);
-    for (const document of copies?.documents ?? []) {
-      yield writer.part("document", encodeBackupDocument(document));
-      for await (const bytes of copies?.read(document) ?? []) yield writer.part("content", bytes);
-    }
+    yield* inSlices(entryParts(reader, writer), deps);
+    yield* inSlices(leaseParts(reader, writer), deps);
+    yield* inSlices(blobParts(contents.blobs, writer, deps), deps);
+    if (copies !== undefined) yield* inSlices(documentParts(copies, writer), deps);
     yield writer.end();
   } finally {
     held?.release();
@@ -197,6 +201,35 @@ function headOf(
     documentCount: documents.length,
     documentBytes: totalBytes(documents),
   };
+}
+
+/** Makes each part in a slice of its own (KK6). The time that the reader of the backup takes is in no slice. */
+async function* inSlices(
+  parts: AsyncGenerator<Uint8Array, void>,
+  { background }: BackupSourceDeps,
+): AsyncGenerator<Uint8Array, void> {
+  try {
+    for (;;) {
+      const next = await background.run(() => parts.next());
+      if (next.done === true) return;
+      yield next.value;
+    }
+  } finally {
+    await parts.return();
+  }
+}
+
+async function* leaseParts(reader: SnapshotReader, writer: BackupWriter): AsyncGenerator<Uint8Array, void> {
+  for await (const leases of leasePagesOf(reader, BACKUP_PART_LEASES)) {
+    yield writer.part("leases", encodeBackupLeases(leases));
+  }
+}
+
+async function* documentParts(copies: DocumentCopies, writer: BackupWriter): AsyncGenerator<Uint8Array, void> {
+  for (const document of copies.documents) {
+    yield writer.part("document", encodeBackupDocument(document));
+    for await (const bytes of copies.read(document)) yield writer.part("content", bytes);
+  }
 }
 
 /** Yields the key-value entries page by page, and reads the next page while the current one is being sent. */

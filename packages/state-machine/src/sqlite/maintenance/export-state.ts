@@ -17,7 +17,7 @@ import {
 import { utf8ByteLength } from "@aspenjs/api/internal";
 import { blockIn, EXPIRY_LAYOUT, leasesIn } from "@aspenjs/kv-rules/internal";
 import { protocolLimits } from "@aspenjs/protocol";
-import { encodeBackupEntries } from "@aspenjs/protocol/internal";
+import { BACKUP_PART_LEASES, encodeBackupEntries } from "@aspenjs/protocol/internal";
 import { assert, freeBytes } from "@aspenjs/runtime/internal";
 import { retryWhileHeldSync } from "@aspenjs/runtime/internal/fs";
 import type { Database } from "better-sqlite3";
@@ -204,7 +204,7 @@ class LeasePages {
   }
 
   #add(lease: Leases[number]): void {
-    if (this.#page.push(lease) < protocolLimits.backupPartEntriesMax) return;
+    if (this.#page.push(lease) < BACKUP_PART_LEASES) return;
     this.#onPage(this.#page);
     this.#page = [];
   }
