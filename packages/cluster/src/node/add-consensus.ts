@@ -5,7 +5,7 @@ import { createRaftNode, type RaftListener } from "@aspenjs/raft";
 import { ReferencedBlobs } from "../content/blobs/referenced-blobs.ts";
 import { ClientLoad } from "../core/network/client-load.ts";
 import { ComparisonPoint } from "../core/replication/comparison-point.ts";
-import { ConsensusGateway } from "../core/replication/consensus-gateway.ts";
+import { ConsensusGateway, type ConsensusGatewayDeps } from "../core/replication/consensus-gateway.ts";
 import { LogClock } from "../core/replication/log-clock.ts";
 import { NextApply } from "../core/replication/next-apply.ts";
 import { TermGate } from "../core/replication/term-gate.ts";
@@ -49,10 +49,7 @@ export async function createAspenNode(
   const blobs = referencedBlobs(parts, config);
   const comparisonPoint = new ComparisonPoint(stateMachine);
   const knownPeers = discovery && new KnownPeers({ ...parts, ...discovery, nodeId });
-  const dialMembers = (): void => {
-    if (knownPeers !== undefined) knownPeers.dialMembers();
-    else transport.setDesiredPeers(directory.addressesOfOthers(nodeId));
-  };
+  const dialMembers = (): void => dialMembersOf(parts, knownPeers);
   const listener: RaftListener = {
     onRoleChanged: (role, term, leader) => {
       if (role === "leader") logClock.start();
@@ -88,13 +85,14 @@ export async function createAspenNode(
       findLoss: parts.storageGuard?.findLossQuickly,
       electionGraceMs: () => clientLoad.electionGraceMs,
       onForwardedRead: background.noteRequest,
+      background,
     },
     raftOptions(nodeId, config),
   );
   if (created.kind === "fault") return created;
   const raft = created.node;
   const gate = new TermGate({ raft, proposer: traced.proposer(raft) });
-  const { state, ...forClients } = gatewaysOf(gate, stateMachine, logClock);
+  const { state, ...forClients } = gatewaysOf(gate, { machine: stateMachine, logClock, background });
   space.attach(raft);
   const consensus = { raft, gate, state, ...forClients, logClock, comparisonPoint, background };
   const foundation = { ...consensus, space, storageWatch, clientLoad, config, knownPeers, dialMembers };
@@ -104,10 +102,15 @@ export async function createAspenNode(
   return { kind: "created", node };
 }
 
-function gatewaysOf(gate: TermGate, machine: AspenNodeParts["stateMachine"], logClock: LogClock) {
+function dialMembersOf({ transport, directory, identityStore }: AspenNodeParts, knownPeers?: KnownPeers): void {
+  if (knownPeers !== undefined) knownPeers.dialMembers();
+  else transport.setDesiredPeers(directory.addressesOfOthers(identityStore.identity.nodeId));
+}
+
+function gatewaysOf(gate: TermGate, shared: Omit<ConsensusGatewayDeps, "raft">) {
   const fence = new WriteFence(gate);
-  const state = new ConsensusGateway({ raft: gate, machine, logClock });
-  return { state, fence, clientState: new ConsensusGateway({ raft: fence, machine, logClock }) };
+  const state = new ConsensusGateway({ ...shared, raft: gate });
+  return { state, fence, clientState: new ConsensusGateway({ ...shared, raft: fence }) };
 }
 
 function referencedBlobs({ blobStore, stateMachine, clock }: AspenNodeParts, config: NodeConfig) {

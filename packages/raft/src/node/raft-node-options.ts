@@ -57,6 +57,8 @@ export interface RaftNodeDeps<Result> {
   readonly electionGraceMs?: () => number;
   /** Is called when a follower asks for a read index, which shows that its clients are waiting. @internal */
   readonly onForwardedRead?: () => void;
+  /** Runs the work on one chunk of a snapshot, and may first let it wait for requests. @internal */
+  readonly background?: { run<Value>(slice: () => Promise<Value>): Promise<Value> };
   /** Is asked before each write to the log, and returns a fault if the files of the log are gone. @internal */
   readonly findLoss?: (() => StorageFault | undefined) | undefined;
   /** Keeps other nodes from filling the disk of this one. Without it, the node stores whatever it is sent. */

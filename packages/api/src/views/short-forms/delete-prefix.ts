@@ -17,7 +17,7 @@ import type { DeletePrefixOptions } from "./short-forms.ts";
 import { callOptionsOf, SHORT_SIGNATURES } from "./short-signatures.ts";
 
 /** The keys deleted per step. It is far below the limit, because the nodes serve no other request during a step. */
-const STEP_KEYS = 2_000;
+const STEP_KEYS = 1_000;
 
 /** Returns the number of deleted keys. */
 export async function deletePrefix(keyspace: Keyspace, prefix: string, options?: DeletePrefixOptions): Promise<number> {

@@ -135,11 +135,11 @@ describe("deletePrefix", () => {
     let stepCount = 0;
     const busy = storeWithWrite(store, async (_command, write) => {
       const result = await write();
-      await fill(store, `app/k/z${(stepCount += 1)}`, stepCount < 7 ? 3 : 0);
+      await fill(store, `app/k/z${(stepCount += 1)}`, stepCount < 12 ? 2 : 0);
       return result;
     });
     expect(await space(busy).deletePrefix("k/")).toBe(11_000);
-    expect([stepCount, await space(store).scan("k/m"), await space(store).get("k0")]).toEqual([6, [], "outside"]);
+    expect([stepCount, await space(store).scan("k/m"), await space(store).get("k0")]).toEqual([11, [], "outside"]);
   });
 
   test("a step that writers have made too large is split", async () => {
@@ -162,7 +162,7 @@ describe("deletePrefix", () => {
     const failing = storeWithWrite(store, (_command, write) =>
       (writeCount += 1) < 3 ? write() : Promise.reject(new AspenError("unavailable", "no leader")),
     );
-    const refusal = { code: "unavailable", details: { deletedCount: 2_000 } };
+    const refusal = { code: "unavailable", details: { deletedCount: 1_000 } };
     await expect(space(failing).deletePrefix("k")).rejects.toMatchObject(refusal);
   });
 });

@@ -4,13 +4,19 @@ import type { SessionReference } from "@aspenjs/protocol";
 import { logCommandCells } from "@aspenjs/protocol/internal";
 import type { RaftNode } from "@aspenjs/raft";
 import { assert } from "@aspenjs/runtime/internal";
+import type { BackgroundShare } from "../../tasks/background-share.ts";
 import { batchWeightOf } from "./batch-weight.ts";
 import { fitsBatch, WriteBatcher, type WriteBatcherDeps, type WriteGroup, type WriteOutcome } from "./write-batcher.ts";
 
 export interface ConsensusGatewayDeps extends WriteBatcherDeps {
   readonly raft: Pick<RaftNode<CommandResult>, "propose" | "readIndex">;
   readonly machine: KeyValueStateMachine;
+  /** With it, large deletions of ranges give way to requests. */
+  readonly background?: Pick<BackgroundShare, "runRequest">;
 }
+
+/** From this many keys on, the deletion of a range is background work (KSH1). The steps of `deletePrefix` have more. */
+const LARGE_DELETION_KEYS_MIN = 500;
 
 /**
  * Changes the replicated state through consensus, and waits until this node's replica of it is fresh enough to read.
@@ -43,6 +49,9 @@ export class ConsensusGateway {
    * @param mayShareEntry whether it may be part of a batch, which needs the write level of batches
    */
   proposeWrite(write: WriteCommand, cells: Uint8Array, mayShareEntry: boolean): Promise<CommandResult> {
+    if (write.kind === "deleteRange" && this.#deps.background !== undefined) {
+      return this.#deps.background.runRequest(() => this.#batcher.proposeAlone(cells), isLargeDeletion);
+    }
     const weight = batchWeightOf(write);
     if (!mayShareEntry || !fitsBatch(weight, cells.byteLength)) return this.#batcher.proposeAlone(cells);
     return this.#batcher.proposeBatched({ kind: "cells", bytes: cells, writeCount: 1, weight }).then(onlyResultOf);
@@ -64,6 +73,11 @@ export class ConsensusGateway {
     else if (consistency === "lease") await raft.readIndex("lease");
     return machine;
   }
+}
+
+function isLargeDeletion(outcome: CommandResult): boolean {
+  if (outcome.kind !== "written" || outcome.result.kind !== "delete") return false;
+  return outcome.result.deletedCount >= LARGE_DELETION_KEYS_MIN;
 }
 
 function onlyResultOf([outcome]: readonly WriteOutcome[]): CommandResult {

@@ -21,6 +21,7 @@ import {
   type SnapshotReport,
 } from "../../wire/snapshot-codec.ts";
 import { limits } from "../limits.ts";
+import type { RaftNodeDeps } from "../raft-node-options.ts";
 import { StallGuard } from "./stall-guard.ts";
 import type { StateRepair } from "./state-repair.ts";
 
@@ -35,6 +36,7 @@ export interface SnapshotReceiverDeps {
   readonly room?: { admitSnapshot(byteLength: number): Promise<void> } | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly background: NonNullable<RaftNodeDeps<unknown>["background"]>;
   readonly nodeIdOf: (peerId: PeerId) => NodeId | undefined;
   readonly nextToken: () => Token;
   /** Passes the offer to the core, which answers through `decide`. */
@@ -113,7 +115,7 @@ export class SnapshotReceiver {
       await stream.write(encodeAnswer({ term: decision.term, offset: sink.receivedBytes, matched: decision.matched }));
       for await (const chunk of stream) {
         guard.touch();
-        const outcome = await sink.write(chunk);
+        const outcome = await this.#deps.background.run(() => sink.write(chunk));
         if (outcome.kind === "fault") return this.#fail(stream, outcome.fault);
       }
       guard.end();

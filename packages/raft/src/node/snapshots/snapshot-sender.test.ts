@@ -42,6 +42,7 @@ async function createSender() {
     protocol: "/test/snapshot/1",
     clock,
     logger: SILENT_LOGGER,
+    background: { run: (slice) => slice() },
     peerIdOf: () => "follower",
     purgedIndex: () => 1,
     isOvertaken: () => false,

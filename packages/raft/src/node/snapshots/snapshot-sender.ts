@@ -16,6 +16,7 @@ import type { Effect } from "../../core/effect.ts";
 import type { RaftEvent } from "../../core/event.ts";
 import { decodeAnswer, decodeReport, encodeOffer, REPAIR_TERM } from "../../wire/snapshot-codec.ts";
 import { limits } from "../limits.ts";
+import type { RaftNodeDeps } from "../raft-node-options.ts";
 import { StallGuard } from "./stall-guard.ts";
 
 type SnapshotRequest = Extract<Effect, { readonly kind: "sendSnapshot" }>;
@@ -28,6 +29,7 @@ export interface SnapshotSenderDeps {
   readonly protocol: string;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly background: NonNullable<RaftNodeDeps<unknown>["background"]>;
   readonly peerIdOf: (nodeId: NodeId) => PeerId | undefined;
   /**
    * Returns the index of the last purged entry. A snapshot that ends earlier is useless: a follower would still lack
@@ -160,7 +162,7 @@ export class SnapshotSender {
         return answer.matched;
       }
       this.#deps.logger.log("info", "sending snapshot", { to, bytes: source.meta.byteLength, offset: answer.offset });
-      await sendChunks(stream, source, answer.offset, () => {
+      await sendChunks(stream, source, answer.offset, this.#deps.background, () => {
         guard.touch();
         if (isOvertaken(source.meta)) throw new AspenError("unavailable", OVERTAKEN);
       });
@@ -182,22 +184,29 @@ async function sendChunks(
   stream: TransportStream,
   source: SnapshotSource,
   start: number,
+  background: SnapshotSenderDeps["background"],
   onProgress: () => void,
 ): Promise<void> {
   let offset = start;
   while (offset < source.meta.byteLength) {
-    const isTiny = globalThis.aspenFaultPoint?.("raft/tiny-snapshot-chunk") === true;
-    const outcome = await source.read(offset, isTiny ? 32 : limits.snapshotChunkBytes);
-    if (outcome.kind === "fault") throw new AspenError("internal", outcome.fault.message, { cause: outcome.fault });
-    if (outcome.bytes.byteLength === 0) throw new AspenError("internal", "the snapshot ended early");
-    await stream.write(outcome.bytes);
+    const from = offset;
+    offset += await background.run(() => sendChunk(stream, source, from));
     if (globalThis.aspenFaultPoint?.("raft/snapshot-cut") === true) throw new AspenError("unavailable", "cut off");
     onProgress();
-    offset += outcome.bytes.byteLength;
   }
   await stream.end();
   // Restart the stall timer, because the follower now verifies and installs the snapshot, which may take long.
   onProgress();
+}
+
+/** Returns the number of bytes that it has sent. */
+async function sendChunk(stream: TransportStream, source: SnapshotSource, offset: number): Promise<number> {
+  const isTiny = globalThis.aspenFaultPoint?.("raft/tiny-snapshot-chunk") === true;
+  const outcome = await source.read(offset, isTiny ? 32 : limits.snapshotChunkBytes);
+  if (outcome.kind === "fault") throw new AspenError("internal", outcome.fault.message, { cause: outcome.fault });
+  if (outcome.bytes.byteLength === 0) throw new AspenError("internal", "the snapshot ended early");
+  await stream.write(outcome.bytes);
+  return outcome.bytes.byteLength;
 }
 
 async function nextChunk(incoming: AsyncIterator<Uint8Array>): Promise<Uint8Array> {

@@ -17,12 +17,14 @@ export interface SnapshotService {
   readonly repair: StateRepair;
 }
 
+const AT_ONCE: SnapshotSenderDeps["background"] = { run: (slice) => slice() };
+
 /**
  * Creates the sender and receiver of snapshots and the repair of states, and registers them for the snapshot protocol.
  */
 export function serveSnapshots(deps: RaftNodeDeps<unknown>, options: SnapshotServiceOptions): SnapshotService {
   const { peers, logStore, transport } = deps;
-  const shared = { ...deps, ...options };
+  const shared = { ...deps, ...options, background: deps.background ?? AT_ONCE };
   const sender = new SnapshotSender({
     ...shared,
     peerIdOf: (nodeId) => peers.peerIdOf(nodeId),
