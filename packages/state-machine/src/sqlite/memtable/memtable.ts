@@ -12,7 +12,7 @@ import { compareKeys, type KeyValueEntry, type LeaseId } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import type { EntryOrder, KeyBounds, KeyValueTable } from "@aspenjs/kv-rules";
 import { SortedKeys } from "@aspenjs/kv-rules/internal";
-import { DeletedRuns } from "./deleted-runs.ts";
+import { DeletedRuns, type ScannedTables } from "./deleted-runs.ts";
 import type { EntryCache } from "./entry-cache.ts";
 import { EntryRecords, HAS_LEASE, IS_BELOW, IS_DELETED, LEASE_ID, recordBytes } from "./entry-records.ts";
 import { hashOf } from "./key-hash.ts";
@@ -183,8 +183,7 @@ export class Memtable implements KeyValueTable, TableBelow {
     const deletedCount = this.deleted.count(bounds);
     const belowMax = Math.min(Number.MAX_SAFE_INTEGER, entriesMax + deletedCount);
     const read = (part: KeyBounds) => this.below.entriesIn(part, orderBelow, belowMax);
-    const isDeleted = (key: string): boolean => this.isDeleted(key);
-    const remaining = deletedCount === 0 ? read(bounds) : this.deletedRuns.remaining(bounds, reverse, read, isDeleted);
+    const remaining = deletedCount === 0 ? read(bounds) : this.withoutDeleted(bounds, reverse, read);
     for (const below of remaining) {
       while (next.done !== true && compareKeys(next.value, below.key) < 0 !== reverse) {
         yield this.held(next.value, order);
@@ -200,6 +199,15 @@ export class Memtable implements KeyValueTable, TableBelow {
       yield this.held(next.value, order);
       left -= 1;
     }
+  }
+
+  private withoutDeleted(bounds: KeyBounds, isReverse: boolean, read: ScannedTables["read"]): Iterable<KeyValueEntry> {
+    return this.deletedRuns.remaining(bounds, isReverse, {
+      read,
+      isDeleted: (key) => this.isDeleted(key),
+      deletedIn: (part) => (isReverse ? this.deleted.descending(part) : this.deleted.ascending(part)),
+      countBelow: (part) => this.below.count(part),
+    });
   }
 
   leaseKeys(leaseId: LeaseId, keysMax: number): readonly string[] {
