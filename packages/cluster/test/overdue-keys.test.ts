@@ -121,6 +121,11 @@ describe.each([
     expect(keysOf(await store.scan({ range, limit: 1 }))).toEqual(["k/d"]);
   });
 
+  test("KOV1: a short page of leases has none of an overdue key, however many come before the first live one", async () => {
+    const { leases } = await store.listLeases({ limit: 1 });
+    expect(leases.map(({ ttlMs }) => ttlMs)).toEqual([10 * TTL_MS]);
+  });
+
   test("a watch hears the expiry once, before the write that has ended the key", async () => {
     const watch = await store.watch({ filter: range });
     await Promise.all([

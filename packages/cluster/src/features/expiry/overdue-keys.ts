@@ -144,7 +144,7 @@ export class OverdueKeys {
    * the leader keeps a key that is due only by a follower's bound. Its time stands still, so that a loop over it ends.
    * @throws AspenError as `end`
    */
-  async finderOfDue(): Promise<(entries: readonly KeyValueEntry[]) => readonly LeaseId[]> {
+  async finderOfDue(): Promise<(entries: readonly Pick<KeyValueEntry, "leaseId">[]) => readonly LeaseId[]> {
     while (this.#logTimeBoundMs() === Infinity) await this.#batches.add([]);
     const logTimeMs = this.#logTimeBoundMs();
     const picked = new Set<LeaseId>();

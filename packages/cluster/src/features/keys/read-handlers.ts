@@ -161,21 +161,15 @@ async function listLeases(deps: ReadHandlerDeps, request: Parameters<Handlers<"r
   assertLeasePosition(after);
   assertScanLimit(limit);
   const machine = await deps.state.freshen(consistency);
-  if (deps.overdue.mayHaveOverdue(consistency)) await endOverdueOfPage(deps, after, limit);
+  if (deps.overdue.mayHaveOverdue(consistency)) {
+    const newlyDue = await deps.overdue.finderOfDue();
+    // The search looks beyond the page, so that each round ends many leases. It repeats, because others move up.
+    const search = (): readonly LeaseId[] => newlyDue(machine.leases(after, 2 * limit + SLICE_KEYS));
+    for (let leaseIds = search(); leaseIds.length > 0; leaseIds = search()) await deps.overdue.end({ leaseIds });
+  }
   const found = machine.leases(after, limit + 1);
   const page = found.slice(0, limit).map((lease) => deps.leases.statusOf(lease));
   return { ...labelOf(machine, consistency), leases: page, isTruncated: found.length > limit };
-}
-
-/** Ends the leases of overdue keys from `after` on, until more than a page of other leases has been passed. */
-async function endOverdueOfPage({ state, overdue }: ReadHandlerDeps, after: LeaseId, limit: number): Promise<void> {
-  for (let from: LeaseId | undefined = after, liveCount = 0; from !== undefined && liveCount <= limit;) {
-    const all: LeaseId[] = state.machine.leases(from, SLICE_KEYS).map(({ leaseId }) => leaseId);
-    const leaseIds = all.filter((leaseId) => overdue.mayBeOverdue(leaseId, "linearizable"));
-    if (leaseIds.length > 0) await overdue.end({ leaseIds });
-    liveCount += all.length - leaseIds.length;
-    from = all[SLICE_KEYS - 1];
-  }
 }
 
 /**
