@@ -1,7 +1,8 @@
 /** How `check-packages.ts` runs its checks and reports them. */
 import { runCommand, type CommandOptions } from "../support/helpers/run-command.ts";
 
-export const NPM_FLAGS = ["--no-audit", "--no-fund", "--prefer-offline", "--loglevel=error"];
+// `--prefer-offline` is left out, because a cached list of versions may lack the one that a newer dependency requires.
+export const NPM_FLAGS = ["--no-audit", "--no-fund", "--loglevel=error"];
 /** This limit is generous, because it should catch only a program that hangs. */
 export const PROGRAM_TIMEOUT_MS = 180_000;
 

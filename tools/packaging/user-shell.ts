@@ -34,7 +34,6 @@ export function userEnvironment(scratch: string, machine: UserMachine): Record<s
     NODE_OPTIONS: "",
     // These settings only save time and requests.
     NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"] ?? join(scratch, "compiled"),
-    npm_config_prefer_offline: "true",
     npm_config_audit: "false",
     npm_config_fund: "false",
     npm_config_update_notifier: "false",

@@ -141,7 +141,7 @@ describe.skipIf(!hasNamespaces)("a release, in namespaces of Linux", () => {
     onTestFinished(() => rmSync(cwd, { recursive: true }));
     writeFileSync(join(cwd, ".npmrc"), scope);
     // npm's cache may know this version from an earlier run on the same port.
-    const flags = [...NPM_FLAGS.filter((flag) => flag !== "--prefer-offline"), "--ignore-scripts"];
+    const flags = [...NPM_FLAGS, "--prefer-online", "--ignore-scripts"];
     await requireCommand("npm", ["install", ...flags, ...readmeInstallation(readme)], { cwd });
     const { packages, bytes } = footprintOf(cwd);
     const row = (table[name] = { packages: packages.length, MB: Math.round(bytes / 1e5) / 10, result: "failed" });
