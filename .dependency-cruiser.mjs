@@ -7,46 +7,49 @@ const layers = {
   // Below all layers: every package may import it
   runtime: [],
   // Layer 0
-  api: [],
+  ports: [],
+  kv: ["ports"],
+  "store-kit": ["kv", "ports"],
+  "store-tests": ["kv", "ports"],
   linearizability: [],
   // Between the layers 0 and 1: the rows that everybody writes
-  codec: ["api"],
+  codec: ["ports"],
   // Layer 1
-  "kv-rules": ["api"],
-  protocol: ["api", "codec"],
-  s3: ["api"],
-  "coordination-core": ["api"],
-  queue: ["api", "coordination-core"],
-  coordination: ["api", "coordination-core", "queue"],
-  prometheus: ["api", "coordination", "queue"],
-  operator: ["api", "protocol"],
+  "kv-rules": ["kv", "ports", "store-kit"],
+  protocol: ["codec", "kv", "ports"],
+  s3: ["ports"],
+  queue: ["kv", "store-kit"],
+  coordination: ["kv", "queue", "store-kit"],
+  prometheus: ["coordination", "kv", "ports", "queue", "store-kit"],
+  operator: ["kv", "ports", "protocol"],
   // Layer 2: siblings meet in `cluster`, or in a test, never in each other
-  raft: ["api", "codec"],
-  "log-store": ["api", "codec"],
-  "state-machine": ["api", "codec", "kv-rules", "protocol"],
-  transport: ["api", "codec"],
-  discovery: ["api", "codec", "protocol"],
-  blobs: ["api", "codec"],
+  raft: ["codec", "ports"],
+  "log-store": ["codec", "ports"],
+  "state-machine": ["codec", "kv", "kv-rules", "ports", "protocol"],
+  transport: ["codec", "ports"],
+  discovery: ["codec", "kv", "ports", "protocol"],
+  blobs: ["codec", "ports"],
   // blobs: see the rule documents-hash-values-in-pages-alone
-  "docs-crdt": ["api", "blobs", "codec", "protocol"],
+  "docs-crdt": ["blobs", "codec", "kv", "ports", "protocol", "store-kit"],
   // embedded: see the rule adapters-take-a-client
-  adapters: ["api", "coordination", "embedded", "queue"],
+  adapters: ["coordination", "embedded", "kv", "queue", "store-kit"],
   // Layer 3
-  client: ["api", "blobs", "codec", "coordination", "protocol", "transport"],
-  connect: ["api", "client", "transport"],
-  "data-directory": ["api", "blobs", "docs-crdt", "log-store", "protocol", "state-machine", "transport"],
-  iroh: ["api", "codec", "transport"],
-  replicate: ["api", "codec", "log-store", "protocol", "raft", "transport"],
+  client: ["blobs", "codec", "coordination", "kv", "ports", "protocol", "store-kit", "transport"],
+  connect: ["client", "transport"],
+  "data-directory": ["blobs", "docs-crdt", "kv", "log-store", "ports", "protocol", "state-machine", "transport"],
+  iroh: ["codec", "ports", "transport"],
+  replicate: ["codec", "kv", "log-store", "ports", "protocol", "raft", "transport"],
   // Layer 4: a node has a client for the program that runs it
   cluster: [
-    "api",
     "blobs",
     "client",
     "codec",
     "data-directory",
     "discovery",
     "docs-crdt",
+    "kv",
     "log-store",
+    "ports",
     "protocol",
     "raft",
     "state-machine",
@@ -54,20 +57,21 @@ const layers = {
   ],
   // Layer 5
   embedded: [
-    "api",
     "blobs",
     "client",
     "cluster",
     "data-directory",
     "docs-crdt",
+    "kv",
     "log-store",
+    "ports",
     "protocol",
     "replicate",
     "state-machine",
+    "store-kit",
     "transport",
   ],
   simulation: [
-    "api",
     "blobs",
     "client",
     "cluster",
@@ -75,13 +79,19 @@ const layers = {
     "coordination",
     "discovery",
     "docs-crdt",
+    "kv",
     "linearizability",
     "log-store",
+    "ports",
     "protocol",
     "raft",
     "state-machine",
+    "store-kit",
     "transport",
   ],
+  // These two only re-export released names: see the rule old-packages-are-not-imported
+  api: ["kv", "kv-rules", "ports", "store-kit", "store-tests"],
+  "coordination-core": ["store-kit"],
 };
 
 /**
@@ -90,34 +100,37 @@ const layers = {
  */
 const appLayers = {
   cli: [
-    "api",
     "blobs",
     "client",
     "coordination",
     "data-directory",
     "docs-crdt",
+    "kv",
     "operator",
+    "ports",
     "prometheus",
     "protocol",
     "queue",
+    "store-kit",
     "transport",
     "apps/tui",
   ],
   node: [
-    "api",
     "cluster",
     "data-directory",
     "discovery",
     "iroh",
+    "kv",
     "log-store",
     "operator",
+    "ports",
     "protocol",
     "queue",
     "raft",
     "state-machine",
     "transport",
   ],
-  tui: ["api", "client", "coordination", "operator", "protocol", "queue"],
+  tui: ["client", "coordination", "kv", "operator", "ports", "protocol", "queue", "store-kit"],
 };
 
 /**
@@ -181,7 +194,7 @@ const ADAPTER_FOLDERS = `(${Object.keys(adapters).join("|")}|dns|fs|http|segment
 const NATIVE_PACKAGE = "node_modules/(lmdb|better-sqlite3|libp2p|@libp2p/[^/]+|@chainsafe/libp2p-[^/]+)/";
 const NETWORK_MODULE = "^(node:)?(child_process|cluster|dgram|dns|http|http2|https|net|tls|worker_threads)(/|$)";
 const PORTABLE_PACKAGES =
-  "^packages/(runtime|api|kv-rules|codec|protocol|transport|client|coordination|coordination-core|queue|blobs|docs-crdt)/src/";
+  "^packages/(runtime|ports|kv|store-kit|store-tests|kv-rules|codec|protocol|transport|client|coordination|queue|blobs|docs-crdt)/src/";
 /** The parts of those packages that only Node.js loads. `.oxlintrc.json` has the same list for the globals of Node.js. */
 const NODE_FOLDERS =
   "^packages/([^/]+/src/(fs|libp2p|sqlite)|client/src/system|runtime/src/platform/node|transport/src/(links|system|testing|tls))/";
@@ -194,11 +207,11 @@ const YJS_BENCHMARKS = "^tools/bench/(src/browser/page|packages/docs-crdt/editin
 const IROH_RELAY = "^packages/iroh/src/system/relay/";
 /** Entries for programs, which need adapters. The tests of `connect` and `embedded` check what those load at once. */
 const MAIN_ENTRY = "^packages/(connect|embedded|iroh|replicate|s3)/src/index\\.ts$";
-/** Released entries of api that re-export kv-rules. Nothing else in api may import that package, or these files. */
-const OLD_ENTRIES_OF_API = "^packages/api/src/(rules|memory)/(index|deprecated)\\.ts$";
+/** The packages that only re-export the names that earlier releases had there. */
+const OLD_PACKAGES = "^packages/(api|coordination-core)/";
 
 /** @param {string} folder */
-const sourcesOf = (folder) => ({ path: `^${folder}/`, pathNot: [TEST_FILES, OLD_ENTRIES_OF_API] });
+const sourcesOf = (folder) => ({ path: `^${folder}/`, pathNot: TEST_FILES });
 
 /**
  * @param {string} folder
@@ -304,11 +317,30 @@ export default {
     ...clientRules(TEST_FILES),
     ...adapterRules,
     {
-      name: "old-entries-of-api",
-      comment: "they only re-export what has moved to kv-rules",
+      name: "old-packages-are-not-imported",
+      comment: "they only keep the import paths of earlier releases working: import the package that declares the name",
       severity: "error",
-      from: { path: OLD_ENTRIES_OF_API },
-      to: { pathNot: "^packages/(api|kv-rules)/" },
+      from: { pathNot: [OLD_PACKAGES, "^tools/suites/compatibility/"] },
+      to: { path: OLD_PACKAGES },
+    },
+    {
+      name: "old-packages-only-re-export",
+      comment: "an index.ts and a deprecated.ts may only re-export, which the check of a package's anatomy enforces",
+      severity: "error",
+      from: {},
+      module: {
+        path: `${OLD_PACKAGES}src/`,
+        pathNot: "/(index|deprecated)\\.ts$",
+        numberOfDependentsLessThan: 100,
+      },
+    },
+    {
+      name: "backends-know-no-keys",
+      comment:
+        "these work for any state machine, so they must not load or install the key-value store, however indirectly",
+      severity: "error",
+      from: { path: "^packages/(ports|codec|raft|log-store|transport|blobs|s3)/src/", pathNot: TEST_FILES },
+      to: { path: "^packages/(kv|kv-rules|store-kit|store-tests)/", reachable: true },
     },
     {
       name: "documents-hash-values-in-pages-alone",
@@ -329,7 +361,7 @@ export default {
       comment: "the bytes on disk and wire must not change because some other library did",
       severity: "error",
       from: sourcesOf("packages/codec"),
-      to: { pathNot: ["^packages/(codec|api|runtime)/"] },
+      to: { pathNot: ["^packages/(codec|ports|runtime)/"] },
     },
     {
       name: "no-cycles",
@@ -443,7 +475,7 @@ export default {
       comment: "contracts and bytes do no I/O",
       severity: "error",
       from: {
-        path: "^packages/(api|codec|coordination|coordination-core|queue|kv-rules|protocol|linearizability)/src/",
+        path: "^packages/(ports|kv|store-kit|store-tests|codec|coordination|queue|kv-rules|protocol|linearizability)/src/",
         pathNot: TEST_FILES,
       },
       to: { dependencyTypes: ["core"] },
@@ -454,7 +486,7 @@ export default {
         "of the contracts and bytes only protocol knows of keys and signatures; one file of queue hashes job ids",
       severity: "error",
       from: {
-        path: "^packages/(api|codec|coordination|coordination-core|queue|kv-rules|linearizability)/src/",
+        path: "^packages/(ports|kv|store-kit|store-tests|codec|coordination|queue|kv-rules|linearizability)/src/",
         pathNot: [TEST_FILES, "^packages/queue/src/jobs/derived-ids\\.ts$"],
       },
       to: { path: "^packages/runtime/src/crypto/" },

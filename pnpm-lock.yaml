@@ -133,9 +133,6 @@ importers:
 
   apps/cli:
     dependencies:
-      '@aspenjs/api':
-        specifier: workspace:^
-        version: link:../../packages/api
       '@aspenjs/blobs':
         specifier: workspace:^
         version: link:../../packages/blobs
@@ -151,12 +148,18 @@ importers:
       '@aspenjs/docs-crdt':
         specifier: workspace:^
         version: link:../../packages/docs-crdt
+      '@aspenjs/kv':
+        specifier: workspace:^
+        version: link:../../packages/kv
       '@aspenjs/node':
         specifier: workspace:^
         version: link:../node
       '@aspenjs/operator':
         specifier: workspace:^
         version: link:../../packages/operator
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../../packages/ports
       '@aspenjs/prometheus':
         specifier: workspace:^
         version: link:../../packages/prometheus
@@ -169,6 +172,9 @@ importers:
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../../packages/runtime
+      '@aspenjs/store-kit':
+        specifier: workspace:^
+        version: link:../../packages/store-kit
       '@aspenjs/transport':
         specifier: workspace:^
         version: link:../../packages/transport
@@ -206,18 +212,21 @@ importers:
 
   apps/node:
     dependencies:
-      '@aspenjs/api':
-        specifier: workspace:^
-        version: link:../../packages/api
       '@aspenjs/cluster':
         specifier: workspace:^
         version: link:../../packages/cluster
       '@aspenjs/data-directory':
         specifier: workspace:^
         version: link:../../packages/data-directory
+      '@aspenjs/kv':
+        specifier: workspace:^
+        version: link:../../packages/kv
       '@aspenjs/operator':
         specifier: workspace:^
         version: link:../../packages/operator
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../../packages/ports
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../../packages/protocol
@@ -270,18 +279,21 @@ importers:
 
   apps/tui:
     dependencies:
-      '@aspenjs/api':
-        specifier: workspace:^
-        version: link:../../packages/api
       '@aspenjs/client':
         specifier: workspace:^
         version: link:../../packages/client
       '@aspenjs/coordination':
         specifier: workspace:^
         version: link:../../packages/coordination
+      '@aspenjs/kv':
+        specifier: workspace:^
+        version: link:../../packages/kv
       '@aspenjs/operator':
         specifier: workspace:^
         version: link:../../packages/operator
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../../packages/ports
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../../packages/protocol
@@ -291,6 +303,9 @@ importers:
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../../packages/runtime
+      '@aspenjs/store-kit':
+        specifier: workspace:^
+        version: link:../../packages/store-kit
       '@chainsafe/libp2p-quic':
         specifier: 2.1.6
         version: 2.1.6
@@ -356,18 +371,21 @@ importers:
 
   packages/adapters:
     dependencies:
-      '@aspenjs/api':
-        specifier: workspace:^
-        version: link:../api
       '@aspenjs/coordination':
         specifier: workspace:^
         version: link:../coordination
+      '@aspenjs/kv':
+        specifier: workspace:^
+        version: link:../kv
       '@aspenjs/queue':
         specifier: workspace:^
         version: link:../queue
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
+      '@aspenjs/store-kit':
+        specifier: workspace:^
+        version: link:../store-kit
     devDependencies:
       '@aspenjs/embedded':
         specifier: workspace:^
@@ -489,22 +507,33 @@ importers:
 
   packages/api:
     dependencies:
-      '@aspenjs/runtime':
+      '@aspenjs/kv':
         specifier: workspace:^
-        version: link:../runtime
-    devDependencies:
+        version: link:../kv
       '@aspenjs/kv-rules':
         specifier: workspace:^
         version: link:../kv-rules
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../ports
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
+      '@aspenjs/store-kit':
+        specifier: workspace:^
+        version: link:../store-kit
+      '@aspenjs/store-tests':
+        specifier: workspace:^
+        version: link:../store-tests
 
   packages/blobs:
     dependencies:
-      '@aspenjs/api':
-        specifier: workspace:^
-        version: link:../api
       '@aspenjs/codec':
         specifier: workspace:^
         version: link:../codec
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../ports
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
@@ -530,9 +559,6 @@ importers:
 
   packages/client:
     dependencies:
-      '@aspenjs/api':
-        specifier: workspace:^
-        version: link:../api
       '@aspenjs/blobs':
         specifier: workspace:^
         version: link:../blobs
@@ -542,21 +568,27 @@ importers:
       '@aspenjs/coordination':
         specifier: workspace:^
         version: link:../coordination
+      '@aspenjs/kv':
+        specifier: workspace:^
+        version: link:../kv
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../ports
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../protocol
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
+      '@aspenjs/store-kit':
+        specifier: workspace:^
+        version: link:../store-kit
       '@aspenjs/transport':
         specifier: workspace:^
         version: link:../transport
 
   packages/cluster:
     dependencies:
-      '@aspenjs/api':
-        specifier: workspace:^
-        version: link:../api
       '@aspenjs/blobs':
         specifier: workspace:^
         version: link:../blobs
@@ -575,6 +607,12 @@ importers:
       '@aspenjs/docs-crdt':
         specifier: workspace:^
         version: link:../docs-crdt
+      '@aspenjs/kv':
+        specifier: workspace:^
+        version: link:../kv
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../ports
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../protocol
@@ -603,6 +641,12 @@ importers:
       '@aspenjs/log-store':
         specifier: workspace:^
         version: link:../log-store
+      '@aspenjs/store-kit':
+        specifier: workspace:^
+        version: link:../store-kit
+      '@aspenjs/store-tests':
+        specifier: workspace:^
+        version: link:../store-tests
       y-protocols:
         specifier: 1.0.7
         version: 1.0.7(yjs@13.6.33)
@@ -612,18 +656,15 @@ importers:
 
   packages/codec:
     dependencies:
-      '@aspenjs/api':
+      '@aspenjs/ports':
         specifier: workspace:^
-        version: link:../api
+        version: link:../ports
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
 
   packages/connect:
     devDependencies:
-      '@aspenjs/api':
-        specifier: workspace:^
-        version: link:../api
       '@aspenjs/client':
         specifier: workspace:^
         version: link:../client
@@ -636,42 +677,42 @@ importers:
 
   packages/coordination:
     dependencies:
-      '@aspenjs/api':
+      '@aspenjs/kv':
         specifier: workspace:^
-        version: link:../api
-      '@aspenjs/coordination-core':
-        specifier: workspace:^
-        version: link:../coordination-core
+        version: link:../kv
       '@aspenjs/queue':
         specifier: workspace:^
         version: link:../queue
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
+      '@aspenjs/store-kit':
+        specifier: workspace:^
+        version: link:../store-kit
 
   packages/coordination-core:
     dependencies:
-      '@aspenjs/api':
+      '@aspenjs/store-kit':
         specifier: workspace:^
-        version: link:../api
-      '@aspenjs/runtime':
-        specifier: workspace:^
-        version: link:../runtime
+        version: link:../store-kit
 
   packages/data-directory:
     dependencies:
-      '@aspenjs/api':
-        specifier: workspace:^
-        version: link:../api
       '@aspenjs/blobs':
         specifier: workspace:^
         version: link:../blobs
       '@aspenjs/docs-crdt':
         specifier: workspace:^
         version: link:../docs-crdt
+      '@aspenjs/kv':
+        specifier: workspace:^
+        version: link:../kv
       '@aspenjs/log-store':
         specifier: workspace:^
         version: link:../log-store
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../ports
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../protocol
@@ -690,15 +731,22 @@ importers:
       lmdb:
         specifier: 3.5.9
         version: 3.5.9
+    devDependencies:
+      '@aspenjs/store-tests':
+        specifier: workspace:^
+        version: link:../store-tests
 
   packages/discovery:
     dependencies:
-      '@aspenjs/api':
-        specifier: workspace:^
-        version: link:../api
       '@aspenjs/codec':
         specifier: workspace:^
         version: link:../codec
+      '@aspenjs/kv':
+        specifier: workspace:^
+        version: link:../kv
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../ports
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../protocol
@@ -766,21 +814,27 @@ importers:
 
   packages/docs-crdt:
     dependencies:
-      '@aspenjs/api':
-        specifier: workspace:^
-        version: link:../api
       '@aspenjs/blobs':
         specifier: workspace:^
         version: link:../blobs
       '@aspenjs/codec':
         specifier: workspace:^
         version: link:../codec
+      '@aspenjs/kv':
+        specifier: workspace:^
+        version: link:../kv
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../ports
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../protocol
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
+      '@aspenjs/store-kit':
+        specifier: workspace:^
+        version: link:../store-kit
       better-sqlite3:
         specifier: 13.2.0
         version: 13.2.0
@@ -827,9 +881,6 @@ importers:
 
   packages/embedded:
     dependencies:
-      '@aspenjs/api':
-        specifier: workspace:^
-        version: link:../api
       '@aspenjs/blobs':
         specifier: workspace:^
         version: link:../blobs
@@ -845,9 +896,15 @@ importers:
       '@aspenjs/docs-crdt':
         specifier: workspace:^
         version: link:../docs-crdt
+      '@aspenjs/kv':
+        specifier: workspace:^
+        version: link:../kv
       '@aspenjs/log-store':
         specifier: workspace:^
         version: link:../log-store
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../ports
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../protocol
@@ -860,6 +917,9 @@ importers:
       '@aspenjs/state-machine':
         specifier: workspace:^
         version: link:../state-machine
+      '@aspenjs/store-kit':
+        specifier: workspace:^
+        version: link:../store-kit
       '@aspenjs/transport':
         specifier: workspace:^
         version: link:../transport
@@ -876,15 +936,18 @@ importers:
       '@aspenjs/linearizability':
         specifier: workspace:^
         version: link:../linearizability
+      '@aspenjs/store-tests':
+        specifier: workspace:^
+        version: link:../store-tests
 
   packages/iroh:
     dependencies:
-      '@aspenjs/api':
-        specifier: workspace:^
-        version: link:../api
       '@aspenjs/codec':
         specifier: workspace:^
         version: link:../codec
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../ports
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
@@ -905,14 +968,29 @@ importers:
         specifier: 8.18.2
         version: 8.18.2
 
-  packages/kv-rules:
+  packages/kv:
     dependencies:
-      '@aspenjs/api':
+      '@aspenjs/ports':
         specifier: workspace:^
-        version: link:../api
+        version: link:../ports
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
+
+  packages/kv-rules:
+    dependencies:
+      '@aspenjs/kv':
+        specifier: workspace:^
+        version: link:../kv
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../ports
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
+      '@aspenjs/store-kit':
+        specifier: workspace:^
+        version: link:../store-kit
 
   packages/linearizability:
     devDependencies:
@@ -922,12 +1000,12 @@ importers:
 
   packages/log-store:
     dependencies:
-      '@aspenjs/api':
-        specifier: workspace:^
-        version: link:../api
       '@aspenjs/codec':
         specifier: workspace:^
         version: link:../codec
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../ports
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
@@ -941,9 +1019,12 @@ importers:
 
   packages/operator:
     dependencies:
-      '@aspenjs/api':
+      '@aspenjs/kv':
         specifier: workspace:^
-        version: link:../api
+        version: link:../kv
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../ports
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../protocol
@@ -954,44 +1035,59 @@ importers:
         specifier: 9.0.0
         version: 9.0.0
 
+  packages/ports:
+    dependencies:
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
+
   packages/prometheus:
     dependencies:
-      '@aspenjs/api':
-        specifier: workspace:^
-        version: link:../api
       '@aspenjs/coordination':
         specifier: workspace:^
         version: link:../coordination
+      '@aspenjs/kv':
+        specifier: workspace:^
+        version: link:../kv
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../ports
       '@aspenjs/queue':
         specifier: workspace:^
         version: link:../queue
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
+      '@aspenjs/store-kit':
+        specifier: workspace:^
+        version: link:../store-kit
 
   packages/protocol:
     dependencies:
-      '@aspenjs/api':
-        specifier: workspace:^
-        version: link:../api
       '@aspenjs/codec':
         specifier: workspace:^
         version: link:../codec
+      '@aspenjs/kv':
+        specifier: workspace:^
+        version: link:../kv
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../ports
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
 
   packages/queue:
     dependencies:
-      '@aspenjs/api':
+      '@aspenjs/kv':
         specifier: workspace:^
-        version: link:../api
-      '@aspenjs/coordination-core':
-        specifier: workspace:^
-        version: link:../coordination-core
+        version: link:../kv
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
+      '@aspenjs/store-kit':
+        specifier: workspace:^
+        version: link:../store-kit
       croner:
         specifier: 11.2.0
         version: 11.2.0
@@ -1017,9 +1113,9 @@ importers:
 
   packages/raft:
     dependencies:
-      '@aspenjs/api':
+      '@aspenjs/ports':
         specifier: workspace:^
-        version: link:../api
+        version: link:../ports
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
@@ -1027,6 +1123,9 @@ importers:
       '@aspenjs/codec':
         specifier: workspace:^
         version: link:../codec
+      '@aspenjs/kv':
+        specifier: workspace:^
+        version: link:../kv
       '@aspenjs/log-store':
         specifier: workspace:^
         version: link:../log-store
@@ -1042,15 +1141,18 @@ importers:
 
   packages/replicate:
     dependencies:
-      '@aspenjs/api':
-        specifier: workspace:^
-        version: link:../api
       '@aspenjs/codec':
         specifier: workspace:^
         version: link:../codec
+      '@aspenjs/kv':
+        specifier: workspace:^
+        version: link:../kv
       '@aspenjs/log-store':
         specifier: workspace:^
         version: link:../log-store
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../ports
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../protocol
@@ -1078,22 +1180,22 @@ importers:
 
   packages/s3:
     dependencies:
-      '@aspenjs/api':
+      '@aspenjs/ports':
         specifier: workspace:^
-        version: link:../api
+        version: link:../ports
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
     devDependencies:
+      '@aspenjs/store-tests':
+        specifier: workspace:^
+        version: link:../store-tests
       '@aws-sdk/client-s3':
         specifier: 3.1200.0
         version: 3.1200.0
 
   packages/simulation:
     dependencies:
-      '@aspenjs/api':
-        specifier: workspace:^
-        version: link:../api
       '@aspenjs/blobs':
         specifier: workspace:^
         version: link:../blobs
@@ -1109,12 +1211,18 @@ importers:
       '@aspenjs/docs-crdt':
         specifier: workspace:^
         version: link:../docs-crdt
+      '@aspenjs/kv':
+        specifier: workspace:^
+        version: link:../kv
       '@aspenjs/linearizability':
         specifier: workspace:^
         version: link:../linearizability
       '@aspenjs/log-store':
         specifier: workspace:^
         version: link:../log-store
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../ports
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../protocol
@@ -1127,6 +1235,9 @@ importers:
       '@aspenjs/state-machine':
         specifier: workspace:^
         version: link:../state-machine
+      '@aspenjs/store-kit':
+        specifier: workspace:^
+        version: link:../store-kit
       '@aspenjs/transport':
         specifier: workspace:^
         version: link:../transport
@@ -1137,15 +1248,18 @@ importers:
 
   packages/state-machine:
     dependencies:
-      '@aspenjs/api':
-        specifier: workspace:^
-        version: link:../api
       '@aspenjs/codec':
         specifier: workspace:^
         version: link:../codec
+      '@aspenjs/kv':
+        specifier: workspace:^
+        version: link:../kv
       '@aspenjs/kv-rules':
         specifier: workspace:^
         version: link:../kv-rules
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../ports
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../protocol
@@ -1162,14 +1276,49 @@ importers:
         specifier: 'catalog:'
         version: 4.13.0
 
+  packages/store-kit:
+    dependencies:
+      '@aspenjs/kv':
+        specifier: workspace:^
+        version: link:../kv
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../ports
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
+    devDependencies:
+      '@aspenjs/kv-rules':
+        specifier: workspace:^
+        version: link:../kv-rules
+      '@aspenjs/store-tests':
+        specifier: workspace:^
+        version: link:../store-tests
+
+  packages/store-tests:
+    dependencies:
+      '@aspenjs/kv':
+        specifier: workspace:^
+        version: link:../kv
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../ports
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
+    devDependencies:
+      '@aspenjs/kv-rules':
+        specifier: workspace:^
+        version: link:../kv-rules
+
   packages/transport:
     dependencies:
-      '@aspenjs/api':
-        specifier: workspace:^
-        version: link:../api
       '@aspenjs/codec':
         specifier: workspace:^
         version: link:../codec
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../ports
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
@@ -1207,6 +1356,9 @@ importers:
         specifier: 8.23.3
         version: 8.23.3
     devDependencies:
+      '@aspenjs/kv':
+        specifier: workspace:^
+        version: link:../kv
       '@libp2p/circuit-relay-v2':
         specifier: 4.2.13
         version: 4.2.13
@@ -1219,9 +1371,6 @@ importers:
 
   tools/bench:
     dependencies:
-      '@aspenjs/api':
-        specifier: workspace:^
-        version: link:../../packages/api
       '@aspenjs/browser-tests':
         specifier: workspace:^
         version: link:../suites/browser
@@ -1237,9 +1386,15 @@ importers:
       '@aspenjs/e2e':
         specifier: workspace:^
         version: link:../suites/e2e
+      '@aspenjs/kv':
+        specifier: workspace:^
+        version: link:../../packages/kv
       '@aspenjs/log-store':
         specifier: workspace:^
         version: link:../../packages/log-store
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../../packages/ports
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../../packages/protocol
@@ -1316,12 +1471,12 @@ importers:
 
   tools/suites/browser:
     dependencies:
-      '@aspenjs/api':
-        specifier: workspace:^
-        version: link:../../../packages/api
       '@aspenjs/e2e':
         specifier: workspace:^
         version: link:../e2e
+      '@aspenjs/store-tests':
+        specifier: workspace:^
+        version: link:../../../packages/store-tests
       esbuild:
         specifier: 0.28.2
         version: 0.28.2
@@ -1413,9 +1568,6 @@ importers:
 
   tools/suites/e2e:
     dependencies:
-      '@aspenjs/api':
-        specifier: workspace:^
-        version: link:../../../packages/api
       '@aspenjs/blobs':
         specifier: workspace:^
         version: link:../../../packages/blobs
@@ -1437,12 +1589,18 @@ importers:
       '@aspenjs/embedded':
         specifier: workspace:^
         version: link:../../../packages/embedded
+      '@aspenjs/kv':
+        specifier: workspace:^
+        version: link:../../../packages/kv
       '@aspenjs/log-store':
         specifier: workspace:^
         version: link:../../../packages/log-store
       '@aspenjs/node':
         specifier: workspace:^
         version: link:../../../apps/node
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../../../packages/ports
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../../../packages/protocol
@@ -1452,6 +1610,12 @@ importers:
       '@aspenjs/state-machine':
         specifier: workspace:^
         version: link:../../../packages/state-machine
+      '@aspenjs/store-kit':
+        specifier: workspace:^
+        version: link:../../../packages/store-kit
+      '@aspenjs/store-tests':
+        specifier: workspace:^
+        version: link:../../../packages/store-tests
       '@aspenjs/transport':
         specifier: workspace:^
         version: link:../../../packages/transport
@@ -1594,18 +1758,21 @@ importers:
 
   tools/support/test-world:
     dependencies:
-      '@aspenjs/api':
-        specifier: workspace:^
-        version: link:../../../packages/api
       '@aspenjs/coordination':
         specifier: workspace:^
         version: link:../../../packages/coordination
+      '@aspenjs/kv':
+        specifier: workspace:^
+        version: link:../../../packages/kv
       '@aspenjs/kv-rules':
         specifier: workspace:^
         version: link:../../../packages/kv-rules
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../../../packages/runtime
+      '@aspenjs/store-kit':
+        specifier: workspace:^
+        version: link:../../../packages/store-kit
 
 packages:
 

@@ -24,7 +24,7 @@ function createWorkspace(): void {
     cpSync(join(ROOT_DIRECTORY, name), join(root, name));
   }
   write("package.json", JSON.stringify({ name: "gates", private: true, type: "module" }));
-  for (const name of ["api", "codec", "kv-rules", "log-store", "raft"]) writePackage(name);
+  for (const name of ["api", "codec", "kv", "log-store", "ports", "raft"]) writePackage(name);
   for (const name of ["lmdb", "fast-check"]) writeDriver(name);
   symlinkSync(join(ROOT_DIRECTORY, "node_modules/@types"), join(root, "node_modules/@types"));
 }
@@ -41,7 +41,7 @@ function write(path: string, text: string): void {
 function writePackage(name: string): void {
   const folder = `packages/${name}`;
   const exports = { ".": { "@aspenjs/source": "./src/index.ts", default: "./dist/index.js" } };
-  const dependencies = { "@aspenjs/api": "workspace:^", "@aspenjs/codec": "workspace:^", lmdb: "1.0.0" };
+  const dependencies = { "@aspenjs/ports": "workspace:^", "@aspenjs/codec": "workspace:^", lmdb: "1.0.0" };
   write(`${folder}/package.json`, JSON.stringify({ name: `@aspenjs/${name}`, type: "module", exports, dependencies }));
   write(`${folder}/tsconfig.json`, JSON.stringify({ extends: "../../tsconfig.base.json", include: ["src"] }));
   write(`${folder}/src/index.ts`, 'export { noun } from "./noun.ts";\n');
@@ -58,10 +58,12 @@ function writeDriver(name: string): void {
 /** Rule, file, and the statement that breaks the rule there. */
 const LAYER_BREACHES: readonly (readonly [rule: string, path: string, statement: string])[] = [
   ["layer-packages-raft", "raft/src/sibling.ts", 'import "@aspenjs/log-store";'],
-  ["layer-packages-api", "api/src/upwards.ts", 'import type { noun as other } from "@aspenjs/codec";'],
-  ["layer-packages-api", "api/src/rules/other.ts", 'import "@aspenjs/kv-rules";'],
-  ["old-entries-of-api", "api/src/memory/index.ts", 'import "@aspenjs/codec";'],
-  ["layer-unlisted", "mystery/src/noun.ts", 'import "@aspenjs/api";'],
+  ["layer-packages-ports", "ports/src/upwards.ts", 'import type { noun as other } from "@aspenjs/codec";'],
+  ["old-packages-are-not-imported", "kv/src/old-path.ts", 'import "@aspenjs/api";'],
+  ["old-packages-are-not-imported", "raft/test/old-path.test.ts", 'import "@aspenjs/api";'],
+  ["old-packages-only-re-export", "coordination-core/src/code.ts", "export {};"],
+  ["backends-know-no-keys", "raft/src/keys.ts", 'import "@aspenjs/kv";'],
+  ["layer-unlisted", "mystery/src/noun.ts", 'import "@aspenjs/ports";'],
   ["cluster-layer-foundation", "cluster/src/foundation/upwards.ts", 'import type { Part } from "../node/part.ts";'],
   ["cluster-layer-membership-peers", "cluster/src/membership/peers/upwards.ts", 'import "../departure/part.ts";'],
   ["cluster-layer-features-time", "cluster/src/features/time/sibling.ts", 'import "../keys/part.ts";'],
@@ -80,7 +82,7 @@ const LAYER_BREACHES: readonly (readonly [rule: string, path: string, statement:
   ["no-cycles", "raft/src/cycle.ts", 'import type { Verb } from "./verb.ts";'],
   ["no-own-index", "raft/src/own-index.ts", 'import "./index.ts";'],
   ["no-own-index", "raft/src/core/index.ts", 'import "@aspenjs/raft";'],
-  ["no-deep-import", "raft/src/deep.ts", 'import "../../api/src/noun.ts";'],
+  ["no-deep-import", "raft/src/deep.ts", 'import "../../ports/src/noun.ts";'],
   ["no-deep-import", "raft/test/deep.test.ts", 'import "../../log-store/src/noun.ts";'],
   ["no-package-imports-tools", "raft/src/tool.ts", 'import "../../../tools/ports.ts";'],
   ["no-source-imports-test", "raft/src/test-import.ts", 'import "./noun.test.ts";'],
@@ -89,10 +91,10 @@ const LAYER_BREACHES: readonly (readonly [rule: string, path: string, statement:
   ["raft-core-knows-no-shell", "raft/src/core/step.ts", 'import "../node/shell.ts";'],
   ["cores-run-anywhere", "runtime/src/files.ts", 'import "node:fs";'],
   ["cores-run-anywhere", "docs-crdt/src/testing/cases.ts", 'import "node:assert/strict";'],
-  ["contracts-are-pure", "api/src/files.ts", 'import "node:fs";'],
-  ["contracts-hash-nothing", "api/src/hash.ts", 'import "../../runtime/src/crypto/index.ts";'],
+  ["contracts-are-pure", "kv/src/files.ts", 'import "node:fs";'],
+  ["contracts-hash-nothing", "kv/src/hash.ts", 'import "../../runtime/src/crypto/index.ts";'],
   ["no-development-dependency-in-sources", "raft/src/development.ts", 'import "fast-check";'],
-  ["resolvable", "raft/src/unresolved.ts", 'import "@aspenjs/api/src/noun.ts";'],
+  ["resolvable", "raft/src/unresolved.ts", 'import "@aspenjs/ports/src/noun.ts";'],
 ];
 
 describe("layers", () => {
@@ -108,7 +110,10 @@ describe("layers", () => {
     write("packages/raft/src/node/shell.ts", "export {};\n");
     write("packages/log-store/src/lmdb/store.ts", 'import { open } from "lmdb";\nexport const store = open;\n');
     write("packages/log-store/src/lmdb/index.ts", 'export { store } from "./store.ts";\n');
-    write("packages/raft/src/allowed.ts", 'import { noun as api } from "@aspenjs/api";\nexport const noun = api;\n');
+    write(
+      "packages/raft/src/allowed.ts",
+      'import { noun as port } from "@aspenjs/ports";\nexport const noun = port;\n',
+    );
     write("packages/raft/test/allowed.test.ts", 'import "@aspenjs/log-store";\nimport "@aspenjs/raft";\n');
     for (const folder of ["node", "membership/departure", "features/keys", "content/blobs"]) {
       write(`packages/cluster/src/${folder}/part.ts`, "export type Part = string;\n");

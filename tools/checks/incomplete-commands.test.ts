@@ -3,11 +3,11 @@
  * with `@ts-expect-error` has no error. It is here because that step leaves out the tests inside of packages.
  */
 import { expectTypeOf, test } from "vitest";
-import type { KeyRange } from "../../packages/api/src/entries/key-range.ts";
-import type { Definition } from "../../packages/api/src/writes/definition.ts";
-import type { ByTag, Definitions } from "../../packages/api/src/writes/definitions.ts";
-import * as is from "../../packages/api/src/writes/field-scope.ts";
-import type { DeleteCommand, WriteCommand } from "../../packages/api/src/writes/write-command.ts";
+import type { KeyRange } from "../../packages/kv/src/entries/key-range.ts";
+import type { Definition } from "../../packages/kv/src/writes/definition.ts";
+import type { ByTag, Definitions } from "../../packages/kv/src/writes/definitions.ts";
+import * as is from "../../packages/kv/src/writes/field-scope.ts";
+import type { DeleteCommand, WriteCommand } from "../../packages/kv/src/writes/write-command.ts";
 import type { CommandRule } from "../../packages/kv-rules/src/commands/write-interpreter.ts";
 import type { Variant, Variants } from "../../packages/protocol/src/fields/variant-codec.ts";
 

@@ -3,7 +3,7 @@ import { installProblems, readCatalog } from "./install-manifest.ts";
 
 const catalog = readCatalog('packages:\n  - apps/*\ncatalog:\n  hash: 1.2.3\n  "@scope/b": 4.5.6\nnodeVersion: 24\n');
 const packages = [
-  { dependencies: { "@aspenjs/api": "workspace:^", hash: "catalog:", log: "1.0.0" } },
+  { dependencies: { "@aspenjs/ports": "workspace:^", hash: "catalog:", log: "1.0.0" } },
   { name: "@aspenjs/runtime", devDependencies: { "@scope/b": "catalog:" } },
   { devDependencies: { lint: "1.0.0" } },
 ].map((manifest) => ({ version: "1.1.0", ...manifest }));

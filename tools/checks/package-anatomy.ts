@@ -4,7 +4,7 @@ import { BROWSER_CONDITION, SOURCE_CONDITION, type ExportsMap, type Manifest } f
 
 /** The files and manifest of one package, read by the caller so that the rules below stay pure. */
 export interface PackageView {
-  /** `packages/api`. */
+  /** `packages/ports`. */
   readonly folder: string;
   readonly manifest: Manifest;
   /** Every file of the package, relative to it. */

@@ -67,8 +67,8 @@ test("an id has one meaning: definitions are rows and lines of comments with two
     { id: "R3", place: "packages/raft/src/step.ts:5" },
   ]);
   expect(duplicateProblems(definitions)).toEqual([]);
-  expect(duplicateProblems([...definitions, { id: "R1", place: "packages/api/SPEC.md:7" }])).toEqual([
-    "packages/api/SPEC.md:7: R1 is defined in packages/raft/src/step.ts:2 already",
+  expect(duplicateProblems([...definitions, { id: "R1", place: "packages/ports/SPEC.md:7" }])).toEqual([
+    "packages/ports/SPEC.md:7: R1 is defined in packages/raft/src/step.ts:2 already",
   ]);
 });
 

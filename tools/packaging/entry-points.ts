@@ -7,7 +7,7 @@ import { reexportOf } from "./bundling/reexport.ts";
 import { entryPoints, entrySources, readWorkspace } from "../support/helpers/workspace.ts";
 
 /** The entry points whose types occur in the signatures of other packages. */
-const SHARED_TYPES = ["api", "api/views", "protocol"];
+const SHARED_TYPES = ["runtime", "ports", "kv", "store-kit", "protocol"];
 
 const packages = readWorkspace();
 /** The packages of which the chunks are made. */

@@ -14,7 +14,7 @@ import { checkClientSize } from "./page-bundles.ts";
  * For each package, the one other package of which its build may contain a copy. Any other copy comes from a missing
  * dependency, or from an inferred type that needs an annotation.
  */
-const INLINED: Readonly<Record<string, string>> = { api: "kv-rules", raft: "codec" };
+const INLINED: Readonly<Record<string, string>> = { raft: "codec" };
 /** The one entry point that has only types. Any other that exports no value was built wrongly. */
 const ONLY_TYPES = "@aspenjs/coordination-core";
 const LIMITS = { connect: { packagesMax: 10 }, raft: { packagesMax: 3 } };

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { selectAddresses } from "@aspenjs/api/internal";
+import { selectAddresses } from "@aspenjs/ports/internal";
 import {
   clusterIdOf,
   encodeClientTicket,

@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { removedNodeError } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { failingStore, MemoryHost } from "../test/memory-host.ts";
 import { errorMessage } from "./error-message.ts";

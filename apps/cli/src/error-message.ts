@@ -1,6 +1,6 @@
-import { AspenError, type ErrorCode } from "@aspenjs/api";
 import { printable, UsageError } from "@aspenjs/operator/internal";
 import { deniesMembership, leaderHintOf } from "@aspenjs/protocol/internal";
+import { AspenError, type ErrorCode } from "@aspenjs/runtime";
 import { CommanderError } from "commander";
 import { errorCodeOf } from "./exit-code.ts";
 

@@ -1,4 +1,4 @@
-import { limits as apiLimits } from "@aspenjs/api";
+import { limits as apiLimits } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 
 const MEBIBYTE = 1_048_576;

@@ -1,17 +1,17 @@
+import { addDirectoryStream, openDirectory } from "@aspenjs/blobs";
+import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
+import type { BlobClient, BlobTag } from "@aspenjs/client";
 import {
-  AspenError,
   decodeValueBlob,
   limits,
   type KeyValueEntry,
   type KeyValueStore,
   type LargeValueStore,
   type MemberBlobVerification,
-  type ValueBlob,
-} from "@aspenjs/api";
-import { encodeValueBlob, withValueBlob } from "@aspenjs/api/internal";
-import { addDirectoryStream, openDirectory } from "@aspenjs/blobs";
-import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
-import type { BlobClient, BlobTag } from "@aspenjs/client";
+} from "@aspenjs/kv";
+import { encodeValueBlob, withValueBlob } from "@aspenjs/kv/internal";
+import type { ValueBlob } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 
 const TAG_PREFIX = "blob-tags/";
 const NODE_IDS = [1, 2, 3];

@@ -1,7 +1,8 @@
-import { AspenError, type DocumentStatus } from "@aspenjs/api";
 import type { ClusterDocument, DocumentClient } from "@aspenjs/client";
 import { decodeDocumentTicket, type Entry, type SharedDocument } from "@aspenjs/docs-crdt";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
+import type { DocumentStatus } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 
 /** The documents of a cluster of one node, in memory. */
 export class MemoryDocuments {

@@ -1,18 +1,17 @@
-import {
-  AspenError,
-  type Clock,
-  type ClusterController,
-  type KeyValueStore,
-  type NodeObservation,
-  type NodeRecord,
-  type RegisteredNode,
-  type ReplicatedLog,
-  type SqlStore,
-  type StateCheck,
-} from "@aspenjs/api";
+import type {
+  ClusterController,
+  KeyValueStore,
+  NodeObservation,
+  RegisteredNode,
+  ReplicatedLog,
+  SqlStore,
+  StateCheck,
+} from "@aspenjs/kv";
 import { createMemoryClusterController, createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
-import { createNamespace, scanAll, withCodec } from "@aspenjs/api/views";
 import type { AspenClient, IssueTicketOptions } from "@aspenjs/client";
+import type { NodeRecord } from "@aspenjs/ports";
+import { AspenError, type Clock } from "@aspenjs/runtime";
+import { createNamespace, scanAll, withCodec } from "@aspenjs/store-kit";
 import type { ExitCode } from "../src/exit-code.ts";
 import type { ConnectOptions, Host, OutputStream, Prompt } from "../src/terminal/host.ts";
 import { runProgram } from "../src/program.ts";

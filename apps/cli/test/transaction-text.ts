@@ -1,4 +1,4 @@
-import type { Compare, KeyRange, TransactionCommand, TransactionOperation } from "@aspenjs/api";
+import type { Compare, KeyRange, TransactionCommand, TransactionOperation } from "@aspenjs/kv";
 
 /** Formats a transaction as the input of `kv txn`, with every byte escaped. */
 export function transactionText({ compares, success, failure }: TransactionCommand): string {

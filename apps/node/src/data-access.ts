@@ -1,6 +1,6 @@
 import { access, constants, readdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { isMissingFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 
 /**

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import type { Logger } from "@aspenjs/api";
 import type { AspenNode } from "@aspenjs/cluster";
 import { TICKET_FILE_NAME } from "@aspenjs/protocol/internal";
+import type { Logger } from "@aspenjs/runtime";
 import { replaceFile } from "@aspenjs/runtime/internal/fs";
 
 const POLL_MS = 100;

@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 
 /**
  * Returns a signal that Ctrl-C aborts, so that an offline command can remove its staged files. A second Ctrl-C ends the

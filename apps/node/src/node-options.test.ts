@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { NODE_CONFIG_DEFAULTS } from "@aspenjs/cluster";
+import { AspenError } from "@aspenjs/runtime";
 import { hasIp6 } from "@aspenjs/transport/internal/system";
 import { expect, test } from "vitest";
 import { mergeSettings } from "./configuration/configuration.ts";

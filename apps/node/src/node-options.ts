@@ -1,10 +1,9 @@
 import { isAbsolute, resolve } from "node:path";
-import { AspenError } from "@aspenjs/api";
-import { addressOfUrl, irohAddressOf } from "@aspenjs/api/internal";
 import { NODE_CONFIG_DEFAULTS, type DriftBounds, type NodeConfig } from "@aspenjs/cluster";
 import type { DiscoveryOptions, NodeBackupOptions } from "@aspenjs/cluster/default";
 import { driftBoundsProblem, resolveNodeConfig } from "@aspenjs/cluster/internal";
 import { destinationAddressOf } from "@aspenjs/data-directory/internal/fs";
+import { addressOfUrl, irohAddressOf } from "@aspenjs/ports/internal";
 import { ClusterSecret } from "@aspenjs/protocol";
 import {
   discoveryOptionsOf,
@@ -14,6 +13,7 @@ import {
   settingWithoutDht,
   withIp6,
 } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { workingDirectoryProblem } from "@aspenjs/runtime/internal/fs";
 import { parseAllowedOrigins } from "@aspenjs/transport/internal";
 import { hasIp6 } from "@aspenjs/transport/internal/system";

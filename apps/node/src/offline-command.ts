@@ -1,4 +1,4 @@
-import type { Logger } from "@aspenjs/api";
+import type { Logger } from "@aspenjs/runtime";
 import type { NodeOptions } from "./node-options.ts";
 
 /** The input of the commands that work on the data directory of a stopped node. */

@@ -1,5 +1,5 @@
-import { isJoint, isVoter, type NodeId } from "@aspenjs/api";
 import type { RecoveryPreview } from "@aspenjs/data-directory/fs";
+import { isJoint, isVoter, type NodeId } from "@aspenjs/ports";
 
 /** Tells the operator, before a recovery, what the old cluster would need to work again without one. */
 export function oldClusterText(

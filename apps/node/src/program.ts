@@ -1,8 +1,8 @@
+import { AspenError } from "@aspenjs/runtime";
 import { runRelay } from "./run-relay.ts";
 import { realpathSync } from "node:fs";
 import { isAbsolute } from "node:path";
 import { styleText } from "node:util";
-import { AspenError } from "@aspenjs/api";
 import { findChangedArgument, findChangedVariable, workingDirectoryProblem } from "@aspenjs/runtime/internal/fs";
 import { printableTable, safeJson } from "@aspenjs/operator/internal";
 import { ownVersion, readCommandLine, type NodeCommand, type PrintFormat } from "./command-line.ts";

@@ -1,5 +1,4 @@
 import { createInterface } from "node:readline/promises";
-import { AspenError } from "@aspenjs/api";
 import {
   asOwnerOfDataDirectory,
   prepareRecovery,
@@ -7,6 +6,7 @@ import {
   type RecoveryPreview,
 } from "@aspenjs/data-directory/fs";
 import { printable } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { interruptionSignal } from "./interruption.ts";
 import type { OfflineCommand } from "./offline-command.ts";
 import { oldClusterText } from "./old-cluster-text.ts";

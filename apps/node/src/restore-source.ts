@@ -1,5 +1,5 @@
 /** Reads the bytes that `aspen-node restore` restores, and logs how far it has come. */
-import { AspenError, type Logger } from "@aspenjs/api";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 import { open, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 
 const PROGRESS_MS = 2_000;

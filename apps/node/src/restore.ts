@@ -1,5 +1,4 @@
 import { join } from "node:path";
-import { AspenError } from "@aspenjs/api";
 import {
   changesAmong,
   changesPrefix,
@@ -27,6 +26,7 @@ import type { ClusterSecret } from "@aspenjs/protocol";
 import { amendLedger } from "@aspenjs/protocol/internal";
 import { RestoredPauses } from "@aspenjs/queue/internal";
 import { readSecretFile, restoreBackup, type RestoredNode } from "@aspenjs/data-directory/fs";
+import { AspenError } from "@aspenjs/runtime";
 import type { OfflineCommand } from "./offline-command.ts";
 import { IGNORED_CLUSTER_ID } from "./recover.ts";
 import { interruptionSignal } from "./interruption.ts";

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { AspenError, type Logger } from "@aspenjs/api";
 import type { AspenNode } from "@aspenjs/cluster";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 
 const POLL_MS = 1_000;
 

@@ -1,9 +1,9 @@
-import { irohRelaysOf } from "@aspenjs/api/internal";
+import { irohRelaysOf } from "@aspenjs/ports/internal";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 import { realDirectory } from "@aspenjs/runtime/internal/fs";
 import { writeFirstTickets } from "./first-tickets.ts";
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { AspenError, type Logger } from "@aspenjs/api";
 import type { AspenNode } from "@aspenjs/cluster";
 import { openDefaultNode, readSecretFile, type DiscoveryOptions } from "@aspenjs/cluster/default";
 import { readOrCreateOwnSecret } from "@aspenjs/data-directory/fs";

@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { AspenError, type Logger } from "@aspenjs/api";
-import { irohAddressOf } from "@aspenjs/api/internal";
 import { fittedHelp } from "@aspenjs/operator/internal";
+import { irohAddressOf } from "@aspenjs/ports/internal";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 import { createFile, isPresent, readFile } from "@aspenjs/runtime/internal/fs";
 import { importIroh } from "@aspenjs/transport/internal/system";
 import { InvalidArgumentError, type Command } from "commander";

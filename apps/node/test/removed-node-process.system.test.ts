@@ -1,8 +1,8 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { NodeRecord } from "@aspenjs/api";
 import { openDefaultNode } from "@aspenjs/cluster/default";
+import type { NodeRecord } from "@aspenjs/ports";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { onTestFinished, test, vi } from "vitest";

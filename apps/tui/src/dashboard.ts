@@ -4,8 +4,8 @@
  * UR1  At most one frame is drawn in `frameMs`, and only if it differs from the one before.
  * UR2  An effect that was replaced, or whose screen was left, changes nothing any more.
  */
-import { AspenError, type CancelTimer } from "@aspenjs/api";
 import { UsageError } from "@aspenjs/operator/internal";
+import { AspenError, type CancelTimer } from "@aspenjs/runtime";
 import type { Host, Resources } from "./cluster/resources.ts";
 import { limits } from "./limits.ts";
 import type { EffectContext } from "./screens/screen.ts";

@@ -1,7 +1,7 @@
 /** The command line of `aspen-tui`. */
 import { readFileSync } from "node:fs";
-import { AspenError } from "@aspenjs/api";
 import { fittedHelp, printable, printableLines, UsageError, warnOfReplacedFlags } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { findChangedArgument } from "@aspenjs/runtime/internal/fs";
 import { Command, CommanderError, Option } from "commander";
 import { secretsIn, withoutSecrets, withoutToken } from "@aspenjs/runtime/internal";

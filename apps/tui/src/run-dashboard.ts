@@ -1,7 +1,7 @@
 /** Builds the dashboard from its connection to the cluster, its screens and the terminal of this process. */
 import { stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { makeDirectory, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { writeOutputFile } from "@aspenjs/runtime/internal/output";
 import { connectToDirectory, ticketOfDirectory } from "@aspenjs/client/internal/system";

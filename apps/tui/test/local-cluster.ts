@@ -8,7 +8,8 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { AspenError, type NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { isMissingFile } from "@aspenjs/runtime/internal/fs";
 import { connect, type AspenClient } from "@aspenjs/client/libp2p";
 

@@ -1,8 +1,10 @@
-import { AspenError, type KeyValueStore, type LogRecord, type NodeActivity, type NodeRecord } from "@aspenjs/api";
+import type { KeyValueStore, LogRecord, NodeActivity } from "@aspenjs/kv";
+import type { NodeRecord } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { createMemoryClusterController, createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
-import { createNamespace, scanAll, withCodec, withStreams } from "@aspenjs/api/views";
 import type { AspenClient } from "@aspenjs/client";
+import { createNamespace, scanAll, withCodec, withStreams } from "@aspenjs/store-kit";
 import type { Host } from "../src/cluster/resources.ts";
 import { Dashboard } from "../src/dashboard.ts";
 import { SCREENS } from "../src/screens/screens.ts";

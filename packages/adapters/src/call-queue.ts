@@ -5,10 +5,10 @@
  * were written for Redis start any number of calls at once, and expect them to queue. Each namespace has its own line and
  * its share of the running calls, so a burst on a cache delays no session.
  */
-import { isUnreachable, keyspaceOf, notApplied, type Keyspace } from "@aspenjs/api/internal";
-import type { Namespace } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { bindToContext } from "@aspenjs/runtime/internal";
+import type { Namespace } from "@aspenjs/store-kit";
+import { isUnreachable, keyspaceOf, notApplied, type Keyspace } from "@aspenjs/store-kit/internal";
 
 /** The number of calls that run at once. It equals the client's, so that the client's own queue stays free. */
 const RUNNING_MAX = 1_000;

@@ -1,9 +1,9 @@
-import type { ReadConsistency } from "@aspenjs/api";
-import { assertKnownOptions, assertReadOptions } from "@aspenjs/api/internal";
-import { namespacePrefix } from "@aspenjs/api/views";
 import type { ClientNamespace } from "@aspenjs/coordination";
+import type { ReadConsistency } from "@aspenjs/kv";
+import { assertKnownOptions, assertReadOptions } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { bindToContext } from "@aspenjs/runtime/internal";
+import { namespacePrefix } from "@aspenjs/store-kit";
 import { enqueueCall } from "./call-queue.ts";
 import { Lazy } from "./lazy.ts";
 

@@ -1,6 +1,6 @@
-import { BACKGROUND_CLOCK, PLATFORM_CLOCK } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
+import { BACKGROUND_CLOCK, PLATFORM_CLOCK } from "@aspenjs/store-kit/internal";
 
 const RETRY_MS = 1_000;
 

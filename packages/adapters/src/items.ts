@@ -4,10 +4,10 @@
  * can still return it.
  */
 import { createHash } from "node:crypto";
-import { limits, type KeyValuePair, type ReadConsistency } from "@aspenjs/api";
-import { blobReaderOf, computedLifetime, withWholeValues } from "@aspenjs/api/internal";
-import { scanAll, type Namespace, type TypedStore } from "@aspenjs/api/views";
+import { limits, type KeyValuePair, type ReadConsistency } from "@aspenjs/kv";
+import { blobReaderOf, computedLifetime, withWholeValues } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
+import { scanAll, type Namespace, type TypedStore } from "@aspenjs/store-kit";
 
 /** The longest name that is used unhashed. It also fits as the name of a counter, where a slash takes three bytes. */
 const PLAIN_BYTES_MAX = 230;

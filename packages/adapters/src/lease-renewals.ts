@@ -1,4 +1,4 @@
-import type { LeaseId } from "@aspenjs/api";
+import type { LeaseId } from "@aspenjs/kv";
 import { AspenError, type Clock } from "@aspenjs/runtime";
 
 /**

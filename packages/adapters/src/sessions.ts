@@ -1,7 +1,8 @@
-import { limits, type KeyValuePair, type KeyValueStore, type LeaseId } from "@aspenjs/api";
-import { computedLifetime, environmentOf, keyspaceOf } from "@aspenjs/api/internal";
-import type { Namespace } from "@aspenjs/api/views";
+import { limits, type KeyValuePair, type KeyValueStore, type LeaseId } from "@aspenjs/kv";
+import { computedLifetime } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
+import type { Namespace } from "@aspenjs/store-kit";
+import { environmentOf, keyspaceOf } from "@aspenjs/store-kit/internal";
 import { queuedNamespaceOf, type AdapterOptions, type ClientSource } from "./client.ts";
 import { itemOf, Items, keyOf, pairOf } from "./items.ts";
 import type { Lazy } from "./lazy.ts";

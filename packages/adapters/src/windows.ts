@@ -1,7 +1,7 @@
 /** The fixed windows in which the rate limiters count. Each is a counter that expires. */
-import { limits } from "@aspenjs/api";
 import type { ClientNamespace, Counter, CounterState } from "@aspenjs/coordination";
 import { counterKeyOf } from "@aspenjs/coordination/internal";
+import { limits } from "@aspenjs/kv";
 import { keyOf } from "./items.ts";
 
 /** Clamps a library's duration to the lifetimes that Aspen accepts: from 1 ms to ten years. */

@@ -1,5 +1,5 @@
-import { limits } from "@aspenjs/api";
 import { openMemory } from "@aspenjs/embedded";
+import { limits } from "@aspenjs/kv";
 import fastifyCookie from "@fastify/cookie";
 import fastifySession from "@fastify/session";
 import express from "express";

@@ -1,10 +1,9 @@
 /**
- * The interfaces of Aspen: commands, reads, cluster calls, errors, limits, and the ports that backends implement.
- * Nothing here does I/O.
+ * Re-exports the names that have moved to `@aspenjs/kv`, `@aspenjs/ports` and `@aspenjs/runtime`.
  * @packageDocumentation
  */
-export type { CallOptions } from "./call-options.ts";
-export type { KeyValueStore } from "./key-value-store.ts";
+export type { CallOptions } from "@aspenjs/kv";
+export type { KeyValueStore } from "@aspenjs/kv";
 export type {
   GetStreamRequest,
   LargeValueStore,
@@ -13,7 +12,7 @@ export type {
   TransferOptions,
   ValueSource,
   ValueStream,
-} from "./blobs/large-value-store.ts";
+} from "@aspenjs/kv";
 export {
   BLOB_STATES,
   type BlobCollection,
@@ -23,7 +22,7 @@ export {
   type BlobState,
   type StoredBlob,
   type StoredBlobStatus,
-} from "./blobs/stored-blob.ts";
+} from "@aspenjs/kv";
 export {
   DOCUMENT_ACCESSES,
   type DocumentAccess,
@@ -39,14 +38,14 @@ export {
   type DocumentWrite,
   type KeyOrigin,
   type KeyTransfer,
-} from "./documents/cluster-document.ts";
-export { limits } from "./limits.ts";
+} from "@aspenjs/kv";
+export { limits } from "@aspenjs/kv";
 
-export type { KeyRange } from "./entries/key-range.ts";
-export type { KeyValueEntry, KeyValuePair, Revision } from "./entries/key-value-entry.ts";
-export { decodeValueBlob } from "./blobs/blob-reference.ts";
-export type { ValueBlob } from "./blobs/value-blob.ts";
-export { compareKeys, SYSTEM_KEY_PREFIX } from "./entries/key.ts";
+export type { KeyRange } from "@aspenjs/kv";
+export type { KeyValueEntry, KeyValuePair, Revision } from "@aspenjs/kv";
+export { decodeValueBlob } from "@aspenjs/kv";
+export type { ValueBlob } from "@aspenjs/ports";
+export { compareKeys, SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
 
 export {
   COMPARE_OPERATORS,
@@ -61,15 +60,8 @@ export {
   type TransactionOperation,
   type TransactionResult,
   type ValueCompare,
-} from "./writes/transaction.ts";
-export type {
-  AddResult,
-  AddStep,
-  AppendResult,
-  AppendStep,
-  MoveResult,
-  MoveStep,
-} from "./writes/coordination-steps.ts";
+} from "@aspenjs/kv";
+export type { AddResult, AddStep, AppendResult, AppendStep, MoveResult, MoveStep } from "@aspenjs/kv";
 export type {
   CompareAndDeleteCommand,
   CompareAndSwapCommand,
@@ -90,11 +82,11 @@ export type {
   WriteCommand,
   WriteResult,
   WriteResultOf,
-} from "./writes/write-command.ts";
-export type { CheckedCommand, RefusedFields } from "./writes/refused-fields.ts";
-export { WRITE_REFUSALS, type WriteRefusal } from "./writes/write-refusal.ts";
+} from "@aspenjs/kv";
+export type { CheckedCommand, RefusedFields } from "@aspenjs/kv";
+export { WRITE_REFUSALS, type WriteRefusal } from "@aspenjs/kv";
 
-export type { GetLeaseRequest, GetLeaseResult, ListLeasesRequest, ListLeasesResult } from "./reads/lease-read.ts";
+export type { GetLeaseRequest, GetLeaseResult, ListLeasesRequest, ListLeasesResult } from "@aspenjs/kv";
 export {
   READ_CONSISTENCIES,
   READ_FALLBACKS,
@@ -110,14 +102,14 @@ export {
   type ScanQuery,
   type ScanRequest,
   type ScanResult,
-} from "./reads/read.ts";
+} from "@aspenjs/kv";
 
-export type { LeaseBinding, LeaseId, LeaseStatus } from "./leases/lease.ts";
+export type { LeaseBinding, LeaseId, LeaseStatus } from "@aspenjs/kv";
 
-export type { KeyChange, RevisionChanges, Watch, WatchBatch, WatchFilter, WatchRequest } from "./watches/watch.ts";
+export type { KeyChange, RevisionChanges, Watch, WatchBatch, WatchFilter, WatchRequest } from "@aspenjs/kv";
 
-export type { EntryPayload, LogEntry, StoredMembership } from "./log/log-entry.ts";
-export { compareLogIds, isSameLogId, LOG_ID_ZERO, type LogId, type LogIndex, type Term } from "./log/log-id.ts";
+export type { EntryPayload, LogEntry, StoredMembership } from "@aspenjs/ports";
+export { compareLogIds, isSameLogId, LOG_ID_ZERO, type LogId, type LogIndex, type Term } from "@aspenjs/ports";
 export type {
   BlankRecord,
   CommandRecord,
@@ -126,12 +118,12 @@ export type {
   LoggedWrite,
   LogRecord,
   MembershipRecord,
-} from "./log/log-record.ts";
-export type { LogBatch, LogSubscription, LogSubscriptionRequest, ReplicatedLog } from "./log/log-subscription.ts";
+} from "@aspenjs/kv";
+export type { LogBatch, LogSubscription, LogSubscriptionRequest, ReplicatedLog } from "@aspenjs/kv";
 
-export type { SqlCell, SqlParameter, SqlQueryRequest, SqlQueryResult, SqlStore, SqlTable } from "./sql/sql-query.ts";
+export type { SqlCell, SqlParameter, SqlQueryRequest, SqlQueryResult, SqlStore, SqlTable } from "@aspenjs/kv";
 
-export { membershipOf } from "./membership/membership-change.ts";
+export { membershipOf } from "@aspenjs/ports";
 export {
   findNodeRecord,
   isJoint,
@@ -140,15 +132,10 @@ export {
   memberIds,
   MEMBERSHIP_EMPTY,
   type Membership,
-} from "./membership/membership.ts";
-export type { NodeId, NodeRecord, PeerId } from "./membership/node-record.ts";
+} from "@aspenjs/ports";
+export type { NodeId, NodeRecord, PeerId } from "@aspenjs/ports";
 
-export type {
-  AddLearnerOptions,
-  ChangeMembershipOptions,
-  ClusterController,
-  PromoteLearnerOptions,
-} from "./cluster/cluster-controller.ts";
+export type { AddLearnerOptions, ChangeMembershipOptions, ClusterController, PromoteLearnerOptions } from "@aspenjs/kv";
 export {
   NODE_ROLES,
   type ClusterState,
@@ -157,7 +144,7 @@ export {
   type NodeMetrics,
   type NodeRole,
   type PeerMetrics,
-} from "./cluster/cluster-state.ts";
+} from "@aspenjs/ports";
 export {
   CLOCK_STANDINGS,
   type ClockStanding,
@@ -166,26 +153,15 @@ export {
   type OwnReach,
   type PeerClock,
   type PeerObservation,
-} from "./cluster/node-observation.ts";
-export type { LeaderChange, NodeActivity } from "./cluster/node-activity.ts";
-export type { BackupStatus, BlobRepairs, StateCheck, StateDetails } from "./cluster/state-check.ts";
-export { PEER_CONTACTS, type PeerContact } from "./cluster/peer-contact.ts";
-export {
-  REGISTERED_STATUSES,
-  type NodeSoftware,
-  type RegisteredNode,
-  type RegisteredStatus,
-} from "./cluster/registered-node.ts";
+} from "@aspenjs/kv";
+export type { LeaderChange, NodeActivity } from "@aspenjs/kv";
+export type { BackupStatus, BlobRepairs, StateCheck, StateDetails } from "@aspenjs/kv";
+export { PEER_CONTACTS, type PeerContact } from "@aspenjs/kv";
+export { REGISTERED_STATUSES, type NodeSoftware, type RegisteredNode, type RegisteredStatus } from "@aspenjs/kv";
 
-export { STORAGE_DONE, type StorageFault, type StorageOutcome } from "./errors/storage-fault.ts";
+export { STORAGE_DONE, type StorageFault, type StorageOutcome } from "@aspenjs/ports";
 
-export type {
-  ChangePage,
-  CommandResult,
-  KeyValueStateMachine,
-  LeaseKeys,
-  StoredLease,
-} from "./ports/key-value-state-machine.ts";
+export type { ChangePage, CommandResult, KeyValueStateMachine, LeaseKeys, StoredLease } from "@aspenjs/kv";
 export {
   HARD_STATE_ZERO,
   type HardState,
@@ -194,9 +170,9 @@ export {
   type LogStore,
   type LogVerifyOutcome,
   type LogWriteBatch,
-} from "./ports/log-store.ts";
-export type { BackupDestination, DestinationFile } from "./ports/backup-destination.ts";
-export type { FoundPeer, PeerDiscovery } from "./ports/peer-discovery.ts";
+} from "@aspenjs/ports";
+export type { BackupDestination, DestinationFile } from "@aspenjs/ports";
+export type { FoundPeer, PeerDiscovery } from "@aspenjs/ports";
 export type {
   SnapshotContents,
   SnapshotInstallOutcome,
@@ -205,15 +181,9 @@ export type {
   SnapshotReadOutcome,
   SnapshotSink,
   SnapshotSource,
-} from "./ports/snapshot.ts";
-export type { SqlReader, SqlReading, SqlReadResult } from "./ports/sql-reader.ts";
-export type {
-  AppliedState,
-  ApplyOutcome,
-  FlushOutcome,
-  StateMachine,
-  TakeSnapshotOutcome,
-} from "./ports/state-machine.ts";
+} from "@aspenjs/ports";
+export type { SqlReader, SqlReading, SqlReadResult } from "@aspenjs/kv";
+export type { AppliedState, ApplyOutcome, FlushOutcome, StateMachine, TakeSnapshotOutcome } from "@aspenjs/ports";
 export type {
   IncomingRequest,
   PeerAddress,
@@ -224,7 +194,7 @@ export type {
   SendOutcome,
   Transport,
   TransportStream,
-} from "./ports/transport.ts";
+} from "@aspenjs/ports";
 
 export { AspenError, AssertionFailure, ERROR_CODES, isRetryable } from "@aspenjs/runtime";
 export { SILENT_LOGGER } from "@aspenjs/runtime";

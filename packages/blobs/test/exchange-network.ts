@@ -1,4 +1,5 @@
-import type { Clock, TransportStream } from "@aspenjs/api";
+import type { TransportStream } from "@aspenjs/ports";
+import type { Clock } from "@aspenjs/runtime";
 import { createVirtualClock, SeededRandom, type VirtualClock } from "@aspenjs/runtime/deterministic";
 import type { Endpoint } from "@aspenjs/transport";
 import { createMemoryNetwork, type MemoryNetwork } from "@aspenjs/transport/memory";

@@ -1,8 +1,8 @@
 import { mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, utimes, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { AspenError } from "@aspenjs/api";
 import { IS_WINDOWS } from "@aspenjs/helpers/windows";
+import { AspenError } from "@aspenjs/runtime";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { encodeNames } from "../src/collections/collection-names.ts";
 import { readCollection } from "../src/collections/collections.ts";

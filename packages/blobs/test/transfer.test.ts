@@ -1,4 +1,4 @@
-import { AspenError, type ErrorCode } from "@aspenjs/api";
+import { AspenError, type ErrorCode } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { GROUP_BYTES } from "../src/blake3/blake3.ts";

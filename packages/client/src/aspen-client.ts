@@ -1,3 +1,4 @@
+import type { ClientNamespace, Primitives } from "@aspenjs/coordination";
 import type {
   CallOptions,
   ClusterController,
@@ -8,10 +9,9 @@ import type {
   ReplicatedLog,
   SqlStore,
   StateCheck,
-} from "@aspenjs/api";
-import type { Lease, LeaseOptions, Namespace, TextView } from "@aspenjs/api/views";
-import type { ClientNamespace, Primitives } from "@aspenjs/coordination";
+} from "@aspenjs/kv";
 import type { AnswerOfKind, SecretRotationStatus } from "@aspenjs/protocol";
+import type { Lease, LeaseOptions, Namespace, TextView } from "@aspenjs/store-kit";
 import type { IssueTicketOptions, RotateSecretOptions } from "./arguments/request-validation.ts";
 import type { BackupOptions } from "./backup/remote-backup.ts";
 import type { BlobClient } from "./blobs/blob-client.ts";

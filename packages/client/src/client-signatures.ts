@@ -2,9 +2,10 @@
  * Checks at run time the argument types of all calls except those of the key-value store, for callers without
  * TypeScript.
  */
-import { DOCUMENT_ACCESSES, type ClusterController, type ReplicatedLog, type SqlStore } from "@aspenjs/api";
-import { argumentChecks, limitArguments, type Tracer } from "@aspenjs/api/internal";
+import { DOCUMENT_ACCESSES, type ClusterController, type ReplicatedLog, type SqlStore } from "@aspenjs/kv";
+import { argumentChecks, limitArguments } from "@aspenjs/kv/internal";
 import { TICKET_ACCESSES } from "@aspenjs/protocol";
+import type { Tracer } from "@aspenjs/store-kit/internal";
 import type { BlobClient, BlobTags } from "./blobs/blob-client.ts";
 import type { ClusterDocument, DocumentClient } from "./documents/document-client.ts";
 

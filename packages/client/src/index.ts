@@ -4,9 +4,9 @@
  */
 export { limits } from "./limits.ts";
 export { connectClient, createClient } from "./with-primitives.ts";
-export { bytes, json, listNamespaces, namespacePrefix, scanPages, text, withCodec } from "@aspenjs/api/views";
+export { bytes, json, listNamespaces, namespacePrefix, scanPages, text, withCodec } from "@aspenjs/store-kit";
 
-export type { Codec, JsonValue, Namespace, StandardSchema, TypedEntry, TypedStore } from "@aspenjs/api/views";
+export type { Codec, JsonValue, Namespace, StandardSchema, TypedEntry, TypedStore } from "@aspenjs/store-kit";
 export type { AspenClient } from "./aspen-client.ts";
 export type { BackupOptions } from "./backup/remote-backup.ts";
 export type {

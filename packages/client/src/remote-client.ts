@@ -1,22 +1,20 @@
-import {
-  AspenError,
-  type CallOptions,
-  type Clock,
-  type ClusterController,
-  type LargeValueStore,
-  type Logger,
-  type NodeActivity,
-  type NodeObservation,
-  type Random,
-  type RegisteredNode,
-  type ReplicatedLog,
-  type SqlStore,
-  type StateCheck,
-} from "@aspenjs/api";
-import { ClientEnvironment, Keyspace, limitArguments, TextCalls, type Tracer } from "@aspenjs/api/internal";
-import { createNamespace, openLease, type Lease, type LeaseOptions, type Namespace } from "@aspenjs/api/views";
+import type {
+  CallOptions,
+  ClusterController,
+  LargeValueStore,
+  NodeActivity,
+  NodeObservation,
+  RegisteredNode,
+  ReplicatedLog,
+  SqlStore,
+  StateCheck,
+} from "@aspenjs/kv";
+import { limitArguments } from "@aspenjs/kv/internal";
 import { encodeClientCall, PROTOCOL_IDS, type AnswerOfKind, type SecretRotationStatus } from "@aspenjs/protocol";
+import { AspenError, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { bindCallbacks } from "@aspenjs/runtime/internal";
+import { createNamespace, openLease, type Lease, type LeaseOptions, type Namespace } from "@aspenjs/store-kit";
+import { ClientEnvironment, Keyspace, TextCalls, type Tracer } from "@aspenjs/store-kit/internal";
 import {
   issueTicketRequest,
   revokeTicketRequest,

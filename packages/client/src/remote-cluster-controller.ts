@@ -3,15 +3,10 @@ import type {
   CallOptions,
   ChangeMembershipOptions,
   ClusterController,
-  ClusterState,
-  LeaderInfo,
-  LogId,
-  NodeId,
-  NodeMetrics,
-  NodeRecord,
   PromoteLearnerOptions,
-} from "@aspenjs/api";
-import { assertNodeRecord } from "@aspenjs/api/internal";
+} from "@aspenjs/kv";
+import type { ClusterState, LeaderInfo, LogId, NodeId, NodeMetrics, NodeRecord } from "@aspenjs/ports";
+import { assertNodeRecord } from "@aspenjs/ports/internal";
 import type { ClusterRequest } from "@aspenjs/protocol/internal";
 import { assertNodeId, assertNodeIds, assertNodeRecords } from "./arguments/request-validation.ts";
 import type { CallDriver } from "./sending/call-driver.ts";

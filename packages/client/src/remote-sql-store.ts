@@ -1,4 +1,4 @@
-import { limits, type CallOptions, type SqlQueryRequest, type SqlQueryResult, type SqlStore } from "@aspenjs/api";
+import { limits, type CallOptions, type SqlQueryRequest, type SqlQueryResult, type SqlStore } from "@aspenjs/kv";
 import { sqlQueryRequest } from "./arguments/request-validation.ts";
 import type { CallDriver } from "./sending/call-driver.ts";
 

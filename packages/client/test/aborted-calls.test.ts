@@ -1,4 +1,6 @@
-import { AspenError, type CallOptions, type NodeRecord } from "@aspenjs/api";
+import type { CallOptions } from "@aspenjs/kv";
+import type { NodeRecord } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { json, listNamespaces, scanPages, type AspenClient } from "../src/index.ts";
 import { RemoteClusterController } from "../src/remote-cluster-controller.ts";

@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { limits } from "../src/limits.ts";
 import { ScriptedCluster } from "./scripted-cluster.ts";

@@ -1,8 +1,8 @@
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { AspenError } from "@aspenjs/api";
 import { ClusterSecret, encodeClientTicket } from "@aspenjs/protocol";
+import { AspenError } from "@aspenjs/runtime";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { connect } from "../src/libp2p/index.ts";
 

@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { ticketError } from "@aspenjs/protocol";
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { connectClient } from "../src/index.ts";
 import { ScriptedCluster, set } from "./scripted-cluster.ts";

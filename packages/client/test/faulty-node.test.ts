@@ -1,4 +1,4 @@
-import { AspenError, type ErrorCode } from "@aspenjs/api";
+import { AspenError, type ErrorCode } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { ScriptedCluster, set } from "./scripted-cluster.ts";
 

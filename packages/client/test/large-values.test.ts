@@ -1,5 +1,6 @@
-import { AspenError, type TransportStream, type ValueBlob } from "@aspenjs/api";
-import { encodeValueBlob } from "@aspenjs/api/internal";
+import { encodeValueBlob } from "@aspenjs/kv/internal";
+import type { TransportStream, ValueBlob } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { Blake3, BlobHasher, GroupRanges, memoryContent, readSlice } from "@aspenjs/blobs/internal";
 import {

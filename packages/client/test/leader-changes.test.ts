@@ -1,6 +1,6 @@
 import { notLeaderError } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
-import { AspenError } from "@aspenjs/api";
 import { firstRequests, ScriptedCluster, set } from "./scripted-cluster.ts";
 
 describe("leaders", () => {

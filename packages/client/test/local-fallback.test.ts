@@ -1,5 +1,6 @@
-import { AspenError, type CallOptions, type KeyValueStore, type ReadLabel, type ReadOptions } from "@aspenjs/api";
+import type { CallOptions, KeyValueStore, ReadLabel, ReadOptions } from "@aspenjs/kv";
 import { notLeaderError } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { limits } from "../src/limits.ts";
 import { ScriptedCluster } from "./scripted-cluster.ts";

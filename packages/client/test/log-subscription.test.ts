@@ -1,4 +1,5 @@
-import type { LogBatch, LogIndex, LogRecord, LogSubscription, TransportStream } from "@aspenjs/api";
+import type { LogBatch, LogRecord, LogSubscription } from "@aspenjs/kv";
+import type { LogIndex, TransportStream } from "@aspenjs/ports";
 import {
   decodeLogStreamRequest,
   encodeLogStreamEvent,

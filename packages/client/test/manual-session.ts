@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { decodeClientCall, encodeClientAnswer } from "@aspenjs/protocol";
+import { AspenError } from "@aspenjs/runtime";
 import { expect } from "vitest";
 import { ScriptedCluster, set } from "./scripted-cluster.ts";
 import { assembleParts } from "../src/connect-client.ts";

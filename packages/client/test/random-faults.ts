@@ -2,7 +2,8 @@
  * Writes from many callers, while nodes crash and restart, leaders change, connections break before and after a write took
  * effect, sessions expire, copies arrive twice and nodes refuse requests. One seed decides everything.
  */
-import { AspenError, type SetResult } from "@aspenjs/api";
+import type { SetResult } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import { ratio } from "@aspenjs/runtime/deterministic";
 import { expect } from "vitest";
 import type { AspenClient } from "../src/index.ts";

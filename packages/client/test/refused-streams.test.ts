@@ -1,4 +1,4 @@
-import { AspenError, type TransportStream } from "@aspenjs/api";
+import type { TransportStream } from "@aspenjs/ports";
 import {
   decodeWatchStreamRequest,
   encodeLogStreamEvent,
@@ -7,6 +7,7 @@ import {
   joinFrames,
   removedNodeError,
 } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { ScriptedCluster, set } from "./scripted-cluster.ts";
 

@@ -1,5 +1,5 @@
 /** A client still lists a node that was removed. That node must not end what a member could serve. */
-import { AspenError, type NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
 import {
   decodeWatchStreamRequest,
   encodeWatchStreamEvent,
@@ -7,6 +7,7 @@ import {
   joinFrames,
   removedNodeError,
 } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { limits } from "../src/limits.ts";
 import { ScriptedCluster } from "./scripted-cluster.ts";

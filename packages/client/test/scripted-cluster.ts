@@ -1,14 +1,14 @@
-import {
-  AspenError,
-  limits,
-  type ClusterState,
-  type IncomingRequest,
-  type NodeId,
-  type NodeRecord,
-  type PeerId,
-  type Transport,
-  type TransportStream,
-} from "@aspenjs/api";
+import { limits } from "@aspenjs/kv";
+import type {
+  ClusterState,
+  IncomingRequest,
+  NodeId,
+  NodeRecord,
+  PeerId,
+  Transport,
+  TransportStream,
+} from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import {
   ClusterSecret,

@@ -1,4 +1,4 @@
-import type { CommandResult, KeyValueEntry, WriteCommand } from "@aspenjs/api";
+import type { CommandResult, KeyValueEntry, WriteCommand } from "@aspenjs/kv";
 import { protocolLimits, type SessionReference } from "@aspenjs/protocol";
 
 interface SessionResults {

@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { encodeWatchStreamEvent, joinFrames } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { RevisionFloor } from "../src/sending/revision-floor.ts";
 import { firstRequests, ScriptedCluster } from "./scripted-cluster.ts";

@@ -1,6 +1,6 @@
-import { limits } from "@aspenjs/api";
-import { clusterControllerCases, keyValueStoreCases } from "@aspenjs/api/testing";
 import type { AspenClient } from "@aspenjs/client";
+import { limits } from "@aspenjs/kv";
+import { clusterControllerCases, keyValueStoreCases } from "@aspenjs/store-tests";
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { MemoryCluster } from "./memory-cluster.ts";
 

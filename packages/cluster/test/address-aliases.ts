@@ -1,4 +1,5 @@
-import { AspenError, type PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import type { MemoryNetwork } from "@aspenjs/transport/memory";
 
 /** The peer that each name leads to at the moment. */

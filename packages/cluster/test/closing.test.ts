@@ -1,5 +1,6 @@
+import { limits as apiLimits } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { AspenError, limits as apiLimits } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
 import { encodeDirectoryIndex } from "@aspenjs/blobs/internal";
 import type { AspenNode } from "../src/node/aspen-node.ts";

@@ -1,8 +1,8 @@
 /** When nodes store changed documents, on virtual time. The system tests restore them. */
-import { AspenError } from "@aspenjs/api";
 import { createMemoryDestination } from "@aspenjs/data-directory";
 import { documentsOfName } from "@aspenjs/data-directory/internal";
 import { readBackup } from "@aspenjs/protocol";
+import { AspenError } from "@aspenjs/runtime";
 import { afterEach, expect, test } from "vitest";
 import { MemoryCluster } from "./memory-cluster.ts";
 

@@ -1,10 +1,10 @@
 import { randomBytes } from "node:crypto";
-import { AspenError } from "@aspenjs/api";
 import { BlobExchange } from "@aspenjs/blobs";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
 import type { AspenClient } from "@aspenjs/client";
 import { DocumentSync } from "@aspenjs/docs-crdt";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
+import { AspenError } from "@aspenjs/runtime";
 import { expect, test, vi } from "vitest";
 import { SmallDisks } from "./small-disks.ts";
 

@@ -1,5 +1,5 @@
 /** The gets that a program starts together share a request, and each still behaves as if it had come alone. */
-import { limits } from "@aspenjs/api";
+import { limits } from "@aspenjs/kv";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { MemoryCluster } from "./memory-cluster.ts";
 

@@ -1,6 +1,6 @@
-import { AspenError } from "@aspenjs/api";
 import { DocumentSync, decodeDocumentTicket, type SharedDocument } from "@aspenjs/docs-crdt";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
+import { AspenError } from "@aspenjs/runtime";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { limits } from "../src/limits.ts";
 import { BLOB_GRACE_MS, MemoryCluster } from "./memory-cluster.ts";

@@ -1,5 +1,5 @@
 /** Instances in a `MemoryCluster`. */
-import type { NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
 import { afterEach, beforeEach, expect } from "vitest";
 import { createAliases, type Aliases } from "./address-aliases.ts";
 import { MemoryCluster, type NodeOverrides } from "./memory-cluster.ts";

@@ -1,7 +1,7 @@
-import type { DocumentStatus } from "@aspenjs/api";
 import { text, withCodec, type AspenClient } from "@aspenjs/client";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
 import { YjsProvider } from "@aspenjs/docs-crdt/yjs";
+import type { DocumentStatus } from "@aspenjs/kv";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { Doc } from "yjs";
 import { MemoryCluster } from "./memory-cluster.ts";

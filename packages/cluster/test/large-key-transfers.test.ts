@@ -1,4 +1,4 @@
-import { encodeValueBlob } from "@aspenjs/api/internal";
+import { encodeValueBlob } from "@aspenjs/kv/internal";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { AspenClient } from "@aspenjs/client";
 import { afterEach, beforeEach, expect, test } from "vitest";

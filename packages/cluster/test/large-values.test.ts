@@ -1,5 +1,5 @@
-import { compareKeys, limits, type KeyValueEntry } from "@aspenjs/api";
-import { encodeValueBlob } from "@aspenjs/api/internal";
+import { compareKeys, limits, type KeyValueEntry } from "@aspenjs/kv";
+import { encodeValueBlob } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { bytes, withCodec, type AspenClient } from "@aspenjs/client";

@@ -1,5 +1,5 @@
-import { limits } from "@aspenjs/api";
-import { keyValueStoreCases } from "@aspenjs/api/testing";
+import { limits } from "@aspenjs/kv";
+import { keyValueStoreCases } from "@aspenjs/store-tests";
 import { afterAll, beforeAll, test } from "vitest";
 import { MemoryCluster } from "./memory-cluster.ts";
 

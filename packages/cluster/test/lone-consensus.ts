@@ -1,6 +1,7 @@
-import type { AspenError, Clock, CommandResult, KeyValueStateMachine, LogAction } from "@aspenjs/api";
+import type { CommandResult, KeyValueStateMachine, LogAction } from "@aspenjs/kv";
 import { decodeLogCommand, encodeLogCommand } from "@aspenjs/protocol/internal";
 import type { UnsealedCommand } from "@aspenjs/raft";
+import type { AspenError, Clock } from "@aspenjs/runtime";
 import { createMemoryStateMachine } from "@aspenjs/state-machine/memory";
 import { LogClock } from "../src/core/replication/log-clock.ts";
 import { ConsensusGateway } from "../src/core/replication/consensus-gateway.ts";

@@ -1,4 +1,6 @@
-import type { LogFields, Logger, NodeId, NodeRecord, NodeSoftware, Transport } from "@aspenjs/api";
+import type { NodeSoftware } from "@aspenjs/kv";
+import type { NodeId, NodeRecord, Transport } from "@aspenjs/ports";
+import type { LogFields, Logger } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { BlobStore } from "@aspenjs/blobs";

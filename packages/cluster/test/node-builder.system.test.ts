@@ -1,9 +1,9 @@
 import { chmod, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { AspenError } from "@aspenjs/api";
 import { createMemoryLogStore, MemoryDisk } from "@aspenjs/log-store/memory";
 import { ClusterSecret } from "@aspenjs/protocol";
+import { AspenError } from "@aspenjs/runtime";
 import { createMemoryStateMachine } from "@aspenjs/state-machine/memory";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { createLibp2pTransport } from "@aspenjs/transport/libp2p";

@@ -1,5 +1,5 @@
 /** The background deletion is switched off here, so a key goes only if a call ends it. */
-import { formatStamp } from "@aspenjs/api/internal";
+import { formatStamp } from "@aspenjs/kv/internal";
 import { readBackup } from "@aspenjs/protocol";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { PeerClient } from "../src/core/network/peer-client.ts";

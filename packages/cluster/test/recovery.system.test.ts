@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { DocumentStatus } from "@aspenjs/api";
+import type { DocumentStatus } from "@aspenjs/kv";
 import { afterEach, expect, test } from "vitest";
 import { prepareRecovery } from "@aspenjs/data-directory/fs";
 import type { AspenNode } from "../src/node/aspen-node.ts";

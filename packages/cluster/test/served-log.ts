@@ -1,13 +1,7 @@
 import { createSecretKey } from "node:crypto";
-import {
-  AspenError,
-  SILENT_LOGGER,
-  type LogAction,
-  type LogEntry,
-  type LogIndex,
-  type NodeId,
-  type NodeRecord,
-} from "@aspenjs/api";
+import type { LogAction } from "@aspenjs/kv";
+import type { LogEntry, LogIndex, NodeId, NodeRecord } from "@aspenjs/ports";
+import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { connectClient, type AspenClient } from "@aspenjs/client";

@@ -1,6 +1,7 @@
 /** Callers that reach a node in the same way must not change what the others may do or are sent. */
-import type { LargeValueStore, PeerId } from "@aspenjs/api";
 import { connectClient, text, withCodec } from "@aspenjs/client";
+import type { LargeValueStore } from "@aspenjs/kv";
+import type { PeerId } from "@aspenjs/ports";
 import { clientTicketBytes, encodeClientCall, PROTOCOL_IDS, type ClientRequest } from "@aspenjs/protocol";
 import { assert } from "@aspenjs/runtime/internal";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";

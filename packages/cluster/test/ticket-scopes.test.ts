@@ -1,6 +1,6 @@
 /** Indirect ways from what a ticket reaches to what it does not. */
-import { encodeValueBlob } from "@aspenjs/api/internal";
 import type { AspenClient } from "@aspenjs/client";
+import { encodeValueBlob } from "@aspenjs/kv/internal";
 import { afterEach, expect, test } from "vitest";
 import { MemoryCluster } from "./memory-cluster.ts";
 import { startOutsidePeer } from "./outside-peer.ts";

@@ -1,4 +1,4 @@
-import { text } from "@aspenjs/api/views";
+import { text } from "@aspenjs/store-kit";
 import { expect, onTestFinished, test } from "vitest";
 import { MemoryCluster } from "./memory-cluster.ts";
 import { runTopicFaults } from "./topic-faults.ts";

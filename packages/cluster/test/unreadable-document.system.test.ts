@@ -1,7 +1,7 @@
 import { mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { AspenError } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
+import { AspenError } from "@aspenjs/runtime";
 import { afterEach, describe, expect, test } from "vitest";
 import { DiskCluster } from "./disk-cluster.ts";
 

@@ -1,6 +1,6 @@
 /** The writes that a program starts together share a request and a log entry, and each still behaves as if it had come alone. */
-import { limits } from "@aspenjs/api";
-import { encodeValueBlob } from "@aspenjs/api/internal";
+import { limits } from "@aspenjs/kv";
+import { encodeValueBlob } from "@aspenjs/kv/internal";
 import {
   clientTicketBytes,
   decodeClientAnswer,

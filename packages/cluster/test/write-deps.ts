@@ -1,7 +1,7 @@
 /** Fakes of the parts of a node that `acceptWrite` and `acceptBatch` use. */
-import { AspenError } from "@aspenjs/api";
-import { encodeValueBlob, WRITE_LEVEL_MAX } from "@aspenjs/api/internal";
+import { encodeValueBlob, WRITE_LEVEL_MAX } from "@aspenjs/kv/internal";
 import { decodeBatchItems, decodeLogCommand, stampLogCommand } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 
 export const FULL = new AspenError("resource_exhausted", "the disk is full");
 export const BLOB = { hash: "ab".repeat(32), byteLength: 2_000_000 };

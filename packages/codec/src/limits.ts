@@ -1,4 +1,4 @@
-import { limits as apiLimits } from "@aspenjs/api";
+import { nodeLimits } from "@aspenjs/ports/internal";
 
 /** Limits of rows and of the values that are stored in them. */
 export const limits = {
@@ -14,7 +14,7 @@ export const limits = {
   pieceBytesMin: 65_536,
   peerIdBytesMax: 256,
   /** A joint membership may have twice the maximum number of members. */
-  membershipNodesMax: 2 * apiLimits.peersMax,
+  membershipNodesMax: 2 * nodeLimits.peersMax,
   /** The largest command, with room for the heads of its encoding. */
-  commandBytesMax: apiLimits.commandBytesMax + 131_072,
+  commandBytesMax: nodeLimits.commandBytesMax + 131_072,
 } as const;

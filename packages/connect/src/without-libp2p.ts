@@ -2,7 +2,7 @@
  * The build of this package substitutes this file for the transport's `libp2p-node.ts`, which handles the addresses
  * that plain TLS cannot dial. Here every such dial fails, with advice to use the full package.
  */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import type { SessionBackend } from "@aspenjs/transport";
 import { withoutToken } from "@aspenjs/runtime/internal";
 

@@ -1,4 +1,2 @@
-/** The options that queues share with locks and the other primitives. */
-export type { RateLimitOptions } from "./buckets.ts";
-export type { CoordinationOptions } from "./context.ts";
-export type { WaitOptions } from "./signals.ts";
+/** Re-exports the types that have moved to `@aspenjs/store-kit`. */
+export type { CoordinationOptions, RateLimitOptions, WaitOptions } from "@aspenjs/store-kit";

@@ -1,11 +1,16 @@
 import { loadOnDemand } from "#platform/on-demand";
-import type { KeyValueStore } from "@aspenjs/api";
-import { assertNoSurplus, limitArguments } from "@aspenjs/api/internal";
-import { createNamespace, type Namespace } from "@aspenjs/api/views";
-import type { CoordinationOptions, RateLimitOptions, WaitOptions } from "@aspenjs/coordination-core";
-import { acrossEpochs, Context, refusalOfOptions } from "@aspenjs/coordination-core/internal";
+import type { KeyValueStore } from "@aspenjs/kv";
+import { assertNoSurplus, limitArguments } from "@aspenjs/kv/internal";
 import type { Queue, QueueOptions, Transaction, TransactOptions } from "@aspenjs/queue";
 import { createQueue, loadQueueCode, transact } from "@aspenjs/queue/client/internal";
+import {
+  createNamespace,
+  type CoordinationOptions,
+  type Namespace,
+  type RateLimitOptions,
+  type WaitOptions,
+} from "@aspenjs/store-kit";
+import { acrossEpochs, Context, refusalOfOptions } from "@aspenjs/store-kit/internal/primitives";
 import { type Barrier, barrier, type BarrierOptions } from "./holds/barrier.ts";
 import type { Claimants } from "./holds/claimants.ts";
 import { election, type Election } from "./holds/election.ts";

@@ -3,7 +3,7 @@
  * loads no module of Node.js.
  * @packageDocumentation
  */
-export type { CoordinationOptions, RateLimitOptions, WaitOptions } from "@aspenjs/coordination-core";
+export type { CoordinationOptions, RateLimitOptions, WaitOptions } from "@aspenjs/store-kit";
 export type {
   AddedJob,
   AddOptions,

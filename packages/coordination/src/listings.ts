@@ -1,12 +1,12 @@
 /** Lists the locks, semaphores, elections and services in a store, for the tools of operators. Nothing here writes. */
-import type { CallOptions, KeyValueEntry, KeyValueStore } from "@aspenjs/api";
+import type { CallOptions, KeyValueEntry, KeyValueStore } from "@aspenjs/kv";
 import {
   entriesUnder,
   escapeName,
   jsonOrNothing,
   PREFIX_DEFAULT,
   unescapeName,
-} from "@aspenjs/coordination-core/internal";
+} from "@aspenjs/store-kit/internal/primitives";
 import { type Claimants, claimantsOf } from "./holds/claimants.ts";
 import { WHOLE } from "./holds/line.ts";
 import { semaphoreOf } from "./holds/semaphore.ts";

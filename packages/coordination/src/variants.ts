@@ -3,7 +3,7 @@
  * `PREFIX/NUMBER/`, so a transaction can require that no other number is in use, and nothing remains when all have
  * left.
  */
-import type { KeyRange, OperationResult, RangeCompare, TransactionOperation } from "@aspenjs/api";
+import type { KeyRange, OperationResult, RangeCompare, TransactionOperation } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";
 
 /**

@@ -1,4 +1,4 @@
-import { createNamespace } from "@aspenjs/api/views";
+import { createNamespace } from "@aspenjs/store-kit";
 import { type TestClient, track, World } from "@aspenjs/test-world";
 import { expect, test } from "vitest";
 import { coordinate, type Hold } from "../src/index.ts";

@@ -1,4 +1,5 @@
-import { AspenError, type ErrorCode, type StorageFault, type StorageOutcome } from "@aspenjs/api";
+import type { StorageFault, StorageOutcome } from "@aspenjs/ports";
+import { AspenError, type ErrorCode } from "@aspenjs/runtime";
 
 const FAULT_CODES: Readonly<Record<StorageFault["code"], ErrorCode>> = {
   disk_full: "disk_full",

@@ -1,5 +1,6 @@
-import { AspenError, type BackupDestination } from "@aspenjs/api";
-import { assertDestinationName, chunksUntilAborted } from "@aspenjs/api/internal";
+import type { BackupDestination } from "@aspenjs/ports";
+import { assertDestinationName, chunksUntilAborted } from "@aspenjs/ports/internal";
+import { AspenError } from "@aspenjs/runtime";
 
 /**
  * Creates a backup destination in memory, for tests and simulations. Several nodes can share it, because it keeps

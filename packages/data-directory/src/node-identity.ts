@@ -1,4 +1,4 @@
-import type { NodeId, PeerId } from "@aspenjs/api";
+import type { NodeId, PeerId } from "@aspenjs/ports";
 
 /**
  * The identity that a node creates at its first start. Only the cluster id can change, and only while the node has

@@ -3,8 +3,8 @@ import { cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/pr
 import type * as FileSystem from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { SILENT_LOGGER, type LogFields, type Logger } from "@aspenjs/api";
 import { withSlashes } from "@aspenjs/helpers/windows";
+import { SILENT_LOGGER, type LogFields, type Logger } from "@aspenjs/runtime";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { upgradeDirectory } from "../src/fs/upgrade/directory-upgrade.ts";
 import type { UpgradeStep } from "../src/fs/upgrade/upgrade-step.ts";

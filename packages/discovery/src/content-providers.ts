@@ -1,4 +1,4 @@
-import type { PeerAddress } from "@aspenjs/api";
+import type { PeerAddress } from "@aspenjs/ports";
 
 /** A directory of which peers have which content. Content is named by its content identifier (CID). */
 export interface ContentProviders {

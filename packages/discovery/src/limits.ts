@@ -1,4 +1,4 @@
-import { limits as apiLimits } from "@aspenjs/api";
+import { nodeLimits } from "@aspenjs/ports/internal";
 import { assert } from "@aspenjs/runtime/internal";
 
 const SECOND_MS = 1_000;
@@ -7,10 +7,10 @@ const HOUR_MS = 60 * MINUTE_MS;
 
 const current = {
   /** How many addresses of one peer a discovery result, an announcement or the peer book can have. */
-  addressesMax: apiLimits.nodeAddressesMax,
+  addressesMax: nodeLimits.nodeAddressesMax,
   /** The length of one address. With `dnsaddr=` and its peer id, it fits one string of a DNS text record. */
   addressBytesMax: 190,
-  peerIdBytesMax: apiLimits.peerIdBytesMax,
+  peerIdBytesMax: nodeLimits.peerIdBytesMax,
   announcementBytesMax: 4_096,
   /** How long this node's own announcements are valid, and how often it makes a new one. */
   announcementValidMs: HOUR_MS,
@@ -29,7 +29,7 @@ const current = {
   authorPeriodMs: 10 * SECOND_MS,
   /** How many peers the book holds. Up to `desiredPeersMax` of them, usually the members, are never evicted. */
   peersMax: 256,
-  desiredPeersMax: apiLimits.peersMax,
+  desiredPeersMax: nodeLimits.peersMax,
   /** How many addresses at which a connection has succeeded are kept for one peer. */
   provenAddressesMax: 4,
   bookBytesMax: 2 * 1_048_576,
@@ -115,7 +115,7 @@ assert(
   limits.addressBytesMax + DNSADDR_OVERHEAD_BYTES <= DNS_STRING_BYTES_MAX,
   "an address fits one string of a DNS record",
 );
-assert(limits.addressBytesMax <= apiLimits.addressBytesMax, "a found address is a valid address of a node");
+assert(limits.addressBytesMax <= nodeLimits.addressBytesMax, "a found address is a valid address of a node");
 assert(limits.announcementValidMs <= limits.announcementValidMsMax, "other nodes accept the announcements of this one");
 assert(limits.announcementPeriodMs * 3 <= limits.announcementValidMs, "two lost announcements in a row do no harm");
 assert(limits.desiredPeersMax < limits.peersMax, "the book has room for peers that are not desired");

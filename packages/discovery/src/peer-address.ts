@@ -2,7 +2,8 @@
  * Addresses as text in multiaddr form: parts separated by slashes, of which the last may name the peer, as in
  * `/ip4/10.0.0.7/tcp/7600/p2p/12D3…`. This package checks their form only; the transport knows what the parts mean.
  */
-import { AspenError, type PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { limits } from "./limits.ts";
 
 export interface NamedAddress {

@@ -1,4 +1,4 @@
-import type { PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "./limits.ts";
 

@@ -1,4 +1,4 @@
-import type { Clock } from "@aspenjs/api";
+import type { Clock } from "@aspenjs/runtime";
 
 /** Allows `burstMax` uses at once, and one more after every `periodMs`. */
 export class RateLimit {

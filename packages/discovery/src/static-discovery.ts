@@ -1,4 +1,5 @@
-import { AspenError, type FoundPeer, type PeerDiscovery, type PeerId } from "@aspenjs/api";
+import type { FoundPeer, PeerDiscovery, PeerId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { limits } from "./limits.ts";
 import { ownAddresses, parsePeerAddress } from "./peer-address.ts";
 

@@ -1,4 +1,5 @@
-import type { Clock, PeerDiscovery, PeerId } from "@aspenjs/api";
+import type { PeerDiscovery, PeerId } from "@aspenjs/ports";
+import type { Clock } from "@aspenjs/runtime";
 import { SAMPLE_PEERS, type DiscoveryHarness } from "../src/testing/discovery-harness.ts";
 
 /** A harness for sources that report their own addresses: each placed peer has a source of its own. */

@@ -2,8 +2,9 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { connect, createServer, type AddressInfo } from "node:net";
-import { SILENT_LOGGER, type PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
 import { SigningKey } from "@aspenjs/protocol";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { generateIdentity } from "@aspenjs/transport/libp2p";
 import { beforeAll, describe, expect, test, type TestContext } from "vitest";

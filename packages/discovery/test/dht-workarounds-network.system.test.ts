@@ -4,6 +4,7 @@
  * effect of a workaround, a second test does.
  */
 import { randomBytes } from "node:crypto";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { identify } from "@libp2p/identify";
 import type { Connection } from "@libp2p/interface";
 import { kadDHT, passthroughMapper } from "@libp2p/kad-dht";
@@ -12,7 +13,6 @@ import { ping } from "@libp2p/ping";
 import { tcp } from "@libp2p/tcp";
 import { yamux } from "@libp2p/yamux";
 import { multiaddr } from "@multiformats/multiaddr";
-import { SILENT_LOGGER } from "@aspenjs/api";
 import { generateIdentity } from "@aspenjs/transport/libp2p";
 import { MemoryDatastore } from "datastore-core";
 import { Key } from "interface-datastore";

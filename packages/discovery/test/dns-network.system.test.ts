@@ -1,4 +1,5 @@
-import { SILENT_LOGGER, type FoundPeer, type PeerId } from "@aspenjs/api";
+import type { FoundPeer, PeerId } from "@aspenjs/ports";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { DnsDiscovery, type DnsDiscoveryOptions } from "../src/dns/dns-discovery.ts";
 import { limits } from "../src/limits.ts";

@@ -1,4 +1,4 @@
-import type { FoundPeer } from "@aspenjs/api";
+import type { FoundPeer } from "@aspenjs/ports";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { describe, expect, test } from "vitest";
 import { MemoryLan } from "../src/memory/memory-lan.ts";

@@ -2,8 +2,9 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { SILENT_LOGGER, type FoundPeer, type PeerDiscovery, type PeerId, type Transport } from "@aspenjs/api";
+import type { FoundPeer, PeerDiscovery, PeerId, Transport } from "@aspenjs/ports";
 import { SigningKey } from "@aspenjs/protocol";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { createLibp2pTransport, generateIdentity, type Identity } from "@aspenjs/transport/libp2p";
 import { afterEach, beforeEach, describe, test } from "vitest";

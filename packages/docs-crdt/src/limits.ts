@@ -1,4 +1,4 @@
-import { limits as apiLimits } from "@aspenjs/api";
+import { limits as apiLimits } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 
 const KIB = 1_024;

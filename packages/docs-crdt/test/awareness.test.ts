@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { AspenError, type PeerGate } from "@aspenjs/api";
+import type { PeerGate } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";

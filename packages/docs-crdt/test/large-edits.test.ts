@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect, test, vi } from "vitest";
 import { applyUpdate, Doc, encodeStateAsUpdate, Map as YMap, mergeUpdates, UndoManager } from "yjs";

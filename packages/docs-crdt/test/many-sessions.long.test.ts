@@ -1,4 +1,4 @@
-import type { PeerEvent, ProtocolHandlers, Transport } from "@aspenjs/api";
+import type { PeerEvent, ProtocolHandlers, Transport } from "@aspenjs/ports";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { createMemoryDocument } from "../src/memory/create-memory-document.ts";

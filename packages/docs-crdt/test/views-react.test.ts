@@ -1,5 +1,5 @@
 import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
-import { openMirror, text, withCodec, type Subscribable } from "@aspenjs/api/views";
+import { openMirror, text, withCodec, type Subscribable } from "@aspenjs/store-kit";
 // @ts-expect-error The package has no types of its own.
 import { createElement, memo, StrictMode, useLayoutEffect, useSyncExternalStore } from "react";
 // @ts-expect-error The package has no types of its own.

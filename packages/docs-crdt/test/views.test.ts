@@ -1,7 +1,7 @@
-import { AspenError } from "@aspenjs/api";
-import { json } from "@aspenjs/api/views";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
+import { AspenError } from "@aspenjs/runtime";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
+import { json } from "@aspenjs/store-kit";
 import { afterEach, expect, test, vi } from "vitest";
 import { SharedDocument } from "../src/document/shared-document.ts";
 import { createMemoryDocument } from "../src/memory/create-memory-document.ts";

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { applyUpdate, Doc, encodeStateAsUpdate, type Text } from "yjs";
 import type { SharedDocument } from "../src/document/shared-document.ts";

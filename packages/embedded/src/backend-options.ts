@@ -1,5 +1,5 @@
 /** The options by which `open` chooses the log store and the discovery of its node. Each is a setting of `aspen-node` too. */
-import { argumentChecks, wrongCall } from "@aspenjs/api/internal";
+import { argumentChecks, wrongCall } from "@aspenjs/kv/internal";
 import {
   discoverySourcesOf,
   parseListenAddress,

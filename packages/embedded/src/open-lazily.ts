@@ -1,6 +1,4 @@
 import { resolve } from "node:path";
-import type { Logger } from "@aspenjs/api";
-import { assertNoSurplus } from "@aspenjs/api/internal";
 import {
   createLazyClient,
   defineStartedProperty,
@@ -9,6 +7,8 @@ import {
   type StartContext,
 } from "@aspenjs/client/internal/lazy";
 import type { LazyClient } from "@aspenjs/client/libp2p";
+import { assertNoSurplus } from "@aspenjs/kv/internal";
+import type { Logger } from "@aspenjs/runtime";
 import { bindCallbacks } from "@aspenjs/runtime/internal";
 import { checkOptions, type CheckedOptions } from "./open-options.ts";
 import { loadNodeCode, type open } from "./open.ts";

@@ -1,4 +1,4 @@
-import { assertNoSurplus } from "@aspenjs/api/internal";
+import { assertNoSurplus } from "@aspenjs/kv/internal";
 import { outsideContext } from "@aspenjs/runtime/internal";
 import type { MemoryClient, OpenMemoryOptions } from "./memory/memory-client.ts";
 import { startRealTimer } from "./system/real-timer.ts";

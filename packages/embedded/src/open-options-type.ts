@@ -1,5 +1,5 @@
-import type { AspenError, Logger } from "@aspenjs/api";
 import type { BackupSettings, NodeConfig } from "@aspenjs/cluster";
+import type { AspenError, Logger } from "@aspenjs/runtime";
 
 /** Where an embedded node keeps its data, and which other nodes it forms a cluster with. */
 export interface OpenOptions {

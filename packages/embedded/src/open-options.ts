@@ -1,15 +1,5 @@
-import type { AspenError, Logger } from "@aspenjs/api";
-import {
-  addressOfUrl,
-  argumentChecks,
-  assertKnownOptions,
-  CALL_FIELDS,
-  irohAddressOf,
-  irohRelaysOf,
-  isIrohAddress,
-  isWebSocketAddress,
-  wrongCall,
-} from "@aspenjs/api/internal";
+import { argumentChecks, assertKnownOptions, CALL_FIELDS, wrongCall } from "@aspenjs/kv/internal";
+import { addressOfUrl, irohAddressOf, irohRelaysOf, isIrohAddress, isWebSocketAddress } from "@aspenjs/ports/internal";
 import { decodeJoinTicket, protocolLimits, ticketError, type ClusterSecret, type JoinTicket } from "@aspenjs/protocol";
 import {
   backupOptionsShape,
@@ -21,6 +11,7 @@ import {
   secretOf,
   withIp6,
 } from "@aspenjs/protocol/internal";
+import type { AspenError, Logger } from "@aspenjs/runtime";
 import { asLogger, isHostLogger, type LevelLogger } from "@aspenjs/runtime/internal";
 import { parseAllowedOrigins } from "@aspenjs/transport/internal";
 import { assertBackendsFit, BACKEND_SHAPES, backendsOf, defaultListenOf, type Backends } from "./backend-options.ts";

@@ -8,10 +8,9 @@
  * 5. `system/node-thread.ts` runs in that thread. It starts and stops the node, and serves local connections.
  * 6. `system/apply-settings.ts` translates the options for `NodeBuilder` of `@aspenjs/cluster`, which opens the node.
  */
-import type { Logger } from "@aspenjs/api";
-import { assertNoSurplus } from "@aspenjs/api/internal";
 import type { AspenClient } from "@aspenjs/client";
-import type { LogLevel } from "@aspenjs/runtime";
+import { assertNoSurplus } from "@aspenjs/kv/internal";
+import type { Logger, LogLevel } from "@aspenjs/runtime";
 import { bindCallbacks, outsideContext } from "@aspenjs/runtime/internal";
 import { checkOptions, type OpenOptions } from "./open-options.ts";
 import type * as AttachClient from "./system/attach-client.ts";

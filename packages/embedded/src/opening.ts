@@ -1,4 +1,5 @@
-import { AspenError, type CancelTimer, type Clock, type RequestOptions } from "@aspenjs/api";
+import type { RequestOptions } from "@aspenjs/ports";
+import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
 import { onAbort, sleep, TIMER_MS_MAX } from "@aspenjs/runtime/internal";
 import type { CheckedOptions } from "./open-options.ts";
 

@@ -1,4 +1,4 @@
-import { assertNoSurplus, limitArguments } from "@aspenjs/api/internal";
+import { assertNoSurplus, limitArguments } from "@aspenjs/kv/internal";
 import type { Machine, Replicated, ReplicateOptions } from "@aspenjs/replicate";
 import { outsideContext } from "@aspenjs/runtime/internal";
 

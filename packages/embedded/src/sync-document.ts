@@ -1,5 +1,5 @@
-import { assertNoSurplus } from "@aspenjs/api/internal";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
+import { assertNoSurplus } from "@aspenjs/kv/internal";
 import { outsideContext } from "@aspenjs/runtime/internal";
 import type { SyncDocumentOptions, SyncHandle } from "./documents/sync-handle.ts";
 

@@ -2,8 +2,8 @@
  * Browser stubs of the functions that start a node. They exist so that code that is shared with a server can still be
  * bundled.
  */
-import { AspenError } from "@aspenjs/api";
 import { connectLazily, type LazyClient } from "@aspenjs/client/libp2p";
+import { AspenError } from "@aspenjs/runtime";
 
 /** Always rejects with `unsupported`: a node needs Node.js. */
 export function open(_options?: unknown): Promise<never> {

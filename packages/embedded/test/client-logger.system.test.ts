@@ -1,4 +1,4 @@
-import { environmentOf } from "@aspenjs/api/internal";
+import { environmentOf } from "@aspenjs/store-kit/internal";
 import { expect, test, vi } from "vitest";
 import { connect, connectLazily, open, openLazily } from "../src/index.ts";
 import { openForTest, scratchDirectory } from "./places.ts";

@@ -1,8 +1,8 @@
 /** A stopped lone node with every kind of data, and what a user does when a copy of it is damaged. */
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { AspenError } from "@aspenjs/api";
 import { prepareRecovery, type RecoveryPreview } from "@aspenjs/data-directory/fs";
+import { AspenError } from "@aspenjs/runtime";
 import { expect } from "vitest";
 import { open, type AspenClient } from "../src/index.ts";
 

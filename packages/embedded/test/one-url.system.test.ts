@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import { createServer, get, type IncomingMessage } from "node:http";
 import { connect as connectTcp, type AddressInfo } from "node:net";
-import { AspenError } from "@aspenjs/api";
 import { connectClient } from "@aspenjs/client";
 import { decodeDocumentTicket } from "@aspenjs/docs-crdt";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
+import { AspenError } from "@aspenjs/runtime";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { createClientTransport } from "@aspenjs/transport/client";
 import { expect, onTestFinished, test } from "vitest";

@@ -2,8 +2,8 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { compareKeys } from "@aspenjs/api";
 import { restoreBackup } from "@aspenjs/data-directory/fs";
+import { compareKeys } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";
 import { expect, onTestFinished, test } from "vitest";
 import { coordinate, open, openMemory } from "../src/index.ts";

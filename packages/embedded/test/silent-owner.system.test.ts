@@ -4,8 +4,8 @@ import { readFile } from "node:fs/promises";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import type { Logger } from "@aspenjs/api";
 import { connectToDirectory } from "@aspenjs/client/internal/system";
+import type { Logger } from "@aspenjs/runtime";
 import { expect, onTestFinished, test } from "vitest";
 import { freePorts, openForTest, scratchDirectory, SECRET } from "./places.ts";
 

@@ -1,4 +1,4 @@
-import { createNamespace, openLease } from "@aspenjs/api/views";
+import { createNamespace, openLease } from "@aspenjs/store-kit";
 import { expect, test } from "vitest";
 import { coordinate, openMemory, type KeyValueStore } from "../src/index.ts";
 

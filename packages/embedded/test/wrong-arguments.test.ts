@@ -3,8 +3,8 @@
  * client of `openMemory` is the one of `connect`, on a network in memory.
  */
 import { inspect } from "node:util";
-import { AspenError } from "@aspenjs/api";
-import { createNamespace, withStreams } from "@aspenjs/api/views";
+import { AspenError } from "@aspenjs/runtime";
+import { createNamespace, withStreams } from "@aspenjs/store-kit";
 import { afterAll, describe, expect, test } from "vitest";
 import { json, openMemory, withCodec } from "../src/index.ts";
 

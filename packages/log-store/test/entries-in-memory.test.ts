@@ -1,4 +1,4 @@
-import type { LogEntry } from "@aspenjs/api";
+import type { LogEntry } from "@aspenjs/ports";
 import { expect, test } from "vitest";
 import { createMemoryLogStore } from "../src/memory/index.ts";
 import { commandEntry } from "../src/testing/sample-entries.ts";

@@ -1,4 +1,4 @@
-import type { LogEntry } from "@aspenjs/api";
+import type { LogEntry } from "@aspenjs/ports";
 import { describe, expect, test } from "vitest";
 import { CHAIN_GENESIS, loadChainHasher } from "../src/rows/chain-hasher.ts";
 import type { ChainedLogStore } from "../src/store/chained-log-store.ts";

@@ -1,4 +1,4 @@
-import type { StorageOutcome } from "@aspenjs/api";
+import type { StorageOutcome } from "@aspenjs/ports";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect } from "vitest";
 import { createMemoryLogStore, MemoryDisk } from "../src/memory/index.ts";

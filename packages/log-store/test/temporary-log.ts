@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { LogIndex, StorageFault, StorageOutcome } from "@aspenjs/api";
+import type { LogIndex, StorageFault, StorageOutcome } from "@aspenjs/ports";
 import { expect, type TestContext } from "vitest";
 import type { ChainedLogStore } from "../src/store/chained-log-store.ts";
 import { openLmdbLogStore } from "../src/lmdb/index.ts";

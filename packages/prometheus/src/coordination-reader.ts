@@ -2,9 +2,10 @@
  * Reads the state of queues and locks for Prometheus scrapes. Counting jobs loads the node, so a slow reading is reused
  * for several scrapes, and no scrape waits long for a new one.
  */
-import { AspenError, type Clock, type KeyValueStore } from "@aspenjs/api";
 import { listLines } from "@aspenjs/coordination/internal";
+import type { KeyValueStore } from "@aspenjs/kv";
 import { describeQueue, listQueueNames, type QueueListing, workSince } from "@aspenjs/queue/internal";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { waitAtMost } from "@aspenjs/runtime/internal";
 import type { CoordinationReading, LockReading, QueueReading } from "./coordination-families.ts";
 

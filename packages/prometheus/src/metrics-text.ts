@@ -1,15 +1,10 @@
-import {
-  AspenError,
-  type CallOptions,
-  type ClusterController,
-  type KeyValueStore,
-  type NodeId,
-  type NodeObservation,
-  type StateCheck,
-} from "@aspenjs/api";
-import { ASK_NEAREST, assertKnownOptions, environmentOf } from "@aspenjs/api/internal";
 import { coordinationPrefixOf } from "@aspenjs/coordination/internal";
+import type { CallOptions, ClusterController, KeyValueStore, NodeObservation, StateCheck } from "@aspenjs/kv";
+import { ASK_NEAREST, assertKnownOptions } from "@aspenjs/kv/internal";
+import type { NodeId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { outsideContext } from "@aspenjs/runtime/internal";
+import { environmentOf } from "@aspenjs/store-kit/internal";
 import { coordinationFamilies } from "./coordination-families.ts";
 import { CoordinationReader, SCRAPE_WAIT_MS } from "./coordination-reader.ts";
 import { expositionText } from "./exposition.ts";

@@ -2,16 +2,8 @@
  * Defines all metrics: their names, types and help texts, and how each value is computed. The manual lists them.
  * Released names must not change, because dashboards and alerts use them.
  */
-import {
-  NODE_ROLES,
-  type BlobRepairs,
-  type LatencySummary,
-  type NodeId,
-  type NodeMetrics,
-  type NodeObservation,
-  type PeerObservation,
-  type StateDetails,
-} from "@aspenjs/api";
+import type { BlobRepairs, NodeObservation, PeerObservation, StateDetails } from "@aspenjs/kv";
+import { NODE_ROLES, type LatencySummary, type NodeId, type NodeMetrics } from "@aspenjs/ports";
 import type { MetricFamily, MetricSample, MetricType } from "./exposition.ts";
 
 /** The answers of one node. */

@@ -1,4 +1,5 @@
-import { CLOCK_STANDINGS, NODE_ROLES, PEER_CONTACTS, type NodeMetrics, type NodeObservation } from "@aspenjs/api";
+import { CLOCK_STANDINGS, PEER_CONTACTS, type NodeObservation } from "@aspenjs/kv";
+import { NODE_ROLES, type NodeMetrics } from "@aspenjs/ports";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { expositionText, type MetricFamily } from "../src/exposition.ts";

@@ -1,6 +1,6 @@
 // Earlier releases exported these names from `@aspenjs/protocol`.
-export type { /** @deprecated Use `@aspenjs/api`. */ LeaseAction } from "@aspenjs/api";
-export type { /** @deprecated Use `@aspenjs/api`. */ LogAction } from "@aspenjs/api";
+export type { /** @deprecated Use `@aspenjs/kv`. */ LeaseAction } from "@aspenjs/kv";
+export type { /** @deprecated Use `@aspenjs/kv`. */ LogAction } from "@aspenjs/kv";
 export type { /** @deprecated Internal. */ AdmissionAnswer } from "./admission/admission-message.ts";
 export type { /** @deprecated Internal. */ AdmissionRequest } from "./admission/admission-message.ts";
 export type { /** @deprecated Internal. */ AdmittedNode } from "./admission/admission-message.ts";

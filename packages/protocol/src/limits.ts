@@ -1,4 +1,4 @@
-import { limits } from "@aspenjs/api";
+import { limits } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 
 const KIB = 1_024;

@@ -1,6 +1,6 @@
 import { loadOnDemand } from "#platform/on-demand";
-import { limitArguments } from "@aspenjs/api/internal";
-import type { WaitOptions } from "@aspenjs/coordination-core";
+import { limitArguments } from "@aspenjs/kv/internal";
+import type { WaitOptions } from "@aspenjs/store-kit";
 import {
   AnySignal,
   assertWaitOptions,
@@ -8,7 +8,7 @@ import {
   currentHandler,
   type ResultRequest,
   withDeadline,
-} from "@aspenjs/coordination-core/internal";
+} from "@aspenjs/store-kit/internal/primitives";
 import { addOne } from "./calls/add-groups.ts";
 import { addMany } from "./calls/add-many.ts";
 import { type Concern, CONCERNS, enter, inOrder, isFree, isInLine, orderOf } from "./calls/queue-order.ts";

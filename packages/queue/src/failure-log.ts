@@ -1,6 +1,6 @@
-import type { Logger } from "@aspenjs/api";
-import type { JobTrace } from "@aspenjs/api/internal";
+import type { Logger } from "@aspenjs/runtime";
 import { withUnboundLogger } from "@aspenjs/runtime/internal";
+import type { JobTrace } from "@aspenjs/store-kit/internal";
 import { reasonOf, warnOf } from "./problems.ts";
 import type { AnyQueue } from "./queue-parts.ts";
 import type { JobFailure } from "./queue.ts";

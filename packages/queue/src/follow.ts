@@ -1,7 +1,7 @@
-import type { KeyChange, Revision } from "@aspenjs/api";
-import { isOutage } from "@aspenjs/api/internal";
-import { AnySignal, backOff, type Context, untilChanged } from "@aspenjs/coordination-core/internal";
+import type { KeyChange, Revision } from "@aspenjs/kv";
 import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
+import { isOutage } from "@aspenjs/store-kit/internal";
+import { AnySignal, backOff, type Context, untilChanged } from "@aspenjs/store-kit/internal/primitives";
 
 export interface Follower {
   /**

@@ -1,7 +1,7 @@
 /** How a queue recognizes a full store and waits for space. A page that only adds jobs does not load this file. */
-import { retryInOutage, type Timing } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
+import { retryInOutage, type Timing } from "@aspenjs/store-kit/internal/primitives";
 
 const SPACE_WAIT_MS = 1_000;
 

@@ -1,5 +1,5 @@
 /** Job queues, and the transactions that add jobs, on any `KeyValueStore`. */
-export type { CoordinationOptions, RateLimitOptions, WaitOptions } from "@aspenjs/coordination-core";
+export type { CoordinationOptions, RateLimitOptions, WaitOptions } from "@aspenjs/store-kit";
 export { createQueues, type Queues } from "./queues.ts";
 export type { JobError, JobHindrance, JobInfo, JobPage, JobState, JobStep, WorkerInfo } from "./job-info.ts";
 export type {

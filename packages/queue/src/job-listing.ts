@@ -1,9 +1,8 @@
 /** Lists the jobs of one queue, for the tools of operators. Nothing here writes. */
-import type { KeyValueStore } from "@aspenjs/api";
-import { environmentOf } from "@aspenjs/api/internal";
-import { scanAll } from "@aspenjs/api/views";
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { escapeName, PREFIX_DEFAULT } from "@aspenjs/coordination-core/internal";
+import type { KeyValueStore } from "@aspenjs/kv";
+import { scanAll, type WaitOptions } from "@aspenjs/store-kit";
+import { environmentOf } from "@aspenjs/store-kit/internal";
+import { escapeName, PREFIX_DEFAULT } from "@aspenjs/store-kit/internal/primitives";
 import { attemptsOf, foundAt, stateOf } from "./jobs/find.ts";
 import { successorsPrefix } from "./jobs/job-steps.ts";
 import { readRests, withRest } from "./jobs/rests.ts";

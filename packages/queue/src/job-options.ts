@@ -1,4 +1,4 @@
-import type { WaitOptions } from "@aspenjs/coordination-core";
+import type { WaitOptions } from "@aspenjs/store-kit";
 
 /** The wait before a retry. It doubles with each attempt, and up to a quarter is added at random. */
 export interface Backoff {

@@ -1,9 +1,9 @@
-import type { KeyRange, KeyValueEntry, KeyValueStore } from "@aspenjs/api";
-import { BEHIND_STAMPS, formatStamp, prefixEnd, STAMP_LENGTH, stampOf } from "@aspenjs/api/internal";
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { assertWaitOptions, type Context, transaction, wholeEntry } from "@aspenjs/coordination-core/internal";
+import type { KeyRange, KeyValueEntry, KeyValueStore } from "@aspenjs/kv";
+import { BEHIND_STAMPS, formatStamp, prefixEnd, STAMP_LENGTH, stampOf } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
+import type { WaitOptions } from "@aspenjs/store-kit";
+import { assertWaitOptions, type Context, transaction, wholeEntry } from "@aspenjs/store-kit/internal/primitives";
 import type { JobState } from "./job-info.ts";
 import { successorsPrefix } from "./jobs/job-steps.ts";
 import { restsPrefix } from "./jobs/rests.ts";

@@ -25,9 +25,9 @@
  * QK2  A job under `jobs/` has a key under `job-ids/` exactly when its header has an id. Grouped jobs always have one.
  * QK3  `groups/GROUP` exists exactly when one job of the group is waiting or active, and there is never a second.
  */
-import type { AppendStep, Compare, KeyRange, KeyValueEntry, RangeCompare, TransactionOperation } from "@aspenjs/api";
-import { formatStamp, STAMP_LENGTH, stampOf } from "@aspenjs/api/internal";
-import { escapeName, transaction } from "@aspenjs/coordination-core/internal";
+import type { AppendStep, Compare, KeyRange, KeyValueEntry, RangeCompare, TransactionOperation } from "@aspenjs/kv";
+import { formatStamp, STAMP_LENGTH, stampOf } from "@aspenjs/kv/internal";
+import { escapeName, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { DERIVED_ID, type JobHeader, type StoredJob, storedValue } from "./stored-job.ts";
 
 export const PRIORITY_MAX = 1_000;

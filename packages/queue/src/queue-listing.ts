@@ -1,8 +1,8 @@
 /** Describes the state of queues, for the tools of operators. Nothing here writes. */
-import { compareKeys, type KeyValueEntry, type KeyValueStore } from "@aspenjs/api";
-import { environmentOf } from "@aspenjs/api/internal";
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { escapeName, PREFIX_DEFAULT, unescapeName } from "@aspenjs/coordination-core/internal";
+import { compareKeys, type KeyValueEntry, type KeyValueStore } from "@aspenjs/kv";
+import type { WaitOptions } from "@aspenjs/store-kit";
+import { environmentOf } from "@aspenjs/store-kit/internal";
+import { escapeName, PREFIX_DEFAULT, unescapeName } from "@aspenjs/store-kit/internal/primitives";
 import type { WorkerInfo } from "./job-info.ts";
 import { lastUnder } from "./jobs/find.ts";
 import { isPaused, listWorkers } from "./jobs/inspection.ts";

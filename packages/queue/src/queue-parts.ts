@@ -1,6 +1,9 @@
-import { limits, type OperationResult, type TransactionOperation } from "@aspenjs/api";
-import { assertKnownOptions, durationUntil, epochMsOf, utf8ByteLength, withoutSorting } from "@aspenjs/api/internal";
-import { type Codec, json } from "@aspenjs/api/views";
+import { limits, type OperationResult, type TransactionOperation } from "@aspenjs/kv";
+import { assertKnownOptions, durationUntil, epochMsOf } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
+import { type Codec, json } from "@aspenjs/store-kit";
+import { withoutSorting } from "@aspenjs/store-kit/internal";
 import {
   assertCodec,
   assertInteger,
@@ -11,9 +14,7 @@ import {
   encodeWith,
   escapeName,
   wholeMs,
-} from "@aspenjs/coordination-core/internal";
-import { AspenError } from "@aspenjs/runtime";
-import { assert } from "@aspenjs/runtime/internal";
+} from "@aspenjs/store-kit/internal/primitives";
 import type {
   AddedJob,
   AddOptions,

@@ -1,5 +1,4 @@
-import type { Codec, JsonValue } from "@aspenjs/api/views";
-import type { RateLimitOptions, WaitOptions } from "@aspenjs/coordination-core";
+import type { Codec, JsonValue, RateLimitOptions, WaitOptions } from "@aspenjs/store-kit";
 import type { Transaction } from "./transactions/transaction.ts";
 import type { JobError, JobHindrance, JobInfo, JobPage, JobState, WorkerInfo } from "./job-info.ts";
 import type { AddedJob, AddOptions, JobOptions, JobTarget, KeepOptions, RetryOptions } from "./job-options.ts";

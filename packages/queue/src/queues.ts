@@ -1,7 +1,7 @@
-import type { KeyValueStore } from "@aspenjs/api";
-import { assertNoSurplus, limitArguments } from "@aspenjs/api/internal";
-import type { CoordinationOptions } from "@aspenjs/coordination-core";
-import { acrossEpochs, Context, refusalOfOptions } from "@aspenjs/coordination-core/internal";
+import type { KeyValueStore } from "@aspenjs/kv";
+import { assertNoSurplus, limitArguments } from "@aspenjs/kv/internal";
+import type { CoordinationOptions } from "@aspenjs/store-kit";
+import { acrossEpochs, Context, refusalOfOptions } from "@aspenjs/store-kit/internal/primitives";
 import { createQueue } from "./create-queue.ts";
 import type { Queue, QueueOptions } from "./queue.ts";
 import { transact } from "./transactions/transact.ts";

@@ -1,5 +1,5 @@
-import { SYSTEM_KEY_PREFIX, type KeyValueEntry } from "@aspenjs/api";
-import { PREFIX_DEFAULT, unescapeName } from "@aspenjs/coordination-core/internal";
+import { SYSTEM_KEY_PREFIX, type KeyValueEntry } from "@aspenjs/kv";
+import { PREFIX_DEFAULT, unescapeName } from "@aspenjs/store-kit/internal/primitives";
 import { NO_BYTES, QueueKeys } from "./queue-keys.ts";
 
 /** The folders that `queue-keys.ts` lists. */

@@ -1,5 +1,5 @@
 /** The value of a job's key: one line of JSON, and then the bytes of the job. */
-import type { TraceCarrier } from "@aspenjs/api/internal";
+import type { TraceCarrier } from "@aspenjs/store-kit/internal";
 import type { JobError, JobInfo } from "./job-info.ts";
 import type { KeepOptions, RetryOptions } from "./job-options.ts";
 

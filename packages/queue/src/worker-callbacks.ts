@@ -1,7 +1,7 @@
 /** How a worker calls the program's hooks and logger: in the right asynchronous context, and without failing if they throw. */
-import type { JobTrace } from "@aspenjs/api/internal";
-import { assertFunction } from "@aspenjs/coordination-core/internal";
 import { bindToContext } from "@aspenjs/runtime/internal";
+import type { JobTrace } from "@aspenjs/store-kit/internal";
+import { assertFunction } from "@aspenjs/store-kit/internal/primitives";
 import { logFailure } from "./failure-log.ts";
 import { asError, warnOf } from "./problems.ts";
 import type { AnyQueue } from "./queue-parts.ts";

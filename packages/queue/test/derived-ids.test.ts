@@ -1,4 +1,4 @@
-import { createNamespace } from "@aspenjs/api/views";
+import { createNamespace } from "@aspenjs/store-kit";
 import { describe, expect, test } from "vitest";
 import { createQueues } from "../src/index.ts";
 import { QUIET, setUp } from "./queue-world.ts";

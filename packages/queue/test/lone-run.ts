@@ -1,5 +1,5 @@
-import { HANDLER_SCOPE } from "@aspenjs/coordination-core/internal";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
+import { HANDLER_SCOPE } from "@aspenjs/store-kit/internal/primitives";
 import { JSON_CODEC } from "../src/queue-parts.ts";
 import { DurableRun } from "../src/steps/durable-run.ts";
 import { Journal } from "../src/steps/journal.ts";

@@ -1,6 +1,6 @@
 /** What workers cost before many jobs or schedules. The tests count keys and calls, and not time. */
-import { transaction } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
+import { transaction } from "@aspenjs/store-kit/internal/primitives";
 import { describe, expect, test } from "vitest";
 import { storeSuccessor } from "../src/jobs/job-steps.ts";
 import { QueueKeys } from "../src/queue-keys.ts";

@@ -1,5 +1,5 @@
 /** Single jobs: their facts, results and steps, and the calls that control them. */
-import { json } from "@aspenjs/api/views";
+import { json } from "@aspenjs/store-kit";
 import { track } from "@aspenjs/test-world";
 import { describe, expect, test } from "vitest";
 import { QUIET, setUp, sleep } from "./queue-world.ts";

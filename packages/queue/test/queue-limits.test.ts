@@ -1,6 +1,6 @@
-import { addsData } from "@aspenjs/api/internal";
-import { bytes } from "@aspenjs/api/views";
+import { addsData } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
+import { bytes } from "@aspenjs/store-kit";
 import { track } from "@aspenjs/test-world";
 import { describe, expect, test } from "vitest";
 import { QUIET, setUp, sleep } from "./queue-world.ts";

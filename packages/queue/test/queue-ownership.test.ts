@@ -1,5 +1,5 @@
 /** Who has a job after a pause, an outage, a crash or a timeout. */
-import { addsData } from "@aspenjs/api/internal";
+import { addsData } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { track } from "@aspenjs/test-world";
 import { describe, expect, test } from "vitest";

@@ -1,5 +1,5 @@
 /** Workers and producers whose calls overlap, arrive late or outlive a lease. */
-import { bytes } from "@aspenjs/api/views";
+import { bytes } from "@aspenjs/store-kit";
 import { describe, expect, test } from "vitest";
 import { listQueues } from "../src/internal.ts";
 import { QUIET, setUp, sleep } from "./queue-world.ts";

@@ -1,5 +1,5 @@
-import { createNamespace, text } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
+import { createNamespace, text } from "@aspenjs/store-kit";
 import { track } from "@aspenjs/test-world";
 import { describe, expect, test } from "vitest";
 import { createQueues } from "../src/index.ts";

@@ -1,5 +1,5 @@
 /** Sleeps in code that runs beside the rest of its handler. Vitest fails the run for any unhandled rejection. */
-import { HANDLER_SCOPE } from "@aspenjs/coordination-core/internal";
+import { HANDLER_SCOPE } from "@aspenjs/store-kit/internal/primitives";
 import { describe, expect, test } from "vitest";
 import { setUp, sleep as wait } from "./queue-world.ts";
 import { LONG_MS, MINUTE_MS, withJob } from "./sleep-world.ts";

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import type { LogEntry } from "@aspenjs/api";
+import type { LogEntry } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { describe, expect, test } from "vitest";
 import type { Effect } from "../src/core/effect.ts";

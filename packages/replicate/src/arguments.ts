@@ -1,8 +1,9 @@
 /** Checks the arguments of `replicate` and its methods at run time, because plain JavaScript has no type checks. */
 import { types } from "node:util";
-import { AspenError, type CallOptions } from "@aspenjs/api";
-import { assertKnownOptions, utf8ByteLength, wrongCall } from "@aspenjs/api/internal";
-import { TIMER_MS_MAX } from "@aspenjs/runtime/internal";
+import type { CallOptions } from "@aspenjs/kv";
+import { assertKnownOptions, wrongCall } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { TIMER_MS_MAX, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { limits } from "./limits.ts";
 import { valueToJson } from "./machine/json.ts";
 import { reasonOf, saveChecked, type AnyMachine } from "./machine/user-state.ts";

@@ -1,6 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
-import { AspenError, type CallOptions, type Logger, type LogStore, type StorageFault } from "@aspenjs/api";
+import type { CallOptions } from "@aspenjs/kv";
+import type { LogStore, StorageFault } from "@aspenjs/ports";
 import { createRaftNode, type RaftFailure, type RaftNode, type RaftNodeOptions } from "@aspenjs/raft";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 import { bindToContext, onAbort, outsideContext, sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import { readArguments, submissionOf } from "./arguments.ts";
 import { runCall, withOutcome, type CallDeps } from "./calls/call.ts";

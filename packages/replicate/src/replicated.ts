@@ -1,4 +1,5 @@
-import type { AspenError, CallOptions, Logger } from "@aspenjs/api";
+import type { CallOptions } from "@aspenjs/kv";
+import type { AspenError, Logger } from "@aspenjs/runtime";
 
 /** What `apply` returns: the state after the command, and the result for the caller of `submit`. */
 export interface Transition<State, Result> {

@@ -1,7 +1,9 @@
-import { AspenError, SILENT_LOGGER, type CallOptions, type PeerId } from "@aspenjs/api";
+import type { CallOptions } from "@aspenjs/kv";
 import { loadChainHasher } from "@aspenjs/log-store";
 import { createMemoryLogStore, MemoryDisk } from "@aspenjs/log-store/memory";
+import type { PeerId } from "@aspenjs/ports";
 import { ClusterSecret } from "@aspenjs/protocol";
+import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
 import { saveInitial } from "../src/arguments.ts";

@@ -46,3 +46,4 @@ export { heapBytesMax, SYSTEM_RANDOMS, thisProcess } from "./process.ts";
 export { keepUnproxied } from "./keep-unproxied.ts";
 export { holdsTicket, secretsIn, shownAddress, withoutOwnSecrets, withoutSecrets } from "./errors/without-secrets.ts";
 export { withoutToken } from "./errors/without-token.ts";
+export { utf8ByteLength } from "./collections/utf8-length.ts";

@@ -1,4 +1,4 @@
-import { AspenError, type ErrorCode } from "@aspenjs/api";
+import { AspenError, type ErrorCode } from "@aspenjs/runtime";
 import { OWN_PREFIX } from "./variables.ts";
 
 /** The IAM action that a request needs. */

@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 
 export interface Part {
   /** S3 numbers the parts of an upload from 1. */

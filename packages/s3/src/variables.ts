@@ -3,7 +3,7 @@
  * nodes and commands all take them in the same way, and no secret is in a file of settings or on a command line.
  * No refusal repeats a value, because a secret may have been put into the wrong variable.
  */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 

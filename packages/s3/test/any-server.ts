@@ -1,5 +1,5 @@
+import { backupDestinationCases } from "@aspenjs/store-tests";
 import { expect, test } from "vitest";
-import { backupDestinationCases } from "@aspenjs/api/testing";
 import { FULL, s3Error, SLOW_DOWN } from "@aspenjs/helpers/s3-proxy";
 import { content, expectFailure, sceneAt, signal, TWO_PARTS, type Server } from "./scene.ts";
 

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
-import { LOG_ID_ZERO, type LogId, type NodeId } from "@aspenjs/api";
+import { LOG_ID_ZERO, type LogId, type NodeId } from "@aspenjs/ports";
 import type { Effect } from "@aspenjs/raft";
 import { replay } from "@aspenjs/raft/testing";
 import { expect, test } from "vitest";

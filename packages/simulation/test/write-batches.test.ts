@@ -1,4 +1,4 @@
-import { WRITE_LEVELS } from "@aspenjs/api/internal";
+import { WRITE_LEVELS } from "@aspenjs/kv/internal";
 import { expect, test } from "vitest";
 import { drawRunOptions } from "../src/options/draw-run-options.ts";
 import type { RunMetrics } from "../src/run/run-metrics.ts";

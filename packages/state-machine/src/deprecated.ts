@@ -1,5 +1,5 @@
 // Earlier releases exported these names from `@aspenjs/state-machine`.
-export { /** @deprecated Internal. */ prefixEnd } from "@aspenjs/api/internal";
+export { /** @deprecated Internal. */ prefixEnd } from "@aspenjs/kv/internal";
 export { /** @deprecated Use `@aspenjs/kv-rules`. */ applyWrite } from "@aspenjs/kv-rules";
 export { /** @deprecated Use `@aspenjs/kv-rules`. */ collectScanPage } from "@aspenjs/kv-rules";
 export type { /** @deprecated Use `@aspenjs/kv-rules`. */ KeyBounds } from "@aspenjs/kv-rules";

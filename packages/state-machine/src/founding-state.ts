@@ -1,5 +1,6 @@
-import type { LeaseId, LogId, Membership, Revision } from "@aspenjs/api";
 import { encodeRow } from "@aspenjs/codec";
+import type { LeaseId, Revision } from "@aspenjs/kv";
+import type { LogId, Membership } from "@aspenjs/ports";
 
 /** What the state of a new cluster has besides its entries. */
 export interface FoundingState {

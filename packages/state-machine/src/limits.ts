@@ -1,4 +1,4 @@
-import { limits } from "@aspenjs/api";
+import { limits } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 import { COMMAND_RESULT_BYTES_MAX, LOG_COMMAND_BYTES_MAX } from "@aspenjs/protocol/internal";

@@ -1,4 +1,4 @@
-import type { KeyValueEntry, TransactionOperation } from "@aspenjs/api";
+import type { KeyValueEntry, TransactionOperation } from "@aspenjs/kv";
 import { MemoryTable } from "@aspenjs/kv-rules";
 import { describe, expect, test } from "vitest";
 import { ReplicaState } from "./replica-state.ts";

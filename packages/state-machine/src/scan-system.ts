@@ -1,4 +1,4 @@
-import type { ScanPage } from "@aspenjs/api";
+import type { ScanPage } from "@aspenjs/kv";
 import { collectScanPage, type KeyBounds, type KeyValueTable } from "@aspenjs/kv-rules";
 
 /** Scans a page of keys. Unlike `scanTable`, it includes system keys. */

@@ -1,4 +1,5 @@
-import { AspenError, type ErrorCode, type StorageFault } from "@aspenjs/api";
+import type { StorageFault } from "@aspenjs/ports";
+import { AspenError, type ErrorCode } from "@aspenjs/runtime";
 
 const CODES: Readonly<Record<StorageFault["code"], ErrorCode>> = {
   disk_full: "disk_full",

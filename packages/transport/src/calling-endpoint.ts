@@ -2,18 +2,8 @@
  * The part of an endpoint that dials peers and calls them. `Endpoint` adds the rest of `Transport`: handlers, one-way
  * messages and peers to stay connected to. The client in a web page uses this part alone, and so does not download the rest.
  */
-import {
-  AspenError,
-  SILENT_LOGGER,
-  type Clock,
-  type Logger,
-  type PeerEvent,
-  type PeerGate,
-  type PeerId,
-  type Random,
-  type RequestOptions,
-  type TransportStream,
-} from "@aspenjs/api";
+import type { PeerEvent, PeerGate, PeerId, RequestOptions, TransportStream } from "@aspenjs/ports";
+import { AspenError, SILENT_LOGGER, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { assert, Ticker } from "@aspenjs/runtime/internal";
 import { PeerDialer } from "./dialing/peer-dialer.ts";
 import { INSTANCE_BYTES } from "./frames/hello.ts";

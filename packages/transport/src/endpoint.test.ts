@@ -1,4 +1,5 @@
-import { AspenError, type PeerEvent } from "@aspenjs/api";
+import type { PeerEvent } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { Endpoint } from "./endpoint.ts";
 import { FRAME_KINDS } from "./frames/frame-kind.ts";

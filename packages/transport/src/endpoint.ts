@@ -2,22 +2,18 @@
  * The `Transport` of a node, over any `SessionBackend`. The backend makes links; sessions, dialling and limits are
  * the same for every backend. `CallingEndpoint` has the part that a client needs too.
  */
-import {
-  SILENT_LOGGER,
-  type AspenError,
-  type Clock,
-  type Logger,
-  type PeerAddress,
-  type PeerEvent,
-  type PeerGate,
-  type PeerId,
-  type ProtocolHandlers,
-  type Random,
-  type RequestOptions,
-  type SendOutcome,
-  type Transport,
-  type TransportStream,
-} from "@aspenjs/api";
+import type {
+  PeerAddress,
+  PeerEvent,
+  PeerGate,
+  PeerId,
+  ProtocolHandlers,
+  RequestOptions,
+  SendOutcome,
+  Transport,
+  TransportStream,
+} from "@aspenjs/ports";
+import { SILENT_LOGGER, type AspenError, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { CallingEndpoint } from "./calling-endpoint.ts";
 import { PeerProbes } from "./dialing/peer-probes.ts";

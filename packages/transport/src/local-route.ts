@@ -1,4 +1,4 @@
-import type { PeerId, ProtocolHandlers } from "@aspenjs/api";
+import type { PeerId, ProtocolHandlers } from "@aspenjs/ports";
 
 /**
  * The target of a connection from a client on the same machine: the local node itself, or another member of the cluster

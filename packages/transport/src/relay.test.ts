@@ -1,6 +1,7 @@
+import type { PeerGate, TransportStream } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import { beforeEach, describe, expect, test } from "vitest";
-import { AspenError, type PeerGate, type TransportStream } from "@aspenjs/api";
 import type { Endpoint } from "./endpoint.ts";
 import { resolveLimits, type TransportLimits } from "./limits.ts";
 import { createMemoryNetwork, type MemoryNetwork } from "./memory/memory-network.ts";

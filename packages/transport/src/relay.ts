@@ -3,7 +3,8 @@
  * cannot read them, because the two peers authenticate and encrypt as on any other link. Keeps the invariants TR1 to
  * TR4 of SPEC.md.
  */
-import { AspenError, type PeerId, type Transport, type TransportStream } from "@aspenjs/api";
+import type { PeerId, Transport, TransportStream } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import type { TransportLimits } from "./limits.ts";
 import { queueFull } from "./transport-error.ts";
 

@@ -1,4 +1,4 @@
-import type { PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
 
 /**
  * What an adapter implements: authenticated links to peers, in both directions. `Endpoint` adds sessions, limits and

@@ -1,4 +1,4 @@
-import { AspenError, type Logger } from "@aspenjs/api";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 import { isError } from "@aspenjs/runtime/internal";
 
 /**

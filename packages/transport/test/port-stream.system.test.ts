@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { MessageChannel } from "node:worker_threads";
-import { AspenError, SILENT_LOGGER, type ProtocolHandlers } from "@aspenjs/api";
+import type { ProtocolHandlers } from "@aspenjs/ports";
+import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { readLine } from "../src/system/local-streams.ts";
 import { connectLocal, serveLocal } from "../src/system/same-machine-sessions.ts";

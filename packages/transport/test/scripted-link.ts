@@ -1,4 +1,4 @@
-import type { PeerGate, ProtocolHandlers } from "@aspenjs/api";
+import type { PeerGate, ProtocolHandlers } from "@aspenjs/ports";
 import { Ticker } from "@aspenjs/runtime/internal";
 import { FrameBuffer } from "../src/frames/frame-buffer.ts";
 import { FrameDecoder } from "../src/frames/frame-decoder.ts";

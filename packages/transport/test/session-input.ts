@@ -2,9 +2,10 @@
  * Properties of a session for any input of its peer: it does not throw, its memory is bounded, and it ends without
  * timers left. `session-fuzz.test.ts` checks them with a fixed seed, and `session-fuzz.search.test.ts` with new ones.
  */
+import type { IncomingRequest, TransportStream } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import fc from "fast-check";
 import { expect } from "vitest";
-import { AspenError, type IncomingRequest, type TransportStream } from "@aspenjs/api";
 import { FRAME_KINDS, FRAME_KIND_MAX, isFrameKind } from "../src/frames/frame-kind.ts";
 import { encodeWireError } from "../src/frames/wire-error.ts";
 import { frame, openScript, startScript, type Script } from "./scripted-link.ts";

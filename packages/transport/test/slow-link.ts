@@ -1,4 +1,5 @@
-import { AspenError, type Clock, type PeerId, type ProtocolHandlers } from "@aspenjs/api";
+import type { PeerId, ProtocolHandlers } from "@aspenjs/ports";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { createSeededRandom } from "../src/testing/index.ts";
 import { Endpoint } from "../src/endpoint.ts";

@@ -1,5 +1,5 @@
 /** Traffic concurrent with large streams, over a simulated link with a rate, a delay and a large buffer. */
-import type { TransportStream } from "@aspenjs/api";
+import type { TransportStream } from "@aspenjs/ports";
 import { createVirtualClock, type VirtualClock } from "@aspenjs/runtime/deterministic";
 import { describe, expect, test } from "vitest";
 import { connectSlowly, type LinkSpeed, type SlowPair } from "./slow-link.ts";

@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { FRAME_KINDS } from "../src/frames/frame-kind.ts";
 import { decodeWireError, encodeWireError } from "../src/frames/wire-error.ts";

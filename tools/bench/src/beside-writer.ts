@@ -1,4 +1,4 @@
-import type { KeyValueStore } from "@aspenjs/api";
+import type { KeyValueStore } from "@aspenjs/kv";
 import { inBatches, inParallel } from "./callers.ts";
 import { quantile } from "./statistics.ts";
 import { formatRatio, printTable } from "./table.ts";

@@ -1,4 +1,4 @@
-import type { KeyValueStore } from "@aspenjs/api";
+import type { KeyValueStore } from "@aspenjs/kv";
 import { inBatches } from "./callers.ts";
 
 export const MODES = ["put", "get"] as const;

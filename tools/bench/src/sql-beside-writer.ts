@@ -1,4 +1,4 @@
-import type { SqlStore } from "@aspenjs/api";
+import type { SqlStore } from "@aspenjs/kv";
 import { Command } from "commander";
 import { AspenCluster } from "./aspen-cluster.ts";
 import { measureBesideWriter, type BesideWriterOptions } from "./beside-writer.ts";

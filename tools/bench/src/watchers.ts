@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { KeyValueStore } from "@aspenjs/api";
+import type { KeyValueStore } from "@aspenjs/kv";
 import { Command } from "commander";
 import { AspenCluster } from "./aspen-cluster.ts";
 import { inParallel, repeat } from "./callers.ts";

@@ -13,7 +13,7 @@ import {
 
 export interface Declared {
   readonly name: string;
-  /** The folder of the package that declares it: `packages/api`. */
+  /** The folder of the package that declares it: `packages/ports`. */
   readonly folder: string;
   /** The text of the declaration, without comments, and without members that are private or marked `@internal`. */
   readonly signature: string;
@@ -30,7 +30,7 @@ export interface ExportedName {
 
 export interface Entry {
   /**
-   * The import path, such as `@aspenjs/api/views`. For the browser variant of an entry, it ends with `FOR_BROWSERS`.
+   * The import path, such as `@aspenjs/ports/testing`. For the browser variant of an entry, it ends with `FOR_BROWSERS`.
    */
   readonly specifier: string;
   readonly folder: string;

@@ -15,17 +15,15 @@ import { installedWith, placeOf, withBuiltImports } from "./module-places.ts";
 const MODULES = join(ROOT_DIRECTORY, "node_modules");
 const SOURCES = new Map(readWorkspace().flatMap((each) => [...entrySources(each)]));
 /**
- * Packages whose builds contain the types of other packages. For them all packages are compiled, because the compiler
- * emits nothing for a file that it found only through `node_modules`.
+ * The build of this package contains the types of other packages. For it all packages are compiled, because the
+ * compiler emits nothing for a file that it found only through `node_modules`.
  */
-const WITH_INLINED_TYPES = ["packages/api", "packages/connect"];
-/** The package whose classes are declared twice, because the build of `api` contains a copy of them. */
-const HAS_COPIES = "packages/kv-rules";
+const WITH_INLINED_TYPES = "packages/connect";
 
 export async function writeDeclarations(targets: readonly WorkspacePackage[]): Promise<void> {
   const typed = targets.filter((target) => allEntrySources(target).length > 0).map(({ folder }) => folder);
   if (typed.length === 0) return;
-  const folders = typed.some((folder) => WITH_INLINED_TYPES.includes(folder)) ? [...typed, "packages/*"] : typed;
+  const folders = typed.includes(WITH_INLINED_TYPES) ? [...typed, "packages/*"] : typed;
   const compiled = mkdtempSync(join(MODULES, ".declarations-"));
   const compilerOptions = {
     noEmit: false,
@@ -62,7 +60,7 @@ function copyReached(target: WorkspacePackage, compiled: string): void {
     });
     const place = placeOf(target, source);
     const file = join(target.directory, "dist", `${place}.d.ts`);
-    const isCopy = place.startsWith("inlined/") || target.folder === HAS_COPIES;
+    const isCopy = place.startsWith("inlined/");
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, withDisposable(withOptionalGossipsub(isCopy ? asCopy(text) : text)));
   }

@@ -33,7 +33,7 @@ export interface ExportsMap {
 }
 
 export interface WorkspacePackage {
-  /** Relative to the root, with forward slashes: `packages/api`. */
+  /** Relative to the root, with forward slashes: `packages/ports`. */
   readonly folder: string;
   readonly directory: string;
   readonly manifest: Manifest;
@@ -76,7 +76,7 @@ export function listFiles(directory: string): string[] {
     .sort();
 }
 
-/** Import specifiers of the code that a package exports: `@aspenjs/api`, `@aspenjs/api/memory`. */
+/** Import specifiers of the code that a package exports: `@aspenjs/ports`, `@aspenjs/ports/testing`. */
 export function entryPoints(manifest: Manifest): string[] {
   const name = manifest.name ?? "";
   return Object.keys(manifest.exports ?? {})
@@ -85,7 +85,7 @@ export function entryPoints(manifest: Manifest): string[] {
 }
 
 /**
- * The source of each entry point, relative to the root: `packages/api/src/index.ts` for `@aspenjs/api`.
+ * The source of each entry point, relative to the root: `packages/ports/src/index.ts` for `@aspenjs/ports`.
  * @param platform with `browser`, only the entry points that have a source of their own for pages
  */
 export function entrySources(

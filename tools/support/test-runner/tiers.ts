@@ -5,7 +5,7 @@ import { basename } from "node:path";
 export const TIERS = ["unit", "system", "long", "search", "exhaustive"] as const;
 export type Tier = (typeof TIERS)[number];
 
-/** The environment variable that limits a run to the tests of one package. Its value is a folder such as `packages/api`. */
+/** The environment variable that limits a run to the tests of one package. Its value is a folder such as `packages/ports`. */
 export const FOLDER_VARIABLE = "ASPEN_TEST_FOLDER";
 
 /** A test file without the suffix of another tier is a unit test, so that no file is left out. */

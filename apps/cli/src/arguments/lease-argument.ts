@@ -1,4 +1,4 @@
-import { limits, type LeaseId } from "@aspenjs/api";
+import { limits, type LeaseId } from "@aspenjs/kv";
 import { parseDuration, UsageError } from "@aspenjs/operator/internal";
 
 const TTL_DAYS_MAX = Math.floor(limits.leaseTtlMsMax / 86_400_000);

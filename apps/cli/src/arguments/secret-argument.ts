@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
-import { AspenError } from "@aspenjs/api";
 import { UsageError } from "@aspenjs/operator/internal";
 import type { ClusterSecret } from "@aspenjs/protocol";
+import { AspenError } from "@aspenjs/runtime";
 
 /**
  * Reads the cluster secret from the file that an option names.

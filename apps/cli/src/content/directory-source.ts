@@ -2,9 +2,9 @@
 import { closeSync, constants, fstatSync, openSync, readFileSync, statSync } from "node:fs";
 import { sep } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import { AspenError, type RepeatableSource } from "@aspenjs/api";
 import { assertChildName, encodeDirectoryIndex, limits, type IndexedFile } from "@aspenjs/blobs/internal";
 import { UsageError } from "@aspenjs/operator/internal";
+import { AspenError, type RepeatableSource } from "@aspenjs/runtime";
 import { fileSource, listFiles, type OmittedFile } from "@aspenjs/runtime/fs";
 import { assertUnchanged, isMissingFile } from "@aspenjs/runtime/internal/fs";
 import { SMALL_FILE_BYTES_MAX, SMALL_FILES_PER_TURN } from "./small-files.ts";

@@ -1,4 +1,4 @@
-import type { CallOptions } from "@aspenjs/api";
+import type { CallOptions } from "@aspenjs/kv";
 import type { OutputFile } from "@aspenjs/runtime/internal/output";
 import { formatBytes, formatCount, printable } from "@aspenjs/operator/internal";
 import { EXIT_CODES, type ExitCode } from "../exit-code.ts";

@@ -1,4 +1,5 @@
-import { AspenError, decodeValueBlob, limits } from "@aspenjs/api";
+import { decodeValueBlob, limits } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import { expect, test, vi } from "vitest";
 import { MemoryHost, textBytes, type ProgramRun } from "../../test/memory-host.ts";
 import type { ProgramCall } from "../terminal/host.ts";

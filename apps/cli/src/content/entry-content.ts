@@ -1,8 +1,9 @@
 /**
  * Reads and prints the value of an entry, which may come from a watch or an earlier revision and need not be current.
  */
-import { AspenError, limits as apiLimits, type CallOptions } from "@aspenjs/api";
+import { limits as apiLimits, type CallOptions } from "@aspenjs/kv";
 import type { CheckedEntry } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { freeBytes } from "@aspenjs/runtime/internal";
 import type { Invocation } from "../invocation/invocation.ts";
 import type { Report } from "../output/report.ts";

@@ -1,5 +1,5 @@
 import { stat } from "node:fs/promises";
-import { AspenError, type RepeatableSource } from "@aspenjs/api";
+import { AspenError, type RepeatableSource } from "@aspenjs/runtime";
 import { fileSource, type OmittedFile } from "@aspenjs/runtime/fs";
 import { isMissingFile } from "@aspenjs/runtime/internal/fs";
 import { UsageError } from "@aspenjs/operator/internal";

@@ -1,6 +1,6 @@
 /** Writes the output files that users name on the command line. All commands use this module for that. */
 import { fstatSync } from "node:fs";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import type { OutputFile, OutputFileOptions, OutputTarget } from "@aspenjs/runtime/internal/output";
 import { errorCodeOf } from "../exit-code.ts";

@@ -1,4 +1,4 @@
-/** Every command that takes a path uses the shared code, whose own tests are in `@aspenjs/api`. */
+/** Every command that takes a path uses the shared code, whose own tests are in `@aspenjs/runtime`. */
 import fs from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

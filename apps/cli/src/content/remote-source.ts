@@ -1,6 +1,7 @@
-import { AspenError, type GetStreamRequest, type ReadLabel, type TransferOptions } from "@aspenjs/api";
 import type { BlobClient } from "@aspenjs/client";
+import type { GetStreamRequest, ReadLabel, TransferOptions } from "@aspenjs/kv";
 import type { CheckedStore } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 
 /** A value or blob that is read from the cluster. */
 export interface RemoteSource {

@@ -10,7 +10,7 @@ import { writeFileSync } from "node:fs";
 import { stat, truncate, type FileHandle } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { isMissingFile, open } from "@aspenjs/runtime/internal/fs";
 import { EarlySyncs, stageOutputDirectory, stageOutputFile, type StagedOutput } from "@aspenjs/runtime/internal/output";
 import { Blake3, BlobHasher, DirectoryHasher, type DirectoryIndex } from "@aspenjs/blobs/internal";

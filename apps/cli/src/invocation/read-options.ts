@@ -1,4 +1,4 @@
-import { READ_CONSISTENCIES, READ_FALLBACKS, type ReadConsistency, type ReadLabel } from "@aspenjs/api";
+import { READ_CONSISTENCIES, READ_FALLBACKS, type ReadConsistency, type ReadLabel } from "@aspenjs/kv";
 import { Option } from "commander";
 import type { Invocation } from "./invocation.ts";
 

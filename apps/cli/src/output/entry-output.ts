@@ -1,6 +1,6 @@
 /** Formats entries, leases, and the consistency and revision of a read, for the commands that print them. */
-import type { LeaseStatus, ReadLabel } from "@aspenjs/api";
-import { encodeValueBlob } from "@aspenjs/api/internal";
+import type { LeaseStatus, ReadLabel } from "@aspenjs/kv";
+import { encodeValueBlob } from "@aspenjs/kv/internal";
 import { entryValueFields, printable, printableEntryValue, type CheckedEntry } from "@aspenjs/operator/internal";
 import type { JsonValue, TableView } from "./report.ts";
 import { itemTable, right } from "./table.ts";

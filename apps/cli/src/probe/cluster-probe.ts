@@ -2,7 +2,6 @@
  * Asks nodes for their status, for `health`, `metrics` and `cluster replace`. Each such probe ends within its deadline,
  * whatever state the nodes are in.
  */
-import { AspenError, type ClusterState } from "@aspenjs/api";
 import {
   membersOf,
   memberStatuses,
@@ -13,6 +12,8 @@ import {
   type Probe,
   type Unreachable,
 } from "@aspenjs/operator/internal";
+import type { ClusterState } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { withConnection } from "../invocation/invocation.ts";
 import { limits } from "../limits.ts";
 import type { ConnectOptions, Host } from "../terminal/host.ts";

@@ -1,4 +1,4 @@
-import { AspenError, type CallOptions, type DocumentStatus, type NodeId, type NodeObservation } from "@aspenjs/api";
+import type { CallOptions, DocumentStatus, NodeObservation } from "@aspenjs/kv";
 import {
   attemptAddresses,
   unreachableAfter,
@@ -7,6 +7,8 @@ import {
   type StuckDocument,
   type Unreachable,
 } from "@aspenjs/operator/internal";
+import type { NodeId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { withConnection } from "../invocation/invocation.ts";
 import type { Host, ClusterClient } from "../terminal/host.ts";

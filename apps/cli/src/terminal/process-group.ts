@@ -11,7 +11,7 @@ import { accessSync, existsSync, constants as fileConstants, readdirSync, readFi
 import { constants } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { EXIT_CODES } from "../exit-code.ts";
 import { limits } from "../limits.ts";

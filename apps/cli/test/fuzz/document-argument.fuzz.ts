@@ -1,6 +1,6 @@
-import { documentNameProblem } from "@aspenjs/api/internal";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { bytesOf, textOf } from "@aspenjs/fuzz/text-bytes";
+import { documentNameProblem } from "@aspenjs/kv/internal";
 import { UsageError } from "@aspenjs/operator/internal";
 import { parseDocument, type DocumentArgument } from "../../src/commands/doc/document-argument.ts";
 

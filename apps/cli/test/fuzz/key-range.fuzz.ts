@@ -1,6 +1,6 @@
-import { compareKeys, limits, type KeyRange } from "@aspenjs/api";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { ByteSource } from "@aspenjs/fuzz/byte-source";
+import { compareKeys, limits, type KeyRange } from "@aspenjs/kv";
 import { UsageError } from "@aspenjs/operator/internal";
 import { keyRangeOf } from "../../src/commands/kv/kv-arguments.ts";
 

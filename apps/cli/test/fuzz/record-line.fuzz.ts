@@ -1,6 +1,6 @@
-import { limits as apiLimits, type KeyValuePair } from "@aspenjs/api";
 import { defineTarget } from "@aspenjs/fuzz";
 import { bytesOf } from "@aspenjs/fuzz/text-bytes";
+import { limits as apiLimits, type KeyValuePair } from "@aspenjs/kv";
 import fc from "fast-check";
 import { limits } from "../../src/limits.ts";
 import { formatPart, formatRecord, parseRecord } from "../../src/commands/kv/transfer/record-line.ts";

@@ -1,3 +1,5 @@
+import { defineTarget, throwing } from "@aspenjs/fuzz";
+import { bytesOf } from "@aspenjs/fuzz/text-bytes";
 import {
   COMPARE_OPERATORS,
   limits as apiLimits,
@@ -5,10 +7,8 @@ import {
   type Compare,
   type TransactionCommand,
   type TransactionOperation,
-} from "@aspenjs/api";
-import { assertWriteCommand, changesKeyTwice } from "@aspenjs/api/internal";
-import { defineTarget, throwing } from "@aspenjs/fuzz";
-import { bytesOf } from "@aspenjs/fuzz/text-bytes";
+} from "@aspenjs/kv";
+import { assertWriteCommand, changesKeyTwice } from "@aspenjs/kv/internal";
 import { UsageError } from "@aspenjs/operator/internal";
 import fc from "fast-check";
 import { limits } from "../../src/limits.ts";

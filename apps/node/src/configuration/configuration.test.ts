@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { anyValueOf } from "../../test/setting-arbitrary.ts";

@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { withoutOwnSecrets } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { SETTING_NAMES, settingOf, type SettingName, type SettingValues } from "../settings/settings.ts";

@@ -1,5 +1,5 @@
 import { mkdirSync } from "node:fs";
-import { AspenError, AssertionFailure } from "@aspenjs/api";
+import { AspenError, AssertionFailure } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { errorMessage } from "./error-message.ts";
 

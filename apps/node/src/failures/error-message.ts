@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { knownFailureOf } from "./known-failures.ts";
 

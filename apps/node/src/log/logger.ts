@@ -1,4 +1,4 @@
-import type { Logger } from "@aspenjs/api";
+import type { Logger } from "@aspenjs/runtime";
 import { pino, type Logger as Pino } from "pino";
 import type { LogLevel } from "../settings/settings.ts";
 import type { LogOutput } from "./log-output.ts";

@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { AspenError, SILENT_LOGGER } from "@aspenjs/api";
+import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { keepReadyFile, readinessCheck, resetReadyFile, type WatchedNode } from "./ready-file.ts";
 

@@ -4,7 +4,9 @@
  */
 import { lstat } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
-import { AspenError, type KeyValueStore, type Logger, type NodeMetrics } from "@aspenjs/api";
+import type { KeyValueStore } from "@aspenjs/kv";
+import type { NodeMetrics } from "@aspenjs/ports";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 import { ifPresent, rm, systemErrorCode, writeFile } from "@aspenjs/runtime/internal/fs";
 import { limits } from "../limits.ts";
 

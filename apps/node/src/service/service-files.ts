@@ -1,5 +1,5 @@
 /** Files with which a supervisor runs the node. They are printed for the user to read, change and store. */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { Argument, type Command } from "commander";
 import type { BackupOptions } from "../node-options.ts";
 

@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import type { Logger } from "@aspenjs/api";
+import type { Logger } from "@aspenjs/runtime";
 
 /**
  * Tells systemd that the node listens, if systemd has started this process and waits for that. Node.js has no Unix

@@ -1,7 +1,7 @@
-import { AspenError } from "@aspenjs/api";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { ByteSource } from "@aspenjs/fuzz/byte-source";
 import { bytesOf } from "@aspenjs/fuzz/text-bytes";
+import { AspenError } from "@aspenjs/runtime";
 import { mergeSettings } from "../../src/configuration/configuration.ts";
 import { readEnvironment, type Variables } from "../../src/configuration/environment.ts";
 import { variableOf } from "../../src/settings/setting-name.ts";

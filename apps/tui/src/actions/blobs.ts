@@ -1,6 +1,6 @@
 /** The dialogs that tag and untag blobs, and that remove blobs to which no tag or key refers. */
-import { AspenError } from "@aspenjs/api";
 import { formatBytes, formatCount, UsageError } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 import type { Dialog } from "../state/dialog.ts";
 

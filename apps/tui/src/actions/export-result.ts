@@ -1,5 +1,5 @@
 /** Writes the result of a query to a file. */
-import type { SqlCell, SqlTable } from "@aspenjs/api";
+import type { SqlCell, SqlTable } from "@aspenjs/kv";
 import { formatCount, sqlRecords, UsageError } from "@aspenjs/operator/internal";
 import type { Dialog } from "../state/dialog.ts";
 

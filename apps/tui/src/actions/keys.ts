@@ -2,15 +2,7 @@
  * The dialogs that create, edit and delete keys. A single key is written only if it is still as the user has seen it.
  */
 import { join } from "node:path";
-import {
-  AspenError,
-  type CallOptions,
-  type KeyRange,
-  type LeaseBinding,
-  type Revision,
-  type TransactionCommand,
-} from "@aspenjs/api";
-import { deleteInSteps } from "@aspenjs/api/internal";
+import type { CallOptions, KeyRange, LeaseBinding, Revision, TransactionCommand } from "@aspenjs/kv";
 import {
   decodeText,
   encodeText,
@@ -20,7 +12,9 @@ import {
   UsageError,
   type CheckedEntry,
 } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { temporaryFolder } from "@aspenjs/runtime/internal/fs";
+import { deleteInSteps } from "@aspenjs/store-kit/internal";
 import type { Resources, ClusterClient } from "../cluster/resources.ts";
 import { limits } from "../limits.ts";
 import type { ActionContext, Dialog } from "../state/dialog.ts";

@@ -1,5 +1,5 @@
 /** The dialogs that revoke and grant leases. */
-import type { LeaseId } from "@aspenjs/api";
+import type { LeaseId } from "@aspenjs/kv";
 import { formatCount, formatDuration, parseDuration } from "@aspenjs/operator/internal";
 import type { Dialog } from "../state/dialog.ts";
 

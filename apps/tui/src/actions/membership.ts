@@ -1,6 +1,5 @@
 /** The dialogs that change the members of the cluster, or transfer its leadership. */
 import { resolve } from "node:path";
-import type { ClusterState, NodeId, NodeRecord } from "@aspenjs/api";
 import {
   assertReplaceable,
   parseMember,
@@ -11,6 +10,7 @@ import {
   type MemberStatus,
 } from "@aspenjs/operator/internal";
 import { readNodeFile, recordOf } from "@aspenjs/operator/internal/fs";
+import type { ClusterState, NodeId, NodeRecord } from "@aspenjs/ports";
 import { sleep, withoutToken } from "@aspenjs/runtime/internal";
 import type { Host, Resources } from "../cluster/resources.ts";
 import { limits } from "../limits.ts";

@@ -1,5 +1,5 @@
 /** What a change of the voters means for the failures that a cluster survives. */
-import type { NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
 import { isFresh, type ClusterView } from "../state/cluster-view.ts";
 
 export interface QuorumReview {

@@ -2,7 +2,7 @@
  * Replaces the cluster secret in two actions: first the members get the new one and both are valid, then the old one is
  * retired. In between, the holders of tickets get new ones.
  */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import type { ActionContext, Dialog } from "../state/dialog.ts";
 import { ticketCodeLines } from "../view/qr-code.ts";

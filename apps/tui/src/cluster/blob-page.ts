@@ -1,4 +1,5 @@
-import { AspenError, type CallOptions, type StoredBlob } from "@aspenjs/api";
+import type { CallOptions, StoredBlob } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 import type { ListPage } from "../state/paged-list.ts";
 import type { ClusterClient } from "./resources.ts";

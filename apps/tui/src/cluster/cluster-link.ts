@@ -4,10 +4,11 @@
  * UC1  While a node answers, what is shown comes from it within two periods, even when others fail.
  * UC2  A ticket that is refused is read again: `aspen up` writes a new one when the cluster secret was replaced.
  */
-import { AspenError, type Clock, type NodeId } from "@aspenjs/api";
 import { membersOf, UsageError, type Member } from "@aspenjs/operator/internal";
 import type { FoundTicket } from "@aspenjs/operator/internal/fs";
+import type { NodeId } from "@aspenjs/ports";
 import { decodeClientTicket } from "@aspenjs/protocol";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { withAnswer, withFailure, withState, type ClusterView } from "../state/cluster-view.ts";

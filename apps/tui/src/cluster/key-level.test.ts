@@ -1,4 +1,4 @@
-import { compareKeys, type KeyValueStore, type ScanRequest } from "@aspenjs/api";
+import { compareKeys, type KeyValueStore, type ScanRequest } from "@aspenjs/kv";
 import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import fc from "fast-check";
 import { expect, test } from "vitest";

@@ -5,7 +5,7 @@
  * So when a scan ends inside a folder, the next scan starts after that folder's last possible key. A folder then costs
  * one or two small scans, however many keys it holds.
  */
-import type { CallOptions, ReadLabel, Revision } from "@aspenjs/api";
+import type { CallOptions, ReadLabel, Revision } from "@aspenjs/kv";
 import type { CheckedEntry, CheckedStore } from "@aspenjs/operator/internal";
 import { limits } from "../limits.ts";
 import type { ListPage } from "../state/paged-list.ts";

@@ -1,5 +1,6 @@
 /** Finds keys by a part of them: first those that start with the text, then those that contain it. */
-import { AspenError, type CallOptions } from "@aspenjs/api";
+import type { CallOptions } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 import { endOfFolder, type KeyRow } from "./key-level.ts";
 import type { ClusterClient } from "./resources.ts";

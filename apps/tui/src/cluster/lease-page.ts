@@ -1,4 +1,5 @@
-import { AspenError, type CallOptions, type LeaseId, type LeaseStatus } from "@aspenjs/api";
+import type { CallOptions, LeaseId, LeaseStatus } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import type { ListPage } from "../state/paged-list.ts";
 import type { ClusterClient } from "./resources.ts";
 

@@ -1,5 +1,7 @@
 /** Reads a part of the replicated log. Its cost does not depend on how fast the log grows. */
-import { AspenError, type CallOptions, type LogIndex, type LogRecord } from "@aspenjs/api";
+import type { CallOptions, LogRecord } from "@aspenjs/kv";
+import type { LogIndex } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import type { ClusterClient } from "./resources.ts";
 
 /** A log entry as it is listed. An entry with several writes is shown as its first write and a count of the others. */

@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import type { Member } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test, vi } from "vitest";
 import { MemoryDashboard, nodeRecord } from "../../test/memory-dashboard.ts";

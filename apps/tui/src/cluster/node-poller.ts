@@ -3,15 +3,10 @@
  *
  * A member may announce addresses that do not work from here. The first one that answers is used until it fails.
  */
-import {
-  AspenError,
-  type CallOptions,
-  type Clock,
-  type NodeId,
-  type NodeObservation,
-  type StateCheck,
-} from "@aspenjs/api";
+import type { CallOptions, NodeObservation, StateCheck } from "@aspenjs/kv";
 import { unreachableAfter, type Member, type Unreachable, attemptAddresses } from "@aspenjs/operator/internal";
+import type { NodeId } from "@aspenjs/ports";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { NodeAnswer } from "../state/cluster-view.ts";

@@ -1,7 +1,9 @@
 /** What effects and actions may use: the cluster, and the machine of the user. */
-import type { CallOptions, Clock, NodeId } from "@aspenjs/api";
 import type { CoreClient } from "@aspenjs/client/core";
+import type { CallOptions } from "@aspenjs/kv";
 import type { CheckedStore } from "@aspenjs/operator/internal";
+import type { NodeId } from "@aspenjs/ports";
+import type { Clock } from "@aspenjs/runtime";
 
 /**
  * A client whose entry types have a `value` only if the value is stored inline, so that code cannot mistake a large

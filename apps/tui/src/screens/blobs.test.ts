@@ -1,5 +1,5 @@
+import { AspenError } from "@aspenjs/runtime";
 import { expect, test, vi } from "vitest";
-import { AspenError } from "@aspenjs/api";
 import type { AspenClient, BlobTag } from "@aspenjs/client";
 import { MemoryDashboard } from "../../test/memory-dashboard.ts";
 

@@ -1,5 +1,5 @@
 /** Blobs with their size and tags, and which members have them. */
-import type { BlobCopy, StoredBlobStatus } from "@aspenjs/api";
+import type { BlobCopy, StoredBlobStatus } from "@aspenjs/kv";
 import { formatBytes } from "@aspenjs/operator/internal";
 import { collectBlobsDialog, deleteBlobDialog, deleteTagDialog, tagBlobDialog } from "../actions/blobs.ts";
 import { readBlobPage, type BlobRow } from "../cluster/blob-page.ts";

@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { unreachableAfter } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { MemoryDashboard, nodeRecord } from "../../test/memory-dashboard.ts";
 import { withAnswer, withFailure } from "../state/cluster-view.ts";

@@ -1,6 +1,5 @@
 /** The nodes at a glance, what is wrong with them and how to fix it, and the last elections. */
-import type { NodeActivity } from "@aspenjs/api";
-import { isIrohAddress, relayNodeOf } from "@aspenjs/api/internal";
+import type { NodeActivity } from "@aspenjs/kv";
 import {
   backupAgeText,
   changesText,
@@ -10,6 +9,7 @@ import {
   linksText,
   type Member,
 } from "@aspenjs/operator/internal";
+import { isIrohAddress, relayNodeOf } from "@aspenjs/ports/internal";
 import {
   addLearnerDialog,
   initDialog,

@@ -1,6 +1,7 @@
 /** The screens that Enter opens on a blob or a document: the content of the blob, and the values of the document. */
-import { AspenError, type DocumentValue } from "@aspenjs/api";
+import type { DocumentValue } from "@aspenjs/kv";
 import { formatBytes, printableValue } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 import type { Dialog } from "../state/dialog.ts";
 import { toned } from "../view/line.ts";

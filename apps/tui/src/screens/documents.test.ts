@@ -1,5 +1,5 @@
-import type { DocumentStatus, DocumentValue } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
+import type { DocumentStatus, DocumentValue } from "@aspenjs/kv";
 import { expect, test } from "vitest";
 import { MemoryDashboard } from "../../test/memory-dashboard.ts";
 

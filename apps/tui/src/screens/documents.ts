@@ -1,6 +1,6 @@
 /** Documents with their values, and how far keys are exported to them or imported from them. */
-import type { CallOptions, DocumentStatus, DocumentValue, KeyTransfer } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
+import type { CallOptions, DocumentStatus, DocumentValue, KeyTransfer } from "@aspenjs/kv";
 import { formatDuration, printable, printableValue } from "@aspenjs/operator/internal";
 import {
   createDocumentDialog,

@@ -1,5 +1,5 @@
 /** Leases with their time left and their keys; and how many watches are open. */
-import type { LeaseId } from "@aspenjs/api";
+import type { LeaseId } from "@aspenjs/kv";
 import { formatDuration } from "@aspenjs/operator/internal";
 import { grantLeaseDialog, revokeLeaseDialog } from "../actions/leases.ts";
 import { readLeasePage, type LeaseRow } from "../cluster/lease-page.ts";

@@ -1,4 +1,4 @@
-import type { LogRecord } from "@aspenjs/api";
+import type { LogRecord } from "@aspenjs/kv";
 import { expect, test } from "vitest";
 import { logOf, MemoryDashboard } from "../../test/memory-dashboard.ts";
 

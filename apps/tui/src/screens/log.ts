@@ -1,7 +1,8 @@
 /** The replicated log as it grows, and what each command does. */
-import type { LogAction, LogIndex } from "@aspenjs/api";
-import { isWrite, reachOfWrite } from "@aspenjs/api/internal";
+import type { LogAction } from "@aspenjs/kv";
+import { isWrite, reachOfWrite } from "@aspenjs/kv/internal";
 import { logEntryText } from "@aspenjs/operator/internal";
+import type { LogIndex } from "@aspenjs/ports";
 import { sleep } from "@aspenjs/runtime/internal";
 import { readLogPage, type LogPage, type ShownRecord } from "../cluster/log-page.ts";
 import { limits } from "../limits.ts";

@@ -1,4 +1,5 @@
-import { AspenError, type SqlQueryRequest } from "@aspenjs/api";
+import type { SqlQueryRequest } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { MemoryDashboard } from "../../test/memory-dashboard.ts";
 

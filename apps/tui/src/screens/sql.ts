@@ -1,6 +1,7 @@
 /** A prompt for SQL queries, with a history, completion, and a result that scrolls both ways. */
-import { AspenError, type SqlCell, type SqlQueryResult } from "@aspenjs/api";
+import type { SqlCell, SqlQueryResult } from "@aspenjs/kv";
 import { formatCount, formatDuration } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { exportDialog } from "../actions/export-result.ts";
 import { limits } from "../limits.ts";
 import { LIST_START, moveInList, type ListPosition } from "../state/list-position.ts";

@@ -2,7 +2,7 @@
  * What the dashboard knows of the cluster, built from the answers of its nodes. Answers are kept when a node no longer
  * responds; their age tells that they are old.
  */
-import type { ClusterState, NodeActivity, NodeId, RegisteredNode, Term } from "@aspenjs/api";
+import type { NodeActivity, RegisteredNode } from "@aspenjs/kv";
 import {
   clusterFindings,
   HEALTH_BOUNDS_DEFAULT,
@@ -16,6 +16,7 @@ import {
   type ProbedMember,
   type Unreachable,
 } from "@aspenjs/operator/internal";
+import type { ClusterState, NodeId, Term } from "@aspenjs/ports";
 import { limits } from "../limits.ts";
 
 /** The last answer of a node. */

@@ -1,4 +1,4 @@
-import type { KeyValueEntry } from "@aspenjs/api";
+import type { KeyValueEntry } from "@aspenjs/kv";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { indentedJson, valueLines } from "./value-lines.ts";

@@ -1,6 +1,6 @@
-import { PLATFORM_CLOCK } from "@aspenjs/api/internal";
 import type { JobInfo, JobState, Primitives, Queue } from "@aspenjs/coordination";
 import { AspenError } from "@aspenjs/runtime";
+import { PLATFORM_CLOCK } from "@aspenjs/store-kit/internal";
 import { BaseAdapter } from "@bull-board/api/dist/queueAdapters/base.js";
 import type {
   AppJobScheduler,

@@ -1,5 +1,5 @@
-import { namespacePrefix } from "@aspenjs/api/views";
 import type { ClientNamespace, Counter } from "@aspenjs/coordination";
+import { namespacePrefix } from "@aspenjs/store-kit";
 import { isClient, queuedNamespaceOf, type AdapterOptions, type ClientSource } from "../client.ts";
 import type { Lazy } from "../lazy.ts";
 import { dateIn } from "../system/dates.ts";

@@ -1,4 +1,4 @@
-import type { LeaseId } from "@aspenjs/api";
+import type { LeaseId } from "@aspenjs/kv";
 import { Store, type Session, type SessionData } from "express-session";
 import { answer, type Callback } from "../callback.ts";
 import type { ClientSource } from "../client.ts";

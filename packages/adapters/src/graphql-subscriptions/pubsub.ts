@@ -3,11 +3,11 @@
  * out the messages for its own listeners. A topic per trigger would exceed a client's limit of watches, because
  * triggers often contain the id of a user. One topic also keeps the order across triggers, and allows patterns.
  */
-import { LocalOrder } from "@aspenjs/api/internal";
-import { text } from "@aspenjs/api/views";
 import type { Topic } from "@aspenjs/coordination";
 import { AspenError } from "@aspenjs/runtime";
 import { bindToContext, outsideContext } from "@aspenjs/runtime/internal";
+import { text } from "@aspenjs/store-kit";
+import { LocalOrder } from "@aspenjs/store-kit/internal";
 import type { PubSubAsyncIterableIterator } from "graphql-subscriptions/dist/pubsub-async-iterable-iterator.js";
 import { lazyNamespaceOf, warn, type AdapterOptions, type ClientSource } from "../client.ts";
 import { follow } from "../follow.ts";

@@ -1,6 +1,6 @@
-import type { ReadConsistency } from "@aspenjs/api";
-import { namespacePrefix, type Namespace } from "@aspenjs/api/views";
+import type { ReadConsistency } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";
+import { namespacePrefix, type Namespace } from "@aspenjs/store-kit";
 import { consistencyOf, queuedNamespaceOf, type AdapterOptions, type ClientSource } from "../client.ts";
 import { Items, mapInSteps } from "../items.ts";
 import type { Lazy } from "../lazy.ts";

@@ -1,4 +1,4 @@
-import { wrongCall } from "@aspenjs/api/internal";
+import { wrongCall } from "@aspenjs/kv/internal";
 import { Inject } from "@nestjs/common";
 import { REQUEST } from "@nestjs/core";
 

@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import type { LogFields, Logger } from "@aspenjs/api";
+import type { LogFields, Logger } from "@aspenjs/runtime";
 import { Logger as NestLogger } from "@nestjs/common";
 
 const CAUSES_MAX = 5;

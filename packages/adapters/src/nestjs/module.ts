@@ -1,5 +1,5 @@
-import { wrongCall } from "@aspenjs/api/internal";
 import type { AspenClient } from "@aspenjs/embedded";
+import { wrongCall } from "@aspenjs/kv/internal";
 import type { DynamicModule, FactoryProvider, Provider } from "@nestjs/common";
 import { ASPEN_CLIENT, assertQueueName, getQueueToken } from "./injection.ts";
 import { NEST_MODULES_PROVIDER, NestModules } from "./internals.ts";

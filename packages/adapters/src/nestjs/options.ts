@@ -1,5 +1,5 @@
-import { assertKnownOptions, is, wrongCall } from "@aspenjs/api/internal";
 import type { AspenClient, ConnectOptions, open, PeerConnectOptions, TicketSource } from "@aspenjs/embedded";
+import { assertKnownOptions, is, wrongCall } from "@aspenjs/kv/internal";
 import type { QueueOptions, WorkOptions } from "@aspenjs/queue";
 import type { FactoryProvider, ModuleMetadata } from "@nestjs/common";
 import { isClient } from "../client.ts";

@@ -1,4 +1,4 @@
-import { wrongCall } from "@aspenjs/api/internal";
+import { wrongCall } from "@aspenjs/kv/internal";
 import type { JobContext, Queue, Worker, WorkOptions } from "@aspenjs/queue";
 import { AspenError } from "@aspenjs/runtime";
 import { createSystemClock } from "@aspenjs/runtime/system";

@@ -1,4 +1,4 @@
-import { assertKnownOptions, wrongCall } from "@aspenjs/api/internal";
+import { assertKnownOptions, wrongCall } from "@aspenjs/kv/internal";
 import type { JobContext, Worker, WorkOptions } from "@aspenjs/queue";
 import { Injectable, SetMetadata, type Scope, type Type } from "@nestjs/common";
 import { Reflector } from "@nestjs/core";

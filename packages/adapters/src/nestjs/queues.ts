@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { wrongCall } from "@aspenjs/api/internal";
+import { wrongCall } from "@aspenjs/kv/internal";
 import type { Queue, Queues } from "@aspenjs/queue";
 import { AspenError } from "@aspenjs/runtime";
 import type { NestModules } from "./internals.ts";

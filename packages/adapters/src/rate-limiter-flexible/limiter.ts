@@ -1,6 +1,6 @@
-import { LocalOrder } from "@aspenjs/api/internal";
 import type { ClientNamespace, Counter, CounterState } from "@aspenjs/coordination";
 import { AspenError } from "@aspenjs/runtime";
+import { LocalOrder } from "@aspenjs/store-kit/internal";
 import {
   RateLimiterRedis,
   RateLimiterRes,

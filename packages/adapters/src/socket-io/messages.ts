@@ -2,8 +2,8 @@
  * What servers and emitters tell each other. Each namespace of Socket.IO is a topic, and its messages are those of
  * `socket.io-adapter` with one more field. Servers of release 0.4.0 read and write the same topics.
  */
-import { text } from "@aspenjs/api/views";
 import type { ClientNamespace } from "@aspenjs/coordination";
+import { text } from "@aspenjs/store-kit";
 import type { MessageType } from "socket.io-adapter";
 import { keyOf } from "../items.ts";
 

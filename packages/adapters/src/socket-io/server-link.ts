@@ -7,12 +7,12 @@
  * namespace in the last ten seconds. While such a server is heard, the link announces itself to it and answers its
  * heartbeats.
  */
-import { BACKGROUND_CLOCK, PLATFORM_CLOCK, PLATFORM_RANDOM } from "@aspenjs/api/internal";
-import type { Change } from "@aspenjs/api/views";
 import { coordinate, type ClientNamespace, type Coordination } from "@aspenjs/coordination";
 import { decodeMessageBatch, PREFIX_DEFAULT } from "@aspenjs/coordination/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { bytesToHex, bytesToText, outsideContext, sleep } from "@aspenjs/runtime/internal";
+import type { Change } from "@aspenjs/store-kit";
+import { BACKGROUND_CLOCK, PLATFORM_CLOCK, PLATFORM_RANDOM } from "@aspenjs/store-kit/internal";
 import { MessageType } from "socket.io-adapter";
 import { follow } from "../follow.ts";
 import type { Lazy } from "../lazy.ts";

@@ -1,4 +1,4 @@
-import { wrongCall } from "@aspenjs/api/internal";
+import { wrongCall } from "@aspenjs/kv/internal";
 import type { AdapterClient } from "../client.ts";
 import { importAspen } from "../import-aspen.ts";
 import { aspenDriver, type AspenDriver, type DriverOptions } from "./driver.ts";

@@ -1,5 +1,5 @@
-import type { KeyValueStore, ReadConsistency, Watch } from "@aspenjs/api";
-import { blobReaderOf, withWholeValues } from "@aspenjs/api/internal";
+import type { KeyValueStore, ReadConsistency, Watch } from "@aspenjs/kv";
+import { blobReaderOf, withWholeValues } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { bufferOf } from "../binary.ts";
 import { consistencyOf, queuedNamespaceOf, warn, type AdapterOptions, type ClientSource } from "../client.ts";

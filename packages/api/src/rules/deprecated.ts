@@ -15,6 +15,6 @@ export { /** @deprecated Use `@aspenjs/kv-rules`. */ scanBounds } from "@aspenjs
 export { /** @deprecated Use `@aspenjs/kv-rules`. */ scanTable } from "@aspenjs/kv-rules";
 export { /** @deprecated Use `@aspenjs/kv-rules`. */ userKeyBounds } from "@aspenjs/kv-rules";
 export type { /** @deprecated Use `@aspenjs/kv-rules`. */ WriteOutcome } from "@aspenjs/kv-rules";
-export { /** @deprecated Internal. */ changedKey } from "../watches/watch.ts";
+export { /** @deprecated Internal. */ changedKey } from "@aspenjs/kv/internal";
 export { /** @deprecated Internal. */ SortedKeys } from "@aspenjs/kv-rules/internal";
-export { /** @deprecated Internal. */ prefixEnd } from "../entries/key-range.ts";
+export { /** @deprecated Internal. */ prefixEnd } from "@aspenjs/kv/internal";

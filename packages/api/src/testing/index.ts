@@ -1,11 +1,10 @@
 /**
- * Acceptance suites for `KeyValueStore`, `ClusterController` and `BackupDestination`. They need no test framework.
- * Implementations that pass them are interchangeable, in memory or over a network.
+ * Re-exports the acceptance suites that have moved to `@aspenjs/store-tests`.
  * @packageDocumentation
  */
-export { failingCases, type AcceptanceCase, type FailingCase } from "./acceptance-case.ts";
-export { backupDestinationCases, type BackupDestinationSubject } from "./backups/backup-destination-cases.ts";
-export { clusterControllerCases } from "./cluster/cluster-controller-cases.ts";
-export type { ClusterControllerSubject, NewCluster } from "./cluster/cluster-controller-subject.ts";
-export { keyValueStoreCases } from "./key-value-store-cases.ts";
-export type { KeyValueStoreSubject } from "./key-value-store-subject.ts";
+export { failingCases, type AcceptanceCase, type FailingCase } from "@aspenjs/ports/testing";
+export { backupDestinationCases, type BackupDestinationSubject } from "@aspenjs/store-tests";
+export { clusterControllerCases } from "@aspenjs/store-tests";
+export type { ClusterControllerSubject, NewCluster } from "@aspenjs/store-tests";
+export { keyValueStoreCases } from "@aspenjs/store-tests";
+export type { KeyValueStoreSubject } from "@aspenjs/store-tests";

@@ -1,20 +1,19 @@
 /**
- * Views of any `KeyValueStore`: the keys with one prefix, values as a program's own types, a scan over all its pages.
- * Also leases that renew themselves, and maps that stay current. They need neither a cluster nor a client.
+ * Re-exports the views that have moved to `@aspenjs/store-kit`.
  * @packageDocumentation
  */
-export { bytes, type Codec } from "./codecs/codec.ts";
-export { json, type JsonValue } from "./codecs/json-codec.ts";
-export type { StandardSchema, StandardSchemaOutput } from "./codecs/standard-schema.ts";
-export { text } from "./codecs/text-codec.ts";
-export type { Lease, LeaseOptions } from "./leases/lease.ts";
-export { openLease } from "./leases/open-lease.ts";
-export type { Mirror, MirrorChange, MirrorOptions } from "./mirrors/mirror.ts";
-export { openMirror } from "./mirrors/open-mirror.ts";
-export type { Namespace } from "./namespaces/namespace.ts";
-export { listNamespaces, type ListNamespacesRequest, type NamespaceSummary } from "./namespaces/namespace-list.ts";
-export { namespacePrefix } from "./namespaces/namespace-name.ts";
-export { scanAll, scanPages, type ScanAllRequest } from "./scan-pages.ts";
+export { bytes, type Codec } from "@aspenjs/store-kit";
+export { json, type JsonValue } from "@aspenjs/store-kit";
+export type { StandardSchema, StandardSchemaOutput } from "@aspenjs/store-kit";
+export { text } from "@aspenjs/store-kit";
+export type { Lease, LeaseOptions } from "@aspenjs/store-kit";
+export { openLease } from "@aspenjs/store-kit";
+export type { Mirror, MirrorChange, MirrorOptions } from "@aspenjs/store-kit";
+export { openMirror } from "@aspenjs/store-kit";
+export type { Namespace } from "@aspenjs/store-kit";
+export { listNamespaces, type ListNamespacesRequest, type NamespaceSummary } from "@aspenjs/store-kit";
+export { namespacePrefix } from "@aspenjs/store-kit";
+export { scanAll, scanPages, type ScanAllRequest } from "@aspenjs/store-kit";
 export type {
   Change,
   ChangeWatch,
@@ -27,9 +26,9 @@ export type {
   TouchOptions,
   UpdateOptions,
   WatchOptions,
-} from "./short-forms/short-forms.ts";
-export type { MapSnapshot, Subscribable } from "./subscriptions/subscribable.ts";
-export type { TextStore, TextView } from "./text-store.ts";
+} from "@aspenjs/store-kit";
+export type { MapSnapshot, Subscribable } from "@aspenjs/store-kit";
+export type { TextStore, TextView } from "@aspenjs/store-kit";
 export type {
   TypedCompareAndDeleteRequest,
   TypedCompareAndSwapRequest,
@@ -48,8 +47,8 @@ export type {
   TypedScanResult,
   TypedWatch,
   TypedWatchBatch,
-} from "./typed-requests.ts";
-export type { TypedStore } from "./typed-store.ts";
-export { createNamespace, withCodec } from "./view.ts";
-export type { WatchView } from "./watch-view.ts";
-export { withStreams } from "./with-streams.ts";
+} from "@aspenjs/store-kit";
+export type { TypedStore } from "@aspenjs/store-kit";
+export { createNamespace, withCodec } from "@aspenjs/store-kit";
+export type { WatchView } from "@aspenjs/store-kit";
+export { withStreams } from "@aspenjs/store-kit";

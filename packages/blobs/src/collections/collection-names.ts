@@ -5,9 +5,8 @@
  * A collection of files has more after the names, which iroh-blobs does not read: a marker byte, and for each file a
  * number with its size and, in the lowest bit, whether it is executable.
  */
-import { AspenError } from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
-import { assert, concatBytes } from "@aspenjs/runtime/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { assert, concatBytes, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { IndexedFile } from "./indexed-file.ts";
 

@@ -6,7 +6,7 @@
  * IS1  Equal files give equal bytes: names are sorted, and there are no times and owners.
  * IS2  Names that lead out of the directory are refused before anything is written.
  */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { assertChildName } from "./collection-names.ts";
 import type { IndexedFile } from "./indexed-file.ts";

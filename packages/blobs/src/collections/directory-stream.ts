@@ -2,7 +2,7 @@
  * Reads a directory that is sent as one stream: a line of JSON that lists the files, and then their content in that
  * order. A store turns such a stream into a collection whose children are the files.
  */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { joinBytes } from "@aspenjs/runtime/internal";
 import type { Blake3 } from "../blake3/blake3.ts";
 import { hashBytes, hashText, type BlobHash } from "../hash/blob-hash.ts";

@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { HASH_BYTES } from "../blake3/blake3.ts";
 import { hashText, type BlobHash } from "../hash/blob-hash.ts";
 import type { ByteRange } from "../hash/byte-ranges.ts";

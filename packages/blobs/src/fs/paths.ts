@@ -1,6 +1,6 @@
 import { stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { fileSource, listFiles, type OmittedFile } from "@aspenjs/runtime/fs";
 import { isMissingFile, makeDirectory, systemErrorCode, writeFile } from "@aspenjs/runtime/internal/fs";
 import { stageOutputDirectory, writeOutputFile, type OutputFile } from "@aspenjs/runtime/internal/output";

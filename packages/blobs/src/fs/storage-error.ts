@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { isError } from "@aspenjs/runtime/internal";
 import { heldFileError, isHeldFile, isShortage, shortageError, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 

@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { assert, bytesToHex, hexToBytes } from "@aspenjs/runtime/internal";
 import { HASH_BYTES } from "../blake3/blake3.ts";
 

@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 
 /** The bytes from `start` up to, but not including, `end`. */

@@ -1,4 +1,4 @@
-import type { Clock } from "@aspenjs/api";
+import type { Clock } from "@aspenjs/runtime";
 import { BlobStore, type BlobStoreOptions } from "../store/blob-store.ts";
 import { MemoryCatalog } from "./memory-catalog.ts";
 import { MemoryContentFiles } from "./memory-content-files.ts";

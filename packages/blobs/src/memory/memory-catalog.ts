@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { compareBytes, textToBytes } from "@aspenjs/runtime/internal";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import type { BlobCatalog, BlobRecord, BlobTag, CatalogChange, CatalogPage } from "../ports/catalog.ts";

@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { assert, concatBytes } from "@aspenjs/runtime/internal";
 import { Blake3, GROUP_BYTES, PAIR_BYTES } from "../blake3/blake3.ts";
 import { limits } from "../limits.ts";

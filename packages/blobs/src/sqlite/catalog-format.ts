@@ -1,5 +1,5 @@
 /** Creates the catalog, or upgrades it. Format 1 has plain tables; format 2 has the rows of `catalog-rows.ts`. */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { CheckedTable } from "@aspenjs/runtime/internal/fs";
 import type { Database } from "better-sqlite3";
 import { hashText, type BlobFormat } from "../hash/blob-hash.ts";

@@ -7,7 +7,7 @@
  *
  * Inline content is in a table of its own and needs no checksum, because every read compares it with its hash.
  */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import type { CheckedTable } from "@aspenjs/runtime/internal/fs";
 import type { Database, Statement } from "better-sqlite3";
 import { hashBytes, hashText, type BlobFormat, type BlobHash } from "../hash/blob-hash.ts";

@@ -1,5 +1,5 @@
+import { AspenError } from "@aspenjs/runtime";
 import { startSqlite } from "@aspenjs/runtime/internal/fs";
-import { AspenError } from "@aspenjs/api";
 import { lockFile } from "@aspenjs/runtime/internal/locks";
 import BetterSqlite3 from "better-sqlite3";
 

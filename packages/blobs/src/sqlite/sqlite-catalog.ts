@@ -7,7 +7,7 @@
  */
 import type { FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { isError } from "@aspenjs/runtime/internal";
 import {
   open,

@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { GROUP_BYTES, type Blake3 } from "../blake3/blake3.ts";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import { resolveRange, type ByteRange, type RequestedRange } from "../hash/byte-ranges.ts";

@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { keepUnproxied, SerialQueue, throwIfAborted } from "@aspenjs/runtime/internal";
 import { Blake3, GROUP_BYTES, PIECE_BYTES } from "../blake3/blake3.ts";
 import { decodeSequence } from "../collections/hash-sequence.ts";

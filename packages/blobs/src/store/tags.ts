@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { utf8ByteLength } from "@aspenjs/runtime/internal";
 import { parseBlobHash, type BlobReference } from "../hash/blob-hash.ts";
 import { HASH_BYTES } from "../blake3/blake3.ts";
 import { limits } from "../limits.ts";

@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { GROUP_BYTES, type Blake3 } from "../blake3/blake3.ts";
 import { hashBytes, type BlobHash } from "../hash/blob-hash.ts";
 import type { ByteRange } from "../hash/byte-ranges.ts";

@@ -1,4 +1,4 @@
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import type { BlobStoreSubject } from "./blob-store-subject.ts";
 import { collectionCases } from "./collection-cases.ts";
 import { contentCases } from "./content-cases.ts";

@@ -1,4 +1,4 @@
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import type { BlobStore, BlobStoreOptions } from "../store/blob-store.ts";
 
 /** What the acceptance suite tests. The creator of the subject closes all stores. */

@@ -1,4 +1,5 @@
-import { AspenError, type IncomingRequest, type PeerId, type Random } from "@aspenjs/api";
+import type { IncomingRequest, PeerId } from "@aspenjs/ports";
+import { AspenError, type Random } from "@aspenjs/runtime";
 import { bindCallbacks } from "@aspenjs/runtime/internal";
 import { decodeSequence } from "../collections/hash-sequence.ts";
 import { parseBlobHash, type BlobHash, type BlobReference } from "../hash/blob-hash.ts";

@@ -6,7 +6,7 @@
  * and `WindowPlan` then divides the missing groups among the providers. Every frame is verified before it is written
  * (WX3), and a fetch that ends early leaves a valid partial blob (WX5). The ids refer to SPEC.md.
  */
-import { AspenError, type Clock } from "@aspenjs/api";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import { GROUP_BYTES } from "../blake3/blake3.ts";
 import type { BlobHash } from "../hash/blob-hash.ts";

@@ -1,5 +1,6 @@
-import { AspenError, type PeerId, type TransportStream } from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
+import type { PeerId, TransportStream } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { GROUP_BYTES, PAIR_BYTES } from "../blake3/blake3.ts";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import { limits } from "../limits.ts";

@@ -1,5 +1,7 @@
-import { AspenError, limits as apiLimits, type PeerAddress } from "@aspenjs/api";
 import { decodeRow, DecodeError, encodeRow } from "@aspenjs/codec";
+import type { PeerAddress } from "@aspenjs/ports";
+import { nodeLimits } from "@aspenjs/ports/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { base32 } from "multiformats/bases/base32";
 import { HASH_BYTES } from "../blake3/blake3.ts";
 import { BLOB_FORMATS, hashBytes, hashText, type BlobReference } from "../hash/blob-hash.ts";
@@ -38,9 +40,9 @@ export function decodeBlobTicket(text: string): BlobTicket {
     const format = row.word("format", BLOB_FORMATS);
     const providers = row.list("providers", limits.providersMax, (items) => {
       const provider = items.row("provider");
-      const peerId = provider.text("peerId", apiLimits.peerIdBytesMax);
-      const addresses = provider.list("addresses", apiLimits.nodeAddressesMax, (texts) =>
-        texts.text("address", apiLimits.addressBytesMax),
+      const peerId = provider.text("peerId", nodeLimits.peerIdBytesMax);
+      const addresses = provider.list("addresses", nodeLimits.nodeAddressesMax, (texts) =>
+        texts.text("address", nodeLimits.addressBytesMax),
       );
       provider.end();
       return { peerId, addresses };

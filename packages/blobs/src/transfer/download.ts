@@ -1,6 +1,7 @@
-import { AspenError, type PeerAddress, type PeerId } from "@aspenjs/api";
+import type { PeerAddress, PeerId } from "@aspenjs/ports";
+import { dialInTurn } from "@aspenjs/ports/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { abandonedError, sleep, throwIfAborted } from "@aspenjs/runtime/internal";
-import { dialInTurn } from "@aspenjs/api/internal";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import type { RequestedRange } from "../hash/byte-ranges.ts";
 import { limits } from "../limits.ts";

@@ -1,4 +1,5 @@
-import type { Clock, PeerAddress, Transport } from "@aspenjs/api";
+import type { PeerAddress, Transport } from "@aspenjs/ports";
+import type { Clock } from "@aspenjs/runtime";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import type { RequestedRange } from "../hash/byte-ranges.ts";
 import type { AddOptions, BlobStatus, BlobStore, SharedContent } from "../store/blob-store.ts";

@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 
 interface WaitingFetch {

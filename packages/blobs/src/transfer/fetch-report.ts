@@ -1,4 +1,4 @@
-import type { PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
 import type { AddedBlob } from "../store/blob-store.ts";
 
 /**

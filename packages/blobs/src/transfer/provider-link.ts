@@ -1,5 +1,6 @@
-import { AspenError, type CancelTimer, type Clock, type TransportStream } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
+import type { TransportStream } from "@aspenjs/ports";
+import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
 import { isError } from "@aspenjs/runtime/internal";
 import type { Blake3 } from "../blake3/blake3.ts";
 import { hashBytes } from "../hash/blob-hash.ts";

@@ -1,4 +1,5 @@
-import { AspenError, type PeerAddress } from "@aspenjs/api";
+import type { PeerAddress } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 import type { VerifiedFrame } from "../tree/slice-verifier.ts";
 import type { ProviderOutcome, ProviderReport } from "./fetch-report.ts";

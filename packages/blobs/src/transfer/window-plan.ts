@@ -6,7 +6,7 @@
  * it has room for one, so a fast provider takes more. When none is left, it also requests the windows that others are
  * slow to deliver.
  */
-import type { Clock } from "@aspenjs/api";
+import type { Clock } from "@aspenjs/runtime";
 import { GroupRanges, type GroupRange } from "../tree/group-ranges.ts";
 
 export interface Window extends GroupRange {

@@ -2,8 +2,8 @@
  * Encodes the frames of `/aspen/blobs/1`, each of which is one chunk of a transport stream. Section 4 of SPEC.md
  * describes them.
  */
-import { AspenError, ERROR_CODES } from "@aspenjs/api";
 import { decodeRow, DecodeError, encodeRow } from "@aspenjs/codec";
+import { AspenError, ERROR_CODES } from "@aspenjs/runtime";
 import { concatBytes } from "@aspenjs/runtime/internal";
 import { HASH_BYTES } from "../blake3/blake3.ts";
 import { hashBytes, hashText, type BlobHash } from "../hash/blob-hash.ts";

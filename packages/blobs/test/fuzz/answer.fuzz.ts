@@ -1,6 +1,6 @@
-import { AspenError } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
+import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../../src/limits.ts";
 import { GroupRanges } from "../../src/tree/group-ranges.ts";
 import {

@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
+import { AspenError } from "@aspenjs/runtime";
 import { blobCid, parseBlobCid, parseBlobHash, type BlobReference } from "../../src/hash/blob-hash.ts";
 
 const reference: BlobReference = { hash: "0123456789abcdef".repeat(4), format: "raw" };

@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
+import { AspenError } from "@aspenjs/runtime";
 import fc from "fast-check";
 import { decodeMeta, encodeFiles, encodeNames, type CollectionMeta } from "../../src/collections/collection-names.ts";
 

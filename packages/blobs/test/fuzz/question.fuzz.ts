@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
+import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../../src/limits.ts";
 import { decodeQuestion, encodeQuestion, type PeerQuestion } from "../../src/transfer/peer-questions.ts";
 

@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
+import { AspenError } from "@aspenjs/runtime";
 import { decodeSequence, encodeSequence } from "../../src/collections/hash-sequence.ts";
 
 export const target = defineTarget<string[]>({

@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
+import { AspenError } from "@aspenjs/runtime";
 import type { BlobStatus } from "../../src/store/blob-store.ts";
 import { decodeStatuses, encodeStatuses } from "../../src/transfer/peer-questions.ts";
 

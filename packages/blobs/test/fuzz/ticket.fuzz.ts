@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
+import { AspenError } from "@aspenjs/runtime";
 import { decodeBlobTicket, encodeBlobTicket, type BlobTicket } from "../../src/transfer/blob-ticket.ts";
 
 const hash = "0123456789abcdef".repeat(4);

@@ -6,16 +6,15 @@
  * CZ2  A value that looks like a reference is stored as a blob, even a small one, so that it is never taken for one.
  * CZ3  Equal values have equal references. So comparisons by `=` need only the hash of a large value, which is not sent.
  */
+import { Blake3, BlobHasher } from "@aspenjs/blobs/internal";
 import {
-  AspenError,
   decodeValueBlob,
   limits,
   type KeyChange,
   type KeyValueEntry,
-  type ValueBlob,
   type WriteCommand,
   type WriteResult,
-} from "@aspenjs/api";
+} from "@aspenjs/kv";
 import {
   assertWriteCommand,
   encodeValueBlob,
@@ -25,8 +24,9 @@ import {
   withValueBlob,
   type FieldMap,
   type ValueUse,
-} from "@aspenjs/api/internal";
-import { Blake3, BlobHasher } from "@aspenjs/blobs/internal";
+} from "@aspenjs/kv/internal";
+import type { ValueBlob } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { bytesToHex } from "@aspenjs/runtime/internal";
 import { copyOf } from "./copy-argument.ts";
 

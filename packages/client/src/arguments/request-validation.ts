@@ -3,24 +3,20 @@
  * AspenError `invalid_request` or `key_too_large` for arguments that no request can contain.
  */
 import {
-  AspenError,
   limits,
   type GetLeaseRequest,
   type GetMultiRequest,
   type GetRequest,
   type ListLeasesRequest,
-  type NodeId,
-  type NodeRecord,
   type ReadConsistency,
   type ReadOptions,
   type ScanRequest,
   type SqlQueryRequest,
-} from "@aspenjs/api";
+} from "@aspenjs/kv";
 import {
   assertKeyRange,
   assertLeaseId,
   assertLeasePosition,
-  assertNodeRecord,
   assertReadKeys,
   assertReadOptions,
   assertScanLimit,
@@ -28,9 +24,9 @@ import {
   assertSqlQuery,
   assertUserKey,
   invalid,
-  isNodeId,
-  utf8ByteLength,
-} from "@aspenjs/api/internal";
+} from "@aspenjs/kv/internal";
+import type { NodeId, NodeRecord } from "@aspenjs/ports";
+import { assertNodeRecord, isNodeId } from "@aspenjs/ports/internal";
 import {
   decodeClientTicket,
   protocolLimits,
@@ -52,6 +48,8 @@ import {
   type ScanKeysRequest,
   type SqlQueryCallRequest,
 } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { utf8ByteLength } from "@aspenjs/runtime/internal";
 import { copyOf } from "./copy-argument.ts";
 
 const TICKET_ID = /^[0-9a-f]{32}$/;

@@ -1,5 +1,5 @@
-import { AspenError, type TransferOptions } from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
+import type { TransferOptions } from "@aspenjs/kv";
 import type { BackupHead, BackupOmissions } from "@aspenjs/protocol";
 import {
   BackupParts,
@@ -7,6 +7,7 @@ import {
   decodeBackupOmissions,
   decodeBackupStreamEvent,
 } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { freeBytes } from "@aspenjs/runtime/internal";
 import type { Transfer, ValueStreams } from "../blobs/value-streams.ts";
 

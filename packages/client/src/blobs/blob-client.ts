@@ -5,9 +5,9 @@ import type {
   StoredBlob,
   StoredBlobStatus,
   TransferOptions,
-  ValueBlob,
   ValueSource,
-} from "@aspenjs/api";
+} from "@aspenjs/kv";
+import type { ValueBlob } from "@aspenjs/ports";
 
 /** Options of `blobs.add`: how the uploaded blob is kept, and what kind of source it comes from. */
 export interface AddBlobOptions extends TransferOptions {

@@ -1,7 +1,9 @@
-import { AspenError, type TransferOptions, type ValueBlob } from "@aspenjs/api";
 import { Blake3, GROUP_BYTES, SliceVerifier } from "@aspenjs/blobs/internal";
 import { mustDecode } from "@aspenjs/codec/internal";
+import type { TransferOptions } from "@aspenjs/kv";
+import type { ValueBlob } from "@aspenjs/ports";
 import { decodeBlobStreamEvent } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { concatBytes, freeBytes, hexToBytes } from "@aspenjs/runtime/internal";
 import type { BlobRange } from "./blob-client.ts";
 import type { Transfer, ValueStreams } from "./value-streams.ts";

@@ -1,19 +1,18 @@
-import {
-  AspenError,
-  type BlobCollection,
-  type CallOptions,
-  type KeyValueEntry,
-  type KeyValueStore,
-  type MemberBlobVerification,
-  type Random,
-  type StoredBlob,
-  type StoredBlobStatus,
-  type TransferOptions,
-  type ValueBlob,
-  type ValueSource,
-} from "@aspenjs/api";
-import { assertUserKey, BLOB_SHARE_PREFIX, encodeContinuation } from "@aspenjs/api/internal";
 import type { BlobReads } from "@aspenjs/blobs";
+import type {
+  BlobCollection,
+  CallOptions,
+  KeyValueEntry,
+  KeyValueStore,
+  MemberBlobVerification,
+  StoredBlob,
+  StoredBlobStatus,
+  TransferOptions,
+  ValueSource,
+} from "@aspenjs/kv";
+import { assertUserKey, BLOB_SHARE_PREFIX, encodeContinuation } from "@aspenjs/kv/internal";
+import type { ValueBlob } from "@aspenjs/ports";
+import { AspenError, type Random } from "@aspenjs/runtime";
 // This import avoids the package's main entry, which would make every command of the command line load the blob store.
 import { openDirectory, parseBlobHash } from "@aspenjs/blobs/internal";
 import { decodeClientTicket, protocolLimits } from "@aspenjs/protocol";

@@ -1,4 +1,5 @@
-import type { RepeatableSource, ValueSource } from "@aspenjs/api";
+import type { ValueSource } from "@aspenjs/kv";
+import type { RepeatableSource } from "@aspenjs/runtime";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { UploadSource } from "./upload-source.ts";

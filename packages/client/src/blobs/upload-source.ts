@@ -1,4 +1,5 @@
-import { AspenError, type RepeatableSource, type ValueSource } from "@aspenjs/api";
+import type { ValueSource } from "@aspenjs/kv";
+import { AspenError, type RepeatableSource } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 
 const PIECE_BYTES = 262_144;

@@ -1,5 +1,6 @@
-import type { CallOptions, KeyValueEntry, LeaseBinding, SetResult, ValueBlob } from "@aspenjs/api";
-import { encodeValueBlob, withValueBlob } from "@aspenjs/api/internal";
+import type { CallOptions, KeyValueEntry, LeaseBinding, SetResult } from "@aspenjs/kv";
+import { encodeValueBlob, withValueBlob } from "@aspenjs/kv/internal";
+import type { ValueBlob } from "@aspenjs/ports";
 import { copyOf } from "../arguments/copy-argument.ts";
 import { getKeyRequest } from "../arguments/request-validation.ts";
 import type { CallPipeline } from "../pipeline/call-pipeline.ts";

@@ -11,7 +11,8 @@
  *      that has a part of it.
  * CV5  A transfer that has ended holds no timer, even if the program never reads on.
  */
-import { AspenError, type ErrorCode, type TransferOptions, type TransportStream } from "@aspenjs/api";
+import type { TransferOptions } from "@aspenjs/kv";
+import type { TransportStream } from "@aspenjs/ports";
 import { PROTOCOL_IDS, protocolLimits } from "@aspenjs/protocol";
 import {
   encodeBlobStreamRequest,
@@ -19,6 +20,7 @@ import {
   type BlobStreamRequest,
   type ProtocolId,
 } from "@aspenjs/protocol/internal";
+import { AspenError, type ErrorCode } from "@aspenjs/runtime";
 import { abandonedError } from "@aspenjs/runtime/internal";
 import { deadlineOf, reasonText } from "../calls/pending-call.ts";
 import { backOffMs, isOutsideCluster, namesMissingVoters } from "../calls/retry-policy.ts";

@@ -1,5 +1,7 @@
-import { AspenError, type TransferOptions, type ValueBlob, type ValueSource } from "@aspenjs/api";
 import { Blake3, BlobHasher, DirectoryHasher } from "@aspenjs/blobs/internal";
+import type { TransferOptions, ValueSource } from "@aspenjs/kv";
+import type { ValueBlob } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { bytesToHex } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { readEvent } from "./read-blob.ts";

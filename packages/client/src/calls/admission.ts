@@ -2,7 +2,7 @@
  * Decides which calls the client accepts, and how many it sends at once (CQ1 to CQ3 in SPEC.md). A call asks for its slot
  * only when it has nothing else to wait for, so a call that waits for its turn holds nothing that others need (CO11).
  */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 
 /**

@@ -4,10 +4,11 @@
  * CD2  A call ends immediately at its deadline, when its signal aborts and when the client is closed, even while an
  *      attempt is pending.
  */
-import { AspenError, type CallOptions, type Clock, type ReadOptions } from "@aspenjs/api";
-import { detailsOf, isClusterReplaced, withDetails } from "@aspenjs/api/internal";
+import type { CallOptions, ReadOptions } from "@aspenjs/kv";
 import type { Repeatability } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { abandonedError, DeadlineTimer, NumberMap } from "@aspenjs/runtime/internal";
+import { detailsOf, isClusterReplaced, withDetails } from "@aspenjs/store-kit/internal";
 import type { ConnectionGate } from "../connections/connection-gate.ts";
 import type { Candidates } from "../connections/endpoint-selector.ts";
 import { limits } from "../limits.ts";

@@ -3,7 +3,7 @@
  *
  * CD3  `close` waits for earlier calls until `FINISH_MS_MAX` after its own call, and not at all if there are none.
  */
-import type { Clock } from "@aspenjs/api";
+import type { Clock } from "@aspenjs/runtime";
 
 /** This covers a failover or the start of a lazy client, and leaves most of a grace period of 30 s to the node. */
 const FINISH_MS_MAX = 5_000;

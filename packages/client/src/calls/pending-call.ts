@@ -3,8 +3,9 @@
  * aborts it, or when the client is closed. It releases everything that it holds at that moment, even if an attempt is
  * still pending.
  */
-import { AspenError, type CallOptions, type CancelTimer, type Clock, type ErrorCode } from "@aspenjs/api";
+import type { CallOptions } from "@aspenjs/kv";
 import type { Repeatability } from "@aspenjs/protocol/internal";
+import { AspenError, type CancelTimer, type Clock, type ErrorCode } from "@aspenjs/runtime";
 import { abandonedError, assert, onAbort } from "@aspenjs/runtime/internal";
 import type { SharedCall } from "../connections/connection-gate.ts";
 import type { Candidates } from "../connections/endpoint-selector.ts";

@@ -1,6 +1,6 @@
 /** What the client notes in the turn of each call, for the calls that follow it. */
-import { AspenError } from "@aspenjs/api";
-import type { Turn } from "@aspenjs/api/internal";
+import { AspenError } from "@aspenjs/runtime";
+import type { Turn } from "@aspenjs/store-kit/internal";
 import type { SharedCall } from "../connections/connection-gate.ts";
 import type { Crowd } from "./admission.ts";
 import type { PendingCall } from "./pending-call.ts";

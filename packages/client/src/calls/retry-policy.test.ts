@@ -1,6 +1,6 @@
-import { AspenError, type ErrorCode } from "@aspenjs/api";
 import { ticketError } from "@aspenjs/protocol";
 import { notLeaderError, removedNodeError, type Repeatability } from "@aspenjs/protocol/internal";
+import { AspenError, type ErrorCode } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import type { Endpoint } from "../connections/endpoint-selector.ts";
 import { limits } from "../limits.ts";

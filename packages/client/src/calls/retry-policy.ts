@@ -16,7 +16,7 @@
  *      addresses the transport cannot dial. A round that has skipped an unresponsive node does not end a call either.
  * CR7  A call gives up when a node of a round refused the ticket and no other accepted it.
  */
-import { AspenError, isRetryable, type ErrorCode, type NodeId, type Random } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
 import {
   deniesMembership,
   isOfOtherCluster,
@@ -24,6 +24,7 @@ import {
   READ_ONLY_REASON,
   type Repeatability,
 } from "@aspenjs/protocol/internal";
+import { AspenError, isRetryable, type ErrorCode, type Random } from "@aspenjs/runtime";
 import { isUndialable } from "../connections/client-transport.ts";
 import type { Endpoint } from "../connections/endpoint-selector.ts";
 import { limits } from "../limits.ts";

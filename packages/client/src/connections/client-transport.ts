@@ -1,4 +1,5 @@
-import type { AspenError, Transport } from "@aspenjs/api";
+import type { Transport } from "@aspenjs/ports";
+import type { AspenError } from "@aspenjs/runtime";
 
 /** What a client needs of a transport. */
 export type ClientTransport = Pick<

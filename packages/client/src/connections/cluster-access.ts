@@ -1,6 +1,6 @@
-import { AspenError, type Random } from "@aspenjs/api";
-import { irohRelaysOf } from "@aspenjs/api/internal";
+import { irohRelaysOf } from "@aspenjs/ports/internal";
 import { clientTicketBytes, decodeClientTicket, ticketError, ticketKindOf, type ClientTicket } from "@aspenjs/protocol";
+import { AspenError, type Random } from "@aspenjs/runtime";
 import { assert, withoutToken } from "@aspenjs/runtime/internal";
 import type { ClientTransport } from "./client-transport.ts";
 import { EndpointSelector } from "./endpoint-selector.ts";

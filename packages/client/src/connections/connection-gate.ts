@@ -1,4 +1,4 @@
-import type { AspenError } from "@aspenjs/api";
+import type { AspenError } from "@aspenjs/runtime";
 
 /** Work that several calls wait for, such as opening a session. */
 export interface SharedCall {

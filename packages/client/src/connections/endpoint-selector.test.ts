@@ -1,4 +1,5 @@
-import type { NodeRecord, Random } from "@aspenjs/api";
+import type { NodeRecord } from "@aspenjs/ports";
+import type { Random } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { limits } from "../limits.ts";
 import { EndpointSelector, type Endpoint } from "./endpoint-selector.ts";

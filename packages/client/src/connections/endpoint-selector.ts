@@ -17,8 +17,9 @@
  * CE8  An endpoint has only addresses that the transport can dial. A member without one can still answer at an address
  *      from the ticket.
  */
-import type { NodeId, NodeRecord, PeerId, Random } from "@aspenjs/api";
-import { isIrohAddress, isWebSocketAddress } from "@aspenjs/api/internal";
+import type { NodeId, NodeRecord, PeerId } from "@aspenjs/ports";
+import { isIrohAddress, isWebSocketAddress } from "@aspenjs/ports/internal";
+import type { Random } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 
 export interface Endpoint {

@@ -5,7 +5,7 @@
  *      wait for the same node, and each repeated request would make its queue longer. A call with little time left
  *      waits less.
  */
-import type { Random } from "@aspenjs/api";
+import type { Random } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 
 /**

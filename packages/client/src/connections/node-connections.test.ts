@@ -1,5 +1,5 @@
-import { AspenError, SILENT_LOGGER } from "@aspenjs/api";
 import { decodeClientCall } from "@aspenjs/protocol";
+import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { expect, test } from "vitest";

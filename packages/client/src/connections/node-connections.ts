@@ -6,21 +6,15 @@
  *      address in the ticket, and to the node that such an address names as its relay.
  * CC3  A node of another cluster gets no further request.
  */
-import {
-  AspenError,
-  limits as apiLimits,
-  type Clock,
-  type Logger,
-  type NodeId,
-  type PeerId,
-  type Random,
-} from "@aspenjs/api";
-import { COMMAND_LEVEL_MAX, relayNodeOf, writeLevelFeatures, writeLevelOfFeatures } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
 import { mustDecode } from "@aspenjs/codec/internal";
+import { limits as apiLimits } from "@aspenjs/kv";
+import { COMMAND_LEVEL_MAX, writeLevelFeatures, writeLevelOfFeatures } from "@aspenjs/kv/internal";
+import type { NodeId, PeerId } from "@aspenjs/ports";
+import { relayNodeOf } from "@aspenjs/ports/internal";
 import { decodeClientAnswer, encodeClientCall, PROTOCOL_IDS, ticketError } from "@aspenjs/protocol";
 import { isOfOtherCluster, LARGE_VALUES, WRITE_BATCHES, type HelloAnswer } from "@aspenjs/protocol/internal";
-import type { ErrorDetails } from "@aspenjs/runtime";
+import { AspenError, type Clock, type ErrorDetails, type Logger, type Random } from "@aspenjs/runtime";
 import { outsideContext, withoutToken } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { isUndialable, type ClientTransport } from "./client-transport.ts";

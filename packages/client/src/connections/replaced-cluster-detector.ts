@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { withoutToken } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 

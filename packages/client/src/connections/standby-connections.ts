@@ -4,7 +4,7 @@
  * CC4  When a node reports many clients, the client connects to all members in advance, at random times. When the
  *      leader fails, the next one then needs no handshakes, of which thousands would take longer than a lease lives.
  */
-import type { CancelTimer, Clock, Random } from "@aspenjs/api";
+import type { CancelTimer, Clock, Random } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 import type { Endpoint } from "./endpoint-selector.ts";
 

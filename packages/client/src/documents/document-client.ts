@@ -8,7 +8,7 @@ import type {
   DocumentValue,
   DocumentWrite,
   KeyOrigin,
-} from "@aspenjs/api";
+} from "@aspenjs/kv";
 
 /**
  * Options of `documents.create`: whether to start a new document or replicate an existing one, and its first settings.

@@ -1,7 +1,7 @@
-import type { CallOptions, DocumentWrite } from "@aspenjs/api";
-import { CallOrder } from "@aspenjs/api/internal";
+import type { CallOptions, DocumentWrite } from "@aspenjs/kv";
 import type { AnswerOf, ClientRequest } from "@aspenjs/protocol";
 import type { RequestByKind } from "@aspenjs/protocol/internal";
+import { CallOrder } from "@aspenjs/store-kit/internal";
 import { copyOf } from "../arguments/copy-argument.ts";
 import { Progress, type CallTurn } from "../calls/progress.ts";
 import type { CallDriver } from "../sending/call-driver.ts";

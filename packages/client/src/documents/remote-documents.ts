@@ -1,5 +1,4 @@
 import {
-  AspenError,
   limits as apiLimits,
   type CallOptions,
   type DocumentChange,
@@ -9,11 +8,12 @@ import {
   type DocumentValue,
   type DocumentWrite,
   type KeyOrigin,
-} from "@aspenjs/api";
-import { assertDocumentName, assertUserKey, utf8ByteLength } from "@aspenjs/api/internal";
+} from "@aspenjs/kv";
+import { assertDocumentName, assertUserKey } from "@aspenjs/kv/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 import type { DocumentPosition } from "@aspenjs/protocol/internal";
-import { throwIfAborted } from "@aspenjs/runtime/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { throwIfAborted, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { CallDriver } from "../sending/call-driver.ts";
 import type {

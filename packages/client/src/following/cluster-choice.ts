@@ -3,7 +3,7 @@
  * original, or two that were founded apart. The input is a _survey_, which has a _sighting_ of each node that has proved
  * the secret. A node _serves_ if it has just answered a linearizable read. SPEC.md has the invariants CFO1, CFO2 and CFO3.
  */
-import type { PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
 
 /** How long the client's cluster must have been down before the client leaves it. */
 export const SILENCE_MS = 3_000;

@@ -2,8 +2,9 @@
  * Finds the cluster of a client that has `peers` and the secret, and keeps finding it. It surveys the nodes regularly,
  * and carries out what `cluster-choice.ts` decides. It outlasts the stops of a lazy client.
  */
-import { AspenError, type Clock, type NodeRecord, type Random, type Transport } from "@aspenjs/api";
+import type { NodeRecord, Transport } from "@aspenjs/ports";
 import type { ClusterSecret } from "@aspenjs/protocol";
+import { AspenError, type Clock, type Random } from "@aspenjs/runtime";
 import { sleep, throwIfAborted, waitAtMost } from "@aspenjs/runtime/internal";
 import type { ConnectClientOptions, Follower } from "../connect-client.ts";
 import type { ClusterAccess } from "../connections/cluster-access.ts";

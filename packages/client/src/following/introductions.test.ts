@@ -1,4 +1,3 @@
-import { AspenError } from "@aspenjs/api";
 import { clusterIdOf, encodeClientAnswer, PROTOCOL_IDS, ticketError } from "@aspenjs/protocol";
 import {
   AdmissionChallenges,
@@ -6,6 +5,7 @@ import {
   encodeAdmissionAnswer,
   secretOf,
 } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { expect, test } from "vitest";
 import { connect as connectInPage } from "../libp2p/connect-in-page.ts";

@@ -1,6 +1,6 @@
 /** Finds out whether a connected node has the secret, and which cluster it belongs to (CFO4 in SPEC.md). */
-import { AspenError, type NodeRecord, type PeerId, type Random, type Transport } from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
+import type { NodeRecord, PeerId, Transport } from "@aspenjs/ports";
 import {
   clientTicketBytes,
   clusterIdOf,
@@ -21,6 +21,7 @@ import {
   type AdmissionAnswer,
   type AdmissionRequest,
 } from "@aspenjs/protocol/internal";
+import { AspenError, type Random } from "@aspenjs/runtime";
 import { assert, bytesToHex } from "@aspenjs/runtime/internal";
 import { getKeyRequest } from "../arguments/request-validation.ts";
 import { limits } from "../limits.ts";

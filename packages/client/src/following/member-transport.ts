@@ -1,4 +1,5 @@
-import { AspenError, type PeerEvent, type PeerId } from "@aspenjs/api";
+import type { PeerEvent, PeerId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import type { ClientTransport } from "../connections/client-transport.ts";
 import { isSameCluster, type ClusterIdentity } from "./cluster-choice.ts";
 import { isWrongSecret, type Introductions } from "./introductions.ts";

@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { shortAddress } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { Verdict } from "./cluster-choice.ts";
 import type { Survey } from "./surveyor.ts";
 

@@ -1,5 +1,6 @@
 /** Visits the nodes that `peers` leads to, and the known members, and reports what each of them is. */
-import { AspenError, type Clock, type NodeRecord, type PeerId, type Transport } from "@aspenjs/api";
+import type { NodeRecord, PeerId, Transport } from "@aspenjs/ports";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { waitAtMost } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { isSameCluster, type ClusterIdentity, type Sighting } from "./cluster-choice.ts";

@@ -1,5 +1,6 @@
-import type { LargeValueStore } from "@aspenjs/api";
-import { limitArguments, STORE_ARGUMENTS, STORE_SIGNATURES, type Tracer } from "@aspenjs/api/internal";
+import type { LargeValueStore } from "@aspenjs/kv";
+import { limitArguments, STORE_ARGUMENTS, STORE_SIGNATURES } from "@aspenjs/kv/internal";
+import type { Tracer } from "@aspenjs/store-kit/internal";
 
 type Method = (first: unknown, second: unknown) => Promise<unknown>;
 

@@ -1,5 +1,4 @@
 import {
-  AspenError,
   limits,
   type CallOptions,
   type GetLeaseRequest,
@@ -20,13 +19,12 @@ import {
   type ScanRequest,
   type ScanResult,
   type TransferOptions,
-  type ValueBlob,
   type ValueStream,
   type Watch,
   type WatchRequest,
   type WriteCommand,
   type WriteResultOf,
-} from "@aspenjs/api";
+} from "@aspenjs/kv";
 import {
   assertLeaseBinding,
   assertLeaseId,
@@ -34,13 +32,14 @@ import {
   assertWatchRequest,
   assertWriteCommand,
   blobReaderOf,
-  tellEnvironment,
   withValueBlob,
   withWholeValues,
-  type StoreEnvironment,
-} from "@aspenjs/api/internal";
+} from "@aspenjs/kv/internal";
+import type { ValueBlob } from "@aspenjs/ports";
 import type { GetKeyRequest } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { bindCallbacks } from "@aspenjs/runtime/internal";
+import { tellEnvironment, type StoreEnvironment } from "@aspenjs/store-kit/internal";
 import { copyOf } from "../arguments/copy-argument.ts";
 import { withoutLargeValues, withValueBlobs } from "../arguments/large-values.ts";
 import {

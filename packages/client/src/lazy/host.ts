@@ -1,4 +1,4 @@
-import type { AspenError, Clock } from "@aspenjs/api";
+import type { AspenError, Clock } from "@aspenjs/runtime";
 
 /** The process or the page in which a lazy client runs. */
 export interface Host {

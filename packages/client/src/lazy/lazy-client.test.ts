@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { createManualHost } from "../../test/manual-host.ts";
 import { mockFunction } from "../../test/mock-function.ts";

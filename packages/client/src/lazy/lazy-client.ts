@@ -1,6 +1,7 @@
 /** Builds the ordinary client over a connection that starts at the first call. `lifecycle.ts` says when it starts and stops. */
-import { AspenError, type CallOptions, type Clock } from "@aspenjs/api";
-import { assertKnownOptions, assertNoSurplus, CALL_FIELDS } from "@aspenjs/api/internal";
+import type { CallOptions } from "@aspenjs/kv";
+import { assertKnownOptions, assertNoSurplus, CALL_FIELDS } from "@aspenjs/kv/internal";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import type { AspenClient } from "../aspen-client.ts";

@@ -1,6 +1,6 @@
 /** What each event does in each state of `Lifecycle`. The test decides when a start or a stop ends. */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { createManualHost } from "../../test/manual-host.ts";

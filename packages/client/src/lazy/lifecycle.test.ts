@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { INTERRUPTED_STOPS_MAX, Lifecycle, LINGER_MS } from "./lifecycle.ts";

@@ -11,7 +11,7 @@
  * CY4  Background timers do not start a client that has stopped for lack of work. They run when it has work again.
  * CY5  A start runs in no caller's asynchronous context.
  */
-import { AspenError, type CancelTimer, type Clock } from "@aspenjs/api";
+import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
 import { onAbort, outsideContext, sleep, throwIfAborted } from "@aspenjs/runtime/internal";
 import type { Host, HostAttachment } from "./host.ts";
 

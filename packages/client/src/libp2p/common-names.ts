@@ -1,6 +1,7 @@
 // The public names that the entry for Node.js and the entry for browsers share.
-export { AspenError, compareKeys, ERROR_CODES, isRetryable, limits } from "@aspenjs/api";
-export { bytes, json, listNamespaces, namespacePrefix, scanAll, scanPages, text, withCodec } from "@aspenjs/api/views";
+export { AspenError, ERROR_CODES, isRetryable } from "@aspenjs/runtime";
+export { compareKeys, limits } from "@aspenjs/kv";
+export { bytes, json, listNamespaces, namespacePrefix, scanAll, scanPages, text, withCodec } from "@aspenjs/store-kit";
 // The name is listed, because with `export *` the build creates an object of all exports, which defeats tree shaking.
 export { coordinate } from "@aspenjs/coordination";
 export type * from "@aspenjs/coordination";
@@ -15,9 +16,7 @@ export type {
   CallOptions,
   ChangeMembershipOptions,
   CheckedCommand,
-  Clock,
   ClusterController,
-  ClusterState,
   Compare,
   CompareAndDeleteCommand,
   CompareAndSwapCommand,
@@ -34,8 +33,6 @@ export type {
   DocumentSynchronization,
   DocumentValue,
   DocumentWrite,
-  ErrorCode,
-  ErrorDetails,
   Expected,
   GetLeaseRequest,
   GetLeaseResult,
@@ -51,7 +48,6 @@ export type {
   KeyValuePair,
   KeyValueStore,
   LargeValueStore,
-  LeaderInfo,
   LeaseBinding,
   LeaseGrantCommand,
   LeaseGrantResult,
@@ -62,22 +58,14 @@ export type {
   ListLeasesRequest,
   ListLeasesResult,
   LogBatch,
-  LogFields,
-  Logger,
-  LogId,
-  LogLevel,
   LogRecord,
   LogSubscription,
   LogSubscriptionRequest,
   MemberBlobVerification,
-  Membership,
   MoveResult,
   MoveStep,
   NodeActivity,
-  NodeId,
-  NodeMetrics,
   NodeObservation,
-  NodeRecord,
   NumberCompare,
   OperationResult,
   PromoteLearnerOptions,
@@ -108,7 +96,6 @@ export type {
   TransactionOperation,
   TransactionResult,
   TransferOptions,
-  ValueBlob,
   ValueCompare,
   ValueSource,
   ValueStream,
@@ -119,7 +106,18 @@ export type {
   WriteCommand,
   WriteResult,
   WriteResultOf,
-} from "@aspenjs/api";
+} from "@aspenjs/kv";
+export type { Clock, ErrorCode, ErrorDetails, LogFields, Logger, LogLevel } from "@aspenjs/runtime";
+export type {
+  ClusterState,
+  LeaderInfo,
+  LogId,
+  Membership,
+  NodeId,
+  NodeMetrics,
+  NodeRecord,
+  ValueBlob,
+} from "@aspenjs/ports";
 export type {
   Change,
   ChangeWatch,
@@ -166,7 +164,7 @@ export type {
   TypedWatchBatch,
   UpdateOptions,
   WatchOptions,
-} from "@aspenjs/api/views";
+} from "@aspenjs/store-kit";
 export type { SecretRotationStatus, TicketAccess } from "@aspenjs/protocol";
 export type { AspenClient } from "../aspen-client.ts";
 export type { BackupOptions } from "../backup/remote-backup.ts";

@@ -1,8 +1,8 @@
 /** The arguments of `connect`, which are the same on Node.js and in a page. */
-import { AspenError, type Clock, type Logger, type PeerGate, type Random, type Transport } from "@aspenjs/api";
-import { argumentChecks, assertKnownOptions, assertNoSurplus, wrongCall } from "@aspenjs/api/internal";
+import { argumentChecks, assertKnownOptions, assertNoSurplus, wrongCall } from "@aspenjs/kv/internal";
+import type { PeerGate, Transport } from "@aspenjs/ports";
 import { parseNodeAddress, plainTicket } from "@aspenjs/protocol/internal";
-import type { LogLevel } from "@aspenjs/runtime";
+import { AspenError, type Clock, type Logger, type LogLevel, type Random } from "@aspenjs/runtime";
 import { asLogger, isHostLogger } from "@aspenjs/runtime/internal";
 import type { TicketSource } from "./renewed-ticket.ts";
 

@@ -1,5 +1,5 @@
-import { warn } from "@aspenjs/api/internal";
 import { createSystemClock } from "@aspenjs/runtime/system";
+import { warn } from "@aspenjs/store-kit/internal";
 import type { AspenClient } from "../aspen-client.ts";
 import type { LazyClient } from "../lazy/lazy-client.ts";
 import { withPrimitives } from "../with-primitives.ts";

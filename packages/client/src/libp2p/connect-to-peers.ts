@@ -1,7 +1,7 @@
 /** `connect({ peers, secret })` and its lazy form. No module for pages imports this one. */
-import type { AspenError } from "@aspenjs/api";
-import { assertKnownOptions, wrongCall } from "@aspenjs/api/internal";
+import { assertKnownOptions, wrongCall } from "@aspenjs/kv/internal";
 import { nodeOptionShapes, parseNodeAddress, readOption, secretOf } from "@aspenjs/protocol/internal";
+import type { AspenError } from "@aspenjs/runtime";
 import { bindCallbacks, outsideContext } from "@aspenjs/runtime/internal";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { resolveMember } from "@aspenjs/transport/internal/system";

@@ -1,4 +1,5 @@
-import { SILENT_LOGGER, type Clock, type Transport } from "@aspenjs/api";
+import type { Transport } from "@aspenjs/ports";
+import { SILENT_LOGGER, type Clock } from "@aspenjs/runtime";
 import { bindCallbacks, outsideContext } from "@aspenjs/runtime/internal";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import type { ClientTransportOptions } from "@aspenjs/transport/client";

@@ -1,7 +1,7 @@
 /** How `connect` finds its ticket on Node.js. */
 import { join } from "node:path";
-import { AspenError } from "@aspenjs/api";
 import { findDefaultTicket, TICKET_FILE_BYTES_MAX, type FoundTicket } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { ifPresent, readTextFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { givenTicket, type OptionsWithTicket } from "./connect-arguments.ts";
 import type { TicketSource } from "./renewed-ticket.ts";

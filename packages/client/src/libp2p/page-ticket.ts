@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { givenTicket, namesPeers, type OptionsWithTicket } from "./connect-arguments.ts";
 import type { TicketSource } from "./renewed-ticket.ts";
 

@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { ClusterSecret, encodeClientTicket } from "@aspenjs/protocol";
+import { AspenError } from "@aspenjs/runtime";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import type { ClientTransport } from "../connections/client-transport.ts";

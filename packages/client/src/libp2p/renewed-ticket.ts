@@ -3,8 +3,9 @@
  * presented to a node, not by a timer: after the device has slept, a timer would fire only after the expired ticket had
  * been sent.
  */
-import { AspenError, SILENT_LOGGER, type CallOptions, type Clock, type Logger } from "@aspenjs/api";
+import type { CallOptions } from "@aspenjs/kv";
 import { decodeClientTicket, ticketError } from "@aspenjs/protocol";
+import { AspenError, SILENT_LOGGER, type Clock, type Logger } from "@aspenjs/runtime";
 import { abandonedError, isError, waitAtMost } from "@aspenjs/runtime/internal";
 import { deadlineOf } from "../calls/pending-call.ts";
 import type { ClientTransport } from "../connections/client-transport.ts";

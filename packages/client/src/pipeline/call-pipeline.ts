@@ -3,16 +3,17 @@
  * call through the first two stages. The driver and the write session have the others.
  */
 import {
-  AspenError,
   decodeValueBlob,
   type CallOptions,
-  type Clock,
   type LeaseId,
   type LeaseStatus,
   type ReadFallback,
   type WriteCommand,
   type WriteResult,
-} from "@aspenjs/api";
+} from "@aspenjs/kv";
+import type { AnswerOf } from "@aspenjs/protocol";
+import { AspenError, type Clock } from "@aspenjs/runtime";
+import { unlessAborted } from "@aspenjs/runtime/internal";
 import {
   CallOrder,
   detailsOf,
@@ -25,9 +26,7 @@ import {
   type OpenTurn,
   type Pipeline,
   type Reach,
-} from "@aspenjs/api/internal";
-import type { AnswerOf } from "@aspenjs/protocol";
-import { unlessAborted } from "@aspenjs/runtime/internal";
+} from "@aspenjs/store-kit/internal";
 import { copyOf } from "../arguments/copy-argument.ts";
 import { asPart, laneOf } from "../calls/call-table.ts";
 import { deadlineOf, type PendingCall } from "../calls/pending-call.ts";

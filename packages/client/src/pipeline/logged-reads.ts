@@ -2,9 +2,9 @@
  * Converts between a read and a transaction that changes nothing (CO5 in SPEC.md). Only reads whose callers want nothing
  * but values may go this way, because a state in the middle of a batch has no log index.
  */
-import { limits, type TransactionOperation, type TransactionResult } from "@aspenjs/api";
-import type { Reach } from "@aspenjs/api/internal";
+import { limits, type TransactionOperation, type TransactionResult } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
+import type { Reach } from "@aspenjs/store-kit/internal";
 import type { ReadRequest } from "../reads/local-fallback.ts";
 
 /** Only a read whose result is sure to fit has steps, because the later writes do not wait for its outcome. */

@@ -1,14 +1,7 @@
 /** Tells which keys and leases a request has, which decides its place in the order. */
-import { limits, type KeyRange, type LeaseId, type TransactionOperation, type WriteCommand } from "@aspenjs/api";
-import {
-  mapCommand,
-  reachOfRange,
-  standInKey,
-  type Call,
-  type CallOrder,
-  type FieldMap,
-  type Reach,
-} from "@aspenjs/api/internal";
+import { limits, type KeyRange, type LeaseId, type TransactionOperation, type WriteCommand } from "@aspenjs/kv";
+import { mapCommand, type FieldMap } from "@aspenjs/kv/internal";
+import { reachOfRange, standInKey, type Call, type CallOrder, type Reach } from "@aspenjs/store-kit/internal";
 import type { ReadRequest } from "../reads/local-fallback.ts";
 
 /** The client remembers this many keys that it has put under leases. Beyond it, it forgets the oldest lease. */

@@ -5,8 +5,9 @@
  * A call that has to wait forms a group, which equal calls join until it begins or another call follows it. The calls of
  * a group share one turn, and each keeps its own deadline and signal.
  */
-import type { Clock, TransactionOperation, TransactionResult } from "@aspenjs/api";
-import type { Call } from "@aspenjs/api/internal";
+import type { TransactionOperation, TransactionResult } from "@aspenjs/kv";
+import type { Clock } from "@aspenjs/runtime";
+import type { Call } from "@aspenjs/store-kit/internal";
 import type { PendingCall } from "../calls/pending-call.ts";
 import { failureAhead, type CallTurn } from "../calls/progress.ts";
 import type { WriteSession } from "../writes/write-session.ts";

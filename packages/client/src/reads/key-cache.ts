@@ -1,4 +1,4 @@
-import type { GetMultiResult, ReadConsistency, Revision } from "@aspenjs/api";
+import type { GetMultiResult, ReadConsistency, Revision } from "@aspenjs/kv";
 
 /** Answers gets without a request. The node of `open` keeps such a cache in memory that it shares with the program. */
 export interface KeyCache {

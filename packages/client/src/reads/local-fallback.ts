@@ -7,10 +7,11 @@
  * CF3  The second half may use a node that did not respond in the first half, because a stale read needs no leader.
  * CF4  Both halves are one call, with one deadline and one signal. Each takes a slot in its own lane.
  */
-import { AspenError, type CallOptions, type ErrorCode } from "@aspenjs/api";
-import { detailsOf } from "@aspenjs/api/internal";
+import type { CallOptions } from "@aspenjs/kv";
 import type { AnswerOf } from "@aspenjs/protocol";
 import type { RequestByKind } from "@aspenjs/protocol/internal";
+import { AspenError, type ErrorCode } from "@aspenjs/runtime";
+import { detailsOf } from "@aspenjs/store-kit/internal";
 import { asPart } from "../calls/call-table.ts";
 import { sharedCallOf } from "../calls/pending-call.ts";
 import type { CallDriver } from "../sending/call-driver.ts";

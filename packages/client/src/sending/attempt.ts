@@ -1,5 +1,5 @@
 /** An attempt is one request of a call to one node. */
-import type { WriteCommand } from "@aspenjs/api";
+import type { WriteCommand } from "@aspenjs/kv";
 import type { AnswerOfKind, RequestKind } from "@aspenjs/protocol";
 import type { PendingCall } from "../calls/pending-call.ts";
 import type { AttemptFailure } from "../calls/retry-policy.ts";

@@ -4,17 +4,9 @@
  *
  * CD1  Nothing is sent for a call that has ended.
  */
-import {
-  AspenError,
-  type ClusterState,
-  type GetResult,
-  type Logger,
-  type NodeId,
-  type PeerId,
-  type Random,
-  type ReadLabel,
-} from "@aspenjs/api";
-import { ASK_NEAREST, isUnreachable } from "@aspenjs/api/internal";
+import type { GetResult, ReadLabel } from "@aspenjs/kv";
+import { ASK_NEAREST } from "@aspenjs/kv/internal";
+import type { ClusterState, NodeId, PeerId } from "@aspenjs/ports";
 import {
   encodeClientCall,
   PROTOCOL_IDS,
@@ -24,7 +16,9 @@ import {
   type RequestKind,
 } from "@aspenjs/protocol";
 import { leaderHintOf, operationOf, type GetKeyRequest, type Routing } from "@aspenjs/protocol/internal";
+import { AspenError, type Logger, type Random } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
+import { isUnreachable } from "@aspenjs/store-kit/internal";
 import { CallTable, laneOf, type CallTableOptions, type RunOptions } from "../calls/call-table.ts";
 import type { PendingCall } from "../calls/pending-call.ts";
 import type { AttemptFailure, EndpointStatus } from "../calls/retry-policy.ts";

@@ -1,5 +1,6 @@
-import { AspenError, type WriteCommand } from "@aspenjs/api";
-import { releaseOfCommandLevel, writeLevelOf, writeLevelOfFeatures } from "@aspenjs/api/internal";
+import type { WriteCommand } from "@aspenjs/kv";
+import { releaseOfCommandLevel, writeLevelOf, writeLevelOfFeatures } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { NodeConnection } from "../connections/node-connections.ts";
 
 /**

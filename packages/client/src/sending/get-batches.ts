@@ -2,9 +2,10 @@
  * Sends the gets that a program starts in one tick of the event loop as one `getMulti`. Each get stays a call of its own,
  * with its own result, refusal, deadline and signal. Only its first attempt is shared (CGB1 to CGB3 in SPEC.md).
  */
-import type { Clock, ErrorCode, GetResult, ReadConsistency } from "@aspenjs/api";
+import type { GetResult, ReadConsistency } from "@aspenjs/kv";
 import { encodeClientCall } from "@aspenjs/protocol";
 import type { GetKeyRequest } from "@aspenjs/protocol/internal";
+import type { Clock, ErrorCode } from "@aspenjs/runtime";
 import { BatchScheduler } from "@aspenjs/runtime/internal";
 import type { PendingCall } from "../calls/pending-call.ts";
 import { limits } from "../limits.ts";

@@ -1,6 +1,7 @@
 /** Asks nodes for the members of the cluster, so that the client knows where a call can go next. */
-import { AspenError, type ClusterState, type Logger, type NodeId } from "@aspenjs/api";
+import type { ClusterState, NodeId } from "@aspenjs/ports";
 import { encodeClientCall, PROTOCOL_IDS } from "@aspenjs/protocol";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 import type { ClientTransport } from "../connections/client-transport.ts";
 import type { EndpointSelector } from "../connections/endpoint-selector.ts";
 import type { NodeConnection, NodeConnections } from "../connections/node-connections.ts";

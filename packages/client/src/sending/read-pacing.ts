@@ -1,5 +1,5 @@
 /** Limits the reads that are under way by the size of their answers (CG3 in SPEC.md). */
-import type { AspenError } from "@aspenjs/api";
+import type { AspenError } from "@aspenjs/runtime";
 import type { PendingCall } from "../calls/pending-call.ts";
 import type { SharedCall } from "../connections/connection-gate.ts";
 import { limits } from "../limits.ts";

@@ -3,7 +3,8 @@
  * has seen in the result of a write, in a read or in a watch. The client compares it with the revision that every answer
  * carries, so this works with nodes of all releases.
  */
-import { AspenError, type Logger, type ReadLabel, type Revision } from "@aspenjs/api";
+import type { ReadLabel, Revision } from "@aspenjs/kv";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 
 export class RevisionFloor {
   readonly #logger: Logger;

@@ -1,4 +1,4 @@
-import type { CancelTimer, Clock, Random } from "@aspenjs/api";
+import type { CancelTimer, Clock, Random } from "@aspenjs/runtime";
 
 /** Calls that back off within this time count as having failed together. */
 const TOGETHER_MS = 10;

@@ -4,7 +4,7 @@
  *
  * CB1  A queue ends once: closed by the program, or with an error. The program reads all earlier batches before the error.
  */
-import { AspenError, type CancelTimer, type Clock } from "@aspenjs/api";
+import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
 import { abandonedError } from "@aspenjs/runtime/internal";
 import { reasonText } from "../calls/pending-call.ts";
 

@@ -1,4 +1,4 @@
-import { SILENT_LOGGER } from "@aspenjs/api";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { limits } from "../limits.ts";

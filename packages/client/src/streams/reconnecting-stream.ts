@@ -3,18 +3,11 @@
  * It tries every endpoint once, which is called a round, before it waits. An error that no other node would answer
  * differently ends it.
  */
-import {
-  AspenError,
-  type CancelTimer,
-  type Clock,
-  type ErrorCode,
-  type GetResult,
-  type Logger,
-  type Random,
-  type TransportStream,
-} from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
+import type { GetResult } from "@aspenjs/kv";
+import type { TransportStream } from "@aspenjs/ports";
 import { FrameAssembly, type ProtocolId } from "@aspenjs/protocol/internal";
+import { AspenError, type CancelTimer, type Clock, type ErrorCode, type Logger, type Random } from "@aspenjs/runtime";
 import { isError, outsideContext } from "@aspenjs/runtime/internal";
 import { backOffMs, isOutsideCluster } from "../calls/retry-policy.ts";
 import type { ClientTransport } from "../connections/client-transport.ts";

@@ -7,17 +7,11 @@
  * CL3  Nodes keep different parts of the log. An entry is not available only if all nodes say so.
  * CL4  The node knows the client's features first. Otherwise it would leave out the commands that earlier clients lack.
  */
-import {
-  AspenError,
-  type Clock,
-  type LogBatch,
-  type LogIndex,
-  type LogRecord,
-  type LogSubscription,
-  type LogSubscriptionRequest,
-} from "@aspenjs/api";
+import type { LogBatch, LogRecord, LogSubscription, LogSubscriptionRequest } from "@aspenjs/kv";
+import type { LogIndex } from "@aspenjs/ports";
 import { PROTOCOL_IDS, protocolLimits } from "@aspenjs/protocol";
 import { decodeLogStreamEvent, encodeLogStreamRequest, type LogProgress } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { keepUnproxied } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { BatchQueue } from "./batch-queue.ts";

@@ -1,11 +1,6 @@
-import {
-  AspenError,
-  type CallOptions,
-  type LogSubscription,
-  type LogSubscriptionRequest,
-  type ReplicatedLog,
-} from "@aspenjs/api";
-import { assertLogSubscription } from "@aspenjs/api/internal";
+import type { CallOptions, LogSubscription, LogSubscriptionRequest, ReplicatedLog } from "@aspenjs/kv";
+import { assertLogSubscription } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
 import { deadlineOf } from "../calls/pending-call.ts";
 import type { FollowingOptions } from "./reconnecting-stream.ts";

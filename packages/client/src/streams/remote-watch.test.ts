@@ -1,4 +1,5 @@
-import { AspenError, type CancelTimer, type Clock, type KeyChange, type WatchRequest } from "@aspenjs/api";
+import type { KeyChange, WatchRequest } from "@aspenjs/kv";
+import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { limits } from "../limits.ts";
 import { RemoteWatch } from "./remote-watch.ts";

@@ -8,17 +8,10 @@
  * CW3  Progress of a stream counts only for watches that the node has opened on it. The node may report progress before it
  *      has read the request to open this watch.
  */
-import {
-  AspenError,
-  type Clock,
-  type KeyChange,
-  type Revision,
-  type Watch,
-  type WatchBatch,
-  type WatchRequest,
-} from "@aspenjs/api";
-import { wantsImmediateProgress } from "@aspenjs/api/internal";
+import type { KeyChange, Revision, Watch, WatchBatch, WatchRequest } from "@aspenjs/kv";
+import { wantsImmediateProgress } from "@aspenjs/kv/internal";
 import { keyChangeBytes } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { keepUnproxied } from "@aspenjs/runtime/internal";
 import { changesWithValueBlobs } from "../arguments/large-values.ts";
 import { limits } from "../limits.ts";

@@ -7,8 +7,8 @@
  * CW5  A watch fails when the cluster is behind a revision that the watch has seen. It would miss all changes up to
  *      there.
  */
-import { AspenError, isRetryable, type CallOptions, type Watch, type WatchRequest } from "@aspenjs/api";
-import { assertWatchRequest } from "@aspenjs/api/internal";
+import type { CallOptions, Watch, WatchRequest } from "@aspenjs/kv";
+import { assertWatchRequest } from "@aspenjs/kv/internal";
 import { PROTOCOL_IDS, protocolLimits } from "@aspenjs/protocol";
 import {
   decodeWatchStreamEvent,
@@ -17,6 +17,7 @@ import {
   type WatchEnded,
   type WatchStreamEvent,
 } from "@aspenjs/protocol/internal";
+import { AspenError, isRetryable } from "@aspenjs/runtime";
 import { abandonedError } from "@aspenjs/runtime/internal";
 import { deadlineOf } from "../calls/pending-call.ts";
 import { limits } from "../limits.ts";

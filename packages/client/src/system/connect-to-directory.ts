@@ -1,6 +1,6 @@
 /** How the command line and the dashboard reach the node that a program runs in a data directory. */
-import { AspenError } from "@aspenjs/api";
 import type { FoundTicket } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { connectLocal, dialDirectory, OwnerSilence, readLine, writeLine } from "@aspenjs/transport/internal/system";
 import type { CoreClient } from "../aspen-client.ts";

@@ -1,6 +1,6 @@
-import { BACKGROUND_CLOCK } from "@aspenjs/api/internal";
 import { TIMER_MS_MAX } from "@aspenjs/runtime/internal";
 import { createSystemClock } from "@aspenjs/runtime/system";
+import { BACKGROUND_CLOCK } from "@aspenjs/store-kit/internal";
 import type { Host, HostAttachment } from "../lazy/host.ts";
 
 /**

@@ -2,9 +2,8 @@
  * Makes the spans of a client with `tracing`. They begin in the public methods, before calls are ordered and batched, so
  * each has the context of its caller. Aspen's own work uses the store below those methods, and so makes none.
  */
-import { SILENT_LOGGER, type Logger } from "@aspenjs/api";
-import type { JobTrace, TraceCarrier, TracedCall, Tracer } from "@aspenjs/api/internal";
-import type { Random } from "@aspenjs/runtime";
+import { SILENT_LOGGER, type Logger, type Random } from "@aspenjs/runtime";
+import type { JobTrace, TraceCarrier, TracedCall, Tracer } from "@aspenjs/store-kit/internal";
 import { JobSpans, jobSpansIn } from "./job-spans.ts";
 import {
   ACTIVE_SPAN,

@@ -1,6 +1,6 @@
-import { AspenError } from "@aspenjs/api";
-import type { JobTrace, TraceCarrier } from "@aspenjs/api/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { isError, outsideContext } from "@aspenjs/runtime/internal";
+import type { JobTrace, TraceCarrier } from "@aspenjs/store-kit/internal";
 import {
   ACTIVE_SPAN,
   CARRIER_ACCESS,

@@ -4,7 +4,7 @@
  * would. An import of the package would break the bundles of programs that lack it, and a dynamic import would come
  * too late for the first call of a lazy client.
  */
-import type { TraceCarrier } from "@aspenjs/api/internal";
+import type { TraceCarrier } from "@aspenjs/store-kit/internal";
 
 const REGISTRY = Symbol.for("opentelemetry.js.api.1");
 export const ACTIVE_SPAN: symbol = Symbol.for("OpenTelemetry Context Key SPAN");

@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { isError } from "@aspenjs/runtime/internal";
 import { STATUS_ERROR, type Context, type Sdk, type Span, type SpanOptions } from "./open-telemetry.ts";
 import { SCOPE_VERSION } from "./scope-version.ts";

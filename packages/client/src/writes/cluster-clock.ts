@@ -1,5 +1,6 @@
-import { AspenError, type Clock, type WriteCommand } from "@aspenjs/api";
-import { withDurations } from "@aspenjs/api/internal";
+import type { WriteCommand } from "@aspenjs/kv";
+import { withDurations } from "@aspenjs/kv/internal";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import type { PendingCall } from "../calls/pending-call.ts";
 import type { CallDriver } from "../sending/call-driver.ts";
 

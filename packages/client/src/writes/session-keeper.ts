@@ -5,9 +5,9 @@
  * CS5  No write is begun in a session that may have ended for lack of use. If its first answer were lost, the client
  *      could not tell whether the session had ended before or after the write, and so could not repeat it.
  */
-import { AspenError, type Clock, type Random } from "@aspenjs/api";
-import { elapsedMs, now, type Moment } from "@aspenjs/api/internal";
 import type { SessionReference } from "@aspenjs/protocol";
+import { AspenError, type Clock, type Random } from "@aspenjs/runtime";
+import { elapsedMs, now, type Moment } from "@aspenjs/store-kit/internal";
 import type { PendingCall } from "../calls/pending-call.ts";
 import type { RetryPolicy } from "../calls/retry-policy.ts";
 import type { SharedCall } from "../connections/connection-gate.ts";

@@ -1,4 +1,4 @@
-import { AssertionFailure } from "@aspenjs/api";
+import { AssertionFailure } from "@aspenjs/runtime";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { SessionWindow } from "./session-window.ts";

@@ -7,7 +7,7 @@
  *      write that was given up neither blocks the window nor takes effect afterwards.
  * CN3  Numbers are at most `windowMax` higher than `acknowledgedThrough`.
  */
-import type { CommandResult } from "@aspenjs/api";
+import type { CommandResult } from "@aspenjs/kv";
 import { assert, NumberMap } from "@aspenjs/runtime/internal";
 
 export class SessionWindow {

@@ -1,6 +1,6 @@
-import { AspenError } from "@aspenjs/api";
 import { decodeClientCall, encodeClientAnswer } from "@aspenjs/protocol";
 import { decodeBatchItems, WRITE_BATCH_MAX, writeCells } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { encodeWireError } from "@aspenjs/transport/internal";
 import { expect, test } from "vitest";

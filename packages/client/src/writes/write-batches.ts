@@ -4,7 +4,7 @@
  *
  * SPEC.md has the rules for when a batch leaves and in which order (CWB1 to CWB7).
  */
-import { AspenError, type Clock, type CommandResult } from "@aspenjs/api";
+import type { CommandResult } from "@aspenjs/kv";
 import {
   encodeWriteCall,
   PIPELINED_WRITES,
@@ -12,6 +12,7 @@ import {
   type BatchedAnswer,
   type WriteRequest,
 } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { BatchScheduler } from "@aspenjs/runtime/internal";
 import { decodeWireError } from "@aspenjs/transport/internal";
 import type { PendingCall } from "../calls/pending-call.ts";

@@ -1,6 +1,7 @@
 /** Adapts a client's writes to the answers that it gets, so that an overloaded cluster is not given even more work. */
-import type { Clock, WriteResult } from "@aspenjs/api";
-import { mapResult, type FieldMap } from "@aspenjs/api/internal";
+import type { WriteResult } from "@aspenjs/kv";
+import { mapResult, type FieldMap } from "@aspenjs/kv/internal";
+import type { Clock } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 import { AnswerBudget } from "../sending/answer-budget.ts";
 

@@ -1,7 +1,7 @@
-import { AspenError } from "@aspenjs/api";
-import { writeRefusalError } from "@aspenjs/api/internal";
+import { writeRefusalError } from "@aspenjs/kv/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 import { decodeBatchItems } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { WRITTEN, EXPIRED, TOO_EARLY, BUSY, LOST, LARGE, connect, open } from "../../test/manual-session.ts";
 import { set } from "../../test/scripted-cluster.ts";

@@ -1,7 +1,8 @@
-import { AspenError, READ_CONSISTENCIES, type KeyRange } from "@aspenjs/api";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { ByteSource } from "@aspenjs/fuzz/byte-source";
+import { READ_CONSISTENCIES, type KeyRange } from "@aspenjs/kv";
 import { decodeClientCall, encodeClientCall, TICKET_ACCESSES, type ClientRequest } from "@aspenjs/protocol";
+import { AspenError } from "@aspenjs/runtime";
 import {
   assertNodeId,
   assertNodeIds,
@@ -92,25 +93,25 @@ export const target = defineTarget<ClientRequest>({
   canaries: [
     {
       name: "a lease id that is not an integer",
-      file: "packages/api/src/leases/lease-validation.ts",
+      file: "packages/kv/src/leases/lease-validation.ts",
       find: "Number.isSafeInteger(leaseId) && leaseId >= 1",
       replace: "leaseId >= 1",
     },
     {
       name: "peer ids of any length",
-      file: "packages/api/src/membership/node-record.ts",
+      file: "packages/ports/src/membership/node-record.ts",
       find: "if (!peerId.isWellFormed() || utf8ByteLength(peerId) > limits.peerIdBytesMax) {",
       replace: "if (peerId === 'none') {",
     },
     {
       name: "text with unpaired surrogates",
-      file: "packages/api/src/entries/key-range.ts",
+      file: "packages/kv/src/entries/key-range.ts",
       find: "if (!bound.isWellFormed()) {",
       replace: "if (bound === 'none') {",
     },
     {
       name: "a limit that is not an integer",
-      file: "packages/api/src/reads/read-validation.ts",
+      file: "packages/kv/src/reads/read-validation.ts",
       find: "Number.isSafeInteger(limit) && limit >= 0",
       replace: "limit >= 0",
     },

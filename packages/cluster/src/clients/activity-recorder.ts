@@ -1,8 +1,10 @@
 /** Counts what a node does for its clients, and remembers the latest changes of leader, for operators to inspect. */
-import type { Clock, NodeActivity, NodeId, Term } from "@aspenjs/api";
+import type { NodeActivity } from "@aspenjs/kv";
+import type { NodeId, Term } from "@aspenjs/ports";
 import { protocolLimits, type RequestKind } from "@aspenjs/protocol";
 import { operationOf } from "@aspenjs/protocol/internal";
 import { LatencyRecorder } from "@aspenjs/raft/internal";
+import type { Clock } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 
 export interface ActivityRecorderDeps {

@@ -1,7 +1,8 @@
 /** Makes the answer to a request for several writes, which has a result or an error for each of them. */
-import { AspenError, type Clock, type CommandResult } from "@aspenjs/api";
+import type { CommandResult } from "@aspenjs/kv";
 import { encodeClientAnswer, protocolLimits } from "@aspenjs/protocol";
 import type { BatchedAnswer } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { encodeWireError } from "@aspenjs/transport/internal";
 import type { WriteOutcome } from "../core/replication/write-batcher.ts";
 import type { BatchHandler, Handler, RequestContext } from "../foundation/request-handlers.ts";

@@ -1,5 +1,5 @@
-import { isMember, type NodeId, type PeerId } from "@aspenjs/api";
 import type { NodeIdentity } from "@aspenjs/data-directory";
+import { isMember, type NodeId, type PeerId } from "@aspenjs/ports";
 import { removedNodeError, type HelloAnswer, type Permission, type Routing } from "@aspenjs/protocol/internal";
 import type { PeerDirectory } from "../core/network/peer-directory.ts";
 import { assertInScope } from "../core/tickets/key-scope.ts";

@@ -1,4 +1,5 @@
-import { AspenError, type PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { isLocalCaller } from "../core/network/local-callers.ts";
 import { TicketIssuer } from "../core/tickets/ticket-issuer.ts";
 import type { Needs } from "../foundation/feature.ts";

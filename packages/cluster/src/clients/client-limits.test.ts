@@ -1,5 +1,5 @@
-import { SILENT_LOGGER } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { MemoryCluster } from "../../test/memory-cluster.ts";
 import { resolveNodeConfig } from "../foundation/node-config.ts";

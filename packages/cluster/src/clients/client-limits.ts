@@ -6,7 +6,8 @@
  * KCL2  One ticket gets at most nine tenths of a limit, so that an operator with another one can still use the node.
  * KCL3  Members, and the program that runs the node, do not count as clients.
  */
-import { AspenError, type Logger, type PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 
 /** Enforces a limit on the number of clients, or of watches, both in total and per ticket. Each one takes a place. */

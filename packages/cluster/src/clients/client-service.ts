@@ -1,5 +1,5 @@
-import { AspenError, type Clock, type IncomingRequest, type Transport } from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
+import type { IncomingRequest, Transport } from "@aspenjs/ports";
 import {
   decodeClientCall,
   encodeClientAnswer,
@@ -8,6 +8,7 @@ import {
   type RequestKind,
 } from "@aspenjs/protocol";
 import { operationOf } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import type { Handler, Handlers } from "../foundation/request-handlers.ts";
 import type { ActivityRecorder } from "./activity-recorder.ts";
 import { answeringBatches } from "./answer-batch.ts";

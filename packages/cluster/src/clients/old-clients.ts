@@ -2,15 +2,9 @@
  * Whether a change involves a reference to a blob. Clients of release 0.1.0 would mistake the reference for the value
  * itself, so they get an error instead.
  */
-import {
-  AspenError,
-  decodeValueBlob,
-  type ErrorDetails,
-  type KeyChange,
-  type KeyValueEntry,
-  type LogRecord,
-} from "@aspenjs/api";
-import { isWrite } from "@aspenjs/api/internal";
+import { decodeValueBlob, type KeyChange, type KeyValueEntry, type LogRecord } from "@aspenjs/kv";
+import { isWrite } from "@aspenjs/kv/internal";
+import { AspenError, type ErrorDetails } from "@aspenjs/runtime";
 import { writtenBlobs } from "./written-blobs.ts";
 
 export function hasBlob(change: KeyChange): boolean {

@@ -1,5 +1,6 @@
-import { decodeValueBlob, type ValueBlob, type WriteCommand } from "@aspenjs/api";
-import { visitCommandValues } from "@aspenjs/api/internal";
+import { decodeValueBlob, type WriteCommand } from "@aspenjs/kv";
+import { visitCommandValues } from "@aspenjs/kv/internal";
+import type { ValueBlob } from "@aspenjs/ports";
 
 /** Returns the blobs to which a command writes references, or `undefined` if there are none, as for most commands. */
 export function writtenBlobs(command: WriteCommand): readonly ValueBlob[] | undefined {

@@ -1,5 +1,6 @@
-import type { Clock, PeerId, Transport } from "@aspenjs/api";
 import { limits as discoveryLimits } from "@aspenjs/discovery";
+import type { PeerId, Transport } from "@aspenjs/ports";
+import type { Clock } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 
 /**

@@ -1,11 +1,12 @@
-import type { Clock, Logger, PeerDiscovery, PeerId, Random, Transport } from "@aspenjs/api";
 import { dataPaths } from "@aspenjs/data-directory";
 import { GossipDiscovery, SigningKey, StaticDiscovery, type ContentProviders, type PeerBook } from "@aspenjs/discovery";
 import { DnsDiscovery } from "@aspenjs/discovery/dns";
 import { PeerBookFile } from "@aspenjs/discovery/fs";
 import type { DhtNodeOptions } from "@aspenjs/discovery/libp2p";
+import type { PeerDiscovery, PeerId, Transport } from "@aspenjs/ports";
 import { clusterIdOf, type ClusterSecret } from "@aspenjs/protocol";
 import { parseNodeAddress } from "@aspenjs/protocol/internal";
+import type { Clock, Logger, Random } from "@aspenjs/runtime";
 import { resolveMember, withIpAddress } from "@aspenjs/transport/internal/system";
 import type { PeerDirectory } from "../core/network/peer-directory.ts";
 import type { StorageGuard } from "../core/space/storage-watch.ts";

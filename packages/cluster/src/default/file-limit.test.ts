@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import type { LogFields, Logger } from "@aspenjs/api";
+import type { LogFields, Logger } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { clientsWithin, readFilesMax } from "./file-limit.ts";
 

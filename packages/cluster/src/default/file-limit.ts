@@ -3,7 +3,7 @@
  * one could not open its next log segment, and would stop.
  */
 import { readFile } from "node:fs/promises";
-import type { Logger } from "@aspenjs/api";
+import type { Logger } from "@aspenjs/runtime";
 import { ifPresent } from "@aspenjs/runtime/internal/fs";
 
 /** The file descriptors that are kept free for data files, connections to members and running handshakes. */

@@ -1,9 +1,10 @@
 import { isAbsolute, relative, sep } from "node:path";
-import { AspenError, type BackupDestination, type Logger, type NodeId, type Random } from "@aspenjs/api";
 import type { LogStoreKind } from "@aspenjs/data-directory";
 import { openBackupDestination } from "@aspenjs/data-directory/fs";
 import { readUndoneClusterIds, stageRestore } from "@aspenjs/data-directory/internal/fs";
+import type { BackupDestination, NodeId } from "@aspenjs/ports";
 import { backupOptionsShape } from "@aspenjs/protocol/internal";
+import { AspenError, type Logger, type Random } from "@aspenjs/runtime";
 import type { BackupParts, BackupSettings } from "../foundation/backup-parts.ts";
 
 /** Where a cluster keeps its automatic backups. */

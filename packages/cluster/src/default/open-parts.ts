@@ -1,18 +1,6 @@
 // Building a node, step 1 of 3: opens the parts that touch the disk and the network. These are the lock of the data
 // directory, the identity, the log, the state, the blobs, the transport and discovery. `node/add-consensus.ts` is next.
 // Tests and the simulation skip this step, and bring parts of their own.
-import {
-  AspenError,
-  SILENT_LOGGER,
-  type Clock,
-  type KeyValueStateMachine,
-  type Logger,
-  type LogStore,
-  type NodeId,
-  type PeerGate,
-  type Random,
-  type Transport,
-} from "@aspenjs/api";
 import { openBlobStore } from "@aspenjs/blobs/fs";
 import { dataPaths, type LogStoreKind } from "@aspenjs/data-directory";
 import { faultError } from "@aspenjs/data-directory/internal";
@@ -27,8 +15,11 @@ import {
   SecretStoreFile,
   upgradeDirectory,
 } from "@aspenjs/data-directory/internal/fs";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
+import type { LogStore, NodeId, PeerGate, Transport } from "@aspenjs/ports";
 import { clusterIdOf, type ClusterSecret } from "@aspenjs/protocol";
 import type { RaftFailure } from "@aspenjs/raft";
+import { AspenError, SILENT_LOGGER, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { DirectoryGuard, isShortage, realDirectory } from "@aspenjs/runtime/internal/fs";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { withIpAddress } from "@aspenjs/transport/internal/system";

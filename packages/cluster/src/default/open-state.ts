@@ -1,7 +1,9 @@
-import type { KeyValueStateMachine, Logger, LogStore, StorageFault } from "@aspenjs/api";
 import { dataPaths } from "@aspenjs/data-directory";
 import { faultError } from "@aspenjs/data-directory/internal";
 import { availableBytes } from "@aspenjs/data-directory/internal/fs";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
+import type { LogStore, StorageFault } from "@aspenjs/ports";
+import type { Logger } from "@aspenjs/runtime";
 import type { DirectoryGuard } from "@aspenjs/runtime/internal/fs";
 import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
 import { cacheBytesOf, type NodeConfig } from "../foundation/node-config.ts";

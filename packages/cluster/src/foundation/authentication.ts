@@ -1,4 +1,4 @@
-import type { Logger } from "@aspenjs/api";
+import type { Logger } from "@aspenjs/runtime";
 import type { PeerClient } from "../core/network/peer-client.ts";
 import type { UnauthenticatedPeers } from "../core/network/unauthenticated-peers.ts";
 import type { Keyring } from "../core/secrets/keyring.ts";

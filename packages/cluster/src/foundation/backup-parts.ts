@@ -1,5 +1,6 @@
-import type { BackupDestination, KeyValueEntry } from "@aspenjs/api";
 import type { Replay } from "@aspenjs/data-directory/internal";
+import type { KeyValueEntry } from "@aspenjs/kv";
+import type { BackupDestination } from "@aspenjs/ports";
 
 /** How often a cluster makes backups, and what empty nodes do with them. Give every node the same settings. */
 export interface BackupSettings {

@@ -1,9 +1,11 @@
-import { AspenError, limits as apiLimits, type NodeId } from "@aspenjs/api";
 import type { LogRetention } from "@aspenjs/data-directory";
 import { LOG_RETENTION_DEFAULTS } from "@aspenjs/data-directory/internal";
+import { limits as apiLimits } from "@aspenjs/kv";
+import type { NodeId } from "@aspenjs/ports";
 import { protocolLimits } from "@aspenjs/protocol";
 import type { RaftNodeOptions } from "@aspenjs/raft";
 import { raftOptionsProblem } from "@aspenjs/raft/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { spaceSettingsProblem } from "../core/space/space-budget.ts";
 import { limits } from "../limits.ts";
 

@@ -1,6 +1,6 @@
-import type { PeerDiscovery, PeerId } from "@aspenjs/api";
 import type { ContentProviders, PeerBook } from "@aspenjs/discovery";
 import type { EntryGossip } from "@aspenjs/docs-crdt";
+import type { PeerDiscovery, PeerId } from "@aspenjs/ports";
 
 /** How a node finds its peers: the sources of addresses, and the book that remembers them. */
 export interface NodeDiscovery {

@@ -1,22 +1,12 @@
 // The inputs of the two steps that build a node: `add-consensus.ts` takes `AspenNodeParts`, and `add-features.ts` takes
 // `NodeFoundation`.
-import type {
-  Clock,
-  CommandResult,
-  KeyValueStateMachine,
-  Logger,
-  LogStore,
-  NodeId,
-  NodeRecord,
-  NodeSoftware,
-  PeerId,
-  Random,
-  Transport,
-} from "@aspenjs/api";
-import { selectAddresses } from "@aspenjs/api/internal";
 import type { BlobStore } from "@aspenjs/blobs";
 import type { IdentityStore, NodeIdentity, SecretStore } from "@aspenjs/data-directory";
+import type { CommandResult, KeyValueStateMachine, NodeSoftware } from "@aspenjs/kv";
+import type { LogStore, NodeId, NodeRecord, PeerId, Transport } from "@aspenjs/ports";
+import { selectAddresses } from "@aspenjs/ports/internal";
 import type { RaftFailure, RaftListener, RaftNode } from "@aspenjs/raft";
+import type { Clock, Logger, Random } from "@aspenjs/runtime";
 import type { ClientLoad } from "../core/network/client-load.ts";
 import type { PeerDirectory } from "../core/network/peer-directory.ts";
 import type { ObservationParts } from "../core/observation/node-observer.ts";

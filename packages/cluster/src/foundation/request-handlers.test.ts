@@ -1,5 +1,5 @@
-import type { IncomingRequest, ProtocolHandlers } from "@aspenjs/api";
 import { encodeRow } from "@aspenjs/codec";
+import type { IncomingRequest, ProtocolHandlers } from "@aspenjs/ports";
 import { encodeClientCall } from "@aspenjs/protocol";
 import { REQUEST_KINDS, type KeyScope } from "@aspenjs/protocol/internal";
 import { expect, test } from "vitest";

@@ -1,4 +1,4 @@
-import type { IncomingRequest } from "@aspenjs/api";
+import type { IncomingRequest } from "@aspenjs/ports";
 import type { AnswerOfKind, RequestKind } from "@aspenjs/protocol";
 import type { OperationGroup, RequestByKind, RequestKindOf } from "@aspenjs/protocol/internal";
 import type { WriteOutcome } from "../core/replication/write-batcher.ts";

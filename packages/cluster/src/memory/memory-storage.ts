@@ -1,9 +1,10 @@
-import type { Clock, NodeId, PeerId } from "@aspenjs/api";
 import { BlobStore } from "@aspenjs/blobs";
 import { MemoryCatalog, MemoryContentFiles } from "@aspenjs/blobs/internal";
 import type { IdentityStore, NodeIdentity, SecretStore } from "@aspenjs/data-directory";
 import { PeerBook } from "@aspenjs/discovery";
+import type { NodeId, PeerId } from "@aspenjs/ports";
 import { clusterIdOf, type ClusterSecret } from "@aspenjs/protocol";
+import type { Clock } from "@aspenjs/runtime";
 import { PeerDirectory } from "../core/network/peer-directory.ts";
 import { DRIFT_BOUNDS_DEFAULT } from "../core/observation/clock-estimate.ts";
 import { MemorySecretStore } from "../core/secrets/secret-store.ts";

@@ -1,6 +1,7 @@
 // Building a node, step 2 of 3: adds Raft to the opened parts, and what must be wired into Raft from the start, such as
 // the clock of the log and the guard of disk space. `default/open-parts.ts` is step 1, and `add-features.ts` is next.
-import type { CommandResult, StorageFault } from "@aspenjs/api";
+import type { CommandResult } from "@aspenjs/kv";
+import type { StorageFault } from "@aspenjs/ports";
 import { createRaftNode, type RaftListener } from "@aspenjs/raft";
 import { ReferencedBlobs } from "../content/blobs/referenced-blobs.ts";
 import { ClientLoad } from "../core/network/client-load.ts";

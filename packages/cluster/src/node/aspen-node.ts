@@ -2,14 +2,10 @@ import type {
   ClusterController,
   KeyValueStateMachine,
   LargeValueStore,
-  NodeId,
-  NodeMetrics,
   NodeObservation,
-  NodeRecord,
-  NodeRole,
   RegisteredNode,
-  Term,
-} from "@aspenjs/api";
+} from "@aspenjs/kv";
+import type { NodeId, NodeMetrics, NodeRecord, NodeRole, Term } from "@aspenjs/ports";
 import type { LocalRoute } from "@aspenjs/transport/internal";
 import { assert, withoutToken } from "@aspenjs/runtime/internal";
 import type { DocumentClient } from "@aspenjs/client";

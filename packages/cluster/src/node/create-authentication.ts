@@ -1,4 +1,4 @@
-import type { LogFields, Logger } from "@aspenjs/api";
+import type { LogFields, Logger } from "@aspenjs/runtime";
 import { limitedLogger } from "@aspenjs/runtime/internal";
 import { isLocalCaller } from "../core/network/local-callers.ts";
 import { PeerClient } from "../core/network/peer-client.ts";

@@ -4,7 +4,7 @@
  * Invariant
  * KBF1  A storage fault never escapes a background task. It is logged once, and listed until the task succeeds again.
  */
-import { AspenError, type Logger } from "@aspenjs/api";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 import { isError } from "@aspenjs/runtime/internal";
 
 /**

@@ -6,7 +6,7 @@
  *       this one, all background work then rests for as long as this one took. So it gets half of the time while there
  *       are requests, and all of it otherwise.
  */
-import type { Clock } from "@aspenjs/api";
+import type { Clock } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 
 /**

@@ -1,4 +1,4 @@
-import type { CancelTimer, Clock } from "@aspenjs/api";
+import type { CancelTimer, Clock } from "@aspenjs/runtime";
 
 /** Runs a task again and again, with a pause before each run. Once it is stopped, it does not start again. */
 export class RepeatingTask {

@@ -1,4 +1,4 @@
-import type { AspenError, ErrorCode, Logger } from "@aspenjs/api";
+import type { AspenError, ErrorCode, Logger } from "@aspenjs/runtime";
 
 /** The error codes that do not go away by waiting, unlike those of a lost quorum or a busy node. */
 const LASTING: ReadonlySet<ErrorCode> = new Set([

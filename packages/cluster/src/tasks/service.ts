@@ -1,4 +1,4 @@
-import { AspenError, type Clock } from "@aspenjs/api";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { waitFor } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 

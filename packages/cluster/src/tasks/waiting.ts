@@ -1,4 +1,5 @@
-import { AspenError, type CallOptions, type Clock } from "@aspenjs/api";
+import type { CallOptions } from "@aspenjs/kv";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { waitAtMost } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 

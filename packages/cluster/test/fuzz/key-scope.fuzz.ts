@@ -1,9 +1,10 @@
-import { AspenError, compareKeys, type KeyRange, type WriteCommand } from "@aspenjs/api";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { ByteSource } from "@aspenjs/fuzz/byte-source";
 import { bytesOf } from "@aspenjs/fuzz/text-bytes";
+import { compareKeys, type KeyRange, type WriteCommand } from "@aspenjs/kv";
 import type { ClientRequest } from "@aspenjs/protocol";
 import { operationOf } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { assertInScope } from "../../src/core/tickets/key-scope.ts";
 
 interface Scoped {
@@ -115,7 +116,7 @@ export const target = defineTarget<Scoped>({
     },
     {
       name: "one branch of a transaction is not looked at",
-      file: "packages/api/src/writes/definitions.ts",
+      file: "packages/kv/src/writes/definitions.ts",
       find: "failure: branchFields",
       replace: "failure: (steps) => steps",
     },

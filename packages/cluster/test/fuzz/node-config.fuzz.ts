@@ -1,8 +1,8 @@
-import { AspenError } from "@aspenjs/api";
 import { RAFT_CONFIG_DEFAULTS } from "@aspenjs/raft";
 import { assertRaftConfig } from "@aspenjs/raft/internal";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { ByteSource } from "@aspenjs/fuzz/byte-source";
+import { AspenError } from "@aspenjs/runtime";
 import { NODE_CONFIG_DEFAULTS, resolveNodeConfig, type NodeConfig } from "../../src/foundation/node-config.ts";
 
 const NUMBERS = [

@@ -1,7 +1,7 @@
 import { hash } from "node:crypto";
-import { limits } from "@aspenjs/api";
 import { decodeRow } from "@aspenjs/codec";
 import { defineTarget, optional } from "@aspenjs/fuzz";
+import { limits } from "@aspenjs/kv";
 import fc from "fast-check";
 import {
   decodeTransferProgress,

@@ -1,4 +1,5 @@
-import type { Compare, KeyRange, LogAction, LogEntry, LogRecord, TransactionOperation } from "@aspenjs/api";
+import type { Compare, KeyRange, LogAction, LogRecord, TransactionOperation } from "@aspenjs/kv";
+import type { LogEntry } from "@aspenjs/ports";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { decodeLogStreamEvent, encodeLogCommand, encodeLogStreamEvent } from "@aspenjs/protocol/internal";
 import { expect } from "vitest";

@@ -1,4 +1,6 @@
-import { AspenError, type LogBatch, type LogIndex, type LogSubscription } from "@aspenjs/api";
+import type { LogBatch, LogSubscription } from "@aspenjs/kv";
+import type { LogIndex } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import fc from "fast-check";
 import { expect } from "vitest";
 import { ServedLog } from "../served-log.ts";

@@ -1,4 +1,4 @@
-import { compareKeys, type KeyRange } from "@aspenjs/api";
+import { compareKeys, type KeyRange } from "@aspenjs/kv";
 import fc from "fast-check";
 import { expect } from "vitest";
 import { VisibleKeys } from "../../src/core/tickets/visible-keys.ts";

@@ -1,5 +1,6 @@
-import type { AspenError, ChangePage, Revision, RevisionChanges, WatchFilter } from "@aspenjs/api";
-import { isWatched } from "@aspenjs/api/internal";
+import type { ChangePage, Revision, RevisionChanges, WatchFilter } from "@aspenjs/kv";
+import { isWatched } from "@aspenjs/kv/internal";
+import type { AspenError } from "@aspenjs/runtime";
 import fc from "fast-check";
 import { expect } from "vitest";
 import { WatchHub, type ChangeSource, type Watcher } from "../../src/features/streams/watch/watch-hub.ts";

@@ -1,4 +1,4 @@
-import { utf8ByteLength } from "@aspenjs/api/internal";
+import { utf8ByteLength } from "@aspenjs/runtime/internal";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { readUtf8, writeUtf8 } from "./utf8.ts";

@@ -1,4 +1,4 @@
-import type { LogEntry } from "@aspenjs/api";
+import type { LogEntry } from "@aspenjs/ports";
 import { describe, expect, test } from "vitest";
 import { DecodeError, type Row } from "../cbor/cell.ts";
 import { decodeRow, encodeRow } from "../rows/row.ts";

@@ -1,4 +1,4 @@
-import type { EntryPayload, LogEntry } from "@aspenjs/api";
+import type { EntryPayload, LogEntry } from "@aspenjs/ports";
 import { unreachable } from "@aspenjs/runtime/internal";
 import type { Row } from "../cbor/cell.ts";
 import { limits } from "../limits.ts";

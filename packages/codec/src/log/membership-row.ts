@@ -1,4 +1,5 @@
-import { limits as apiLimits, type LogId, type Membership, type NodeRecord, type StoredMembership } from "@aspenjs/api";
+import { nodeLimits } from "@aspenjs/ports/internal";
+import type { LogId, Membership, NodeRecord, StoredMembership } from "@aspenjs/ports";
 import type { Row } from "../cbor/cell.ts";
 import { limits } from "../limits.ts";
 import type { RowReader } from "../rows/row-reader.ts";
@@ -23,8 +24,8 @@ export function readNodeRecord(row: RowReader): NodeRecord {
   const record: NodeRecord = {
     nodeId: row.integer("nodeId", 1),
     peerId: row.text("peerId", limits.peerIdBytesMax),
-    addresses: row.list("addresses", apiLimits.nodeAddressesMax, (addresses) =>
-      addresses.text("address", apiLimits.addressBytesMax),
+    addresses: row.list("addresses", nodeLimits.nodeAddressesMax, (addresses) =>
+      addresses.text("address", nodeLimits.addressBytesMax),
     ),
   };
   row.end();

@@ -1,4 +1,4 @@
-import { utf8ByteLength } from "@aspenjs/api/internal";
+import { utf8ByteLength } from "@aspenjs/runtime/internal";
 import { DecodeError } from "../cbor/cell.ts";
 
 /**

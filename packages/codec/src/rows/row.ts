@@ -1,5 +1,4 @@
-import { utf8ByteLength } from "@aspenjs/api/internal";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { headLength } from "../cbor/cell-head.ts";
 import { CellParser } from "../cbor/cell-parser.ts";
 import { CellWriter } from "../cbor/cell-writer.ts";

@@ -1,4 +1,4 @@
-import { AspenError, type ErrorCode, type ErrorDetails } from "@aspenjs/api";
+import { AspenError, type ErrorCode, type ErrorDetails } from "@aspenjs/runtime";
 import { DecodeError } from "../cbor/cell.ts";
 import type { RowReader } from "./row-reader.ts";
 import { decodeRow } from "./row.ts";

@@ -1,5 +1,5 @@
-import type { LogEntry } from "@aspenjs/api";
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
+import type { LogEntry } from "@aspenjs/ports";
 import fc from "fast-check";
 import { DecodeError } from "../../src/cbor/cell.ts";
 import { logEntryToRow, readLogEntry } from "../../src/log/log-entry-row.ts";

@@ -1,4 +1,4 @@
-import type { Membership } from "@aspenjs/api";
+import type { Membership } from "@aspenjs/ports";
 import fc from "fast-check";
 
 const plain = { noNullPrototype: true } as const;

@@ -1,5 +1,5 @@
-import type { StoredMembership } from "@aspenjs/api";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
+import type { StoredMembership } from "@aspenjs/ports";
 import fc from "fast-check";
 import { DecodeError } from "../../src/cbor/cell.ts";
 import { readStoredMembership, storedMembershipToRow } from "../../src/log/membership-row.ts";

@@ -1,5 +1,6 @@
-import { limits, type TransactionCommand } from "@aspenjs/api";
-import type { WaitOptions } from "@aspenjs/coordination-core";
+import { limits, type TransactionCommand } from "@aspenjs/kv";
+import { onAbort } from "@aspenjs/runtime/internal";
+import type { WaitOptions } from "@aspenjs/store-kit";
 import {
   AnySignal,
   assertInteger,
@@ -8,8 +9,7 @@ import {
   type Context,
   retryInOutage,
   untilChanged,
-} from "@aspenjs/coordination-core/internal";
-import { onAbort } from "@aspenjs/runtime/internal";
+} from "@aspenjs/store-kit/internal/primitives";
 import { findVariant, onlyVariant, variantConflict } from "../variants.ts";
 import { type Joined, removeKeys, withClaim } from "./claims.ts";
 import { lossOfKey, lossOfLease } from "./hold.ts";

@@ -7,10 +7,10 @@
  * COT2  Claims are first sent in the order of their calls. Removals come before them, and never wait for other writes.
  * COT3  A call fails for its own steps only: after a refusal, the calls of a transaction are sent one by one.
  */
-import type { KeyValueStore, TransactionCommand, TransactionResult } from "@aspenjs/api";
-import { type BatchedCall, type Context, sendTogether } from "@aspenjs/coordination-core/internal";
+import type { KeyValueStore, TransactionCommand, TransactionResult } from "@aspenjs/kv";
 import type { CancelTimer, Clock } from "@aspenjs/runtime";
 import { outsideContext } from "@aspenjs/runtime/internal";
+import { type BatchedCall, type Context, sendTogether } from "@aspenjs/store-kit/internal/primitives";
 
 /**
  * How many writes may be in flight before new claims have to wait. This is enough to fill a node's batches. A larger

@@ -1,4 +1,4 @@
-import type { KeyValueEntry } from "@aspenjs/api";
+import type { KeyValueEntry } from "@aspenjs/kv";
 import { weightOf } from "./line.ts";
 import { claimOf } from "./claims.ts";
 

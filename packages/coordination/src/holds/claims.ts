@@ -1,7 +1,9 @@
 /** A claim is the key that stands for one call in a waiting line or at a barrier. It is bound to the caller's lease. */
-import type { Compare, KeyValueEntry, KeyValueStore, TransactionCommand, TransactionResult } from "@aspenjs/api";
-import { isOutage } from "@aspenjs/api/internal";
-import { json, type JsonValue, type Lease } from "@aspenjs/api/views";
+import type { Compare, KeyValueEntry, KeyValueStore, TransactionCommand, TransactionResult } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
+import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
+import { json, type JsonValue, type Lease } from "@aspenjs/store-kit";
+import { isOutage } from "@aspenjs/store-kit/internal";
 import {
   type Context,
   entriesUnder,
@@ -10,9 +12,7 @@ import {
   retryInOutage,
   settledWithin,
   transaction,
-} from "@aspenjs/coordination-core/internal";
-import { AspenError } from "@aspenjs/runtime";
-import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
+} from "@aspenjs/store-kit/internal/primitives";
 import { type ClaimWrite, writeClaims } from "./claim-writes.ts";
 
 /** How long a call that has failed waits for the removal of its claim. The removal goes on after that. */

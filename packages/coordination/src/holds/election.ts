@@ -1,7 +1,8 @@
-import type { KeyValueEntry, Revision } from "@aspenjs/api";
-import { isOutage } from "@aspenjs/api/internal";
-import { json } from "@aspenjs/api/views";
-import type { WaitOptions } from "@aspenjs/coordination-core";
+import type { KeyValueEntry, Revision } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
+import { abandonedError, assert, onAbort, throwIfAborted } from "@aspenjs/runtime/internal";
+import { json, type WaitOptions } from "@aspenjs/store-kit";
+import { isOutage } from "@aspenjs/store-kit/internal";
 import {
   AnySignal,
   assertFunction,
@@ -13,9 +14,7 @@ import {
   startDeadline,
   untilChanged,
   whole,
-} from "@aspenjs/coordination-core/internal";
-import { AspenError } from "@aspenjs/runtime";
-import { abandonedError, assert, onAbort, throwIfAborted } from "@aspenjs/runtime/internal";
+} from "@aspenjs/store-kit/internal/primitives";
 import { claimantOf } from "./claimants.ts";
 import { type Hold, isCausedBy, type KeyHold, runHolding } from "./hold.ts";
 import { enterLine, LINE_END } from "./line.ts";

@@ -2,10 +2,10 @@
  * Passes a lock from its holder to the next waiter if both belong to the same context. The transaction that releases
  * the lock also reads the front of the waiting line, which saves the waiter a read and a watch.
  */
-import type { Revision } from "@aspenjs/api";
-import type { Lease } from "@aspenjs/api/views";
-import { type Context, transaction } from "@aspenjs/coordination-core/internal";
+import type { Revision } from "@aspenjs/kv";
 import { assert, unlessAborted } from "@aspenjs/runtime/internal";
+import type { Lease } from "@aspenjs/store-kit";
+import { type Context, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { expectRelease, writeClaims } from "./claim-writes.ts";
 import { removeWith } from "./claims.ts";
 

@@ -1,15 +1,15 @@
-import type { Compare, Revision } from "@aspenjs/api";
-import { isClusterReplaced } from "@aspenjs/api/internal";
-import type { Lease } from "@aspenjs/api/views";
+import type { Compare, Revision } from "@aspenjs/kv";
+import { AspenError, type CancelTimer } from "@aspenjs/runtime";
+import { abandonedError, bindToContext, isError, keepUnproxied, onAbort } from "@aspenjs/runtime/internal";
+import type { Lease } from "@aspenjs/store-kit";
+import { isClusterReplaced } from "@aspenjs/store-kit/internal";
 import {
   AnySignal,
   type Context,
   refusalOfOptions,
   retryInOutage,
   untilChanged,
-} from "@aspenjs/coordination-core/internal";
-import { AspenError, type CancelTimer } from "@aspenjs/runtime";
-import { abandonedError, bindToContext, isError, keepUnproxied, onAbort } from "@aspenjs/runtime/internal";
+} from "@aspenjs/store-kit/internal/primitives";
 import { removeKeys } from "./claims.ts";
 import type { HandOver } from "./hand-over.ts";
 

@@ -24,12 +24,12 @@ import {
   type ScanRequest,
   type ScanResult,
   type TransactionOperation,
-} from "@aspenjs/api";
-import { changedKey } from "@aspenjs/api/internal";
-import type { Lease } from "@aspenjs/api/views";
-import { AnySignal, type Context, retryInOutage, untilChanged, whole } from "@aspenjs/coordination-core/internal";
+} from "@aspenjs/kv";
+import { changedKey } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { onAbort, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
+import type { Lease } from "@aspenjs/store-kit";
+import { AnySignal, type Context, retryInOutage, untilChanged, whole } from "@aspenjs/store-kit/internal/primitives";
 import { claimOf, type Demand, type Joined, removeKeys, withClaim } from "./claims.ts";
 import { HandOver } from "./hand-over.ts";
 import { KeyHold, lossOfKey, lossOfLease } from "./hold.ts";

@@ -1,4 +1,6 @@
-import type { WaitOptions } from "@aspenjs/coordination-core";
+import { AspenError } from "@aspenjs/runtime";
+import { assert } from "@aspenjs/runtime/internal";
+import type { WaitOptions } from "@aspenjs/store-kit";
 import {
   assertFunction,
   assertWaitOptions,
@@ -6,9 +8,7 @@ import {
   currentHandler,
   entriesUnder,
   heldByHandler,
-} from "@aspenjs/coordination-core/internal";
-import { AspenError } from "@aspenjs/runtime";
-import { assert } from "@aspenjs/runtime/internal";
+} from "@aspenjs/store-kit/internal/primitives";
 import { type Claimants, claimantsOf } from "./claimants.ts";
 import { type Hold, type KeyHold, runHolding } from "./hold.ts";
 import { enterLine, WHOLE } from "./line.ts";

@@ -1,6 +1,7 @@
-import type { KeyValueEntry, OperationResult, TransactionCommand } from "@aspenjs/api";
-import { json } from "@aspenjs/api/views";
-import type { WaitOptions } from "@aspenjs/coordination-core";
+import type { KeyValueEntry, OperationResult, TransactionCommand } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
+import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
+import { json, type WaitOptions } from "@aspenjs/store-kit";
 import {
   assertInteger,
   assertOptions,
@@ -10,9 +11,7 @@ import {
   heldByHandler,
   jsonOrNothing,
   whole,
-} from "@aspenjs/coordination-core/internal";
-import { AspenError } from "@aspenjs/runtime";
-import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
+} from "@aspenjs/store-kit/internal/primitives";
 import { findVariant, numberConflict, onlyVariant, variantConflict } from "../variants.ts";
 import { type Claimants, claimantsOf } from "./claimants.ts";
 import type { Hold, KeyHold } from "./hold.ts";

@@ -7,9 +7,11 @@
  * COP1  A handler runs only after its member has created the partition's key, which needs that key to be absent.
  * COP2  A member deletes the key of a partition only after the handler has ended.
  */
-import type { KeyValueEntry, OperationResult, TransactionCommand, TransactionResult } from "@aspenjs/api";
-import { isOutage } from "@aspenjs/api/internal";
-import { json, type Lease, type Mirror, openMirror } from "@aspenjs/api/views";
+import type { KeyValueEntry, OperationResult, TransactionCommand, TransactionResult } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
+import { abandonedError, keepUnproxied, onAbort, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
+import { json, type Lease, type Mirror, openMirror } from "@aspenjs/store-kit";
+import { isOutage } from "@aspenjs/store-kit/internal";
 import {
   AnySignal,
   backOff,
@@ -17,9 +19,7 @@ import {
   refusalOfOptions,
   retryInOutage,
   whole,
-} from "@aspenjs/coordination-core/internal";
-import { AspenError } from "@aspenjs/runtime";
-import { abandonedError, keepUnproxied, onAbort, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
+} from "@aspenjs/store-kit/internal/primitives";
 import { type Hold, isCausedBy, KeyHold, lossOfKey } from "../holds/hold.ts";
 import { findVariant, onlyVariant, variantConflict } from "../variants.ts";
 import { Presence } from "./presence.ts";

@@ -1,12 +1,12 @@
 import { loadOnDemand } from "#platform/on-demand";
+import { bindToContext } from "@aspenjs/runtime/internal";
 import {
   assertFunction,
   assertInteger,
   assertOptions,
   assertWaitOptions,
   type Context,
-} from "@aspenjs/coordination-core/internal";
-import { bindToContext } from "@aspenjs/runtime/internal";
+} from "@aspenjs/store-kit/internal/primitives";
 import type { Hold } from "../holds/hold.ts";
 import { type BackgroundOptions, report } from "../report.ts";
 import type { PartitionMember } from "./partition-member.ts";

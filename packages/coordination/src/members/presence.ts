@@ -1,6 +1,8 @@
-import type { Revision, TransactionCommand, TransactionResult } from "@aspenjs/api";
-import { isOutage } from "@aspenjs/api/internal";
-import type { Lease } from "@aspenjs/api/views";
+import type { Revision, TransactionCommand, TransactionResult } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
+import { onAbort, SerialQueue, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
+import type { Lease } from "@aspenjs/store-kit";
+import { isOutage } from "@aspenjs/store-kit/internal";
 import {
   AnySignal,
   backOff,
@@ -8,9 +10,7 @@ import {
   mayHaveApplied,
   settledWithin,
   untilChanged,
-} from "@aspenjs/coordination-core/internal";
-import { AspenError } from "@aspenjs/runtime";
-import { onAbort, SerialQueue, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
+} from "@aspenjs/store-kit/internal/primitives";
 import { REMOVAL_WAIT_MS, removeKeys } from "../holds/claims.ts";
 
 export interface PresenceRequest {

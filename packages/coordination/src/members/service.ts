@@ -1,9 +1,15 @@
-import { limitArguments } from "@aspenjs/api/internal";
-import { createNamespace, json, type Mirror, type MirrorOptions, openMirror } from "@aspenjs/api/views";
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { assertWaitOptions, type Context, escapeName, refusalOfOptions } from "@aspenjs/coordination-core/internal";
+import { limitArguments } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { bindToContext } from "@aspenjs/runtime/internal";
+import {
+  createNamespace,
+  json,
+  openMirror,
+  type Mirror,
+  type MirrorOptions,
+  type WaitOptions,
+} from "@aspenjs/store-kit";
+import { assertWaitOptions, type Context, escapeName, refusalOfOptions } from "@aspenjs/store-kit/internal/primitives";
 import { type BackgroundOptions, report } from "../report.ts";
 import { Presence } from "./presence.ts";
 

@@ -1,7 +1,9 @@
-import type { AddResult, AddStep, KeyValueEntry, TransactionOperation } from "@aspenjs/api";
-import { computedLifetime, integerOf, valuesOnly } from "@aspenjs/api/internal";
-import { bytes, withCodec } from "@aspenjs/api/views";
-import type { WaitOptions } from "@aspenjs/coordination-core";
+import type { AddResult, AddStep, KeyValueEntry, TransactionOperation } from "@aspenjs/kv";
+import { computedLifetime, integerOf } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { assert, textToBytes, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
+import { bytes, withCodec, type WaitOptions } from "@aspenjs/store-kit";
+import { valuesOnly } from "@aspenjs/store-kit/internal";
 import {
   assertInteger,
   assertOptions,
@@ -12,9 +14,7 @@ import {
   PREFIX_DEFAULT,
   transaction,
   writeInOrder,
-} from "@aspenjs/coordination-core/internal";
-import { AspenError } from "@aspenjs/runtime";
-import { assert, textToBytes, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
+} from "@aspenjs/store-kit/internal/primitives";
 import { remainingMsOf } from "./lease-ends.ts";
 
 const { MAX_SAFE_INTEGER, MIN_SAFE_INTEGER } = Number;

@@ -3,9 +3,9 @@
  * each lease, and then counts down by its own clock. A counter that begins again has a new lease, so a remembered
  * answer never belongs to an earlier period of the counter.
  */
-import type { LeaseId } from "@aspenjs/api";
-import type { Context } from "@aspenjs/coordination-core/internal";
+import type { LeaseId } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";
+import type { Context } from "@aspenjs/store-kit/internal/primitives";
 
 const LEASES_MAX = 10_000;
 

@@ -1,11 +1,11 @@
-import type { RateLimitOptions, WaitOptions } from "@aspenjs/coordination-core";
+import type { RateLimitOptions, WaitOptions } from "@aspenjs/store-kit";
 import {
   assertInteger,
   assertWaitOptions,
   bucketsOf,
   type Context,
   escapeName,
-} from "@aspenjs/coordination-core/internal";
+} from "@aspenjs/store-kit/internal/primitives";
 import { addTo, resetNumber } from "./counter.ts";
 
 /** The options of one call of a rate limit. */

@@ -4,7 +4,7 @@
  * no other. The list ends with an empty slot, which the next batch fills. When the list is too large, its oldest slots
  * are dropped, and the subscribers that point at them get the error `lagged`.
  */
-import type { KeyValueEntry, Revision } from "@aspenjs/api";
+import type { KeyValueEntry, Revision } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";
 
 const TOPIC_BYTES_MAX = 32 * 1_048_576;

@@ -4,11 +4,12 @@
  * ones share a watch of all topics in their namespace. When there are too many namespaces as well, they share a watch
  * of all keys that the client may read.
  */
-import type { KeyValueEntry, KeyValueStore, Revision, Watch } from "@aspenjs/api";
-import { blobReaderOf, environmentOf, keyspaceOf, withWholeValues } from "@aspenjs/api/internal";
-import { AnySignal } from "@aspenjs/coordination-core/internal";
+import type { KeyValueEntry, KeyValueStore, Revision, Watch } from "@aspenjs/kv";
+import { blobReaderOf, withWholeValues } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { outsideContext } from "@aspenjs/runtime/internal";
+import { environmentOf, keyspaceOf } from "@aspenjs/store-kit/internal";
+import { AnySignal } from "@aspenjs/store-kit/internal/primitives";
 import { Backlog, type Budget, laggedError } from "./backlog.ts";
 import { decodeMessageBatch } from "./message-batch.ts";
 

@@ -3,10 +3,10 @@
  * and messages that arrive meanwhile share the next writes. When a write fails, all later waiting messages fail too, so
  * that subscribers never see a burst with a gap in it.
  */
-import { isOutage, type Keyspace } from "@aspenjs/api/internal";
-import type { Context } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
+import { isOutage, type Keyspace } from "@aspenjs/store-kit/internal";
+import type { Context } from "@aspenjs/store-kit/internal/primitives";
 import { encodeMessageBatch, LENGTH_BYTES } from "./message-batch.ts";
 
 /** The most bytes in one write, so that it does not delay other clients' writes. A larger message is sent alone. */

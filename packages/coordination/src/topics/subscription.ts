@@ -1,10 +1,9 @@
 import { loadOnDemand } from "#platform/on-demand";
-import { isBorrowing, isClusterReplaced } from "@aspenjs/api/internal";
-import type { Codec, IterablePromise } from "@aspenjs/api/views";
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { AnySignal, assertWaitOptions, type Context, decodeWith } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { isPromise, onAbort, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
+import type { Codec, IterablePromise, WaitOptions } from "@aspenjs/store-kit";
+import { isBorrowing, isClusterReplaced } from "@aspenjs/store-kit/internal";
+import { AnySignal, assertWaitOptions, type Context, decodeWith } from "@aspenjs/store-kit/internal/primitives";
 
 /**
  * The messages of a topic, in order and each once. Leaving a `for await` loop closes the subscription. The loop ends

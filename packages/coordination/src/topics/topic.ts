@@ -3,17 +3,16 @@
  * applies each write once, and a watch reports each revision once and in order, so messages also arrive once and in
  * order.
  */
-import { limitArguments } from "@aspenjs/api/internal";
-import { type Codec, type IterablePromise, json } from "@aspenjs/api/views";
-import type { WaitOptions } from "@aspenjs/coordination-core";
+import { limitArguments } from "@aspenjs/kv/internal";
+import { abandonedError, onAbort } from "@aspenjs/runtime/internal";
+import { json, type Codec, type IterablePromise, type WaitOptions } from "@aspenjs/store-kit";
 import {
   assertCodec,
   assertOptions,
   assertWaitOptions,
   type Context,
   encodeWith,
-} from "@aspenjs/coordination-core/internal";
-import { abandonedError, onAbort } from "@aspenjs/runtime/internal";
+} from "@aspenjs/store-kit/internal/primitives";
 import { post } from "./outbox.ts";
 import { subscribe, type TopicSubscription } from "./subscription.ts";
 

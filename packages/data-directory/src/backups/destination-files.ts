@@ -3,7 +3,7 @@
  * also has one record, which says where it comes from, files that name its secrets, and one marker for each running
  * node. BACKUPS.md of `@aspenjs/cluster` describes the format.
  */
-import type { BackupDestination } from "@aspenjs/api";
+import type { BackupDestination } from "@aspenjs/ports";
 import { isErrorOf } from "@aspenjs/runtime/internal";
 
 export const FILE_PREFIX = "aspen-";

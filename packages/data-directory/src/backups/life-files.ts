@@ -3,7 +3,7 @@
  * written twice or read, so this also works in a bucket that locks its files. The names do not begin with `FILE_PREFIX`,
  * because in such a bucket they pile up.
  */
-import type { BackupDestination } from "@aspenjs/api";
+import type { BackupDestination } from "@aspenjs/ports";
 import { writeSmallFile, type MarkerState } from "./destination-files.ts";
 
 /** One run of one node. */

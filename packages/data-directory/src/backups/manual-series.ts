@@ -5,7 +5,8 @@
  * Invariant
  * KBM1  A backup is stored by command only where no other series is, so it never changes what another cluster restores.
  */
-import { AspenError, compareKeys, type BackupDestination, type KeyValueEntry } from "@aspenjs/api";
+import { compareKeys, type KeyValueEntry } from "@aspenjs/kv";
+import type { BackupDestination } from "@aspenjs/ports";
 import {
   BACKUP_LEDGER_KEY,
   BackupParts,
@@ -17,6 +18,7 @@ import {
   encodeBackupLedger,
   type BackupDescription,
 } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { assert, bytesToHex, textByteLength } from "@aspenjs/runtime/internal";
 import { sha256 } from "@aspenjs/runtime/internal/crypto";
 import { backupName, recordName, secretFileName, writeSmallFile } from "./destination-files.ts";

@@ -1,5 +1,6 @@
-import { AspenError, type BackupDestination } from "@aspenjs/api";
+import type { BackupDestination } from "@aspenjs/ports";
 import { readBackup, type BackupItem } from "@aspenjs/protocol";
+import { AspenError } from "@aspenjs/runtime";
 import { freeBytes, isError } from "@aspenjs/runtime/internal";
 import {
   backupOfName,

@@ -1,7 +1,7 @@
-import { AspenError } from "@aspenjs/api";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { bytesOf, textOf } from "@aspenjs/fuzz/text-bytes";
 import { ClusterSecret } from "@aspenjs/protocol";
+import { AspenError } from "@aspenjs/runtime";
 import { formatSecretRecord, parseSecretRecord } from "../../src/fs/secrets/secret-record.ts";
 import type { HeldSecrets } from "../../src/secret-store.ts";
 

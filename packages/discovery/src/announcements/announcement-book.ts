@@ -9,8 +9,9 @@
  * rate limit covers all authors together (DR1). Only announcements that an author has really signed count against that
  * author's own limit, or a forger could use it up (DR2). The ids refer to SPEC.md.
  */
-import type { Clock, PeerId } from "@aspenjs/api";
 import { tryDecode } from "@aspenjs/codec/internal";
+import type { PeerId } from "@aspenjs/ports";
+import type { Clock } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 import { PeerTable } from "../peer-table.ts";
 import { RateLimit } from "../rate-limit.ts";

@@ -7,9 +7,9 @@
  * The signature covers everything before it, the name of this format and the cluster id (DA1 of SPEC.md). The author's
  * peer id is derived from the public key (DA2), and the addresses are bounded and printable (DA3).
  */
-import type { PeerId } from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
 import { peerIdOfPublicKey, PUBLIC_KEY_BYTES } from "@aspenjs/codec/internal";
+import type { PeerId } from "@aspenjs/ports";
 import type { SigningKey } from "@aspenjs/protocol";
 import { SIGNATURE_BYTES, verifierOf } from "@aspenjs/protocol/internal";
 import { limits } from "../limits.ts";

@@ -1,5 +1,6 @@
 /** Gossip between nodes over the in-memory transport, which sends the same frames as the real one. */
-import { SILENT_LOGGER, type PeerId, type Transport } from "@aspenjs/api";
+import type { PeerId, Transport } from "@aspenjs/ports";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { createVirtualClock, SeededRandom, type VirtualClock } from "@aspenjs/runtime/deterministic";
 import type { SigningKey } from "@aspenjs/protocol";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";

@@ -3,17 +3,8 @@
  * all valid ones to a peer that has just connected. One reachable peer is therefore enough to find the others, even
  * after they have moved.
  */
-import type {
-  CancelTimer,
-  Clock,
-  FoundPeer,
-  LogFields,
-  Logger,
-  PeerDiscovery,
-  PeerId,
-  Random,
-  Transport,
-} from "@aspenjs/api";
+import type { FoundPeer, PeerDiscovery, PeerId, Transport } from "@aspenjs/ports";
+import type { CancelTimer, Clock, LogFields, Logger, Random } from "@aspenjs/runtime";
 import { limitedLogger } from "@aspenjs/runtime/internal";
 import type { SigningKey } from "@aspenjs/protocol";
 import { limits } from "../limits.ts";

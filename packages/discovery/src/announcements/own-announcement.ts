@@ -1,5 +1,5 @@
-import type { Clock } from "@aspenjs/api";
 import type { SigningKey } from "@aspenjs/protocol";
+import type { Clock } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 import type { AnnouncementBook } from "./announcement-book.ts";
 import { encodeAnnouncement, signAnnouncement } from "./announcement.ts";

@@ -3,16 +3,9 @@
  * follow each other quickly, because machines that start together appear in DNS, and begin to answer, one by one.
  */
 import { Resolver } from "node:dns/promises";
-import { invalid } from "@aspenjs/api/internal";
-import {
-  AspenError,
-  type CancelTimer,
-  type Clock,
-  type FoundPeer,
-  type Logger,
-  type PeerDiscovery,
-  type PeerId,
-} from "@aspenjs/api";
+import { invalid } from "@aspenjs/kv/internal";
+import type { FoundPeer, PeerDiscovery, PeerId } from "@aspenjs/ports";
+import { AspenError, type CancelTimer, type Clock, type Logger } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 import { isPeerId, ownAddresses, type NamedAddress } from "../peer-address.ts";
 import { lookUpAddresses, lookUpServices, type FailedLookup } from "./name-lookup.ts";

@@ -3,7 +3,7 @@
  * SRV records contain hosts and ports without peer ids. The hosts are resolved by the same resolver, because the one of
  * the system may not know them.
  */
-import type { PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
 import { limits } from "../limits.ts";
 import { isAddress, parseDnsaddr, type NamedAddress } from "../peer-address.ts";
 

@@ -1,8 +1,8 @@
 import { mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Logger } from "@aspenjs/api";
 import { reportedMode } from "@aspenjs/helpers/windows";
+import type { Logger } from "@aspenjs/runtime";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import type { SigningKey } from "@aspenjs/protocol";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";

@@ -2,8 +2,8 @@
  * Announcements as records of the DHT. The key `/aspen/PEER` holds an announcement that this peer has signed for
  * this cluster. The reader checks whether it is the newest one and still valid (SPEC.md, DT2).
  */
-import type { PeerId } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
+import type { PeerId } from "@aspenjs/ports";
 import { decodeAnnouncement, isAuthentic } from "../announcements/announcement.ts";
 
 /** The first part of a record's key. The DHT chooses the validator by it. */

@@ -6,18 +6,9 @@
  * Only nodes with the cluster's network key can join (DT1 of SPEC.md), a record must be signed by the peer that it is
  * about (DT2), and each node stores a bounded number of records (DT3).
  */
-import {
-  AspenError,
-  type CancelTimer,
-  type Clock,
-  type FoundPeer,
-  type Logger,
-  type PeerAddress,
-  type PeerDiscovery,
-  type PeerId,
-  type Random,
-} from "@aspenjs/api";
+import type { FoundPeer, PeerAddress, PeerDiscovery, PeerId } from "@aspenjs/ports";
 import { SigningKey } from "@aspenjs/protocol";
+import { AspenError, type CancelTimer, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { multiaddr } from "@multiformats/multiaddr";
 import type { AnnouncementBook, Reception } from "../announcements/announcement-book.ts";
 import type { Announcement } from "../announcements/announcement.ts";

@@ -2,6 +2,8 @@
  * A node of the cluster's DHT: libp2p's Kademlia on an endpoint of its own, so that it shares no connection with
  * consensus. Only nodes with the network key get as far as libp2p's handshake (SPEC.md, DT1).
  */
+import type { PeerId } from "@aspenjs/ports";
+import { SILENT_LOGGER, type Logger } from "@aspenjs/runtime";
 import { noise } from "@libp2p/noise";
 import { privateKeyFromProtobuf } from "@libp2p/crypto/keys";
 import type { GossipSub } from "@libp2p/gossipsub";
@@ -12,7 +14,6 @@ import { preSharedKey } from "@libp2p/pnet";
 import { tcp } from "@libp2p/tcp";
 import { yamux } from "@libp2p/yamux";
 import { createLibp2p, type Libp2p, type ServiceFactoryMap } from "libp2p";
-import { SILENT_LOGGER, type Logger, type PeerId } from "@aspenjs/api";
 import type { Reception } from "../announcements/announcement-book.ts";
 import { limits } from "../limits.ts";
 import { announcementGossip, AnnouncementGossip } from "./announcement-gossip.ts";

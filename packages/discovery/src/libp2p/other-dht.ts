@@ -1,5 +1,5 @@
 /** Reads the addresses of a peer that has the network key, and serves the DHT of another cluster id (SPEC.md, DT6). */
-import type { Clock } from "@aspenjs/api";
+import type { Clock } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import { generateKeyPair, privateKeyToProtobuf } from "@libp2p/crypto/keys";
 import { decodeAnnouncement, type Announcement } from "../announcements/announcement.ts";

@@ -3,16 +3,8 @@
  * a query and periodically. It sends a query when it starts and when it joins another network. The messages are not
  * signed: any host on the network can read and forge them, so they are only hints.
  */
-import {
-  AspenError,
-  type CancelTimer,
-  type Clock,
-  type FoundPeer,
-  type Logger,
-  type PeerDiscovery,
-  type PeerId,
-  type Random,
-} from "@aspenjs/api";
+import type { FoundPeer, PeerDiscovery, PeerId } from "@aspenjs/ports";
+import { AspenError, type CancelTimer, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { isLoopback, ownAddresses } from "../peer-address.ts";

@@ -3,8 +3,8 @@
  * of the cluster id.
  */
 import { createHash } from "node:crypto";
+import type { PeerAddress } from "@aspenjs/ports";
 import { decode, encode, type Answer, type DecodedPacket } from "dns-packet";
-import type { PeerAddress } from "@aspenjs/api";
 import { limits } from "../limits.ts";
 import { formatDnsaddr, parseDnsaddr } from "../peer-address.ts";
 

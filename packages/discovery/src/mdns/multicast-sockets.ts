@@ -7,7 +7,7 @@ import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { BlockList } from "node:net";
 import { networkInterfaces } from "node:os";
-import type { Logger } from "@aspenjs/api";
+import type { Logger } from "@aspenjs/runtime";
 
 /** IPv4 group of multicast DNS (RFC 6762, section 3). */
 const GROUP = "224.0.0.251";

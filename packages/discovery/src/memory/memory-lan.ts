@@ -1,5 +1,6 @@
 /** Replaces `./mdns` in tests and simulations: peers find each other within one process, on any clock. */
-import type { CancelTimer, Clock, FoundPeer, PeerDiscovery, PeerId } from "@aspenjs/api";
+import type { FoundPeer, PeerDiscovery, PeerId } from "@aspenjs/ports";
+import type { CancelTimer, Clock } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 import { ownAddresses } from "../peer-address.ts";
 

@@ -3,8 +3,8 @@
  *
  *     [version, announcements, [[peerId, addresses], …], signature]
  */
-import type { PeerId } from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
+import type { PeerId } from "@aspenjs/ports";
 import type { SigningKey } from "@aspenjs/protocol";
 import { SIGNATURE_BYTES, verifierOf } from "@aspenjs/protocol/internal";
 import { limits } from "../limits.ts";

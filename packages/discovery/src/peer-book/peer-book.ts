@@ -3,7 +3,8 @@
  * of the cluster. Its size is bounded (DB1 of SPEC.md), desired peers are never evicted (DB2), the sources take turns
  * in the order of dialling (DB3), and its contents can be saved to a file (DB4).
  */
-import type { Clock, FoundPeer, PeerAddress, PeerId } from "@aspenjs/api";
+import type { FoundPeer, PeerAddress, PeerId } from "@aspenjs/ports";
+import type { Clock } from "@aspenjs/runtime";
 import { AnnouncementBook } from "../announcements/announcement-book.ts";
 import { limits } from "../limits.ts";
 import { isAddress, isPeerId, parsePeerAddress } from "../peer-address.ts";

@@ -1,6 +1,8 @@
 import { deepStrictEqual, ok, strictEqual, throws } from "node:assert/strict";
-import { AspenError, limits, type PeerDiscovery } from "@aspenjs/api";
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import { nodeLimits } from "@aspenjs/ports/internal";
+import type { PeerDiscovery } from "@aspenjs/ports";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
+import { AspenError } from "@aspenjs/runtime";
 import { eventually, FoundPeers, type DiscoveryHarness } from "./discovery-harness.ts";
 
 /** Runs `use` with a started source and the peers that it has found. */
@@ -65,7 +67,10 @@ export const discoveryCases: readonly AcceptanceCase<DiscoveryHarness>[] = [
     name: "reports as many addresses as a node may have, and refuses more of its own",
     run: (harness) =>
       withSeeker(harness, async (found, seeker) => {
-        const addresses = Array.from({ length: limits.nodeAddressesMax }, (_, host) => `/ip4/10.1.0.${host}/tcp/7600`);
+        const addresses = Array.from(
+          { length: nodeLimits.nodeAddressesMax },
+          (_, host) => `/ip4/10.1.0.${host}/tcp/7600`,
+        );
         await harness.place(harness.peers.first, addresses);
         await eventually(harness.clock, "it is found", () => found.last(harness.peers.first) !== undefined);
         deepStrictEqual(found.last(harness.peers.first)?.addresses.toSorted(), addresses.toSorted());

@@ -1,4 +1,5 @@
-import type { Clock, FoundPeer, PeerDiscovery, PeerId } from "@aspenjs/api";
+import type { FoundPeer, PeerDiscovery, PeerId } from "@aspenjs/ports";
+import type { Clock } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 
 /** The peer ids of the acceptance cases. Sources that check signatures need ids of real keys. */

@@ -1,6 +1,6 @@
 /** Argument checks for callers that have no type checker. Each error shows an example of a correct call. */
-import type { PeerAddress } from "@aspenjs/api";
-import { assertKnownOptions, wrongCall } from "@aspenjs/api/internal";
+import { assertKnownOptions, wrongCall } from "@aspenjs/kv/internal";
+import type { PeerAddress } from "@aspenjs/ports";
 import { assertKey, type EntryKind } from "../entries/entry.ts";
 
 const WRITE = 'document.write([{ kind: "put", key: "title", value: "Trees" }])';

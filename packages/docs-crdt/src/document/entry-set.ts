@@ -8,7 +8,7 @@
  * Keeping only the winner of each key would not do: if its author is revoked, the previous value has to reappear. The
  * ids refer to SPEC.md.
  */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { joinBytes, textToBytes } from "@aspenjs/runtime/internal";
 import { compareAge, headBytes, headOf, type EntryHead } from "../entries/entry-head.ts";
 import {

@@ -1,7 +1,8 @@
-import { AspenError, type PeerAddress, type Random } from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
 import { tryDecodeRow } from "@aspenjs/codec/internal";
+import type { PeerAddress } from "@aspenjs/ports";
 import { SigningKey } from "@aspenjs/protocol";
+import { AspenError, type Random } from "@aspenjs/runtime";
 import { grantCell, issueGrant, readGrant, type Grant } from "../grants/grant.ts";
 import { KEY_BYTES, keyBytes, keyText, type KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";

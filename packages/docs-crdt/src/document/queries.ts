@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { compareBytes, joinBytes } from "@aspenjs/runtime/internal";
 import { isValueId, keyOfId, keyRange, prefixRange, type IdRange } from "../entries/entry-id.ts";
 import type { Entry } from "../entries/entry.ts";

@@ -1,4 +1,5 @@
-import { AspenError, type PeerAddress, type Random } from "@aspenjs/api";
+import type { PeerAddress } from "@aspenjs/ports";
+import { AspenError, type Random } from "@aspenjs/runtime";
 import { bindToContext, equalBytes, textToBytes } from "@aspenjs/runtime/internal";
 import { entryProblem } from "../entries/entry-check.ts";
 import type { SignedEntry } from "../entries/entry.ts";

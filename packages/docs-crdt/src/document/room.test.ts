@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { createMemoryDocument } from "../memory/create-memory-document.ts";
 import type { DocumentRoom } from "../ports/document-room.ts";

@@ -1,6 +1,7 @@
-import { AspenError, type PeerAddress } from "@aspenjs/api";
-import { assertKnownOptions, limitArguments } from "@aspenjs/api/internal";
+import { assertKnownOptions, limitArguments } from "@aspenjs/kv/internal";
+import type { PeerAddress } from "@aspenjs/ports";
 import { SigningKey } from "@aspenjs/protocol";
+import { AspenError } from "@aspenjs/runtime";
 import { textByteLength, unlessAborted } from "@aspenjs/runtime/internal";
 import { US_PER_MS, type EntryRefusal } from "../entries/entry-check.ts";
 import { ALL_IDS } from "../entries/entry-id.ts";

@@ -1,4 +1,4 @@
-import type { AspenError } from "@aspenjs/api";
+import type { AspenError } from "@aspenjs/runtime";
 import { News } from "./news.ts";
 
 export type SaveState =

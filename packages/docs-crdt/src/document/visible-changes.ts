@@ -1,5 +1,5 @@
 /** Converts stored entries into the values and changes that users see, both through a cluster and in a local file. */
-import type { DocumentChange, DocumentValue } from "@aspenjs/api";
+import type { DocumentChange, DocumentValue } from "@aspenjs/kv";
 import type { Entry } from "../entries/entry.ts";
 import type { SharedDocument } from "./shared-document.ts";
 

@@ -2,13 +2,12 @@
  * Encodes, decodes and signs entries. An entry has exactly one encoding (DE1 of SPEC.md), and its signature is valid
  * for one document only (DE2).
  */
-import { AspenError } from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
 import { DecodeError, decodeRow, encodeRow, type Cell, type Row, type RowReader } from "@aspenjs/codec";
 import { mustDecode } from "@aspenjs/codec/internal";
 import type { SigningKey } from "@aspenjs/protocol";
 import { SIGNATURE_BYTES } from "@aspenjs/protocol/internal";
-import { bytesToHex, hexToBytes } from "@aspenjs/runtime/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { bytesToHex, hexToBytes, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { sha256 } from "@aspenjs/runtime/internal/crypto";
 import { grantCell, readGrant, type Grant } from "../grants/grant.ts";
 import { isKeyId, KEY_BYTES, keyBytes, keyText, type KeyId } from "../keys/key-id.ts";

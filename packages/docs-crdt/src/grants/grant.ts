@@ -2,11 +2,11 @@
  * Grants are the permissions of authors, signed with the document's key. An author writes only the keys that a grant
  * covers, and only until it expires (DG1 of SPEC.md) or the author is revoked (DG2).
  */
-import { AspenError } from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
 import type { Cell, Row, RowReader } from "@aspenjs/codec";
 import type { SigningKey } from "@aspenjs/protocol";
 import { SIGNATURE_BYTES } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { utf8ByteLength } from "@aspenjs/runtime/internal";
 import { keyBytes, type KeyId } from "../keys/key-id.ts";
 import type { SignatureChecker } from "../keys/signature-checker.ts";
 import { limits } from "../limits.ts";

@@ -3,7 +3,7 @@
  * The IndexedDB connection of one replica. A lost connection is reopened only to the same replica: if the database was
  * deleted or recreated, all calls fail (DI6 of SPEC.md).
  */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { isError } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { newerFormatError, removedError, storageError } from "./storage-errors.ts";

@@ -3,7 +3,7 @@
  * Stores the log and the segments of a replica in IndexedDB. A record is appended only if no record or segment has its
  * sequence number, so two tabs can never both commit the same step (DI2 of SPEC.md).
  */
-import type { AspenError } from "@aspenjs/api";
+import type { AspenError } from "@aspenjs/runtime";
 import { isError } from "@aspenjs/runtime/internal";
 import { NO_BYTES } from "../rows/byte-order.ts";
 import { blobBody, bytesBody } from "./blob-body.ts";

@@ -1,4 +1,4 @@
-import { assertNoSurplus } from "@aspenjs/api/internal";
+import { assertNoSurplus } from "@aspenjs/kv/internal";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { preloadOpening } from "../document/preloading.ts";
 import { firstTicket } from "../document/replica.ts";

@@ -1,5 +1,5 @@
 /// <reference lib="dom" />
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { isMarked, setMarked } from "../pages/replica-marks.ts";
 import { BrowserTabs } from "./browser-tabs.ts";
 import { Database } from "./database.ts";

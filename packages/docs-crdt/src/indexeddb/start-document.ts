@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { preloadOpening } from "../document/preloading.ts";
 import { SharedDocument, type DocumentOptions } from "../document/shared-document.ts";
 import type { LogStore } from "./log/log-store.ts";

@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { bytesToHex, hexToBytes } from "@aspenjs/runtime/internal";
 
 /** A public Ed25519 key in 64 hexadecimal digits. */

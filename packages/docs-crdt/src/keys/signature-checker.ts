@@ -1,6 +1,6 @@
-import type { Clock } from "@aspenjs/api";
 import { encodeRow, type Row } from "@aspenjs/codec";
 import { verifierOf } from "@aspenjs/protocol/internal";
+import type { Clock } from "@aspenjs/runtime";
 import { bytesToLatin1, joinBytes } from "@aspenjs/runtime/internal";
 import { ed25519BackgroundVerifier, sha256 } from "@aspenjs/runtime/internal/crypto";
 import { keyBytes, type KeyId } from "./key-id.ts";

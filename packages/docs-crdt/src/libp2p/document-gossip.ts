@@ -1,4 +1,5 @@
 /** Spreads the changes of documents over the gossipsub service of a libp2p node. */
+import type { PeerId } from "@aspenjs/ports";
 import {
   gossipsub,
   StrictNoSign,
@@ -7,7 +8,6 @@ import {
   type GossipSubComponents,
   type GossipsubOpts,
 } from "@libp2p/gossipsub";
-import type { PeerId } from "@aspenjs/api";
 import { boundGossipFrames } from "@aspenjs/codec/internal";
 import type { KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";

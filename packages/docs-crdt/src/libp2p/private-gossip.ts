@@ -1,7 +1,7 @@
 /** A gossip that sends changes only to admitted peers, and ignores the messages of all others (DY7 of SPEC.md). */
 import { hash } from "node:crypto";
+import type { PeerId } from "@aspenjs/ports";
 import type { GossipSub, GossipSubComponents } from "@libp2p/gossipsub";
-import type { PeerId } from "@aspenjs/api";
 import type { KeyId } from "../keys/key-id.ts";
 import type { EntryGossip, GossipListener } from "../ports/entry-gossip.ts";
 import { createGossipsub, DocumentGossip } from "./document-gossip.ts";

@@ -1,4 +1,4 @@
-import { assertKnownOptions } from "@aspenjs/api/internal";
+import { assertKnownOptions } from "@aspenjs/kv/internal";
 import { SharedDocument, type DocumentOptions } from "../document/shared-document.ts";
 import { MemoryStore } from "./memory-store.ts";
 

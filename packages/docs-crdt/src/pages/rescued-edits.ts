@@ -4,9 +4,9 @@
  * finish a write by then, so the edits go to `localStorage`, which is synchronous. Another provider of the same Yjs
  * document later stores them in the replica, and removes them from `localStorage`.
  */
-import { AspenError } from "@aspenjs/api";
-import { PLATFORM_RANDOM } from "@aspenjs/api/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { base64UrlToBytes, bytesToBase64Url } from "@aspenjs/runtime/internal";
+import { PLATFORM_RANDOM } from "@aspenjs/store-kit/internal";
 
 export interface RescuedEditsDeps {
   readonly storageName: string;

@@ -1,4 +1,4 @@
-import type { PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
 import type { KeyId } from "../keys/key-id.ts";
 
 /** The verdict on a gossip message. Only `news` is forwarded to other peers, and no honest peer sends `invalid`. */

@@ -2,7 +2,7 @@
  * The storage interface of a document. A store returns rows in the byte order of their keys (DS1 of SPEC.md), and its
  * transactions are atomic, and durable after `flush` (DS2).
  */
-import type { AspenError } from "@aspenjs/api";
+import type { AspenError } from "@aspenjs/runtime";
 
 /** A row of a {@link SortedStore}, which orders its rows by the bytes of their keys. */
 export interface SortedRow {

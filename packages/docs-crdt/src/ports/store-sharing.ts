@@ -1,4 +1,4 @@
-import type { AspenError } from "@aspenjs/api";
+import type { AspenError } from "@aspenjs/runtime";
 import type { SortedStore } from "./sorted-store.ts";
 
 /** The keys of the rows that have changed, or `"all"` if any row may have. */

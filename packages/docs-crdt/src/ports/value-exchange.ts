@@ -1,4 +1,4 @@
-import type { PeerAddress } from "@aspenjs/api";
+import type { PeerAddress } from "@aspenjs/ports";
 
 /** Says from which peers to fetch a large value, and which entry refers to it. */
 export interface ValueFetchOptions {

@@ -2,7 +2,8 @@
  * Exchanges the awareness states of one document with one connected peer. States travel only while the peer proves a
  * grant for their key (DW1 of SPEC.md), and messages are rate-limited in both directions (DW4).
  */
-import { AspenError, type Clock, type Logger, type PeerId, type Transport } from "@aspenjs/api";
+import type { PeerId, Transport } from "@aspenjs/ports";
+import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import { sharedPrefixes } from "../document/scope.ts";
 import type { SharedDocument } from "../document/shared-document.ts";

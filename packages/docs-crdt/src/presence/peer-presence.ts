@@ -2,8 +2,8 @@
  * Exchanges the awareness states of each document with the peers that have proved that they may read it (DW1 of
  * SPEC.md).
  */
-import type { IncomingRequest, PeerId } from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
+import type { IncomingRequest, PeerId } from "@aspenjs/ports";
 import type { SharedDocument } from "../document/shared-document.ts";
 import type { KeyId } from "../keys/key-id.ts";
 import { documentNotFound, type PeerProof } from "../sync/peer-proof.ts";

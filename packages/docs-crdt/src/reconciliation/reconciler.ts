@@ -11,7 +11,7 @@
  * Entries that a snapshot has replaced count as present for a peer that still keeps them (DX8). The ids refer to
  * SPEC.md.
  */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { firstWhere, latin1ToBytes } from "@aspenjs/runtime/internal";
 import type { FoundHead } from "../document/entry-set.ts";
 import type { Replica } from "../document/replica.ts";

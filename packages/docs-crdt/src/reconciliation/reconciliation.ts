@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { assertDocument } from "../document/arguments.ts";
 import { redateEntries } from "../document/redating.ts";
 import { sharedPrefixes } from "../document/scope.ts";

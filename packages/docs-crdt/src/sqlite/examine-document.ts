@@ -1,5 +1,5 @@
 import { basename, join } from "node:path";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { isError } from "@aspenjs/runtime/internal";
 import {
   copyFile,

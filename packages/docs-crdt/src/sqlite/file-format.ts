@@ -1,5 +1,5 @@
 /** Creates the file of a document, or upgrades it. Format 1 has a plain table of rows, and format 2 adds checksums. */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { isErrorOf } from "@aspenjs/runtime/internal";
 import { CheckedTable } from "@aspenjs/runtime/internal/fs";
 import type { Database } from "better-sqlite3";

@@ -1,4 +1,4 @@
-import { assertNoSurplus } from "@aspenjs/api/internal";
+import { assertNoSurplus } from "@aspenjs/kv/internal";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { assertNoTicket } from "@aspenjs/runtime/internal/fs";
 import { assertText } from "../document/arguments.ts";

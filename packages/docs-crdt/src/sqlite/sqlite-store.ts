@@ -7,7 +7,7 @@
 import { stat, type FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { SerialQueue } from "@aspenjs/runtime/internal";
 import {
   CheckedTable,

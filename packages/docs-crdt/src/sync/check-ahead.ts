@@ -1,5 +1,5 @@
-import type { Clock } from "@aspenjs/api";
 import { tryDecode } from "@aspenjs/codec/internal";
+import type { Clock } from "@aspenjs/runtime";
 import { equalBytes } from "@aspenjs/runtime/internal";
 import type { Replica } from "../document/replica.ts";
 import { entryId } from "../entries/entry-id.ts";

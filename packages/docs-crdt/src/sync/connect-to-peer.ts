@@ -1,5 +1,6 @@
-import { AspenError, type PeerAddress, type PeerId, type Transport } from "@aspenjs/api";
-import { dialInTurn } from "@aspenjs/api/internal";
+import type { PeerAddress, PeerId, Transport } from "@aspenjs/ports";
+import { dialInTurn } from "@aspenjs/ports/internal";
+import { AspenError } from "@aspenjs/runtime";
 
 /**
  * Connects to the peer at the first of its addresses where it answers.

@@ -3,7 +3,8 @@
  * them all (DY4 of SPEC.md). The list of missing values is stored in the document, so fetching continues after a
  * restart.
  */
-import { AspenError, type CancelTimer, type Clock, type Logger, type PeerAddress } from "@aspenjs/api";
+import type { PeerAddress } from "@aspenjs/ports";
+import { AspenError, type CancelTimer, type Clock, type Logger } from "@aspenjs/runtime";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { limits } from "../limits.ts";
 import type { ValueExchange } from "../ports/value-exchange.ts";

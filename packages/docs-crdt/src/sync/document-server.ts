@@ -2,8 +2,9 @@
  * Answers the reconciliation messages of peers. It keeps no session between two messages, and limits how many it
  * answers at a time (DY2 of SPEC.md).
  */
-import { AspenError, type Clock, type ErrorCode, type IncomingRequest, type PeerId } from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
+import type { IncomingRequest, PeerId } from "@aspenjs/ports";
+import { AspenError, type Clock, type ErrorCode } from "@aspenjs/runtime";
 import { sharedPrefixes } from "../document/scope.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import type { KeyId } from "../keys/key-id.ts";

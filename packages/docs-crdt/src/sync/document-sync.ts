@@ -2,17 +2,8 @@
  * Keeps the documents of this node equal to those of its peers. It answers their messages (DY2 of SPEC.md), compares
  * replicas on connecting, after changes and about every minute (DY3), and fetches missing large values (DY4).
  */
-import {
-  AspenError,
-  SILENT_LOGGER,
-  type CancelTimer,
-  type Clock,
-  type Logger,
-  type PeerAddress,
-  type PeerId,
-  type Random,
-  type Transport,
-} from "@aspenjs/api";
+import type { PeerAddress, PeerId, Transport } from "@aspenjs/ports";
+import { AspenError, SILENT_LOGGER, type CancelTimer, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { assert, bindCallbacks, unlessAborted } from "@aspenjs/runtime/internal";
 import { News } from "../document/news.ts";
 import type { SharedDocument } from "../document/shared-document.ts";

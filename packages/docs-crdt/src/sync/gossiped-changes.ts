@@ -2,8 +2,9 @@
  * Sends and receives the small changes of one document by gossip. A message is forwarded only if it is new and its
  * signatures are valid (DY5 of SPEC.md).
  */
-import { AspenError, type Clock, type Logger, type PeerId } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
+import type { PeerId } from "@aspenjs/ports";
+import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import { acceptWithinRoom } from "../document/room.ts";
 import { isInScope } from "../document/scope.ts";
 import type { SharedDocument } from "../document/shared-document.ts";

@@ -2,7 +2,8 @@
  * Synchronizes a replica that may be closed between any two messages, and that other processes may change meanwhile
  * (DY6 of SPEC.md).
  */
-import { AspenError, type Clock, type IncomingRequest, type PeerId, type Transport } from "@aspenjs/api";
+import type { IncomingRequest, PeerId, Transport } from "@aspenjs/ports";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { RemoteProgress } from "../reconciliation/remote-progress.ts";
 import type { ReconciliationReport } from "../reconciliation/reconciliation.ts";

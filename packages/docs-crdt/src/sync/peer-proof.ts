@@ -2,8 +2,9 @@
  * Creates and checks the proof with which a peer shows what it may read. A peer gets no entries without a valid proof
  * (DY1 of SPEC.md).
  */
-import { AspenError, type PeerId } from "@aspenjs/api";
 import type { Row } from "@aspenjs/codec";
+import type { PeerId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { coveringPrefixes } from "../document/scope.ts";
 import type { Replica } from "../document/replica.ts";
 import { isGrantGenuine, type Grant } from "../grants/grant.ts";

@@ -1,6 +1,7 @@
 /** Represents the replica that a connected peer has: it keeps what is known of it, and reconciles with it. */
-import { AspenError, type Clock, type PeerId, type Transport } from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
+import type { PeerId, Transport } from "@aspenjs/ports";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { expiryText, lastExpiryMs, timeText } from "../document/held-back.ts";
 import { sharedPrefixes } from "../document/scope.ts";
 import type { SharedDocument } from "../document/shared-document.ts";

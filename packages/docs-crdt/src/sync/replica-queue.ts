@@ -1,12 +1,5 @@
-import {
-  AspenError,
-  type CancelTimer,
-  type Clock,
-  type Logger,
-  type PeerId,
-  type Random,
-  type Transport,
-} from "@aspenjs/api";
+import type { PeerId, Transport } from "@aspenjs/ports";
+import { AspenError, type CancelTimer, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { limits } from "../limits.ts";
 import type { ReconciliationReport } from "../reconciliation/reconciliation.ts";

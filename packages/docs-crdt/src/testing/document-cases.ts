@@ -1,4 +1,4 @@
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import { deepEqual, equal, notEqual } from "@aspenjs/runtime/internal/assertions";
 import { SharedDocument, type DocumentOptions } from "../document/shared-document.ts";
 import { limits } from "../limits.ts";

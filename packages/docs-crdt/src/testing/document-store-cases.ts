@@ -1,4 +1,4 @@
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import type { DocumentStoreSubject } from "./document-store-subject.ts";
 import { documentCases } from "./document-cases.ts";
 import { rowCases } from "./row-cases.ts";

@@ -1,4 +1,4 @@
-import { AspenError, type ErrorCode } from "@aspenjs/api";
+import { AspenError, type ErrorCode } from "@aspenjs/runtime";
 import { rejects } from "@aspenjs/runtime/internal/assertions";
 
 /** Requires that the call fails with an `AspenError` of this code. */

@@ -1,4 +1,4 @@
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import { deepEqual } from "@aspenjs/runtime/internal/assertions";
 import type { SortedStore } from "../ports/sorted-store.ts";
 import type { DocumentStoreSubject } from "./document-store-subject.ts";

@@ -2,9 +2,11 @@
  * Encodes and decodes tickets. A ticket is a text with the private key of one author and that author's grants, which
  * are signed, so that it cannot be changed to allow more (DG3 of SPEC.md).
  */
-import { AspenError, limits as apiLimits, type PeerAddress } from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow, type Cell, type Row, type RowReader } from "@aspenjs/codec";
+import { limits as apiLimits } from "@aspenjs/kv";
+import type { PeerAddress } from "@aspenjs/ports";
 import { SigningKey } from "@aspenjs/protocol";
+import { AspenError } from "@aspenjs/runtime";
 import { base64UrlToBytes, bytesToBase64Url } from "@aspenjs/runtime/internal";
 import { assertText } from "../document/arguments.ts";
 import { grantCell, readGrant, type Grant } from "../grants/grant.ts";

@@ -2,7 +2,7 @@
  * Renews the ticket of an open replica by calling a function of the user. It has no timer: writes and `syncDocument`
  * check whether a renewal is due.
  */
-import { AspenError, type Clock } from "@aspenjs/api";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { waitFor } from "@aspenjs/runtime/internal";
 import { expiryText } from "../document/held-back.ts";
 import type { Membership } from "../document/membership.ts";

@@ -1,16 +1,9 @@
 /** Exposes keys of a document as views with `subscribe` and `getSnapshot`, the shape that UI frameworks expect. */
-import { AspenError } from "@aspenjs/api";
-import {
-  assertKnownOptions,
-  assertNoSurplus,
-  frozenMap,
-  Notifier,
-  PLATFORM_CLOCK,
-  warn,
-  wrongCall,
-} from "@aspenjs/api/internal";
-import { text, type Codec, type MapSnapshot, type Subscribable } from "@aspenjs/api/views";
+import { assertKnownOptions, assertNoSurplus, wrongCall } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { bindToContext, outsideContext } from "@aspenjs/runtime/internal";
+import { text, type Codec, type MapSnapshot, type Subscribable } from "@aspenjs/store-kit";
+import { frozenMap, Notifier, PLATFORM_CLOCK, warn } from "@aspenjs/store-kit/internal";
 import { assertDocument, assertText } from "../document/arguments.ts";
 import type { News } from "../document/news.ts";
 import type { SharedDocument } from "../document/shared-document.ts";

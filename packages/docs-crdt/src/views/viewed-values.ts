@@ -1,8 +1,8 @@
 /** Caches the decoded values of one key or prefix of a document. It reads changes only when `refresh` is called. */
-import { AspenError, compareKeys } from "@aspenjs/api";
-import type { Codec } from "@aspenjs/api/views";
-import { AssertionFailure } from "@aspenjs/runtime";
+import { compareKeys } from "@aspenjs/kv";
+import { AspenError, AssertionFailure } from "@aspenjs/runtime";
 import { isError, textToBytes } from "@aspenjs/runtime/internal";
+import type { Codec } from "@aspenjs/store-kit";
 import type { PendingChange } from "../document/pending-writes.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import type { Entry, EntryContent } from "../entries/entry.ts";

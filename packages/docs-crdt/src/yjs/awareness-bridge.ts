@@ -2,7 +2,7 @@
  * Connects an `Awareness` of y-protocols to the `PresenceTable` of a document. Only JSON objects of bounded size and
  * depth reach the awareness, and no peer changes its local state (DW6 of SPEC.md).
  */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { bindToContext, textByteLength } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { Member, PresenceTable } from "../presence/presence-table.ts";

@@ -6,8 +6,8 @@
  * are ranges of each editing session's numbers, and every replica that gets it removes those updates itself. The
  * snapshot has all insertions and deletions of the updates that it lists (DM8 of SPEC.md).
  */
-import { AspenError } from "@aspenjs/api";
 import { tryDecode } from "@aspenjs/codec/internal";
+import { AspenError } from "@aspenjs/runtime";
 import {
   applyUpdate,
   decodeUpdate,

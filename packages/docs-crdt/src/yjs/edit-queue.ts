@@ -2,7 +2,7 @@
  * Queues the local edits of a Yjs document until they are durable. Edits that cannot be stored stay queued and are
  * retried (DM2 of SPEC.md), and edits that are too large for one update are split (DM11).
  */
-import { AspenError, type CancelTimer, type Clock } from "@aspenjs/api";
+import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
 import { applyUpdate, compareIDs, getState, mergeUpdates, type Doc } from "yjs";
 import type { SharedDocument } from "../document/shared-document.ts";
 import type { SaveState } from "../document/unsaved-edits.ts";

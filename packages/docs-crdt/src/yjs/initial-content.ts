@@ -1,5 +1,5 @@
-import type { AspenError } from "@aspenjs/api";
-import { wrongCall } from "@aspenjs/api/internal";
+import { wrongCall } from "@aspenjs/kv/internal";
+import type { AspenError } from "@aspenjs/runtime";
 import { equalBytes, isPromise } from "@aspenjs/runtime/internal";
 import { sha256 } from "@aspenjs/runtime/internal/crypto";
 import { Doc, encodeStateAsUpdate } from "yjs";

@@ -2,7 +2,7 @@
  * Stores the Yjs edits of one editing session as entries of a shared document. Each session writes under a random
  * prefix of its own, so that no session overwrites the entries of another (DM1 of SPEC.md).
  */
-import { PLATFORM_RANDOM } from "@aspenjs/api/internal";
+import { PLATFORM_RANDOM } from "@aspenjs/store-kit/internal";
 import { mergeUpdates } from "yjs";
 import type { DocumentWrite, SharedDocument } from "../document/shared-document.ts";
 import { SESSION_BYTES, sessionOf, spanLengthOf } from "../snapshots/spans.ts";

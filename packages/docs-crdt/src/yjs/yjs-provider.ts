@@ -7,9 +7,10 @@
  * keeps nested documents apart (DM4), rescues edits when a page closes (DM5), and detects edits that a revocation has
  * removed (DM6). The ids refer to SPEC.md.
  */
-import { AspenError } from "@aspenjs/api";
-import { BACKGROUND_CLOCK, warn, wrongCall } from "@aspenjs/api/internal";
+import { wrongCall } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { bindToContext, keepUnproxied } from "@aspenjs/runtime/internal";
+import { BACKGROUND_CLOCK, warn } from "@aspenjs/store-kit/internal";
 import { applyUpdate, Doc, encodeStateAsUpdate, encodeStateVector, getState, transact, type Transaction } from "yjs";
 import { assertDocument, assertOptions, assertText } from "../document/arguments.ts";
 import type { SharedDocument } from "../document/shared-document.ts";

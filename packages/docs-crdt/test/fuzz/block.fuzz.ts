@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
+import { AspenError } from "@aspenjs/runtime";
 import { decodeBlock, encodeBlock, type RowChange } from "../../src/indexeddb/log/block.ts";
 
 const PLACE = [1, 2, 3];

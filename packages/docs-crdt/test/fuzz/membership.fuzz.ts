@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
+import { AspenError } from "@aspenjs/runtime";
 import { decodeMembership, encodeMembership, type Membership } from "../../src/document/membership.ts";
 import { limits } from "../../src/limits.ts";
 import { authorKey, documentKey, sampleGrant } from "../sample-documents.ts";

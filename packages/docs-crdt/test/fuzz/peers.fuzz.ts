@@ -1,5 +1,5 @@
-import type { PeerAddress } from "@aspenjs/api";
 import { defineTarget, optional } from "@aspenjs/fuzz";
+import type { PeerAddress } from "@aspenjs/ports";
 import { decodePeers, encodePeers } from "../../src/document/membership.ts";
 import { limits } from "../../src/limits.ts";
 

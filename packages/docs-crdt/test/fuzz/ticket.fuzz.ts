@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
+import { AspenError } from "@aspenjs/runtime";
 import { decodeDocumentTicket, encodeDocumentTicket, type DocumentTicket } from "../../src/tickets/document-ticket.ts";
 import { authorKey, documentKey, sampleGrant } from "../sample-documents.ts";
 

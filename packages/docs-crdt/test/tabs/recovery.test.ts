@@ -1,6 +1,6 @@
 // What a shared copy does after a full storage, an undo or a failed read.
-import { SILENT_LOGGER } from "@aspenjs/api";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import type { DocumentOptions, SharedDocument } from "../../src/document/shared-document.ts";

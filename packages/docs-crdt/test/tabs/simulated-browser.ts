@@ -1,5 +1,5 @@
 /** The storage and the tabs of a browser, in which a seed decides the order of all steps, and which of them fail. */
-import { AspenError, type Random } from "@aspenjs/api";
+import { AspenError, type Random } from "@aspenjs/runtime";
 import { concatBytes } from "@aspenjs/runtime/internal";
 import type { LogLimits } from "../../src/indexeddb/log/log-limits.ts";
 import type { LogStorage, SegmentBody, Span, StoredSegment, Tabs } from "../../src/indexeddb/log/log-storage.ts";

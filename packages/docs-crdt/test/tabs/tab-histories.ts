@@ -1,6 +1,6 @@
 /** Random histories of tabs that share one store while they crash, freeze and fail: DI1, DI2, DI3 and DI5 of SPEC.md. */
 import { deepEqual, equal, ok } from "node:assert/strict";
-import { AspenError, type Random } from "@aspenjs/api";
+import { AspenError, type Random } from "@aspenjs/runtime";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { findInconsistency } from "../../src/document/consistency.ts";
 import { SharedDocument } from "../../src/document/shared-document.ts";

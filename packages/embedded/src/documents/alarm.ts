@@ -1,4 +1,4 @@
-import type { Clock } from "@aspenjs/api";
+import type { Clock } from "@aspenjs/runtime";
 
 /**
  * An interruptible pause for one loop. If `ring` is called while the loop is working, its next pause ends at once, so

@@ -1,6 +1,7 @@
-import type { AspenError, Clock, PeerAddress, PeerId, Transport } from "@aspenjs/api";
-import { isWebSocketAddress } from "@aspenjs/api/internal";
 import { connectToPeer } from "@aspenjs/docs-crdt";
+import type { PeerAddress, PeerId, Transport } from "@aspenjs/ports";
+import { isWebSocketAddress } from "@aspenjs/ports/internal";
+import type { AspenError, Clock } from "@aspenjs/runtime";
 import { limits } from "@aspenjs/transport";
 import { Alarm } from "./alarm.ts";
 import { asAspenError, noPeersError } from "./sync-errors.ts";

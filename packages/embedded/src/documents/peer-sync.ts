@@ -2,8 +2,9 @@
  * Synchronizes a document with one peer for the life of one connection. `DocumentSync` sends the changes. This class
  * starts comparisons of the two replicas, and derives the sync state from their results.
  */
-import { AspenError, type PeerId, type Transport } from "@aspenjs/api";
 import type { DocumentSync, PeerStatus } from "@aspenjs/docs-crdt";
+import type { PeerId, Transport } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { Alarm } from "./alarm.ts";

@@ -1,4 +1,3 @@
-import { AspenError, SILENT_LOGGER, type Transport } from "@aspenjs/api";
 import { BlobExchange } from "@aspenjs/blobs";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
 import {
@@ -10,6 +9,8 @@ import {
   type ValueStore,
 } from "@aspenjs/docs-crdt";
 import { createMemoryDocument, MemoryStore } from "@aspenjs/docs-crdt/memory";
+import type { Transport } from "@aspenjs/ports";
+import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
 import { expect, test } from "vitest";

@@ -2,21 +2,13 @@
  * Keeps a local replica of a document connected to one of its peers, reconnects after failures, and reports the sync
  * state.
  */
-import {
-  AspenError,
-  type CancelTimer,
-  type Clock,
-  type Logger,
-  type PeerAddress,
-  type PeerEvent,
-  type PeerId,
-  type Random,
-  type Transport,
-} from "@aspenjs/api";
-import { assertKnownOptions, limitArguments, Notifier } from "@aspenjs/api/internal";
 import { DocumentSync, type SharedDocument } from "@aspenjs/docs-crdt";
 import { News } from "@aspenjs/docs-crdt/internal";
+import { assertKnownOptions, limitArguments } from "@aspenjs/kv/internal";
+import type { PeerAddress, PeerEvent, PeerId, Transport } from "@aspenjs/ports";
+import { AspenError, type CancelTimer, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { unlessAborted } from "@aspenjs/runtime/internal";
+import { Notifier } from "@aspenjs/store-kit/internal";
 import { limits } from "../limits.ts";
 import { Alarm } from "./alarm.ts";
 import { connectToAny } from "./connect-to-any.ts";

@@ -1,5 +1,5 @@
 /** The errors of the states `offline` and `failed`. Each says what to do. */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 
 const NEW_TICKET = "open the document with a new ticket";
 const KEPT = "The changes of this copy are kept";

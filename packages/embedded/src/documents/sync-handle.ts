@@ -1,4 +1,5 @@
-import type { AspenError, Logger, PeerAddress } from "@aspenjs/api";
+import type { PeerAddress } from "@aspenjs/ports";
+import type { AspenError, Logger } from "@aspenjs/runtime";
 
 /**
  * The sync state of a local replica of a document. `synced` means that a connected peer has all changes of this

@@ -1,9 +1,10 @@
 /** Moves large values between any `ValueStore` and peers, with the protocol of blobs. */
-import { AspenError, type Clock, type PeerId, type Transport } from "@aspenjs/api";
 import { BlobExchange, BlobStore, limits, type BlobExchangeDeps, type BlobStatus } from "@aspenjs/blobs";
 import { Blake3, BlobHasher, memoryContent } from "@aspenjs/blobs/internal";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
 import type { SharedDocument, ValueStore } from "@aspenjs/docs-crdt";
+import type { PeerId, Transport } from "@aspenjs/ports";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 
 export interface LargeValue {
   readonly key: string;

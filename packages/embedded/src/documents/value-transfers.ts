@@ -2,8 +2,9 @@
  * Synchronizes the large values of a document with one peer. It fetches the values that the local replica lacks, and
  * waits until the peer has fetched those that it lacks.
  */
-import { AspenError, type Clock, type PeerId } from "@aspenjs/api";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
+import type { PeerId } from "@aspenjs/ports";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { Alarm } from "./alarm.ts";

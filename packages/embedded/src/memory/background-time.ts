@@ -6,7 +6,7 @@
  * pass. When the test's clock advances, this clock jumps, and each overdue timer runs once, as in a process that was
  * suspended.
  */
-import type { CancelTimer, Clock } from "@aspenjs/api";
+import type { CancelTimer, Clock } from "@aspenjs/runtime";
 import { outsideContext, TimerQueue } from "@aspenjs/runtime/internal";
 import { holdProcess, inNextTurn } from "../system/event-loop.ts";
 import type { StartRealTimer } from "../system/real-timer.ts";

@@ -6,7 +6,8 @@
  * out the skipped time, so it does not take its lease for overdue. A lease whose renewal fails is not skipped, and
  * expires as it would in a cluster.
  */
-import type { CancelTimer, Clock, LeaseId } from "@aspenjs/api";
+import type { LeaseId } from "@aspenjs/kv";
+import type { CancelTimer, Clock } from "@aspenjs/runtime";
 import { bindToContext, TimerQueue } from "@aspenjs/runtime/internal";
 
 /** Renewals are skipped only in jumps of at least this length, because skipping itself costs about two renewals. */

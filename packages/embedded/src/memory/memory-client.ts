@@ -1,6 +1,5 @@
-import type { Clock, Logger } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
-import type { LogLevel } from "@aspenjs/runtime";
+import type { Clock, Logger, LogLevel } from "@aspenjs/runtime";
 
 /** How time passes in a store in memory, and what its clients report. */
 export interface OpenMemoryOptions {

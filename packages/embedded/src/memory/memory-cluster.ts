@@ -1,9 +1,10 @@
 /** A cluster of one real node and its real clients, on a network in memory. */
-import { AspenError, type Clock, type PeerGate } from "@aspenjs/api";
-import { argumentChecks, assertKnownOptions, wrongCall } from "@aspenjs/api/internal";
 import { connectClient, type ConnectClientOptions } from "@aspenjs/client";
 import type { AspenNode } from "@aspenjs/cluster";
+import { argumentChecks, assertKnownOptions, wrongCall } from "@aspenjs/kv/internal";
+import type { PeerGate } from "@aspenjs/ports";
 import { decodeClientTicket } from "@aspenjs/protocol";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { asLogger } from "@aspenjs/runtime/internal";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { createMemoryNetwork, type MemoryNetwork } from "@aspenjs/transport/memory";

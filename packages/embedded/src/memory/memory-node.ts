@@ -1,8 +1,9 @@
-import { AspenError, SILENT_LOGGER, type Clock, type KeyValueStateMachine, type Random } from "@aspenjs/api";
 import { createAspenNode, type AspenNode } from "@aspenjs/cluster";
 import { MemoryStorage } from "@aspenjs/cluster/internal";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
 import { createMemoryLogStore } from "@aspenjs/log-store/memory";
 import { ClusterSecret } from "@aspenjs/protocol";
+import { AspenError, SILENT_LOGGER, type Clock, type Random } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import type { MemoryQueries } from "@aspenjs/state-machine/internal/sqlite";
 import { createMemoryStateMachine, MemoryStateDisk } from "@aspenjs/state-machine/memory";

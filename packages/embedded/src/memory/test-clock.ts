@@ -1,5 +1,6 @@
-import type { CancelTimer, LeaseId } from "@aspenjs/api";
-import { wrongCall } from "@aspenjs/api/internal";
+import type { LeaseId } from "@aspenjs/kv";
+import { wrongCall } from "@aspenjs/kv/internal";
+import type { CancelTimer } from "@aspenjs/runtime";
 import { bindToContext, sleep, TimerQueue } from "@aspenjs/runtime/internal";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import type { StartRealTimer } from "../system/real-timer.ts";

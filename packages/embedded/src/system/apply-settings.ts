@@ -4,8 +4,6 @@
  */
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { AspenError, type Logger } from "@aspenjs/api";
-import { isIrohAddress } from "@aspenjs/api/internal";
 import { NODE_CONFIG_DEFAULTS, type AspenNode, type NodeConfig } from "@aspenjs/cluster";
 import { NodeBuilder, type NodeBuilderOptions } from "@aspenjs/cluster/default";
 import { cacheBytesOf, resolveNodeConfig } from "@aspenjs/cluster/internal";
@@ -13,8 +11,10 @@ import { dataPaths } from "@aspenjs/data-directory";
 import { readOrCreateOwnSecret } from "@aspenjs/data-directory/fs";
 import { faultError } from "@aspenjs/data-directory/internal";
 import { assertLogStore, closeToGroup, writeNodeFile } from "@aspenjs/data-directory/internal/fs";
+import { isIrohAddress } from "@aspenjs/ports/internal";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { discoveryOptionsOf, discoverySourcesOf, TICKET_FILE_NAME } from "@aspenjs/protocol/internal";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 import { isError } from "@aspenjs/runtime/internal";
 import { makeDirectory, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { createSystemRandom } from "@aspenjs/runtime/system";

@@ -3,14 +3,14 @@
  * It also ties their lifetimes together: closing the client releases the node, and a failed node ends the client.
  */
 import { resolve } from "node:path";
-import type { AspenError, Clock } from "@aspenjs/api";
-import { keyspaceOf } from "@aspenjs/api/internal";
 import { createClient, type AspenClient } from "@aspenjs/client";
 import type { StartContext } from "@aspenjs/client/internal/lazy";
 import { looksLikeUrl } from "@aspenjs/protocol/internal";
+import type { AspenError, Clock } from "@aspenjs/runtime";
 import { assertFilesCanSync, assertNodeIsPermitted, assertSqliteCanRun } from "@aspenjs/runtime/internal/fs";
 import { writePrivateOutput } from "@aspenjs/runtime/internal/output";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
+import { keyspaceOf } from "@aspenjs/store-kit/internal";
 import { connectLocal, hasIp6, OwnerSilence } from "@aspenjs/transport/internal/system";
 import { wrongOpenCall, type CheckedOptions } from "../open-options.ts";
 import { Opening } from "../opening.ts";

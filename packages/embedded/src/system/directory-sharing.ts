@@ -9,7 +9,7 @@
  *      runs for as long as one of them lives, even if it makes no call.
  */
 import type { Duplex } from "node:stream";
-import { AspenError, type Clock } from "@aspenjs/api";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import { dialDirectory, OwnerSilence, readLine, writeLine } from "@aspenjs/transport/internal/system";
 import { assertSameLogStore } from "../backend-options.ts";

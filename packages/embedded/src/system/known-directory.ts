@@ -5,7 +5,7 @@
  * Invariant
  * EN3  A client never continues in another directory than its first, even if that one has the same path.
  */
-import type { AspenError } from "@aspenjs/api";
+import type { AspenError } from "@aspenjs/runtime";
 import { DirectoryGuard, realDirectory } from "@aspenjs/runtime/internal/fs";
 
 export class KnownDirectory {

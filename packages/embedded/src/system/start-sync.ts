@@ -1,6 +1,6 @@
-import { SILENT_LOGGER } from "@aspenjs/api";
-import { assertKnownOptions, is, wrongCall } from "@aspenjs/api/internal";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
+import { assertKnownOptions, is, wrongCall } from "@aspenjs/kv/internal";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { bindLogger, outsideContext } from "@aspenjs/runtime/internal";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { createClientTransport } from "@aspenjs/transport/client";

@@ -4,7 +4,7 @@
  */
 import type { Duplex } from "node:stream";
 import { MessageChannel, type MessagePort } from "node:worker_threads";
-import { AspenError, type Logger } from "@aspenjs/api";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 import { startThread, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import type { CachePart } from "@aspenjs/state-machine/internal/cache";
 import { portStream, socketFoldersOf } from "@aspenjs/transport/internal/system";

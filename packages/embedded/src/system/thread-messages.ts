@@ -1,7 +1,7 @@
 /** The control messages between a program and its node's thread. The client's calls use separate streams. */
 import type { MessagePort } from "node:worker_threads";
-import { AspenError, type LogFields, type Logger } from "@aspenjs/api";
 import type { NodeConfig } from "@aspenjs/cluster";
+import { AspenError, type LogFields, type Logger } from "@aspenjs/runtime";
 import { isError } from "@aspenjs/runtime/internal";
 import type { CachePart } from "@aspenjs/state-machine/internal/cache";
 import type { Backends } from "../backend-options.ts";

@@ -1,7 +1,7 @@
 /** The parts of `handleUpgrade` that a lazy client needs before the node's code is loaded. */
 import type { IncomingMessage } from "node:http";
 import { Duplex } from "node:stream";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 
 const EXAMPLE = 'server.on("upgrade", (request, socket, head) => aspen.handleUpgrade(request, socket, head))';
 const UNAVAILABLE = "HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";

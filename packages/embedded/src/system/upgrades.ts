@@ -4,7 +4,7 @@
  */
 import type { IncomingMessage } from "node:http";
 import { pipeline, type Duplex } from "node:stream";
-import { AspenError, type Logger } from "@aspenjs/api";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 import { dialDirectory, readLine, writeLine } from "@aspenjs/transport/internal/system";
 import { UPGRADE_ADDRESS, type UpgradeAnswer } from "./thread-messages.ts";
 import { assertUpgrade, refuseUpgrade } from "./upgrade-event.ts";

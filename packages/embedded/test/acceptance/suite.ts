@@ -3,7 +3,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { keyValueStoreCases } from "@aspenjs/api/testing";
+import { keyValueStoreCases } from "@aspenjs/store-tests";
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { connect, connectLazily, open, openLazily, openMemory } from "../../src/index.ts";
 import { clientCase, DEADLINE_MS, type ClientCase, type ClientSubject } from "./client-case.ts";

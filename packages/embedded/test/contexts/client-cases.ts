@@ -1,5 +1,5 @@
 /** The callbacks of a client. Each case lets an unrelated request cause them, where one can. */
-import { text, withCodec, withStreams } from "@aspenjs/api/views";
+import { text, withCodec, withStreams } from "@aspenjs/store-kit";
 import { coordinate } from "../../src/index.ts";
 import { elsewhere, readElsewhere, spiedCodec, whenAborted, type Scene } from "./scene.ts";
 

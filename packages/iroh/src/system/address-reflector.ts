@@ -3,7 +3,7 @@
  * which runs next to the relay, tells each caller the address that its packets came from, as a STUN server does.
  */
 import { isMainThread } from "node:worker_threads";
-import { AspenError, type Logger } from "@aspenjs/api";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 import type { Endpoint } from "@number0/iroh";
 import { endpointBuilder, loadBinding, type Binding } from "./binding.ts";
 import { acceptAll } from "./incoming.ts";

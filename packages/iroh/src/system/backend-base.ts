@@ -1,6 +1,7 @@
 import { setMaxListeners } from "node:events";
-import { AspenError, type Clock, type Logger, type PeerId } from "@aspenjs/api";
 import { peerIdOfPublicKey, publicKeyOfPeerId } from "@aspenjs/codec/internal";
+import type { PeerId } from "@aspenjs/ports";
+import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 
 /** The identity of an endpoint, and the relays at which others reach it. */
 export interface IrohBackendOptions {

@@ -1,5 +1,5 @@
+import { AspenError } from "@aspenjs/runtime";
 import type * as Iroh from "@number0/iroh";
-import { AspenError } from "@aspenjs/api";
 
 export type Binding = typeof Iroh;
 

@@ -1,4 +1,4 @@
-import { SILENT_LOGGER } from "@aspenjs/api";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { limits } from "../limits.ts";
 import { acceptAll } from "./incoming.ts";

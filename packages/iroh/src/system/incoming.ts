@@ -1,5 +1,5 @@
+import type { Logger } from "@aspenjs/runtime";
 import type { Connection, Endpoint, Incoming } from "@number0/iroh";
-import type { Logger } from "@aspenjs/api";
 import { limits } from "../limits.ts";
 
 /**

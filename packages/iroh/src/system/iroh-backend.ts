@@ -1,4 +1,5 @@
-import { AspenError, type PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import type { SessionLink } from "@aspenjs/transport";
 import type { Connection, Endpoint } from "@number0/iroh";

@@ -1,5 +1,6 @@
+import type { PeerId } from "@aspenjs/ports";
+import type { Logger } from "@aspenjs/runtime";
 import type { BiStream, Connection, RecvStream, SendStream } from "@number0/iroh";
-import type { Logger, PeerId } from "@aspenjs/api";
 import { peerIdOfPublicKey } from "@aspenjs/codec/internal";
 import type { LinkReceiver, SessionLink } from "@aspenjs/transport";
 import { limits } from "../limits.ts";

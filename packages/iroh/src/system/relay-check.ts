@@ -7,8 +7,8 @@ import { once } from "node:events";
 import { get as getHttp, type IncomingMessage } from "node:http";
 import { get as getHttps } from "node:https";
 import { isIPv4, isIPv6 } from "node:net";
+import { AspenError } from "@aspenjs/runtime";
 import type { RelayConfig } from "@number0/iroh";
-import { AspenError } from "@aspenjs/api";
 import { limits } from "../limits.ts";
 
 /**

@@ -1,7 +1,7 @@
 /** Runs `transportCases` over iroh, here and in a worker, and prints each outcome. Start it in its own network namespace. */
 import { once } from "node:events";
 import { isMainThread, Worker } from "node:worker_threads";
-import { SILENT_LOGGER } from "@aspenjs/api";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { Endpoint } from "@aspenjs/transport";
 import { generateIdentity, type Identity } from "@aspenjs/transport/libp2p";

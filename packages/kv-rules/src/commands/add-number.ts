@@ -3,8 +3,8 @@
 // A "draining" integer falls by 1,000 per millisecond until it is 0. No write is needed for that: the stored number is
 // the time, in microseconds of log time, at which the integer reaches 0. The key gets a time to live that ends then.
 
-import { limits, type AddResult, type AddStep } from "@aspenjs/api";
-import { integerOf } from "@aspenjs/api/internal";
+import { limits, type AddResult, type AddStep } from "@aspenjs/kv";
+import { integerOf } from "@aspenjs/kv/internal";
 import type { ChangeContext, KeyChanges, Refused } from "./key-changes.ts";
 
 const encoder = new TextEncoder();

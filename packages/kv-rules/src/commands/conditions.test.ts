@@ -1,4 +1,4 @@
-import { limits, type RangeCompare } from "@aspenjs/api";
+import { limits, type RangeCompare } from "@aspenjs/kv";
 import { expect, test } from "vitest";
 import { createMemoryKeyValueStore } from "../memory/index.ts";
 

@@ -7,7 +7,7 @@ import {
   type KeyValueEntry,
   type NumberTarget,
   type RangeCompare,
-} from "@aspenjs/api";
+} from "@aspenjs/kv";
 import { compareBytes, unreachable } from "@aspenjs/runtime/internal";
 import { userKeyBounds } from "../keys/key-bounds.ts";
 import type { ChangeContext, KeyChanges } from "./key-changes.ts";

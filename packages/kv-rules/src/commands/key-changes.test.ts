@@ -1,5 +1,5 @@
+import type { KeyChange, KeyValueEntry, WriteCommand } from "@aspenjs/kv";
 import { describe, expect, test } from "vitest";
-import type { KeyChange, KeyValueEntry, WriteCommand } from "@aspenjs/api";
 import { MemoryTable } from "../keys/memory-table.ts";
 import { LeaseTable } from "../leases/lease-table.ts";
 import { netChanges, type KeyStep } from "./key-changes.ts";

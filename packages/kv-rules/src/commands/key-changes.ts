@@ -6,12 +6,11 @@ import {
   type KeyValuePair,
   type LeaseBinding,
   type LeaseId,
-  type LogIndex,
   type Revision,
   type WriteRefusal,
-} from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
-import { assert } from "@aspenjs/runtime/internal";
+} from "@aspenjs/kv";
+import type { LogIndex } from "@aspenjs/ports";
+import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
 import type { KeyValueTable } from "../keys/key-value-table.ts";
 import type { FoundLease } from "../leases/all-leases.ts";
 import { KeyLeases } from "../leases/key-leases.ts";

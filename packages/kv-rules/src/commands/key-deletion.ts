@@ -1,4 +1,4 @@
-import { compareKeys, limits, type DeleteRangeCommand, type KeyValueEntry } from "@aspenjs/api";
+import { compareKeys, limits, type DeleteRangeCommand, type KeyValueEntry } from "@aspenjs/kv";
 import { userKeyBounds } from "../keys/key-bounds.ts";
 import { NAMES_ASCENDING } from "../keys/key-value-table.ts";
 import type { ChangeContext, KeyChanges, Refused } from "./key-changes.ts";

@@ -10,9 +10,9 @@ import {
   type KeyValueEntry,
   type MoveResult,
   type MoveStep,
-} from "@aspenjs/api";
-import { BEHIND_STAMPS, formatStamp, STAMP_LENGTH, stampOf, utf8ByteLength } from "@aspenjs/api/internal";
-import { assert } from "@aspenjs/runtime/internal";
+} from "@aspenjs/kv";
+import { BEHIND_STAMPS, formatStamp, STAMP_LENGTH, stampOf } from "@aspenjs/kv/internal";
+import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { userKeyBounds } from "../keys/key-bounds.ts";
 import { NAMES_ASCENDING } from "../keys/key-value-table.ts";
 import type { ChangeContext, KeyChanges, Refused } from "./key-changes.ts";

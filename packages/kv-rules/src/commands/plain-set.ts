@@ -3,7 +3,7 @@
  * general path through `KeyChanges`. But it cannot be refused, so it needs no means to undo it, and the history takes
  * the previous value straight from the table.
  */
-import type { KeyChange, SetCommand, SetResult } from "@aspenjs/api";
+import type { KeyChange, SetCommand, SetResult } from "@aspenjs/kv";
 import { KeyLeases } from "../leases/key-leases.ts";
 import { entryOf, type ChangeContext } from "./key-changes.ts";
 

@@ -1,5 +1,5 @@
-import type { KeyValueEntry } from "@aspenjs/api";
-import { WRITE_LEVEL_KEY, writeLevelIn } from "@aspenjs/api/internal";
+import type { KeyValueEntry } from "@aspenjs/kv";
+import { WRITE_LEVEL_KEY, writeLevelIn } from "@aspenjs/kv/internal";
 import type { KeyValueTable } from "../keys/key-value-table.ts";
 import { systemEntry } from "../leases/expiry-block.ts";
 

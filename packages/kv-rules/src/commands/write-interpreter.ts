@@ -18,8 +18,8 @@ import {
   type WriteCommand,
   type WriteResult,
   type WriteResultOf,
-} from "@aspenjs/api";
-import { entryOf, type ByTag } from "@aspenjs/api/internal";
+} from "@aspenjs/kv";
+import { entryOf, type ByTag } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { scanTable } from "../keys/scan-page.ts";
 import { AllLeases } from "../leases/all-leases.ts";

@@ -1,6 +1,6 @@
+import { compareKeys, type ScanQuery } from "@aspenjs/kv";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { compareKeys, type ScanQuery } from "@aspenjs/api";
 import { scanBounds } from "./key-bounds.ts";
 
 const nastyCharacter = fc.constantFrom(

@@ -1,4 +1,4 @@
-import type { KeyValueEntry, LeaseId } from "@aspenjs/api";
+import type { KeyValueEntry, LeaseId } from "@aspenjs/kv";
 import type { KeyBounds } from "./key-bounds.ts";
 
 /** In which direction a table returns its entries, and whether it may leave out their values. */

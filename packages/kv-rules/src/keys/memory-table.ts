@@ -1,4 +1,4 @@
-import { compareKeys, type KeyValueEntry, type LeaseId } from "@aspenjs/api";
+import { compareKeys, type KeyValueEntry, type LeaseId } from "@aspenjs/kv";
 import type { KeyBounds } from "./key-bounds.ts";
 import type { EntryOrder, KeyValueTable } from "./key-value-table.ts";
 import { SortedKeys } from "./sorted-keys.ts";

@@ -1,5 +1,5 @@
-import { limits, type KeyValueEntry, type ScanPage, type ScanQuery } from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
+import { limits, type KeyValueEntry, type ScanPage, type ScanQuery } from "@aspenjs/kv";
+import { utf8ByteLength } from "@aspenjs/runtime/internal";
 import { scanBounds } from "./key-bounds.ts";
 import type { KeyValueTable } from "./key-value-table.ts";
 

@@ -1,6 +1,6 @@
+import { compareKeys } from "@aspenjs/kv";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { compareKeys } from "@aspenjs/api";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { SortedKeys } from "./sorted-keys.ts";
 

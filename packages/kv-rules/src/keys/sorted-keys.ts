@@ -1,4 +1,4 @@
-import { compareKeys } from "@aspenjs/api";
+import { compareKeys } from "@aspenjs/kv";
 import type { KeyBounds } from "./key-bounds.ts";
 
 /** A block that grows beyond this is cut in two. Small enough to sort fast, large enough to keep the blocks few. */

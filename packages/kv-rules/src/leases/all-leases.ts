@@ -1,4 +1,4 @@
-import type { LeaseId, StoredLease } from "@aspenjs/api";
+import type { LeaseId, StoredLease } from "@aspenjs/kv";
 import type { KeyValueTable } from "../keys/key-value-table.ts";
 import type { LeaseTable, SavedLease } from "./lease-table.ts";
 

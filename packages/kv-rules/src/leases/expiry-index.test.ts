@@ -1,4 +1,4 @@
-import { limits, type KeyValueEntry, type TransactionOperation, type WriteCommand } from "@aspenjs/api";
+import { limits, type KeyValueEntry, type TransactionOperation, type WriteCommand } from "@aspenjs/kv";
 import { expect, test } from "vitest";
 import type { ChangeContext } from "../commands/key-changes.ts";
 import { raiseWriteLevel } from "../commands/raise-write-level.ts";

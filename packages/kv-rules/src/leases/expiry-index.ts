@@ -9,8 +9,8 @@
  * AX2  These entries take no revision, and the history does not have them.
  * AX3  The table has all of these entries, except during `batch`.
  */
-import type { LeaseId, StoredLease } from "@aspenjs/api";
-import { WRITE_LEVELS, writeLevelIn } from "@aspenjs/api/internal";
+import type { LeaseId, StoredLease } from "@aspenjs/kv";
+import { WRITE_LEVELS, writeLevelIn } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { NAMES_ASCENDING, type KeyValueTable } from "../keys/key-value-table.ts";
 import {

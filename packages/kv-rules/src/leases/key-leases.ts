@@ -1,7 +1,7 @@
 // `KeyLeases` makes the changes that one command causes to the leases of the keys that it sets and deletes.
 
 /** The state that a command runs on, and the index and time of its log entry. */
-import { limits, type KeyValueEntry, type LeaseId, type StoredLease } from "@aspenjs/api";
+import { limits, type KeyValueEntry, type LeaseId, type StoredLease } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 import type { KeyValueTable } from "../keys/key-value-table.ts";
 import type { FoundLease } from "./all-leases.ts";

@@ -1,5 +1,5 @@
 /** How leases are renewed, and how they end: by expiry or by revocation. */
-import { limits, type CommandResult, type LeaseAction, type LeaseId } from "@aspenjs/api";
+import { limits, type CommandResult, type LeaseAction, type LeaseId } from "@aspenjs/kv";
 import { assert, unreachable } from "@aspenjs/runtime/internal";
 import { KeyChanges, type ChangeContext } from "../commands/key-changes.ts";
 import { AllLeases } from "./all-leases.ts";

@@ -1,4 +1,4 @@
-import type { KeyValueStateMachine } from "@aspenjs/api";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
 import type { KeyValueTable } from "../keys/key-value-table.ts";
 import type { LeaseTable } from "./lease-table.ts";
 

@@ -1,5 +1,5 @@
+import { limits, type LeaseBinding, type TransactionOperation, type WriteCommand } from "@aspenjs/kv";
 import { expect, test } from "vitest";
-import { limits, type LeaseBinding, type TransactionOperation, type WriteCommand } from "@aspenjs/api";
 import { applyWrite, type WriteOutcome } from "../commands/write-interpreter.ts";
 import { MemoryTable } from "../keys/memory-table.ts";
 import { LeaseTable } from "./lease-table.ts";

@@ -1,6 +1,6 @@
+import { limits } from "@aspenjs/kv";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { limits } from "@aspenjs/api";
 import { LeaseNumbers } from "./lease-numbers.ts";
 
 const { leaseIdMax } = limits;

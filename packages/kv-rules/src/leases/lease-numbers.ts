@@ -1,4 +1,4 @@
-import { limits, type LeaseId } from "@aspenjs/api";
+import { limits, type LeaseId } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 
 /**

@@ -11,7 +11,7 @@
  * AL4  A key's own lease, made by the command that set the key, ends when the key is deleted, or changed without
  *      `keepLifetime`. From write level 2 on, new ones are not here but in the expiry index.
  */
-import { limits, type LeaseId, type StoredLease, type WriteRefusal } from "@aspenjs/api";
+import { limits, type LeaseId, type StoredLease, type WriteRefusal } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 import { ExpiryIndex } from "./expiry-index.ts";
 import { LeaseNumbers } from "./lease-numbers.ts";

@@ -1,4 +1,4 @@
-import type { CancelTimer, Clock } from "@aspenjs/api";
+import type { CancelTimer, Clock } from "@aspenjs/runtime";
 
 /**
  * Wakes a memory store when something is due to expire. The timer is set only while a watch waits for a change, because

@@ -1,5 +1,5 @@
+import type { KeyValueStore } from "@aspenjs/kv";
 import { expect, test } from "vitest";
-import type { KeyValueStore } from "@aspenjs/api";
 import { createVirtualClock, type VirtualClock } from "@aspenjs/runtime/deterministic";
 import { createMemoryKeyValueStore } from "./memory-key-value-store.ts";
 

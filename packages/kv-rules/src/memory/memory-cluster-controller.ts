@@ -1,14 +1,16 @@
 import {
-  AspenError,
-  findNodeRecord,
   limits,
-  LOG_ID_ZERO,
-  memberIds,
-  membershipOf,
   type AddLearnerOptions,
   type CallOptions,
   type ChangeMembershipOptions,
   type ClusterController,
+  type PromoteLearnerOptions,
+} from "@aspenjs/kv";
+import {
+  findNodeRecord,
+  LOG_ID_ZERO,
+  memberIds,
+  membershipOf,
   type ClusterState,
   type LatencySummary,
   type LeaderInfo,
@@ -19,9 +21,8 @@ import {
   type NodeMetrics,
   type NodeRecord,
   type PeerMetrics,
-  type PromoteLearnerOptions,
   type Term,
-} from "@aspenjs/api";
+} from "@aspenjs/ports";
 import {
   assertNodeRecord,
   membershipProblem,
@@ -31,7 +32,8 @@ import {
   withoutNode,
   withPromoted,
   withVoters,
-} from "@aspenjs/api/internal";
+} from "@aspenjs/ports/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { assert, keepUnproxied, throwIfAborted } from "@aspenjs/runtime/internal";
 
 /** The id of an in-memory cluster, and how far its nodes lag. */

@@ -1,7 +1,6 @@
 import {
   limits,
   type CallOptions,
-  type Clock,
   type GetLeaseRequest,
   type GetLeaseResult,
   type GetMultiRequest,
@@ -21,7 +20,7 @@ import {
   type WatchRequest,
   type WriteCommand,
   type WriteResultOf,
-} from "@aspenjs/api";
+} from "@aspenjs/kv";
 import {
   assertLeaseId,
   assertLeasePosition,
@@ -33,20 +32,18 @@ import {
   assertWatchRequest,
   assertWriteCommand,
   encodeContinuation,
-  environmentOf,
   hasDates,
   limitArguments,
-  plainEnvironment,
   scanQuery,
-  setEnvironment,
   STORE_ARGUMENTS,
   STORE_SIGNATURES,
-  tellEnvironment,
   withDurations,
   WRITE_LEVEL_MAX,
   writeRefusalError,
-} from "@aspenjs/api/internal";
+} from "@aspenjs/kv/internal";
+import type { Clock } from "@aspenjs/runtime";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
+import { environmentOf, plainEnvironment, setEnvironment, tellEnvironment } from "@aspenjs/store-kit/internal";
 import type { ChangeContext } from "../commands/key-changes.ts";
 import { writeLevelEntry } from "../commands/raise-write-level.ts";
 import { applyWrite } from "../commands/write-interpreter.ts";

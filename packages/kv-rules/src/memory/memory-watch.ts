@@ -1,15 +1,6 @@
-import {
-  AspenError,
-  type CancelTimer,
-  type Clock,
-  type KeyChange,
-  type Revision,
-  type RevisionChanges,
-  type Watch,
-  type WatchBatch,
-  type WatchRequest,
-} from "@aspenjs/api";
-import { changedKey, isWatched, wantsImmediateProgress } from "@aspenjs/api/internal";
+import type { KeyChange, Revision, RevisionChanges, Watch, WatchBatch, WatchRequest } from "@aspenjs/kv";
+import { changedKey, isWatched, wantsImmediateProgress } from "@aspenjs/kv/internal";
+import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
 import { abandonedError, keepUnproxied, onAbort } from "@aspenjs/runtime/internal";
 import type { ChangeRecorder } from "../commands/key-changes.ts";
 import { copyOf } from "../keys/memory-table.ts";

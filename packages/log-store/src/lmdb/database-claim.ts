@@ -7,7 +7,7 @@
  */
 import { stat } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { StorageFault } from "@aspenjs/api";
+import type { StorageFault } from "@aspenjs/ports";
 import { HEADER_KEY, LOCK_SUFFIX, type RowDatabase } from "./lmdb-environment.ts";
 
 /**

@@ -4,7 +4,8 @@
  */
 import { readdir } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { SILENT_LOGGER, type StorageFault } from "@aspenjs/api";
+import type { StorageFault } from "@aspenjs/ports";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import {
   giveName,
   isMissingFile,

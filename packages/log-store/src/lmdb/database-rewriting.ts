@@ -6,7 +6,8 @@
  * at any instant leaves one of two files with the same entries.
  */
 import { join } from "node:path";
-import { SILENT_LOGGER, type StorageFault, type StorageOutcome } from "@aspenjs/api";
+import type { StorageFault, StorageOutcome } from "@aspenjs/ports";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { renameOver, syncDirectory, syncFile } from "@aspenjs/runtime/internal/fs";
 import { limits } from "../limits.ts";
 import type { ChainHasher } from "../rows/chain-hasher.ts";

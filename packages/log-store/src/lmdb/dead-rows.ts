@@ -1,4 +1,4 @@
-import type { LogIndex } from "@aspenjs/api";
+import type { LogIndex } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import type { IndexRange } from "../rows/log-change.ts";
 

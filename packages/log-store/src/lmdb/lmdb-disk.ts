@@ -1,4 +1,5 @@
-import { STORAGE_DONE, type Logger, type LogIndex, type StorageFault, type StorageOutcome } from "@aspenjs/api";
+import { STORAGE_DONE, type LogIndex, type StorageFault, type StorageOutcome } from "@aspenjs/ports";
+import type { Logger } from "@aspenjs/runtime";
 import type { ChainHasher } from "../rows/chain-hasher.ts";
 import { limits } from "../limits.ts";
 import { isLive, type IndexRange, type LogChange } from "../rows/log-change.ts";

@@ -1,13 +1,7 @@
 import { realpath, stat } from "node:fs/promises";
 import { join } from "node:path";
-import {
-  SILENT_LOGGER,
-  STORAGE_DONE,
-  type Logger,
-  type LogStore,
-  type StorageFault,
-  type StorageOutcome,
-} from "@aspenjs/api";
+import { STORAGE_DONE, type LogStore, type StorageFault, type StorageOutcome } from "@aspenjs/ports";
+import { SILENT_LOGGER, type Logger } from "@aspenjs/runtime";
 import { isPresent, makeDirectory } from "@aspenjs/runtime/internal/fs";
 import { lockDirectory } from "@aspenjs/runtime/internal/locks";
 import { limits } from "../limits.ts";

@@ -1,4 +1,4 @@
-import type { LogWriteBatch } from "@aspenjs/api";
+import type { LogWriteBatch } from "@aspenjs/ports";
 import { describe, expect, test } from "vitest";
 import { createMemoryLogStore, MemoryDisk } from "./index.ts";
 import { limits } from "../limits.ts";

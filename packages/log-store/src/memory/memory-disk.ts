@@ -2,7 +2,7 @@
  * A disk for tests and simulations. It keeps its content when a store closes, loses unsynced data in a crash, and fails or gets
  * damaged on command. It is deterministic, and has no timers.
  */
-import { STORAGE_DONE, type LogIndex, type StorageFault, type StorageOutcome } from "@aspenjs/api";
+import { STORAGE_DONE, type LogIndex, type StorageFault, type StorageOutcome } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import type { ChainHasher } from "../rows/chain-hasher.ts";
 import { isLive, type LogChange } from "../rows/log-change.ts";

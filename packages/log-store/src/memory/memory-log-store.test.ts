@@ -1,4 +1,4 @@
-import type { LogStore } from "@aspenjs/api";
+import type { LogStore } from "@aspenjs/ports";
 import { describe, test } from "vitest";
 import { createMemoryLogStore, MemoryDisk } from "./index.ts";
 import { logStoreCases, type LogStoreSubject } from "../testing/index.ts";

@@ -2,8 +2,8 @@
  * Reads rows in order and recomputes the hash chain, when a log is opened, read or verified. The walk keeps its own position,
  * so the log may change between two steps.
  */
-import type { LogEntry, LogIndex, StorageFault } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
+import type { LogEntry, LogIndex, StorageFault } from "@aspenjs/ports";
 import type { ChainHasher } from "./chain-hasher.ts";
 import { decodeEntry } from "./entry-codec.ts";
 import type { RowDisk } from "./row-disk.ts";

@@ -1,5 +1,5 @@
-import type { LogEntry } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
+import type { LogEntry } from "@aspenjs/ports";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeEntry, encodeEntry } from "./entry-codec.ts";

@@ -1,4 +1,4 @@
-import type { LogEntry } from "@aspenjs/api";
+import type { LogEntry } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow } from "@aspenjs/codec";
 import {

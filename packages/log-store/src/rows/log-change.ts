@@ -1,4 +1,4 @@
-import type { LogIndex } from "@aspenjs/api";
+import type { LogIndex } from "@aspenjs/ports";
 import type { LogHeader } from "./log-header.ts";
 import type { StoredRow } from "./stored-row.ts";
 

@@ -6,9 +6,9 @@
  *   LH1  A row is live if and only if `purged.index < index <= last.index` of the latest header. Other rows are left
  *        over from a truncation, a purge or a reset, and are never read.
  */
-import { LOG_ID_ZERO, HARD_STATE_ZERO, type LogState } from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
 import { SlabAllocator } from "@aspenjs/codec/internal";
+import { LOG_ID_ZERO, HARD_STATE_ZERO, type LogState } from "@aspenjs/ports";
 import { CHAIN_GENESIS, HASH_BYTES, isSameHash, type ChainHasher } from "./chain-hasher.ts";
 import { limits } from "../limits.ts";
 

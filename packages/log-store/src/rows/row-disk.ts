@@ -1,4 +1,4 @@
-import type { LogIndex, StorageFault, StorageOutcome } from "@aspenjs/api";
+import type { LogIndex, StorageFault, StorageOutcome } from "@aspenjs/ports";
 import type { LogChange } from "./log-change.ts";
 import type { LogHeader } from "./log-header.ts";
 

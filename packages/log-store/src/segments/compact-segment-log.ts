@@ -1,5 +1,5 @@
 import { stat } from "node:fs/promises";
-import { STORAGE_DONE, type LogStore, type StorageFault, type StorageOutcome } from "@aspenjs/api";
+import { STORAGE_DONE, type LogStore, type StorageFault, type StorageOutcome } from "@aspenjs/ports";
 import { openSegmentLogStore, type SegmentLogStoreOptions } from "./open-segment-log-store.ts";
 import { findSegments } from "./segment-log.ts";
 

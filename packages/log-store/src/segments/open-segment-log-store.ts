@@ -1,6 +1,7 @@
 import { realpath } from "node:fs/promises";
 import { crc32 } from "node:zlib";
-import { SILENT_LOGGER, type Logger, type StorageFault } from "@aspenjs/api";
+import type { StorageFault } from "@aspenjs/ports";
+import { SILENT_LOGGER, type Logger } from "@aspenjs/runtime";
 import { ifPresent, makeDirectory } from "@aspenjs/runtime/internal/fs";
 import { lockDirectory } from "@aspenjs/runtime/internal/locks";
 import { limits } from "../limits.ts";

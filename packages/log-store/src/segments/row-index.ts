@@ -1,4 +1,4 @@
-import type { LogIndex } from "@aspenjs/api";
+import type { LogIndex } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 
 const CAPACITY_MIN = 1_024;

@@ -3,8 +3,8 @@
  * if the checksum of its frame (one commit) is right.
  */
 import { crc32 } from "node:zlib";
-import type { LogEntry, LogIndex, LogState } from "@aspenjs/api";
 import { tryDecode } from "@aspenjs/codec/internal";
+import type { LogEntry, LogIndex, LogState } from "@aspenjs/ports";
 import { undoFlippedBit } from "@aspenjs/runtime/internal";
 import { ifPresent, readFile } from "@aspenjs/runtime/internal/fs";
 import { loadChainHasher } from "../rows/chain-hasher.ts";

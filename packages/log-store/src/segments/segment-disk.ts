@@ -7,7 +7,8 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
-import { STORAGE_DONE, type Logger, type LogIndex, type StorageFault, type StorageOutcome } from "@aspenjs/api";
+import { STORAGE_DONE, type LogIndex, type StorageFault, type StorageOutcome } from "@aspenjs/ports";
+import type { Logger } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { isMissingFile, readFile, rm, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import type { ChainHasher } from "../rows/chain-hasher.ts";

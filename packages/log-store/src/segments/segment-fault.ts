@@ -1,4 +1,4 @@
-import type { StorageFault } from "@aspenjs/api";
+import type { StorageFault } from "@aspenjs/ports";
 import { isError } from "@aspenjs/runtime/internal";
 import { isShortage, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { corruptFault, interruptedFault } from "../store/storage-faults.ts";

@@ -22,7 +22,7 @@
  *   LS1  A frame is read only if its checksums are right, and only at the position for which it was written.
  */
 import { crc32 } from "node:zlib";
-import type { LogIndex } from "@aspenjs/api";
+import type { LogIndex } from "@aspenjs/ports";
 import type { StoredRow } from "../rows/stored-row.ts";
 
 export const SEGMENT_HEAD_BYTES = 64;

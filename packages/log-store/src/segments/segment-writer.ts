@@ -9,7 +9,7 @@
  *        noticed.
  */
 import { isMainThread } from "node:worker_threads";
-import type { Logger } from "@aspenjs/api";
+import type { Logger } from "@aspenjs/runtime";
 import { outlastShortage, rm, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import { SpareBuffers } from "../rows/spare-buffers.ts";
 import type { StoredRow } from "../rows/stored-row.ts";

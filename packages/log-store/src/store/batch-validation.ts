@@ -1,4 +1,4 @@
-import type { HardState, LogId, LogState, LogWriteBatch } from "@aspenjs/api";
+import type { HardState, LogId, LogState, LogWriteBatch } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 
 /**

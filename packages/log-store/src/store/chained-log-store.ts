@@ -21,8 +21,8 @@ import {
   type StorageFault,
   type StorageOutcome,
   type StoredMembership,
-  type TermRun,
-} from "@aspenjs/api";
+} from "@aspenjs/ports";
+import type { TermRun } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import type { ChainHasher } from "../rows/chain-hasher.ts";
 import { ChainWalk } from "../rows/chain-walk.ts";

@@ -1,4 +1,4 @@
-import type { LogIndex } from "@aspenjs/api";
+import type { LogIndex } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 
 /** The encoded sizes of all entries in the log, so that the size of any range is known without reading it. */

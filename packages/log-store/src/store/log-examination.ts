@@ -1,4 +1,5 @@
-import type { LogState, Membership, TermRun } from "@aspenjs/api";
+import type { LogState, Membership } from "@aspenjs/ports";
+import type { TermRun } from "@aspenjs/runtime";
 
 /** What an examination finds out about a log that no store has open. */
 export type LogExamination =

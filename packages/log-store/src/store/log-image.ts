@@ -8,7 +8,7 @@
  *   LI3  `header.tip` is the chain hash of the last entry, and `header.base` that of `purged`, also after a truncation,
  *        a purge or a restart.
  */
-import type { LogEntry, LogId, LogIndex, LogWriteBatch, Term } from "@aspenjs/api";
+import type { LogEntry, LogId, LogIndex, LogWriteBatch, Term } from "@aspenjs/ports";
 import { assert, TermRuns } from "@aspenjs/runtime/internal";
 import { assertLogWriteBatch, assertPurge, assertReset } from "./batch-validation.ts";
 import { CHAIN_GENESIS, type ChainHasher } from "../rows/chain-hasher.ts";

@@ -2,8 +2,8 @@
  * One `verify` call. It recomputes the chain over the entries that were in the log at the call, in slices, while the log
  * changes. Entries that are purged or truncated meanwhile are not verified.
  */
-import type { LogIndex, LogVerifyOutcome } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
+import type { LogIndex, LogVerifyOutcome } from "@aspenjs/ports";
 import { isSameHash, type ChainHasher } from "../rows/chain-hasher.ts";
 import { ChainWalk } from "../rows/chain-walk.ts";
 import { limits } from "../limits.ts";

@@ -1,4 +1,4 @@
-import type { LogEntry, LogIndex, StoredMembership } from "@aspenjs/api";
+import type { LogEntry, LogIndex, StoredMembership } from "@aspenjs/ports";
 
 /**
  * The membership entries of a log. There are few, so they are kept in memory, and a starting node need not search for

@@ -1,4 +1,4 @@
-import { STORAGE_DONE, type LogEntry, type LogState } from "@aspenjs/api";
+import { STORAGE_DONE, type LogEntry, type LogState } from "@aspenjs/ports";
 import { expect, test } from "vitest";
 import { CHAIN_GENESIS, loadChainHasher } from "../rows/chain-hasher.ts";
 import { emptyHeader, encodeHeader } from "../rows/log-header.ts";

@@ -1,7 +1,6 @@
-import type { StorageFault } from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
-import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError } from "@aspenjs/codec";
+import type { StorageFault } from "@aspenjs/ports";
+import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { isSameHash, type ChainHasher } from "../rows/chain-hasher.ts";
 import { ChainWalk } from "../rows/chain-walk.ts";
 import { ChainedLogStore } from "./chained-log-store.ts";

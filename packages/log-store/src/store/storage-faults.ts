@@ -1,4 +1,4 @@
-import type { StorageFault } from "@aspenjs/api";
+import type { StorageFault } from "@aspenjs/ports";
 
 const ADVICE = "keep the files, and do not repair them by hand";
 

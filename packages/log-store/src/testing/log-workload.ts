@@ -1,4 +1,5 @@
-import type { HardState, LogEntry, LogIndex, LogStore, Random, StorageOutcome } from "@aspenjs/api";
+import type { HardState, LogEntry, LogIndex, LogStore, StorageOutcome } from "@aspenjs/ports";
+import type { Random } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import type { LogOperation, ModelLog } from "./model-log.ts";
 import { blankEntry, membershipEntry } from "./sample-entries.ts";

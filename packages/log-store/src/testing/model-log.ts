@@ -7,8 +7,8 @@ import {
   type LogIndex,
   type LogState,
   type LogWriteBatch,
-  type TermRun,
-} from "@aspenjs/api";
+} from "@aspenjs/ports";
+import type { TermRun } from "@aspenjs/runtime";
 
 /** A change to a log as data, so that it can be applied to both a store and the model. */
 export type LogOperation =

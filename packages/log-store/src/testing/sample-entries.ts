@@ -1,4 +1,4 @@
-import type { LogEntry, LogIndex, Membership, Term } from "@aspenjs/api";
+import type { LogEntry, LogIndex, Membership, Term } from "@aspenjs/ports";
 
 export function blankEntry(term: Term, index: LogIndex): LogEntry {
   return { term, index, payload: { kind: "blank" } };

@@ -1,6 +1,6 @@
-import type { LogEntry } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
+import type { LogEntry } from "@aspenjs/ports";
 import fc from "fast-check";
 import { decodeEntry, encodeEntry } from "../../src/rows/entry-codec.ts";
 import { limits } from "../../src/limits.ts";

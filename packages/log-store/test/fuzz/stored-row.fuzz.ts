@@ -1,6 +1,6 @@
-import type { LogEntry } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
 import { defineTarget } from "@aspenjs/fuzz";
+import type { LogEntry } from "@aspenjs/ports";
 import { CHAIN_GENESIS, HASH_BYTES, loadChainHasher } from "../../src/rows/chain-hasher.ts";
 import { decodeEntry } from "../../src/rows/entry-codec.ts";
 import { limits } from "../../src/limits.ts";

@@ -2,7 +2,7 @@ import { cpSync } from "node:fs";
 import { readdir, stat } from "node:fs/promises";
 import type * as FileSystem from "node:fs/promises";
 import { join } from "node:path";
-import type { Logger } from "@aspenjs/api";
+import type { Logger } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { describe, expect, test, vi } from "vitest";
 import { compactLmdbLog, openLmdbLogStore } from "../../src/lmdb/index.ts";

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { open, readFile, rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { LogEntry } from "@aspenjs/api";
+import type { LogEntry } from "@aspenjs/ports";
 import { describe, expect, test } from "vitest";
 import { openLmdbLogStore } from "../../src/lmdb/index.ts";
 import { DATABASE_FILE } from "../../src/lmdb/database-file.ts";

@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { SILENT_LOGGER, type StorageFault } from "@aspenjs/api";
+import type { StorageFault } from "@aspenjs/ports";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { auditPages } from "../../src/lmdb/audit/page-audit.ts";
 import { LmdbDisk } from "../../src/lmdb/lmdb-disk.ts";
 import { DATABASE_FILE } from "../../src/lmdb/database-file.ts";

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { LogStore } from "@aspenjs/api";
+import type { LogStore } from "@aspenjs/ports";
 import { describe, expect, test } from "vitest";
 import { limits } from "../../src/limits.ts";
 import { logStoreCases, readWholeLog, type LogStoreSubject } from "../../src/testing/index.ts";

@@ -1,6 +1,6 @@
 /** Which writes of a log in a worker thread block that thread, with a disk whose speed the test sets. */
 import type * as FileSystem from "node:fs";
-import type { LogStore } from "@aspenjs/api";
+import type { LogStore } from "@aspenjs/ports";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { FAST_WRITES_MIN } from "../../src/segments/disk-speed.ts";
 import { DURABLE_END_OFFSET } from "../../src/segments/segment-format.ts";

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { mkdir, open, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { LogEntry, LogStore } from "@aspenjs/api";
+import type { LogEntry, LogStore } from "@aspenjs/ports";
 import { describe, expect, test } from "vitest";
 import { DATABASE_FILE } from "../../src/lmdb/database-file.ts";
 import { examineLmdbLog, openLmdbLogStore } from "../../src/lmdb/index.ts";

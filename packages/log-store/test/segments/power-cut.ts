@@ -1,6 +1,6 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { LogStore } from "@aspenjs/api";
+import type { LogStore } from "@aspenjs/ports";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect } from "vitest";
 import { openSegmentLogStore } from "../../src/segments/index.ts";

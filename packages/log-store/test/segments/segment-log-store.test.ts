@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { LogStore } from "@aspenjs/api";
+import type { LogStore } from "@aspenjs/ports";
 import { describe, test } from "vitest";
 import { openSegmentLogStore } from "../../src/segments/index.ts";
 import { logStoreCases, type LogStoreSubject } from "../../src/testing/index.ts";

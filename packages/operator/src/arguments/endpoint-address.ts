@@ -1,6 +1,6 @@
-import { irohAddressOf } from "@aspenjs/api/internal";
-import { AspenError } from "@aspenjs/api";
+import { irohAddressOf } from "@aspenjs/ports/internal";
 import { parseListenAddress, parseNodeAddress } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { UsageError } from "../usage-error.ts";
 
 /**

@@ -1,5 +1,5 @@
-import type { NodeId, NodeRecord } from "@aspenjs/api";
-import { assertNodeRecord, isNodeId } from "@aspenjs/api/internal";
+import type { NodeId, NodeRecord } from "@aspenjs/ports";
+import { assertNodeRecord, isNodeId } from "@aspenjs/ports/internal";
 import { UsageError } from "../usage-error.ts";
 import { asArgument } from "./endpoint-address.ts";
 

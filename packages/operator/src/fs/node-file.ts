@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import type { NodeRecord } from "@aspenjs/api";
+import type { NodeRecord } from "@aspenjs/ports";
 import { isErrorOf } from "@aspenjs/runtime/internal";
 import { ifPresent } from "@aspenjs/runtime/internal/fs";
 import { UsageError } from "../usage-error.ts";

@@ -2,7 +2,7 @@
  * The health of automatic backups. All their problems are notices, because a supervisor must not restart a node that
  * serves when only the destination fails.
  */
-import type { BackupStatus } from "@aspenjs/api";
+import type { BackupStatus } from "@aspenjs/kv";
 import { BACKUP_TASKS } from "@aspenjs/protocol/internal";
 import type { MemberStatus } from "../members/member-status.ts";
 import { formatDuration } from "../text/quantity.ts";

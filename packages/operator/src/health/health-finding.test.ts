@@ -1,4 +1,4 @@
-import type { ClusterState, NodeMetrics } from "@aspenjs/api";
+import type { ClusterState, NodeMetrics } from "@aspenjs/ports";
 import { expect, test } from "vitest";
 import { membersOf, memberStatuses } from "../members/member-status.ts";
 import type { Probe } from "../members/probe.ts";

@@ -2,7 +2,8 @@
  * The problems of a running node or cluster, derived from the answers of its nodes alone. A `fault` makes it unhealthy. A
  * `notice` does not: a supervisor that restarts unhealthy nodes must not restart a leader because another node is down.
  */
-import type { NodeId, NodeMetrics, NodeObservation } from "@aspenjs/api";
+import type { NodeObservation } from "@aspenjs/kv";
+import type { NodeId, NodeMetrics } from "@aspenjs/ports";
 import { OTHER_CLUSTER_TASK } from "@aspenjs/protocol/internal";
 import { withoutToken } from "@aspenjs/runtime/internal";
 import { voterSets, type MemberStatus } from "../members/member-status.ts";

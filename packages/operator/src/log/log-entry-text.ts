@@ -1,5 +1,5 @@
-import type { KeyRange, LogAction, LogRecord } from "@aspenjs/api";
-import { describeCommand, isWrite } from "@aspenjs/api/internal";
+import type { KeyRange, LogAction, LogRecord } from "@aspenjs/kv";
+import { describeCommand, isWrite } from "@aspenjs/kv/internal";
 import { unreachable } from "@aspenjs/runtime/internal";
 import { printable } from "../text/printable.ts";
 import { formatDuration } from "../text/quantity.ts";

@@ -1,4 +1,4 @@
-import type { NodeObservation } from "@aspenjs/api";
+import type { NodeObservation } from "@aspenjs/kv";
 
 /** How a node is connected to the other members: `direct`, `relayed`, or `relayed to 2,3` if the rest is direct. */
 export function linksText(observation: NodeObservation | undefined): string {

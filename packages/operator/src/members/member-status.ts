@@ -1,4 +1,4 @@
-import { findNodeRecord, memberIds, type ClusterState, type NodeId } from "@aspenjs/api";
+import { findNodeRecord, memberIds, type ClusterState, type NodeId } from "@aspenjs/ports";
 import type { Probe } from "./probe.ts";
 import { unreachableCause, type ContactReport, type UnreachableCause } from "./unreachable-cause.ts";
 

@@ -1,13 +1,8 @@
-import {
-  AspenError,
-  type BlobRepairs,
-  type NodeMetrics,
-  type NodeObservation,
-  type PeerContact,
-  type StateDetails,
-} from "@aspenjs/api";
-import { contactOfFailure } from "@aspenjs/api/internal";
+import type { BlobRepairs, NodeObservation, PeerContact, StateDetails } from "@aspenjs/kv";
+import { contactOfFailure } from "@aspenjs/kv/internal";
+import type { NodeMetrics } from "@aspenjs/ports";
 import { deniesMembership } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { isError } from "@aspenjs/runtime/internal";
 
 /** The result of a request for the metrics of one node. */

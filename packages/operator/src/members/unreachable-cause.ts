@@ -2,7 +2,8 @@
  * Why a member does not answer, as far as other machines can tell. A machine that is off, a cut network and a frozen
  * process all look like silence, unless another node still hears the member or its machine refuses the connection.
  */
-import type { NodeId, PeerContact } from "@aspenjs/api";
+import type { PeerContact } from "@aspenjs/kv";
+import type { NodeId } from "@aspenjs/ports";
 
 export type UnreachableCause =
   /** Other nodes still hear the member, so the network between it and this machine is cut. */

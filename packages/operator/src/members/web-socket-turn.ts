@@ -1,5 +1,5 @@
-import type { Clock } from "@aspenjs/api";
-import { isWebSocketAddress } from "@aspenjs/api/internal";
+import { isWebSocketAddress } from "@aspenjs/ports/internal";
+import type { Clock } from "@aspenjs/runtime";
 
 /**
  * Tries all addresses of a member at once, except that WebSockets, which need libp2p, wait until the others have failed

@@ -1,4 +1,6 @@
-import { AspenError, type ClusterController, type ClusterState, type NodeRecord } from "@aspenjs/api";
+import type { ClusterController } from "@aspenjs/kv";
+import type { ClusterState, NodeRecord } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { formatCount } from "../text/quantity.ts";
 import { replacementStep, type Replacement, type ReplacementStep } from "./replacement.ts";
 

@@ -7,7 +7,8 @@
  * IR2  A replacement is rejected before any change if too few voters answer, or if the cluster would tolerate fewer
  *      failures afterwards.
  */
-import { AspenError, isMember, isVoter, type Membership, type NodeId } from "@aspenjs/api";
+import { isMember, isVoter, type Membership, type NodeId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { voterSets, type MemberStatus } from "../members/member-status.ts";
 
 export interface Replacement {

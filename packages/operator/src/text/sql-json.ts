@@ -1,4 +1,4 @@
-import type { SqlCell, SqlTable } from "@aspenjs/api";
+import type { SqlCell, SqlTable } from "@aspenjs/kv";
 
 type JsonCell = string | number | null | { readonly base64: string };
 

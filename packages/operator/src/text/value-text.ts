@@ -1,4 +1,5 @@
-import type { KeyValueEntry, ValueBlob } from "@aspenjs/api";
+import type { KeyValueEntry } from "@aspenjs/kv";
+import type { ValueBlob } from "@aspenjs/ports";
 import { isErrorOf } from "@aspenjs/runtime/internal";
 import type { CheckedValue } from "../values/checked-store.ts";
 import { printable } from "./printable.ts";

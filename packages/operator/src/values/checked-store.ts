@@ -1,5 +1,5 @@
 /**
- * A store as the command line and the dashboard see it. In the types of `@aspenjs/api` every entry has a `value`, which
+ * A store as the command line and the dashboard see it. In the types of `@aspenjs/kv` every entry has a `value`, which
  * is empty when the entry only names a large value. Here it has one only after the code has checked that there is no
  * `blob`. These are types alone: any `LargeValueStore` is a `CheckedStore`, but not the other way round.
  */
@@ -15,7 +15,6 @@ import type {
   ScanRequest,
   ScanResult,
   TransferOptions,
-  ValueBlob,
   ValueStream,
   Watch,
   WatchBatch,
@@ -23,7 +22,8 @@ import type {
   WriteCommand,
   WriteResult,
   WriteResultOf,
-} from "@aspenjs/api";
+} from "@aspenjs/kv";
+import type { ValueBlob } from "@aspenjs/ports";
 
 export type CheckedValue = { readonly blob?: undefined; readonly value: Uint8Array } | { readonly blob: ValueBlob };
 

@@ -1,7 +1,7 @@
-import type { NodeRecord } from "@aspenjs/api";
-import { assertNodeRecord } from "@aspenjs/api/internal";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { bytesOf, textOf } from "@aspenjs/fuzz/text-bytes";
+import type { NodeRecord } from "@aspenjs/ports";
+import { assertNodeRecord } from "@aspenjs/ports/internal";
 import { parseMember } from "../../src/arguments/node-argument.ts";
 import { UsageError } from "../../src/usage-error.ts";
 

@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { afterEach, expect, test } from "vitest";
 import { EXPOSITION_CONTENT_TYPE } from "../exposition.ts";
 import { serveMetrics, type MetricsServer } from "./metrics-server.ts";

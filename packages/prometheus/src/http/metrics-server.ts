@@ -5,7 +5,7 @@
  */
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { EXPOSITION_CONTENT_TYPE } from "../exposition.ts";
 import { limits } from "../limits.ts";
 

@@ -1,4 +1,5 @@
-import type { PeerId, Random } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
+import type { Random } from "@aspenjs/runtime";
 import { protocolLimits } from "../limits.ts";
 import type { AdmissionAnswer } from "./admission-message.ts";
 import { admissionProof, isAdmissionProof, type AdmissionTranscript } from "./admission-proof.ts";

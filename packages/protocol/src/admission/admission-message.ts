@@ -1,5 +1,5 @@
 /** Requests and answers of `/aspen/admission/1`: rows `[version, kind, ...fields]`. SPEC.md, section 5. */
-import type { NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
 import { assert, unreachable } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import { readClusterId } from "../fields/node-identity.ts";

@@ -9,7 +9,7 @@
  * The transport has authenticated both peer ids. A proof discloses nothing about the key (PA1). It is bound to both
  * peer ids, both nonces and the role, so that it cannot be replayed (PA2). Proofs are compared in constant time (PA3).
  */
-import type { PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { encodeRow } from "@aspenjs/codec";
 import { equalSecrets, hmacSha256, type KeyObject } from "@aspenjs/runtime/internal/crypto";

@@ -1,7 +1,8 @@
 /** Encodes and decodes the entries, leases, blobs and documents in the parts of a backup. See SPEC.md, section 11. */
-import type { KeyValueEntry, LeaseId, ValueBlob } from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
 import { CellParser } from "@aspenjs/codec/internal";
+import type { KeyValueEntry, LeaseId } from "@aspenjs/kv";
+import type { ValueBlob } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { blobCells, readBlob } from "../blobs/blob-cells.ts";
 import { keyIdCell, readKeyId } from "../documents/document-cells.ts";

@@ -1,6 +1,7 @@
 /** The first part of a backup: where it comes from, and how much it holds. SPEC.md, section 11. */
-import type { LogId, Revision } from "@aspenjs/api";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
+import type { Revision } from "@aspenjs/kv";
+import type { LogId } from "@aspenjs/ports";
 import { integerCell, textCell } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
 

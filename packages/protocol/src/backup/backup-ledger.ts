@@ -1,7 +1,7 @@
 /** What a cluster stores about its automatic backups. See SPEC.md, section 11. */
-import { limits, SYSTEM_KEY_PREFIX, type KeyValueEntry } from "@aspenjs/api";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
 import { mustDecode } from "@aspenjs/codec/internal";
+import { limits, SYSTEM_KEY_PREFIX, type KeyValueEntry } from "@aspenjs/kv";
 import { protocolLimits } from "../limits.ts";
 import { COUNT, fields, list, optional, record, text, word } from "../operations/field.ts";
 

@@ -1,6 +1,6 @@
 /** The document content that a backup leaves out, as a chunk of `/aspen/backup/1`. SPEC.md, section 11. */
-import { limits } from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
+import { limits } from "@aspenjs/kv";
 import { joinBytes } from "@aspenjs/runtime/internal";
 import { readDocumentName } from "../documents/document-cells.ts";
 import { protocolLimits } from "../limits.ts";

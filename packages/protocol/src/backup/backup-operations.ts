@@ -1,5 +1,5 @@
 /** Operations on the automatic backups of a cluster, and on what it has learned at their destination. */
-import { limits } from "@aspenjs/api";
+import { limits } from "@aspenjs/kv";
 import { protocolLimits } from "../limits.ts";
 import { BOOLEAN, COUNT, fields, list, message, optional, record, text, type ValueOf } from "../operations/field.ts";
 import { operation, ROUTING } from "../operations/operation.ts";

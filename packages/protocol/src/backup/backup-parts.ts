@@ -2,7 +2,7 @@
  * The file format of a backup: a line that names the format, followed by parts. Each part ends with a checksum over all
  * earlier bytes of the file, so that missing or reordered parts are detected too. See SPEC.md, section 11.
  */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { assert, bytesToHex, equalBytes } from "@aspenjs/runtime/internal";
 import { createSha256, type Sha256 } from "@aspenjs/runtime/internal/crypto";
 import { protocolLimits } from "../limits.ts";

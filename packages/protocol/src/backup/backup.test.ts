@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
-import type { KeyValueEntry, ValueBlob } from "@aspenjs/api";
+import type { KeyValueEntry } from "@aspenjs/kv";
+import type { ValueBlob } from "@aspenjs/ports";
 import { describe, expect, test } from "vitest";
 import { BACKUP_HEAD } from "../../test/values/backup-values.ts";
 import {

@@ -1,7 +1,7 @@
 /** What a cluster stores about its files of changes, and about the restore that made it. See SPEC.md, section 11. */
-import { limits, type KeyValueEntry, type Revision } from "@aspenjs/api";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
 import { mustDecode } from "@aspenjs/codec/internal";
+import { limits, type KeyValueEntry, type Revision } from "@aspenjs/kv";
 import { COUNT, fields, optional, record, text, type Field } from "../operations/field.ts";
 import { BACKUP_LEDGER_KEY } from "./backup-ledger.ts";
 

@@ -2,9 +2,11 @@
  * The format of a file of changes. It has the checksummed parts of a backup: the head, the large values, the leases,
  * and then the revisions. See SPEC.md, section 11.
  */
-import { AspenError, SYSTEM_KEY_PREFIX, type KeyValueEntry, type Revision, type ValueBlob } from "@aspenjs/api";
 import { DecodeError, encodeRow } from "@aspenjs/codec";
 import { CellParser } from "@aspenjs/codec/internal";
+import { SYSTEM_KEY_PREFIX, type KeyValueEntry, type Revision } from "@aspenjs/kv";
+import type { ValueBlob } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { bytesToHex, concatBytes, equalBytes, hexToBytes, joinBytes } from "@aspenjs/runtime/internal";
 import { sha256 } from "@aspenjs/runtime/internal/crypto";
 import { encodeEntryList, readEntryList } from "../fields/entry-list.ts";

@@ -1,5 +1,7 @@
-import { AspenError, compareKeys, SYSTEM_KEY_PREFIX, type KeyValueEntry, type ValueBlob } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
+import { compareKeys, SYSTEM_KEY_PREFIX, type KeyValueEntry } from "@aspenjs/kv";
+import type { ValueBlob } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { textByteLength } from "@aspenjs/runtime/internal";
 import {
   decodeBackupBlob,

@@ -1,5 +1,6 @@
 /** The cells that messages about blobs have in common. */
-import { limits, type ValueBlob } from "@aspenjs/api";
+import { limits } from "@aspenjs/kv";
+import type { ValueBlob } from "@aspenjs/ports";
 import { assert, hexToBytes } from "@aspenjs/runtime/internal";
 import type { RowReader } from "@aspenjs/codec";
 import { integerCell } from "../fields/scalars.ts";

@@ -6,7 +6,7 @@ import {
   type MemberBlobVerification,
   type StoredBlob,
   type StoredBlobStatus,
-} from "@aspenjs/api";
+} from "@aspenjs/kv";
 import { protocolLimits } from "../limits.ts";
 import {
   BOOLEAN,

@@ -2,7 +2,8 @@
  * Streams of content between a client and a node over `/aspen/values/1`. SPEC.md, section 10. The header says what the
  * client wants. The client's chunks are content, those of the node begin with one byte for their kind.
  */
-import { limits, type ValueBlob } from "@aspenjs/api";
+import { limits } from "@aspenjs/kv";
+import type { ValueBlob } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
 import { integerCell } from "../fields/scalars.ts";

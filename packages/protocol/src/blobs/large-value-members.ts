@@ -1,6 +1,6 @@
-import { limits, SYSTEM_KEY_PREFIX } from "@aspenjs/api";
 import { encodeRow } from "@aspenjs/codec";
 import { tryDecodeRow } from "@aspenjs/codec/internal";
+import { limits, SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
 import { protocolLimits } from "../limits.ts";
 
 /**

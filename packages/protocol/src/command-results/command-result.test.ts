@@ -1,13 +1,13 @@
+import { DecodeError, encodeRow, type Cell } from "@aspenjs/codec";
 import {
-  AssertionFailure,
   limits,
   WRITE_REFUSALS,
   type CommandResult,
   type KeyValueEntry,
   type OperationResult,
   type WriteResult,
-} from "@aspenjs/api";
-import { DecodeError, encodeRow, type Cell } from "@aspenjs/codec";
+} from "@aspenjs/kv";
+import { AssertionFailure } from "@aspenjs/runtime";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { fromHex, toHex as hex } from "../../test/values/bytes.ts";

@@ -2,8 +2,8 @@
  * Encodes the result of each write and of each transaction step. The limits on the number and size of entries apply to
  * a result as a whole (PR1).
  */
-import { limits, type CompareResult, type KeyValueEntry, type OperationResult, type WriteResult } from "@aspenjs/api";
-import { mapResult, type ByTag } from "@aspenjs/api/internal";
+import { limits, type CompareResult, type KeyValueEntry, type OperationResult, type WriteResult } from "@aspenjs/kv";
+import { mapResult, type ByTag } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
 import {

@@ -3,16 +3,10 @@
  * on, a document that is not in the list has a key of its own. The catalog contains the private keys that make every
  * member an equal replica of a document. Clients cannot read it, because it is stored under system keys.
  */
-import {
-  limits,
-  SYSTEM_KEY_PREFIX,
-  type DocumentSettings,
-  type KeyValuePair,
-  type PeerAddress,
-  type SnapshotReader,
-} from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import { CellParser } from "@aspenjs/codec/internal";
+import { limits, SYSTEM_KEY_PREFIX, type DocumentSettings, type KeyValuePair } from "@aspenjs/kv";
+import type { PeerAddress, SnapshotReader } from "@aspenjs/ports";
 import { decodeBackupEntries } from "../backup/backup-contents.ts";
 import { readAddresses, readPeerId } from "../fields/node-identity.ts";
 import { isStrictlyAscending } from "../fields/scalars.ts";

@@ -1,7 +1,7 @@
 /** The cells that messages and rows about documents have in common. */
-import { limits, type DocumentImport } from "@aspenjs/api";
-import { DOCUMENT_NAME_BYTES_MAX, documentNameProblem } from "@aspenjs/api/internal";
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
+import { limits, type DocumentImport } from "@aspenjs/kv";
+import { DOCUMENT_NAME_BYTES_MAX, documentNameProblem } from "@aspenjs/kv/internal";
 import { hexToBytes } from "@aspenjs/runtime/internal";
 import { integerCell } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";

@@ -1,4 +1,5 @@
 /** The fields of the requests and answers in `document-operations.ts`. */
+import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
 import {
   DOCUMENT_ACCESSES,
   limits,
@@ -10,8 +11,7 @@ import {
   type DocumentWrite,
   type KeyOrigin,
   type KeyTransfer,
-} from "@aspenjs/api";
-import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
+} from "@aspenjs/kv";
 import { textByteLength } from "@aspenjs/runtime/internal";
 import { emptyMessage } from "../fields/message-codec.ts";
 import { readPeerId } from "../fields/node-identity.ts";

@@ -1,7 +1,7 @@
 /**
  * Operations on the documents of a cluster. A ticket's key prefixes are matched against `documentScopeKey(name, key)`.
  */
-import { documentScopeKey } from "@aspenjs/api/internal";
+import { documentScopeKey } from "@aspenjs/kv/internal";
 import { protocolLimits } from "../limits.ts";
 import { BOOLEAN, COUNT, fields, integer, KEY, list, message, NOTHING, optional, text } from "../operations/field.ts";
 import {

@@ -2,8 +2,8 @@
  * Records which document a key was imported from, in one system entry for each imported key. The key and this entry are
  * written together, so their revisions are equal until the key is changed in this cluster.
  */
-import { limits, SYSTEM_KEY_PREFIX } from "@aspenjs/api";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
+import { limits, SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
 import { bytesToHex } from "@aspenjs/runtime/internal";
 import { sha256 } from "@aspenjs/runtime/internal/crypto";
 import { keyIdCell, readKeyId } from "./document-cells.ts";

@@ -2,10 +2,9 @@
  * A fast path that writes and reads lists of entries without building an array for each entry. It produces the same
  * bytes as `keyValueEntryRow`.
  */
-import { limits, type KeyValueEntry } from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
 import { CellWriter, headLength, type CellParser } from "@aspenjs/codec/internal";
-import { assert } from "@aspenjs/runtime/internal";
+import { limits, type KeyValueEntry } from "@aspenjs/kv";
+import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { leaseIdCell } from "./lease.ts";
 import { integerCell, isInteger, valueCell } from "./scalars.ts";
 

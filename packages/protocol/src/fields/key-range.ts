@@ -1,7 +1,6 @@
-import { limits, type KeyRange, type WatchFilter } from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
-import { assert } from "@aspenjs/runtime/internal";
 import type { Row, RowReader } from "@aspenjs/codec";
+import { limits, type KeyRange, type WatchFilter } from "@aspenjs/kv";
+import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { keyCell, readKey } from "./scalars.ts";
 
 const PREFIX = 0;

@@ -1,7 +1,6 @@
-import { limits, type KeyValueEntry } from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
-import { assert } from "@aspenjs/runtime/internal";
 import type { Row, RowReader } from "@aspenjs/codec";
+import { limits, type KeyValueEntry } from "@aspenjs/kv";
+import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { leaseIdCell, readLeaseId } from "./lease.ts";
 import { integerCell, readValue, valueCell } from "./scalars.ts";
 

@@ -1,5 +1,5 @@
 /** Cells about leases: ids, times to live, what binds a key to a lease, and the status of a lease. */
-import { limits, type LeaseBinding, type LeaseId, type LeaseStatus } from "@aspenjs/api";
+import { limits, type LeaseBinding, type LeaseId, type LeaseStatus } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
 import { integerCell, isStrictlyAscending } from "./scalars.ts";

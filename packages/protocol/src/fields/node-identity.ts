@@ -1,5 +1,5 @@
-import { limits } from "@aspenjs/api";
 import type { RowReader } from "@aspenjs/codec";
+import { limits } from "@aspenjs/kv";
 import { protocolLimits } from "../limits.ts";
 
 export function readNodeIds(row: RowReader, name: string): number[] {

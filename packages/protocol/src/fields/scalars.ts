@@ -1,8 +1,8 @@
 /** Cells with one key, value, integer or enumeration value. Writers assert the bounds that readers check. */
-import { AssertionFailure, limits } from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
-import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, type RowReader } from "@aspenjs/codec";
+import { limits } from "@aspenjs/kv";
+import { AssertionFailure } from "@aspenjs/runtime";
+import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { protocolLimits } from "../limits.ts";
 
 export function keyCell(key: string): string {

@@ -1,4 +1,4 @@
-import { entryOf } from "@aspenjs/api/internal";
+import { entryOf } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
 

@@ -1,7 +1,8 @@
 /** Ed25519 keys of nodes, documents and authors, and their signatures. */
-import { AspenError, type PeerId, type Random } from "@aspenjs/api";
 import { encodeRow, type Row } from "@aspenjs/codec";
 import { peerIdOfPublicKey, PUBLIC_KEY_BYTES } from "@aspenjs/codec/internal";
+import type { PeerId } from "@aspenjs/ports";
+import { AspenError, type Random } from "@aspenjs/runtime";
 import { bytesToHex, equalBytes } from "@aspenjs/runtime/internal";
 import { ed25519Signer, ed25519Verifier, randomBytes, type Ed25519Signer } from "@aspenjs/runtime/internal/crypto";
 

@@ -2,9 +2,9 @@
  * Encodes the transaction steps `append`, `move` and `add`. Default values are written explicitly, so that replicas of
  * every release apply the same operation (PC3).
  */
-import { limits, type AddStep, type AppendStep, type MoveStep } from "@aspenjs/api";
-import { arePrefixesNested } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
+import { limits, type AddStep, type AppendStep, type MoveStep } from "@aspenjs/kv";
+import { arePrefixesNested } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { leaseIdCell, readLeaseId } from "../fields/lease.ts";
 import { integerCell, keyCell, readKey, readValue, valueCell } from "../fields/scalars.ts";

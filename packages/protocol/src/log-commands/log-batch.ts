@@ -3,10 +3,10 @@
  * other, each with the cells of a session and a write. A request for several writes has the same items, so the leader copies
  * them into the log in one piece. Applying a batch is the same as applying an entry for each write. SPEC.md, section 1.
  */
-import type { WriteCommand } from "@aspenjs/api";
-import { isWrite } from "@aspenjs/api/internal";
 import { DecodeError, decodeRow } from "@aspenjs/codec";
 import { CellParser, CellWriter, headLength, SlabAllocator } from "@aspenjs/codec/internal";
+import type { WriteCommand } from "@aspenjs/kv";
+import { isWrite } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { integerCell } from "../fields/scalars.ts";
 import { LOG_COMMAND_BYTES_MAX, WRITE_BATCH_MAX } from "../limits.ts";

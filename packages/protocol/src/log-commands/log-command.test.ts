@@ -1,5 +1,6 @@
-import { AssertionFailure, limits, type LogAction, type WriteCommand } from "@aspenjs/api";
 import { DecodeError, encodeRow, type Cell } from "@aspenjs/codec";
+import { limits, type LogAction, type WriteCommand } from "@aspenjs/kv";
+import { AssertionFailure } from "@aspenjs/runtime";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { fromHex, toHex as hex } from "../../test/values/bytes.ts";

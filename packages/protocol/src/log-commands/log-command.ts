@@ -8,10 +8,10 @@
  * same action bytes (`logCommandActionBytes`), although their log times and acknowledgements differ. The state machine
  * compares these bytes to tell a retry from a different write with the same sequence number.
  */
-import type { LeaseId, LogAction, WriteCommand } from "@aspenjs/api";
-import { isWrite, WRITE_LEVEL_MAX, type ByTag } from "@aspenjs/api/internal";
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import { CellWriter, headLength, SlabAllocator } from "@aspenjs/codec/internal";
+import type { LeaseId, LogAction, WriteCommand } from "@aspenjs/kv";
+import { isWrite, WRITE_LEVEL_MAX, type ByTag } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { leaseIdsCell, readLeaseIds } from "../fields/lease.ts";
 import { integerCell, isInteger } from "../fields/scalars.ts";

@@ -3,9 +3,9 @@
  * without building arrays first. Log commands and client requests both use it, because they end with the same cells: a
  * session or null, then the write.
  */
-import { limits, type LogAction, type SetCommand } from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
 import { CellParser, CellWriter, headLength, SlabAllocator } from "@aspenjs/codec/internal";
+import { limits, type LogAction, type SetCommand } from "@aspenjs/kv";
+import { utf8ByteLength } from "@aspenjs/runtime/internal";
 import { leaseTtlCell, TIME_TO_LIVE } from "../fields/lease.ts";
 import { isInteger, keyCell, valueCell } from "../fields/scalars.ts";
 import { sessionReferenceRow, type SessionReference } from "./session-reference.ts";

@@ -1,6 +1,7 @@
-import { AspenError, AssertionFailure, limits, type TransactionCommand, type TransactionOperation } from "@aspenjs/api";
-import { assertWriteCommand } from "@aspenjs/api/internal";
 import { DecodeError, decodeRow, encodeRow, type Cell, type Row } from "@aspenjs/codec";
+import { limits, type TransactionCommand, type TransactionOperation } from "@aspenjs/kv";
+import { assertWriteCommand } from "@aspenjs/kv/internal";
+import { AspenError, AssertionFailure } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { fromHex, toHex } from "../../test/values/bytes.ts";
 import { LOG_COMMAND_BYTES_MAX } from "../limits.ts";

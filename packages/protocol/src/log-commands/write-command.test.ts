@@ -1,6 +1,7 @@
-import { AspenError, AssertionFailure, limits, type WriteCommand } from "@aspenjs/api";
-import { assertWriteCommand } from "@aspenjs/api/internal";
 import { DecodeError, decodeRow, encodeRow, type Row } from "@aspenjs/codec";
+import { limits, type WriteCommand } from "@aspenjs/kv";
+import { assertWriteCommand } from "@aspenjs/kv/internal";
+import { AspenError, AssertionFailure } from "@aspenjs/runtime";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { fromHex, toHex } from "../../test/values/bytes.ts";

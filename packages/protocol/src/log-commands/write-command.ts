@@ -4,6 +4,7 @@
  * keys, which that check refuses (PC2). Defaults are written out, so that replicas of every version apply the same
  * operation (PC3).
  */
+import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
 import {
   limits,
   type DeleteCommand,
@@ -14,16 +15,9 @@ import {
   type TransactionCommand,
   type TransactionOperation,
   type WriteCommand,
-} from "@aspenjs/api";
-import {
-  changesKeyTwice,
-  transactionByteLength,
-  transactionShape,
-  utf8ByteLength,
-  type ByTag,
-} from "@aspenjs/api/internal";
-import { assert } from "@aspenjs/runtime/internal";
-import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
+} from "@aspenjs/kv";
+import { changesKeyTwice, transactionByteLength, transactionShape, type ByTag } from "@aspenjs/kv/internal";
+import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { keyRangeRow, readKeyRange } from "../fields/key-range.ts";
 import {
   leaseBindingCell,

@@ -1,5 +1,6 @@
-import { limits, SYSTEM_KEY_PREFIX, type NodeId, type Term } from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
+import { limits, SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
+import type { NodeId, Term } from "@aspenjs/ports";
 
 /** How the wall clocks of the members relate to log time. SPEC.md, section 6. */
 export interface ClockRecord {

@@ -1,7 +1,7 @@
 /**
  * Operations for the methods of `ClusterController`. Each request has the method's arguments, with defaults filled in.
  */
-import { limits } from "@aspenjs/api";
+import { limits } from "@aspenjs/kv";
 import { BOOLEAN, ID, list, message, optional, record } from "../operations/field.ts";
 import { operation, ROUTING } from "../operations/operation.ts";
 import { ADDRESSES, CLUSTER_STATE, LOG_ID, NODE_RECORD, NODE_RECORDS } from "./node-fields.ts";

@@ -1,7 +1,7 @@
-import type { Membership } from "@aspenjs/api";
-import { membershipProblem } from "@aspenjs/api/internal";
 import { DecodeError, type RowReader } from "@aspenjs/codec";
 import { readMembership } from "@aspenjs/codec/internal";
+import type { Membership } from "@aspenjs/ports";
+import { membershipProblem } from "@aspenjs/ports/internal";
 
 /** Reads the row to its end; what it returns is a legal membership. @throws DecodeError */
 export function readLegalMembership(row: RowReader): Membership {

@@ -1,5 +1,5 @@
 /** What a node has done since its start, as a row. */
-import type { NodeActivity } from "@aspenjs/api";
+import type { NodeActivity } from "@aspenjs/kv";
 import { DURATION } from "../fields/duration.ts";
 import { protocolLimits } from "../limits.ts";
 import { ID, list, NUMBER, optional, record, type Field } from "../operations/field.ts";

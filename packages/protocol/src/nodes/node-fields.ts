@@ -1,6 +1,7 @@
 /** Fields about nodes that the messages of clients and of other nodes have in common. */
-import { limits, type ClusterState } from "@aspenjs/api";
 import { logIdToRow, membershipToRow, nodeRecordToRow, readLogId, readNodeRecord } from "@aspenjs/codec/internal";
+import { limits } from "@aspenjs/kv";
+import type { ClusterState } from "@aspenjs/ports";
 import { readAddresses, readClusterId } from "../fields/node-identity.ts";
 import { protocolLimits } from "../limits.ts";
 import { ID, list, nested, NUMBER, optional, plain, record, text, type Field } from "../operations/field.ts";

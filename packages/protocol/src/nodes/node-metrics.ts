@@ -1,5 +1,6 @@
 /** The metrics of one node as a row. */
-import { limits, NODE_ROLES, type LatencySummary, type NodeMetrics } from "@aspenjs/api";
+import { limits } from "@aspenjs/kv";
+import { NODE_ROLES, type LatencySummary, type NodeMetrics } from "@aspenjs/ports";
 import { DURATION } from "../fields/duration.ts";
 import { ID, list, NUMBER, optional, record, word, type Field } from "../operations/field.ts";
 import { LOG_ID } from "./node-fields.ts";

@@ -1,5 +1,5 @@
 /** A node's observation of its peers as a row: whether they answer, their clocks, and how they reach the node. */
-import { CLOCK_STANDINGS, limits, PEER_CONTACTS, type NodeObservation, type PeerObservation } from "@aspenjs/api";
+import { CLOCK_STANDINGS, limits, PEER_CONTACTS, type NodeObservation, type PeerObservation } from "@aspenjs/kv";
 import { DURATION, SIGNED_DURATION } from "../fields/duration.ts";
 import {
   enumeration,

@@ -1,5 +1,5 @@
 /** Operations with which a client learns about the node that it is connected to. */
-import { limits, type StateCheck } from "@aspenjs/api";
+import { limits, type StateCheck } from "@aspenjs/kv";
 import { errorMessageCell, readErrorMessage } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
 import {

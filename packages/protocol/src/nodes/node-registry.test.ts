@@ -1,5 +1,6 @@
-import { AssertionFailure, limits, type RegisteredNode } from "@aspenjs/api";
 import { DecodeError, encodeRow } from "@aspenjs/codec";
+import { limits, type RegisteredNode } from "@aspenjs/kv";
+import { AssertionFailure } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { toHex } from "../../test/values/bytes.ts";
 import { protocolLimits } from "../limits.ts";

@@ -2,9 +2,11 @@
  * The requests that admitted nodes send each other outside consensus. `cluster-message.ts` encodes them. See SPEC.md,
  * section 6.
  */
-import { ERROR_CODES, limits, PEER_CONTACTS, type ErrorCode, type ValueBlob } from "@aspenjs/api";
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
 import { membershipToRow } from "@aspenjs/codec/internal";
+import { limits, PEER_CONTACTS } from "@aspenjs/kv";
+import type { ValueBlob } from "@aspenjs/ports";
+import { ERROR_CODES, type ErrorCode } from "@aspenjs/runtime";
 import { blobCells, readBlob } from "../blobs/blob-cells.ts";
 import { BLOB_HASH, COLLECTION, VERIFICATION } from "../blobs/blob-operations.ts";
 import { KEY_ID, PREFIX } from "../documents/document-fields.ts";

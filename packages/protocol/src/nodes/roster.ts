@@ -1,5 +1,6 @@
-import { limits, SYSTEM_KEY_PREFIX, type NodeId } from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
+import { limits, SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
+import type { NodeId } from "@aspenjs/ports";
 import { ID, list } from "../operations/field.ts";
 
 /** The nodes that the leader adds, promotes and removes automatically, without an operator. See SPEC.md, section 6. */

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { AssertionFailure } from "@aspenjs/api";
+import { AssertionFailure } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { exchangeTable } from "./exchange.ts";
 import { COUNT, message } from "./field.ts";

@@ -2,7 +2,8 @@
  * An operation is one kind of client request. Its definition has everything that client and node share, and no field has
  * a default. The handler is in `@aspenjs/cluster`, which does not compile without it.
  */
-import type { ErrorCode, KeyRange } from "@aspenjs/api";
+import type { KeyRange } from "@aspenjs/kv";
+import type { ErrorCode } from "@aspenjs/runtime";
 import type { TicketAccess } from "../tickets/client-ticket.ts";
 import type { Exchange } from "./exchange.ts";
 

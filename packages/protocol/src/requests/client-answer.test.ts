@@ -1,14 +1,7 @@
-import {
-  AssertionFailure,
-  limits,
-  type ClusterState,
-  type DocumentStatus,
-  type GetLeaseResult,
-  type KeyValueEntry,
-  type LeaseStatus,
-  type NodeMetrics,
-} from "@aspenjs/api";
 import { DecodeError, encodeRow, type Cell } from "@aspenjs/codec";
+import { limits, type DocumentStatus, type GetLeaseResult, type KeyValueEntry, type LeaseStatus } from "@aspenjs/kv";
+import type { ClusterState, NodeMetrics } from "@aspenjs/ports";
+import { AssertionFailure } from "@aspenjs/runtime";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { BACKUP_ANSWERS } from "../../test/backup-answer-samples.ts";

@@ -3,7 +3,7 @@
  * answer to another request is refused instead of misread. Errors are not answers: the transport carries an `AspenError`
  * with its code, `retryable` and details.
  */
-import type { ScanResult } from "@aspenjs/api";
+import type { ScanResult } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
 import { readEnum } from "../fields/scalars.ts";

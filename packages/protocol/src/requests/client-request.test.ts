@@ -1,5 +1,7 @@
-import { AssertionFailure, limits, type NodeRecord } from "@aspenjs/api";
 import { DecodeError, encodeRow, type Cell } from "@aspenjs/codec";
+import { limits } from "@aspenjs/kv";
+import type { NodeRecord } from "@aspenjs/ports";
+import { AssertionFailure } from "@aspenjs/runtime";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { fromHex, toHex } from "../../test/values/bytes.ts";

@@ -1,5 +1,6 @@
-import { AspenError, type NodeId } from "@aspenjs/api";
-import { isNodeId } from "@aspenjs/api/internal";
+import type { NodeId } from "@aspenjs/ports";
+import { isNodeId } from "@aspenjs/ports/internal";
+import { AspenError } from "@aspenjs/runtime";
 
 /** The error of a node that is not the leader. `details.leader` names the leader, when the node knows it. */
 export function notLeaderError(leader: NodeId | undefined): AspenError {

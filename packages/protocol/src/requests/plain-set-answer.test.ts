@@ -1,5 +1,5 @@
-import type { CommandResult } from "@aspenjs/api";
 import { encodeRow } from "@aspenjs/codec";
+import type { CommandResult } from "@aspenjs/kv";
 import { expect, test } from "vitest";
 import { commandResultRow } from "../command-results/command-result.ts";
 import { decodeClientAnswer, encodeClientAnswer } from "./client-answer.ts";

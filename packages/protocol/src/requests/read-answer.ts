@@ -1,4 +1,5 @@
 /** Answers to requests that read: the consistency of the read, where the node was in its log, and what it found. */
+import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
 import {
   limits,
   READ_CONSISTENCIES,
@@ -11,10 +12,8 @@ import {
   type ReadLabel,
   type ScanResult,
   type SqlQueryResult,
-} from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
-import { assert } from "@aspenjs/runtime/internal";
-import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
+} from "@aspenjs/kv";
+import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
 import {
   entriesProblem,
   keyValueEntryRow,

@@ -1,14 +1,7 @@
 /** Operations that read keys, leases and query results, with the consistency that the client asks for. */
-import {
-  limits,
-  type GetResult,
-  type NodeId,
-  type PeerId,
-  type ReadConsistency,
-  type SqlCell,
-  type Term,
-} from "@aspenjs/api";
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
+import { limits, type GetResult, type ReadConsistency, type SqlCell } from "@aspenjs/kv";
+import type { NodeId, PeerId, Term } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { keyRangeRow, readKeyRange } from "../fields/key-range.ts";
 import { leaseIdCell, readLeaseId } from "../fields/lease.ts";

@@ -1,5 +1,6 @@
-import { AssertionFailure, limits } from "@aspenjs/api";
 import { encodeRow } from "@aspenjs/codec";
+import { limits } from "@aspenjs/kv";
+import { AssertionFailure } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { decodeClientAnswer, encodeClientAnswer } from "./client-answer.ts";
 import { SCAN_ANSWER } from "./read-answer.ts";

@@ -2,9 +2,9 @@
  * A fast path that writes and reads the answer to a scan without building an array for each entry. It produces the same
  * bytes as `SCAN_ANSWER`.
  */
-import { limits, type ScanResult } from "@aspenjs/api";
 import { encodeRow, RowReader, type Row } from "@aspenjs/codec";
 import { CellParser } from "@aspenjs/codec/internal";
+import { limits, type ScanResult } from "@aspenjs/kv";
 import { encodeEntryList, readEntryList } from "../fields/entry-list.ts";
 import { protocolLimits } from "../limits.ts";
 import { SCAN_ANSWER, scanCellsAround } from "./read-answer.ts";

@@ -3,8 +3,9 @@
  * (IEEE 754, big-endian), a larger INTEGER a list with its decimal text. Every safe integer is a plain integer, so that
  * each value has one encoding (PE1). The total weight of a result's column names and cells is limited (PR2).
  */
-import { AspenError, limits, type SqlCell, type SqlTable } from "@aspenjs/api";
-import { SqlResultBudget } from "@aspenjs/api/internal";
+import { limits, type SqlCell, type SqlTable } from "@aspenjs/kv";
+import { SqlResultBudget } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, RowReader, type Cell, type Row } from "@aspenjs/codec";
 

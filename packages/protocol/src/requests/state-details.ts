@@ -1,6 +1,7 @@
 /** The answers to `checkStateDetails` and `checkBackups`: what a node's checks have found. See SPEC.md, section 2. */
-import { limits, type BackupStatus, type NodeId, type NodeSpace, type StateDetails } from "@aspenjs/api";
 import type { Row, RowReader } from "@aspenjs/codec";
+import { limits, type BackupStatus, type NodeSpace, type StateDetails } from "@aspenjs/kv";
+import type { NodeId } from "@aspenjs/ports";
 import { textByteLength } from "@aspenjs/runtime/internal";
 import type { MessageCodec } from "../fields/message-codec.ts";
 import { keyCell, readKey } from "../fields/scalars.ts";

@@ -1,6 +1,6 @@
+import { isWrite } from "@aspenjs/kv/internal";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { isWrite } from "@aspenjs/api/internal";
 import { logCommand } from "../../test/values/command-values.ts";
 import { decodeBatchItems } from "../log-commands/log-batch.ts";
 import { decodeClientCall, encodeClientCall, encodeWriteCall, writeCells } from "./client-request.ts";

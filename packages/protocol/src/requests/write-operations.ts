@@ -1,7 +1,7 @@
 /** Operations that go through the log: writes, their sessions, and the renewal of leases. */
-import { limits, type WriteCommand } from "@aspenjs/api";
-import { reachOfWrite } from "@aspenjs/api/internal";
 import type { RowReader } from "@aspenjs/codec";
+import { limits, type WriteCommand } from "@aspenjs/kv";
+import { reachOfWrite } from "@aspenjs/kv/internal";
 import { commandResultRow, readCommandResult } from "../command-results/command-result.ts";
 import {
   leaseIdCell,

@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { fromHex, toHex } from "../../test/values/bytes.ts";
 import { encodeBase32 } from "../text/base32.ts";

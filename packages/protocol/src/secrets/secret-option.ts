@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { protocolLimits } from "../limits.ts";
 import { ClusterSecret } from "./cluster-secret.ts";
 

@@ -3,15 +3,9 @@
  * own: the request is the header of the stream, and the stream's flow control is that of the subscription. SPEC.md,
  * section 9.
  */
-import {
-  ERROR_CODES,
-  limits,
-  type CommandRecord,
-  type ErrorCode,
-  type LoggedWrite,
-  type LogIndex,
-  type LogRecord,
-} from "@aspenjs/api";
+import { limits, type CommandRecord, type LoggedWrite, type LogRecord } from "@aspenjs/kv";
+import type { LogIndex } from "@aspenjs/ports";
+import { ERROR_CODES, type ErrorCode } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import { membershipToRow } from "@aspenjs/codec/internal";

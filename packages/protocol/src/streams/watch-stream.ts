@@ -2,10 +2,10 @@
  * Requests of a client and events of a node on a stream of `/aspen/watch/1`. All watches of a client share one stream. Each
  * message is one frame (`frames.ts`). SPEC.md, section 8.
  */
-import { ERROR_CODES, type ErrorCode, type KeyChange, type Revision, type WatchFilter } from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
-import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
+import type { KeyChange, Revision, WatchFilter } from "@aspenjs/kv";
+import { ERROR_CODES, type ErrorCode } from "@aspenjs/runtime";
+import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { readWatchFilter, watchFilterRow } from "../fields/key-range.ts";
 import {
   keyValueEntryRow,

@@ -1,6 +1,6 @@
 /** Parses network addresses as people write them, for all programs and options, without loading a multiaddr library. */
-import { isIrohAddress } from "@aspenjs/api/internal";
-import { AspenError } from "@aspenjs/api";
+import { isIrohAddress } from "@aspenjs/ports/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { shownAddress, withoutToken } from "@aspenjs/runtime/internal";
 
 const PORT_MAX = 65_535;

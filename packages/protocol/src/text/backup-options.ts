@@ -1,5 +1,5 @@
 /** The option `backups`, which `open` and `NodeBuilder` share. */
-import { argumentChecks } from "@aspenjs/api/internal";
+import { argumentChecks } from "@aspenjs/kv/internal";
 
 export const backupLimits = {
   everyMsMin: 1_000,

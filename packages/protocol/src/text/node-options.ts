@@ -1,6 +1,6 @@
 /** The options that `open` and `replicate` share. */
-import { AspenError } from "@aspenjs/api";
-import { argumentChecks, COMMON_OPTIONS, wrongCall } from "@aspenjs/api/internal";
+import { argumentChecks, COMMON_OPTIONS, wrongCall } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { holdsTicket } from "@aspenjs/runtime/internal";
 
 type Name = "directory" | "listen" | "peers" | "secret" | "onWaiting" | keyof typeof COMMON_OPTIONS;

@@ -2,10 +2,9 @@
  * A client ticket says which keys its bearer may read and change, and is signed with the cluster's ticket key. A client
  * can read its own ticket but not verify it. Nodes verify it in `ticket-check.ts`.
  */
-import { limits } from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
-import { assert } from "@aspenjs/runtime/internal";
 import { encodeRow, type Row, type RowReader } from "@aspenjs/codec";
+import { limits } from "@aspenjs/kv";
+import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { hmacSha256, type KeyObject } from "@aspenjs/runtime/internal/crypto";
 import { readClusterId } from "../fields/node-identity.ts";
 import { protocolLimits } from "../limits.ts";

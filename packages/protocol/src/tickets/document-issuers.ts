@@ -2,8 +2,8 @@
  * Records which client ticket was used to issue each ticket of a document, or to give the cluster its own ticket for
  * that document. There is one system entry for each document, which earlier releases apply like any other entry.
  */
-import { limits, SYSTEM_KEY_PREFIX } from "@aspenjs/api";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
+import { limits, SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
 import { keyIdCell, readKeyId } from "../documents/document-cells.ts";
 import { protocolLimits } from "../limits.ts";
 import { encodeHex } from "../text/hex.ts";

@@ -2,7 +2,7 @@
  * Records the key prefixes of the ticket that created a lease, in one system entry for each lease whose creator had
  * prefixes. The entry is bound to the lease, so it ends with it. Earlier releases apply it like any other entry.
  */
-import { SYSTEM_KEY_PREFIX, type LeaseId } from "@aspenjs/api";
+import { SYSTEM_KEY_PREFIX, type LeaseId } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
 import { leaseIdCell } from "../fields/lease.ts";

@@ -2,7 +2,7 @@
  * The list of revoked tickets: one value in the replicated state. Every node refuses the tickets in the list that it has
  * applied.
  */
-import { SYSTEM_KEY_PREFIX } from "@aspenjs/api";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
 import { isStrictlyAscending } from "../fields/scalars.ts";

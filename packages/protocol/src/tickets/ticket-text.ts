@@ -2,7 +2,8 @@
  * The text of a ticket: its kind, then the lower-case base32 of a row whose first cell is the version. Every ticket has
  * exactly one text, and a damaged one is refused with the reason.
  */
-import { AspenError, limits, type ErrorCode } from "@aspenjs/api";
+import { limits } from "@aspenjs/kv";
+import { AspenError, type ErrorCode } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, type RowReader } from "@aspenjs/codec";
 import { protocolLimits } from "../limits.ts";

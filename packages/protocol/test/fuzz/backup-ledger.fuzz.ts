@@ -1,6 +1,6 @@
-import { limits } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
+import { limits } from "@aspenjs/kv";
 import fc from "fast-check";
 import { decodeBackupLedger, encodeBackupLedger, type BackupLedger } from "../../src/backup/backup-ledger.ts";
 

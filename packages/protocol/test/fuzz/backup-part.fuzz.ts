@@ -1,6 +1,7 @@
-import type { KeyValueEntry, ValueBlob } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
+import type { KeyValueEntry } from "@aspenjs/kv";
+import type { ValueBlob } from "@aspenjs/ports";
 import fc from "fast-check";
 import {
   decodeBackupBlob,

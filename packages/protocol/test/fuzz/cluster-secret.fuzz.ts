@@ -1,6 +1,6 @@
-import { AspenError } from "@aspenjs/api";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { bytesOf, textOf } from "@aspenjs/fuzz/text-bytes";
+import { AspenError } from "@aspenjs/runtime";
 import { protocolLimits } from "../../src/limits.ts";
 import { ClusterSecret } from "../../src/secrets/cluster-secret.ts";
 import { encodeBase32 } from "../../src/text/base32.ts";

@@ -1,6 +1,6 @@
-import type { CommandResult } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
+import type { CommandResult } from "@aspenjs/kv";
 import { decodeCommandResult, encodeCommandResult } from "../../src/command-results/command-result.ts";
 import { COMMAND_RESULT_BYTES_MAX } from "../../src/limits.ts";
 import { commandResult } from "../values/command-values.ts";

@@ -1,6 +1,6 @@
-import { limits } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
+import { limits } from "@aspenjs/kv";
 import { decodeKeyOrigin, encodeKeyOrigin } from "../../src/documents/key-origin.ts";
 import { keyId } from "../values/document-values.ts";
 

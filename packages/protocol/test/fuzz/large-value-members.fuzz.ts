@@ -1,5 +1,5 @@
-import { limits } from "@aspenjs/api";
 import { defineTarget, optional } from "@aspenjs/fuzz";
+import { limits } from "@aspenjs/kv";
 import fc from "fast-check";
 import { decodeLargeValueMembers, encodeLargeValueMembers } from "../../src/blobs/large-value-members.ts";
 

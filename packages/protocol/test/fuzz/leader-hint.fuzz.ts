@@ -1,6 +1,6 @@
-import { AspenError, ERROR_CODES, type ErrorDetails } from "@aspenjs/api";
 import { defineTarget } from "@aspenjs/fuzz";
 import { ByteSource } from "@aspenjs/fuzz/byte-source";
+import { AspenError, ERROR_CODES, type ErrorDetails } from "@aspenjs/runtime";
 import { leaderHintOf } from "../../src/requests/leader-hint.ts";
 
 const LEADER = [...Buffer.from("leader")];

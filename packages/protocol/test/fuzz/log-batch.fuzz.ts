@@ -1,6 +1,6 @@
-import { isWrite } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
+import { isWrite } from "@aspenjs/kv/internal";
 import fc from "fast-check";
 import type { LogCommand } from "../../src/index.ts";
 import { LOG_COMMAND_BYTES_MAX } from "../../src/limits.ts";

@@ -1,7 +1,8 @@
-import { AspenError, type LogAction } from "@aspenjs/api";
-import { assertWriteCommand } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
+import type { LogAction } from "@aspenjs/kv";
+import { assertWriteCommand } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { LogCommand } from "../../src/index.ts";
 import { LOG_COMMAND_BYTES_MAX } from "../../src/limits.ts";
 import { decodeLogCommand, encodeLogCommand, logCommandActionBytes } from "../../src/log-commands/log-command.ts";

@@ -1,5 +1,7 @@
+import { decodeRow, encodeRow } from "@aspenjs/codec";
+import { defineTarget, throwing } from "@aspenjs/fuzz";
+import { ByteSource } from "@aspenjs/fuzz/byte-source";
 import {
-  AspenError,
   COMPARE_OPERATORS,
   NUMBER_TARGETS,
   type Compare,
@@ -11,11 +13,9 @@ import {
   type NumberTarget,
   type TransactionOperation,
   type WriteCommand,
-} from "@aspenjs/api";
-import { assertWriteCommand } from "@aspenjs/api/internal";
-import { decodeRow, encodeRow } from "@aspenjs/codec";
-import { defineTarget, throwing } from "@aspenjs/fuzz";
-import { ByteSource } from "@aspenjs/fuzz/byte-source";
+} from "@aspenjs/kv";
+import { assertWriteCommand } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { LOG_COMMAND_BYTES_MAX } from "../../src/limits.ts";
 import { readWriteCommand, writeCommandRow } from "../../src/log-commands/write-command.ts";
 
@@ -156,49 +156,49 @@ export const target = defineTarget<WriteCommand>({
   canaries: [
     {
       name: "unpaired surrogates pass validation",
-      file: "packages/api/src/entries/key.ts",
+      file: "packages/kv/src/entries/key.ts",
       find: 'if (!key.isWellFormed()) throw new AspenError("invalid_request", "a key must not hold an unpaired surrogate");',
       replace: "",
     },
     {
       name: "keys that are too long pass validation",
-      file: "packages/api/src/entries/key.ts",
+      file: "packages/kv/src/entries/key.ts",
       find: "if (size > limits.keyBytesMax) {",
       replace: "if (size > 2 * limits.keyBytesMax) {",
     },
     {
       name: "revisions that no number holds pass validation",
-      file: "packages/api/src/writes/definitions.ts",
+      file: "packages/kv/src/writes/definitions.ts",
       find: "Number.isSafeInteger(expected.modRevision)",
       replace: "Number.isFinite(expected.modRevision)",
     },
     {
       name: "a lease and a time to live at once pass validation",
-      file: "packages/api/src/leases/lease-validation.ts",
+      file: "packages/kv/src/leases/lease-validation.ts",
       find: "if (leaseId !== undefined && ttlMs !== undefined) {",
       replace: "if (leaseId === 0 && ttlMs !== undefined) {",
     },
     {
       name: "times to live that are too short pass validation",
-      file: "packages/api/src/leases/lease-validation.ts",
+      file: "packages/kv/src/leases/lease-validation.ts",
       find: "ttlMs >= min &&",
       replace: "ttlMs >= 0 &&",
     },
     {
       name: "operators that do not exist pass validation",
-      file: "packages/api/src/writes/definitions.ts",
+      file: "packages/kv/src/writes/definitions.ts",
       find: "if (!COMPARE_OPERATORS.includes(operator))",
       replace: "if (operator.length === 0)",
     },
     {
       name: "keys that are changed twice pass validation",
-      file: "packages/api/src/writes/definitions.ts",
+      file: "packages/kv/src/writes/definitions.ts",
       find: "if (changesKeyTwice(branch)) throw",
       replace: "if (branch.length > 2 && changesKeyTwice(branch)) throw",
     },
     {
       name: "bounds of ranges that are too long pass validation",
-      file: "packages/api/src/entries/key-range.ts",
+      file: "packages/kv/src/entries/key-range.ts",
       find: "if (size <= limits.rangeBoundBytesMax) return;",
       replace: "if (size <= 2 * limits.rangeBoundBytesMax) return;",
     },

@@ -13,8 +13,8 @@ import {
   type TransactionOperation,
   type WriteCommand,
   type WriteResult,
-} from "@aspenjs/api";
-import { changesKeyTwice } from "@aspenjs/api/internal";
+} from "@aspenjs/kv";
+import { changesKeyTwice } from "@aspenjs/kv/internal";
 import fc from "fast-check";
 import type { LogCommand, SessionReference } from "../../src/index.ts";
 

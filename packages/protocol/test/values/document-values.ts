@@ -4,8 +4,8 @@ import {
   type DocumentChange,
   type DocumentSettingsChange,
   type DocumentWrite,
-} from "@aspenjs/api";
-import { documentNameProblem } from "@aspenjs/api/internal";
+} from "@aspenjs/kv";
+import { documentNameProblem } from "@aspenjs/kv/internal";
 import fc from "fast-check";
 import type { DocumentCatalog } from "../../src/documents/document-catalog.ts";
 import { protocolLimits } from "../../src/index.ts";

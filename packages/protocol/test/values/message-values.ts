@@ -3,25 +3,23 @@ import {
   BLOB_STATES,
   CLOCK_STANDINGS,
   limits,
-  NODE_ROLES,
   PEER_CONTACTS,
   READ_CONSISTENCIES,
   REGISTERED_STATUSES,
-  type ClusterState,
   type GetLeaseResult,
   type GetMultiResult,
   type LeaseStatus,
   type ListLeasesResult,
   type NodeActivity,
-  type NodeMetrics,
   type NodeObservation,
   type OwnReach,
   type RegisteredNode,
   type ScanResult,
   type SqlCell,
   type SqlQueryResult,
-} from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
+} from "@aspenjs/kv";
+import { NODE_ROLES, type ClusterState, type NodeMetrics } from "@aspenjs/ports";
+import { utf8ByteLength } from "@aspenjs/runtime/internal";
 import fc from "fast-check";
 import {
   ClusterSecret,

@@ -3,9 +3,9 @@
  * calls join until it begins, or until another call must come between.
  */
 import { loadOnDemand } from "#platform/on-demand";
-import type { Turn } from "@aspenjs/api/internal";
-import { Round, transaction, unbounded } from "@aspenjs/coordination-core/internal";
 import { abandonedError, onAbort, outsideContext, throwIfAborted } from "@aspenjs/runtime/internal";
+import type { Turn } from "@aspenjs/store-kit/internal";
+import { Round, transaction, unbounded } from "@aspenjs/store-kit/internal/primitives";
 import type { AddedJob } from "../job-options.ts";
 import { addedJob, type AnyQueue, needsPlan, type NewJob } from "../queue-parts.ts";
 import { enter, keyOf, LINE, namesOfAdding, orderOf } from "./queue-order.ts";

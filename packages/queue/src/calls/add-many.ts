@@ -1,4 +1,6 @@
 import { loadOnDemand } from "#platform/on-demand";
+import { AspenError } from "@aspenjs/runtime";
+import { throwIfAborted } from "@aspenjs/runtime/internal";
 import {
   AnySignal,
   assertWaitOptions,
@@ -6,9 +8,7 @@ import {
   countFitting,
   startDeadline,
   transaction,
-} from "@aspenjs/coordination-core/internal";
-import { AspenError } from "@aspenjs/runtime";
-import { throwIfAborted } from "@aspenjs/runtime/internal";
+} from "@aspenjs/store-kit/internal/primitives";
 import type { AddedJob } from "../job-options.ts";
 import { addedJob, needsPlan, type NewJob, type QueueParts } from "../queue-parts.ts";
 import type { Queue } from "../queue.ts";

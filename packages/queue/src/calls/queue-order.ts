@@ -5,7 +5,7 @@
  * QO2  Jobs arrive in the order of the calls that add them. A change or a read sees the earlier calls that concern it, and
  *      no later ones. A read that waits, such as `untilEmpty`, holds no later call back.
  */
-import { type Access, LocalOrder, type Reach, type Turn } from "@aspenjs/api/internal";
+import { type Access, LocalOrder, type Reach, type Turn } from "@aspenjs/store-kit/internal";
 import type { AnyQueue, NewJob } from "../queue-parts.ts";
 
 /**

@@ -1,8 +1,7 @@
-import type { KeyRange, KeyValueEntry, TransactionCommand } from "@aspenjs/api";
-import { scanPages } from "@aspenjs/api/views";
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { countFitting, transaction } from "@aspenjs/coordination-core/internal";
+import type { KeyRange, KeyValueEntry, TransactionCommand } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";
+import { scanPages, type WaitOptions } from "@aspenjs/store-kit";
+import { countFitting, transaction } from "@aspenjs/store-kit/internal/primitives";
 import type { AnyQueue } from "../queue-parts.ts";
 import { type Found, foundAt } from "./find.ts";
 import { isSuccessorId } from "./successors.ts";

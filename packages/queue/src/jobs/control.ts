@@ -5,17 +5,18 @@
  * QO1  Each change requires that the job is as it was read. A change of an active job also writes its worker's key, or
  *      requires that key to be absent. So the worker records nothing until it has seen the change (QS2).
  */
-import type { TransactionCommand, TransactionOperation } from "@aspenjs/api";
-import { isOutage, stampOf } from "@aspenjs/api/internal";
-import type { WaitOptions } from "@aspenjs/coordination-core";
+import type { TransactionCommand, TransactionOperation } from "@aspenjs/kv";
+import { stampOf } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
+import type { WaitOptions } from "@aspenjs/store-kit";
+import { isOutage } from "@aspenjs/store-kit/internal";
 import {
   assertInteger,
   assertOneOf,
   assertWaitOptions,
   jsonOrNothing,
   transaction,
-} from "@aspenjs/coordination-core/internal";
-import { AspenError } from "@aspenjs/runtime";
+} from "@aspenjs/store-kit/internal/primitives";
 import { isFull } from "../full-store.ts";
 import { JOB_STATES } from "../job-info.ts";
 import type { Retention } from "../job-options.ts";

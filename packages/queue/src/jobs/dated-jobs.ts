@@ -7,11 +7,11 @@
  * due time for a date. The revision is that of a small write before the jobs' own. No other job can have that
  * revision, and each later call gets a higher one.
  */
-import { type KeyValueEntry, limits, type Revision } from "@aspenjs/api";
-import { formatStamp, stampOf } from "@aspenjs/api/internal";
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { jsonOrNothing, transaction } from "@aspenjs/coordination-core/internal";
+import { type KeyValueEntry, limits, type Revision } from "@aspenjs/kv";
+import { formatStamp, stampOf } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
+import type { WaitOptions } from "@aspenjs/store-kit";
+import { jsonOrNothing, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { isFull } from "../full-store.ts";
 import { spanOf } from "../queue-counts.ts";
 import { isUnchanged, laneOf, NO_BYTES } from "../queue-keys.ts";

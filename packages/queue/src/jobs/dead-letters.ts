@@ -1,9 +1,8 @@
-import { type KeyValueEntry, limits, type TransactionCommand, type TransactionOperation } from "@aspenjs/api";
-import { epochMsOf } from "@aspenjs/api/internal";
-import { scanAll } from "@aspenjs/api/views";
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { assertInteger, assertWaitOptions, transaction } from "@aspenjs/coordination-core/internal";
+import { type KeyValueEntry, limits, type TransactionCommand, type TransactionOperation } from "@aspenjs/kv";
+import { epochMsOf } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
+import { scanAll, type WaitOptions } from "@aspenjs/store-kit";
+import { assertInteger, assertWaitOptions, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { spanOf } from "../queue-counts.ts";
 import { exists, identityOf, isEmpty, NO_BYTES, originOf, prefixRange } from "../queue-keys.ts";
 import type { AnyQueue, QueueParts } from "../queue-parts.ts";

@@ -2,12 +2,11 @@
  * Finds and reads single jobs, and never writes. No index says where a job is. But its id leads to its stamp, the
  * unique end of its key, and the few places in which a key with that stamp can be are tried one after the other.
  */
-import type { KeyValueEntry } from "@aspenjs/api";
-import { blobReaderOf, STAMP_LENGTH, withWholeValues } from "@aspenjs/api/internal";
-import { scanAll, text } from "@aspenjs/api/views";
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { type Context, escapeName, unescapeName, wholeEntry } from "@aspenjs/coordination-core/internal";
+import type { KeyValueEntry } from "@aspenjs/kv";
+import { blobReaderOf, STAMP_LENGTH, withWholeValues } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
+import { scanAll, text, type WaitOptions } from "@aspenjs/store-kit";
+import { type Context, escapeName, unescapeName, wholeEntry } from "@aspenjs/store-kit/internal/primitives";
 import type { JobError, JobInfo, JobState } from "../job-info.ts";
 import { reasonOf } from "../problems.ts";
 import { firstEntries, type Subject } from "../queue-counts.ts";

@@ -1,8 +1,7 @@
 /** Finds out why a job does not run, and which steps it has finished. Nothing here writes. */
-import { limits } from "@aspenjs/api";
-import { scanAll } from "@aspenjs/api/views";
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { entriesUnder, jsonOrNothing, unescapeName } from "@aspenjs/coordination-core/internal";
+import { limits } from "@aspenjs/kv";
+import { scanAll, type WaitOptions } from "@aspenjs/store-kit";
+import { entriesUnder, jsonOrNothing, unescapeName } from "@aspenjs/store-kit/internal/primitives";
 import type { JobHindrance, JobStep } from "../job-info.ts";
 import { spanOf, type Subject } from "../queue-counts.ts";
 import { nearStamp, originOf, prefixRange } from "../queue-keys.ts";

@@ -1,15 +1,14 @@
 /** The calls of a queue that only read. */
-import { compareKeys, type KeyValueEntry, limits } from "@aspenjs/api";
-import { scanAll } from "@aspenjs/api/views";
-import type { WaitOptions } from "@aspenjs/coordination-core";
+import { compareKeys, type KeyValueEntry, limits } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
+import { scanAll, type WaitOptions } from "@aspenjs/store-kit";
 import {
   assertInteger,
   assertOneOf,
   assertWaitOptions,
   entriesUnder,
   jsonOrNothing,
-} from "@aspenjs/coordination-core/internal";
-import { AspenError } from "@aspenjs/runtime";
+} from "@aspenjs/store-kit/internal/primitives";
 import { JOB_STATES, type JobInfo, type JobPage, type JobState, type WorkerInfo } from "../job-info.ts";
 import { countState, spanOf, spansOf, type Subject } from "../queue-counts.ts";
 import { prefixRange, stampIn } from "../queue-keys.ts";

@@ -2,8 +2,8 @@
  * Builds the transaction steps that take a job out of its queue, and that let the next job of its group or with its id
  * follow. `queue-keys.ts` has the layout of the keys.
  */
-import type { TransactionOperation } from "@aspenjs/api";
-import { escapeName, transaction } from "@aspenjs/coordination-core/internal";
+import type { TransactionOperation } from "@aspenjs/kv";
+import { escapeName, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { idValueOf, isEmpty, moveOne, prefixRange, type QueueKeys, UNSORTED_LANE } from "../queue-keys.ts";
 import { type JobHeader, type StoredJob, storedValue } from "../stored-job.ts";
 

@@ -2,8 +2,8 @@
  * Lets an application that shuts down end a client's waits for jobs, while all other calls of that client go on. The
  * client itself cannot close yet, because the requests that wait for jobs must end first, and may still write.
  */
-import { AnySignal, type Context, HANDLER_SCOPE } from "@aspenjs/coordination-core/internal";
 import type { AspenError } from "@aspenjs/runtime";
+import { AnySignal, type Context, HANDLER_SCOPE } from "@aspenjs/store-kit/internal/primitives";
 import { follow, type Follower } from "../follow.ts";
 import { QueueHandle } from "../queue-parts.ts";
 import type { Queue } from "../queue.ts";

@@ -4,10 +4,9 @@
  * from the newest to the oldest. The oldest job alone then shows whether that work is still needed, also after an
  * interruption.
  */
-import { type KeyValueEntry, limits, type TransactionCommand } from "@aspenjs/api";
-import { scanPages } from "@aspenjs/api/views";
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { transaction, wholeEntry } from "@aspenjs/coordination-core/internal";
+import { type KeyValueEntry, limits, type TransactionCommand } from "@aspenjs/kv";
+import { scanPages, type WaitOptions } from "@aspenjs/store-kit";
+import { transaction, wholeEntry } from "@aspenjs/store-kit/internal/primitives";
 import { readLogTime, spanOf } from "../queue-counts.ts";
 import { exists, isUnchanged } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";

@@ -2,10 +2,9 @@
  * Repairs a queue after the key of a job was lost, which disk damage can cause on a single node. The keys that reserve
  * the job's id (QK2) and its group (QK3) would otherwise stay for ever, and block all later jobs with that id or group.
  */
-import type { TransactionCommand } from "@aspenjs/api";
-import { scanAll } from "@aspenjs/api/views";
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { transaction } from "@aspenjs/coordination-core/internal";
+import type { TransactionCommand } from "@aspenjs/kv";
+import { scanAll, type WaitOptions } from "@aspenjs/store-kit";
+import { transaction } from "@aspenjs/store-kit/internal/primitives";
 import { logFailure } from "../failure-log.ts";
 import { spanOf, spansBetween } from "../queue-counts.ts";
 import { exists, isAbsent, isEmpty, isUnchanged, nearStamp, NO_BYTES, prefixRange, stampIn } from "../queue-keys.ts";

@@ -10,11 +10,10 @@
  *     search/position   the key at which the next page begins; it exists while a pass is under way
  *     search/rest       exists for `PAGE_INTERVAL_MS` after a worker has taken a page
  */
-import type { KeyValueEntry, TransactionCommand } from "@aspenjs/api";
-import { scanAll, text } from "@aspenjs/api/views";
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { transaction, unescapeName } from "@aspenjs/coordination-core/internal";
+import type { KeyValueEntry, TransactionCommand } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";
+import { scanAll, text, type WaitOptions } from "@aspenjs/store-kit";
+import { transaction, unescapeName } from "@aspenjs/store-kit/internal/primitives";
 import { spanOf } from "../queue-counts.ts";
 import { isAbsent, isEmpty, isUnchanged, laneOf, nearStamp, NO_BYTES, prefixRange, stampIn } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";

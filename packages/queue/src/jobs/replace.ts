@@ -3,11 +3,11 @@
  * place of others with the same id, and those with a date. A plan has the steps, and the conditions under which they
  * are right. If these no longer hold at the write, the plan is stale, and is made again.
  */
-import { limits, type TransactionCommand, type TransactionOperation } from "@aspenjs/api";
-import { isOutage } from "@aspenjs/api/internal";
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { countFitting, mayHaveApplied, transaction } from "@aspenjs/coordination-core/internal";
+import { limits, type TransactionCommand, type TransactionOperation } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
+import type { WaitOptions } from "@aspenjs/store-kit";
+import { isOutage } from "@aspenjs/store-kit/internal";
+import { countFitting, mayHaveApplied, transaction } from "@aspenjs/store-kit/internal/primitives";
 import type { AddedJob } from "../job-options.ts";
 import { exists, isEmpty } from "../queue-keys.ts";
 import { addedJob, nameOf, type NewJob } from "../queue-parts.ts";

@@ -2,9 +2,9 @@
  * Reads the records of resting jobs. Such a job sleeps in the memory of its worker, so its key lies among the active
  * ones. Its record under `rests/` makes every call treat it as delayed (QW7). Nothing here writes.
  */
-import type { KeyValueEntry } from "@aspenjs/api";
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { entriesUnder, jsonOrNothing, type Context } from "@aspenjs/coordination-core/internal";
+import type { KeyValueEntry } from "@aspenjs/kv";
+import type { WaitOptions } from "@aspenjs/store-kit";
+import { entriesUnder, jsonOrNothing, type Context } from "@aspenjs/store-kit/internal/primitives";
 import type { QueueKeys } from "../queue-keys.ts";
 import type { JobHeader } from "../stored-job.ts";
 

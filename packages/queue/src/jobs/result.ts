@@ -1,8 +1,8 @@
 /** Waits for the result of a job. Nothing here writes. */
-import type { Revision } from "@aspenjs/api";
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { assertWaitOptions } from "@aspenjs/coordination-core/internal";
+import type { Revision } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";
+import type { WaitOptions } from "@aspenjs/store-kit";
+import { assertWaitOptions } from "@aspenjs/store-kit/internal/primitives";
 import type { Follower } from "../follow.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import type { StoredJob } from "../stored-job.ts";

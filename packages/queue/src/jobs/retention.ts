@@ -2,10 +2,9 @@
  * Keeps completed and cancelled jobs. The cluster deletes them when they are too old, and clients when there are too
  * many.
  */
-import { type KeyValueEntry, limits, type TransactionCommand, type TransactionOperation } from "@aspenjs/api";
-import { scanPages } from "@aspenjs/api/views";
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { escapeName, transaction, unescapeName } from "@aspenjs/coordination-core/internal";
+import { type KeyValueEntry, limits, type TransactionCommand, type TransactionOperation } from "@aspenjs/kv";
+import { scanPages, type WaitOptions } from "@aspenjs/store-kit";
+import { escapeName, transaction, unescapeName } from "@aspenjs/store-kit/internal/primitives";
 import type { KeepOptions, Retention } from "../job-options.ts";
 import { countKeys, spanOf } from "../queue-counts.ts";
 import { isUnchanged } from "../queue-keys.ts";

@@ -3,9 +3,9 @@
  *
  * QT5  A stored limit takes precedence over that of any queue object or job. Workers store theirs when they start.
  */
-import type { Compare } from "@aspenjs/api";
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { jsonOrNothing, transaction } from "@aspenjs/coordination-core/internal";
+import type { Compare } from "@aspenjs/kv";
+import type { WaitOptions } from "@aspenjs/store-kit";
+import { jsonOrNothing, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { isFull } from "../full-store.ts";
 import type { KeepOptions, Retention } from "../job-options.ts";
 import { isUnchanged } from "../queue-keys.ts";

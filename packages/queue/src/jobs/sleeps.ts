@@ -1,6 +1,6 @@
 /** Finds out which sleeps a job is in. Nothing here writes. */
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { escapeName } from "@aspenjs/coordination-core/internal";
+import type { WaitOptions } from "@aspenjs/store-kit";
+import { escapeName } from "@aspenjs/store-kit/internal/primitives";
 import type { JobInfo } from "../job-info.ts";
 import type { Subject } from "../queue-counts.ts";
 import { originOf } from "../queue-keys.ts";

@@ -6,11 +6,11 @@
  * step for each queue. Such a key contains its job's stamp. The worker therefore chooses the stamps itself, from the
  * time and the revision of a small write, as `dated-jobs.ts` does.
  */
-import { type AppendStep, limits, type TransactionOperation } from "@aspenjs/api";
-import { formatStamp, type Stamp, stampOf, transactionShape } from "@aspenjs/api/internal";
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { transaction } from "@aspenjs/coordination-core/internal";
+import { type AppendStep, limits, type TransactionOperation } from "@aspenjs/kv";
+import { formatStamp, type Stamp, stampOf, transactionShape } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
+import type { WaitOptions } from "@aspenjs/store-kit";
+import { transaction } from "@aspenjs/store-kit/internal/primitives";
 import { firstEntries } from "../queue-counts.ts";
 import { isEmpty, nearStamp, NO_BYTES, prefixRange, type QueueKeys, stampIn } from "../queue-keys.ts";
 import type { AnyQueue, NewJob } from "../queue-parts.ts";

@@ -2,8 +2,8 @@
  * Reads successors. A successor is a job that waits outside of the line until its predecessor, the job that has its id,
  * has ended. `job-steps.ts` has the steps that store and release it.
  */
-import type { KeyValueEntry, Revision } from "@aspenjs/api";
-import type { WaitOptions } from "@aspenjs/coordination-core";
+import type { KeyValueEntry, Revision } from "@aspenjs/kv";
+import type { WaitOptions } from "@aspenjs/store-kit";
 import type { Subject } from "../queue-counts.ts";
 import { prefixRange, type QueueKeys, stampIn } from "../queue-keys.ts";
 import { type Found, foundAt } from "./find.ts";

@@ -4,10 +4,10 @@
  * A wake marks the stored sleeps that it ends, so it cannot end one that begins later (QW5). Only a snooze has no record.
  * For that, a key below `wakes/` tells the worker that a snooze of the current run ends at once.
  */
-import type { TransactionOperation } from "@aspenjs/api";
-import { stampOf } from "@aspenjs/api/internal";
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { assertWaitOptions, escapeName, transaction } from "@aspenjs/coordination-core/internal";
+import type { TransactionOperation } from "@aspenjs/kv";
+import { stampOf } from "@aspenjs/kv/internal";
+import type { WaitOptions } from "@aspenjs/store-kit";
+import { assertWaitOptions, escapeName, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { readLogTime } from "../queue-counts.ts";
 import { identityOf, isUnchanged, NO_BYTES, originOf, UNSORTED_LANE } from "../queue-keys.ts";
 import { type AnyQueue, JSON_CODEC } from "../queue-parts.ts";

@@ -1,6 +1,6 @@
 /** Builds the transactions that add the jobs of a schedule's due occurrences, and move the schedule past them. */
-import type { TransactionCommand, TransactionOperation } from "@aspenjs/api";
-import { countFitting, transaction } from "@aspenjs/coordination-core/internal";
+import type { TransactionCommand, TransactionOperation } from "@aspenjs/kv";
+import { countFitting, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { occurrenceHash } from "../jobs/derived-ids.ts";
 import { isEmpty, isUnchanged } from "../queue-keys.ts";
 import { type AnyQueue, withHash } from "../queue-parts.ts";

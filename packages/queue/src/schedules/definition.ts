@@ -1,5 +1,5 @@
-import { assertOneOf, assertOptions, wholeMs } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
+import { assertOneOf, assertOptions, wholeMs } from "@aspenjs/store-kit/internal/primitives";
 import type { QueueParts } from "../queue-parts.ts";
 import type { IntervalOptions, ScheduleOptions } from "../queue.ts";
 import type { Stored } from "../stored-job.ts";

@@ -1,8 +1,7 @@
 /** Describes the schedules of a queue: their times, their last runs, and why they are held up. Nothing here writes. */
-import type { KeyValueEntry } from "@aspenjs/api";
-import { scanPages } from "@aspenjs/api/views";
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { assertWaitOptions, unescapeName, wholeEntry } from "@aspenjs/coordination-core/internal";
+import type { KeyValueEntry } from "@aspenjs/kv";
+import { scanPages, type WaitOptions } from "@aspenjs/store-kit";
+import { assertWaitOptions, unescapeName, wholeEntry } from "@aspenjs/store-kit/internal/primitives";
 import { findLive, lastUnder, stateOf } from "../jobs/find.ts";
 import { hindranceOf } from "../jobs/hindrance.ts";
 import type { Subject } from "../queue-counts.ts";

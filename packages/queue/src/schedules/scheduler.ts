@@ -9,9 +9,11 @@
  * QC1  Jobs are added in the transaction that moves their schedule past their occurrences, and only if the schedule is
  *      unchanged. So each occurrence gets one job, whichever process is first.
  */
-import type { KeyValueEntry, TransactionCommand, TransactionResult } from "@aspenjs/api";
-import { BACKGROUND_CLOCK } from "@aspenjs/api/internal";
-import { scanAll } from "@aspenjs/api/views";
+import type { KeyValueEntry, TransactionCommand, TransactionResult } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
+import { onAbort, outsideContext, sleep } from "@aspenjs/runtime/internal";
+import { scanAll } from "@aspenjs/store-kit";
+import { BACKGROUND_CLOCK } from "@aspenjs/store-kit/internal";
 import {
   AnySignal,
   countFitting,
@@ -19,9 +21,7 @@ import {
   type Timing,
   transaction,
   wholeEntry,
-} from "@aspenjs/coordination-core/internal";
-import { AspenError } from "@aspenjs/runtime";
-import { onAbort, outsideContext, sleep } from "@aspenjs/runtime/internal";
+} from "@aspenjs/store-kit/internal/primitives";
 import { retryUntilStored } from "../full-store.ts";
 import { follow } from "../follow.ts";
 import { prefixRange } from "../queue-keys.ts";

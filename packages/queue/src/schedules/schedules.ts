@@ -1,6 +1,6 @@
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { assertWaitOptions, escapeName, transaction } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
+import type { WaitOptions } from "@aspenjs/store-kit";
+import { assertWaitOptions, escapeName, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { warnOf } from "../problems.ts";
 import type { AnyQueue, QueueParts } from "../queue-parts.ts";
 import { storedValue } from "../stored-job.ts";

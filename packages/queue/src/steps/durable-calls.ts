@@ -3,9 +3,9 @@
  * error), the call replays it. Otherwise the call does its work and records the ending. Either way, the sequencer
  * decides when the handler receives the ending.
  */
-import { type Context, type ResultRequest, retryInOutage } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
+import { type Context, type ResultRequest, retryInOutage } from "@aspenjs/store-kit/internal/primitives";
 import type { Backoff } from "../job-options.ts";
 import { messageOf } from "../problems.ts";
 import { JSON_CODEC } from "../queue-parts.ts";

@@ -5,6 +5,8 @@
  * A suspension settles no promise and aborts no signal, so `catch` and `finally` see nothing of it (QW2). If the job
  * leaves its worker, the garbage collector frees the run.
  */
+import { AspenError } from "@aspenjs/runtime";
+import { assert, throwIfAborted, unlessAborted, unreachable } from "@aspenjs/runtime/internal";
 import {
   AnySignal,
   escapeName,
@@ -12,9 +14,7 @@ import {
   type Context,
   type HandlerHold,
   type ResultRequest,
-} from "@aspenjs/coordination-core/internal";
-import { AspenError } from "@aspenjs/runtime";
-import { assert, throwIfAborted, unlessAborted, unreachable } from "@aspenjs/runtime/internal";
+} from "@aspenjs/store-kit/internal/primitives";
 import type { Call, OpenCalls } from "./core/open-calls.ts";
 import { REST_MS_MAX, RunCore, type RunEffect, type RunEvent, type Suspension } from "./core/run-core.ts";
 import { isAwaited } from "./core/waiters.ts";

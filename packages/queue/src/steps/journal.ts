@@ -7,8 +7,8 @@
  * A change is either saved at once or staged. Staged changes are written before the next step starts, and when the
  * handler waits. If the handler returns first, they are never written, because no run will follow.
  */
-import { escapeName, unescapeName } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
+import { escapeName, unescapeName } from "@aspenjs/store-kit/internal/primitives";
 import { JSON_CODEC } from "../queue-parts.ts";
 import {
   endMsOf,

@@ -5,8 +5,8 @@
  * work, and would learn of the sleep's end first. So the first call after such work is noted as late, and a replay
  * hands over nothing that came after it until the handler has made that call again.
  */
-import { type Context, settledWithin } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
+import { type Context, settledWithin } from "@aspenjs/store-kit/internal/primitives";
 import type { Journal } from "./journal.ts";
 import type { OpenCalls } from "./core/open-calls.ts";
 import type { Note } from "./records.ts";

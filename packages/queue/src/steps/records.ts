@@ -6,9 +6,9 @@
  *     waits/NAME    a sleep that has begun, or the backoff of a step that will be tried again
  *     notes/ORDER   a step that has failed, the end of a `queue.result`, or a late call
  */
-import type { KeyValueEntry } from "@aspenjs/api";
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { entriesUnder, unescapeName } from "@aspenjs/coordination-core/internal";
+import type { KeyValueEntry } from "@aspenjs/kv";
+import type { WaitOptions } from "@aspenjs/store-kit";
+import { entriesUnder, unescapeName } from "@aspenjs/store-kit/internal/primitives";
 import { dataPrefix } from "../jobs/job-steps.ts";
 import type { Subject } from "../queue-counts.ts";
 import { JSON_CODEC } from "../queue-parts.ts";

@@ -1,5 +1,5 @@
-import { AnySignal, type HandlerHold } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
+import { AnySignal, type HandlerHold } from "@aspenjs/store-kit/internal/primitives";
 
 /** The locks and permits that a handler has, or is about to get. */
 export class RunHolds {

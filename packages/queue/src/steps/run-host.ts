@@ -1,5 +1,5 @@
-import type { HandlerScope } from "@aspenjs/coordination-core/internal";
 import type { AspenError } from "@aspenjs/runtime";
+import type { HandlerScope } from "@aspenjs/store-kit/internal/primitives";
 import type { Suspension } from "./core/run-core.ts";
 import type { Journal } from "./journal.ts";
 import type { Ending } from "./records.ts";

@@ -11,8 +11,8 @@
  * An alarm is an ending that lies in the future. Alarms get their numbers in the order of their deadlines, and only
  * after the stored endings have been handed over.
  */
-import type { Context } from "@aspenjs/coordination-core/internal";
 import type { CancelTimer } from "@aspenjs/runtime";
+import type { Context } from "@aspenjs/store-kit/internal/primitives";
 import { type Deadline, endMsOf } from "./records.ts";
 
 export const TIMER_MS_MAX = 86_400_000;

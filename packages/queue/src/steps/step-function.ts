@@ -1,7 +1,7 @@
 /** Calls the function of a step once, within its time limit. */
-import { type Context, HANDLER_SCOPE, type HandlerScope } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { onAbort } from "@aspenjs/runtime/internal";
+import { type Context, HANDLER_SCOPE, type HandlerScope } from "@aspenjs/store-kit/internal/primitives";
 import type { Call } from "./core/open-calls.ts";
 
 /** One attempt of a step. */

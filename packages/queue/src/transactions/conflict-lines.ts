@@ -7,10 +7,10 @@
  * QT8  A transaction waits in one line, and holds no other meanwhile. Once it runs, it holds up the next for at most
  *      `PATIENCE_MS`, so a function that is slow, or awaits another transaction, cannot stop a line.
  */
-import { isOutage } from "@aspenjs/api/internal";
-import type { Context } from "@aspenjs/coordination-core/internal";
 import type { Clock } from "@aspenjs/runtime";
 import { onAbort } from "@aspenjs/runtime/internal";
+import { isOutage } from "@aspenjs/store-kit/internal";
+import type { Context } from "@aspenjs/store-kit/internal/primitives";
 
 /** This is also how long `update` waits for a callback. */
 const PATIENCE_MS = 1_000;

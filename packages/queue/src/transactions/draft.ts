@@ -13,10 +13,10 @@ import {
   limits,
   type TransactionCommand,
   type TransactionOperation,
-} from "@aspenjs/api";
-import { assertLeaseBinding, assertUserKey, blobReaderOf, integerOf, withWholeValues } from "@aspenjs/api/internal";
-import type { Context } from "@aspenjs/coordination-core/internal";
+} from "@aspenjs/kv";
+import { assertLeaseBinding, assertUserKey, blobReaderOf, integerOf, withWholeValues } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
+import type { Context } from "@aspenjs/store-kit/internal/primitives";
 import type { AddOptions } from "../job-options.ts";
 import { nameOf, needsPlan, type NewJob, type QueueParts } from "../queue-parts.ts";
 

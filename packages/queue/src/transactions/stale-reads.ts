@@ -1,5 +1,5 @@
-import { transaction } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
+import { transaction } from "@aspenjs/store-kit/internal/primitives";
 import type { Draft } from "./draft.ts";
 
 /**

@@ -8,8 +8,10 @@
  *      it replaces has changed, only the plan for its jobs is made again.
  */
 import { loadOnDemand } from "#platform/on-demand";
-import type { Compare, TransactionOperation, TransactionResult } from "@aspenjs/api";
-import { STORE_SIGNATURES } from "@aspenjs/api/internal";
+import type { Compare, TransactionOperation, TransactionResult } from "@aspenjs/kv";
+import { STORE_SIGNATURES } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import {
   AnySignal,
   assertFunction,
@@ -18,9 +20,7 @@ import {
   backOff,
   type Context,
   transaction,
-} from "@aspenjs/coordination-core/internal";
-import { AspenError } from "@aspenjs/runtime";
-import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
+} from "@aspenjs/store-kit/internal/primitives";
 import { untilAddable } from "../calls/queue-order.ts";
 import { nameOf } from "../queue-parts.ts";
 import { ConflictLines } from "./conflict-lines.ts";

@@ -1,5 +1,6 @@
-import { computedLifetime, epochMsOf, limitArguments } from "@aspenjs/api/internal";
-import { type Codec, json, namespacePrefix, text } from "@aspenjs/api/views";
+import { computedLifetime, epochMsOf, limitArguments } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { type Codec, json, namespacePrefix, text } from "@aspenjs/store-kit";
 import {
   assertCodec,
   assertInteger,
@@ -7,8 +8,7 @@ import {
   assertOptions,
   decodeWith,
   encodeWith,
-} from "@aspenjs/coordination-core/internal";
-import { AspenError } from "@aspenjs/runtime";
+} from "@aspenjs/store-kit/internal/primitives";
 import type { AddOptions, JobTarget } from "../job-options.ts";
 import { QueueHandle } from "../queue-parts.ts";
 import type { Draft } from "./draft.ts";

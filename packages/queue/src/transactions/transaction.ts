@@ -1,6 +1,5 @@
-import type { Compare } from "@aspenjs/api";
-import type { Codec, JsonValue } from "@aspenjs/api/views";
-import type { WaitOptions } from "@aspenjs/coordination-core";
+import type { Compare } from "@aspenjs/kv";
+import type { Codec, JsonValue, WaitOptions } from "@aspenjs/store-kit";
 import type { AddOptions, JobTarget } from "../job-options.ts";
 
 /**

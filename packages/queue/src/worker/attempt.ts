@@ -5,10 +5,10 @@
  *
  * SPEC.md has the invariants QA1 to QA3.
  */
-import type { Compare, KeyValueEntry, TransactionOperation } from "@aspenjs/api";
-import { stampOf } from "@aspenjs/api/internal";
-import { backOff, retryInOutage, transaction } from "@aspenjs/coordination-core/internal";
+import type { Compare, KeyValueEntry, TransactionOperation } from "@aspenjs/kv";
+import { stampOf } from "@aspenjs/kv/internal";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
+import { backOff, retryInOutage, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { noLongerAwaited } from "../steps/durable-calls.ts";
 import type { Draft } from "../transactions/draft.ts";
 import { hasStaleReads } from "../transactions/stale-reads.ts";

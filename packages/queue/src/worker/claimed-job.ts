@@ -1,7 +1,7 @@
 /**
  * What the key and the header of a claimed job say about it: its attempt, its past crashes, and where its steps are.
  */
-import type { KeyValueEntry } from "@aspenjs/api";
+import type { KeyValueEntry } from "@aspenjs/kv";
 import { generatedId, identityOf, NO_BYTES, stampIn, UNSORTED_LANE } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import { jobOf } from "../read-job.ts";

@@ -2,7 +2,7 @@
  * Keeps the count of crashes in the header of a claimed job. After repeated crashes, it schedules a trial, which is a
  * run with no other such job beside it (QA1).
  */
-import type { TransactionOperation } from "@aspenjs/api";
+import type { TransactionOperation } from "@aspenjs/kv";
 import { isFull } from "../full-store.ts";
 import { moveOne } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";

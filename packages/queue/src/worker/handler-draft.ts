@@ -5,7 +5,7 @@
  *      a read is therefore refused. While steps run in parallel, it is not known whose read it is. Those steps store
  *      the names of these reads, and a run that skips them may commit only if it has made the same reads itself.
  */
-import type { Context } from "@aspenjs/coordination-core/internal";
+import type { Context } from "@aspenjs/store-kit/internal/primitives";
 import type { AddOptions } from "../job-options.ts";
 import { childHash, type Parent } from "../jobs/derived-ids.ts";
 import type { QueueParts } from "../queue-parts.ts";

@@ -1,12 +1,12 @@
-import type { TransactionOperation } from "@aspenjs/api";
-import type { JobTrace } from "@aspenjs/api/internal";
+import type { TransactionOperation } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
+import type { JobTrace } from "@aspenjs/store-kit/internal";
 import {
   HANDLER_SCOPE,
   type HandlerHold,
   type HandlerScope,
   type ResultRequest,
-} from "@aspenjs/coordination-core/internal";
-import { AspenError } from "@aspenjs/runtime";
+} from "@aspenjs/store-kit/internal/primitives";
 import type { Call } from "../steps/core/open-calls.ts";
 import type { Suspension } from "../steps/core/run-core.ts";
 import type { DurableHost } from "../steps/run-host.ts";

@@ -1,6 +1,6 @@
 /** Builds the second argument of a handler, which checks the arguments of each call and passes it on to the run. */
-import { assertNoSurplus, durationUntil } from "@aspenjs/api/internal";
-import { assertFunction, assertOptions, type Context, wholeMs } from "@aspenjs/coordination-core/internal";
+import { assertNoSurplus, durationUntil } from "@aspenjs/kv/internal";
+import { assertFunction, assertOptions, type Context, wholeMs } from "@aspenjs/store-kit/internal/primitives";
 import type { RetryOptions } from "../job-options.ts";
 import { type AnyQueue, retryOf } from "../queue-parts.ts";
 import type { JobContext } from "../queue.ts";

@@ -1,6 +1,6 @@
-import type { TransactionOperation } from "@aspenjs/api";
-import { entriesUnder, retryInOutage } from "@aspenjs/coordination-core/internal";
+import type { TransactionOperation } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";
+import { entriesUnder, retryInOutage } from "@aspenjs/store-kit/internal/primitives";
 import { isFull, waitForSpace } from "../full-store.ts";
 import { lastUnder } from "../jobs/find.ts";
 import { dataPrefix } from "../jobs/job-steps.ts";

@@ -1,7 +1,7 @@
-import type { KeyChange, MoveResult } from "@aspenjs/api";
-import { stampOf } from "@aspenjs/api/internal";
-import { AnySignal, type Context } from "@aspenjs/coordination-core/internal";
+import type { KeyChange, MoveResult } from "@aspenjs/kv";
+import { stampOf } from "@aspenjs/kv/internal";
 import type { CancelTimer } from "@aspenjs/runtime";
+import { AnySignal, type Context } from "@aspenjs/store-kit/internal/primitives";
 import { follow } from "../follow.ts";
 import { timersAcrossSuspend } from "../suspend-timers.ts";
 

@@ -1,5 +1,5 @@
-import type { KeyValueEntry } from "@aspenjs/api";
-import { integerOf } from "@aspenjs/api/internal";
+import type { KeyValueEntry } from "@aspenjs/kv";
+import { integerOf } from "@aspenjs/kv/internal";
 import { lostHeader, readJob } from "../jobs/find.ts";
 import type { QueueParts } from "../queue-parts.ts";
 import { isLost } from "../read-job.ts";

@@ -1,7 +1,7 @@
 /** The ways in which an attempt ends, and the steps that record them. */
-import type { TransactionCommand, TransactionOperation } from "@aspenjs/api";
-import { transaction } from "@aspenjs/coordination-core/internal";
+import type { TransactionCommand, TransactionOperation } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";
+import { transaction } from "@aspenjs/store-kit/internal/primitives";
 import { dataPrefix, dropData, finish, takeOut } from "../jobs/job-steps.ts";
 import type { JobsPlan } from "../jobs/replace.ts";
 import { keepAfterEnd, retentionOf } from "../jobs/retention.ts";

@@ -4,9 +4,9 @@
  * A suspended job rests in the worker, or goes back into the line. SPEC.md has the table under "Suspension".
  * A job also stays in the worker if a full store has no room for its retry or snooze.
  */
-import type { Compare, TransactionOperation } from "@aspenjs/api";
-import { retryInOutage } from "@aspenjs/coordination-core/internal";
+import type { Compare, TransactionOperation } from "@aspenjs/kv";
 import type { CancelTimer } from "@aspenjs/runtime";
+import { retryInOutage } from "@aspenjs/store-kit/internal/primitives";
 import { isPaused } from "../jobs/inspection.ts";
 import { moveOne } from "../queue-keys.ts";
 import { REST_MS_MAX, type Suspension } from "../steps/core/run-core.ts";

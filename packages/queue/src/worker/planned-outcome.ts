@@ -1,5 +1,5 @@
-import type { TransactionOperation } from "@aspenjs/api";
-import { retryInOutage } from "@aspenjs/coordination-core/internal";
+import type { TransactionOperation } from "@aspenjs/kv";
+import { retryInOutage } from "@aspenjs/store-kit/internal/primitives";
 import { retryUntilStored } from "../full-store.ts";
 import type { Draft } from "../transactions/draft.ts";
 import { type JobsPlan, planJobs } from "../jobs/replace.ts";

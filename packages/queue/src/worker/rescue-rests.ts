@@ -1,5 +1,5 @@
 /** Clears up the records of resting jobs that their worker cannot clear up itself. See `jobs/rests.ts`. */
-import { entriesUnder, transaction } from "@aspenjs/coordination-core/internal";
+import { entriesUnder, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { isFull } from "../full-store.ts";
 import { changeAll, writeAll } from "../jobs/bulk.ts";
 import { readRests, restKeyOf, restOf, withRest } from "../jobs/rests.ts";

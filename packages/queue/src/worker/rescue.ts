@@ -6,10 +6,10 @@
  * QR1  A job is rescued only while the key of its worker is gone, and that worker can change nothing until it has read
  *      which jobs it still has (QS2).
  */
-import { limits } from "@aspenjs/api";
-import { changedKey } from "@aspenjs/api/internal";
-import { backOff, transaction } from "@aspenjs/coordination-core/internal";
+import { limits } from "@aspenjs/kv";
+import { changedKey } from "@aspenjs/kv/internal";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
+import { backOff, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { follow } from "../follow.ts";
 import { restKeyOf, restsPrefix } from "../jobs/rests.ts";
 import { countKeys, firstEntries } from "../queue-counts.ts";

@@ -5,11 +5,11 @@
  * read thousands of jobs again. So whatever ends a rest requires that the job is still there, and that its record is as
  * the worker has last read it (QW7). A watch of the records only makes the worker notice such calls sooner.
  */
-import type { Compare, KeyChange, TransactionOperation } from "@aspenjs/api";
-import { changedKey } from "@aspenjs/api/internal";
-import { retryInOutage, transaction } from "@aspenjs/coordination-core/internal";
+import type { Compare, KeyChange, TransactionOperation } from "@aspenjs/kv";
+import { changedKey } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { heapBytesMax } from "@aspenjs/runtime/internal";
+import { retryInOutage, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { follow } from "../follow.ts";
 import { isFull } from "../full-store.ts";
 import { lastUnder } from "../jobs/find.ts";

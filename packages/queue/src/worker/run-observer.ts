@@ -1,4 +1,4 @@
-import type { JobTrace } from "@aspenjs/api/internal";
+import type { JobTrace } from "@aspenjs/store-kit/internal";
 import type { JobInfo } from "../job-info.ts";
 import type { WorkOptions } from "../queue.ts";
 import type { JobHeader } from "../stored-job.ts";

@@ -1,9 +1,8 @@
-import { compareKeys, type TransactionCommand } from "@aspenjs/api";
-import { stampOf } from "@aspenjs/api/internal";
-import { scanAll } from "@aspenjs/api/views";
-import type { WaitOptions } from "@aspenjs/coordination-core";
+import { compareKeys, type TransactionCommand } from "@aspenjs/kv";
+import { stampOf } from "@aspenjs/kv/internal";
 import type { CancelTimer } from "@aspenjs/runtime";
 import { onAbort, sleep } from "@aspenjs/runtime/internal";
+import { scanAll, type WaitOptions } from "@aspenjs/store-kit";
 import { isFull, retryUntilStored } from "../full-store.ts";
 import type { KeepOptions, Retention } from "../job-options.ts";
 import { writeAll } from "../jobs/bulk.ts";

@@ -4,8 +4,8 @@
  * That happens when work outside of steps outlasts the minute for which a doubtful job rests, or shows no sign at all.
  * Calling the handler again would repeat that work, and would end in the same way.
  */
-import { transaction } from "@aspenjs/coordination-core/internal";
 import { assert } from "@aspenjs/runtime/internal";
+import { transaction } from "@aspenjs/store-kit/internal/primitives";
 import { findLive } from "../jobs/find.ts";
 import { emptyMove, takeOut, wokenKey } from "../jobs/job-steps.ts";
 import { exists, isUnchanged, laneOf, moveOne } from "../queue-keys.ts";

@@ -3,10 +3,10 @@
  * drains. The worker claims only as many jobs as the bucket had room for when it last saw it, so that jobs wait in the
  * queue and not in a worker. It then asks for one permit for each job that is about to start (QS4).
  */
-import type { AddStep, OperationResult } from "@aspenjs/api";
-import type { Buckets, Context } from "@aspenjs/coordination-core/internal";
+import type { AddStep, OperationResult } from "@aspenjs/kv";
 import type { CancelTimer } from "@aspenjs/runtime";
 import { TIMER_MS_MAX } from "@aspenjs/runtime/internal";
+import type { Buckets, Context } from "@aspenjs/store-kit/internal/primitives";
 import { timersAcrossSuspend } from "../suspend-timers.ts";
 
 const PERMITS_MAX = 256;

@@ -2,9 +2,9 @@
  * A worker's calls to the store. It sends each turn, which is one batch of outcomes, permits and claims, as a
  * transaction. When the transaction's conditions fail, it reads which jobs the worker still has.
  */
-import type { KeyValueEntry, OperationResult, TransactionOperation, TransactionResult } from "@aspenjs/api";
-import { countFitting, jsonOrNothing, retryInOutage, transaction } from "@aspenjs/coordination-core/internal";
+import type { KeyValueEntry, OperationResult, TransactionOperation, TransactionResult } from "@aspenjs/kv";
 import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
+import { countFitting, jsonOrNothing, retryInOutage, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { isFull, retryUntilStored } from "../full-store.ts";
 import { follow } from "../follow.ts";
 import { dataPrefix, emptyMove } from "../jobs/job-steps.ts";

@@ -1,7 +1,6 @@
-import type { KeyValueEntry, TransactionOperation } from "@aspenjs/api";
-import { scanAll } from "@aspenjs/api/views";
-import type { WaitOptions } from "@aspenjs/coordination-core";
-import { countFitting, entriesUnder, transaction } from "@aspenjs/coordination-core/internal";
+import type { KeyValueEntry, TransactionOperation } from "@aspenjs/kv";
+import { scanAll, type WaitOptions } from "@aspenjs/store-kit";
+import { countFitting, entriesUnder, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { foundAt, lastUnder } from "../jobs/find.ts";
 import { isPaused } from "../jobs/inspection.ts";
 import { isUnchanged, moveOne, prefixRange, stampIn } from "../queue-keys.ts";

@@ -1,8 +1,8 @@
-import type { Compare, TransactionOperation } from "@aspenjs/api";
-import { isOutage } from "@aspenjs/api/internal";
-import { type Context, retryInOutage, transaction } from "@aspenjs/coordination-core/internal";
+import type { Compare, TransactionOperation } from "@aspenjs/kv";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
 import { unlessAborted } from "@aspenjs/runtime/internal";
+import { isOutage } from "@aspenjs/store-kit/internal";
+import { type Context, retryInOutage, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { isFull } from "../full-store.ts";
 import { exists, isUnchanged, moveOne, prefixRange, type QueueKeys } from "../queue-keys.ts";
 import { type AnyQueue, JSON_CODEC } from "../queue-parts.ts";

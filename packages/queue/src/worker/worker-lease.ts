@@ -1,8 +1,8 @@
-import type { LeaseId } from "@aspenjs/api";
-import { elapsedMs, isOutage, type Moment, now } from "@aspenjs/api/internal";
-import { AnySignal, type Context, retryInOutage } from "@aspenjs/coordination-core/internal";
+import type { LeaseId } from "@aspenjs/kv";
 import { AspenError, type Clock } from "@aspenjs/runtime";
 import { outsideContext, sleep, unlessAborted } from "@aspenjs/runtime/internal";
+import { elapsedMs, isOutage, type Moment, now } from "@aspenjs/store-kit/internal";
+import { AnySignal, type Context, retryInOutage } from "@aspenjs/store-kit/internal/primitives";
 import { isFull } from "../full-store.ts";
 
 const RENEWALS_PER_TTL = 6;

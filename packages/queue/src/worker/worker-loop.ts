@@ -2,10 +2,10 @@
  * The main loop of a worker, which does the I/O for `WorkerCore`. It asks the core for the next action, passes events
  * to it, and carries out the effects that it returns.
  */
-import type { KeyValueEntry } from "@aspenjs/api";
-import { AnySignal, backOff, retryInOutage } from "@aspenjs/coordination-core/internal";
+import type { KeyValueEntry } from "@aspenjs/kv";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
 import { onAbort, throwIfAborted, unreachable } from "@aspenjs/runtime/internal";
+import { AnySignal, backOff, retryInOutage } from "@aspenjs/store-kit/internal/primitives";
 import { waitForSpace } from "../full-store.ts";
 import { infoOf } from "../jobs/find.ts";
 import { asError } from "../problems.ts";

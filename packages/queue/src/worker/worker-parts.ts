@@ -1,4 +1,4 @@
-import type { Buckets } from "@aspenjs/coordination-core/internal";
+import type { Buckets } from "@aspenjs/store-kit/internal/primitives";
 import type { QueueParts } from "../queue-parts.ts";
 import type { JobContext } from "../queue.ts";
 import type { Callbacks } from "../worker-callbacks.ts";

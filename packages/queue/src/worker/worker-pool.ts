@@ -1,5 +1,5 @@
-import type { Context } from "@aspenjs/coordination-core/internal";
 import { outsideContext } from "@aspenjs/runtime/internal";
+import type { Context } from "@aspenjs/store-kit/internal/primitives";
 import { Trials } from "./trials.ts";
 import type { WorkerLease } from "./worker-lease.ts";
 

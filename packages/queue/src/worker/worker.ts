@@ -1,6 +1,8 @@
 import { loadOnDemand } from "#platform/on-demand";
-import { limits } from "@aspenjs/api";
-import { assertNoSurplus } from "@aspenjs/api/internal";
+import { limits } from "@aspenjs/kv";
+import { assertNoSurplus } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { keepUnproxied, onAbort } from "@aspenjs/runtime/internal";
 import {
   AnySignal,
   assertFunction,
@@ -12,9 +14,7 @@ import {
   retryLoading,
   settledWithin,
   wholeMs,
-} from "@aspenjs/coordination-core/internal";
-import { AspenError } from "@aspenjs/runtime";
-import { keepUnproxied, onAbort } from "@aspenjs/runtime/internal";
+} from "@aspenjs/store-kit/internal/primitives";
 import type { QueueParts } from "../queue-parts.ts";
 import type { JobContext, Worker, WorkOptions } from "../queue.ts";
 import { callbacksOf, HOOKS } from "../worker-callbacks.ts";

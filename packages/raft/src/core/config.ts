@@ -1,5 +1,5 @@
-import type { NodeId } from "@aspenjs/api";
-import { isNodeId } from "@aspenjs/api/internal";
+import type { NodeId } from "@aspenjs/ports";
+import { isNodeId } from "@aspenjs/ports/internal";
 import { assert } from "@aspenjs/runtime/internal";
 
 /**

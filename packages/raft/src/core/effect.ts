@@ -1,4 +1,4 @@
-import type { LogId, LogIndex, LogWriteBatch, NodeId, StorageFault, StoredMembership, Term } from "@aspenjs/api";
+import type { LogId, LogIndex, LogWriteBatch, NodeId, StorageFault, StoredMembership, Term } from "@aspenjs/ports";
 import type { SnapshotTransferId, Token } from "./event.ts";
 import type { Message } from "./message.ts";
 

@@ -8,7 +8,7 @@ import type {
   PeerId,
   StoredMembership,
   Term,
-} from "@aspenjs/api";
+} from "@aspenjs/ports";
 import type { Message } from "./message.ts";
 
 /**

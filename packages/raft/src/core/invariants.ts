@@ -1,4 +1,4 @@
-import { isJoint, isMember } from "@aspenjs/api";
+import { isJoint, isMember } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { quorumMatchIndex } from "./replication/commit.ts";
 import type { Raft } from "./raft.ts";

@@ -1,4 +1,4 @@
-import type { LogEntry, LogId, LogIndex, Term } from "@aspenjs/api";
+import type { LogEntry, LogId, LogIndex, Term } from "@aspenjs/ports";
 
 /**
  * Messages between nodes. Each carries its sender's current term; the transport proves who the sender is. Messages may be

@@ -1,4 +1,5 @@
-import type { LogIndex, NodeId, PeerId, Random } from "@aspenjs/api";
+import type { LogIndex, NodeId, PeerId } from "@aspenjs/ports";
+import type { Random } from "@aspenjs/runtime";
 import { assert, unreachable } from "@aspenjs/runtime/internal";
 import type { RaftConfig } from "./config.ts";
 import type { Effect } from "./effect.ts";

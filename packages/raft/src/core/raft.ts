@@ -7,12 +7,11 @@ import {
   type LogState,
   type Membership,
   type NodeId,
-  type Random,
   type StorageFault,
   type StoredMembership,
   type Term,
-  type TermRun,
-} from "@aspenjs/api";
+} from "@aspenjs/ports";
+import type { Random, TermRun } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { assertRaftConfig, type RaftConfig } from "./config.ts";
 import type { Effect, RefusalReason } from "./effect.ts";

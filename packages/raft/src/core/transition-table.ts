@@ -1,4 +1,4 @@
-import { isVoter, type NodeId, type PeerId } from "@aspenjs/api";
+import { isVoter, type NodeId, type PeerId } from "@aspenjs/ports";
 import { bootstrap } from "./election/bootstrap.ts";
 import {
   campaignOnRequest,

@@ -1,4 +1,4 @@
-import type { HardState, LogId, LogIndex, NodeId, StoredMembership } from "@aspenjs/api";
+import type { HardState, LogId, LogIndex, NodeId, StoredMembership } from "@aspenjs/ports";
 import type { Raft } from "./raft.ts";
 import type { RoleKind } from "./roles/role.ts";
 import { quorumContactTick } from "./timeouts.ts";

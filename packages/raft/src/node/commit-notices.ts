@@ -6,7 +6,8 @@
  * Waiting must be earned, because the next write may depend on the notice, as when a lock passes between instances. Each
  * close append adds one to a credit. A longer pause takes one for each millisecond, and a wait in vain takes several.
  */
-import type { CancelTimer, Clock, NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
+import type { CancelTimer, Clock } from "@aspenjs/runtime";
 import type { Effect } from "../core/effect.ts";
 import { isCommitNotice } from "../core/message.ts";
 

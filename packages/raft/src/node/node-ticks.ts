@@ -1,4 +1,4 @@
-import type { CancelTimer, Clock } from "@aspenjs/api";
+import type { CancelTimer, Clock } from "@aspenjs/runtime";
 
 /** Counts time in whole ticks for the core, and wakes the node when one of the core's timeouts is due (RS5). */
 export class NodeTicks {

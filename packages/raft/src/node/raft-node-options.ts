@@ -1,17 +1,15 @@
 import type {
-  Clock,
-  Logger,
   LogIndex,
   LogStore,
   NodeId,
   PeerId,
-  Random,
   StateMachine,
   StorageFault,
   StoredMembership,
   Term,
   Transport,
-} from "@aspenjs/api";
+} from "@aspenjs/ports";
+import type { Clock, Logger, Random } from "@aspenjs/runtime";
 import { raftConfigProblem, RAFT_CONFIG_DEFAULTS, type RaftConfig } from "../core/config.ts";
 import type { RoleKind } from "../core/roles/role.ts";
 import { messageLimits } from "../wire/message-codec.ts";

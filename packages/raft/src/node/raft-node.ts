@@ -1,5 +1,5 @@
+import { DecodeError } from "@aspenjs/codec";
 import {
-  AspenError,
   compareLogIds,
   type LogId,
   type LogIndex,
@@ -9,8 +9,8 @@ import {
   type PeerId,
   type SnapshotMeta,
   type StorageFault,
-} from "@aspenjs/api";
-import { DecodeError } from "@aspenjs/codec";
+} from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { assert, unreachable } from "@aspenjs/runtime/internal";
 import type { Effect } from "../core/effect.ts";
 import type { MembershipTarget, RaftEvent, Token } from "../core/event.ts";

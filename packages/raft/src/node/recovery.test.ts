@@ -1,5 +1,6 @@
 /** RS6: how a node starts when its log and its state machine do not end at the same entry. */
-import type { KeyValueStateMachine, LogEntry } from "@aspenjs/api";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
+import type { LogEntry } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { createMemoryLogStore, MemoryDisk } from "@aspenjs/log-store/memory";
 import { createMemoryStateMachine } from "@aspenjs/state-machine/memory";

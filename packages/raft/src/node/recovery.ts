@@ -6,7 +6,7 @@ import {
   type StateMachine,
   type StorageFault,
   type StoredMembership,
-} from "@aspenjs/api";
+} from "@aspenjs/ports";
 import type { RaftStart } from "../core/raft.ts";
 
 export type RecoveryOutcome =

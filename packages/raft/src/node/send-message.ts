@@ -1,4 +1,4 @@
-import type { NodeId, SendOutcome } from "@aspenjs/api";
+import type { NodeId, SendOutcome } from "@aspenjs/ports";
 import type { Message } from "../core/message.ts";
 import { encodeMessage, encodeMessagePieces } from "../wire/message-codec.ts";
 import type { RaftNodeDeps } from "./raft-node-options.ts";

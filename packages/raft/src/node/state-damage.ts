@@ -1,4 +1,5 @@
-import { AspenError, type Logger, type Membership, type StateMachine } from "@aspenjs/api";
+import type { Membership, StateMachine } from "@aspenjs/ports";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 import type { RaftEvent } from "../core/event.ts";
 import type { RaftCore } from "../core/raft-core.ts";
 

@@ -1,4 +1,4 @@
-import type { Clock } from "@aspenjs/api";
+import type { Clock } from "@aspenjs/runtime";
 import { BatchScheduler } from "@aspenjs/runtime/internal";
 import type { NodeTicks } from "./node-ticks.ts";
 

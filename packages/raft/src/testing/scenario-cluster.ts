@@ -1,4 +1,5 @@
-import type { LogId, LogIndex, Membership, NodeId, NodeRecord, Random } from "@aspenjs/api";
+import type { LogId, LogIndex, Membership, NodeId, NodeRecord } from "@aspenjs/ports";
+import type { Random } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { RAFT_CONFIG_DEFAULTS, type RaftConfig } from "../core/config.ts";
 import type { Effect } from "../core/effect.ts";

@@ -11,8 +11,8 @@ import {
   type LogState,
   type LogWriteBatch,
   type StoredMembership,
-  type TermRun,
-} from "@aspenjs/api";
+} from "@aspenjs/ports";
+import type { TermRun } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import type { Effect, LogOperation } from "../core/effect.ts";
 import { entryByteLength } from "../core/log/raft-log.ts";

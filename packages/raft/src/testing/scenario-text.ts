@@ -1,4 +1,4 @@
-import type { LogEntry, LogId, Membership } from "@aspenjs/api";
+import type { LogEntry, LogId, Membership } from "@aspenjs/ports";
 import type { Effect } from "../core/effect.ts";
 import type { Message } from "../core/message.ts";
 import type { RaftView } from "../core/view.ts";

@@ -1,4 +1,5 @@
-import { AssertionFailure, type Membership, type NodeId } from "@aspenjs/api";
+import type { Membership, NodeId } from "@aspenjs/ports";
+import { AssertionFailure } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import type { RaftConfig } from "../core/config.ts";
 import {

@@ -1,6 +1,6 @@
-import type { LogEntry } from "@aspenjs/api";
 import { encodeRow } from "@aspenjs/codec";
 import { logEntryToRow } from "@aspenjs/codec/internal";
+import type { LogEntry } from "@aspenjs/ports";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { AppendRequest } from "../core/message.ts";

@@ -1,5 +1,5 @@
-import type { LogEntry } from "@aspenjs/api";
 import { decodeRow, encodeRow, type Cell } from "@aspenjs/codec";
+import type { LogEntry } from "@aspenjs/ports";
 import { expect, test } from "vitest";
 import type { Message } from "../core/message.ts";
 import { decodeMessage, encodeMessage, messageLimits } from "./message-codec.ts";

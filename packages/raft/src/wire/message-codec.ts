@@ -1,4 +1,4 @@
-import type { LogEntry, Term } from "@aspenjs/api";
+import type { LogEntry, Term } from "@aspenjs/ports";
 import { unreachable } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow, type Cell, type Row, type RowReader } from "@aspenjs/codec";
 import { encodeRowPieces, logEntryToRow, logIdToRow, readLogEntry, readLogId } from "@aspenjs/codec/internal";

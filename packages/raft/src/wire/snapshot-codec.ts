@@ -1,6 +1,6 @@
-import type { LogIndex, SnapshotMeta, Term } from "@aspenjs/api";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
 import { logIdToRow, readLogId, readStoredMembership, storedMembershipToRow } from "@aspenjs/codec/internal";
+import type { LogIndex, SnapshotMeta, Term } from "@aspenjs/ports";
 
 /**
  * The bytes of `/aspen/snapshot/1`. The leader opens a stream with an offer. The follower answers from which byte on it needs

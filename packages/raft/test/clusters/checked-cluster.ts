@@ -1,4 +1,4 @@
-import type { LogEntry, LogId, LogIndex, Membership, NodeId, Term } from "@aspenjs/api";
+import type { LogEntry, LogId, LogIndex, Membership, NodeId, Term } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import type { Effect } from "../../src/core/effect.ts";
 import type { RaftEvent } from "../../src/core/event.ts";

@@ -1,4 +1,4 @@
-import type { LogEntry, LogId, Membership, NodeId, Term } from "@aspenjs/api";
+import type { LogEntry, LogId, Membership, NodeId, Term } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import type { RaftConfig } from "../../src/core/config.ts";
 import type { Effect } from "../../src/core/effect.ts";

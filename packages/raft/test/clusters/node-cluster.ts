@@ -1,12 +1,6 @@
-import {
-  SILENT_LOGGER,
-  type CommandResult,
-  type KeyValueStateMachine,
-  type Membership,
-  type NodeId,
-  type NodeRecord,
-  type Transport,
-} from "@aspenjs/api";
+import type { CommandResult, KeyValueStateMachine } from "@aspenjs/kv";
+import type { Membership, NodeId, NodeRecord, Transport } from "@aspenjs/ports";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { createVirtualClock, SeededRandom, type VirtualClock } from "@aspenjs/runtime/deterministic";
 import { createMemoryLogStore, MemoryDisk } from "@aspenjs/log-store/memory";

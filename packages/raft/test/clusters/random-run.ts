@@ -1,4 +1,4 @@
-import type { NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { ratio, SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { RaftConfig } from "../../src/core/config.ts";

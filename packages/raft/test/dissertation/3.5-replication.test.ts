@@ -1,4 +1,4 @@
-import type { LogEntry } from "@aspenjs/api";
+import type { LogEntry } from "@aspenjs/ports";
 import { describe, expect, test } from "vitest";
 import type { AppendRequest } from "../../src/core/message.ts";
 import { ManualCluster } from "../clusters/manual-cluster.ts";

@@ -1,4 +1,5 @@
-import { AspenError, type CallOptions, type Clock } from "@aspenjs/api";
+import type { CallOptions } from "@aspenjs/kv";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { onAbort } from "@aspenjs/runtime/internal";
 
 export interface CallDeps {

@@ -1,4 +1,4 @@
-import type { Clock, Random } from "@aspenjs/api";
+import type { Clock, Random } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { Replica } from "../machine/replica.ts";

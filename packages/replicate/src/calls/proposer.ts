@@ -1,6 +1,7 @@
-import { AspenError, type NodeId, type Transport } from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
+import type { NodeId, Transport } from "@aspenjs/ports";
 import type { RaftNode, RaftPeers } from "@aspenjs/raft";
+import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 import { decodeEntry } from "../wire/entry.ts";
 

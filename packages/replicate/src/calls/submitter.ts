@@ -1,6 +1,6 @@
-import { AspenError, type CallOptions } from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
-import { sleep } from "@aspenjs/runtime/internal";
+import type { CallOptions } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
+import { sleep, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { valueOfJson } from "../machine/json.ts";
 import { encodeEntry, type Submission } from "../wire/entry.ts";

@@ -1,7 +1,8 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { AspenError, type Logger, type LogStore, type PeerId } from "@aspenjs/api";
 import { openSegmentLogStore } from "@aspenjs/log-store/segments";
+import type { LogStore, PeerId } from "@aspenjs/ports";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 import {
   assertChecksum,
   DirectoryGuard,

@@ -1,14 +1,6 @@
 import type { KeyObject } from "node:crypto";
-import {
-  AspenError,
-  type CancelTimer,
-  type Clock,
-  type PeerGate,
-  type PeerId,
-  type Random,
-  type Transport,
-} from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
+import type { PeerGate, PeerId, Transport } from "@aspenjs/ports";
 import { protocolLimits } from "@aspenjs/protocol";
 import {
   AdmissionChallenges,
@@ -21,6 +13,7 @@ import {
   type AdmissionAnswer,
   type AdmissionRequest,
 } from "@aspenjs/protocol/internal";
+import { AspenError, type CancelTimer, type Clock, type Random } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 import { nodeIdOf } from "./node-id.ts";
 

@@ -1,6 +1,7 @@
-import { AspenError, isJoint, type NodeId, type PeerId } from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
+import { isJoint, type NodeId, type PeerId } from "@aspenjs/ports";
 import type { RaftNode, RaftPeers } from "@aspenjs/raft";
+import { AspenError } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { decodeStatus, encodeStatus, type Status } from "../wire/status.ts";

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { NodeId, NodeRecord, PeerId } from "@aspenjs/api";
+import type { NodeId, NodeRecord, PeerId } from "@aspenjs/ports";
 
 /**
  * Derives the Raft node id from the peer id. A node that loses its directory also loses its key, and so can never vote

@@ -1,4 +1,4 @@
-import { isMember, LOG_ID_ZERO, MEMBERSHIP_EMPTY, type AppliedState, type LogEntry } from "@aspenjs/api";
+import { isMember, LOG_ID_ZERO, MEMBERSHIP_EMPTY, type AppliedState, type LogEntry } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { decodeEntry, type Confirmation, type Entry } from "../wire/entry.ts";

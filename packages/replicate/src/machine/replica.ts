@@ -1,5 +1,5 @@
+import { mustDecode } from "@aspenjs/codec/internal";
 import {
-  AspenError,
   LOG_ID_ZERO,
   STORAGE_DONE,
   type AppliedState,
@@ -13,8 +13,8 @@ import {
   type StateMachine,
   type StorageFault,
   type TakeSnapshotOutcome,
-} from "@aspenjs/api";
-import { mustDecode } from "@aspenjs/codec/internal";
+} from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { concatBytes } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { decodeSnapshot, encodeSnapshot, metaOf, type Snapshot } from "../wire/snapshot.ts";

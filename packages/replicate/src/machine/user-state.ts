@@ -1,6 +1,6 @@
 import { isDeepStrictEqual, types } from "node:util";
 import { crc32 } from "node:zlib";
-import { utf8ByteLength } from "@aspenjs/api/internal";
+import { utf8ByteLength } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { Machine } from "../replicated.ts";
 import type { Outcome } from "../wire/snapshot.ts";

@@ -2,7 +2,7 @@
  * Returns a random session name that ends with the machine's version. The version is in the name, and not in a field of
  * its own, so that nodes of release 0.3.0 keep it in their snapshots too.
  */
-import { AspenError, type Random } from "@aspenjs/api";
+import { AspenError, type Random } from "@aspenjs/runtime";
 import type { Session } from "../wire/snapshot.ts";
 import type { AnyMachine } from "./user-state.ts";
 

@@ -1,6 +1,5 @@
 import { lookup } from "node:dns/promises";
-import type { Logger } from "@aspenjs/api";
-import { argumentChecks } from "@aspenjs/api/internal";
+import { argumentChecks } from "@aspenjs/kv/internal";
 import type { ClusterSecret } from "@aspenjs/protocol";
 import {
   nodeOptionShapes,
@@ -11,6 +10,7 @@ import {
   secretOf,
   withIp6,
 } from "@aspenjs/protocol/internal";
+import type { Logger } from "@aspenjs/runtime";
 import { hasIp6, withIpAddress } from "@aspenjs/transport/internal/system";
 import { assertOptions, invalid } from "../arguments.ts";
 import { sharedNameError, type PeerEntry } from "../group/group.ts";

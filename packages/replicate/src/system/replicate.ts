@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
-import { AspenError, SILENT_LOGGER } from "@aspenjs/api";
-import { assertNoSurplus } from "@aspenjs/api/internal";
+import { assertNoSurplus } from "@aspenjs/kv/internal";
 import { ClusterSecret } from "@aspenjs/protocol";
+import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
 import { bindCallbacks, bindToContext, outsideContext } from "@aspenjs/runtime/internal";
 import { realDirectory, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";

@@ -1,8 +1,8 @@
 /** A snapshot, as it is stored and sent: the SHA-256 of a row, and that row. */
 import { createHash } from "node:crypto";
-import type { AppliedState, SnapshotMeta } from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import { logIdToRow, readLogId, readStoredMembership, storedMembershipToRow } from "@aspenjs/codec/internal";
+import type { AppliedState, SnapshotMeta } from "@aspenjs/ports";
 import { concatBytes } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { SESSION_BYTES_MAX } from "./entry.ts";

@@ -1,5 +1,6 @@
-import { limits as apiLimits, type PeerId } from "@aspenjs/api";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
+import type { PeerId } from "@aspenjs/ports";
+import { nodeLimits } from "@aspenjs/ports/internal";
 import { limits } from "../limits.ts";
 
 /** What two nodes tell each other once both have proved the secret. */
@@ -23,7 +24,7 @@ export function encodeStatus({ isFounded, peerIds }: Status): Uint8Array {
 export function decodeStatus(bytes: Uint8Array): Status {
   const row = decodeRow(bytes, STATUS_BYTES_MAX);
   const isFounded = row.boolean("isFounded");
-  const peerIds = row.list("peerIds", limits.peersMax + 1, (items) => items.text("peerId", apiLimits.peerIdBytesMax));
+  const peerIds = row.list("peerIds", limits.peersMax + 1, (items) => items.text("peerId", nodeLimits.peerIdBytesMax));
   row.end();
   return { isFounded, peerIds };
 }

@@ -1,6 +1,6 @@
+import { assertDestinationName, isDestinationName, raceSignal } from "@aspenjs/ports/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { S3 } from "@aws-sdk/client-s3";
-import { AspenError } from "@aspenjs/api";
-import { assertDestinationName, isDestinationName, raceSignal } from "@aspenjs/api/internal";
 import { onAbort } from "@aspenjs/runtime/internal";
 import { failureOf, type Action } from "../failure.ts";
 import { REQUEST_MS_MAX } from "../limits.ts";

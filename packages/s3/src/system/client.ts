@@ -1,5 +1,5 @@
+import { AspenError } from "@aspenjs/runtime";
 import type { S3, S3ClientConfig } from "@aws-sdk/client-s3";
-import { AspenError } from "@aspenjs/api";
 import type { FailureContext } from "../failure.ts";
 import { ATTEMPTS_MAX } from "../limits.ts";
 import { OWN_PREFIX, ownConnectionOf, secretsOf, variable, type OwnConnection } from "../variables.ts";

@@ -3,7 +3,7 @@
  * slow reader, whose idle connection either side may close.
  */
 import type { Readable } from "node:stream";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { onAbort } from "@aspenjs/runtime/internal";
 import { unlessCode } from "../failure.ts";
 import { EMPTY_ANSWERS_MAX } from "../limits.ts";

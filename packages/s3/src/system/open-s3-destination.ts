@@ -1,4 +1,5 @@
-import { AspenError, type BackupDestination } from "@aspenjs/api";
+import type { BackupDestination } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { SILENCE_MS_MAX } from "../limits.ts";
 import { encryptionOf } from "../variables.ts";
 import { Bucket } from "./bucket.ts";

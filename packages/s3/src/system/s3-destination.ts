@@ -1,5 +1,5 @@
-import type { BackupDestination, DestinationFile } from "@aspenjs/api";
-import { chunksUntilAborted, raceSignal } from "@aspenjs/api/internal";
+import type { BackupDestination, DestinationFile } from "@aspenjs/ports";
+import { chunksUntilAborted, raceSignal } from "@aspenjs/ports/internal";
 import { unlessCode } from "../failure.ts";
 import { ABORT_MS_MAX, PART_BYTES, PARTS_MAX } from "../limits.ts";
 import { partsOf } from "../parts.ts";

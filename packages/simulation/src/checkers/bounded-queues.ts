@@ -1,4 +1,4 @@
-import type { NodeMetrics } from "@aspenjs/api";
+import type { NodeMetrics } from "@aspenjs/ports";
 import type { SimulatedNode } from "../cluster/simulated-node.ts";
 import type { World } from "../cluster/world.ts";
 

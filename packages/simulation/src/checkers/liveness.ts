@@ -1,4 +1,6 @@
-import { AspenError, type NodeMetrics, type ScanQuery } from "@aspenjs/api";
+import type { ScanQuery } from "@aspenjs/kv";
+import type { NodeMetrics } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import type { SimulatedNode } from "../cluster/simulated-node.ts";
 import type { World } from "../cluster/world.ts";
 import { LOCK_PREFIX } from "../workload/lock-client.ts";

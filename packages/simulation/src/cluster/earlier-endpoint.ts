@@ -1,5 +1,5 @@
-import type { PeerId, RequestOptions } from "@aspenjs/api";
-import { WRITE_LEVELS, writeLevelFeatures } from "@aspenjs/api/internal";
+import { WRITE_LEVELS, writeLevelFeatures } from "@aspenjs/kv/internal";
+import type { PeerId, RequestOptions } from "@aspenjs/ports";
 import {
   decodeClientAnswer,
   decodeClientCall,

@@ -1,4 +1,5 @@
-import { AspenError, type CallOptions } from "@aspenjs/api";
+import type { CallOptions } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { connectClient, type AspenClient } from "@aspenjs/client";

@@ -1,18 +1,4 @@
 import {
-  AspenError,
-  type KeyValueStateMachine,
-  type LogFields,
-  type Logger,
-  type LogStore,
-  type Membership,
-  type NodeId,
-  type NodeRecord,
-  type PeerId,
-  type StorageFault,
-  type Transport,
-} from "@aspenjs/api";
-import { WRITE_LEVEL_MAX } from "@aspenjs/api/internal";
-import {
   createAspenNode,
   type PeerDirectory,
   type AspenNode,
@@ -22,9 +8,13 @@ import {
   type NodeDiscovery,
 } from "@aspenjs/cluster";
 import { MemoryStorage } from "@aspenjs/cluster/internal";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
+import { WRITE_LEVEL_MAX } from "@aspenjs/kv/internal";
 import { createMemoryLogStore, MemoryDisk } from "@aspenjs/log-store/memory";
+import type { LogStore, Membership, NodeId, NodeRecord, PeerId, StorageFault, Transport } from "@aspenjs/ports";
 import { PROTOCOL_IDS, type ClusterSecret } from "@aspenjs/protocol";
 import { decodeMessage, type RaftFailure } from "@aspenjs/raft";
+import { AspenError, type LogFields, type Logger } from "@aspenjs/runtime";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { assert } from "@aspenjs/runtime/internal";
 import { Endpoint, type TransportLimits } from "@aspenjs/transport";

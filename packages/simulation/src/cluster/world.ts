@@ -1,5 +1,5 @@
 import type { KeyObject } from "node:crypto";
-import type { Membership, NodeId } from "@aspenjs/api";
+import type { Membership, NodeId } from "@aspenjs/ports";
 import { assert, isError } from "@aspenjs/runtime/internal";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { NODE_CONFIG_DEFAULTS, type NodeConfig } from "@aspenjs/cluster";

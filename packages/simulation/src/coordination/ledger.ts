@@ -1,12 +1,5 @@
-import type {
-  TransactionCommand,
-  KeyValueEntry,
-  KeyValueStateMachine,
-  LeaseId,
-  LogEntry,
-  NodeId,
-  Revision,
-} from "@aspenjs/api";
+import type { TransactionCommand, KeyValueEntry, KeyValueStateMachine, LeaseId, Revision } from "@aspenjs/kv";
+import type { LogEntry, NodeId } from "@aspenjs/ports";
 import type { AppliedHistory } from "../checkers/state/applied-history.ts";
 import type { AppliedCommand } from "../checkers/state/shadow-state.ts";
 import type { ClusterObserver } from "../observation/cluster-observer.ts";

@@ -1,4 +1,4 @@
-import type { TransactionCommand } from "@aspenjs/api";
+import type { TransactionCommand } from "@aspenjs/kv";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { Change, Ledger } from "./ledger.ts";
 import type { Program } from "./program.ts";

@@ -1,8 +1,9 @@
-import { AspenError, type Clock, type KeyValueStore, type WriteCommand } from "@aspenjs/api";
-import { environmentOf, setEnvironment } from "@aspenjs/api/internal";
 import type { AspenClient } from "@aspenjs/client";
 import { coordinate, type Coordination } from "@aspenjs/coordination";
+import type { KeyValueStore, WriteCommand } from "@aspenjs/kv";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
+import { environmentOf, setEnvironment } from "@aspenjs/store-kit/internal";
 import { ignoreAspenErrors, type SimulatedClient } from "../cluster/simulated-client.ts";
 
 export const TTL_MS = 900;

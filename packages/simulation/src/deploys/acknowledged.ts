@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import type { Copy, Running } from "./copy.ts";
 import type { Deployment } from "./deployment.ts";
 import { documentOf } from "./service-load.ts";

@@ -1,7 +1,7 @@
-import { AspenError } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
 import { withPrimitives } from "@aspenjs/client/internal";
 import type { AspenNode, NodeConfig, NodeDiscovery } from "@aspenjs/cluster";
+import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import type { MemoryStateDisk } from "@aspenjs/state-machine/memory";
 import type { CrashKind, SimulatedNode } from "../cluster/simulated-node.ts";

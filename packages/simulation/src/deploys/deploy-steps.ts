@@ -1,4 +1,4 @@
-import type { NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import type { Copy, Running } from "./copy.ts";
 import type { Deployment, Step } from "./deployment.ts";

@@ -1,6 +1,6 @@
-import type { NodeId } from "@aspenjs/api";
-import { WRITE_LEVEL_MAX } from "@aspenjs/api/internal";
 import { MemorySecretStore } from "@aspenjs/cluster";
+import { WRITE_LEVEL_MAX } from "@aspenjs/kv/internal";
+import type { NodeId } from "@aspenjs/ports";
 import type { ClusterSecret } from "@aspenjs/protocol";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { assert, sleep } from "@aspenjs/runtime/internal";

@@ -1,4 +1,4 @@
-import type { LogEntry, NodeId } from "@aspenjs/api";
+import type { LogEntry, NodeId } from "@aspenjs/ports";
 import { isLogBatch } from "@aspenjs/protocol/internal";
 import { NEVER, ratio, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { assert } from "@aspenjs/runtime/internal";

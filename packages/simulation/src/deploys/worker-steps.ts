@@ -1,5 +1,5 @@
-import type { LogEntry, NodeId } from "@aspenjs/api";
-import { WRITE_LEVELS } from "@aspenjs/api/internal";
+import { WRITE_LEVELS } from "@aspenjs/kv/internal";
+import type { LogEntry, NodeId } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import type { ClusterObserver } from "../observation/cluster-observer.ts";
 import { DEPLOY_STEPS } from "./deploy-steps.ts";

@@ -1,4 +1,4 @@
-import type { LogId, LogIndex, LogStore, LogWriteBatch, NodeId, StorageOutcome } from "@aspenjs/api";
+import type { LogId, LogIndex, LogStore, LogWriteBatch, NodeId, StorageOutcome } from "@aspenjs/ports";
 import { decorate } from "../decorate.ts";
 import type { ObserverMethods } from "../observation/combined-observer.ts";
 

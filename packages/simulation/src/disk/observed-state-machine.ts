@@ -1,14 +1,6 @@
-import type {
-  ApplyOutcome,
-  CommandResult,
-  FlushOutcome,
-  KeyValueStateMachine,
-  LogEntry,
-  NodeId,
-  SnapshotMeta,
-  SnapshotSink,
-} from "@aspenjs/api";
-import { WRITE_LEVELS } from "@aspenjs/api/internal";
+import type { CommandResult, KeyValueStateMachine } from "@aspenjs/kv";
+import { WRITE_LEVELS } from "@aspenjs/kv/internal";
+import type { ApplyOutcome, FlushOutcome, LogEntry, NodeId, SnapshotMeta, SnapshotSink } from "@aspenjs/ports";
 import { decorate, INSTANT_READS } from "../decorate.ts";
 import type { ObserverMethods } from "../observation/combined-observer.ts";
 import { SimulatedSql } from "./simulated-sql.ts";

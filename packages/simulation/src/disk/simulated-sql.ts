@@ -3,13 +3,13 @@ import {
   limits,
   type KeyValueEntry,
   type KeyValueStateMachine,
-  type LogIndex,
   type Revision,
   type SqlCell,
   type SqlReader,
   type SqlReading,
   type SqlReadResult,
-} from "@aspenjs/api";
+} from "@aspenjs/kv";
+import type { LogIndex } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 
 /** The only statement that simulated nodes answer: the entries between two keys. */

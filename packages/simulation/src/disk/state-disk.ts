@@ -1,4 +1,5 @@
-import type { KeyValueStateMachine, LogStore, StorageFault } from "@aspenjs/api";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
+import type { LogStore, StorageFault } from "@aspenjs/ports";
 import { stateMachineLimits, type StateLimits } from "@aspenjs/state-machine";
 import { createMemoryStateMachine, MemoryStateDisk } from "@aspenjs/state-machine/memory";
 import { Overrides } from "../overrides.ts";

@@ -1,13 +1,8 @@
 /** The calls that clients make on keys which are about to expire, or have just done so. */
-import {
-  AspenError,
-  type KeyValueEntry,
-  type LeaseId,
-  type TransactionCommand,
-  type TransactionOperation,
-} from "@aspenjs/api";
-import { prefixEnd } from "@aspenjs/api/internal";
 import type { AspenClient } from "@aspenjs/client";
+import type { KeyValueEntry, LeaseId, TransactionCommand, TransactionOperation } from "@aspenjs/kv";
+import { prefixEnd } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { entryOfRow, SCAN_IN_SQL } from "../disk/simulated-sql.ts";
 import type { Answer, Reach } from "./check-calls.ts";

@@ -6,7 +6,7 @@
  * - No key expires before its time to live has passed since its put or keep-alive began, by the simulation's own time.
  * - No key returns: each answer fits a committed state, which is as new as any that a client knew when the call began.
  */
-import type { KeyValueEntry, LeaseId, Revision } from "@aspenjs/api";
+import type { KeyValueEntry, LeaseId, Revision } from "@aspenjs/kv";
 import type { Lifetime, Lifetimes, Moment } from "./lifetimes.ts";
 
 /** The keys that a call touches: those named, or the first of a prefix. With `leaseId`, only those of that lease. */

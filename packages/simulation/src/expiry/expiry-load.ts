@@ -1,6 +1,7 @@
 /** The clients of a run of expiry: one that writes bursts, callers at each node, a holder of leases and a watcher. */
-import { AspenError, limits, type Revision } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
+import { limits, type Revision } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { WatchOrder } from "../checkers/clients/watch-order.ts";
 import { ignoreAspenErrors, type SimulatedClient } from "../cluster/simulated-client.ts";

@@ -11,15 +11,10 @@ import {
   type KeyValueStateMachine,
   type LeaseId,
   type LogAction,
-  type LogEntry,
-  type LogIndex,
-  type LogWriteBatch,
-  type NodeId,
-  type NodeRole,
   type Revision,
-  type Term,
   type TransactionOperation,
-} from "@aspenjs/api";
+} from "@aspenjs/kv";
+import type { LogEntry, LogIndex, LogWriteBatch, NodeId, NodeRole, Term } from "@aspenjs/ports";
 import { commandsOfEntry, decodeLogCommand } from "@aspenjs/protocol/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import type { KeyVersion } from "../checkers/state/applied-history.ts";

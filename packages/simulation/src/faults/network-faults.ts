@@ -1,4 +1,4 @@
-import type { PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
 import { ratio, type SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { World } from "../cluster/world.ts";
 import type { MessageFaults } from "../network/lossy-transport.ts";

@@ -7,7 +7,7 @@
  *   SP2  A paused process does nothing until it resumes. Then everything that became due meanwhile runs, in order.
  *   SP3  Deferred callbacks run in the order in which they were deferred.
  */
-import type { CancelTimer, Clock } from "@aspenjs/api";
+import type { CancelTimer, Clock } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { Overrides } from "../overrides.ts";

@@ -1,4 +1,4 @@
-import type { PeerId, SendOutcome, Transport } from "@aspenjs/api";
+import type { PeerId, SendOutcome, Transport } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { NEVER, type Ratio, type SeededRandom } from "@aspenjs/runtime/deterministic";
 import { decorate } from "../decorate.ts";

@@ -1,4 +1,4 @@
-import type { PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
 import type { Ratio, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { Overrides } from "../overrides.ts";
 

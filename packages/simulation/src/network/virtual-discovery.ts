@@ -3,7 +3,7 @@
  * the running ones answer a newcomer. Each announcement reaches each process after a delay of its own, or is lost if
  * the route is cut. Like a real one, it stays valid for a while after its sender has died.
  */
-import type { FoundPeer, PeerDiscovery, PeerId } from "@aspenjs/api";
+import type { FoundPeer, PeerDiscovery, PeerId } from "@aspenjs/ports";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { SimulatedProcess } from "../machine/simulated-process.ts";
 import type { VirtualTime } from "../time/virtual-time.ts";

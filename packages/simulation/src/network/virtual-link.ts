@@ -1,4 +1,4 @@
-import type { PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import type { LinkReceiver, SessionLink } from "@aspenjs/transport";
 import type { SimulatedProcess } from "../machine/simulated-process.ts";

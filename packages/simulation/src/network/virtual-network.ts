@@ -6,7 +6,8 @@
  *   SN1  A process is notified of network events in events of its own, so a paused or dead process is not.
  *   SN2  Like TCP, a connection keeps order and loses no bytes before its end. Lost segments only arrive late.
  */
-import { AspenError, type PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { SessionBackend, SessionLink } from "@aspenjs/transport";
 import { sameIdentityError } from "@aspenjs/transport/internal";

@@ -1,4 +1,4 @@
-import type { CancelTimer } from "@aspenjs/api";
+import type { CancelTimer } from "@aspenjs/runtime";
 import type { SimulatedProcess } from "../machine/simulated-process.ts";
 import type { VirtualTime } from "../time/virtual-time.ts";
 import type { Transmission } from "./network-conditions.ts";

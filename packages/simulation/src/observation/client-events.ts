@@ -5,8 +5,6 @@ import type {
   KeyRange,
   LeaseId,
   LogBatch,
-  LogIndex,
-  NodeId,
   ReadConsistency,
   ReadFallback,
   Revision,
@@ -15,7 +13,8 @@ import type {
   WatchFilter,
   WriteCommand,
   WriteResult,
-} from "@aspenjs/api";
+} from "@aspenjs/kv";
+import type { LogIndex, NodeId } from "@aspenjs/ports";
 
 interface ReadCall {
   readonly consistency: ReadConsistency;

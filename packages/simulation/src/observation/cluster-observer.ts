@@ -1,7 +1,6 @@
+import type { CommandResult, KeyValueStateMachine } from "@aspenjs/kv";
 import type {
-  CommandResult,
   HardState,
-  KeyValueStateMachine,
   LogEntry,
   LogId,
   LogIndex,
@@ -11,7 +10,7 @@ import type {
   SnapshotMeta,
   StoredMembership,
   Term,
-} from "@aspenjs/api";
+} from "@aspenjs/ports";
 import type { Message } from "@aspenjs/raft";
 import type { LeaseLoss, LockHolding, LogDelivery, RecordedCall, WatchDelivery, WatchStart } from "./client-events.ts";
 

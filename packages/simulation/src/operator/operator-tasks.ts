@@ -1,4 +1,5 @@
-import type { ClusterController, Membership, NodeId } from "@aspenjs/api";
+import type { ClusterController } from "@aspenjs/kv";
+import type { Membership, NodeId } from "@aspenjs/ports";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { SimulatedNode } from "../cluster/simulated-node.ts";
 import type { World } from "../cluster/world.ts";

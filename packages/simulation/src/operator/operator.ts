@@ -1,4 +1,5 @@
-import { AspenError, type Membership, type NodeId } from "@aspenjs/api";
+import type { Membership, NodeId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { AspenClient } from "@aspenjs/client";
 import type { SimulatedClient } from "../cluster/simulated-client.ts";

@@ -1,4 +1,4 @@
-import { WRITE_LEVEL_MAX, WRITE_LEVELS } from "@aspenjs/api/internal";
+import { WRITE_LEVEL_MAX, WRITE_LEVELS } from "@aspenjs/kv/internal";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 
 /** The lowest write level that a run uses, which is where a state machine without `scanSystem` stays. */

@@ -1,6 +1,6 @@
-import { AspenError } from "@aspenjs/api";
-import { WRITE_LEVEL_MAX } from "@aspenjs/api/internal";
 import { NODE_CONFIG_DEFAULTS, type NodeConfig } from "@aspenjs/cluster";
+import { WRITE_LEVEL_MAX } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { stateMachineLimits } from "@aspenjs/state-machine";
 import { faultNamed } from "../faults/fault-catalogue.ts";
 import type { PlannedFault } from "../faults/fault-plan.ts";

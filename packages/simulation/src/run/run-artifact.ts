@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import type { TraceLine, Violation } from "../observation/trace.ts";
 import { parseRunOptions } from "../options/parse-run-options.ts";
 import type { RunOptions } from "../options/run-options.ts";

@@ -1,4 +1,4 @@
-import type { NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
 import { stateMachineLimits } from "@aspenjs/state-machine";
 import { createCheckers, type Checkers } from "../checkers/all-checkers.ts";
 import { BoundedQueues } from "../checkers/bounded-queues.ts";

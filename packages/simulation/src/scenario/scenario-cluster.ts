@@ -1,4 +1,5 @@
-import { AspenError, type NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { AspenClient } from "@aspenjs/client";

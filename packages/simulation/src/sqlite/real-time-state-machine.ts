@@ -1,4 +1,5 @@
-import type { KeyValueStateMachine, LogEntry, SnapshotMeta, SnapshotSink, SnapshotSource } from "@aspenjs/api";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
+import type { LogEntry, SnapshotMeta, SnapshotSink, SnapshotSource } from "@aspenjs/ports";
 import { decorate, INSTANT_READS } from "../decorate.ts";
 import type { VirtualTime } from "../time/virtual-time.ts";
 

@@ -1,6 +1,8 @@
 import { cpSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { AspenError, type KeyValueStateMachine, type LogStore } from "@aspenjs/api";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
+import type { LogStore } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
 import type { StateDisk } from "../disk/state-disk.ts";
 import type { VirtualTime } from "../time/virtual-time.ts";

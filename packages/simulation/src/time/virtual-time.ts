@@ -7,7 +7,7 @@
  *   ST2  The seed decides the order of events at the same time, unless the caller gives them ranks.
  *   ST3  No event runs while the simulation waits for real work (`hold`).
  */
-import type { CancelTimer } from "@aspenjs/api";
+import type { CancelTimer } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { EventQueue, type ScheduledEvent } from "./event-queue.ts";

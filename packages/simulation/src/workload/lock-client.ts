@@ -1,4 +1,5 @@
-import { AspenError, type LeaseId, type TransactionCommand } from "@aspenjs/api";
+import type { LeaseId, TransactionCommand } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { AspenClient } from "@aspenjs/client";
 import { ignoreAspenErrors, type SimulatedClient } from "../cluster/simulated-client.ts";

@@ -1,4 +1,4 @@
-import type { LogIndex } from "@aspenjs/api";
+import type { LogIndex } from "@aspenjs/ports";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { AspenClient } from "@aspenjs/client";
 import type { SimulatedClient } from "../cluster/simulated-client.ts";

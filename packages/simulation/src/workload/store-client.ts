@@ -1,17 +1,17 @@
-import {
-  AspenError,
-  type CallOptions,
-  type Compare,
-  type Expected,
-  type NodeRecord,
-  type ReadConsistency,
-  type Revision,
-  type ScanResult,
-  type SqlStore,
-  type TransactionCommand,
-  type TransactionOperation,
-  type WriteCommand,
-} from "@aspenjs/api";
+import type {
+  CallOptions,
+  Compare,
+  Expected,
+  ReadConsistency,
+  Revision,
+  ScanResult,
+  SqlStore,
+  TransactionCommand,
+  TransactionOperation,
+  WriteCommand,
+} from "@aspenjs/kv";
+import type { NodeRecord } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { limits as clientLimits, type AspenClient } from "@aspenjs/client";
 import type { SimulatedClient } from "../cluster/simulated-client.ts";

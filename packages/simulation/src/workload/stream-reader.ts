@@ -1,4 +1,4 @@
-import type { AspenError, ErrorCode } from "@aspenjs/api";
+import type { AspenError, ErrorCode } from "@aspenjs/runtime";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { AspenClient } from "@aspenjs/client";
 import { ignoreAspenErrors, type SimulatedClient } from "../cluster/simulated-client.ts";

@@ -1,5 +1,6 @@
-import { AspenError, type CallOptions, type WriteCommand } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
+import type { CallOptions, WriteCommand } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { assert } from "@aspenjs/runtime/internal";
 import { ignoreAspenErrors, type SimulatedClient } from "../cluster/simulated-client.ts";

@@ -1,4 +1,4 @@
-import type { Revision, WatchFilter } from "@aspenjs/api";
+import type { Revision, WatchFilter } from "@aspenjs/kv";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { AspenClient } from "@aspenjs/client";
 import type { SimulatedClient } from "../cluster/simulated-client.ts";

@@ -1,4 +1,5 @@
-import type { NodeRecord, ReadConsistency, WatchFilter } from "@aspenjs/api";
+import type { ReadConsistency, WatchFilter } from "@aspenjs/kv";
+import type { NodeRecord } from "@aspenjs/ports";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { ignoreAspenErrors, type SimulatedClient } from "../cluster/simulated-client.ts";
 import type { SimulatedNode } from "../cluster/simulated-node.ts";

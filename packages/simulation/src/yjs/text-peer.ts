@@ -1,6 +1,6 @@
-import { AspenError } from "@aspenjs/api";
 import { DocumentSync, SharedDocument } from "@aspenjs/docs-crdt";
 import { YjsProvider } from "@aspenjs/docs-crdt/yjs";
+import { AspenError } from "@aspenjs/runtime";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { Doc } from "yjs";
 import { ignoreAspenErrors, type SimulatedClient } from "../cluster/simulated-client.ts";

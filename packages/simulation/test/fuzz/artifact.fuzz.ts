@@ -1,6 +1,6 @@
-import { AspenError } from "@aspenjs/api";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { bytesOf, textOf } from "@aspenjs/fuzz/text-bytes";
+import { AspenError } from "@aspenjs/runtime";
 import { parseArtifact, type ReplayableRun } from "../../src/run/run-artifact.ts";
 import { drawRunOptions } from "../../src/options/draw-run-options.ts";
 

@@ -1,5 +1,5 @@
-import type { KeyChange } from "@aspenjs/api";
 import { DecodeError, encodeRow, type Cell } from "@aspenjs/codec";
+import type { KeyChange } from "@aspenjs/kv";
 import { expect, test } from "vitest";
 import { decodeChunk, encodeChunk } from "./change-chunk.ts";
 import { changesByteLength, encodeChanges } from "./change-row.ts";

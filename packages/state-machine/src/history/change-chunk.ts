@@ -3,9 +3,9 @@
  * with the changes of each revision as in `change-row.ts`. One row for each revision would cost SQLite several times as
  * much. The last revision is stored alongside it.
  */
-import type { Revision } from "@aspenjs/api";
 import { DecodeError, decodeRow } from "@aspenjs/codec";
 import { CellWriter, headLength } from "@aspenjs/codec/internal";
+import type { Revision } from "@aspenjs/kv";
 import type { SavedChanges } from "./change-row.ts";
 import type { SegmentPart } from "./change-segment.ts";
 import { stateMachineLimits } from "../limits.ts";

@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import type { KeyChange, Revision } from "@aspenjs/api";
+import type { KeyChange, Revision } from "@aspenjs/kv";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { describe, expect, test } from "vitest";
 import { ChangeHistory, changeHistoryProblem, keptChanges } from "./change-history.ts";

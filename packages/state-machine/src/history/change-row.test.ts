@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
-import type { KeyChange, KeyValueEntry } from "@aspenjs/api";
 import { DecodeError, encodeRow, type Cell } from "@aspenjs/codec";
+import type { KeyChange, KeyValueEntry } from "@aspenjs/kv";
 import { keyValueEntryRow } from "@aspenjs/protocol/internal";
 import { describe, expect, test } from "vitest";
 import { decodeChanges, encodeChanges } from "./change-row.ts";

@@ -3,12 +3,12 @@
  * or null]` for each deleted one, in key order. Revision and log time are stored alongside the row, so that a backend
  * can read them without decoding it.
  */
-import { compareKeys, limits, type KeyChange, type KeyValueEntry, type Revision } from "@aspenjs/api";
-import { changedKey, utf8ByteLength } from "@aspenjs/api/internal";
 import { DecodeError, decodeRow, type RowReader } from "@aspenjs/codec";
 import { CellWriter, headLength } from "@aspenjs/codec/internal";
+import { compareKeys, limits, type KeyChange, type KeyValueEntry, type Revision } from "@aspenjs/kv";
+import { changedKey } from "@aspenjs/kv/internal";
 import { readKeyValueEntry } from "@aspenjs/protocol/internal";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { stateMachineLimits } from "../limits.ts";
 
 const PUT = 0;

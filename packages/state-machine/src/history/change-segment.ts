@@ -1,4 +1,4 @@
-import type { KeyChange, Revision } from "@aspenjs/api";
+import type { KeyChange, Revision } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 import { CellWriter, headLength } from "@aspenjs/codec/internal";
 import { writeChanges, type SavedChanges } from "./change-row.ts";

@@ -1,4 +1,4 @@
-import type { Revision } from "@aspenjs/api";
+import type { Revision } from "@aspenjs/kv";
 
 const CAPACITY_MIN = 64;
 /** The ring has two numbers for each revision: its log time, and the total size of all earlier revisions. */

@@ -1,9 +1,9 @@
-import { compareKeys, decodeValueBlob, SYSTEM_KEY_PREFIX, type SnapshotReader, type ValueBlob } from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
+import { compareKeys, decodeValueBlob, SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
 import { LeaseTable, MemoryTable } from "@aspenjs/kv-rules";
+import type { SnapshotReader, ValueBlob } from "@aspenjs/ports";
 import { protocolLimits } from "@aspenjs/protocol";
 import { encodeBackupEntries } from "@aspenjs/protocol/internal";
-import { firstWhere } from "@aspenjs/runtime/internal";
+import { firstWhere, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { isBackedUp } from "../snapshots/backed-up-keys.ts";
 import { readCanonicalState } from "../snapshots/canonical-state.ts";
 

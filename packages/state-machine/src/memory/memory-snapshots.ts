@@ -9,7 +9,7 @@ import {
   type SnapshotSource,
   type StorageFault,
   type StorageOutcome,
-} from "@aspenjs/api";
+} from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError } from "@aspenjs/codec";
 import { stateMachineLimits } from "../limits.ts";

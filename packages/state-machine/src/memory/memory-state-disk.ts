@@ -1,6 +1,7 @@
 import { Buffer } from "node:buffer";
-import type { KeyValueEntry, LogId, SnapshotMeta, StorageFault } from "@aspenjs/api";
+import type { KeyValueEntry } from "@aspenjs/kv";
 import { MemoryTable } from "@aspenjs/kv-rules";
+import type { LogId, SnapshotMeta, StorageFault } from "@aspenjs/ports";
 import { savedStateOf, type FoundingState } from "../founding-state.ts";
 import { canonicalChunks, readCanonicalState, type CanonicalState } from "../snapshots/canonical-state.ts";
 import type { StateLimits } from "../limits.ts";

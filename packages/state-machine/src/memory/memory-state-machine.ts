@@ -1,26 +1,28 @@
 import type {
-  AppliedState,
-  ApplyOutcome,
   ChangePage,
   CommandResult,
-  FlushOutcome,
   KeyValueEntry,
   KeyValueStateMachine,
   LeaseId,
   LeaseKeys,
-  LogEntry,
   Revision,
   ScanPage,
   ScanQuery,
+  StoredLease,
+} from "@aspenjs/kv";
+import { AllLeases, scanTable, type KeyBounds, type SavedLease } from "@aspenjs/kv-rules";
+import { leaseDeadlinesOf } from "@aspenjs/kv-rules/internal";
+import type {
+  AppliedState,
+  ApplyOutcome,
+  FlushOutcome,
+  LogEntry,
   SnapshotMeta,
   SnapshotSink,
   SnapshotSource,
   StorageFault,
-  StoredLease,
   TakeSnapshotOutcome,
-} from "@aspenjs/api";
-import { AllLeases, scanTable, type KeyBounds, type SavedLease } from "@aspenjs/kv-rules";
-import { leaseDeadlinesOf } from "@aspenjs/kv-rules/internal";
+} from "@aspenjs/ports";
 import { decodeEntries } from "../decoded-entry.ts";
 import { scanSystem } from "../scan-system.ts";
 import { Blake3 } from "../snapshots/blake3.ts";

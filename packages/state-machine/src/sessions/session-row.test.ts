@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
-import type { CommandResult } from "@aspenjs/api";
 import { DecodeError, encodeRow } from "@aspenjs/codec";
+import type { CommandResult } from "@aspenjs/kv";
 import { commandResultRow } from "@aspenjs/protocol/internal";
 import { describe, expect, test } from "vitest";
 import {

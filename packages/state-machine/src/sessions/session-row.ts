@@ -7,7 +7,7 @@
  * is encoded only when it is stored: there are many such results, and clients acknowledge most of them before the next
  * flush.
  */
-import type { CommandResult, Revision } from "@aspenjs/api";
+import type { CommandResult, Revision } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow, type RowReader } from "@aspenjs/codec";
 import { CellWriter, headLength, rowByteLength } from "@aspenjs/codec/internal";

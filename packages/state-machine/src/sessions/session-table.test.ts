@@ -1,5 +1,5 @@
+import type { CommandResult } from "@aspenjs/kv";
 import { describe, expect, test } from "vitest";
-import type { CommandResult } from "@aspenjs/api";
 import type { SessionReference } from "@aspenjs/protocol";
 import type { SessionLimits } from "../limits.ts";
 import { actionDigest } from "../decoded-entry.ts";

@@ -15,8 +15,8 @@
  *      beyond `sessionTableBytesMax` of results, the least recently used one ends; of several, the one opened first.
  *      From write level 1 on, the table holds `SESSIONS_GROWTH` times as many sessions.
  */
-import type { CommandResult } from "@aspenjs/api";
-import { WRITE_LEVELS } from "@aspenjs/api/internal";
+import type { CommandResult } from "@aspenjs/kv";
+import { WRITE_LEVELS } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import type { SessionReference } from "@aspenjs/protocol";
 import { stateMachineLimits, type SessionLimits } from "../limits.ts";

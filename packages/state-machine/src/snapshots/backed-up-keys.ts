@@ -1,5 +1,5 @@
-import { SYSTEM_KEY_PREFIX } from "@aspenjs/api";
-import { WRITE_LEVEL_KEY } from "@aspenjs/api/internal";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
+import { WRITE_LEVEL_KEY } from "@aspenjs/kv/internal";
 import { EXPIRY_LAYOUT } from "@aspenjs/kv-rules/internal";
 import { KEYS_WITHOUT_BACKUP } from "@aspenjs/protocol/internal";
 

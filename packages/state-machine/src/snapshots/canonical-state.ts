@@ -9,7 +9,7 @@
  *   4. the history, from its oldest revision on: `[3, revision, logTimeMs, changes]`, the changes as in `change-row.ts`
  *   5. `[4, membership, lastApplied term, lastApplied index, revision, logTimeMs, leasesExtendedAtMs]`
  */
-import { compareKeys, limits, type KeyValueEntry } from "@aspenjs/api";
+import { compareKeys, limits, type KeyValueEntry } from "@aspenjs/kv";
 import type { SavedLease } from "@aspenjs/kv-rules";
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import { storedMembershipToRow } from "@aspenjs/codec/internal";

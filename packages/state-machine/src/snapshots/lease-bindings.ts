@@ -1,4 +1,4 @@
-import { limits, type KeyValueEntry, type LeaseId } from "@aspenjs/api";
+import { limits, type KeyValueEntry, type LeaseId } from "@aspenjs/kv";
 import type { SavedLease } from "@aspenjs/kv-rules";
 import { ExpiryAudit } from "@aspenjs/kv-rules/internal";
 

@@ -1,7 +1,7 @@
-import type { Membership, StoredMembership } from "@aspenjs/api";
-import { membershipProblem } from "@aspenjs/api/internal";
 import { DecodeError, type RowReader } from "@aspenjs/codec";
 import { readStoredMembership } from "@aspenjs/codec/internal";
+import type { Membership, StoredMembership } from "@aspenjs/ports";
+import { membershipProblem } from "@aspenjs/ports/internal";
 
 /** Reads the whole row and validates the membership. @throws DecodeError */
 export function readMembership(row: RowReader): StoredMembership {

@@ -1,6 +1,6 @@
-import { isSameLogId, type LogId, type SnapshotMeta } from "@aspenjs/api";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
 import { storedMembershipToRow } from "@aspenjs/codec/internal";
+import { isSameLogId, type LogId, type SnapshotMeta } from "@aspenjs/ports";
 import { stateMachineLimits } from "../limits.ts";
 import { BLAKE3_BYTES } from "./blake3.ts";
 import { readMembership } from "./membership-row.ts";

@@ -1,5 +1,5 @@
-import type { KeyValueEntry } from "@aspenjs/api";
 import { encodeRow } from "@aspenjs/codec";
+import type { KeyValueEntry } from "@aspenjs/kv";
 import { bytesToHex } from "@aspenjs/runtime/internal";
 import type { SavedState } from "../replica-state.ts";
 import { Blake3, pieceHasher } from "./blake3.ts";

@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { LOG_ID_ZERO, SILENT_LOGGER, type LogId, type StorageFault } from "@aspenjs/api";
+import { LOG_ID_ZERO, type LogId, type StorageFault } from "@aspenjs/ports";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { fileLength } from "@aspenjs/runtime/internal/fs";
 import { stateMachineLimits } from "../limits.ts";
 import { DamageRecord } from "./damage-record.ts";

@@ -1,4 +1,5 @@
-import type { Logger, StateMachine, StorageFault } from "@aspenjs/api";
+import type { StateMachine, StorageFault } from "@aspenjs/ports";
+import type { Logger } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { isHeldFile, isShortage, readFile, replaceFile, rm } from "@aspenjs/runtime/internal/fs";
 

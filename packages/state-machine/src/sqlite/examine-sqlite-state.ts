@@ -4,7 +4,8 @@
  */
 import { chmod, constants } from "node:fs/promises";
 import { join } from "node:path";
-import type { LogId, Revision, StoredMembership } from "@aspenjs/api";
+import type { Revision } from "@aspenjs/kv";
+import type { LogId, StoredMembership } from "@aspenjs/ports";
 import { isErrorOf } from "@aspenjs/runtime/internal";
 import { availableBytes, copyFile, fileLength, ifChangeable, PRIVATE_FILE_MODE } from "@aspenjs/runtime/internal/fs";
 import { SqliteError, type Database } from "better-sqlite3";

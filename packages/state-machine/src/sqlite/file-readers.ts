@@ -1,5 +1,7 @@
 import { dirname, join } from "node:path";
-import { AspenError, type SnapshotReader, type SqlReading, type SqlReadResult, type StorageFault } from "@aspenjs/api";
+import type { SqlReading, SqlReadResult } from "@aspenjs/kv";
+import type { SnapshotReader, StorageFault } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { SerialQueue } from "@aspenjs/runtime/internal";
 import { stateMachineLimits } from "../limits.ts";
 import { storageFaultError } from "../storage-fault-error.ts";

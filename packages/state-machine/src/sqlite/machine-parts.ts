@@ -1,4 +1,5 @@
-import { AspenError, type Logger, type StorageFault } from "@aspenjs/api";
+import type { StorageFault } from "@aspenjs/ports";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 import type { ReplicaState } from "../replica-state.ts";
 import { storageFaultError } from "../storage-fault-error.ts";
 import type { DamageRecord } from "./damage-record.ts";

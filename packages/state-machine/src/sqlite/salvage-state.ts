@@ -4,12 +4,13 @@
  * file gets new indexes, and no history.
  */
 import { existsSync } from "node:fs";
-import { compareKeys, type KeyValueEntry, type LeaseId, type StoredMembership } from "@aspenjs/api";
-import { WRITE_LEVEL_KEY, WRITE_LEVEL_MAX } from "@aspenjs/api/internal";
 import { encodeRow } from "@aspenjs/codec";
 import { tryDecode } from "@aspenjs/codec/internal";
+import { compareKeys, type KeyValueEntry, type LeaseId } from "@aspenjs/kv";
+import { WRITE_LEVEL_KEY, WRITE_LEVEL_MAX } from "@aspenjs/kv/internal";
 import type { KeyBounds, SavedLease } from "@aspenjs/kv-rules";
 import { blockIn, EXPIRY_LAYOUT, expiryEntries, leasesIn, writeLevelEntry } from "@aspenjs/kv-rules/internal";
+import type { StoredMembership } from "@aspenjs/ports";
 import { firstWhere } from "@aspenjs/runtime/internal";
 import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import type { Database } from "better-sqlite3";

@@ -1,6 +1,6 @@
 /** What the machine checks before it installs a received snapshot, or sends one that an earlier process has taken. */
 import { Buffer } from "node:buffer";
-import type { SnapshotInstallOutcome, SnapshotMeta, SnapshotSource, StorageFault } from "@aspenjs/api";
+import type { SnapshotInstallOutcome, SnapshotMeta, SnapshotSource, StorageFault } from "@aspenjs/ports";
 import { storageFaultError } from "../storage-fault-error.ts";
 import { removeDatabase, stagedPath } from "./database/state-files.ts";
 import type { Faulted, MachineParts } from "./machine-parts.ts";

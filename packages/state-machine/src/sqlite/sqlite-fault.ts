@@ -1,4 +1,4 @@
-import type { StorageFault } from "@aspenjs/api";
+import type { StorageFault } from "@aspenjs/ports";
 import { isError, isErrorOf } from "@aspenjs/runtime/internal";
 import { SqliteError } from "better-sqlite3";
 

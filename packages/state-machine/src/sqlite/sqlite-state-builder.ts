@@ -1,7 +1,7 @@
 import type { FileHandle } from "node:fs/promises";
 import { join } from "node:path";
-import type { KeyValueEntry, LeaseId } from "@aspenjs/api";
-import { WRITE_LEVELS } from "@aspenjs/api/internal";
+import type { KeyValueEntry, LeaseId } from "@aspenjs/kv";
+import { WRITE_LEVELS } from "@aspenjs/kv/internal";
 import { expiryEntries, writeLevelEntry } from "@aspenjs/kv-rules/internal";
 import { makeDirectory, open, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import { EarlySyncs } from "@aspenjs/runtime/internal/output";

@@ -1,33 +1,35 @@
 /** The state machine on SQLite, with a memtable in front of the file. SPEC.md has its invariants, MQ1 to MQ10. */
 import {
-  AspenError,
-  isSameLogId,
   SYSTEM_KEY_PREFIX,
-  type AppliedState,
-  type ApplyOutcome,
   type ChangePage,
   type CommandResult,
-  type FlushOutcome,
   type KeyValueEntry,
   type KeyValueStateMachine,
   type LeaseId,
   type LeaseKeys,
-  type LogEntry,
   type Revision,
   type ScanPage,
   type ScanQuery,
+  type SqlReader,
+  type StoredLease,
+} from "@aspenjs/kv";
+import { scanTable, type KeyBounds, type SavedLease } from "@aspenjs/kv-rules";
+import { leaseDeadlinesOf } from "@aspenjs/kv-rules/internal";
+import {
+  isSameLogId,
+  type AppliedState,
+  type ApplyOutcome,
+  type FlushOutcome,
+  type LogEntry,
   type SnapshotInstallOutcome,
   type SnapshotMeta,
   type SnapshotReader,
   type SnapshotSink,
   type SnapshotSource,
-  type SqlReader,
   type StorageFault,
-  type StoredLease,
   type TakeSnapshotOutcome,
-} from "@aspenjs/api";
-import { scanTable, type KeyBounds, type SavedLease } from "@aspenjs/kv-rules";
-import { leaseDeadlinesOf } from "@aspenjs/kv-rules/internal";
+} from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { assert, SerialQueue } from "@aspenjs/runtime/internal";
 import { decodeEntries, type DecodedEntry } from "../decoded-entry.ts";
 import { scanSystem } from "../scan-system.ts";

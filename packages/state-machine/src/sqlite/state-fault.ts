@@ -1,5 +1,5 @@
-import type { StorageFault } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
+import type { StorageFault } from "@aspenjs/ports";
 import { diskFaultOf } from "./sqlite-fault.ts";
 
 /**

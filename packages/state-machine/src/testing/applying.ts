@@ -4,17 +4,14 @@ import type {
   KeyRange,
   KeyValueStateMachine,
   LeaseId,
-  LogEntry,
   RevisionChanges,
   ScanQuery,
-  SnapshotMeta,
-  SnapshotSink,
-  SnapshotSource,
   StoredLease,
   WriteCommand,
   WriteRefusal,
   WriteResult,
-} from "@aspenjs/api";
+} from "@aspenjs/kv";
+import type { LogEntry, SnapshotMeta, SnapshotSink, SnapshotSource } from "@aspenjs/ports";
 import { LogScript } from "./log-script.ts";
 import type { StateMachineSubject } from "./state-machine-subject.ts";
 

@@ -12,7 +12,7 @@ import type {
   TransactionCommand,
   TransactionOperation,
   WriteCommand,
-} from "@aspenjs/api";
+} from "@aspenjs/kv";
 import { bytesOf } from "./log-script.ts";
 
 export const TTL_MS = 10_000;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { AspenError } from "@aspenjs/api";
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
+import { AspenError } from "@aspenjs/runtime";
 import { stateMachineLimits } from "../limits.ts";
 import { applied, openEmpty, prefix, takenSnapshot } from "./applying.ts";
 import { boundSet, EXTEND, grantOf, plainSet, renewOf, revokeOf, timedSet } from "./commands.ts";

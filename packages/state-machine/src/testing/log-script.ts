@@ -1,4 +1,5 @@
-import type { LogAction, LogEntry, Membership, NodeId, WriteCommand } from "@aspenjs/api";
+import type { LogAction, WriteCommand } from "@aspenjs/kv";
+import type { LogEntry, Membership, NodeId } from "@aspenjs/ports";
 import type { SessionReference } from "@aspenjs/protocol";
 import { encodeLogCommand } from "@aspenjs/protocol/internal";
 

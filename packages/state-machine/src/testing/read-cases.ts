@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { compareKeys, limits } from "@aspenjs/api";
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import { compareKeys, limits } from "@aspenjs/kv";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import { applied, openEmpty, prefix, range, scannedKeys } from "./applying.ts";
 import { bytesOf, LogScript } from "./log-script.ts";
 import type { StateMachineReplica, StateMachineSubject } from "./state-machine-subject.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { limits, type CommandResult, type KeyValueStateMachine, type LogAction } from "@aspenjs/api";
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import { limits, type CommandResult, type KeyValueStateMachine, type LogAction } from "@aspenjs/kv";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import type { SessionReference } from "@aspenjs/protocol";
 import { stateMachineLimits } from "../limits.ts";
 import { applied, installFrom, openEmpty, resultOf, takenSnapshot } from "./applying.ts";

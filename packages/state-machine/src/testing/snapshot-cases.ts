@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import type { SnapshotMeta } from "@aspenjs/api";
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import type { SnapshotMeta } from "@aspenjs/ports";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import {
   applied,
   installFrom,

@@ -1,4 +1,4 @@
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import { durabilityCases } from "./durability-cases.ts";
 import { historyCases } from "./history/history-cases.ts";
 import { historyDurabilityCases } from "./history/history-durability-cases.ts";

@@ -1,4 +1,4 @@
-import type { KeyValueStateMachine } from "@aspenjs/api";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
 
 /** A disk, and the state machine that runs on it. */
 export interface StateMachineReplica {

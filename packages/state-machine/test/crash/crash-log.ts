@@ -1,4 +1,5 @@
-import type { LogAction, LogEntry } from "@aspenjs/api";
+import type { LogAction } from "@aspenjs/kv";
+import type { LogEntry } from "@aspenjs/ports";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { bytesOf, LogScript } from "../../src/testing/index.ts";
 

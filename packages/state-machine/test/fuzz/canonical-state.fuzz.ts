@@ -1,6 +1,6 @@
-import { limits } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
+import { limits } from "@aspenjs/kv";
 import { canonicalChunks, readCanonicalState, type CanonicalState } from "../../src/snapshots/canonical-state.ts";
 import { ChangeHistory } from "../../src/history/change-history.ts";
 import { entryBindingProblem } from "../../src/snapshots/lease-bindings.ts";

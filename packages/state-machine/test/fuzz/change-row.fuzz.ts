@@ -1,7 +1,7 @@
-import { compareKeys, type KeyChange } from "@aspenjs/api";
-import { changedKey } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
+import { compareKeys, type KeyChange } from "@aspenjs/kv";
+import { changedKey } from "@aspenjs/kv/internal";
 import { decodeChanges, encodeChanges } from "../../src/history/change-row.ts";
 import { changes } from "./saved-values.ts";
 

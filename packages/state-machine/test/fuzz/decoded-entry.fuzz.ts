@@ -1,5 +1,5 @@
-import type { TransactionCommand } from "@aspenjs/api";
 import { defineTarget } from "@aspenjs/fuzz";
+import type { TransactionCommand } from "@aspenjs/kv";
 import { encodeLogCommand, LOG_COMMAND_BYTES_MAX } from "@aspenjs/protocol/internal";
 import { decodeEntries, type DecodedEntry } from "../../src/decoded-entry.ts";
 

@@ -1,4 +1,4 @@
-import type { CommandResult, KeyChange } from "@aspenjs/api";
+import type { CommandResult, KeyChange } from "@aspenjs/kv";
 import { encodeChanges, type SavedChanges } from "../../src/history/change-row.ts";
 import { encodeSessionResult, type SavedSession } from "../../src/sessions/session-row.ts";
 import { membershipOf } from "../../src/testing/log-script.ts";

@@ -1,16 +1,9 @@
-import {
-  AspenError,
-  compareKeys,
-  limits,
-  READ_CONSISTENCIES,
-  type KeyRange,
-  type ScanQuery,
-  type ScanRequest,
-} from "@aspenjs/api";
-import { encodeContinuation, prefixEnd, scanQuery } from "@aspenjs/api/internal";
+import { compareKeys, limits, READ_CONSISTENCIES, type KeyRange, type ScanQuery, type ScanRequest } from "@aspenjs/kv";
+import { encodeContinuation, prefixEnd, scanQuery } from "@aspenjs/kv/internal";
 import { scanBounds } from "@aspenjs/kv-rules";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { ByteSource } from "@aspenjs/fuzz/byte-source";
+import { AspenError } from "@aspenjs/runtime";
 
 function rangeOf(source: ByteSource): KeyRange {
   if (source.isSet()) return { kind: "prefix", prefix: source.text() };
@@ -61,13 +54,13 @@ export const target = defineTarget<ScanQuery>({
   canaries: [
     {
       name: "bounds with unpaired surrogates",
-      file: "packages/api/src/entries/key-range.ts",
+      file: "packages/kv/src/entries/key-range.ts",
       find: "if (!bound.isWellFormed()) {",
       replace: "if (bound === undefined) {",
     },
     {
       name: "the end of a prefix is a surrogate",
-      file: "packages/api/src/entries/key-range.ts",
+      file: "packages/kv/src/entries/key-range.ts",
       find: "const raised = last + 1 === SURROGATE_FIRST ? SURROGATE_LAST + 1 : last + 1;",
       replace: "const raised = last + 1;",
     },

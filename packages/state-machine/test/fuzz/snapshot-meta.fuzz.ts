@@ -1,6 +1,6 @@
-import type { SnapshotMeta } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
+import type { SnapshotMeta } from "@aspenjs/ports";
 import { stateMachineLimits } from "../../src/limits.ts";
 import { decodeSnapshotMeta, encodeSnapshotMeta } from "../../src/snapshots/snapshot-meta.ts";
 import { membership } from "./saved-values.ts";

@@ -3,7 +3,7 @@
  * prints its result as one line of JSON.
  */
 import { join } from "node:path";
-import type { LogEntry } from "@aspenjs/api";
+import type { LogEntry } from "@aspenjs/ports";
 import { openSqliteStateMachine } from "../../src/sqlite/index.ts";
 import { LogScript } from "../../src/testing/index.ts";
 

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { KeyValueStateMachine, SqlReadResult } from "@aspenjs/api";
+import type { KeyValueStateMachine, SqlReadResult } from "@aspenjs/kv";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { PreparedSqlProcesses } from "../../src/sqlite/queries/sql-process-start.ts";
 import { newDirectory, openMachine } from "../sqlite/sqlite-subject.ts";

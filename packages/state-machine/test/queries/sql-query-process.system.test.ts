@@ -1,12 +1,7 @@
 import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
-import {
-  AspenError,
-  type KeyValueStateMachine,
-  type SqlReader,
-  type SqlReading,
-  type SqlReadResult,
-} from "@aspenjs/api";
+import type { KeyValueStateMachine, SqlReader, SqlReading, SqlReadResult } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { bytesOf, LogScript } from "../../src/testing/index.ts";
 import { newDirectory, openMachine } from "../sqlite/sqlite-subject.ts";

@@ -1,4 +1,5 @@
-import type { CommandResult, KeyValueStateMachine, LogEntry } from "@aspenjs/api";
+import type { CommandResult, KeyValueStateMachine } from "@aspenjs/kv";
+import type { LogEntry } from "@aspenjs/ports";
 
 /** Applies the entries in batches, repeating these sizes. */
 export async function applyInBatches(

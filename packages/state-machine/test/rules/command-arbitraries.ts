@@ -1,5 +1,4 @@
 /** Random valid commands with few different keys, values and leases, so that they affect each other. */
-import fc from "fast-check";
 import {
   COMPARE_OPERATORS,
   NUMBER_TARGETS,
@@ -11,8 +10,9 @@ import {
   type TransactionCommand,
   type TransactionOperation,
   type WriteCommand,
-} from "@aspenjs/api";
-import { changesKeyTwice } from "@aspenjs/api/internal";
+} from "@aspenjs/kv";
+import { changesKeyTwice } from "@aspenjs/kv/internal";
+import fc from "fast-check";
 import { bytesOf, NASTY_KEYS } from "../../src/testing/index.ts";
 
 /** Includes a system key. */

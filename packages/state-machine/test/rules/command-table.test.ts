@@ -1,6 +1,6 @@
 /** Every kind of command on a state with all kinds of keys and leases, compared with the reference model. */
+import type { Compare, LogAction, ScanQuery, TransactionOperation, WriteCommand } from "@aspenjs/kv";
 import { afterEach, describe, expect, test } from "vitest";
-import type { Compare, LogAction, ScanQuery, TransactionOperation, WriteCommand } from "@aspenjs/api";
 import { createMemoryStateMachine } from "../../src/memory/index.ts";
 import { applied, leasesOf } from "../../src/testing/applying.ts";
 import {

@@ -1,4 +1,4 @@
-import { compareKeys, type CommandResult } from "@aspenjs/api";
+import { compareKeys, type CommandResult } from "@aspenjs/kv";
 import { expect, test } from "vitest";
 import { KEYS } from "./command-arbitraries.ts";
 import { backendsAgree, plainSetsAreOrdinary, replayRestoresState } from "./random-logs.ts";

@@ -1,7 +1,7 @@
 /** Properties of random logs, for a few seeds in the ordinary tests and for many in the searches. */
+import type { CommandResult, KeyValueStateMachine } from "@aspenjs/kv";
 import fc from "fast-check";
 import { expect } from "vitest";
-import type { CommandResult, KeyValueStateMachine } from "@aspenjs/api";
 import { createMemoryStateMachine, MemoryStateDisk } from "../../src/memory/index.ts";
 import { historyOf, leasesOf } from "../../src/testing/applying.ts";
 import { LogScript } from "../../src/testing/index.ts";

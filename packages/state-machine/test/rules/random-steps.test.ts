@@ -1,4 +1,4 @@
-import type { CommandResult, OperationResult } from "@aspenjs/api";
+import type { CommandResult, OperationResult } from "@aspenjs/kv";
 import { expect, test } from "vitest";
 import { stepsMatchModel } from "./random-steps.ts";
 

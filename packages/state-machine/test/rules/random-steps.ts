@@ -3,10 +3,10 @@
  * and the machines flush, restart, lose power and install snapshots.
  */
 import assert from "node:assert/strict";
+import type { CommandResult, KeyValueStateMachine, LogAction, ScanQuery } from "@aspenjs/kv";
+import { WRITE_LEVELS } from "@aspenjs/kv/internal";
 import fc from "fast-check";
 import { expect } from "vitest";
-import type { CommandResult, KeyValueStateMachine, LogAction, ScanQuery } from "@aspenjs/api";
-import { WRITE_LEVELS } from "@aspenjs/api/internal";
 import { createMemoryStateMachine, MemoryStateDisk } from "../../src/memory/index.ts";
 import { applied, historyOf, installFrom, leasesOf, prefix, takenSnapshot } from "../../src/testing/applying.ts";
 import { LogScript, type StateMachineReplica } from "../../src/testing/index.ts";

@@ -1,7 +1,7 @@
 /** Random commands against the reference model, for a few seeds in the ordinary tests and for many in the search. */
+import type { CommandResult, LogAction } from "@aspenjs/kv";
 import fc from "fast-check";
 import { expect } from "vitest";
-import type { CommandResult, LogAction } from "@aspenjs/api";
 import { createMemoryStateMachine } from "../../src/memory/index.ts";
 import { historyOf, leasesOf } from "../../src/testing/applying.ts";
 import { LogScript } from "../../src/testing/index.ts";

@@ -21,7 +21,7 @@ import type {
   WriteCommand,
   WriteRefusal,
   WriteResult,
-} from "@aspenjs/api";
+} from "@aspenjs/kv";
 
 /** Index and time of a command in the log. */
 export interface LogPlace {

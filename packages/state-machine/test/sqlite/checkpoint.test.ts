@@ -1,8 +1,8 @@
 import { rm, stat } from "node:fs/promises";
 import { join } from "node:path";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
 import { expect, test } from "vitest";
 import BetterSqlite3 from "better-sqlite3";
-import type { KeyValueStateMachine } from "@aspenjs/api";
 import { InlineMaintenance } from "../../src/sqlite/maintenance/inline-maintenance.ts";
 import type { Maintenance, MaintenanceOutcome, MaintenanceTask } from "../../src/sqlite/maintenance/maintenance.ts";
 import type { SqlProcessPool } from "../../src/sqlite/queries/sql-process-pool.ts";

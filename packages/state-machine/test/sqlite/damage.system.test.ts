@@ -1,6 +1,6 @@
 import { cpSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { KeyValueStateMachine } from "@aspenjs/api";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import BetterSqlite3 from "better-sqlite3";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,7 +1,7 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { KeyValueStateMachine } from "@aspenjs/api";
-import { leasePagesOf, writeLevelIn } from "@aspenjs/api/internal";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
+import { leasePagesOf, writeLevelIn } from "@aspenjs/kv/internal";
 import { decodeBackupEntries } from "@aspenjs/protocol/internal";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { examineSqliteState } from "../../src/sqlite/index.ts";

@@ -1,6 +1,7 @@
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { KeyValueStateMachine, LogStore } from "@aspenjs/api";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
+import type { LogStore } from "@aspenjs/ports";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { createMemoryStateMachine } from "../../src/memory/index.ts";
 import { stateMachineLimits } from "../../src/limits.ts";

@@ -1,7 +1,7 @@
 /** Scans rely on verified blocks of keys and on runs of deleted keys, which both stay in memory between reads. */
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { KeyValueStateMachine, ScanQuery, TransactionOperation, WriteCommand } from "@aspenjs/api";
+import type { KeyValueStateMachine, ScanQuery, TransactionOperation, WriteCommand } from "@aspenjs/kv";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import BetterSqlite3 from "better-sqlite3";
 import { afterEach, beforeEach, expect, test } from "vitest";

@@ -1,4 +1,4 @@
-import type { LogEntry, LogIndex, LogReadOutcome, LogStore } from "@aspenjs/api";
+import type { LogEntry, LogIndex, LogReadOutcome, LogStore } from "@aspenjs/ports";
 
 /** The log of a node, which holds these entries in its memory. Reads return few at a time. */
 export function scriptLog(entries: readonly LogEntry[]): Pick<LogStore, "read"> {

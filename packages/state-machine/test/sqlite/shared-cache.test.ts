@@ -1,6 +1,6 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { KeyValueStateMachine } from "@aspenjs/api";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
 import BetterSqlite3 from "better-sqlite3";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { EntryCache } from "../../src/sqlite/memtable/entry-cache.ts";

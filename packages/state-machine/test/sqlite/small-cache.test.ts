@@ -1,5 +1,5 @@
 import { rm } from "node:fs/promises";
-import type { ScanPage } from "@aspenjs/api";
+import type { ScanPage } from "@aspenjs/kv";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { createMemoryStateMachine } from "../../src/memory/index.ts";

@@ -1,6 +1,7 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { KeyValueStateMachine, LogEntry } from "@aspenjs/api";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
+import type { LogEntry } from "@aspenjs/ports";
 import BetterSqlite3 from "better-sqlite3";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { stateMachineLimits } from "../../src/limits.ts";

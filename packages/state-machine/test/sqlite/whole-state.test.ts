@@ -1,7 +1,8 @@
 /** Backups, snapshots and restores, which read or write the whole state. */
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { KeyValueEntry, KeyValueStateMachine, SnapshotReader } from "@aspenjs/api";
+import type { KeyValueEntry, KeyValueStateMachine } from "@aspenjs/kv";
+import type { SnapshotReader } from "@aspenjs/ports";
 import { decodeBackupEntries } from "@aspenjs/protocol/internal";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import BetterSqlite3 from "better-sqlite3";

@@ -1,4 +1,4 @@
-import type { LogEntry } from "@aspenjs/api";
+import type { LogEntry } from "@aspenjs/ports";
 import { LogScript } from "../../src/testing/index.ts";
 import { boundSet, grantOf } from "../../src/testing/commands.ts";
 

@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { WithIroh } from "../links/with-iroh.ts";
 import { Endpoint } from "../endpoint.ts";
 import { DeferredBackend } from "./deferred-backend.ts";

@@ -1,4 +1,5 @@
-import { AspenError, type PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import type { SessionBackend, SessionLink } from "../session-backend.ts";
 import { lastPeerIn } from "../links/tcp-address.ts";
 

@@ -1,5 +1,6 @@
 import { getEventListeners } from "node:events";
-import { AspenError, type PeerEvent } from "@aspenjs/api";
+import type { PeerEvent } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import type { Endpoint } from "../endpoint.ts";
 import { limits } from "../limits.ts";

@@ -3,7 +3,8 @@
  * and the session begins on the first link that opens. An address that leads nowhere costs its head start, not its
  * whole timeout. Keeps the invariants TD4 to TD6 of SPEC.md.
  */
-import { AspenError, type CancelTimer, type Clock, type PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
+import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
 import type { TransportLimits } from "../limits.ts";
 import type { SessionLink } from "../session-backend.ts";
 import { callerGaveUp, deadlinePassed } from "../transport-error.ts";

@@ -1,4 +1,5 @@
-import { AspenError, type Clock, type PeerId, type RequestOptions } from "@aspenjs/api";
+import type { PeerId, RequestOptions } from "@aspenjs/ports";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import type { TransportLimits } from "../limits.ts";
 import type { SessionBackend, SessionLink } from "../session-backend.ts";

@@ -1,4 +1,5 @@
-import { AspenError, type Clock, type PeerId, type RequestOptions } from "@aspenjs/api";
+import type { PeerId, RequestOptions } from "@aspenjs/ports";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import type { TransportLimits } from "../limits.ts";
 import type { SessionBackend } from "../session-backend.ts";
 import { callerGaveUp, deadlinePassed } from "../transport-error.ts";

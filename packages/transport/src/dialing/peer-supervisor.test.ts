@@ -1,4 +1,4 @@
-import { SILENT_LOGGER } from "@aspenjs/api";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { resolveLimits } from "../limits.ts";
 import { PeerSupervisor } from "./peer-supervisor.ts";

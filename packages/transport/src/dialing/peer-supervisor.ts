@@ -3,15 +3,8 @@
  * other. The side with the lower id dials first and the other one waits, so that two dials rarely cross. Keeps the
  * invariants TD1 to TD3 of SPEC.md.
  */
-import {
-  AspenError,
-  type CancelTimer,
-  type Clock,
-  type Logger,
-  type PeerAddress,
-  type PeerId,
-  type Random,
-} from "@aspenjs/api";
+import type { PeerAddress, PeerId } from "@aspenjs/ports";
+import { AspenError, type CancelTimer, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { assert, withoutToken } from "@aspenjs/runtime/internal";
 import type { TransportLimits } from "../limits.ts";
 

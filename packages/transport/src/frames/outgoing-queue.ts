@@ -2,7 +2,7 @@
  * Frames that wait to be written to one link. Keeps the invariants TQ1 to TQ7 of SPEC.md: many frames in one
  * write, fair turns for large bodies, bounded memory, and a short queue on the link.
  */
-import type { Clock } from "@aspenjs/api";
+import type { Clock } from "@aspenjs/runtime";
 import { BatchScheduler } from "@aspenjs/runtime/internal";
 import type { TransportLimits } from "../limits.ts";
 import type { SessionLink } from "../session-backend.ts";

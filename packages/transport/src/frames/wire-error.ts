@@ -1,6 +1,6 @@
-import { AspenError, ERROR_CODES, type ErrorCode, type ErrorDetails } from "@aspenjs/api";
 import { DecodeError, encodeRow, type Cell, type RowReader } from "@aspenjs/codec";
 import { tryDecodeRow } from "@aspenjs/codec/internal";
+import { AspenError, ERROR_CODES, type ErrorCode, type ErrorDetails } from "@aspenjs/runtime";
 
 const MESSAGE_BYTES_MAX = 1_024;
 const DETAILS_MAX = 16;

@@ -1,7 +1,8 @@
-import { isIrohAddress } from "@aspenjs/api/internal";
+import type { PeerAddress, PeerId } from "@aspenjs/ports";
+import { isIrohAddress } from "@aspenjs/ports/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { lastPeerIn } from "../links/tcp-address.ts";
 import { CODE_P2P, CODE_P2P_CIRCUIT, multiaddr, type Component, type Multiaddr } from "@multiformats/multiaddr";
-import { AspenError, type PeerAddress, type PeerId } from "@aspenjs/api";
 import { limits } from "../limits.ts";
 
 /** How the bytes of a connection travel. */

@@ -1,4 +1,4 @@
-import { isIrohAddress } from "@aspenjs/api/internal";
+import { isIrohAddress } from "@aspenjs/ports/internal";
 import { WithIroh } from "../links/with-iroh.ts";
 import { Endpoint } from "../endpoint.ts";
 import { Relay } from "../relay.ts";

@@ -1,8 +1,9 @@
+import type { PeerId } from "@aspenjs/ports";
+import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
 import { isError } from "@aspenjs/runtime/internal";
 import type { Connection, PeerId as Libp2pPeerId, Stream } from "@libp2p/interface";
 import type { Multiaddr } from "@multiformats/multiaddr";
 import type { Libp2p } from "libp2p";
-import { AspenError, type CancelTimer, type Clock, type PeerId } from "@aspenjs/api";
 import type { TransportLimits } from "../limits.ts";
 import type { SessionBackend, SessionLink } from "../session-backend.ts";
 import { errorFrom, sameIdentityError } from "../transport-error.ts";

@@ -1,5 +1,5 @@
+import type { PeerId } from "@aspenjs/ports";
 import type { Connection, Stream, StreamMessageEvent } from "@libp2p/interface";
-import type { PeerId } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import type { LinkReceiver, SessionLink } from "../session-backend.ts";
 import { errorFrom } from "../transport-error.ts";

@@ -1,7 +1,7 @@
+import { AspenError } from "@aspenjs/runtime";
 import type { QuicComponents } from "@chainsafe/libp2p-quic";
 import { stop, transportSymbol, type Startable, type Transport } from "@libp2p/interface";
 import { transportKindOf } from "./addresses.ts";
-import { AspenError } from "@aspenjs/api";
 import type { TransportLimits } from "../limits.ts";
 
 /**

@@ -5,7 +5,8 @@
  */
 import { connect } from "node:net";
 import { pipeline } from "node:stream";
-import type { Logger, PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
+import type { Logger } from "@aspenjs/runtime";
 import { limitedLogger } from "@aspenjs/runtime/internal";
 import { createWebSocketStream, type WebSocket } from "ws";
 import type { Endpoint } from "../endpoint.ts";

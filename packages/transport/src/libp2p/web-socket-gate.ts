@@ -5,8 +5,8 @@
  */
 import type { IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
+import type { Logger } from "@aspenjs/runtime";
 import type { WebSocket } from "ws";
-import type { Logger } from "@aspenjs/api";
 import { limitedLogger } from "@aspenjs/runtime/internal";
 import type { HandshakeQueue } from "../links/handshake-queue.ts";
 import type { LinkParts } from "../links/link-parts.ts";

@@ -3,7 +3,7 @@
  * their handshakes would otherwise block the event loop, and replace each other before any of them is complete.
  */
 import type { Duplex } from "node:stream";
-import type { Clock } from "@aspenjs/api";
+import type { Clock } from "@aspenjs/runtime";
 import type { TransportLimits } from "../limits.ts";
 import { IncomingHandshakes } from "./incoming-handshakes.ts";
 

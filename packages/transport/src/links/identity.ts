@@ -3,8 +3,9 @@
  * no other part of libp2p.
  */
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type JsonWebKey, type KeyObject } from "node:crypto";
-import { AspenError, type PeerId } from "@aspenjs/api";
 import { peerIdOfPublicKey } from "@aspenjs/codec/internal";
+import type { PeerId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 
 /** The key with which a peer authenticates itself, and the peer id that follows from it. */
 export interface Identity {

@@ -3,7 +3,7 @@
  * connections and sends nothing can so keep every other peer out. This workaround accepts the new connection, and
  * closes the oldest one of the host that has most of them (TL5 of SPEC.md).
  */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 
 interface RawConnection {
   abort(reason: Error): void;

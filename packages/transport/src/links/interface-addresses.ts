@@ -5,7 +5,7 @@
  * addresses count until the interfaces can be listed again.
  */
 import { networkInterfaces } from "node:os";
-import type { Clock, Logger } from "@aspenjs/api";
+import type { Clock, Logger } from "@aspenjs/runtime";
 
 /** The loopback addresses, which every machine has. They are assumed until the interfaces have been listed once. */
 const LOOPBACK = ["127.0.0.1", "::1"];

@@ -1,4 +1,5 @@
-import { SILENT_LOGGER, type Clock, type Logger, type PeerId, type Random } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
+import { SILENT_LOGGER, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { resolveLimits, type TransportLimits } from "../limits.ts";
 import { RefusalLog } from "../protocols/refusal-log.ts";
 import { generateIdentityKey, readPrivateKey, type IdentityKey } from "./identity.ts";

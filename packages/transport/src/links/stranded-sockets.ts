@@ -4,7 +4,7 @@
  * such connections within a few seconds (TL4 of SPEC.md), so that the node dials its peers from the new address.
  */
 import type { Socket } from "node:net";
-import type { CancelTimer, Clock, Logger } from "@aspenjs/api";
+import type { CancelTimer, Clock, Logger } from "@aspenjs/runtime";
 import type { TransportLimits } from "../limits.ts";
 
 export interface StrandedSocketsOptions {

@@ -1,5 +1,5 @@
 import { isIPv4, isIPv6 } from "node:net";
-import type { PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
 
 /** The host and TCP port at which a peer can be dialled directly, and its id if the address names one. */
 export interface TcpAddress {

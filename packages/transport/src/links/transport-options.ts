@@ -1,6 +1,7 @@
 import type { EventEmitter } from "node:events";
 import type { Socket } from "node:net";
-import type { Clock, Logger, PeerGate, Random } from "@aspenjs/api";
+import type { PeerGate } from "@aspenjs/ports";
+import type { Clock, Logger, Random } from "@aspenjs/runtime";
 import type { TransportLimits } from "../limits.ts";
 
 /** Options of every endpoint. */

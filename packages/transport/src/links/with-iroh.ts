@@ -1,5 +1,6 @@
-import { AspenError, type PeerId } from "@aspenjs/api";
-import { isIrohAddress } from "@aspenjs/api/internal";
+import type { PeerId } from "@aspenjs/ports";
+import { isIrohAddress } from "@aspenjs/ports/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { withoutToken } from "@aspenjs/runtime/internal";
 import type { SessionBackend, SessionLink } from "../session-backend.ts";
 import type { LinkParts } from "./link-parts.ts";

@@ -1,4 +1,5 @@
-import type { Clock, PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
+import type { Clock } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import type { LinkReceiver, SessionLink } from "../session-backend.ts";
 import { MemoryPipe, type PipeConditions } from "./memory-pipe.ts";

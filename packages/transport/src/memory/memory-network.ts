@@ -2,7 +2,8 @@
  * An in-memory network: the same sessions as over libp2p, over pipes. It is deterministic for a given clock and random
  * generator. Its methods inject the faults of real networks and machines.
  */
-import { AspenError, type Clock, type Logger, type PeerGate, type PeerId, type Random } from "@aspenjs/api";
+import type { PeerGate, PeerId } from "@aspenjs/ports";
+import { AspenError, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { Endpoint } from "../endpoint.ts";
 import type { TransportLimits } from "../limits.ts";

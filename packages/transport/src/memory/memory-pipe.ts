@@ -1,4 +1,4 @@
-import type { Clock } from "@aspenjs/api";
+import type { Clock } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 
 /** What the network does to the bytes of one direction at this moment. */

@@ -1,4 +1,5 @@
-import { AspenError, type IncomingRequest } from "@aspenjs/api";
+import type { IncomingRequest } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import type { Endpoint } from "../endpoint.ts";
 import { createMemoryNetwork, type MemoryNetwork } from "./memory-network.ts";

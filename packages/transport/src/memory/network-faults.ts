@@ -1,4 +1,5 @@
-import type { PeerId, Random } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
+import type { Random } from "@aspenjs/runtime";
 import type { PipeConditions } from "./memory-pipe.ts";
 
 /** The delay of each write. The order within a connection is kept. */

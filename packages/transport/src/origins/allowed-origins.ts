@@ -2,7 +2,7 @@
  * The web origins whose pages may open a WebSocket (TO1 of SPEC.md). A browser names the origin of the page in the
  * `Origin` header, and the page cannot change it.
  */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { shownAddress } from "@aspenjs/runtime/internal";
 
 /**

@@ -1,4 +1,4 @@
-import type { ProtocolHandlers } from "@aspenjs/api";
+import type { ProtocolHandlers } from "@aspenjs/ports";
 import { FRAME_KINDS } from "../frames/frame-kind.ts";
 import type { OutgoingQueue } from "../frames/outgoing-queue.ts";
 import type { TransportLimits } from "../limits.ts";

@@ -1,4 +1,4 @@
-import type { PeerId, ProtocolHandlers } from "@aspenjs/api";
+import type { PeerId, ProtocolHandlers } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import type { TransportLimits } from "../limits.ts";
 

@@ -1,4 +1,5 @@
-import type { Clock, ErrorCode, LogFields, Logger, PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
+import type { Clock, ErrorCode, LogFields, Logger } from "@aspenjs/runtime";
 import { limitedLogger } from "@aspenjs/runtime/internal";
 
 /** Logs each refusal of a peer's connection or frame, with a limited number of lines per second of each kind. */

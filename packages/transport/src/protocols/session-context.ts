@@ -1,4 +1,5 @@
-import type { AspenError, Clock, Logger, PeerGate, PeerId, ProtocolHandlers } from "@aspenjs/api";
+import type { PeerGate, PeerId, ProtocolHandlers } from "@aspenjs/ports";
+import type { AspenError, Clock, Logger } from "@aspenjs/runtime";
 import type { OutgoingQueue } from "../frames/outgoing-queue.ts";
 import type { ByteCursor } from "../frames/varint.ts";
 import type { TransportLimits } from "../limits.ts";

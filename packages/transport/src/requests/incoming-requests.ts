@@ -1,5 +1,6 @@
 /** Requests of the peer that this side handles. Invariants TC5 to TC9 of SPEC.md. */
-import { AspenError, type IncomingRequest, type PeerId, type ProtocolHandlers } from "@aspenjs/api";
+import type { IncomingRequest, PeerId, ProtocolHandlers } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { DeadlineTimer, NumberMap } from "@aspenjs/runtime/internal";
 import { BodyAssembly } from "../frames/body-assembly.ts";
 import { FRAME_KINDS } from "../frames/frame-kind.ts";

@@ -1,5 +1,5 @@
 /** One-way messages in both directions, in order per protocol number. Invariants TM1 to TM4 of SPEC.md. */
-import type { PeerId, ProtocolHandlers, SendOutcome } from "@aspenjs/api";
+import type { PeerId, ProtocolHandlers, SendOutcome } from "@aspenjs/ports";
 import { BodyAssembly, copyBytes } from "../frames/body-assembly.ts";
 import { FRAME_KINDS } from "../frames/frame-kind.ts";
 import type { OutgoingLane } from "../frames/outgoing-lane.ts";

@@ -1,5 +1,6 @@
 /** Requests of this side that wait for their response. Invariants TC1 to TC4 of SPEC.md. */
-import type { AspenError, RequestOptions } from "@aspenjs/api";
+import type { RequestOptions } from "@aspenjs/ports";
+import type { AspenError } from "@aspenjs/runtime";
 import { DeadlineTimer, NumberMap } from "@aspenjs/runtime/internal";
 import { BodyAssembly } from "../frames/body-assembly.ts";
 import { FRAME_KINDS } from "../frames/frame-kind.ts";

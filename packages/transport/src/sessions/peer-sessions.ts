@@ -3,7 +3,8 @@
  * appears, the peer with the lower id (the decider) keeps the newer one, unless both peers have just dialled each other
  * at once.
  */
-import { AspenError, type PeerEvent, type PeerId } from "@aspenjs/api";
+import type { PeerEvent, PeerId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { isSameInstance, type Hello } from "../frames/hello.ts";
 import type { SessionLink } from "../session-backend.ts";
 import { forbidden, queueFull } from "../transport-error.ts";

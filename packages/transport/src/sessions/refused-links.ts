@@ -2,7 +2,7 @@
  * Closes links that exceed the endpoint's limits, and tells their peers why in a goodbye frame. The goodbye is sent
  * only after the peer's first bytes, because libp2p loses what arrives before the peer has begun to read.
  */
-import type { AspenError, Clock } from "@aspenjs/api";
+import type { AspenError, Clock } from "@aspenjs/runtime";
 import { FRAME_KINDS } from "../frames/frame-kind.ts";
 import { OutgoingQueue } from "../frames/outgoing-queue.ts";
 import { encodeWireError } from "../frames/wire-error.ts";

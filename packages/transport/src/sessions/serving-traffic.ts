@@ -1,4 +1,5 @@
-import type { AspenError, SendOutcome } from "@aspenjs/api";
+import type { SendOutcome } from "@aspenjs/ports";
+import type { AspenError } from "@aspenjs/runtime";
 import { FRAME_KINDS, type FrameKind } from "../frames/frame-kind.ts";
 import { IncomingProtocolNames } from "../protocols/protocol-names.ts";
 import type { ProtocolRegistry } from "../protocols/protocol-registry.ts";

@@ -1,5 +1,5 @@
 /** Invariants of an open session that only a peer with frames of its own can test. */
-import type { IncomingRequest, TransportStream } from "@aspenjs/api";
+import type { IncomingRequest, TransportStream } from "@aspenjs/ports";
 import { describe, expect, test } from "vitest";
 import { frame, helloFrame, openScript, ScriptedLink, type Script } from "../../test/scripted-link.ts";
 import { FRAME_KINDS } from "../frames/frame-kind.ts";

@@ -1,4 +1,5 @@
-import type { AspenError, RequestOptions, TransportStream } from "@aspenjs/api";
+import type { RequestOptions, TransportStream } from "@aspenjs/ports";
+import type { AspenError } from "@aspenjs/runtime";
 import { FRAME_KINDS, type FrameKind } from "../frames/frame-kind.ts";
 import { encodeWireError } from "../frames/wire-error.ts";
 import type { SessionContext } from "../protocols/session-context.ts";

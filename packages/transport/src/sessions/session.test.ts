@@ -1,4 +1,5 @@
-import { AspenError, type IncomingRequest, type TransportStream } from "@aspenjs/api";
+import type { IncomingRequest, TransportStream } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import {
   DECIDER_ID,

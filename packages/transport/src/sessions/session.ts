@@ -8,7 +8,8 @@
  * everything in flight in the same instant (TL3). An open session checks at every tick that its peer is alive (TL1,
  * TL2).
  */
-import { AspenError, type CancelTimer, type Clock, type Logger, type PeerGate, type PeerId } from "@aspenjs/api";
+import type { PeerGate, PeerId } from "@aspenjs/ports";
+import { AspenError, type CancelTimer, type Clock, type Logger } from "@aspenjs/runtime";
 import { assert, type Ticker } from "@aspenjs/runtime/internal";
 import { FrameDecoder } from "../frames/frame-decoder.ts";
 import { FRAME_KINDS, PROTOCOL_VERSION, type FrameKind } from "../frames/frame-kind.ts";

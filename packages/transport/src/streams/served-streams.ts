@@ -1,5 +1,6 @@
 /** Runs the handlers of the streams that the peer opens. The streams themselves are in the session's `StreamTable`. */
-import type { AspenError, ProtocolHandlers, TransportStream } from "@aspenjs/api";
+import type { ProtocolHandlers, TransportStream } from "@aspenjs/ports";
+import type { AspenError } from "@aspenjs/runtime";
 import { copyBytes } from "../frames/body-assembly.ts";
 import { FRAME_KINDS } from "../frames/frame-kind.ts";
 import { encodeWireError } from "../frames/wire-error.ts";

@@ -1,4 +1,5 @@
-import type { AspenError, PeerId, TransportStream } from "@aspenjs/api";
+import type { PeerId, TransportStream } from "@aspenjs/ports";
+import type { AspenError } from "@aspenjs/runtime";
 import { FRAME_KINDS } from "../frames/frame-kind.ts";
 import { encodeWireError } from "../frames/wire-error.ts";
 import type { SessionContext } from "../protocols/session-context.ts";

@@ -1,5 +1,6 @@
 /** The streams of one session, opened by this side or by the peer. Invariants TS1 to TS7 of SPEC.md. */
-import type { AspenError, CancelTimer, RequestOptions, TransportStream } from "@aspenjs/api";
+import type { RequestOptions, TransportStream } from "@aspenjs/ports";
+import type { AspenError, CancelTimer } from "@aspenjs/runtime";
 import { DeadlineTimer } from "@aspenjs/runtime/internal";
 import { FRAME_KINDS } from "../frames/frame-kind.ts";
 import { decodeWireError, encodeWireError } from "../frames/wire-error.ts";

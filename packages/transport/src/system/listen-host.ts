@@ -1,6 +1,6 @@
-import { isIrohAddress } from "@aspenjs/api/internal";
 import { networkInterfaces } from "node:os";
-import { AspenError } from "@aspenjs/api";
+import { isIrohAddress } from "@aspenjs/ports/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { loadDns } from "./name-lookup.ts";
 

@@ -1,6 +1,6 @@
 /** Connections within one machine. They begin with a few lines of JSON, and then carry a session. */
 import type { Duplex } from "node:stream";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 
 const LINE_BYTES_MAX = 65_536;
 const LINE_FEED = 10;

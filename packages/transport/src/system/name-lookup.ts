@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 
 /**
  * Matches a DNS multiaddr that may stand for several nodes. It excludes one with a peer id, which means a single node,

@@ -5,7 +5,7 @@
  */
 import { Duplex } from "node:stream";
 import type { MessagePort } from "node:worker_threads";
-import type { PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
 import { assert, expectDetachedBuffers } from "@aspenjs/runtime/internal";
 import { LINK_CLOSED, type LinkState } from "../links/link-state.ts";
 import type { LinkReceiver, SessionLink } from "../session-backend.ts";

@@ -4,7 +4,8 @@
  * no network code and no ticket of its own.
  */
 import type { Duplex } from "node:stream";
-import { AspenError, type Clock, type Logger, type PeerId, type RequestOptions } from "@aspenjs/api";
+import type { PeerId, RequestOptions } from "@aspenjs/ports";
+import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { Endpoint } from "../endpoint.ts";
 import { lastPeerIn } from "../links/tcp-address.ts";

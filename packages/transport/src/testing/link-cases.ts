@@ -1,6 +1,6 @@
 import { deepStrictEqual, ok, rejects, strictEqual } from "node:assert/strict";
-import type { PeerGate, TransportStream } from "@aspenjs/api";
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import type { PeerGate, TransportStream } from "@aspenjs/ports";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import { sleep } from "@aspenjs/runtime/internal";
 import type { Endpoint } from "../endpoint.ts";
 import { limits } from "../limits.ts";

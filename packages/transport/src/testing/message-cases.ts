@@ -1,5 +1,5 @@
 import { deepStrictEqual, strictEqual } from "node:assert/strict";
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import { ECHO, MIB, PROMPT, eventually, patternedBytes, withPair, type TransportHarness } from "./transport-harness.ts";
 
 export const messageCases: readonly AcceptanceCase<TransportHarness>[] = [

@@ -1,6 +1,7 @@
 import { deepStrictEqual, ok, rejects, strictEqual } from "node:assert/strict";
-import { AspenError, type IncomingRequest } from "@aspenjs/api";
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import type { IncomingRequest } from "@aspenjs/ports";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
+import { AspenError } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import {
   ECHO,

@@ -1,4 +1,4 @@
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import { connectionCases } from "./connection-cases.ts";
 import { linkCases } from "./link-cases.ts";
 import { messageCases } from "./message-cases.ts";

@@ -1,13 +1,5 @@
-import {
-  AspenError,
-  type Clock,
-  type IncomingRequest,
-  type Logger,
-  type PeerGate,
-  type PeerId,
-  type ProtocolHandlers,
-  type Random,
-} from "@aspenjs/api";
+import type { IncomingRequest, PeerGate, PeerId, ProtocolHandlers } from "@aspenjs/ports";
+import { AspenError, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { Endpoint } from "../endpoint.ts";

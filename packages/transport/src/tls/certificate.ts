@@ -3,8 +3,8 @@
  * handshake completes only with a signature of that key, so the certificate needs no other contents, and no issuer.
  */
 import { randomBytes, sign, X509Certificate } from "node:crypto";
-import type { PeerId } from "@aspenjs/api";
 import { peerIdOfPublicKey } from "@aspenjs/codec/internal";
+import type { PeerId } from "@aspenjs/ports";
 import type { IdentityKey } from "../links/identity.ts";
 
 // All certificates are the same except for serial number, key and signature, which have fixed lengths. So the constants

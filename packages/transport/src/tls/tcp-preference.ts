@@ -7,8 +7,9 @@
 import { once } from "node:events";
 import { connect as connectTcp, isIP } from "node:net";
 import { connect as connectTls } from "node:tls";
-import { AspenError, type PeerId } from "@aspenjs/api";
-import { isIrohAddress, isWebSocketAddress, webSocketPathOf } from "@aspenjs/api/internal";
+import type { PeerId } from "@aspenjs/ports";
+import { isIrohAddress, isWebSocketAddress, webSocketPathOf } from "@aspenjs/ports/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { dialError } from "../links/dial-error.ts";
 import type { LinkParts } from "../links/link-parts.ts";
 import { tcpAddressOf, type TcpAddress } from "../links/tcp-address.ts";

@@ -1,7 +1,7 @@
 import { Socket } from "node:net";
 import type { Duplex } from "node:stream";
+import type { PeerId } from "@aspenjs/ports";
 import { freeBytes, assert } from "@aspenjs/runtime/internal";
-import type { PeerId } from "@aspenjs/api";
 import type { LinkReceiver, SessionLink } from "../session-backend.ts";
 import { CLOSE_TIMEOUT_MS, LINK_CLOSED, type LinkState } from "../links/link-state.ts";
 

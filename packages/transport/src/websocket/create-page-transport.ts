@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { CallingEndpoint } from "../calling-endpoint.ts";
 import { Endpoint, type EndpointOptions } from "../endpoint.ts";

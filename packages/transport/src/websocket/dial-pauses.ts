@@ -2,7 +2,7 @@
  * Browsers delay the WebSockets of a page that has failed often, Chromium by up to 5 s and Firefox by up to a minute, and
  * log each failure. So the callers of an address that has just failed get the same error for a while (TW7).
  */
-import type { AspenError, Clock, Random } from "@aspenjs/api";
+import type { AspenError, Clock, Random } from "@aspenjs/runtime";
 
 const PAUSE_MS_MIN = 200;
 export const PAUSE_MS_MAX = 2_000;

@@ -2,8 +2,9 @@
  * The payload of libp2p's Noise handshake: a protobuf message in which a peer signs its Noise key with its identity key,
  * and names its stream multiplexers.
  */
-import { AspenError, type PeerId, type Random } from "@aspenjs/api";
 import { peerIdOfPublicKey, PUBLIC_KEY_BYTES } from "@aspenjs/codec/internal";
+import type { PeerId } from "@aspenjs/ports";
+import { AspenError, type Random } from "@aspenjs/runtime";
 import { equalBytes, joinBytes, textToBytes } from "@aspenjs/runtime/internal";
 import { ed25519Signer, ed25519Verifier } from "@aspenjs/runtime/internal/crypto";
 import { KEY_BYTES, keyPairOf, type KeyPair, type SecondMessage } from "./noise.ts";

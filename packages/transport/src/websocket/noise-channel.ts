@@ -2,7 +2,8 @@
  * The dialling side of libp2p's Noise over a byte stream: it selects the protocol, authenticates the peer, and then
  * encrypts records. It does no I/O. Keeps the invariants TW1 to TW3 of SPEC.md.
  */
-import { AspenError, type PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { ByteReader } from "./byte-reader.ts";
 import { provenPeerOf, type Credentials } from "./identity-proof.ts";

@@ -1,5 +1,6 @@
-import { webSocketPathOf } from "@aspenjs/api/internal";
-import { AspenError, type PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
+import { webSocketPathOf } from "@aspenjs/ports/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { isError, withoutToken } from "@aspenjs/runtime/internal";
 
 /** A WebSocket that a peer can be dialled at. */

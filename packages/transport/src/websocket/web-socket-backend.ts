@@ -1,5 +1,6 @@
 /** The backend of a page or worker, which dials WebSockets and listens nowhere. Keeps TW5 to TW8 of SPEC.md. */
-import { AspenError, type CancelTimer, type Clock, type PeerGate, type PeerId, type Random } from "@aspenjs/api";
+import type { PeerGate, PeerId } from "@aspenjs/ports";
+import { AspenError, type CancelTimer, type Clock, type Random } from "@aspenjs/runtime";
 import { ORIGIN_REFUSED_CODE } from "../origins/allowed-origins.ts";
 import type { SessionBackend, SessionLink } from "../session-backend.ts";
 import { callerGaveUp } from "../transport-error.ts";

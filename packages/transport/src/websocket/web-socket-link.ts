@@ -2,7 +2,8 @@
  * A link over a WebSocket of the platform: Noise, in it Yamux, and in that one stream for the session. Keeps the
  * invariants TW4 and TW5 of SPEC.md.
  */
-import { AspenError, type CancelTimer, type Clock, type PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
+import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { CLOSE_TIMEOUT_MS } from "../links/link-state.ts";
 import type { LinkReceiver, SessionLink } from "../session-backend.ts";

@@ -1,6 +1,6 @@
-import { AspenError } from "@aspenjs/api";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { bytesOf, textOf } from "@aspenjs/fuzz/text-bytes";
+import { AspenError } from "@aspenjs/runtime";
 import { addressOfPeer, parseAddress, peerIdOfAddress, transportKindOf } from "../../src/libp2p/addresses.ts";
 import { tcpAddressOf } from "../../src/links/tcp-address.ts";
 

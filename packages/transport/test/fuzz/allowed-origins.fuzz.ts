@@ -1,6 +1,6 @@
-import { AspenError } from "@aspenjs/api";
 import { defineTarget } from "@aspenjs/fuzz";
 import { bytesOf } from "@aspenjs/fuzz/text-bytes";
+import { AspenError } from "@aspenjs/runtime";
 import { parseAllowedOrigins } from "../../src/origins/allowed-origins.ts";
 
 const SEEDS = ["https://app.example.org", "https://*.example.org/", "http://localhost:*", "http://[::1]:65535", "none"];

@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
+import { AspenError } from "@aspenjs/runtime";
 import { generateKeyPair, privateKeyToProtobuf } from "@libp2p/crypto/keys";
 import { readIdentity } from "../../src/links/identity.ts";
 

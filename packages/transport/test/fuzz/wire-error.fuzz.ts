@@ -1,6 +1,6 @@
-import { AspenError, ERROR_CODES } from "@aspenjs/api";
 import { defineTarget, optional } from "@aspenjs/fuzz";
 import { bytesOf } from "@aspenjs/fuzz/text-bytes";
+import { AspenError, ERROR_CODES } from "@aspenjs/runtime";
 import { decodeWireError, encodeWireError } from "../../src/frames/wire-error.ts";
 
 export const target = defineTarget<AspenError>({

@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import { createServer, type AddressInfo, type Server } from "node:net";
 import { networkInterfaces } from "node:os";
+import { contactOfFailure } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { multiaddr } from "@multiformats/multiaddr";
 import { afterEach, describe, expect, test } from "vitest";
-import { AspenError } from "@aspenjs/api";
-import { contactOfFailure } from "@aspenjs/api/internal";
 import type { Endpoint } from "../../src/endpoint.ts";
 import { assertListenAddresses } from "../../src/libp2p/addresses.ts";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";

@@ -1,9 +1,9 @@
 /** A process that cannot list its network interfaces, as in a systemd service without `AF_NETLINK`. */
 import { syncBuiltinESMExports } from "node:module";
 import os from "node:os";
+import type { Logger } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { Logger } from "@aspenjs/api";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { InterfaceAddresses } from "../../src/links/interface-addresses.ts";

@@ -1,4 +1,5 @@
 import { connect, type Socket } from "node:net";
+import { SILENT_LOGGER, type Logger } from "@aspenjs/runtime";
 import { noise } from "@libp2p/noise";
 import { tcp } from "@libp2p/tcp";
 import { yamux } from "@libp2p/yamux";
@@ -6,7 +7,6 @@ import { multiaddr } from "@multiformats/multiaddr";
 import { createLibp2p, type Libp2p } from "libp2p";
 import type { Stream } from "@libp2p/interface";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { SILENT_LOGGER, type Logger } from "@aspenjs/api";
 import type { Endpoint } from "../../src/endpoint.ts";
 import { FRAME_KINDS } from "../../src/frames/frame-kind.ts";
 import { decodeWireError } from "../../src/frames/wire-error.ts";

@@ -1,5 +1,6 @@
+import type { TransportStream } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { AspenError, type TransportStream } from "@aspenjs/api";
 import type { Endpoint } from "../../src/endpoint.ts";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
 import { generateIdentity, type Identity } from "../../src/links/identity.ts";

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { connect, createServer, type AddressInfo, type Server, type Socket } from "node:net";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { SILENT_LOGGER } from "@aspenjs/api";
 import { createVirtualClock, type VirtualClock } from "@aspenjs/runtime/deterministic";
 import { StrandedSockets } from "../../src/links/stranded-sockets.ts";
 import { limits } from "../../src/limits.ts";

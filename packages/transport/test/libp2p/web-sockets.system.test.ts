@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { connect } from "node:net";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { WebSocket } from "ws";
-import { SILENT_LOGGER } from "@aspenjs/api";
 import type { Endpoint } from "../../src/endpoint.ts";
 import { createClientTransport } from "../../src/client/create-client-transport.ts";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";

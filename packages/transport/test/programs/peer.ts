@@ -3,7 +3,7 @@
  * own addresses and answers until it is killed. `once` calls each peer, stops, prints `stopped`, and must then exit by
  * itself.
  */
-import type { IncomingRequest } from "@aspenjs/api";
+import type { IncomingRequest } from "@aspenjs/ports";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
 
 const ECHO = "/test/echo/1";

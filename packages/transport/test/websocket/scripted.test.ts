@@ -1,5 +1,5 @@
 /** The backend of a page against a scripted node, with virtual time and the page's events. */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { joinBytes } from "@aspenjs/runtime/internal";
 import { describe, expect, test } from "vitest";

@@ -1,4 +1,4 @@
-import type { Transport } from "@aspenjs/api";
+import type { Transport } from "@aspenjs/ports";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
 import { openBlobStore } from "../../../../packages/blobs/src/fs/open-blob-store.ts";

@@ -5,7 +5,6 @@
  *     node --conditions=@aspenjs/source tools/bench/packages/client/concurrent-calls.ts
  */
 import { createSecretKey, randomBytes, randomInt } from "node:crypto";
-import type { Clock, Random } from "@aspenjs/api";
 import {
   decodeClientCall,
   encodeClientAnswer,
@@ -13,6 +12,7 @@ import {
   PROTOCOL_IDS,
   type ClientRequest,
 } from "@aspenjs/protocol";
+import type { Clock, Random } from "@aspenjs/runtime";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
 import { connectClient } from "@aspenjs/client";
 

@@ -7,7 +7,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { LogEntry, LogStore } from "@aspenjs/api";
+import type { LogEntry, LogStore } from "@aspenjs/ports";
 import { inParallel } from "../../src/callers.ts";
 import { ownCpuUs } from "../../src/process-usage.ts";
 import { latencyOf } from "../../src/statistics.ts";

@@ -4,7 +4,8 @@
  *     node --conditions=@aspenjs/source tools/bench/packages/state-machine/apply.bench.ts
  */
 import { join } from "node:path";
-import type { KeyValueStateMachine, LogAction, LogEntry } from "@aspenjs/api";
+import type { KeyValueStateMachine, LogAction } from "@aspenjs/kv";
+import type { LogEntry } from "@aspenjs/ports";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { SessionReference } from "@aspenjs/protocol";
 import { decodeLogCommand, encodeLogCommand } from "@aspenjs/protocol/internal";

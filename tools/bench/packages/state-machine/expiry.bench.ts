@@ -4,7 +4,8 @@
  *     node --expose-gc --conditions=@aspenjs/source tools/bench/packages/state-machine/expiry.bench.ts [KEYS]
  */
 import { setImmediate } from "node:timers/promises";
-import type { KeyValueStateMachine, LeaseBinding, LogAction, LogEntry } from "@aspenjs/api";
+import type { KeyValueStateMachine, LeaseBinding, LogAction } from "@aspenjs/kv";
+import type { LogEntry } from "@aspenjs/ports";
 import { encodeLogCommand } from "@aspenjs/protocol/internal";
 import { TemporaryDirectory } from "../../src/clean-up.ts";
 import { ownCpuUs } from "../../src/process-usage.ts";

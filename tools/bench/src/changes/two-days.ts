@@ -7,8 +7,8 @@ import { createReadStream } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
-import { compareKeys, type KeyValueEntry } from "@aspenjs/api";
 import { backupName, backupOfName, changeName } from "@aspenjs/data-directory/internal";
+import { compareKeys, type KeyValueEntry } from "@aspenjs/kv";
 import { readBackup, type BackupHead, type BackupItem } from "@aspenjs/protocol";
 import {
   amendLedger,

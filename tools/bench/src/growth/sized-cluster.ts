@@ -1,5 +1,5 @@
-import { limits } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
+import { limits } from "@aspenjs/kv";
 import { AspenCluster } from "../aspen-cluster.ts";
 import { inBatches, inParallel } from "../callers.ts";
 import type { Mode } from "../load.ts";

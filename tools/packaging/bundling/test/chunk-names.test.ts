@@ -30,7 +30,7 @@ test("a chunk is named after the folder or library with most of its bytes, and n
 
 test("the chunk with most of the main package has its name, and imports follow", () => {
   const outputs = {
-    "chunk-AAAAAAAA.js": output({ "packages/api/src/limits.ts": 30, "packages/client/src/calls/driver.ts": 20 }),
+    "chunk-AAAAAAAA.js": output({ "packages/kv/src/limits.ts": 30, "packages/client/src/calls/driver.ts": 20 }),
     "chunk-BBBBBBBB.js": output({ "apps/tui/src/screens/keys.ts": 90, "packages/client/src/limits.ts": 1 }),
   };
   const code = 'import"./chunk-AAAAAAAA.js";import("./chunk-BBBBBBBB.js");import"./other.js"';

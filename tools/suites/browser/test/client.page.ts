@@ -1,5 +1,5 @@
-import { keyValueStoreCases } from "@aspenjs/api/testing";
 import { connect, coordinate, open, openMemory, replicate, type AspenClient } from "@aspenjs/embedded";
+import { keyValueStoreCases } from "@aspenjs/store-tests";
 
 type Lock = Awaited<ReturnType<AspenClient["lock"]>>;
 

@@ -2,7 +2,6 @@
 /**
  * Test code that must run everywhere: on Node.js, in a `vm` context without Node.js's APIs, in a page and in a worker.
  */
-import { failingCases, keyValueStoreCases } from "@aspenjs/api/testing";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
 import { blobStoreCases } from "@aspenjs/blobs/testing";
 import { SharedDocument, synchronize } from "@aspenjs/docs-crdt";
@@ -13,6 +12,7 @@ import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { bytesToHex, hexToBytes } from "@aspenjs/runtime/internal";
 import { ed25519BackgroundVerifier, ed25519Verifier } from "@aspenjs/runtime/internal/crypto";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
+import { failingCases, keyValueStoreCases } from "@aspenjs/store-tests";
 import {
   malformedVectors,
   mixedOrderVectors,

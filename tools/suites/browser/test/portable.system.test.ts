@@ -16,7 +16,11 @@ const ENTRIES = {
     "/internal/noise",
     "/system",
   ],
-  api: ["", "/internal", "/testing", "/views"],
+  ports: ["", "/internal", "/testing"],
+  kv: ["", "/internal"],
+  "store-kit": ["", "/internal", "/internal/primitives"],
+  "store-tests": [""],
+  api: ["", "/testing", "/views"],
   "kv-rules": ["", "/internal", "/memory"],
   codec: ["", "/internal"],
   protocol: ["", "/internal"],
@@ -77,7 +81,7 @@ const specifiers = Object.entries(ENTRIES).flatMap(([name, paths]) => paths.map(
 test.each(specifiers)("%s loads without Node.js", async (specifier) => {
   const code = await bundle(join(ROOT_DIRECTORY, sources.get(specifier) ?? expect.fail("no such entry")));
   // Safari has no `Symbol.dispose`. The suite of the key-value store tests `await using` itself.
-  expect(code.includes("__using(")).toBe(specifier === "@aspenjs/api/testing");
+  expect(code.includes("__using(")).toBe(["@aspenjs/store-tests", "@aspenjs/api/testing"].includes(specifier));
   expect(Object.keys(run(code))).not.toEqual([]);
 });
 

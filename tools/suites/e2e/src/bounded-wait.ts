@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 
 const POLL_MS = 20;
 /** The pause between two polls of a node. It is longer than `POLL_MS`, because each poll makes work for the node. */

@@ -1,4 +1,5 @@
-import { AspenError, type KeyValueStore } from "@aspenjs/api";
+import type { KeyValueStore } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 
 const ERRORS_MAX = 20;
 const ADVANCE_MS_MAX = 60_000;

@@ -1,5 +1,5 @@
-import type { NodeId } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
+import type { NodeId } from "@aspenjs/ports";
 import { timeUntil } from "./bounded-wait.ts";
 import { NetworkNamespaces } from "./network-namespaces.ts";
 import { NodeProcess, ProcessCluster } from "./process-cluster.ts";

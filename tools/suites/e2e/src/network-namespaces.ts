@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import type { NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
 
 const CLIENT_HOST = 254;
 const MOVED_BY = 100;

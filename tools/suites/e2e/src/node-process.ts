@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { readdir, readFile, readlink, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { NodeId, NodeRecord } from "@aspenjs/api";
+import type { NodeId, NodeRecord } from "@aspenjs/ports";
 import { memorySettings } from "../../../../apps/node/src/process-memory.ts";
 import { freePort } from "../../../support/helpers/free-ports.ts";
 

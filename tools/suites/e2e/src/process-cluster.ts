@@ -1,9 +1,10 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { KeyValueEntry, LogIndex, NodeId } from "@aspenjs/api";
 import { connectClient, type AspenClient } from "@aspenjs/client";
 import { readOrCreateSecretFile } from "@aspenjs/cluster/default";
+import type { KeyValueEntry } from "@aspenjs/kv";
+import type { LogIndex, NodeId } from "@aspenjs/ports";
 import { clusterIdOf, encodeClientTicket, type ClusterSecret } from "@aspenjs/protocol";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { createLibp2pTransport } from "@aspenjs/transport/libp2p";

@@ -1,5 +1,6 @@
 import { createServer, connect, type AddressInfo, type Server, type Socket } from "node:net";
-import type { NodeId, Random } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
+import type { Random } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 
 export interface LinkQuality {

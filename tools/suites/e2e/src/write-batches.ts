@@ -1,6 +1,7 @@
 /** Helpers that make concurrent writes, and check that several of them were batched into one log entry. */
-import type { KeyValueStore, LogIndex, Revision } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
+import type { KeyValueStore, Revision } from "@aspenjs/kv";
+import type { LogIndex } from "@aspenjs/ports";
 
 const TURN_WRITES = 8;
 

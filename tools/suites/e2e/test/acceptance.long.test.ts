@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { clusterControllerCases, keyValueStoreCases } from "@aspenjs/api/testing";
 import type { AspenClient } from "@aspenjs/client";
+import { clusterControllerCases, keyValueStoreCases } from "@aspenjs/store-tests";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { ProcessCluster } from "../src/process-cluster.ts";
 

@@ -2,12 +2,13 @@
 import { execFileSync } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { SILENT_LOGGER, type PeerId } from "@aspenjs/api";
 import { AnnouncementBook } from "@aspenjs/discovery";
 import { DhtDiscovery } from "@aspenjs/discovery/libp2p";
 import { DocumentSync } from "@aspenjs/docs-crdt";
 import { PrivateDocumentGossip } from "@aspenjs/docs-crdt/gossipsub";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
+import type { PeerId } from "@aspenjs/ports";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { generateIdentity } from "@aspenjs/transport/libp2p";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";

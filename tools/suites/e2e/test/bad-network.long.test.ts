@@ -1,5 +1,6 @@
 /** Five hosts with slow, lossy links, some of which are cut now and then. */
-import type { NodeId, Random } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
+import type { Random } from "@aspenjs/runtime";
 import { searchMs, searchSeed } from "@aspenjs/seeds";
 import { createSeededRandom } from "@aspenjs/transport/testing";
 import { describe, expect, onTestFinished, test, vi } from "vitest";

@@ -1,7 +1,7 @@
 /** Hosts that know only the cluster secret, or one other host, form a cluster by themselves. */
 import { writeFile } from "node:fs/promises";
-import type { NodeId } from "@aspenjs/api";
 import { NameServer } from "@aspenjs/discovery/testing";
+import type { NodeId } from "@aspenjs/ports";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { timeUntil } from "../src/bounded-wait.ts";
 import { EVERYWHERE, NamespacedCluster } from "../src/namespaced-cluster.ts";

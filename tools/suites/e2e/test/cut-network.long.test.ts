@@ -1,5 +1,5 @@
 /** A running node that some nodes cannot reach is told from one that has ended, by what the other nodes see. */
-import type { NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { CommandRun } from "../src/command-run.ts";
 import { NamespacedCluster } from "../src/namespaced-cluster.ts";

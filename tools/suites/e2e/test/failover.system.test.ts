@@ -1,4 +1,4 @@
-import type { KeyValueStore } from "@aspenjs/api";
+import type { KeyValueStore } from "@aspenjs/kv";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { searchSeed } from "@aspenjs/seeds";
 import { amount } from "@aspenjs/helpers/amount";

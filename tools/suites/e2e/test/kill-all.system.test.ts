@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { afterEach, expect, test } from "vitest";
 import { within } from "../src/bounded-wait.ts";
 import { ProcessCluster } from "../src/process-cluster.ts";

@@ -1,7 +1,7 @@
 /** Leases on real processes whose leaders stall, change, or all die. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { LeaseId } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
+import type { LeaseId } from "@aspenjs/kv";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { timeUntil } from "../src/bounded-wait.ts";
 import { ProcessCluster } from "../src/process-cluster.ts";

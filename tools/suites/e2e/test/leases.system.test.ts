@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { KeyValueStore, LeaseId } from "@aspenjs/api";
 import { amount } from "@aspenjs/helpers/amount";
+import type { KeyValueStore, LeaseId } from "@aspenjs/kv";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ProcessCluster } from "../src/process-cluster.ts";
 

@@ -1,5 +1,7 @@
-import type { NodeId, Random, ReadConsistency } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
+import type { ReadConsistency } from "@aspenjs/kv";
+import type { NodeId } from "@aspenjs/ports";
+import type { Random } from "@aspenjs/runtime";
 import { searchMs, searchSeed } from "@aspenjs/seeds";
 import { createSeededRandom } from "@aspenjs/transport/testing";
 import { afterEach, expect, test } from "vitest";

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { LogRecord, LogSubscription } from "@aspenjs/api";
+import type { LogRecord, LogSubscription } from "@aspenjs/kv";
 import { searchMs } from "@aspenjs/seeds";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { CountingWriter } from "../src/counting-writer.ts";

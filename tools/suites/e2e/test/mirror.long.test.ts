@@ -1,8 +1,9 @@
 /** Mirrors, leases and scans at one revision on three real nodes, while transfers move amounts between 100,000 accounts. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { AspenError, type KeyValueStore, type Watch, type WatchBatch } from "@aspenjs/api";
-import { json, openMirror, withStreams } from "@aspenjs/api/views";
 import type { AspenClient } from "@aspenjs/client";
+import type { KeyValueStore, Watch, WatchBatch } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
+import { json, openMirror, withStreams } from "@aspenjs/store-kit";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { CommandRun } from "../src/command-run.ts";
 import { ProcessCluster } from "../src/process-cluster.ts";

@@ -1,4 +1,6 @@
-import type { NodeId, Random, ReadConsistency } from "@aspenjs/api";
+import type { ReadConsistency } from "@aspenjs/kv";
+import type { NodeId } from "@aspenjs/ports";
+import type { Random } from "@aspenjs/runtime";
 import { searchMs, searchSeed } from "@aspenjs/seeds";
 import { createSeededRandom } from "@aspenjs/transport/testing";
 import { describe, expect, onTestFinished, test } from "vitest";

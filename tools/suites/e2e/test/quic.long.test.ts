@@ -1,5 +1,5 @@
+import type { NodeRecord } from "@aspenjs/ports";
 import { afterEach, expect, test } from "vitest";
-import type { NodeRecord } from "@aspenjs/api";
 import { CountingWriter, readCounter } from "../src/counting-writer.ts";
 import { ProcessCluster } from "../src/process-cluster.ts";
 

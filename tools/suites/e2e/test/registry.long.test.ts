@@ -1,5 +1,5 @@
 /** The registry of nodes, by `aspen cluster nodes` and by clients, while processes are killed, restarted and moved. */
-import type { RegisteredNode, RegisteredStatus } from "@aspenjs/api";
+import type { RegisteredNode, RegisteredStatus } from "@aspenjs/kv";
 import { afterEach, expect, test, vi } from "vitest";
 import { CommandRun } from "../src/command-run.ts";
 import { NodeProcess, ProcessCluster } from "../src/process-cluster.ts";

@@ -1,4 +1,4 @@
-import type { NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { NamespacedCluster } from "../src/namespaced-cluster.ts";
 import { namespaceProblem } from "../src/network-namespaces.ts";

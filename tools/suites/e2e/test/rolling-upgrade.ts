@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import type { KeyValueStore, NodeId, Watch } from "@aspenjs/api";
+import type { KeyValueStore, Watch } from "@aspenjs/kv";
+import type { NodeId } from "@aspenjs/ports";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { within } from "../src/bounded-wait.ts";
 import { CountingWriter } from "../src/counting-writer.ts";

@@ -2,8 +2,8 @@ import { execFileSync, spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
+import type { NodeId } from "@aspenjs/ports";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { NodeId } from "@aspenjs/api";
 import { NetworkNamespaces, namespaceProblem } from "../src/network-namespaces.ts";
 
 const ROUTER: NodeId = 1;

@@ -1,5 +1,5 @@
 /** Twelve real nodes on one machine, of which eleven know the address of the first. */
-import type { NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
 import { afterEach, expect, test } from "vitest";
 import { eventually, timeUntil } from "../src/bounded-wait.ts";
 import { ProcessCluster } from "../src/process-cluster.ts";

@@ -4,7 +4,7 @@
  */
 import { randomBytes } from "node:crypto";
 import { writeFile } from "node:fs/promises";
-import type { NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
 import { afterEach, expect, test } from "vitest";
 import { eventually } from "../src/bounded-wait.ts";
 import { encodingFound } from "../src/encoded-search.ts";

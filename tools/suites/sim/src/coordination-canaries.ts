@@ -59,7 +59,7 @@ export const COORDINATION_CANARIES: readonly (Canary & { readonly why: string })
   {
     name: "rate-limit-allows-one-more",
     why: "a bucket holds one call more than its burst",
-    file: "packages/coordination-core/src/buckets.ts",
+    file: "packages/store-kit/src/primitives/buckets.ts",
     find: "const max = timeUsOf(burst);",
     replace: "const max = timeUsOf(burst + 1);",
   },

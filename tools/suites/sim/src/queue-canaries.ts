@@ -141,7 +141,7 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
   {
     name: "queue-closes-before-its-workers",
     why: "closing refuses the calls of handlers that still run",
-    file: "packages/coordination-core/src/context.ts",
+    file: "packages/store-kit/src/primitives/context.ts",
     find: "if (this.workers.size === 0) end();",
     replace: "if (true) end();",
   },

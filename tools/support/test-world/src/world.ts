@@ -1,11 +1,11 @@
 import { deepStrictEqual } from "node:assert/strict";
-import type { CallOptions, KeyValueStore, Watch, WatchBatch, WatchRequest, WriteCommand } from "@aspenjs/api";
-import { plainEnvironment, setEnvironment } from "@aspenjs/api/internal";
 import { coordinate, type Coordination, type CoordinationOptions } from "@aspenjs/coordination";
+import type { CallOptions, KeyValueStore, Watch, WatchBatch, WatchRequest, WriteCommand } from "@aspenjs/kv";
 import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import { AspenError, type Clock } from "@aspenjs/runtime";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { abandonedError } from "@aspenjs/runtime/internal";
+import { plainEnvironment, setEnvironment } from "@aspenjs/store-kit/internal";
 
 export interface Call {
   readonly method: keyof KeyValueStore;

@@ -1,5 +1,4 @@
 /** What `aspen backup ls` says about the changes that follow the backups of a series. */
-import { AspenError, type BackupDestination } from "@aspenjs/api";
 import {
   branchEndsOf,
   changesAmong,
@@ -11,6 +10,8 @@ import {
   type StoredBackup,
 } from "@aspenjs/data-directory/internal";
 import { formatBytes, formatCount } from "@aspenjs/operator/internal";
+import type { BackupDestination } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 
 /** The field `changes` of the JSON output. */
 export type SeriesChanges = {

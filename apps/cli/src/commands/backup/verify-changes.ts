@@ -1,6 +1,7 @@
-import { AspenError, type BackupDestination } from "@aspenjs/api";
 import { Replay, type Replayed, type ReplayTarget, type StoredBackup } from "@aspenjs/data-directory/internal";
+import type { BackupDestination } from "@aspenjs/ports";
 import type { BackupHead } from "@aspenjs/protocol";
+import { AspenError } from "@aspenjs/runtime";
 import type { Report } from "../../output/report.ts";
 import { StatusLine } from "../../output/status-line.ts";
 import type { Host } from "../../terminal/host.ts";

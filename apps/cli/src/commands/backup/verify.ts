@@ -1,7 +1,9 @@
 import { resolve } from "node:path";
-import { AspenError, type BackupDestination, type KeyValueEntry } from "@aspenjs/api";
 import { isDamageError, type StoredBackup } from "@aspenjs/data-directory/internal";
 import { backupPlaceOf, chooseBackups, meansChanges, type BackupCatalog } from "@aspenjs/data-directory/internal/fs";
+import type { KeyValueEntry } from "@aspenjs/kv";
+import type { BackupDestination } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { open, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { UsageError } from "@aspenjs/operator/internal";
 import { readBackup, type BackupHead } from "@aspenjs/protocol";

@@ -1,4 +1,5 @@
-import { AspenError, type ValueBlob } from "@aspenjs/api";
+import type { ValueBlob } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import type { OmittedFile } from "@aspenjs/runtime/fs";
 import type { AddBlobOptions, BlobClient } from "@aspenjs/client";
 import { formatBytes, formatCount, printable, UsageError } from "@aspenjs/operator/internal";

@@ -1,6 +1,7 @@
-import { AspenError, type CallOptions } from "@aspenjs/api";
 import type { BlobClient } from "@aspenjs/client";
+import type { CallOptions } from "@aspenjs/kv";
 import { UsageError } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 
 /**
  * Resolves an argument that is either the hash of a blob or the name of a tag, to a hash.

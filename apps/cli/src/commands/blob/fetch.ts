@@ -1,6 +1,6 @@
-import { AspenError } from "@aspenjs/api";
 import { UsageError } from "@aspenjs/operator/internal";
 import { decodeClientTicket, ticketError } from "@aspenjs/protocol";
+import { AspenError } from "@aspenjs/runtime";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
 import { readTicketOf, TICKET_FORMS } from "../../arguments/ticket-argument.ts";

@@ -1,4 +1,4 @@
-import type { CallOptions } from "@aspenjs/api";
+import type { CallOptions } from "@aspenjs/kv";
 import { decodeText, formatBytes, printableTable, UsageError } from "@aspenjs/operator/internal";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";

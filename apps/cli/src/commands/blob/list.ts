@@ -1,6 +1,7 @@
-import { AspenError, type StoredBlob } from "@aspenjs/api";
 import type { BlobClient, BlobList, BlobTag } from "@aspenjs/client";
+import type { StoredBlob } from "@aspenjs/kv";
 import { formatBytes, formatCount, printable } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { Option } from "commander";
 import { countParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";

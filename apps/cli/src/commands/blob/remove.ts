@@ -1,5 +1,6 @@
-import { AspenError, type BlobCollection } from "@aspenjs/api";
+import type { BlobCollection } from "@aspenjs/kv";
 import { formatBytes, formatCount } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Report } from "../../output/report.ts";

@@ -1,5 +1,6 @@
-import { AspenError, type StoredBlobStatus } from "@aspenjs/api";
+import type { StoredBlobStatus } from "@aspenjs/kv";
 import { formatBytes, formatCount } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Report } from "../../output/report.ts";
 import { itemTable } from "../../output/table.ts";

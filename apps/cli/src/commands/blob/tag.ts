@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { formatBytes, printable } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { parseHashArgument, parseTagArgument } from "./blob-arguments.ts";

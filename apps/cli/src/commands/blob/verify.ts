@@ -1,5 +1,6 @@
-import type { BlobVerification, MemberBlobVerification, NodeId } from "@aspenjs/api";
+import type { BlobVerification, MemberBlobVerification } from "@aspenjs/kv";
 import { formatBytes, formatCount } from "@aspenjs/operator/internal";
+import type { NodeId } from "@aspenjs/ports";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";

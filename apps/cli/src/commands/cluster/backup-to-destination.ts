@@ -2,12 +2,13 @@
 import { stat } from "node:fs/promises";
 import { resolve, sep } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { AspenError, type BackupDestination } from "@aspenjs/api";
 import { openBackupDestination } from "@aspenjs/data-directory/fs";
 import { backupOfName, listSeries, storeManualBackup } from "@aspenjs/data-directory/internal";
 import { destinationAddressOf } from "@aspenjs/data-directory/internal/fs";
 import { printable } from "@aspenjs/operator/internal";
+import type { BackupDestination } from "@aspenjs/ports";
 import { looksLikeUrl, type BackupDescription } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { Invocation } from "../../invocation/invocation.ts";
 import type { Report } from "../../output/report.ts";
 import { StepStatus } from "../../output/status-line.ts";

@@ -2,10 +2,10 @@ import { createHash } from "node:crypto";
 import { mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { AspenError } from "@aspenjs/api";
 import { reportedMode } from "@aspenjs/helpers/windows";
 import type { BackupHead } from "@aspenjs/protocol";
 import { BackupWriter, encodeBackupHead } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { MemoryHost } from "../../../test/memory-host.ts";
 

@@ -1,4 +1,4 @@
-import type { NodeObservation } from "@aspenjs/api";
+import type { NodeObservation } from "@aspenjs/kv";
 import { createMemoryClusterController } from "@aspenjs/kv-rules/memory";
 import { expect, test } from "vitest";
 import { MemoryHost, nodeRecord } from "../../../test/memory-host.ts";

@@ -1,5 +1,6 @@
-import type { LatencySummary, LogId, NodeMetrics, NodeObservation, OwnReach } from "@aspenjs/api";
+import type { NodeObservation, OwnReach } from "@aspenjs/kv";
 import { formatBytes } from "@aspenjs/operator/internal";
+import type { LatencySummary, LogId, NodeMetrics } from "@aspenjs/ports";
 import { withoutToken } from "@aspenjs/runtime/internal";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { JsonValue, Report, TableView } from "../../output/report.ts";

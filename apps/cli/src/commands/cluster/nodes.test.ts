@@ -1,4 +1,4 @@
-import type { RegisteredNode } from "@aspenjs/api";
+import type { RegisteredNode } from "@aspenjs/kv";
 import { expect, test } from "vitest";
 import { MemoryHost } from "../../../test/memory-host.ts";
 

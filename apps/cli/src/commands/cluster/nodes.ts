@@ -1,4 +1,4 @@
-import type { RegisteredNode, RegisteredStatus } from "@aspenjs/api";
+import type { RegisteredNode, RegisteredStatus } from "@aspenjs/kv";
 import { printable } from "@aspenjs/operator/internal";
 import { withoutToken } from "@aspenjs/runtime/internal";
 import { AspenCommand } from "../../invocation/aspen-command.ts";

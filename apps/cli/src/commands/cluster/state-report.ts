@@ -1,5 +1,5 @@
-import type { ClusterState, LogId } from "@aspenjs/api";
 import { membersOf, printable, type Member } from "@aspenjs/operator/internal";
+import type { ClusterState, LogId } from "@aspenjs/ports";
 import { withoutToken } from "@aspenjs/runtime/internal";
 import type { JsonValue, Report, TableView } from "../../output/report.ts";
 import { itemTable } from "../../output/table.ts";

@@ -1,5 +1,7 @@
-import { AspenError, type ClusterController, type NodeMetrics } from "@aspenjs/api";
+import type { ClusterController } from "@aspenjs/kv";
 import { createMemoryClusterController } from "@aspenjs/kv-rules/memory";
+import type { NodeMetrics } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { MemoryHost, nodeRecord } from "../../../test/memory-host.ts";
 

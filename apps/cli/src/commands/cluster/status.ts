@@ -1,5 +1,5 @@
-import type { NodeMetrics } from "@aspenjs/api";
 import { linksText, unreachableCauseText, type MemberStatus, type Probe } from "@aspenjs/operator/internal";
+import type { NodeMetrics } from "@aspenjs/ports";
 import { withoutToken } from "@aspenjs/runtime/internal";
 import { EXIT_CODES } from "../../exit-code.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";

@@ -1,6 +1,6 @@
-import { AspenError } from "@aspenjs/api";
 import type { Leader } from "@aspenjs/coordination";
 import { parseJson, printable, UsageError } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { Option, type Command } from "commander";
 import type { ExitCode } from "../../exit-code.ts";
 import type { AspenCommand } from "../../invocation/aspen-command.ts";

@@ -2,9 +2,9 @@
  * The code that `aspen lock` and `aspen elect` share. It waits for the lock or the leadership (a "hold"), keeps it
  * while a command runs or until Ctrl-C, and releases it.
  */
-import { AspenError } from "@aspenjs/api";
 import type { Hold } from "@aspenjs/coordination";
 import { parseDuration, printable, UsageError } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { Option } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";

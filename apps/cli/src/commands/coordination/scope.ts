@@ -3,9 +3,10 @@
  * options of the lease that holds them.
  */
 import { hostname } from "node:os";
-import { AspenError, type KeyValueStore } from "@aspenjs/api";
-import { createNamespace } from "@aspenjs/api/views";
 import { coordinate, type Coordination } from "@aspenjs/coordination";
+import type { KeyValueStore } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
+import { createNamespace } from "@aspenjs/store-kit";
 import { Option } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parseTimeToLive } from "../../arguments/lease-argument.ts";

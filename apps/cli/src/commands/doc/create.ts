@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { printable, UsageError } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { prefixParser } from "../../arguments/arg-parser.ts";
 import { TICKET_FORMS } from "../../arguments/ticket-argument.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";

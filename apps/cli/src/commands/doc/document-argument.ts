@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, realpathSync } from "node:fs";
 import { resolve, sep } from "node:path";
-import { documentNameProblem } from "@aspenjs/api/internal";
 import type { ClusterDocument } from "@aspenjs/client";
+import { documentNameProblem } from "@aspenjs/kv/internal";
 import { printable, UsageError } from "@aspenjs/operator/internal";
 import { argParser } from "../../arguments/arg-parser.ts";
 import type { Invocation } from "../../invocation/invocation.ts";

@@ -1,4 +1,4 @@
-import type { DocumentChange, DocumentValue } from "@aspenjs/api";
+import type { DocumentChange, DocumentValue } from "@aspenjs/kv";
 import { formatBytes, printable, printableValue, valueFields } from "@aspenjs/operator/internal";
 import type { JsonValue } from "../../output/report.ts";
 

@@ -1,5 +1,5 @@
-import type { DocumentStatus, DocumentValue } from "@aspenjs/api";
 import type { ClusterDocument } from "@aspenjs/client";
+import type { DocumentStatus, DocumentValue } from "@aspenjs/kv";
 import { formatCount, printable } from "@aspenjs/operator/internal";
 import { countParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";

@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { printable } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { TICKET_FORMS } from "../../arguments/ticket-argument.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";

@@ -1,4 +1,4 @@
-import { DOCUMENT_ACCESSES, type DocumentAccess } from "@aspenjs/api";
+import { DOCUMENT_ACCESSES, type DocumentAccess } from "@aspenjs/kv";
 import { parseDuration } from "@aspenjs/operator/internal";
 import { Option } from "commander";
 import { argParser, prefixParser } from "../../arguments/arg-parser.ts";

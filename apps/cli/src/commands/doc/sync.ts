@@ -1,5 +1,6 @@
-import { AspenError, type DocumentSynchronization } from "@aspenjs/api";
+import type { DocumentSynchronization } from "@aspenjs/kv";
 import { irohArgument, listenArgument, parseEndpoint, printable, UsageError } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { repeatableArgParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";

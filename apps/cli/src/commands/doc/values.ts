@@ -1,5 +1,6 @@
-import { AspenError, limits as apiLimits } from "@aspenjs/api";
+import { limits as apiLimits } from "@aspenjs/kv";
 import { encodeText, formatBytes, printable, UsageError } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
 import { openLocalFile } from "../../content/local-source.ts";

@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { doctorExitCode, doctorReport } from "./doctor-report.ts";
 import { examineNodes } from "./examine-nodes.ts";

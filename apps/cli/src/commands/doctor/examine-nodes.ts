@@ -1,7 +1,8 @@
 import { readdir } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
-import { AspenError, type NodeId } from "@aspenjs/api";
-import { isNodeId } from "@aspenjs/api/internal";
+import type { NodeId } from "@aspenjs/ports";
+import { isNodeId } from "@aspenjs/ports/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { isMissingFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { examineDataDirectory, type ExaminationProgress } from "@aspenjs/data-directory/fs";
 import { UsageError } from "@aspenjs/operator/internal";

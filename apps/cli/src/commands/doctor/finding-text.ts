@@ -1,5 +1,5 @@
-import type { NodeId } from "@aspenjs/api";
 import { formatBytes, formatCount, HEALTH_BOUNDS_DEFAULT, IF_MAJORITY_LOST } from "@aspenjs/operator/internal";
+import type { NodeId } from "@aspenjs/ports";
 import type { DoctorFinding } from "./node-examination.ts";
 import { commandWord } from "../../terminal/command-word.ts";
 

@@ -1,6 +1,6 @@
 /** Finds out whether so many voters have lost their data that the cluster can never reach a quorum again. */
-import type { Membership } from "@aspenjs/api";
 import { printable } from "@aspenjs/operator/internal";
+import type { Membership } from "@aspenjs/ports";
 import type { Style } from "../../output/report.ts";
 import type { ExaminedNode } from "./examine-nodes.ts";
 import type { DoctorFinding } from "./node-examination.ts";

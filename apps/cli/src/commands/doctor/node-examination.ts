@@ -1,6 +1,6 @@
 /** The findings of `aspen doctor`: those from examining one data directory, and two that the command adds itself. */
-import type { NodeId } from "@aspenjs/api";
 import type { DirectoryExamination, Finding } from "@aspenjs/data-directory/fs";
+import type { NodeId } from "@aspenjs/ports";
 
 export type DoctorFinding =
   | Finding

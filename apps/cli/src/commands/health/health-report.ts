@@ -1,4 +1,4 @@
-import type { BackupStatus, NodeRole } from "@aspenjs/api";
+import type { BackupStatus } from "@aspenjs/kv";
 import {
   backupAgeText,
   changesText,
@@ -7,6 +7,7 @@ import {
   printable,
   type HealthFinding,
 } from "@aspenjs/operator/internal";
+import type { NodeRole } from "@aspenjs/ports";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
 import type { JsonValue, Report, Style } from "../../output/report.ts";
 

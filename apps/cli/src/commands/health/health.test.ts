@@ -1,7 +1,9 @@
-import { AspenError, type ClusterController, type NodeMetrics, type NodeObservation } from "@aspenjs/api";
+import type { ClusterController, NodeObservation } from "@aspenjs/kv";
 import { createMemoryClusterController } from "@aspenjs/kv-rules/memory";
 import type { AspenClient } from "@aspenjs/client";
+import type { NodeMetrics } from "@aspenjs/ports";
 import { removedNodeError } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { MemoryHost, nodeRecord, type ProgramRun } from "../../../test/memory-host.ts";
 

@@ -1,4 +1,4 @@
-import type { CompareResult, Expected } from "@aspenjs/api";
+import type { CompareResult, Expected } from "@aspenjs/kv";
 import { encodeText, printable, UsageError, type Checked } from "@aspenjs/operator/internal";
 import { Option } from "commander";
 import { countParser } from "../../arguments/arg-parser.ts";

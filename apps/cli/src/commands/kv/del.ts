@@ -1,5 +1,6 @@
-import { AspenError, limits as apiLimits, type DeleteResult, type KeyRange } from "@aspenjs/api";
+import { limits as apiLimits, type DeleteResult, type KeyRange } from "@aspenjs/kv";
 import { formatBytes, formatCount, UsageError, type Checked, type CheckedStore } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { Option } from "commander";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";

@@ -1,13 +1,6 @@
-import {
-  AspenError,
-  type CallOptions,
-  type GetMultiResult,
-  type ReadConsistency,
-  type ReadFallback,
-  type ReadLabel,
-  type Revision,
-} from "@aspenjs/api";
+import type { CallOptions, GetMultiResult, ReadConsistency, ReadFallback, ReadLabel, Revision } from "@aspenjs/kv";
 import { printable, UsageError, type Checked, type CheckedEntry, type CheckedStore } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { Option } from "commander";
 import { argParser, countParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";

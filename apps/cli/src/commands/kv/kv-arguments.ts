@@ -1,5 +1,6 @@
-import { AspenError, limits as apiLimits, type KeyRange } from "@aspenjs/api";
+import { limits as apiLimits, type KeyRange } from "@aspenjs/kv";
 import { encodeText, UsageError } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { openLocalSource } from "../../content/local-source.ts";
 import { PieceReader } from "../../content/piece-reader.ts";
 import { limits } from "../../limits.ts";

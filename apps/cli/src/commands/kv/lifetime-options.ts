@@ -1,4 +1,4 @@
-import type { LeaseBinding, LeaseId } from "@aspenjs/api";
+import type { LeaseBinding, LeaseId } from "@aspenjs/kv";
 import { parseDate } from "@aspenjs/operator/internal";
 import { Option } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";

@@ -1,7 +1,8 @@
 import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
-import { AspenError, limits as apiLimits, type LeaseBinding, type SetResult } from "@aspenjs/api";
+import { limits as apiLimits, type LeaseBinding, type SetResult } from "@aspenjs/kv";
 import { encodeText, printable, UsageError, type Checked } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { freeBytes } from "@aspenjs/runtime/internal";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";

@@ -5,9 +5,9 @@
  * IX2  The deletion passes over the range once, so it ends even if others keep writing.
  * IX3  Each part is atomic; the deletion as a whole is not.
  */
-import type { KeyRange, Revision } from "@aspenjs/api";
-import { deleteInSteps } from "@aspenjs/api/internal";
+import type { KeyRange, Revision } from "@aspenjs/kv";
 import type { CheckedStore } from "@aspenjs/operator/internal";
+import { deleteInSteps } from "@aspenjs/store-kit/internal";
 import { limits } from "../../limits.ts";
 
 export interface RangeDeletionProgress {

@@ -1,4 +1,4 @@
-import type { KeyRange, ReadConsistency, ReadFallback, ReadLabel, ReadOptions, ScanResult } from "@aspenjs/api";
+import type { KeyRange, ReadConsistency, ReadFallback, ReadLabel, ReadOptions, ScanResult } from "@aspenjs/kv";
 import { assert, unreachable } from "@aspenjs/runtime/internal";
 import {
   formatCount,

@@ -1,5 +1,6 @@
-import { AspenError, type ErrorCode, type KeyChange, type Revision, type WatchBatch } from "@aspenjs/api";
+import type { KeyChange, Revision, WatchBatch } from "@aspenjs/kv";
 import { printable, UsageError, type Checked } from "@aspenjs/operator/internal";
+import { AspenError, type ErrorCode } from "@aspenjs/runtime";
 import { contentOf } from "../../content/entry-content.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import type { ClusterClient } from "../../terminal/host.ts";

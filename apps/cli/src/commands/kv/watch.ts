@@ -1,4 +1,4 @@
-import type { KeyChange, Revision, WatchBatch, WatchFilter, WatchRequest } from "@aspenjs/api";
+import type { KeyChange, Revision, WatchBatch, WatchFilter, WatchRequest } from "@aspenjs/kv";
 import { unreachable } from "@aspenjs/runtime/internal";
 import {
   parseDuration,

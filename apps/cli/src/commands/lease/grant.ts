@@ -1,4 +1,4 @@
-import type { LeaseGrantResult, LeaseId } from "@aspenjs/api";
+import type { LeaseGrantResult, LeaseId } from "@aspenjs/kv";
 import { formatDuration } from "@aspenjs/operator/internal";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parseLeaseId, parseTimeToLive } from "../../arguments/lease-argument.ts";

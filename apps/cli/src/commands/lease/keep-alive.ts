@@ -1,5 +1,6 @@
-import { AspenError, type LeaseId, type LeaseStatus } from "@aspenjs/api";
+import type { LeaseId, LeaseStatus } from "@aspenjs/kv";
 import { formatDuration, printable, type CheckedStore } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parseLeaseId } from "../../arguments/lease-argument.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";

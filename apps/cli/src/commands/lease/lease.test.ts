@@ -1,4 +1,5 @@
-import { AspenError, type KeyValueStore } from "@aspenjs/api";
+import type { KeyValueStore } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { MemoryHost, storeWith, textBytes } from "../../../test/memory-host.ts";
 

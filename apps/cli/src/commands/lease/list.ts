@@ -1,4 +1,4 @@
-import type { LeaseStatus, ListLeasesResult, ReadConsistency } from "@aspenjs/api";
+import type { LeaseStatus, ListLeasesResult, ReadConsistency } from "@aspenjs/kv";
 import { formatCount, formatDuration, type CheckedStore } from "@aspenjs/operator/internal";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { consistencyOption } from "../../invocation/read-options.ts";

@@ -1,4 +1,4 @@
-import type { LeaseId, LeaseRevokeResult } from "@aspenjs/api";
+import type { LeaseId, LeaseRevokeResult } from "@aspenjs/kv";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parseLeaseId } from "../../arguments/lease-argument.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";

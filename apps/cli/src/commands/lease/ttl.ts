@@ -1,5 +1,6 @@
-import { AspenError, type GetLeaseResult, type LeaseId, type LeaseStatus, type ReadConsistency } from "@aspenjs/api";
+import type { GetLeaseResult, LeaseId, LeaseStatus, ReadConsistency } from "@aspenjs/kv";
 import { formatCount, formatDuration, printable } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parseLeaseId } from "../../arguments/lease-argument.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";

@@ -1,4 +1,5 @@
-import type { KeyRange, LogRecord, Membership } from "@aspenjs/api";
+import type { KeyRange, LogRecord } from "@aspenjs/kv";
+import type { Membership } from "@aspenjs/ports";
 import { unreachable } from "@aspenjs/runtime/internal";
 import { valueFields } from "@aspenjs/operator/internal";
 import type { JsonValue } from "../../output/report.ts";

@@ -1,4 +1,5 @@
-import { AspenError, type LogBatch, type LogRecord, type LogSubscription, type ReplicatedLog } from "@aspenjs/api";
+import type { LogBatch, LogRecord, LogSubscription, ReplicatedLog } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { MemoryHost, textBytes } from "../../../test/memory-host.ts";
 

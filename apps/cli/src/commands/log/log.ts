@@ -1,5 +1,6 @@
-import type { LogBatch, LogIndex, LogSubscriptionRequest, ReplicatedLog } from "@aspenjs/api";
+import type { LogBatch, LogSubscriptionRequest, ReplicatedLog } from "@aspenjs/kv";
 import { logEntryText, parseDuration } from "@aspenjs/operator/internal";
+import type { LogIndex } from "@aspenjs/ports";
 import { argParser, countParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";

@@ -1,5 +1,5 @@
-import type { KeyValueStore } from "@aspenjs/api";
 import { coordinationPrefixOf } from "@aspenjs/coordination/internal";
+import type { KeyValueStore } from "@aspenjs/kv";
 import { CoordinationReader } from "@aspenjs/prometheus/internal";
 import { decodeClientTicket } from "@aspenjs/protocol";
 import { createSystemClock } from "@aspenjs/runtime/system";

@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { createMemoryClusterController } from "@aspenjs/kv-rules/memory";
+import { AspenError } from "@aspenjs/runtime";
 import { expect, test, vi } from "vitest";
 import { MemoryHost, nodeRecord, storeWith } from "../../../test/memory-host.ts";
 import type { OutputStream } from "../../terminal/host.ts";

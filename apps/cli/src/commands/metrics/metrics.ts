@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import type { MetricFamily, NodeReading } from "@aspenjs/prometheus";
+import { AspenError } from "@aspenjs/runtime";
 import { countParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";

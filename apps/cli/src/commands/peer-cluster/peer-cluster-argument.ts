@@ -1,7 +1,8 @@
-import { AspenError, type DocumentStatus } from "@aspenjs/api";
-import { documentNameProblem } from "@aspenjs/api/internal";
 import type { DocumentClient } from "@aspenjs/client";
+import type { DocumentStatus } from "@aspenjs/kv";
+import { documentNameProblem } from "@aspenjs/kv/internal";
 import { UsageError } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { argParser } from "../../arguments/arg-parser.ts";
 
 export const NAME_ARGUMENT = ["<name>", "the name of the peer cluster here", argParser(parseName)] as const;

@@ -1,4 +1,4 @@
-import type { DocumentSettingsChange } from "@aspenjs/api";
+import type { DocumentSettingsChange } from "@aspenjs/kv";
 import { printable } from "@aspenjs/operator/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 import type { Command } from "commander";

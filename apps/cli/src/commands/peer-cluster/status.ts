@@ -1,5 +1,6 @@
-import { AspenError, type DocumentStatus, type KeyTransfer } from "@aspenjs/api";
+import type { DocumentStatus, KeyTransfer } from "@aspenjs/kv";
 import { formatCount, formatDuration, printable } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Report } from "../../output/report.ts";
 import { formatFields, itemTable, right } from "../../output/table.ts";

@@ -1,4 +1,5 @@
-import { AspenError, type ReadConsistency, type SqlStore } from "@aspenjs/api";
+import type { ReadConsistency, SqlStore } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import { errorMessage } from "../../error-message.ts";
 import type { Prompt } from "../../terminal/host.ts";
 import type { Invocation } from "../../invocation/invocation.ts";

@@ -1,4 +1,4 @@
-import type { SqlCell, SqlParameter, SqlQueryResult } from "@aspenjs/api";
+import type { SqlCell, SqlParameter, SqlQueryResult } from "@aspenjs/kv";
 import { printable, sqlCellJson, sqlRecords } from "@aspenjs/operator/internal";
 import { labelJson } from "../../output/entry-output.ts";
 import { limits } from "../../limits.ts";

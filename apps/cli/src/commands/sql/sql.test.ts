@@ -1,4 +1,5 @@
-import { AspenError, type CallOptions, type SqlQueryRequest, type SqlStore } from "@aspenjs/api";
+import type { CallOptions, SqlQueryRequest, SqlStore } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { MemoryHost, textBytes } from "../../../test/memory-host.ts";
 import type { Prompt, PromptLine } from "../../terminal/host.ts";

@@ -1,4 +1,4 @@
-import { limits as apiLimits, type SqlStore } from "@aspenjs/api";
+import { limits as apiLimits, type SqlStore } from "@aspenjs/kv";
 import { decodeText, formatBytes, formatCount, formatDuration, UsageError } from "@aspenjs/operator/internal";
 import { Option } from "commander";
 import { durationParser } from "../../arguments/arg-parser.ts";

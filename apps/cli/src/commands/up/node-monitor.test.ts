@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { MemoryHost } from "../../../test/memory-host.ts";
 import type { ConnectOptions } from "../../terminal/host.ts";

@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
-import { AspenError, type NodeId, type NodeMetrics } from "@aspenjs/api";
+import type { NodeId, NodeMetrics } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { limits } from "../../limits.ts";
 import type { Host, ClusterClient } from "../../terminal/host.ts";

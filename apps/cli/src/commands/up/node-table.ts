@@ -1,4 +1,4 @@
-import type { NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
 import type { TableView } from "../../output/report.ts";
 import { itemTable, right } from "../../output/table.ts";
 import type { NodeState } from "./local-cluster/node-process.ts";

@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { coordinate } from "@aspenjs/coordination";
+import { AspenError } from "@aspenjs/runtime";
 import { expect, test, vi } from "vitest";
 import { MemoryDashboard, type MemoryDashboardOptions } from "../../../test/memory-dashboard.ts";
 

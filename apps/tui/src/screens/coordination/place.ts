@@ -1,8 +1,9 @@
 /** Where the keys of locks, queues and services are stored: a store, and the prefix within it. */
-import { AspenError, type KeyValueStore } from "@aspenjs/api";
 import type { Claimant } from "@aspenjs/coordination";
 import { coordinationPrefixOf } from "@aspenjs/coordination/internal";
+import type { KeyValueStore } from "@aspenjs/kv";
 import { processText } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { Resources } from "../../cluster/resources.ts";
 import type { Dialog } from "../../state/dialog.ts";
 import type { Content, Page, PageRequest } from "../pages/page.ts";

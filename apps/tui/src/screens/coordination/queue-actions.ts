@@ -1,8 +1,8 @@
 /** The dialogs that change a queue or one of its jobs. */
-import { AspenError } from "@aspenjs/api";
 import { coordinate, type JobInfo, type JobState, type Queue } from "@aspenjs/coordination";
 import { decodeText, formatCount, nextSleep, parseDuration, sleepText } from "@aspenjs/operator/internal";
 import type { QueueListing } from "@aspenjs/queue/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { Resources } from "../../cluster/resources.ts";
 import { limits } from "../../limits.ts";
 import type { Dialog, FieldValues, Review } from "../../state/dialog.ts";

@@ -1,5 +1,5 @@
 /** Counts the keys of the folders on the screen. Counting loads the node, so a slow count is repeated less often. */
-import type { Revision } from "@aspenjs/api";
+import type { Revision } from "@aspenjs/kv";
 import { sleep } from "@aspenjs/runtime/internal";
 import { limits } from "../../limits.ts";
 import type { Effect, Step } from "../screen.ts";

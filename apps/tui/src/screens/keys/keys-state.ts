@@ -1,6 +1,7 @@
 /** The state of the keys screen, and how it changes when the user moves, searches or watches a key. */
-import { AspenError, type KeyChange, type LeaseStatus, type ReadLabel, type Revision } from "@aspenjs/api";
+import type { KeyChange, LeaseStatus, ReadLabel, Revision } from "@aspenjs/kv";
 import type { Checked, CheckedEntry } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import { parentOf, readLevel, startBefore, type KeyRow, type LevelPage } from "../../cluster/key-level.ts";
 import { searchAnywhere, searchByPrefix } from "../../cluster/key-search.ts";

@@ -3,7 +3,7 @@
  *
  * UP1  Only the page on top is read, one reading at a time. After a slow reading, the next one comes later.
  */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../../limits.ts";
 import { LIST_START, moveInList, MOVES } from "../../state/list-position.ts";
 import { editField, EMPTY_FIELD, fieldWith, pasteText, type TextField } from "../../state/text-field.ts";

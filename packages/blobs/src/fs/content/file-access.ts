@@ -1,5 +1,5 @@
 import type { FileHandle } from "node:fs/promises";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { onDisk } from "../storage-error.ts";
 
 /** Fills all targets from the file, one after the other. */

@@ -1,5 +1,5 @@
 import type { FileHandle } from "node:fs/promises";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { isMissingFile, open } from "@aspenjs/runtime/internal/fs";
 import { storageError } from "../storage-error.ts";
 import { PAIR_BYTES } from "../../blake3/blake3.ts";

@@ -1,5 +1,5 @@
 import { stat } from "node:fs/promises";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { assert, freeBytes } from "@aspenjs/runtime/internal";
 import { assertUnchanged, ifChangeable, open, PRIVATE_FILE_MODE, rm } from "@aspenjs/runtime/internal/fs";
 import { PIECE_BYTES } from "../../blake3/blake3.ts";

@@ -7,8 +7,8 @@
  * KLC2  Each hello on a borrowed connection is followed by the features, with no other request in between. A member of
  *       release 0.5.0 or earlier forgets the features at a hello, and the caller may die before it announces them.
  */
-import type { Transport } from "@aspenjs/api";
-import { COMMAND_LEVEL_MAX, writeLevelFeatures } from "@aspenjs/api/internal";
+import { COMMAND_LEVEL_MAX, writeLevelFeatures } from "@aspenjs/kv/internal";
+import type { Transport } from "@aspenjs/ports";
 import { encodeClientCall, PROTOCOL_IDS } from "@aspenjs/protocol";
 import { LARGE_VALUES, operationOf } from "@aspenjs/protocol/internal";
 import { limits } from "../../limits.ts";

@@ -1,6 +1,7 @@
-import type { Clock, PeerId, ProtocolHandlers, TransportStream } from "@aspenjs/api";
+import type { PeerId, ProtocolHandlers, TransportStream } from "@aspenjs/ports";
 import { PROTOCOL_IDS, protocolLimits } from "@aspenjs/protocol";
 import { operationOf } from "@aspenjs/protocol/internal";
+import type { Clock } from "@aspenjs/runtime";
 import { limits } from "../../limits.ts";
 import { asAspenError } from "../../tasks/background-faults.ts";
 import { TAG_OFFSET, type BorrowedConnections } from "./borrowed-connections.ts";

@@ -1,16 +1,8 @@
-import {
-  AspenError,
-  type Clock,
-  type LargeValueStore,
-  type Logger,
-  type PeerId,
-  type ProtocolHandlers,
-  type Random,
-  type Transport,
-  type TransportStream,
-} from "@aspenjs/api";
 import type { ConnectClientOptions, DocumentClient } from "@aspenjs/client";
 import { createCoreClient, type CoreClient } from "@aspenjs/client/internal";
+import type { LargeValueStore } from "@aspenjs/kv";
+import type { PeerId, ProtocolHandlers, Transport, TransportStream } from "@aspenjs/ports";
+import { AspenError, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import type { LocalRoute } from "@aspenjs/transport/internal";
 import { localCallerId } from "../../core/network/local-callers.ts";
 import type { PeerDirectory } from "../../core/network/peer-directory.ts";

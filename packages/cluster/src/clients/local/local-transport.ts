@@ -1,15 +1,14 @@
+import type { ConnectClientOptions } from "@aspenjs/client";
 import type {
-  Clock,
   PeerEvent,
   PeerGate,
   PeerId,
   ProtocolHandlers,
-  Random,
   RequestOptions,
   Transport,
   TransportStream,
-} from "@aspenjs/api";
-import type { ConnectClientOptions } from "@aspenjs/client";
+} from "@aspenjs/ports";
+import type { Clock, Random } from "@aspenjs/runtime";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
 import type { BorrowedConnections } from "./borrowed-connections.ts";
 

@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { notLeaderError } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { Needs } from "../../foundation/feature.ts";
 import type { Handlers } from "../../foundation/request-handlers.ts";
 import type { BackupRequests } from "./automatic/backup-requests.ts";

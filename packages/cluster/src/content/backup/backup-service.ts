@@ -1,6 +1,7 @@
-import { AspenError, type Clock, type Logger, type Transport, type TransportStream } from "@aspenjs/api";
+import type { Transport, TransportStream } from "@aspenjs/ports";
 import { PROTOCOL_IDS, type BackupOmissions } from "@aspenjs/protocol";
 import { BACKUP_STREAM, BACKUP_WORKING, encodeBackupBytes, encodeBackupOmissions } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import { freeBytes, isError, waitAtMost } from "@aspenjs/runtime/internal";
 import type { ClientAccess } from "../../clients/client-access.ts";
 import { limits } from "../../limits.ts";

@@ -12,8 +12,8 @@
  *      backup fails.
  * KK6  Each part is made in a slice of background work, so a backup gives way to requests (KSH1).
  */
-import { AspenError, type SnapshotContents, type SnapshotReader, type ValueBlob } from "@aspenjs/api";
-import { leasePagesOf } from "@aspenjs/api/internal";
+import { leasePagesOf } from "@aspenjs/kv/internal";
+import type { SnapshotContents, SnapshotReader, ValueBlob } from "@aspenjs/ports";
 import type { BackupDocument, BackupHead, BackupOmissions } from "@aspenjs/protocol";
 import {
   BACKUP_PART_LEASES,
@@ -22,6 +22,7 @@ import {
   encodeBackupHead,
   encodeBackupLeases,
 } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import type { BackgroundShare } from "../../tasks/background-share.ts";
 import { isLostError, lostError } from "../blobs/lost-values.ts";

@@ -1,8 +1,9 @@
 import { join } from "node:path";
-import { AspenError, type SnapshotReader, type ValueBlob } from "@aspenjs/api";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
+import type { SnapshotReader, ValueBlob } from "@aspenjs/ports";
 import type { BackupDocument } from "@aspenjs/protocol";
 import { documentsIn } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { TemporaryFiles } from "../../foundation/document-files.ts";
 import type { NodeDocuments } from "../documents/node-documents.ts";
 import { temporaryFilesOnDisk } from "../../foundation/temporary-files.ts";

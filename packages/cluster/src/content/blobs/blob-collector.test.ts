@@ -1,5 +1,5 @@
-import { SILENT_LOGGER } from "@aspenjs/api";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { sleep } from "@aspenjs/runtime/internal";
 import { expect, test } from "vitest";

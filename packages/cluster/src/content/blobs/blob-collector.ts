@@ -11,9 +11,11 @@
  * KX3  In its first period, a node removes by itself only blobs that have been recorded as unused for the whole grace.
  *      The exception is a node without other members that lacks space.
  */
-import { AspenError, type BlobCollection, type Clock, type NodeId } from "@aspenjs/api";
 import type { BlobStore } from "@aspenjs/blobs";
+import type { BlobCollection } from "@aspenjs/kv";
+import type { NodeId } from "@aspenjs/ports";
 import { DOCUMENT_CATALOG_KEY } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { throwIfAborted, unlessAborted, waitAtMost } from "@aspenjs/runtime/internal";
 import type { PeerDirectory } from "../../core/network/peer-directory.ts";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";

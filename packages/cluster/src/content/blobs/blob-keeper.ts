@@ -4,8 +4,10 @@
  * Invariant
  * KX2  A failure leaves the blobs as they are, and the work is tried again.
  */
-import { AspenError, type BlobRepairs, type Clock, type Logger, type ValueBlob } from "@aspenjs/api";
 import type { BlobStore } from "@aspenjs/blobs";
+import type { BlobRepairs } from "@aspenjs/kv";
+import type { ValueBlob } from "@aspenjs/ports";
+import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
 import { limits } from "../../limits.ts";
 import type { ContentRequest } from "../../membership/changes/content-ports.ts";

@@ -9,20 +9,18 @@
  *      be able to take a vote at once, and its rank depends on which voters leave.
  */
 import { createHash } from "node:crypto";
+import type { BlobExchange, BlobStore, FetchProgress } from "@aspenjs/blobs";
+import { noteUsed } from "@aspenjs/blobs/internal";
 import {
-  AspenError,
   isMember,
-  type Clock,
-  type Logger,
   type NodeId,
   type NodeRecord,
   type PeerAddress,
   type PeerId,
   type Transport,
   type ValueBlob,
-} from "@aspenjs/api";
-import type { BlobExchange, BlobStore, FetchProgress } from "@aspenjs/blobs";
-import { noteUsed } from "@aspenjs/blobs/internal";
+} from "@aspenjs/ports";
+import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import { throwIfAborted, unlessAborted, waitAtMost } from "@aspenjs/runtime/internal";
 import type { PeerClient } from "../../core/network/peer-client.ts";
 import type { PeerDirectory } from "../../core/network/peer-directory.ts";

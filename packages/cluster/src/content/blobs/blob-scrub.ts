@@ -7,8 +7,9 @@
  * KJ2  Damaged groups count as missing from then on, so that no client and no member gets them.
  * KJ3  A pass that a client has asked for begins at once with the first blob, in place of one that is under way.
  */
-import { AspenError, type BlobVerification, type Clock, type Logger } from "@aspenjs/api";
 import type { BlobStore, ListedBlob, VerifyOptions } from "@aspenjs/blobs";
+import type { BlobVerification } from "@aspenjs/kv";
+import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import { limits } from "../../limits.ts";
 import { asAspenError, type BackgroundFaults } from "../../tasks/background-faults.ts";
 

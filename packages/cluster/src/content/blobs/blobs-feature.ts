@@ -1,4 +1,5 @@
-import { AspenError, type PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import type { ClientEntrance } from "../../clients/client-entrance.ts";
 import type { PeerHandlers } from "../../core/network/peer-service.ts";
 import type { Needs } from "../../foundation/feature.ts";

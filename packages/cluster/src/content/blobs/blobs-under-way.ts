@@ -1,5 +1,6 @@
-import type { Clock, ValueBlob } from "@aspenjs/api";
 import type { BlobHold, BlobStore } from "@aspenjs/blobs";
+import type { ValueBlob } from "@aspenjs/ports";
+import type { Clock } from "@aspenjs/runtime";
 
 interface BlobUnderWay {
   readonly hold: BlobHold;

@@ -1,4 +1,4 @@
-import { AspenError, type ErrorCode } from "@aspenjs/api";
+import { AspenError, type ErrorCode } from "@aspenjs/runtime";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { LARGE_VALUES } from "@aspenjs/protocol/internal";
 import { expect, test } from "vitest";

@@ -6,13 +6,14 @@
  *      confirmed once need not be up later, and neither do instances on the roster, whose release knows references.
  * KQ2  A client with key prefixes can only name blobs that it has added, or that its keys name.
  */
-import { AspenError, type NodeRecord, type ValueBlob } from "@aspenjs/api";
+import type { NodeRecord, ValueBlob } from "@aspenjs/ports";
 import {
   decodeLargeValueMembers,
   encodeLargeValueMembers,
   LARGE_VALUE_MEMBERS_KEY,
   LARGE_VALUES,
 } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { PeerClient } from "../../core/network/peer-client.ts";
 import type { PeerDirectory } from "../../core/network/peer-directory.ts";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";

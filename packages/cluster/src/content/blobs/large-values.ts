@@ -1,23 +1,17 @@
-import {
-  AspenError,
-  type BlobCollection,
-  type BlobCopy,
-  type BlobRepairs,
-  type BlobState,
-  type BlobVerification,
-  type Clock,
-  type Logger,
-  type MemberBlobVerification,
-  type NodeId,
-  type NodeRecord,
-  type PeerId,
-  type StoredBlobStatus,
-  type Transport,
-  type ValueBlob,
-} from "@aspenjs/api";
 import { BlobExchange, type BlobHold, type BlobStore } from "@aspenjs/blobs";
 import type { ContentProviders } from "@aspenjs/discovery";
+import type {
+  BlobCollection,
+  BlobCopy,
+  BlobRepairs,
+  BlobState,
+  BlobVerification,
+  MemberBlobVerification,
+  StoredBlobStatus,
+} from "@aspenjs/kv";
+import type { NodeId, NodeRecord, PeerId, Transport, ValueBlob } from "@aspenjs/ports";
 import { LARGE_VALUES, notLeaderError, type BlobPage, type ListBlobsRequest } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import type { ClientAccess } from "../../clients/client-access.ts";
 import type { PeerClient } from "../../core/network/peer-client.ts";
 import type { PeerDirectory } from "../../core/network/peer-directory.ts";

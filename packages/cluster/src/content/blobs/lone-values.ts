@@ -1,5 +1,6 @@
-import { AspenError, type PeerId, type ValueBlob } from "@aspenjs/api";
 import type { BlobExchange, BlobStore } from "@aspenjs/blobs";
+import type { PeerId, ValueBlob } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { ASKED_HASHES_MAX } from "./lost-values.ts";
 import type { ReferencedBlobs } from "./referenced-blobs.ts";
 

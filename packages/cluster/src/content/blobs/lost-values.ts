@@ -5,8 +5,9 @@
  * KLV1  A large value is called lost only if a key names it in the current state, and every member has answered that it
  *      lacks the content. While a member is away, the failure stays one that may be retried.
  */
-import { AspenError, type NodeId, type ValueBlob } from "@aspenjs/api";
 import type { BlobExchange, BlobStore } from "@aspenjs/blobs";
+import type { NodeId, ValueBlob } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import type { PeerDirectory } from "../../core/network/peer-directory.ts";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import type { BlobReplicas } from "./blob-replicas.ts";

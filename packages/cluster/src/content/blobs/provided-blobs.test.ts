@@ -1,4 +1,4 @@
-import { SILENT_LOGGER } from "@aspenjs/api";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { blobCid } from "@aspenjs/blobs";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";

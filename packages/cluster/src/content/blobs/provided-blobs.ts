@@ -5,9 +5,10 @@
  * KV4  At most `providedBlobsMax` blobs are provided, and `provisionsPerRound` are added in a round. What is no longer
  *      complete here is withdrawn.
  */
-import type { Clock, PeerAddress } from "@aspenjs/api";
 import { blobCid, type BlobStore } from "@aspenjs/blobs";
 import type { ContentProviders } from "@aspenjs/discovery";
+import type { PeerAddress } from "@aspenjs/ports";
+import type { Clock } from "@aspenjs/runtime";
 import { limits } from "../../limits.ts";
 import type { BackgroundFaults } from "../../tasks/background-faults.ts";
 import { RepeatingTask } from "../../tasks/repeating-task.ts";

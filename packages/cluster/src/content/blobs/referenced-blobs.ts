@@ -11,22 +11,12 @@
  * KY3  A key counts for `graceMs` after it has stopped naming a blob, so that watches and slow readers find the
  *      content. The key of a blob ticket then only keeps the blob: deleting it takes the access back at once.
  */
-import {
-  AspenError,
-  decodeValueBlob,
-  type ApplyOutcome,
-  type Clock,
-  type CommandResult,
-  type KeyValueStateMachine,
-  type LogEntry,
-  type LogIndex,
-  type OperationResult,
-  type StateMachine,
-  type ValueBlob,
-} from "@aspenjs/api";
-import { BLOB_SHARE_PREFIX, isWrite, VALUE_BLOB_START, visitCommandValues } from "@aspenjs/api/internal";
 import type { BlobHold, BlobStore } from "@aspenjs/blobs";
+import { decodeValueBlob, type CommandResult, type KeyValueStateMachine, type OperationResult } from "@aspenjs/kv";
+import { BLOB_SHARE_PREFIX, isWrite, VALUE_BLOB_START, visitCommandValues } from "@aspenjs/kv/internal";
+import type { ApplyOutcome, LogEntry, LogIndex, StateMachine, ValueBlob } from "@aspenjs/ports";
 import { commandsOfEntry, decodeLogCommand, LARGE_VALUE_MEMBERS_KEY } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { InterceptedMachine } from "../../core/replication/intercepted-machine.ts";
 
 interface NamingKey {

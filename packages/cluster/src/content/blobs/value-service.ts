@@ -6,18 +6,10 @@
  * KU2  The streams of one client, and those of all, are limited. Each holds a few pieces of content in memory at most.
  * KU3  Damaged content is never sent.
  */
-import {
-  AspenError,
-  type Clock,
-  type Logger,
-  type PeerId,
-  type Transport,
-  type TransportStream,
-  type ValueBlob,
-} from "@aspenjs/api";
 import type { BlobStore, RequestedRange } from "@aspenjs/blobs";
 import { GROUP_BYTES, GroupRanges, readSlice, SliceVerifier } from "@aspenjs/blobs/internal";
 import { mustDecode } from "@aspenjs/codec/internal";
+import type { PeerId, Transport, TransportStream, ValueBlob } from "@aspenjs/ports";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import {
   BLOB_STREAMS,
@@ -29,6 +21,7 @@ import {
   type ReadBlobStream,
   type WriteBlobStream,
 } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import { freeBytes } from "@aspenjs/runtime/internal";
 import type { ClientAccess } from "../../clients/client-access.ts";
 import type { SpaceGuard } from "../../core/space/space-guard.ts";

@@ -6,8 +6,9 @@
  *      one learns where to begin.
  * KM2  An upload without a stream ends after `uploadResumeMs`, and leaves nothing.
  */
-import { AspenError, type Clock, type TransportStream, type ValueBlob } from "@aspenjs/api";
 import { addDirectoryStream, type BlobHold, type BlobStore } from "@aspenjs/blobs";
+import type { TransportStream, ValueBlob } from "@aspenjs/ports";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { freeBytes, isError } from "@aspenjs/runtime/internal";
 import type { SpaceClaim } from "../../core/space/content-space.ts";
 import type { SpaceGuard } from "../../core/space/space-guard.ts";

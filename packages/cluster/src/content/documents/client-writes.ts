@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 
 /** Lets a node that stops end the writes of clients to documents, so that its last backup has all that it has answered. */
 export class ClientWrites {

@@ -2,15 +2,17 @@
  * Handles the requests that link a document to peers outside of the cluster, or to the cluster's keys. No such link
  * outlasts the client ticket of its request.
  */
-import { AspenError, type Clock, type DocumentSettingsChange, type Random, type Transport } from "@aspenjs/api";
 import { decodeDocumentTicket } from "@aspenjs/docs-crdt";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
+import type { DocumentSettingsChange } from "@aspenjs/kv";
+import type { Transport } from "@aspenjs/ports";
 import type {
   CatalogedDocument,
   ChangeDocumentRequest,
   CreateDocumentRequest,
   ShareDocumentRequest,
 } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock, type Random } from "@aspenjs/runtime";
 import type { PeerDirectory } from "../../core/network/peer-directory.ts";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import type { WriteFence } from "../../core/replication/write-fence.ts";

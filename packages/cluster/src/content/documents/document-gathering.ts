@@ -5,7 +5,8 @@
  * DP2  Afterwards this node has everything that each member had at the call, if it can reach that member. The call
  *      fails if a member answers, but does not compare its documents.
  */
-import { AspenError, type Clock, type NodeRecord, type Transport } from "@aspenjs/api";
+import type { NodeRecord, Transport } from "@aspenjs/ports";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import type { PeerDirectory } from "../../core/network/peer-directory.ts";
 import { limits } from "../../limits.ts";

@@ -1,14 +1,13 @@
 /** Answers the requests of clients about documents. The ticket was checked for the keys that each of them names. */
+import type { SharedDocument } from "@aspenjs/docs-crdt";
+import { visibleChanges, visibleValue } from "@aspenjs/docs-crdt/internal";
 import {
-  AspenError,
   limits as apiLimits,
   type DocumentStatus,
   type DocumentSynchronization,
   type DocumentValue,
   type KeyOrigin,
-} from "@aspenjs/api";
-import type { SharedDocument } from "@aspenjs/docs-crdt";
-import { visibleChanges, visibleValue } from "@aspenjs/docs-crdt/internal";
+} from "@aspenjs/kv";
 import { protocolLimits } from "@aspenjs/protocol";
 import {
   keyOriginKey,
@@ -18,6 +17,7 @@ import {
   type FollowDocumentRequest,
   type ScanDocumentRequest,
 } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { waitAtMost } from "@aspenjs/runtime/internal";
 import type { ShownTicket } from "../../core/tickets/ticket-checker.ts";
 import type { Handlers, RequestContext } from "../../foundation/request-handlers.ts";

@@ -1,10 +1,11 @@
 /** Lists the documents that a ticket covers, without opening them. */
-import { compareKeys, type Clock, type DocumentStatus } from "@aspenjs/api";
-import { documentScopeKey } from "@aspenjs/api/internal";
 import { hasOwnerKey } from "@aspenjs/docs-crdt/internal";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
+import { compareKeys, type DocumentStatus } from "@aspenjs/kv";
+import { documentScopeKey } from "@aspenjs/kv/internal";
 import { protocolLimits, type AnswerOfKind } from "@aspenjs/protocol";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
+import type { Clock } from "@aspenjs/runtime";
 import type { ShownTicket } from "../../core/tickets/ticket-checker.ts";
 import { limits } from "../../limits.ts";
 import type { DocumentCatalog } from "./catalog/document-catalog.ts";

@@ -1,7 +1,7 @@
-import type { AspenError, Clock } from "@aspenjs/api";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
 import { hasOwnerKey } from "@aspenjs/docs-crdt/internal";
 import { documentIssuersKey } from "@aspenjs/protocol/internal";
+import type { AspenError, Clock } from "@aspenjs/runtime";
 import { systemEntries } from "../../core/replication/system-entries.ts";
 import { asAspenError } from "../../tasks/background-faults.ts";
 import { fetchEach } from "../../tasks/fetch-each.ts";

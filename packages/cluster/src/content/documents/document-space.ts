@@ -1,5 +1,5 @@
-import type { PeerId } from "@aspenjs/api";
 import type { DocumentOptions, DocumentSync } from "@aspenjs/docs-crdt";
+import type { PeerId } from "@aspenjs/ports";
 import type { ContentSpace } from "../../core/space/content-space.ts";
 import type { StorageWatch } from "../../core/space/storage-watch.ts";
 

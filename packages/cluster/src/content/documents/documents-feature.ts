@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { DOCUMENTS } from "../../core/network/features.ts";
 import type { PeerHandlers } from "../../core/network/peer-service.ts";
 import type { LeaderTerm } from "../../core/replication/leader-terms.ts";

@@ -1,18 +1,11 @@
 /** Everything that a node does for documents: its replicas, their exchange with peers, and the requests of clients. */
-import {
-  AspenError,
-  type Clock,
-  type Logger,
-  type NodeRecord,
-  type PeerId,
-  type Random,
-  type Transport,
-} from "@aspenjs/api";
 import type { BlobExchange, BlobStore } from "@aspenjs/blobs";
 import { DocumentSync, type SharedDocument } from "@aspenjs/docs-crdt";
 import { documentNotFound, readablePrefixes, type PeerProof } from "@aspenjs/docs-crdt/internal";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
+import type { NodeRecord, PeerId, Transport } from "@aspenjs/ports";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { SerialQueue, waitAtMost } from "@aspenjs/runtime/internal";
 import type { PeerClient } from "../../core/network/peer-client.ts";
 import type { PeerDirectory } from "../../core/network/peer-directory.ts";

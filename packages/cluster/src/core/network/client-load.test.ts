@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { MemoryCluster } from "../../../test/memory-cluster.ts";
 import { WriteTurns } from "../../features/streams/watch/write-turns.ts";

@@ -3,7 +3,7 @@
  *       election timeout, and an election would send all of its clients elsewhere. So members wait longer for each
  *       other's messages.
  */
-import type { Transport } from "@aspenjs/api";
+import type { Transport } from "@aspenjs/ports";
 import { limits } from "../../limits.ts";
 
 /**

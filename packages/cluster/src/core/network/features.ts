@@ -1,5 +1,5 @@
-import type { KeyValueStateMachine, NodeSoftware } from "@aspenjs/api";
-import { WRITE_LEVELS, writeLevelFeatures } from "@aspenjs/api/internal";
+import type { KeyValueStateMachine, NodeSoftware } from "@aspenjs/kv";
+import { WRITE_LEVELS, writeLevelFeatures } from "@aspenjs/kv/internal";
 
 /**
  * The feature of encrypted session numbers, which only tickets for the same keys can use; see

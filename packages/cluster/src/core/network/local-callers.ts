@@ -6,7 +6,7 @@
  * KLC1  No two open connections of local callers have the same peer id, because the node keeps tickets, features and
  *       limits under it. The node forgets them when the connection ends.
  */
-import type { PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
 
 export function localCallerId(nodePeerId: PeerId, callerNumber: number): PeerId {
   return `${prefixOf(nodePeerId)}${callerNumber}`;

@@ -1,4 +1,4 @@
-import type { Transport } from "@aspenjs/api";
+import type { Transport } from "@aspenjs/ports";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import type { AdmissionService } from "../../membership/admission/admission-service.ts";

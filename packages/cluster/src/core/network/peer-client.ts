@@ -1,17 +1,7 @@
-import {
-  AspenError,
-  type BlobCollection,
-  type BlobVerification,
-  type Clock,
-  type Membership,
-  type NodeRecord,
-  type PeerAddress,
-  type PeerId,
-  type Transport,
-  type ValueBlob,
-} from "@aspenjs/api";
-import { dialInTurn, relayNodeOf } from "@aspenjs/api/internal";
 import { mustDecode } from "@aspenjs/codec/internal";
+import type { BlobCollection, BlobVerification } from "@aspenjs/kv";
+import type { Membership, NodeRecord, PeerAddress, PeerId, Transport, ValueBlob } from "@aspenjs/ports";
+import { dialInTurn, relayNodeOf } from "@aspenjs/ports/internal";
 import { PROTOCOL_IDS, type ClusterSecret } from "@aspenjs/protocol";
 import {
   decodeClusterMessageAnswer,
@@ -21,6 +11,7 @@ import {
   type ClusterMessageAnswerOf,
   type NodeDescription,
 } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import { limits } from "../../limits.ts";
 

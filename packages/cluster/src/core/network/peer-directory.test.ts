@@ -1,7 +1,7 @@
-import { membershipOf } from "@aspenjs/api";
 import { BLOBS_PROTOCOL } from "@aspenjs/blobs";
 import { ANNOUNCEMENT_PROTOCOL } from "@aspenjs/discovery";
 import { DOCUMENTS_PROTOCOL, PRESENCE_PROTOCOL } from "@aspenjs/docs-crdt";
+import { membershipOf } from "@aspenjs/ports";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import { RELAY_PROTOCOL, RELAYED_PROTOCOL } from "@aspenjs/transport/internal";
 import { expect, test } from "vitest";

@@ -1,3 +1,6 @@
+import { BLOBS_PROTOCOL } from "@aspenjs/blobs";
+import { ANNOUNCEMENT_PROTOCOL } from "@aspenjs/discovery";
+import { DOCUMENTS_PROTOCOL, PRESENCE_PROTOCOL } from "@aspenjs/docs-crdt";
 import {
   findNodeRecord,
   MEMBERSHIP_EMPTY,
@@ -8,11 +11,8 @@ import {
   type PeerGate,
   type PeerId,
   type Transport,
-} from "@aspenjs/api";
-import { isWebSocketAddress, selectAddresses } from "@aspenjs/api/internal";
-import { BLOBS_PROTOCOL } from "@aspenjs/blobs";
-import { ANNOUNCEMENT_PROTOCOL } from "@aspenjs/discovery";
-import { DOCUMENTS_PROTOCOL, PRESENCE_PROTOCOL } from "@aspenjs/docs-crdt";
+} from "@aspenjs/ports";
+import { isWebSocketAddress, selectAddresses } from "@aspenjs/ports/internal";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import type { RaftPeers } from "@aspenjs/raft";
 import { RELAY_PROTOCOL, RELAYED_PROTOCOL } from "@aspenjs/transport/internal";

@@ -1,5 +1,5 @@
-import type { IncomingRequest, Transport } from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
+import type { IncomingRequest, Transport } from "@aspenjs/ports";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import {
   decodeClusterMessage,

@@ -1,4 +1,4 @@
-import type { Logger } from "@aspenjs/api";
+import type { Logger } from "@aspenjs/runtime";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { limits } from "../../limits.ts";

@@ -1,4 +1,5 @@
-import type { CancelTimer, Clock, Logger, PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
+import type { CancelTimer, Clock, Logger } from "@aspenjs/runtime";
 import { limits } from "../../limits.ts";
 
 export interface UnauthenticatedPeersDeps {

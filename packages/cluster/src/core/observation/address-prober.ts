@@ -1,5 +1,7 @@
-import { AspenError, type PeerContact, type PeerId, type Transport } from "@aspenjs/api";
-import { contactOfFailure } from "@aspenjs/api/internal";
+import type { PeerContact } from "@aspenjs/kv";
+import { contactOfFailure } from "@aspenjs/kv/internal";
+import type { PeerId, Transport } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../../limits.ts";
 
 /**

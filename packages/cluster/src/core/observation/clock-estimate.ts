@@ -8,7 +8,7 @@
  * KC3  Only the part of the difference that is certain by KC2 is compared with the bounds, so a slow or asymmetric
  *      network raises no alarm.
  */
-import type { ClockStanding } from "@aspenjs/api";
+import type { ClockStanding } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 
 /**

@@ -1,4 +1,6 @@
-import type { Clock, NodeObservation, NodeRecord } from "@aspenjs/api";
+import type { NodeObservation } from "@aspenjs/kv";
+import type { NodeRecord } from "@aspenjs/ports";
+import type { Clock } from "@aspenjs/runtime";
 import { createVirtualClock, SeededRandom, type VirtualClock } from "@aspenjs/runtime/deterministic";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import { decodeClusterMessage, encodeClusterMessageAnswer } from "@aspenjs/protocol/internal";

@@ -8,24 +8,13 @@
  *
  * A node in a simulation has no observer: the observer sends messages of its own.
  */
-import {
-  AspenError,
-  type CancelTimer,
-  type Clock,
-  type ClockStanding,
-  type Logger,
-  type NodeId,
-  type NodeObservation,
-  type NodeRecord,
-  type PeerContact,
-  type PeerId,
-  type PeerObservation,
-  type Transport,
-} from "@aspenjs/api";
-import { contactOfFailure } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
+import type { ClockStanding, NodeObservation, PeerContact, PeerObservation } from "@aspenjs/kv";
+import { contactOfFailure } from "@aspenjs/kv/internal";
+import type { NodeId, NodeRecord, PeerId, Transport } from "@aspenjs/ports";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import { decodeClusterMessageAnswer, encodeClusterMessage } from "@aspenjs/protocol/internal";
+import { AspenError, type CancelTimer, type Clock, type Logger } from "@aspenjs/runtime";
 import { limits } from "../../limits.ts";
 import { clockStanding, withExchange, type ClockEstimate, type DriftBounds } from "./clock-estimate.ts";
 import { ReachabilityChecker } from "./reachability-checker.ts";

@@ -1,8 +1,10 @@
-import { AspenError, type Clock, type NodeRecord, type OwnReach, type Transport } from "@aspenjs/api";
-import { isWebSocketAddress, selectAddresses } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
+import type { OwnReach } from "@aspenjs/kv";
+import type { NodeRecord, Transport } from "@aspenjs/ports";
+import { isWebSocketAddress, selectAddresses } from "@aspenjs/ports/internal";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import { decodeClusterMessageAnswer, encodeClusterMessage } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { limits } from "../../limits.ts";
 
 const LOOPBACK = /^\/ip(?:4\/127\.|6\/::1\/)/;

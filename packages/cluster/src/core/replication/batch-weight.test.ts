@@ -1,4 +1,4 @@
-import { limits } from "@aspenjs/api";
+import { limits } from "@aspenjs/kv";
 import { expect, test } from "vitest";
 import { BATCH_WEIGHT_MAX, batchWeightOf } from "./batch-weight.ts";
 

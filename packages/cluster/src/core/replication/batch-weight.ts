@@ -4,7 +4,7 @@
  * keys that it may touch, and at least the number of items that it has in the transaction that `fold-batch.ts` makes
  * for earlier clients.
  */
-import { limits, type TransactionCommand, type TransactionOperation, type WriteCommand } from "@aspenjs/api";
+import { limits, type TransactionCommand, type TransactionOperation, type WriteCommand } from "@aspenjs/kv";
 import { unreachable } from "@aspenjs/runtime/internal";
 
 export const BATCH_WEIGHT_MAX = limits.transactionItemsMax;

@@ -1,4 +1,5 @@
-import type { LogAction, LogEntry } from "@aspenjs/api";
+import type { LogAction } from "@aspenjs/kv";
+import type { LogEntry } from "@aspenjs/ports";
 import { encodeLogCommand } from "@aspenjs/protocol/internal";
 import { createMemoryStateMachine } from "@aspenjs/state-machine/memory";
 import { expect, test } from "vitest";

@@ -4,18 +4,10 @@
  * The entry deletes a system key that never exists, so every release can apply it and it changes no key. A node looks
  * only for the entry that the leader has announced: entries that it applies again after a restart cost nothing.
  */
-import {
-  AspenError,
-  SYSTEM_KEY_PREFIX,
-  type ApplyOutcome,
-  type CommandResult,
-  type KeyValueStateMachine,
-  type LogAction,
-  type LogEntry,
-  type LogIndex,
-  type StateMachine,
-} from "@aspenjs/api";
+import { SYSTEM_KEY_PREFIX, type CommandResult, type KeyValueStateMachine, type LogAction } from "@aspenjs/kv";
+import type { ApplyOutcome, LogEntry, LogIndex, StateMachine } from "@aspenjs/ports";
 import { logCommandCells } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { InterceptedMachine } from "./intercepted-machine.ts";
 
 export function markerAction(comparisonId: number): LogAction {

@@ -1,5 +1,5 @@
-import type { CommandResult, KeyValueStateMachine, LogAction, ReadConsistency, WriteCommand } from "@aspenjs/api";
-import { assertReadOptions } from "@aspenjs/api/internal";
+import type { CommandResult, KeyValueStateMachine, LogAction, ReadConsistency, WriteCommand } from "@aspenjs/kv";
+import { assertReadOptions } from "@aspenjs/kv/internal";
 import type { SessionReference } from "@aspenjs/protocol";
 import { logCommandCells } from "@aspenjs/protocol/internal";
 import type { RaftNode } from "@aspenjs/raft";

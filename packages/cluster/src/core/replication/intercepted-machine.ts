@@ -1,4 +1,4 @@
-import type { StateMachine } from "@aspenjs/api";
+import type { StateMachine } from "@aspenjs/ports";
 
 /**
  * Wraps a state machine, and replaces its `apply` and optionally its `openSnapshot`. It is not a `Proxy`, because each

@@ -5,7 +5,7 @@
  * KT1  A new leader begins its duties when it has applied everything that was committed before its election. Before
  *      that it may not know of leases, or of a secret that is being replaced.
  */
-import { AspenError, type CancelTimer, type Clock, type Logger } from "@aspenjs/api";
+import { AspenError, type CancelTimer, type Clock, type Logger } from "@aspenjs/runtime";
 import { limits } from "../../limits.ts";
 import { RetryLog } from "../../tasks/retry-log.ts";
 import type { ConsensusGateway } from "./consensus-gateway.ts";

@@ -1,4 +1,4 @@
-import type { Clock } from "@aspenjs/api";
+import type { Clock } from "@aspenjs/runtime";
 
 /**
  * Log time, which the leader stamps on commands. It continues from the last log time applied here and advances with the

@@ -1,4 +1,4 @@
-import type { CancelTimer, Clock } from "@aspenjs/api";
+import type { CancelTimer, Clock } from "@aspenjs/runtime";
 
 /** A node counts as steady when neither its leader nor the members have changed for this long. */
 const STEADY_AFTER_MS = 10_000;

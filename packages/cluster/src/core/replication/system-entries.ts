@@ -1,5 +1,5 @@
-import { compareKeys, type KeyValueEntry, type KeyValueStateMachine } from "@aspenjs/api";
-import { prefixEnd } from "@aspenjs/api/internal";
+import { compareKeys, type KeyValueEntry, type KeyValueStateMachine } from "@aspenjs/kv";
+import { prefixEnd } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import type { ConsensusGateway } from "./consensus-gateway.ts";
 

@@ -1,4 +1,5 @@
-import { AspenError, SYSTEM_KEY_PREFIX, type Expected, type Revision } from "@aspenjs/api";
+import { SYSTEM_KEY_PREFIX, type Expected, type Revision } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import type { ConsensusGateway } from "./consensus-gateway.ts";
 

@@ -1,7 +1,9 @@
 /** Holds writes and reads back until a new leader has set log time (KTI3). */
-import { AspenError, type CommandResult, type NodeRecord, type Term } from "@aspenjs/api";
+import type { CommandResult } from "@aspenjs/kv";
+import type { NodeRecord, Term } from "@aspenjs/ports";
 import { notLeaderError } from "@aspenjs/protocol/internal";
 import type { RaftNode } from "@aspenjs/raft";
+import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../../limits.ts";
 import { asAspenError } from "../../tasks/background-faults.ts";
 import type { Proposer } from "./trace-step.ts";

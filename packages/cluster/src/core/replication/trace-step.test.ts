@@ -1,4 +1,4 @@
-import type { LogEntry, LogStore } from "@aspenjs/api";
+import type { LogEntry, LogStore } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { createMemoryLogStore } from "@aspenjs/log-store/memory";
 import { expect, test } from "vitest";

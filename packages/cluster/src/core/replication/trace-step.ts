@@ -6,7 +6,8 @@
  * context in which Raft calls a part cannot serve as the parent, because it belongs to whichever earlier write started
  * Raft's loop.
  */
-import type { CommandResult, LogEntry, LogStore, StateMachine } from "@aspenjs/api";
+import type { CommandResult } from "@aspenjs/kv";
+import type { LogEntry, LogStore, StateMachine } from "@aspenjs/ports";
 import type { RaftNode, UnsealedCommand } from "@aspenjs/raft";
 import { bindToContext, outsideContext } from "@aspenjs/runtime/internal";
 import { InterceptedMachine } from "./intercepted-machine.ts";

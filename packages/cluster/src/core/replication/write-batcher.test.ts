@@ -1,4 +1,3 @@
-import { AspenError } from "@aspenjs/api";
 import {
   commandsOfEntry,
   decodeLogBatch,
@@ -7,6 +6,7 @@ import {
   logCommandCells,
   PIPELINED_WRITES,
 } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { BATCH_WEIGHT_MAX } from "./batch-weight.ts";
 import { WriteBatcher } from "./write-batcher.ts";

@@ -9,7 +9,7 @@
  * KWB2  A write never waits for another one to arrive: the batch ends with the microtasks that are queued already.
  * KWB3  A write gets the result that it would get in an entry of its own.
  */
-import { AspenError, type CommandResult } from "@aspenjs/api";
+import type { CommandResult } from "@aspenjs/kv";
 import {
   decodeBatchItems,
   encodeLogBatch,
@@ -18,6 +18,7 @@ import {
   type BatchPart,
 } from "@aspenjs/protocol/internal";
 import type { RaftNode } from "@aspenjs/raft";
+import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { BATCH_WEIGHT_MAX } from "./batch-weight.ts";
 import type { LogClock } from "./log-clock.ts";

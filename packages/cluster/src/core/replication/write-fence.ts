@@ -5,7 +5,9 @@
  * KWF1  No write of a client enters the log after an entry that was proposed while the rule refused them. A new leader
  *       asks the rule only after it has applied the entries of earlier terms.
  */
-import type { AspenError, CommandResult, Term } from "@aspenjs/api";
+import type { CommandResult } from "@aspenjs/kv";
+import type { Term } from "@aspenjs/ports";
+import type { AspenError } from "@aspenjs/runtime";
 import type { TermGate } from "./term-gate.ts";
 import type { Proposer } from "./trace-step.ts";
 

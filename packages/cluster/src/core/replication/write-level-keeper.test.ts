@@ -1,4 +1,5 @@
-import type { LogRecord, NodeId, WriteCommand } from "@aspenjs/api";
+import type { LogRecord, WriteCommand } from "@aspenjs/kv";
+import type { NodeId } from "@aspenjs/ports";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { MemoryCluster } from "../../../test/memory-cluster.ts";
 import { forEarlierClient } from "../../features/streams/log/log-filter.ts";

@@ -1,6 +1,6 @@
 /**
  * Raises the write level of the cluster, the version number that says which kinds of log commands all members can apply
- * (`write-level.ts` of `@aspenjs/api`). It keeps out commands and nodes that do not fit the level.
+ * (`write-level.ts` of `@aspenjs/kv`). It keeps out commands and nodes that do not fit the level.
  *
  * Invariants
  * KWL1  A command is proposed only when the replicated state has the level that it needs.
@@ -11,16 +11,17 @@
  * KWL5  A cluster at the level of batches stays there until a command asks for more, so that it can go back to release
  *       0.6.0. That command is refused without waiting for the members.
  */
-import { AspenError, type Logger, type NodeRecord, type PeerId } from "@aspenjs/api";
 import {
   releaseOfCommandLevel,
   WRITE_LEVEL_MAX,
   WRITE_LEVELS,
   writeLevelIn,
   writeLevelOfFeatures,
-} from "@aspenjs/api/internal";
+} from "@aspenjs/kv/internal";
+import type { NodeRecord, PeerId } from "@aspenjs/ports";
 import { notLeaderError } from "@aspenjs/protocol/internal";
 import type { RaftView } from "@aspenjs/raft";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 import { limits } from "../../limits.ts";
 import { FIRST_DATA_FORMAT } from "../network/features.ts";
 import type { PeerClient } from "../network/peer-client.ts";

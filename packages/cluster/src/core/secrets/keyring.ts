@@ -8,11 +8,11 @@
  * KS2  A retired secret is not accepted, is removed from the disk, and is not taken back.
  */
 import type { KeyObject } from "node:crypto";
-import { AspenError } from "@aspenjs/api";
 import type { HeldSecrets, SecretStore } from "@aspenjs/data-directory";
 import type { OwnSecrets } from "@aspenjs/data-directory/internal";
 import type { ClusterSecret, SecretRotation } from "@aspenjs/protocol";
 import { decodeSecretRotation, encodeSecretRotation, SECRET_ROTATION_KEY } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { SerialQueue } from "@aspenjs/runtime/internal";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { SystemValue } from "../replication/system-value.ts";

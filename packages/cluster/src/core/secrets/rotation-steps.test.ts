@@ -1,4 +1,4 @@
-import { membershipOf, type Membership, type NodeId } from "@aspenjs/api";
+import { membershipOf, type Membership, type NodeId } from "@aspenjs/ports";
 import { expect, test } from "vitest";
 import { isQuorum } from "./rotation-steps.ts";
 

@@ -1,6 +1,6 @@
 /** Each step of replacing the cluster secret, as a function of what the replicated state says. */
-import type { Membership, NodeId } from "@aspenjs/api";
-import { compareNodeIds } from "@aspenjs/api/internal";
+import type { Membership, NodeId } from "@aspenjs/ports";
+import { compareNodeIds } from "@aspenjs/ports/internal";
 import { protocolLimits, type OpenRotation, type SecretRotation, type SettledSecret } from "@aspenjs/protocol";
 
 /** Offers a new secret to the members. A secret that was offered before but never came into use is retired. */

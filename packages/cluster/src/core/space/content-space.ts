@@ -1,6 +1,7 @@
-import { AspenError, type Clock, type NodeId, type ValueBlob } from "@aspenjs/api";
 import type { BlobStore } from "@aspenjs/blobs";
 import { GROUP_BYTES } from "@aspenjs/blobs/internal";
+import type { NodeId, ValueBlob } from "@aspenjs/ports";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import type { OwnReading } from "./own-space.ts";
 import { costOfFile, marginOf, sumOf, type Cost } from "./space-budget.ts";

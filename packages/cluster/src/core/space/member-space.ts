@@ -1,6 +1,8 @@
-import { AspenError, type Clock, type NodeId, type NodeRecord, type NodeSpace, type Transport } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
+import type { NodeSpace } from "@aspenjs/kv";
+import type { NodeId, NodeRecord, Transport } from "@aspenjs/ports";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { quotaRoomOf } from "./space-budget.ts";
 import type { LedgerMark, SpaceLedger } from "./space-ledger.ts";
 import { decodeSpaceReport } from "./space-report.ts";

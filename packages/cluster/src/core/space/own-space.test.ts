@@ -1,4 +1,4 @@
-import { AspenError, SILENT_LOGGER } from "@aspenjs/api";
+import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { OwnSpace } from "./own-space.ts";
 import { SpaceLedger } from "./space-ledger.ts";

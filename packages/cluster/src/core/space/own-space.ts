@@ -1,5 +1,6 @@
-import { AspenError, type Clock, type KeyValueStateMachine, type Logger } from "@aspenjs/api";
 import type { BlobStore } from "@aspenjs/blobs";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
+import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import {
   budgetOf,

@@ -7,7 +7,7 @@
  * FS2  A node is full only after it has shrunk its log and WAL. Until then, writes that do not fit are told to retry.
  * FS3  A full node takes writes again at twice the room at which it stopped, so that it does not flap.
  */
-import type { NodeSpace } from "@aspenjs/api";
+import type { NodeSpace } from "@aspenjs/kv";
 
 const MIB = 1_048_576;
 

@@ -9,18 +9,12 @@
  * FS6  A full cluster takes what emptying it needs, within a bounded headroom: the keys of workers and locks, and
  *      writes that replace about as much as they add.
  */
-import {
-  AspenError,
-  type CancelTimer,
-  type LogStore,
-  type NodeId,
-  type NodeSpace,
-  type Transport,
-  type WriteCommand,
-} from "@aspenjs/api";
-import { addsData } from "@aspenjs/api/internal";
 import type { BlobStore } from "@aspenjs/blobs";
+import type { NodeSpace, WriteCommand } from "@aspenjs/kv";
+import { addsData } from "@aspenjs/kv/internal";
+import type { LogStore, NodeId, Transport } from "@aspenjs/ports";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
+import { AspenError, type CancelTimer } from "@aspenjs/runtime";
 import { ContentSpace } from "./content-space.ts";
 import { Headroom } from "./headroom.ts";
 import { MemberSpace, type MemberReading, type MemberSpaceDeps } from "./member-space.ts";

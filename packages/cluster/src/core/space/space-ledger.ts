@@ -1,4 +1,4 @@
-import type { LogIndex, LogStore } from "@aspenjs/api";
+import type { LogIndex, LogStore } from "@aspenjs/ports";
 import { costOfFile, costOfWrite, sumOf, type Cost } from "./space-budget.ts";
 
 /**

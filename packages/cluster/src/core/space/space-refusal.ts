@@ -1,4 +1,6 @@
-import { AspenError, type NodeId, type NodeSpace } from "@aspenjs/api";
+import type { NodeSpace } from "@aspenjs/kv";
+import type { NodeId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import type { Verdict } from "./space-budget.ts";
 
 /**

@@ -1,6 +1,7 @@
 /** The answer to an empty request on `/aspen/space/1`, which members send to each other. */
-import type { LogIndex, NodeSpace } from "@aspenjs/api";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
+import type { NodeSpace } from "@aspenjs/kv";
+import type { LogIndex } from "@aspenjs/ports";
 
 export interface SpaceReport {
   readonly space: NodeSpace;

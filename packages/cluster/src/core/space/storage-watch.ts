@@ -1,5 +1,6 @@
-import { AspenError, type Clock, type StorageFault } from "@aspenjs/api";
+import type { StorageFault } from "@aspenjs/ports";
 import type { RaftFailure } from "@aspenjs/raft";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { RepeatingTask } from "../../tasks/repeating-task.ts";
 import type { Service } from "../../tasks/service.ts";
 

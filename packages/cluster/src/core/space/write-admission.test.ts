@@ -1,5 +1,5 @@
 /** The decisions of `SpaceGuard` about a disk, a state and members that the test controls. */
-import { SILENT_LOGGER } from "@aspenjs/api";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { recordOf } from "../../../test/member-fakes.ts";

@@ -1,4 +1,4 @@
-import { STAMP_LENGTH } from "@aspenjs/api/internal";
+import { STAMP_LENGTH } from "@aspenjs/kv/internal";
 import { expect, test } from "vitest";
 import { growthOf, movedBytesMax } from "./write-growth.ts";
 

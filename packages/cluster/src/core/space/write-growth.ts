@@ -1,7 +1,7 @@
 /** Estimates by how many bytes a write makes the keys and values grow. */
-import type { KeyValueStateMachine, MoveStep, TransactionOperation, WriteCommand } from "@aspenjs/api";
-import { STAMP_LENGTH, utf8ByteLength } from "@aspenjs/api/internal";
-import { unreachable } from "@aspenjs/runtime/internal";
+import type { KeyValueStateMachine, MoveStep, TransactionOperation, WriteCommand } from "@aspenjs/kv";
+import { STAMP_LENGTH } from "@aspenjs/kv/internal";
+import { unreachable, utf8ByteLength } from "@aspenjs/runtime/internal";
 
 type Write = WriteCommand | TransactionOperation;
 export type StoredKeys = Pick<KeyValueStateMachine, "get" | "scan">;

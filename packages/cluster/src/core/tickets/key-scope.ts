@@ -1,6 +1,7 @@
-import { AspenError, type KeyRange } from "@aspenjs/api";
-import { prefixEnd } from "@aspenjs/api/internal";
+import type { KeyRange } from "@aspenjs/kv";
+import { prefixEnd } from "@aspenjs/kv/internal";
 import type { KeyScope } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 
 /**
  * Checks that a ticket covers the keys of a request.

@@ -1,6 +1,6 @@
-import type { KeyValueStore } from "@aspenjs/api";
-import { createNamespace, listNamespaces, namespacePrefix, scanAll } from "@aspenjs/api/views";
 import type { AspenClient } from "@aspenjs/client";
+import type { KeyValueStore } from "@aspenjs/kv";
+import { createNamespace, listNamespaces, namespacePrefix, scanAll } from "@aspenjs/store-kit";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { MemoryCluster } from "../../../test/memory-cluster.ts";
 

@@ -9,7 +9,6 @@
  * KTK5  A revocation of a ticket that has not expired is dropped only after every secret that can have signed the ticket
  *       or its descendants is retired, and only if no ticket of a document depends on it, because those need no secret.
  */
-import { AspenError, type Clock } from "@aspenjs/api";
 import { protocolLimits } from "@aspenjs/protocol";
 import {
   decodeDocumentIssuers,
@@ -21,6 +20,7 @@ import {
   SECRET_ROTATION_KEY,
   type Revocation,
 } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { SerialQueue } from "@aspenjs/runtime/internal";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { systemEntries, writeSystemEntries } from "../replication/system-entries.ts";

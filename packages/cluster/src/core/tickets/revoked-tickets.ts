@@ -1,6 +1,6 @@
-import { AspenError, type Clock } from "@aspenjs/api";
 import { protocolLimits } from "@aspenjs/protocol";
 import { decodeRevocations, encodeRevocations, REVOCATIONS_KEY, type Revocation } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { SystemValue } from "../replication/system-value.ts";
 import type { Keyring } from "../secrets/keyring.ts";

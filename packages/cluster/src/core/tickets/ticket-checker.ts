@@ -9,7 +9,7 @@
  * KV3  The features of a client belong to its connection. They last until it ends, whatever is sent on it later, because
  *      several callers share the connection of a member.
  */
-import { AspenError, type CancelTimer, type Clock, type Logger, type PeerId, type Transport } from "@aspenjs/api";
+import type { PeerId, Transport } from "@aspenjs/ports";
 import {
   ticketError,
   verifyClientTicket,
@@ -19,6 +19,7 @@ import {
   type TicketRefusal,
 } from "@aspenjs/protocol";
 import { allows } from "@aspenjs/protocol/internal";
+import { AspenError, type CancelTimer, type Clock, type Logger } from "@aspenjs/runtime";
 import { limits } from "../../limits.ts";
 import type { Keyring } from "../secrets/keyring.ts";
 import type { RevokedTickets } from "./revoked-tickets.ts";

@@ -1,7 +1,8 @@
-import type { Clock, Random, Transport } from "@aspenjs/api";
-import { selectAddressesOfNodes } from "@aspenjs/api/internal";
 import type { NodeIdentity } from "@aspenjs/data-directory";
+import type { Transport } from "@aspenjs/ports";
+import { selectAddressesOfNodes } from "@aspenjs/ports/internal";
 import { encodeClientTicket, encodeJoinTicket, protocolLimits, type TicketAccess } from "@aspenjs/protocol";
+import type { Clock, Random } from "@aspenjs/runtime";
 import type { PeerDirectory } from "../network/peer-directory.ts";
 import type { Keyring, KeyringSecret } from "../secrets/keyring.ts";
 import type { ShownTicket } from "./ticket-checker.ts";

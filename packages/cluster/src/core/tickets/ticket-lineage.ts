@@ -9,7 +9,8 @@
  * Invariants
  * KTK1  A ticket gets no later expiry than its issuer, and is refused once any ticket that it descends from is revoked.
  */
-import { AspenError, SYSTEM_KEY_PREFIX, type Random } from "@aspenjs/api";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
+import { AspenError, type Random } from "@aspenjs/runtime";
 import { limits } from "../../limits.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 

@@ -1,5 +1,5 @@
-import { compareKeys, limits, type KeyRange } from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
+import { compareKeys, limits, type KeyRange } from "@aspenjs/kv";
+import { utf8ByteLength } from "@aspenjs/runtime/internal";
 import { describe, expect, test } from "vitest";
 import { checkVisibleKeys } from "../../../test/models/visible-keys-model.ts";
 import { VisibleKeys } from "./visible-keys.ts";

@@ -1,5 +1,6 @@
-import { AspenError, type LogIndex, type Membership, type NodeId, type NodeRecord } from "@aspenjs/api";
+import type { LogIndex, Membership, NodeId, NodeRecord } from "@aspenjs/ports";
 import type { ClusterMessage, ClusterMessageAnswerOf } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { judge, type Ballot, type Verdict } from "./verdict.ts";
 
 export type ChecksumAnswer = ClusterMessageAnswerOf<Extract<ClusterMessage, { readonly kind: "getChecksum" }>>;

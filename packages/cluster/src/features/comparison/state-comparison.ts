@@ -5,19 +5,10 @@
  * announces it to all members and proposes a marking entry. Each member computes its checksum at that entry, collects
  * those of the others, and judges only itself. So the leader is judged like any other member, and may change meanwhile.
  */
-import {
-  AspenError,
-  type CancelTimer,
-  type Clock,
-  type CommandResult,
-  type Logger,
-  type LogIndex,
-  type NodeId,
-  type NodeRecord,
-  type Random,
-  type StateDetails,
-} from "@aspenjs/api";
+import type { CommandResult, StateDetails } from "@aspenjs/kv";
+import type { LogIndex, NodeId, NodeRecord } from "@aspenjs/ports";
 import type { RaftNode } from "@aspenjs/raft";
+import { AspenError, type CancelTimer, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import type { PeerClient } from "../../core/network/peer-client.ts";
 import type { PeerDirectory } from "../../core/network/peer-directory.ts";

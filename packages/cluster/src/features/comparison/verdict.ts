@@ -3,7 +3,7 @@
  * voters has one other checksum (KCS1). A repair takes its snapshot from that majority, or from the undamaged voters if
  * they all agree (KCS2).
  */
-import type { Membership, NodeId } from "@aspenjs/api";
+import type { Membership, NodeId } from "@aspenjs/ports";
 
 /**
  * A member's answer in a comparison: its checksum, or that its state is damaged. A member that has not answered has no

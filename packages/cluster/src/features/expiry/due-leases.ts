@@ -1,4 +1,4 @@
-import type { KeyValueStateMachine, LeaseId } from "@aspenjs/api";
+import type { KeyValueStateMachine, LeaseId } from "@aspenjs/kv";
 
 type Deadlines = NonNullable<KeyValueStateMachine["deadlines"]>;
 

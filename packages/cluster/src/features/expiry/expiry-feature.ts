@@ -1,4 +1,4 @@
-import type { Term } from "@aspenjs/api";
+import type { Term } from "@aspenjs/ports";
 import type { Feature, Needs } from "../../foundation/feature.ts";
 import { KeySweeper } from "./key-sweeper.ts";
 import { OverdueKeys } from "./overdue-keys.ts";

@@ -6,7 +6,7 @@
  * KSW2  Each key that gets a time to live while others are overdue pays for the deletion of two. That part is outside the
  *       share, so the deletion keeps up with any writer.
  */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { DeadlineTimer } from "@aspenjs/runtime/internal";
 import type { LeaderTerm } from "../../core/replication/leader-terms.ts";
 import type { Needs } from "../../foundation/feature.ts";

@@ -5,7 +5,7 @@
  * not behind the leader. The bound runs 1 % fast, which covers the drift of monotonic clocks. It only decides whether the
  * follower asks the leader about a key, and each answer makes it tight again. So a wrong clock ends no key early.
  */
-import type { Term } from "@aspenjs/api";
+import type { Term } from "@aspenjs/ports";
 
 const RATE = 1.01;
 

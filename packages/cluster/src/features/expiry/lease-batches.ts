@@ -1,4 +1,5 @@
-import type { Clock, LeaseId } from "@aspenjs/api";
+import type { LeaseId } from "@aspenjs/kv";
+import type { Clock } from "@aspenjs/runtime";
 import { limits } from "../../limits.ts";
 
 interface Batch {

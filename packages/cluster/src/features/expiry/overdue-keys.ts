@@ -7,15 +7,10 @@
  * KOV2  A call waits only for the overdue keys that it touches.
  * KOV3  Only the leader decides that a key is overdue, and each replica checks it again (KL3). So no key ends early.
  */
-import {
-  AspenError,
-  type KeyValueEntry,
-  type LeaseId,
-  type NodeRecord,
-  type ReadConsistency,
-  type WriteCommand,
-} from "@aspenjs/api";
+import type { KeyValueEntry, LeaseId, ReadConsistency, WriteCommand } from "@aspenjs/kv";
+import type { NodeRecord } from "@aspenjs/ports";
 import { notLeaderError } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { Needs } from "../../foundation/feature.ts";
 import { asAspenError } from "../../tasks/background-faults.ts";
 import { deadlinesOf, isKeyDue } from "./due-leases.ts";

@@ -11,8 +11,8 @@
  * was overdue at that time can only be deleted: each write first ends the overdue keys that it touches. But a
  * range with a limit reaches further once keys that the search has passed are deleted, so a scan checks its page again.
  */
-import type { KeyValueStateMachine, LeaseId } from "@aspenjs/api";
-import { BEHIND_STAMPS, isKeyInRange, STAMP_LENGTH, stampOf } from "@aspenjs/api/internal";
+import type { KeyValueStateMachine, LeaseId } from "@aspenjs/kv";
+import { BEHIND_STAMPS, isKeyInRange, STAMP_LENGTH, stampOf } from "@aspenjs/kv/internal";
 import { deadlinesOf, isKeyDue } from "./due-leases.ts";
 import type { TouchedKeys, TouchedRange } from "./touched-keys.ts";
 

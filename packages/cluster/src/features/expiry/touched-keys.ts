@@ -1,5 +1,5 @@
 /** Describes the keys that a call touches, which are the keys that must not be overdue when it runs. */
-import { limits, type KeyRange, type LeaseId, type TransactionOperation, type WriteCommand } from "@aspenjs/api";
+import { limits, type KeyRange, type LeaseId, type TransactionOperation, type WriteCommand } from "@aspenjs/kv";
 import { unreachable } from "@aspenjs/runtime/internal";
 
 /** The first keys of a range. */

@@ -1,6 +1,7 @@
-import { AspenError, limits } from "@aspenjs/api";
-import { WRITE_LEVEL_KEY, WRITE_LEVELS } from "@aspenjs/api/internal";
+import { limits } from "@aspenjs/kv";
+import { WRITE_LEVEL_KEY, WRITE_LEVELS } from "@aspenjs/kv/internal";
 import { decodeLogBatch, encodeLogBatch, logCommandCells } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { createWriteDeps, FULL, nameOf, set, setBlob, TICKET } from "../../../test/write-deps.ts";
 import { acceptBatch } from "./accept-batch.ts";

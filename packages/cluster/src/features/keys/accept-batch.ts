@@ -3,8 +3,8 @@
  * only checks that take no time. Neighbouring writes of that kind go into the log as one group, with the bytes in which
  * they have arrived.
  */
-import { assertWriteCommand, reachOfWrite, WRITE_LEVELS, writeLevelOf } from "@aspenjs/api/internal";
 import { mustDecode } from "@aspenjs/codec/internal";
+import { assertWriteCommand, reachOfWrite, WRITE_LEVELS, writeLevelOf } from "@aspenjs/kv/internal";
 import { decodeBatchItems, type BatchItem } from "@aspenjs/protocol/internal";
 import { writtenBlobs } from "../../clients/written-blobs.ts";
 import { batchWeightOf } from "../../core/replication/batch-weight.ts";

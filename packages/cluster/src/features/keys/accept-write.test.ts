@@ -1,5 +1,5 @@
-import { limits } from "@aspenjs/api";
-import { WRITE_LEVEL_KEY, WRITE_LEVELS } from "@aspenjs/api/internal";
+import { limits } from "@aspenjs/kv";
+import { WRITE_LEVEL_KEY, WRITE_LEVELS } from "@aspenjs/kv/internal";
 import { logCommandCells } from "@aspenjs/protocol/internal";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";

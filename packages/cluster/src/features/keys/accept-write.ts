@@ -2,16 +2,12 @@
  * Checks the write of a client, and proposes it. Its arguments are validated here, so every replica applies what
  * passes.
  */
-import {
-  AspenError,
-  type CommandResult,
-  type TransactionOperation,
-  type ValueBlob,
-  type WriteCommand,
-} from "@aspenjs/api";
-import { assertWriteCommand, WRITE_LEVELS, writeLevelOf } from "@aspenjs/api/internal";
+import type { CommandResult, TransactionOperation, WriteCommand } from "@aspenjs/kv";
+import { assertWriteCommand, WRITE_LEVELS, writeLevelOf } from "@aspenjs/kv/internal";
+import type { ValueBlob } from "@aspenjs/ports";
 import type { SessionReference } from "@aspenjs/protocol";
 import { logCommandCells } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { writtenBlobs } from "../../clients/written-blobs.ts";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import type { WriteLevelKeeper } from "../../core/replication/write-level-keeper.ts";

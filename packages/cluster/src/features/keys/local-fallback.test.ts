@@ -1,4 +1,4 @@
-import type { CallOptions, KeyValueStore, ReadLabel, ReadOptions } from "@aspenjs/api";
+import type { CallOptions, KeyValueStore, ReadLabel, ReadOptions } from "@aspenjs/kv";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { MemoryCluster } from "../../../test/memory-cluster.ts";
 

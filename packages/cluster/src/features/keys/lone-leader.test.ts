@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { LoneLeader, type LoneLeaderDeps } from "./lone-leader.ts";
 

@@ -9,8 +9,8 @@
  * KAL2  That ends with every change of its role or its members, before it can send anything to a new one. It ends for
  *       good when the node fails or begins to stop.
  */
-import { AspenError } from "@aspenjs/api";
 import type { RaftView } from "@aspenjs/raft";
+import { AspenError } from "@aspenjs/runtime";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 
 export interface LoneLeaderDeps {

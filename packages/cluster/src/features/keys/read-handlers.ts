@@ -1,7 +1,5 @@
 import {
-  AspenError,
   limits,
-  type Clock,
   type KeyValueEntry,
   type KeyValueStateMachine,
   type LeaseId,
@@ -9,7 +7,7 @@ import {
   type ReadLabel,
   type ScanResult,
   type SqlQueryResult,
-} from "@aspenjs/api";
+} from "@aspenjs/kv";
 import {
   assertLeaseId,
   assertLeasePosition,
@@ -21,11 +19,12 @@ import {
   assertUserKey,
   encodeContinuation,
   scanQuery,
-  utf8ByteLength,
-} from "@aspenjs/api/internal";
+} from "@aspenjs/kv/internal";
 import type { ScanKeysRequest, SqlQueryCallRequest, TermAnswer } from "@aspenjs/protocol/internal";
 import type { RaftView } from "@aspenjs/raft";
 import { termToWitness } from "@aspenjs/raft/internal";
+import { AspenError, type Clock } from "@aspenjs/runtime";
+import { utf8ByteLength } from "@aspenjs/runtime/internal";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import type { TermGate } from "../../core/replication/term-gate.ts";
 import type { TicketChecker } from "../../core/tickets/ticket-checker.ts";

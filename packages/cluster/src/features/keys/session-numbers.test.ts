@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import {

@@ -10,9 +10,9 @@
  * KN3  The key is made when all members understand it. Until then clients get the numbers of the log, as in earlier
  *      releases.
  */
-import { AspenError, type Clock, type Random } from "@aspenjs/api";
 import { protocolLimits, type SessionReference } from "@aspenjs/protocol";
 import { decodeSessionKey, encodeSessionKey, SESSION_KEY_KEY } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock, type Random } from "@aspenjs/runtime";
 import { FF1 } from "@noble/ciphers/ff1.js";
 import { SESSION_NUMBERS } from "../../core/network/features.ts";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";

@@ -3,7 +3,8 @@
  * leader's term. That is faster for a single client, but costs a request to several nodes, whereas one heartbeat round
  * of the leader confirms any number of ordinary reads. Only the leader sees enough of the load to choose.
  */
-import type { Clock, PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
+import type { Clock } from "@aspenjs/runtime";
 
 /** The load is assessed once per this many gets. */
 const GROUP_GETS = 64;

@@ -1,4 +1,4 @@
-import { limits } from "@aspenjs/api";
+import { limits } from "@aspenjs/kv";
 import { clientTicketBytes, decodeClientAnswer, encodeClientCall, PROTOCOL_IDS } from "@aspenjs/protocol";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { MemoryCluster } from "../../../test/memory-cluster.ts";

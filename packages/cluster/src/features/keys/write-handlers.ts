@@ -1,6 +1,6 @@
-import { AspenError } from "@aspenjs/api";
-import { assertLeaseId, assertUserKey, WRITE_LEVELS, writeRefusalError } from "@aspenjs/api/internal";
+import { assertLeaseId, assertUserKey, WRITE_LEVELS, writeRefusalError } from "@aspenjs/kv/internal";
 import { writeRequestCells } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { Handlers } from "../../foundation/request-handlers.ts";
 import type { OverdueKeys } from "../expiry/overdue-keys.ts";
 import { LeaseAccess } from "../leases/lease-access.ts";

@@ -1,4 +1,5 @@
-import { AspenError, limits as apiLimits, type LeaseId } from "@aspenjs/api";
+import { limits as apiLimits, type LeaseId } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import type { LeaderTerm } from "../../core/replication/leader-terms.ts";
 import type { Needs } from "../../foundation/feature.ts";
 import { limits } from "../../limits.ts";

@@ -1,5 +1,6 @@
-import { AspenError, type KeyValueStore, type LeaseId } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
+import type { KeyValueStore, LeaseId } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { MemoryCluster } from "../../../test/memory-cluster.ts";
 

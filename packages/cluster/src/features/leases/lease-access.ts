@@ -10,8 +10,8 @@
  * KA3  The owner of a lease is an entry of the replicated state, under a system key that is bound to the lease. It ends
  *      with the lease, and clients neither see nor count it.
  */
+import { tryDecode } from "@aspenjs/codec/internal";
 import {
-  AspenError,
   limits,
   SYSTEM_KEY_PREFIX,
   type CommandResult,
@@ -23,11 +23,11 @@ import {
   type StoredLease,
   type TransactionCommand,
   type WriteCommand,
-} from "@aspenjs/api";
-import { mapCommand } from "@aspenjs/api/internal";
-import { tryDecode } from "@aspenjs/codec/internal";
+} from "@aspenjs/kv";
+import { mapCommand } from "@aspenjs/kv/internal";
 import type { SessionReference } from "@aspenjs/protocol";
 import { decodeLeaseOwner, encodeLeaseOwner, leaseOwnerKey } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import { VisibleKeys } from "../../core/tickets/visible-keys.ts";
 

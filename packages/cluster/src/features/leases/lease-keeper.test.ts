@@ -1,4 +1,4 @@
-import { AspenError, SILENT_LOGGER } from "@aspenjs/api";
+import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
 import { createVirtualClock, type VirtualClock } from "@aspenjs/runtime/deterministic";
 import { beforeEach, describe, expect, test } from "vitest";
 import { LoneConsensus } from "../../../test/lone-consensus.ts";

@@ -16,18 +16,10 @@
  * KL7  The leader does not end a lease whose keep-alive waits for its batch. After a long pause it reads its input
  *      first.
  */
-import {
-  AspenError,
-  SYSTEM_KEY_PREFIX,
-  type Clock,
-  type LeaseId,
-  type LeaseStatus,
-  type LogAction,
-  type Logger,
-  type StoredLease,
-} from "@aspenjs/api";
-import { writeRefusalError } from "@aspenjs/api/internal";
+import { SYSTEM_KEY_PREFIX, type LeaseId, type LeaseStatus, type LogAction, type StoredLease } from "@aspenjs/kv";
+import { writeRefusalError } from "@aspenjs/kv/internal";
 import { protocolLimits } from "@aspenjs/protocol";
+import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import { afterInputIfLate, DeadlineTimer } from "@aspenjs/runtime/internal";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import type { LeaderTerm } from "../../core/replication/leader-terms.ts";

@@ -1,5 +1,5 @@
 /** Computes when a leader may end a lease, and when it must record log time. All times are log times. */
-import type { StoredLease } from "@aspenjs/api";
+import type { StoredLease } from "@aspenjs/kv";
 
 /**
  * How long the holders of leases have to reconnect to a new leader. For a lease with a shorter time to live, the grace

@@ -1,5 +1,5 @@
-import type { PeerId, Transport } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
+import type { PeerId, Transport } from "@aspenjs/ports";
 import {
   ClusterSecret,
   decodeClientTicket,

@@ -1,4 +1,5 @@
-import { membershipOf, SILENT_LOGGER, type NodeId } from "@aspenjs/api";
+import { membershipOf, type NodeId } from "@aspenjs/ports";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { createVirtualClock, SeededRandom, type VirtualClock } from "@aspenjs/runtime/deterministic";
 import { ClusterSecret, type SecretRotation } from "@aspenjs/protocol";
 import { decodeSecretRotation, encodeSecretRotation, SECRET_ROTATION_KEY } from "@aspenjs/protocol/internal";

@@ -13,19 +13,10 @@
  *
  * A node has a timer only while a rotation is open.
  */
-import {
-  AspenError,
-  memberIds,
-  type CancelTimer,
-  type Clock,
-  type Logger,
-  type Membership,
-  type NodeId,
-  type NodeRecord,
-  type Random,
-} from "@aspenjs/api";
+import { memberIds, type Membership, type NodeId, type NodeRecord } from "@aspenjs/ports";
 import { ClusterSecret, type OpenRotation, type SecretRotationStatus } from "@aspenjs/protocol";
 import type { RotateSecretRequest } from "@aspenjs/protocol/internal";
+import { AspenError, type CancelTimer, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { SerialQueue } from "@aspenjs/runtime/internal";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import type { Keyring } from "../../core/secrets/keyring.ts";

@@ -1,6 +1,8 @@
-import type { BackupStatus, BlobRepairs, Logger, NodeId, NodeObservation, StateDetails } from "@aspenjs/api";
-import { writeLevelFeatures, writeLevelOfFeatures } from "@aspenjs/api/internal";
+import type { BackupStatus, BlobRepairs, NodeObservation, StateDetails } from "@aspenjs/kv";
+import { writeLevelFeatures, writeLevelOfFeatures } from "@aspenjs/kv/internal";
+import type { NodeId } from "@aspenjs/ports";
 import { BACKUP_TASKS, backupLimits, LARGE_VALUES, WITNESSED_READS, WRITE_BATCHES } from "@aspenjs/protocol/internal";
+import type { Logger } from "@aspenjs/runtime";
 import type { ClientEntrance } from "../../clients/client-entrance.ts";
 import { highestLevelOf, MANY_CLIENTS } from "../../core/network/features.ts";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";

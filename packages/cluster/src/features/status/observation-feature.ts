@@ -1,4 +1,4 @@
-import type { NodeObservation } from "@aspenjs/api";
+import type { NodeObservation } from "@aspenjs/kv";
 import type { PeerHandlers } from "../../core/network/peer-service.ts";
 import { AddressProber } from "../../core/observation/address-prober.ts";
 import { NodeObserver } from "../../core/observation/node-observer.ts";

@@ -1,4 +1,4 @@
-import type { PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
 import { LOG_STREAM, WATCH_STREAM } from "@aspenjs/protocol/internal";
 import type { ClientEntrance } from "../../clients/client-entrance.ts";
 import type { Needs } from "../../foundation/feature.ts";

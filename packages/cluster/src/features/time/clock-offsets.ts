@@ -9,7 +9,8 @@
  * Correcting a clock that was behind would look like a gap too. So the record also has a trusted offset, the highest
  * that a right clock can have, and a clock that may have been corrected measures from there.
  */
-import { limits, type Membership, type NodeId } from "@aspenjs/api";
+import { limits } from "@aspenjs/kv";
+import type { Membership, NodeId } from "@aspenjs/ports";
 import type { ClockRecord } from "@aspenjs/protocol/internal";
 
 /**

@@ -1,4 +1,5 @@
-import { AspenError, type Logger, type Term } from "@aspenjs/api";
+import type { Term } from "@aspenjs/ports";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 import { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import { LeaderTerms, type LeaderDuty, type LeaderTerm } from "../../core/replication/leader-terms.ts";
 import type { Feature, Needs } from "../../foundation/feature.ts";

@@ -11,9 +11,10 @@
  * KTI6  The monotonic clock of Linux stops while the machine is suspended. So if most wall clocks jump ahead together,
  *       the leader adds that time, before it stamps another command of a client.
  */
-import { AspenError, type Membership, type NodeId, type NodeRecord, type Term } from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
+import type { Membership, NodeId, NodeRecord, Term } from "@aspenjs/ports";
 import { CLOCK_RECORD_KEY, decodeClockRecord, encodeClockRecord, type ClockRecord } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import type { LeaderTerm } from "../../core/replication/leader-terms.ts";

@@ -5,8 +5,9 @@
  * KTI4  A record is void if a leader that did not count downtime has written commands after it. Such a leader deletes
  *       the record first. Those of release 0.4.0 and earlier do not, so the log is searched for their commands.
  */
-import type { KeyValueStateMachine, LogStore, Term } from "@aspenjs/api";
-import { WRITE_LEVELS, writeLevelIn } from "@aspenjs/api/internal";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
+import { WRITE_LEVELS, writeLevelIn } from "@aspenjs/kv/internal";
+import type { LogStore, Term } from "@aspenjs/ports";
 import { CLOCK_RECORD_KEY, type ClockRecord } from "@aspenjs/protocol/internal";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 

@@ -3,8 +3,8 @@
  * lacks the level then refuses the directory. Without the note it would start, stop at the first entry that it cannot
  * decode, and report damage where there is none.
  */
-import { AspenError } from "@aspenjs/api";
-import { WRITE_LEVEL_MAX, WRITE_LEVELS } from "@aspenjs/api/internal";
+import { WRITE_LEVEL_MAX, WRITE_LEVELS } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { WriteLevelKeeper } from "../../core/replication/write-level-keeper.ts";
 import type { Feature, Needs } from "../../foundation/feature.ts";
 

@@ -1,4 +1,4 @@
-import type { Transport } from "@aspenjs/api";
+import type { Transport } from "@aspenjs/ports";
 import { ClusterSecret, PROTOCOL_IDS } from "@aspenjs/protocol";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { MemoryCluster } from "../../../test/memory-cluster.ts";

@@ -1,6 +1,6 @@
-import { AspenError, type IncomingRequest, type Logger, type PeerId, type Random, type Transport } from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
 import type { IdentityStore, NodeIdentity } from "@aspenjs/data-directory";
+import type { IncomingRequest, PeerId, Transport } from "@aspenjs/ports";
 import { clusterIdOf, PROTOCOL_IDS, protocolLimits } from "@aspenjs/protocol";
 import {
   AdmissionChallenges,
@@ -14,6 +14,7 @@ import {
   type AdmissionRequest,
   type AdmittedNode,
 } from "@aspenjs/protocol/internal";
+import { AspenError, type Logger, type Random } from "@aspenjs/runtime";
 import type { AuthenticatingHandlers } from "@aspenjs/transport/internal";
 import type { PeerDirectory } from "../../core/network/peer-directory.ts";
 import type { Keyring, KeyringSecret } from "../../core/secrets/keyring.ts";

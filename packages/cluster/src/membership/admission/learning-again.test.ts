@@ -1,5 +1,5 @@
-import { SILENT_LOGGER } from "@aspenjs/api";
 import { ClusterSecret } from "@aspenjs/protocol";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { PeerDirectory } from "../../core/network/peer-directory.ts";

@@ -1,12 +1,5 @@
-import {
-  AspenError,
-  type CancelTimer,
-  type Clock,
-  type Logger,
-  type PeerEvent,
-  type PeerId,
-  type Transport,
-} from "@aspenjs/api";
+import type { PeerEvent, PeerId, Transport } from "@aspenjs/ports";
+import { AspenError, type CancelTimer, type Clock, type Logger } from "@aspenjs/runtime";
 import type { PeerDirectory } from "../../core/network/peer-directory.ts";
 import type { UnauthenticatedPeers } from "../../core/network/unauthenticated-peers.ts";
 import { limits } from "../../limits.ts";

@@ -1,5 +1,4 @@
 /** The exchange of proofs between `AdmissionService`s that call each other directly. */
-import { AspenError, SILENT_LOGGER } from "@aspenjs/api";
 import { clusterIdOf, ClusterSecret, protocolLimits } from "@aspenjs/protocol";
 import {
   admissionProof,
@@ -7,6 +6,7 @@ import {
   decodeAdmissionRequest,
   encodeAdmissionRequest,
 } from "@aspenjs/protocol/internal";
+import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { membershipOf, observe } from "../../../test/member-fakes.ts";

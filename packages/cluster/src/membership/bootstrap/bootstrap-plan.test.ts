@@ -1,4 +1,4 @@
-import type { NodeRecord } from "@aspenjs/api";
+import type { NodeRecord } from "@aspenjs/ports";
 import type { NodeDescription } from "@aspenjs/protocol/internal";
 import { expect, test } from "vitest";
 import { planBootstrap } from "./bootstrap-plan.ts";

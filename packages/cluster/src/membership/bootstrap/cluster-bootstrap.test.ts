@@ -1,6 +1,7 @@
-import { AspenError, type NodeId } from "@aspenjs/api";
 import { PeerBook } from "@aspenjs/discovery";
 import { MemoryLan } from "@aspenjs/discovery/memory";
+import type { NodeId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { clusterIdOf, ClusterSecret } from "@aspenjs/protocol";
 import { MemoryCluster } from "../../../test/memory-cluster.ts";

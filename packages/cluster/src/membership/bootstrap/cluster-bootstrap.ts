@@ -1,12 +1,7 @@
-import {
-  AspenError,
-  type Clock,
-  type ClusterController,
-  type Logger,
-  type NodeRecord,
-  type PeerAddress,
-} from "@aspenjs/api";
+import type { ClusterController } from "@aspenjs/kv";
+import type { NodeRecord, PeerAddress } from "@aspenjs/ports";
 import type { NodeDescription } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import type { PeerClient } from "../../core/network/peer-client.ts";
 import { limits } from "../../limits.ts";
 import { RepeatingTask } from "../../tasks/repeating-task.ts";

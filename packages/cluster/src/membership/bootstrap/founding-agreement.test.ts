@@ -1,4 +1,4 @@
-import { membershipOf } from "@aspenjs/api";
+import { membershipOf } from "@aspenjs/ports";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { MemoryCluster } from "../../../test/memory-cluster.ts";
 import { FoundingAgreement } from "./founding-agreement.ts";

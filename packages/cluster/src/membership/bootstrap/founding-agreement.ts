@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
-import type { Membership } from "@aspenjs/api";
 import { encodeRow } from "@aspenjs/codec";
 import { membershipToRow } from "@aspenjs/codec/internal";
 import type { IdentityStore } from "@aspenjs/data-directory";
 import { FOUNDING_LEARNED } from "@aspenjs/data-directory/internal";
+import type { Membership } from "@aspenjs/ports";
 import { SerialQueue } from "@aspenjs/runtime/internal";
 import type { ListAgreement } from "./list-agreement.ts";
 

@@ -6,7 +6,8 @@
  * MF4  A node agrees to other founders than before only if the earlier founder can no longer succeed. Either that one
  *      is among them, and gives up when it agrees too, or `foundingMs` has passed, of which a founder uses only half.
  */
-import { AspenError, type Clock, type Membership, type PeerId } from "@aspenjs/api";
+import type { Membership, PeerId } from "@aspenjs/ports";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { limits } from "../../limits.ts";
 
 export class ListAgreement {

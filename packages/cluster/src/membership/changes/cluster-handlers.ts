@@ -1,4 +1,4 @@
-import type { ClusterController } from "@aspenjs/api";
+import type { ClusterController } from "@aspenjs/kv";
 import type { Handlers } from "../../foundation/request-handlers.ts";
 
 /** Passes the calls of clients to the controller of this node. */

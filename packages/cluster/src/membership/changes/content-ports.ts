@@ -1,5 +1,5 @@
 // What a change of members needs from the data that is not in the log. The layer `content` implements it.
-import type { NodeId, NodeRecord, PeerId, ValueBlob } from "@aspenjs/api";
+import type { NodeId, NodeRecord, PeerId, ValueBlob } from "@aspenjs/ports";
 
 export interface ContentRequest {
   readonly voters: readonly NodeId[];

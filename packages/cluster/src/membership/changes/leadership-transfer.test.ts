@@ -1,4 +1,5 @@
-import { AspenError, membershipOf, SILENT_LOGGER, type PeerEvent } from "@aspenjs/api";
+import { membershipOf, type PeerEvent } from "@aspenjs/ports";
+import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import type { RaftView } from "@aspenjs/raft";
 import { expect, test } from "vitest";

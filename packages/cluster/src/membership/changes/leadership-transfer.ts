@@ -1,5 +1,7 @@
-import type { Clock, CommandResult, Logger, NodeId, Transport } from "@aspenjs/api";
+import type { CommandResult } from "@aspenjs/kv";
+import type { NodeId, Transport } from "@aspenjs/ports";
 import type { RaftNode } from "@aspenjs/raft";
+import type { Clock, Logger } from "@aspenjs/runtime";
 import { waitAtMost } from "@aspenjs/runtime/internal";
 import type { PeerDirectory } from "../../core/network/peer-directory.ts";
 import { isQuorum } from "../../core/secrets/rotation-steps.ts";

@@ -1,4 +1,6 @@
-import { AspenError, type Clock, type ClusterController, type Logger, type NodeId } from "@aspenjs/api";
+import type { ClusterController } from "@aspenjs/kv";
+import type { NodeId } from "@aspenjs/ports";
+import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import { limits } from "../../limits.ts";
 import { RepeatingTask } from "../../tasks/repeating-task.ts";
 

@@ -1,4 +1,5 @@
-import { AspenError, type NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { MemoryCluster } from "../../../test/memory-cluster.ts";
 

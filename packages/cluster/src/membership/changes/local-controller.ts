@@ -1,27 +1,25 @@
-import type { InstanceRoster } from "../peers/instance-roster.ts";
-import { assertRelaysStay } from "./needed-relays.ts";
 import {
-  AspenError,
-  findNodeRecord,
-  isVoter,
   limits as apiLimits,
-  membershipOf,
   type AddLearnerOptions,
   type CallOptions,
   type ChangeMembershipOptions,
-  type Clock,
   type ClusterController,
-  type ClusterState,
   type CommandResult,
+  type PromoteLearnerOptions,
+} from "@aspenjs/kv";
+import {
+  findNodeRecord,
+  isVoter,
+  membershipOf,
+  type ClusterState,
   type LeaderInfo,
   type LogId,
   type Membership,
   type NodeId,
   type NodeMetrics,
   type NodeRecord,
-  type PromoteLearnerOptions,
   type Transport,
-} from "@aspenjs/api";
+} from "@aspenjs/ports";
 import {
   assertNodeRecord,
   requireVoter,
@@ -30,7 +28,10 @@ import {
   withoutNode,
   withPromoted,
   withVoters,
-} from "@aspenjs/api/internal";
+} from "@aspenjs/ports/internal";
+import { AspenError, type Clock } from "@aspenjs/runtime";
+import type { InstanceRoster } from "../peers/instance-roster.ts";
+import { assertRelaysStay } from "./needed-relays.ts";
 import type { NodeIdentity } from "@aspenjs/data-directory";
 import type { RaftNode } from "@aspenjs/raft";
 import type { PeerClient } from "../../core/network/peer-client.ts";

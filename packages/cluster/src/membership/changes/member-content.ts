@@ -8,16 +8,9 @@
  * KMC2  A running member is removed only when the voters that answer have their content. A member that stops waits for
  *       the same, and until a member that stays has each of its large values, but no longer than `handOverMs`.
  */
-import {
-  AspenError,
-  isMember,
-  type Membership,
-  type NodeId,
-  type NodeRecord,
-  type PeerId,
-  type ValueBlob,
-} from "@aspenjs/api";
+import { isMember, type Membership, type NodeId, type NodeRecord, type PeerId, type ValueBlob } from "@aspenjs/ports";
 import { DOCUMENT_CATALOG_KEY, LARGE_VALUE_MEMBERS_KEY } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { abandonedError, throwIfAborted, waitAtMost } from "@aspenjs/runtime/internal";
 import { FETCHES_CONTENT } from "../../core/network/features.ts";
 import { isQuorum } from "../../core/secrets/rotation-steps.ts";

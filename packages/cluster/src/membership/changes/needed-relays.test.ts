@@ -1,5 +1,6 @@
+import { MEMBERSHIP_EMPTY } from "@aspenjs/ports";
+import type { AspenError } from "@aspenjs/runtime";
 import { expect, onTestFinished, test } from "vitest";
-import { MEMBERSHIP_EMPTY, type AspenError } from "@aspenjs/api";
 import { MemoryCluster } from "../../../test/memory-cluster.ts";
 import { assertRelaysStay } from "./needed-relays.ts";
 

@@ -1,5 +1,6 @@
-import { AspenError, type Membership, type NodeRecord } from "@aspenjs/api";
-import { relayNodeOf } from "@aspenjs/api/internal";
+import type { Membership, NodeRecord } from "@aspenjs/ports";
+import { relayNodeOf } from "@aspenjs/ports/internal";
+import { AspenError } from "@aspenjs/runtime";
 
 const LOOPBACK = /^\/(ip4\/127\.|ip6\/::1\/)/;
 

@@ -1,4 +1,4 @@
-import { membershipOf, type Membership } from "@aspenjs/api";
+import { membershipOf, type Membership } from "@aspenjs/ports";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { NextApply } from "../../core/replication/next-apply.ts";

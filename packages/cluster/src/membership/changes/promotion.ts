@@ -1,4 +1,6 @@
-import { AspenError, limits as apiLimits, type Membership, type NodeId, type NodeMetrics } from "@aspenjs/api";
+import { limits as apiLimits } from "@aspenjs/kv";
+import type { Membership, NodeId, NodeMetrics } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 
 export interface PromotionOptions {
   /** A peer that answered within this time counts as healthy. */

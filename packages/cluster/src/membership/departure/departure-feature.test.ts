@@ -1,4 +1,4 @@
-import { AspenError, SILENT_LOGGER } from "@aspenjs/api";
+import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { sleep } from "@aspenjs/runtime/internal";
 import { expect, test } from "vitest";

@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { membershipOf } from "../../../test/member-fakes.ts";
 import { limits } from "../../limits.ts";

@@ -10,7 +10,7 @@
  *      stay have its content. If it cannot get both, it stops at the end of `handOverMs`, and its program is told.
  *      A process that takes over its directory inherits this duty.
  */
-import type { Membership, NodeId } from "@aspenjs/api";
+import type { Membership, NodeId } from "@aspenjs/ports";
 import { isQuorum } from "../../core/secrets/rotation-steps.ts";
 import type { LeaderAnswer } from "../formation/leader-calls.ts";
 import { timing } from "../formation/timing.ts";

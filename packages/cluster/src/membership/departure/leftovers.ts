@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import type { ContentCensus } from "../changes/member-content.ts";
 
 const KEYS_IN_MESSAGE_MAX = 5;

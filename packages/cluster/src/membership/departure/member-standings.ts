@@ -1,5 +1,6 @@
-import { AspenError, isMember, isVoter, type NodeId, type NodeRecord, type PeerEvent, type PeerId } from "@aspenjs/api";
-import { contactOfFailure } from "@aspenjs/api/internal";
+import { contactOfFailure } from "@aspenjs/kv/internal";
+import { isMember, isVoter, type NodeId, type NodeRecord, type PeerEvent, type PeerId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { waitAtMost } from "@aspenjs/runtime/internal";
 import type { Needs } from "../../foundation/feature.ts";
 import { limits } from "../../limits.ts";

@@ -1,5 +1,5 @@
 /** Counts and describes the nodes that have answered at the listed addresses, and those that have not. */
-import type { NodeRecord } from "@aspenjs/api";
+import type { NodeRecord } from "@aspenjs/ports";
 import { shortAddress, type NodeDescription } from "@aspenjs/protocol/internal";
 import type { AddressReport } from "./member-survey.ts";
 

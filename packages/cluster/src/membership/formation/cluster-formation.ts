@@ -1,4 +1,6 @@
-import { AspenError, limits as apiLimits, type Clock, type NodeRecord } from "@aspenjs/api";
+import { limits as apiLimits } from "@aspenjs/kv";
+import type { NodeRecord } from "@aspenjs/ports";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import type { Needs } from "../../foundation/feature.ts";
 import { limits } from "../../limits.ts";

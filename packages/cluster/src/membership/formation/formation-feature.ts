@@ -1,4 +1,4 @@
-import type { PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
 import type { PrepareInitAnswer, PrepareInitMessage } from "@aspenjs/protocol/internal";
 import type { ClientEntrance } from "../../clients/client-entrance.ts";
 import type { NodeObserver } from "../../core/observation/node-observer.ts";

@@ -12,15 +12,8 @@
  * MF12 A permanent learner, an instance with `voter: false`, is no founder. An empty node that has met one with a log
  *      founds nothing and agrees to no founding, whether its list leads to that learner or not.
  */
-import {
-  type AspenError,
-  isMember,
-  isVoter,
-  type Membership,
-  type NodeId,
-  type NodeRecord,
-  type PeerId,
-} from "@aspenjs/api";
+import { isMember, isVoter, type Membership, type NodeId, type NodeRecord, type PeerId } from "@aspenjs/ports";
+import type { AspenError } from "@aspenjs/runtime";
 import { planBootstrap } from "../bootstrap/bootstrap-plan.ts";
 import { explainOwnAddresses } from "../peers/own-addresses.ts";
 import {

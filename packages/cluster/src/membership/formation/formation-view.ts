@@ -1,4 +1,4 @@
-import type { Membership, NodeId, NodeRecord, PeerId } from "@aspenjs/api";
+import type { Membership, NodeId, NodeRecord, PeerId } from "@aspenjs/ports";
 import type { ClusterMessageAnswerOf } from "@aspenjs/protocol/internal";
 import type { OwnAddresses } from "../peers/own-addresses.ts";
 import type { SearchView } from "./member-search.ts";

@@ -1,5 +1,5 @@
-import { AspenError, type Random } from "@aspenjs/api";
 import { FOUNDING_ID_KEY } from "@aspenjs/protocol/internal";
+import { AspenError, type Random } from "@aspenjs/runtime";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import { SystemValue } from "../../core/replication/system-value.ts";
 

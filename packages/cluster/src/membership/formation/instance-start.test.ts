@@ -1,5 +1,6 @@
 /** The steps of `ClusterFormation` on one node, whose view and leader the test controls. */
-import { AspenError, limits as apiLimits, SILENT_LOGGER } from "@aspenjs/api";
+import { limits as apiLimits } from "@aspenjs/kv";
+import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { sleep } from "@aspenjs/runtime/internal";
 import { expect, test } from "vitest";

@@ -2,7 +2,7 @@
  * The states of an instance from its start until it is ready, as MEMBERSHIP.md draws them. `departure-plan.ts` has
  * the states that follow when it closes.
  */
-import type { AspenError } from "@aspenjs/api";
+import type { AspenError } from "@aspenjs/runtime";
 import type { ContentState } from "./content-fetch.ts";
 import { isKnownMemberConnected, missingMajority, type FormationPlan } from "./formation-plan.ts";
 import type { FormationView } from "./formation-view.ts";

@@ -1,6 +1,6 @@
-import { AspenError } from "@aspenjs/api";
 import { ClusterSecret, encodeClientAnswer, encodeClientTicket } from "@aspenjs/protocol";
 import { leaderHintOf, notMemberError } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { empty, strangerOf, viewOf, withLog } from "../../../test/formation-views.ts";
 import { addressOf, membershipOf, peerOf, recordOf } from "../../../test/member-fakes.ts";

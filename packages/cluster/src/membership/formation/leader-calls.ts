@@ -1,4 +1,4 @@
-import { AspenError, type PeerAddress, type PeerId } from "@aspenjs/api";
+import type { PeerAddress, PeerId } from "@aspenjs/ports";
 import { clientTicketBytes, decodeClientAnswer, encodeClientCall, PROTOCOL_IDS } from "@aspenjs/protocol";
 import {
   deniesMembership,
@@ -7,6 +7,7 @@ import {
   type JoinAsLearnerMessage,
   type NodeDescription,
 } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import type { ClientEntrance } from "../../clients/client-entrance.ts";
 import type { Needs } from "../../foundation/feature.ts";

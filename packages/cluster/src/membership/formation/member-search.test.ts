@@ -1,4 +1,4 @@
-import type { FoundPeer, NodeId, PeerDiscovery } from "@aspenjs/api";
+import type { FoundPeer, NodeId, PeerDiscovery } from "@aspenjs/ports";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { expect, test } from "vitest";
 import {

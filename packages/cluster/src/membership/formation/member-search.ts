@@ -13,7 +13,8 @@
  * MF10 An instance without a list founds a cluster, or agrees to one, only after it has found no further instance for
  *      `searchSettleMs`, and each hinted peer has answered or has been silent for `searchPatienceMs`.
  */
-import { AspenError, type PeerAddress, type PeerId } from "@aspenjs/api";
+import type { PeerAddress, PeerId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import type { Needs } from "../../foundation/feature.ts";
 import { limits } from "../../limits.ts";

@@ -1,7 +1,8 @@
 import { setMaxListeners } from "node:events";
-import { AspenError, type Clock, type PeerAddress, type PeerId, type Transport } from "@aspenjs/api";
-import { selectAddresses } from "@aspenjs/api/internal";
+import type { PeerAddress, PeerId, Transport } from "@aspenjs/ports";
+import { selectAddresses } from "@aspenjs/ports/internal";
 import type { NodeDescription } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { isError, sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import type { PeerClient } from "../../core/network/peer-client.ts";
 import type { NodeDiscovery } from "../../foundation/node-discovery.ts";

@@ -6,8 +6,9 @@
  * MF7  An instance asks each stranger for its founding id for as long as it runs. It reports a stranger with another
  *      id, and does not become ready while its list leads to such a stranger that has a leader.
  */
-import { AspenError, type NodeRecord, type PeerId } from "@aspenjs/api";
+import type { NodeRecord, PeerId } from "@aspenjs/ports";
 import { OTHER_CLUSTER_TASK, shortAddress } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import type { Needs } from "../../foundation/feature.ts";
 import type { NodeWarnings } from "../../foundation/node-warnings.ts";

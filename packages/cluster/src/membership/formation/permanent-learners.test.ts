@@ -1,5 +1,5 @@
 /** Instances with `voter: false` (MF11, MF12). */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { afterEach, expect, test, vi } from "vitest";
 import {
   addSpare,

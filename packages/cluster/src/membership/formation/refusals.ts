@@ -1,6 +1,6 @@
 /** This file has the errors that say why an instance cannot open. Any advice that can lose data says what it loses. */
-import { AspenError } from "@aspenjs/api";
 import { shortAddress } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 
 export const NEVER_MERGED =
   "Clusters are never merged, so keep all directories until you know which data you need. Then stop all instances of the other " +

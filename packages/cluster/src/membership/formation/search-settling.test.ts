@@ -1,5 +1,5 @@
 /** What `MemberSearch` concludes from hints and answers that the test controls. */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { mockFunction } from "../../../test/mock-function.ts";

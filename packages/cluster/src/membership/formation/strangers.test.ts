@@ -1,5 +1,5 @@
 /** What `OtherClusters` concludes from answers that the test controls. */
-import { AspenError, SILENT_LOGGER } from "@aspenjs/api";
+import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { down, reportOf, strangerOf } from "../../../test/formation-views.ts";

@@ -1,6 +1,7 @@
-import { AspenError, findNodeRecord, memberIds, type NodeId, type NodeRecord } from "@aspenjs/api";
-import { WRITE_LEVELS } from "@aspenjs/api/internal";
+import { WRITE_LEVELS } from "@aspenjs/kv/internal";
+import { findNodeRecord, memberIds, type NodeId, type NodeRecord } from "@aspenjs/ports";
 import { notMemberError } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import type { LeaderTerm } from "../../core/replication/leader-terms.ts";
 import type { WriteLevelKeeper } from "../../core/replication/write-level-keeper.ts";

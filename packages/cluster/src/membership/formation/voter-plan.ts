@@ -14,7 +14,7 @@
  * MF11 A permanent learner, an instance with `voter: false`, gets no vote. It is added only after the roster marks it,
  *      at a write level that keeps out the releases that would ignore the mark.
  */
-import type { NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
 import type { ClusterMessage } from "@aspenjs/protocol/internal";
 import { limits } from "../../limits.ts";
 

@@ -1,6 +1,7 @@
-import { AspenError, type NodeId } from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
+import type { NodeId } from "@aspenjs/ports";
 import { decodeRoster, encodeRoster, ROSTER_KEY, type Roster } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import { SystemValue } from "../../core/replication/system-value.ts";
 

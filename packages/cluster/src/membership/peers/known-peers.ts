@@ -1,15 +1,6 @@
-import {
-  AspenError,
-  type CancelTimer,
-  type Clock,
-  type FoundPeer,
-  type Logger,
-  type NodeId,
-  type PeerAddress,
-  type PeerId,
-  type Transport,
-} from "@aspenjs/api";
-import { selectAddresses } from "@aspenjs/api/internal";
+import type { FoundPeer, NodeId, PeerAddress, PeerId, Transport } from "@aspenjs/ports";
+import { selectAddresses } from "@aspenjs/ports/internal";
+import { AspenError, type CancelTimer, type Clock, type Logger } from "@aspenjs/runtime";
 import { SerialQueue } from "@aspenjs/runtime/internal";
 import type { PeerDirectory } from "../../core/network/peer-directory.ts";
 import type { NodeDiscovery } from "../../foundation/node-discovery.ts";

@@ -1,5 +1,5 @@
 /** What a node that waits for a cluster can say about its own addresses. */
-import { isIrohAddress } from "@aspenjs/api/internal";
+import { isIrohAddress } from "@aspenjs/ports/internal";
 import { shortAddress } from "@aspenjs/protocol/internal";
 
 /** The settings that decide whether other machines can reach a node. All addresses are multiaddrs. */

@@ -1,4 +1,5 @@
-import { membershipOf, type RegisteredNode } from "@aspenjs/api";
+import type { RegisteredNode } from "@aspenjs/kv";
+import { membershipOf } from "@aspenjs/ports";
 import { protocolLimits } from "@aspenjs/protocol";
 import { expect, test } from "vitest";
 import { isSameExceptLastSeen, nextRegistry, listedNodes, type ClusterView } from "./next-registry.ts";

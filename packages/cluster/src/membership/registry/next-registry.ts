@@ -1,13 +1,6 @@
 /** Computes the node registry that the leader writes next, and what a node lists of it. */
-import {
-  findNodeRecord,
-  type Membership,
-  type NodeId,
-  type NodeRecord,
-  type RegisteredNode,
-  type RegisteredStatus,
-  type Term,
-} from "@aspenjs/api";
+import type { RegisteredNode, RegisteredStatus } from "@aspenjs/kv";
+import { findNodeRecord, type Membership, type NodeId, type NodeRecord, type Term } from "@aspenjs/ports";
 import { protocolLimits } from "@aspenjs/protocol";
 import { encodeNodeRegistry, type NodeRegistry, type ReportMessage } from "@aspenjs/protocol/internal";
 import { limits } from "../../limits.ts";

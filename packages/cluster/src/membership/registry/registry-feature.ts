@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import type { PeerHandlers } from "../../core/network/peer-service.ts";
 import type { Needs } from "../../foundation/feature.ts";
 import { serviceOf } from "../../tasks/service.ts";

@@ -1,4 +1,6 @@
-import { AspenError, membershipOf, type Membership, type NodeId, type RegisteredNode } from "@aspenjs/api";
+import type { RegisteredNode } from "@aspenjs/kv";
+import { membershipOf, type Membership, type NodeId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { createVirtualClock, type VirtualClock } from "@aspenjs/runtime/deterministic";
 import {
   decodeClusterMessage,

@@ -16,22 +16,18 @@
  * Releases that do not know the registry send no reports. Their nodes are listed with what consensus knows of them.
  * While such a node leads, the registry is not written.
  */
+import { DecodeError } from "@aspenjs/codec";
+import type { NodeSoftware, RegisteredNode } from "@aspenjs/kv";
 import {
-  AspenError,
   findNodeRecord,
   isMember,
-  type Clock,
-  type Logger,
   type NodeId,
   type NodeMetrics,
-  type NodeSoftware,
   type PeerId,
-  type RegisteredNode,
   type Term,
   type Transport,
-} from "@aspenjs/api";
-import { selectAddresses } from "@aspenjs/api/internal";
-import { DecodeError } from "@aspenjs/codec";
+} from "@aspenjs/ports";
+import { selectAddresses } from "@aspenjs/ports/internal";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import {
   decodeNodeRegistry,
@@ -43,6 +39,7 @@ import {
   notMemberError,
   type NodeRegistry,
 } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import type { PeerDirectory } from "../../core/network/peer-directory.ts";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import { SystemValue } from "../../core/replication/system-value.ts";

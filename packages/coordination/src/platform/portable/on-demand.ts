@@ -1,5 +1,5 @@
+import { type Loader, loaderOf } from "@aspenjs/store-kit/internal/primitives";
 import type * as OnDemand from "../../on-demand.ts";
-import { type Loader, loaderOf } from "@aspenjs/coordination-core/internal";
 
 export const loadOnDemand: Loader<typeof OnDemand> = /* @__PURE__ */ loaderOf(
   "partitions and subscriptions",

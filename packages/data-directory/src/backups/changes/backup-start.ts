@@ -1,6 +1,8 @@
-import { AspenError, compareKeys, type BackupDestination } from "@aspenjs/api";
+import { compareKeys } from "@aspenjs/kv";
+import type { BackupDestination } from "@aspenjs/ports";
 import { readBackup, type BackupHead } from "@aspenjs/protocol";
 import { CHANGE_CURSOR_KEY, changeCursorOf, type ChangePosition } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { BackupName } from "../destination-files.ts";
 
 export interface BackupStart {

@@ -2,7 +2,7 @@
  * The names of files of changes. They do not begin with `FILE_PREFIX`, so the regular look at a destination does not
  * list them: a busy cluster writes 900 of them in an hour.
  */
-import type { BackupDestination, DestinationFile } from "@aspenjs/api";
+import type { BackupDestination, DestinationFile } from "@aspenjs/ports";
 import type { ChangePosition } from "@aspenjs/protocol/internal";
 
 /** What the name of a file of changes says. */

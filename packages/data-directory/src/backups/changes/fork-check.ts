@@ -1,5 +1,6 @@
-import { AspenError, type Revision } from "@aspenjs/api";
+import type { Revision } from "@aspenjs/kv";
 import type { ChangePosition, StoredRevision } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { dateOfMoment, type StoredChanges } from "./change-names.ts";
 import { changeTree, furthestOf } from "./change-paths.ts";
 

@@ -1,6 +1,7 @@
 /** Reads the files of changes along a path. It downloads small files ahead, because a restore may need thousands. */
-import { AspenError, type BackupDestination, type ValueBlob } from "@aspenjs/api";
+import type { BackupDestination, ValueBlob } from "@aspenjs/ports";
 import { readChangeFile, type ChangeFileItem } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { StoredChanges } from "./change-names.ts";
 
 export type AddBlob = (blob: ValueBlob, content: AsyncIterable<Uint8Array>) => Promise<void>;

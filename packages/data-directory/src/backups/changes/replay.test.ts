@@ -1,4 +1,3 @@
-import { AspenError } from "@aspenjs/api";
 import {
   CHANGE_CURSOR_KEY,
   changeFileBytes,
@@ -6,6 +5,7 @@ import {
   encodeChangeCursor,
   encodeRevision,
 } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { beforeEach, expect, test } from "vitest";
 import { createMemoryDestination } from "../../index.ts";
 import { backupName, backupOfName } from "../destination-files.ts";

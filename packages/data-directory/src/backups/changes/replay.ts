@@ -6,7 +6,8 @@
  * KBC2  Nothing of a file is applied unless the whole file is intact.
  * KBC3  If two files after the backup contradict each other, the restore fails until one branch is chosen.
  */
-import { AspenError, type BackupDestination, type KeyValueEntry, type Revision } from "@aspenjs/api";
+import type { KeyValueEntry, Revision } from "@aspenjs/kv";
+import type { BackupDestination } from "@aspenjs/ports";
 import type { BackupHead, BackupLease } from "@aspenjs/protocol";
 import {
   CHANGE_CURSOR_KEY,
@@ -17,6 +18,7 @@ import {
   type ChangePosition,
   type StoredRevision,
 } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import type { BackupName } from "../destination-files.ts";
 import { DocumentReplay, type DocumentTarget } from "../documents/replay-documents.ts";

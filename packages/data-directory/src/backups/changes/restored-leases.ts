@@ -1,4 +1,4 @@
-import { limits, type LeaseId } from "@aspenjs/api";
+import { limits, type LeaseId } from "@aspenjs/kv";
 import type { BackupLease } from "@aspenjs/protocol";
 
 /** The leases to which keys are bound, each with the number of its keys. */

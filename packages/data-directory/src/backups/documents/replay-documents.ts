@@ -5,15 +5,11 @@
  * KBD1  A restored document has the changes of all its intact copies, in whatever order they were stored.
  * KBD2  Only documents that the restored catalog lists are taken from these files.
  */
-import {
-  AspenError,
-  type BackupDestination,
-  type DestinationFile,
-  type KeyValueEntry,
-  type ValueBlob,
-} from "@aspenjs/api";
+import type { KeyValueEntry } from "@aspenjs/kv";
+import type { BackupDestination, DestinationFile, ValueBlob } from "@aspenjs/ports";
 import { readBackup, type BackupDocument, type BackupItem } from "@aspenjs/protocol";
 import { decodeDocumentCatalog, DOCUMENT_CATALOG_KEY, DOCUMENT_ID_PREFIX } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { BackupName } from "../destination-files.ts";
 import { isDamageError } from "../read-destination.ts";
 import { DOCUMENT_FILES_PREFIX, documentsAfter, type NamedDocuments } from "./document-names.ts";

@@ -4,7 +4,8 @@
  * nothing.
  */
 import { join } from "node:path";
-import { LOG_ID_ZERO, SILENT_LOGGER, STORAGE_DONE, type LogId, type Logger, type LogStore } from "@aspenjs/api";
+import { LOG_ID_ZERO, STORAGE_DONE, type LogId, type LogStore } from "@aspenjs/ports";
+import { SILENT_LOGGER, type Logger } from "@aspenjs/runtime";
 import { readAtMost } from "@aspenjs/runtime/internal/fs";
 import { stateFileNames } from "@aspenjs/state-machine/internal/sqlite";
 import { compactSqliteState } from "@aspenjs/state-machine/sqlite";

@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { looksLikeUrl } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 
 export type DestinationAddress =
   | { readonly kind: "directory"; readonly path: string }

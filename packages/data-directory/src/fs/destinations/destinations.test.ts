@@ -2,9 +2,9 @@ import { mkdir, mkdtemp, readdir, rm, stat, symlink, truncate, writeFile } from 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { reportedMode } from "@aspenjs/helpers/windows";
+import type { BackupDestination } from "@aspenjs/ports";
+import { backupDestinationCases, failingCases } from "@aspenjs/store-tests";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { BackupDestination } from "@aspenjs/api";
-import { backupDestinationCases, failingCases } from "@aspenjs/api/testing";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { createMemoryDestination } from "../../memory-destination.ts";
 import { destinationAddressOf } from "./destination-address.ts";

@@ -4,9 +4,9 @@ import { lstat, mkdir, readdir, stat, type FileHandle } from "node:fs/promises";
 import { constants } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { AspenError, type BackupDestination, type DestinationFile } from "@aspenjs/api";
-import { assertDestinationName, chunksUntilAborted, isDestinationName } from "@aspenjs/api/internal";
-import type { Clock } from "@aspenjs/runtime";
+import type { BackupDestination, DestinationFile } from "@aspenjs/ports";
+import { assertDestinationName, chunksUntilAborted, isDestinationName } from "@aspenjs/ports/internal";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import {
   ifPresent,
   isPresent,

@@ -2,9 +2,8 @@
  * A call to a hung network mount cannot be cancelled, and keeps one of the four threads of libuv's pool, which the Raft
  * log needs too. So the calls to a destination run one at a time, and their callers can stop waiting for them.
  */
-import { AspenError } from "@aspenjs/api";
-import { raceSignal } from "@aspenjs/api/internal";
-import type { Clock } from "@aspenjs/runtime";
+import { raceSignal } from "@aspenjs/ports/internal";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 
 const MOUNT_SILENCE_MS_MAX = 60_000;
 

@@ -1,5 +1,6 @@
 import { resolve } from "node:path";
-import { AspenError, type BackupDestination } from "@aspenjs/api";
+import type { BackupDestination } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { destinationAddressOf } from "./destination-address.ts";
 import { DirectoryDestination } from "./directory-destination.ts";

@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { availableBytes as freeBytes, ifPresent, makeDirectory } from "@aspenjs/runtime/internal/fs";
 import { FileLock } from "@aspenjs/state-machine/internal/sqlite";
 import { dataPaths } from "../../data-paths.ts";

@@ -3,7 +3,7 @@
  * (identity, log and state). The version is in that file because a node reads it first, replaces it atomically, and
  * cannot start without it. So no directory has an identity but no version.
  */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { assertChecksum, withChecksum } from "@aspenjs/runtime/internal/fs";
 import { dataPaths } from "../../data-paths.ts";
 import { readPrivateFile, throwAsDamage } from "./private-file.ts";

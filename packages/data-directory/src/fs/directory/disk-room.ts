@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { fileLength } from "@aspenjs/runtime/internal/fs";
 import { availableBytes } from "./data-directory.ts";
 

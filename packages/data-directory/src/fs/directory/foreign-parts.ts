@@ -6,7 +6,7 @@
  * fields when it rewrites that file, and a recovery needs the answer even if the identity is lost.
  */
 import { join } from "node:path";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { isPresent, replaceFile, rm, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import { dataPaths, type DataPaths } from "../../data-paths.ts";
 import { logFileNames } from "./node-log.ts";

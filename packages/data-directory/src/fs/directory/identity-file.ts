@@ -1,6 +1,6 @@
-import { AspenError, type NodeId, type Random } from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
-import { assert } from "@aspenjs/runtime/internal";
+import type { NodeId } from "@aspenjs/ports";
+import { AspenError, type Random } from "@aspenjs/runtime";
+import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { isPresent, replaceFile, systemErrorCode, outlastShortage } from "@aspenjs/runtime/internal/fs";
 import { protocolLimits } from "@aspenjs/protocol";
 import { generateIdentity, readIdentity } from "@aspenjs/transport/libp2p";

@@ -1,6 +1,6 @@
 /** The content of `identity.json`. */
-import { AspenError } from "@aspenjs/api";
-import { isNodeId } from "@aspenjs/api/internal";
+import { isNodeId } from "@aspenjs/ports/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { assertChecksum, withChecksum } from "@aspenjs/runtime/internal/fs";
 import { LOG_STORE_KINDS, type LogStoreKind } from "../../log-store-kind.ts";
 import { parseJsonRecord } from "./directory-record.ts";

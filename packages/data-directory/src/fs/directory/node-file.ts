@@ -1,6 +1,6 @@
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { ifPresent, isProcessAlive, readTextFile, replaceFile } from "@aspenjs/runtime/internal/fs";
 import type { NodeIdentity } from "../../node-identity.ts";
 

@@ -3,7 +3,8 @@
  * loaded only if the log uses it.
  */
 import { readdir } from "node:fs/promises";
-import { AspenError, type Logger, type LogStore, type StorageOutcome } from "@aspenjs/api";
+import type { LogStore, StorageOutcome } from "@aspenjs/ports";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 import { ifPresent, nativeCodeError } from "@aspenjs/runtime/internal/fs";
 import { limits } from "@aspenjs/log-store";
 import {

@@ -2,7 +2,7 @@
  * Reads files that only their owner may read. `replaceFile` and `createFile` of `@aspenjs/runtime/fs` write such files.
  */
 import { stat } from "node:fs/promises";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { decodeTextFile, ifPresent, lacksFileModes, readFile } from "@aspenjs/runtime/internal/fs";
 
 /** The permission bits of everyone but the owner. */

@@ -5,7 +5,7 @@
  */
 import { closeSync, existsSync, fstatSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
-import type { Membership } from "@aspenjs/api";
+import type { Membership } from "@aspenjs/ports";
 import { isErrorOf } from "@aspenjs/runtime/internal";
 import { retryWhileHeldSync } from "@aspenjs/runtime/internal/fs";
 import { salvageMembership } from "@aspenjs/state-machine/internal/sqlite";

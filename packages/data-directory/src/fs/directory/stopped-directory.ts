@@ -1,4 +1,4 @@
-import { AspenError, type Logger } from "@aspenjs/api";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 import { isPresent } from "@aspenjs/runtime/internal/fs";
 import type { FileLock } from "@aspenjs/state-machine/internal/sqlite";
 import { dataPaths } from "../../data-paths.ts";

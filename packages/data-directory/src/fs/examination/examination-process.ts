@@ -3,7 +3,7 @@
  * The examination has its own process because long SQLite statements can only be interrupted by ending the process. It
  * only reads, so it can be killed at any time.
  */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { assert, isError } from "@aspenjs/runtime/internal";
 import { examine, type DirectoryExamination, type ExaminationProgress, type ExaminationTask } from "./examination.ts";
 

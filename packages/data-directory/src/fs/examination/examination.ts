@@ -10,8 +10,9 @@
  *      A part in the user's own backend cannot be read, and is reported as an omission.
  */
 import { access, constants } from "node:fs/promises";
-import type { LogId, LogIndex, Membership, NodeId, Revision, Term } from "@aspenjs/api";
 import { examineBlobStore, type BlobStoreExamination } from "@aspenjs/blobs/fs";
+import type { Revision } from "@aspenjs/kv";
+import type { LogId, LogIndex, Membership, NodeId, Term } from "@aspenjs/ports";
 import { isPresent, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { FileLock } from "@aspenjs/state-machine/internal/sqlite";
 import { examineSnapshots, examineSqliteState, type StateExaminationStep } from "@aspenjs/state-machine/sqlite";

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { mkdtemp, readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { processScript, rm, temporaryFolder } from "@aspenjs/runtime/internal/fs";
 import type { DirectoryExamination, ExaminationProgress, ExaminationTask } from "./examination.ts";
 import type { ExaminationMessage } from "./examination-process.ts";

@@ -1,5 +1,6 @@
 /** What an examination of a data directory can find. `aspen doctor` explains the findings, and says what to do. */
-import { AspenError, type LogId, type LogIndex } from "@aspenjs/api";
+import type { LogId, LogIndex } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 
 /** A finding with which the node does not start, or must not be started. */
 export type Damage =

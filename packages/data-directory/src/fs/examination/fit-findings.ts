@@ -1,6 +1,6 @@
 /** Checks whether identity, log and state belong together. */
-import { isSameLogId, type LogId } from "@aspenjs/api";
 import type { LogExamination } from "@aspenjs/log-store/segments";
+import { isSameLogId, type LogId } from "@aspenjs/ports";
 import type { SnapshotExamination, StateExamination } from "@aspenjs/state-machine/sqlite";
 import type { DataPaths } from "../../data-paths.ts";
 import { unreadableFinding, type Finding } from "./finding.ts";

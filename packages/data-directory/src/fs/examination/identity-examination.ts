@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { ClusterSecret } from "@aspenjs/protocol";
+import { AspenError } from "@aspenjs/runtime";
 import { isError } from "@aspenjs/runtime/internal";
 import { isMissingFile, isPresent, readFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { readIdentity } from "@aspenjs/transport/libp2p";

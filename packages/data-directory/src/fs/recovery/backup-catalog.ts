@@ -1,7 +1,8 @@
 /** Finds the backups that an operator means by `DESTINATION` or `DESTINATION/NAME`. It only reads. */
 import { stat } from "node:fs/promises";
 import { basename, dirname, resolve } from "node:path";
-import { AspenError, type BackupDestination } from "@aspenjs/api";
+import type { BackupDestination } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { ifPresent } from "@aspenjs/runtime/internal/fs";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { changesOfName } from "../../backups/changes/change-names.ts";

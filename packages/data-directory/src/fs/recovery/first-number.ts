@@ -6,7 +6,7 @@
  * restores of one backup know nothing of each other. So the number comes from the wall clock, at a million per second.
  * That is far more than a cluster uses, so every earlier cluster is below the number of the current moment.
  */
-import { AspenError, type Random } from "@aspenjs/api";
+import { AspenError, type Random } from "@aspenjs/runtime";
 
 const EPOCH_MS = Date.UTC(2025, 0, 1);
 const NUMBERS_PER_MS = 1_000;

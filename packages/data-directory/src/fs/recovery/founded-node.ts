@@ -8,7 +8,9 @@
  * KFN3  Until the identity is replaced, the data directory is unchanged. After that, the next start completes an
  *      interrupted change.
  */
-import type { KeyValueEntry, Logger, LogId, NodeId, Random, Revision } from "@aspenjs/api";
+import type { KeyValueEntry, Revision } from "@aspenjs/kv";
+import type { LogId, NodeId } from "@aspenjs/ports";
+import type { Logger, Random } from "@aspenjs/runtime";
 import { readFile } from "@aspenjs/runtime/internal/fs";
 import { SqliteStateBuilder, type FoundingState } from "@aspenjs/state-machine/internal/sqlite";
 import { createSystemClock } from "@aspenjs/runtime/system";

@@ -1,5 +1,6 @@
-import { decodeValueBlob, type KeyValueEntry, type ValueBlob } from "@aspenjs/api";
 import { openBlobStore } from "@aspenjs/blobs/fs";
+import { decodeValueBlob, type KeyValueEntry } from "@aspenjs/kv";
+import type { ValueBlob } from "@aspenjs/ports";
 import { isPresent } from "@aspenjs/runtime/internal/fs";
 
 /** Large values whose content is damaged, or on other nodes only. */

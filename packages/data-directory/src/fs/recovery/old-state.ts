@@ -4,16 +4,9 @@
  */
 import { join } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
-import {
-  AspenError,
-  type KeyValueStateMachine,
-  type LogEntry,
-  type LogId,
-  type LogIndex,
-  type LogState,
-  type LogStore,
-} from "@aspenjs/api";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
 import { salvageSegments } from "@aspenjs/log-store/internal/segments";
+import type { LogEntry, LogId, LogIndex, LogState, LogStore } from "@aspenjs/ports";
 import {
   commandsOfEntry,
   decodeLogCommand,
@@ -21,6 +14,7 @@ import {
   encodeLogCommand,
   logCommandCells,
 } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { ifPresent, readFile, renameOver, rm } from "@aspenjs/runtime/internal/fs";
 import { FINAL_DAMAGE, foldWal, salvageState, stateFileNames } from "@aspenjs/state-machine/internal/sqlite";

@@ -7,17 +7,9 @@
  * the same ones.
  */
 import { join } from "node:path";
-import {
-  SILENT_LOGGER,
-  type KeyValueStateMachine,
-  type Logger,
-  type LogIndex,
-  type LogState,
-  type Membership,
-  type NodeId,
-  type SnapshotReader,
-} from "@aspenjs/api";
-import { leasePagesOf } from "@aspenjs/api/internal";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
+import { leasePagesOf } from "@aspenjs/kv/internal";
+import type { LogIndex, LogState, Membership, NodeId, SnapshotReader } from "@aspenjs/ports";
 import {
   decodeBackupEntries,
   decodeDocumentCatalog,
@@ -28,6 +20,7 @@ import {
   documentsIn,
   NODE_REGISTRY_KEY,
 } from "@aspenjs/protocol/internal";
+import { SILENT_LOGGER, type Logger } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { isPresent, replaceFile, rm } from "@aspenjs/runtime/internal/fs";
 import { createSystemRandom } from "@aspenjs/runtime/system";

@@ -1,5 +1,7 @@
-import { AspenError, SILENT_LOGGER, type KeyValueEntry, type Logger, type NodeId } from "@aspenjs/api";
+import type { KeyValueEntry } from "@aspenjs/kv";
+import type { NodeId } from "@aspenjs/ports";
 import { clusterIdOf, ClusterSecret, type BackupHead } from "@aspenjs/protocol";
+import { AspenError, SILENT_LOGGER, type Logger } from "@aspenjs/runtime";
 import { createFile, isPresent, renameOver, rm } from "@aspenjs/runtime/internal/fs";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import type { Replay } from "../../backups/changes/replay.ts";

@@ -1,4 +1,4 @@
-import { decodeValueBlob, type KeyValueEntry } from "@aspenjs/api";
+import { decodeValueBlob, type KeyValueEntry } from "@aspenjs/kv";
 import type { BackupHead } from "@aspenjs/protocol";
 import { decodeDocumentCatalog, DOCUMENT_CATALOG_KEY, DOCUMENT_ID_PREFIX } from "@aspenjs/protocol/internal";
 

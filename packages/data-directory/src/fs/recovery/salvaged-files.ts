@@ -4,13 +4,13 @@
 import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { basename, join } from "node:path";
-import { AspenError } from "@aspenjs/api";
 import { examineBlobStore } from "@aspenjs/blobs/fs";
 import { hasSoundPages, rebuildCatalog } from "@aspenjs/blobs/internal/fs";
 import { salvageDocument, salvageKeys } from "@aspenjs/docs-crdt/internal/sqlite";
 import { examineDocument } from "@aspenjs/docs-crdt/sqlite";
 import { hasSegmentLog } from "@aspenjs/log-store/segments";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { ifPresent, makeDirectory, rm } from "@aspenjs/runtime/internal/fs";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { foldWal } from "@aspenjs/state-machine/internal/sqlite";

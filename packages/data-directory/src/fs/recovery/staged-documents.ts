@@ -1,9 +1,9 @@
 import { join } from "node:path";
-import { AspenError } from "@aspenjs/api";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
 import { mergeReplica } from "@aspenjs/docs-crdt/internal";
 import { openDocument } from "@aspenjs/docs-crdt/sqlite";
 import type { BackupDocument } from "@aspenjs/protocol";
+import { AspenError } from "@aspenjs/runtime";
 import {
   isPresent,
   makeDirectory,

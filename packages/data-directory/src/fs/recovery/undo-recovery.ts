@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { AspenError, SILENT_LOGGER, type Logger, type NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
+import { AspenError, SILENT_LOGGER, type Logger } from "@aspenjs/runtime";
 import { dataPaths } from "../../data-paths.ts";
 import { commitStaged, makeStaging, upgradeDirectory } from "../upgrade/directory-upgrade.ts";
 import { assertRoom } from "../directory/disk-room.ts";

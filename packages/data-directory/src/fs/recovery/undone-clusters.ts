@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { AspenError, type Logger } from "@aspenjs/api";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 import { dataPaths } from "../../data-paths.ts";
 import { parseIdentityRecord } from "../directory/identity-record.ts";
 import { readPrivateFile } from "../directory/private-file.ts";

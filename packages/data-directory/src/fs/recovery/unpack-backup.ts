@@ -1,8 +1,10 @@
-import { AspenError, type KeyValueEntry, type ValueBlob } from "@aspenjs/api";
 import type { BlobStore } from "@aspenjs/blobs";
 import { openBlobStore } from "@aspenjs/blobs/fs";
+import type { KeyValueEntry } from "@aspenjs/kv";
+import type { ValueBlob } from "@aspenjs/ports";
 import type { BackupHead, BackupItem, BackupLease } from "@aspenjs/protocol";
 import { decodeDocumentCatalog, DOCUMENT_CATALOG_KEY } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { Replay, ReplayTarget } from "../../backups/changes/replay.ts";
 import { scanBackup } from "../../backups/read-destination.ts";
 import { dataPaths } from "../../data-paths.ts";

@@ -1,4 +1,4 @@
-import { AspenError, type Random } from "@aspenjs/api";
+import { AspenError, type Random } from "@aspenjs/runtime";
 import { assertNoTicket, createFile } from "@aspenjs/runtime/internal/fs";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { withoutOwnSecrets } from "@aspenjs/runtime/internal";

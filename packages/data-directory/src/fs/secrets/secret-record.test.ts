@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { expect, test } from "vitest";

@@ -1,5 +1,5 @@
 /** The content of `secrets.json`, which exists once a cluster has replaced its first secret. */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { assertChecksum, withChecksum } from "@aspenjs/runtime/internal/fs";
 import { ClusterSecret, protocolLimits } from "@aspenjs/protocol";
 import type { HeldSecrets } from "../../secret-store.ts";

@@ -1,9 +1,9 @@
 import { mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { SILENT_LOGGER, type Logger } from "@aspenjs/api";
 import { reportedMode } from "@aspenjs/helpers/windows";
 import { ClusterSecret } from "@aspenjs/protocol";
+import { SILENT_LOGGER, type Logger } from "@aspenjs/runtime";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { readOrCreateOwnSecret, SecretStoreFile } from "./secret-store-file.ts";

@@ -1,5 +1,5 @@
-import { AspenError, type Logger, type Random } from "@aspenjs/api";
 import { ClusterSecret } from "@aspenjs/protocol";
+import { AspenError, type Logger, type Random } from "@aspenjs/runtime";
 import {
   heldFileError,
   isHeldFile,

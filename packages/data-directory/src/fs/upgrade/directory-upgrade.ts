@@ -13,7 +13,7 @@
  */
 import { mkdir, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { AspenError, type Logger } from "@aspenjs/api";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import {
   copyFile,

@@ -2,7 +2,7 @@
  * The upgrade from directory version 1 to 2, which moves the log from LMDB to segment files, because those are faster
  * to write.
  */
-import type { LogStore } from "@aspenjs/api";
+import type { LogStore } from "@aspenjs/ports";
 import { assertDone, faultError } from "../../fault-error.ts";
 import { dataPaths } from "../../data-paths.ts";
 import { assertRoom } from "../directory/disk-room.ts";

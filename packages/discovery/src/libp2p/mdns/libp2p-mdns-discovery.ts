@@ -2,10 +2,11 @@
  * Uses `@libp2p/mdns` to find other libp2p programs on the local network, and to be found by them. The manual lists its
  * limitations.
  */
+import type { FoundPeer, PeerDiscovery, PeerId } from "@aspenjs/ports";
+import type { Clock, Logger } from "@aspenjs/runtime";
 import { start, stop, type Logger as Libp2pLogger, type PeerDiscovery as Libp2pSource } from "@libp2p/interface";
 import { mdns, type MulticastDNSComponents } from "@libp2p/mdns";
 import { multiaddr, type Multiaddr } from "@multiformats/multiaddr";
-import type { Clock, FoundPeer, Logger, PeerDiscovery, PeerId } from "@aspenjs/api";
 import { limitedLogger } from "@aspenjs/runtime/internal";
 import { limits } from "../../limits.ts";
 import { formatPeerAddress, isAddress, ownAddresses } from "../../peer-address.ts";

@@ -3,9 +3,9 @@
  * that it is already connected to that peer. The DHT dials its bootstrap addresses in every round. This
  * remembers which peer answered at each address, and dials only when it is not connected to that peer.
  */
+import type { PeerId } from "@aspenjs/ports";
 import { multiaddr } from "@multiformats/multiaddr";
 import type { Libp2p } from "libp2p";
-import type { PeerId } from "@aspenjs/api";
 
 export class BootstrapConnections {
   readonly #node: Pick<Libp2p, "dial" | "getPeers">;

@@ -2,8 +2,8 @@
  * `KadDHT.getClosestPeers` neither contacts nor returns peers that are farther from the target than the peer that named
  * them. In a small network it therefore misses most nodes. `nearbyPeers` returns every peer that is named in an answer.
  */
+import type { PeerId } from "@aspenjs/ports";
 import type { KadDHT } from "@libp2p/kad-dht";
-import type { PeerId } from "@aspenjs/api";
 
 export async function nearbyPeers(dht: KadDHT, target: Uint8Array, signal: AbortSignal): Promise<ReadonlySet<PeerId>> {
   const peerIds = new Set<PeerId>();

@@ -5,8 +5,8 @@
  * module confirms every address that the node listens on, and falls back to the last known ones. `OwnAddresses` of the
  * transport does the same for its endpoint.
  */
+import type { Logger } from "@aspenjs/runtime";
 import type { Multiaddr } from "@multiformats/multiaddr";
-import type { Logger } from "@aspenjs/api";
 
 interface KnownAddress {
   readonly multiaddr: Multiaddr;

@@ -2,7 +2,7 @@
  * The interfaces that `LogStore` needs from a browser. A tab may be frozen for any time between two calls, while other
  * tabs continue.
  */
-import type { AspenError } from "@aspenjs/api";
+import type { AspenError } from "@aspenjs/runtime";
 
 /** The records of the log from `first` to `last`, both included. The log starts at 1. */
 export interface Span {

@@ -8,7 +8,7 @@
  * sequence number is taken (DI2). The changes are then rolled back and made again (DI5). Reads see all earlier changes
  * in key order (DS1), and a transaction is atomic (DS2). The ids refer to SPEC.md.
  */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import type { RowRange, SortedRow, SortedStore } from "../../ports/sorted-store.ts";
 import type { StoreFollower, StoreSharing } from "../../ports/store-sharing.ts";
 import { storageError } from "../storage-errors.ts";

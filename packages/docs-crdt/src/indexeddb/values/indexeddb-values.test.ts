@@ -1,5 +1,5 @@
 // The decisions of the store, on a map in the place of IndexedDB. The tests of tools/suites/browser run it on the real one.
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { afterEach, expect, test, vi } from "vitest";
 import { limits } from "../../limits.ts";

@@ -3,8 +3,8 @@
  * Stores the large values of a document in IndexedDB, for all tabs. Every read verifies the value's hash (DV1 of
  * SPEC.md), and a lock keeps garbage collection from removing a value whose entry is still being written (DV2).
  */
-import { AspenError } from "@aspenjs/api";
 import { Blake3, BlobHasher, limits } from "@aspenjs/blobs/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { bytesToHex } from "@aspenjs/runtime/internal";
 import type { ValueStore } from "../../ports/value-store.ts";
 import { resultOf, ValueDatabase, valueDatabaseName } from "./value-database.ts";

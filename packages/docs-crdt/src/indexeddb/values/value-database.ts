@@ -1,6 +1,6 @@
 /// <reference lib="dom" />
 /** The database of a document's large values: one object store with the bytes of each value under its hash. */
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { deleteDatabase, unlessClosed } from "../database.ts";
 import { storageError } from "../storage-errors.ts";
 import { withValueLock } from "./value-lock.ts";

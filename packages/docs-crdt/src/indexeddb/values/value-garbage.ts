@@ -2,7 +2,7 @@
  * Removes the large values that no entry refers to, some time after the replica was opened or has changed. It runs only
  * while no tab is adding a value (DV2 of SPEC.md).
  */
-import { AspenError, type CancelTimer, type Clock } from "@aspenjs/api";
+import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
 import type { SharedDocument } from "../../document/shared-document.ts";
 import { limits } from "../../limits.ts";
 import type { IndexedDbValues } from "./indexeddb-values.ts";

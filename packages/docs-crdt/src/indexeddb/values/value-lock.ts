@@ -1,6 +1,6 @@
 /// <reference lib="dom" />
-import { AspenError } from "@aspenjs/api";
-import { PLATFORM_CLOCK } from "@aspenjs/api/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { PLATFORM_CLOCK } from "@aspenjs/store-kit/internal";
 import { limits } from "../../limits.ts";
 
 /**

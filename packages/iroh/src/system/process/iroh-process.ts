@@ -1,5 +1,5 @@
 /** The script of the process that runs iroh for a worker thread. */
-import { AspenError, type Logger } from "@aspenjs/api";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import type { SessionBackend, SessionLink } from "@aspenjs/transport";
 import { limits } from "../../limits.ts";

@@ -1,4 +1,5 @@
-import type { ErrorCode, Logger, PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
+import type { ErrorCode, Logger } from "@aspenjs/runtime";
 
 /**
  * A message from a worker thread to the child process that runs iroh. The `id` identifies a dial and the link that it

@@ -1,5 +1,6 @@
 import { spawn, type ChildProcess } from "node:child_process";
-import { AspenError, type PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { processScript } from "@aspenjs/runtime/internal/fs";
 import type { SessionLink } from "@aspenjs/transport";
 import { limits } from "../../limits.ts";

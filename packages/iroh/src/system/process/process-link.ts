@@ -1,4 +1,4 @@
-import type { PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
 import type { LinkReceiver, SessionLink } from "@aspenjs/transport";
 import { limits } from "../../limits.ts";
 import type { FromProcess, ToProcess } from "./messages.ts";

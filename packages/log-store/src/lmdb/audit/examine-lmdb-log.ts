@@ -4,7 +4,7 @@
  */
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import type { LogIndex, Membership, Term } from "@aspenjs/api";
+import type { LogIndex, Membership, Term } from "@aspenjs/ports";
 import { isError, TermRuns } from "@aspenjs/runtime/internal";
 import { DecodeError } from "@aspenjs/codec";
 import { isSameHash, loadChainHasher, type ChainHasher } from "../../rows/chain-hasher.ts";

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { stat } from "node:fs/promises";
-import type { StorageFault } from "@aspenjs/api";
+import type { StorageFault } from "@aspenjs/ports";
 import { processScript } from "@aspenjs/runtime/internal/fs";
 import { corruptFault, interruptedFault } from "../../store/storage-faults.ts";
 import { lmdbFault, namedDiskFull } from "../lmdb-fault.ts";

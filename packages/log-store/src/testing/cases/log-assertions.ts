@@ -1,13 +1,7 @@
 import { deepEqual, equal, fail } from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
-import {
-  AssertionFailure,
-  type LogEntry,
-  type LogIndex,
-  type LogReadOutcome,
-  type LogStore,
-  type StorageOutcome,
-} from "@aspenjs/api";
+import type { LogEntry, LogIndex, LogReadOutcome, LogStore, StorageOutcome } from "@aspenjs/ports";
+import { AssertionFailure } from "@aspenjs/runtime";
 import { readWholeLog } from "../log-workload.ts";
 import type { ModelLog } from "../model-log.ts";
 

@@ -1,4 +1,4 @@
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import type { LogStoreSubject } from "./log-store-subject.ts";
 import { randomCases } from "./random-cases.ts";
 import { readCases } from "./read-cases.ts";

@@ -1,5 +1,5 @@
-import type { LogStore } from "@aspenjs/api";
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import type { LogStore } from "@aspenjs/ports";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 
 /** The implementation of `LogStore` that the acceptance suite tests. */
 export interface LogStoreSubject {

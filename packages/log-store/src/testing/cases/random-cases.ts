@@ -1,5 +1,5 @@
-import type { StorageOutcome } from "@aspenjs/api";
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import type { StorageOutcome } from "@aspenjs/ports";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import { assertDone, assertIntact, assertSameLog } from "./log-assertions.ts";
 import type { LogStoreSubject } from "./log-store-subject.ts";
 import { nextOperation, perform } from "../log-workload.ts";

@@ -1,5 +1,5 @@
 import { deepEqual } from "node:assert/strict";
-import type { LogStore } from "@aspenjs/api";
+import type { LogStore } from "@aspenjs/ports";
 import { assertDone, assertIndexes, assertRefused } from "./log-assertions.ts";
 import { test } from "./log-store-subject.ts";
 import { commandEntries, commandEntry } from "../sample-entries.ts";

@@ -1,5 +1,5 @@
 import { deepEqual } from "node:assert/strict";
-import type { LogState, LogStore } from "@aspenjs/api";
+import type { LogState, LogStore } from "@aspenjs/ports";
 import {
   assertDone,
   assertIndexes,

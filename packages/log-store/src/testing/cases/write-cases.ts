@@ -1,5 +1,5 @@
 import { deepEqual, equal } from "node:assert/strict";
-import { HARD_STATE_ZERO, LOG_ID_ZERO } from "@aspenjs/api";
+import { HARD_STATE_ZERO, LOG_ID_ZERO } from "@aspenjs/ports";
 import {
   assertDone,
   assertIndexes,

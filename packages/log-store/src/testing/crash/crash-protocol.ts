@@ -1,4 +1,4 @@
-import type { LogEntry, LogState } from "@aspenjs/api";
+import type { LogEntry, LogState } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { decodeEntry, encodeEntry } from "../../rows/entry-codec.ts";
 

@@ -1,4 +1,4 @@
-import type { LogStore, StorageFault, StorageOutcome } from "@aspenjs/api";
+import type { LogStore, StorageFault, StorageOutcome } from "@aspenjs/ports";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { nextOperation, perform, readWholeLog } from "../log-workload.ts";
 import { ModelLog } from "../model-log.ts";

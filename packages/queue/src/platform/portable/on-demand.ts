@@ -1,5 +1,5 @@
+import { loaderOf, type Loader } from "@aspenjs/store-kit/internal/primitives";
 import type * as OnDemand from "../../on-demand.ts";
-import { loaderOf, type Loader } from "@aspenjs/coordination-core/internal";
 
 export const loadOnDemand: Loader<typeof OnDemand> = /* @__PURE__ */ loaderOf(
   "queues",

@@ -2,7 +2,7 @@
  * The messages between `WorkerCore`, which decides, and `WorkerLoop`, which does the I/O: events go to the core, and
  * plans and effects come back. The type parameter `Job` is whatever the loop uses to identify a claimed job.
  */
-import type { TransactionOperation } from "@aspenjs/api";
+import type { TransactionOperation } from "@aspenjs/kv";
 import type { Outcome } from "../outcomes.ts";
 
 /** A write during an attempt, such as the result of a step. It must be safe to repeat. */

@@ -1,5 +1,5 @@
-import type { Membership } from "@aspenjs/api";
-import { membershipProblem } from "@aspenjs/api/internal";
+import type { Membership } from "@aspenjs/ports";
+import { membershipProblem } from "@aspenjs/ports/internal";
 import type { Token } from "../event.ts";
 import type { Raft } from "../raft.ts";
 import { startPreVote } from "./campaign.ts";

@@ -1,5 +1,5 @@
-import { memberIds, type NodeId } from "@aspenjs/api";
-import { compareNodeIds } from "@aspenjs/api/internal";
+import { memberIds, type NodeId } from "@aspenjs/ports";
+import { compareNodeIds } from "@aspenjs/ports/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { awaitElectionOfAnother, leavesElectionToOthers } from "../leadership/standing-back.ts";
 import { refuseWaitingReads, becomeFollower } from "../leadership/stepping-down.ts";

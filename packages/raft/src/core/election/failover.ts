@@ -10,7 +10,7 @@
  * Votes decide who leads, as always; only their timing changes. Leader leases switch this off, because they rely on
  * voters that wait for their election timeout.
  */
-import type { NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
 import type { Failover, Raft } from "../raft.ts";
 import type { Follower } from "../roles/role.ts";
 

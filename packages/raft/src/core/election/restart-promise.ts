@@ -2,7 +2,7 @@
  * A voter promises a leader with a lease to keep out of elections for a while, and forgets that promise when it
  * restarts. So a restarted node waits for the longest possible promise, even if its settings have changed (R13).
  */
-import type { Membership, NodeId, StoredMembership, Term } from "@aspenjs/api";
+import type { Membership, NodeId, StoredMembership, Term } from "@aspenjs/ports";
 import type { RaftConfig } from "../config.ts";
 
 /** How long a node that starts with this term and membership keeps out of elections. */

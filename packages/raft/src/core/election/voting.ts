@@ -1,4 +1,4 @@
-import { compareLogIds, type LogId, type NodeId } from "@aspenjs/api";
+import { compareLogIds, type LogId, type NodeId } from "@aspenjs/ports";
 import type { PreVoteRequest, VoteRequest } from "../message.ts";
 import type { Raft } from "../raft.ts";
 

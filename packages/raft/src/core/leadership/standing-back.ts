@@ -6,7 +6,7 @@
  *   may be the one that the others need. Once they have it, it hands over again.
  * - A node whose state ends before its log starts never campaigns.
  */
-import type { NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
 import type { HandOver, Raft } from "../raft.ts";
 import type { Leader } from "../roles/role.ts";
 import { becomeFollower } from "./stepping-down.ts";

@@ -1,4 +1,4 @@
-import type { NodeId, Term } from "@aspenjs/api";
+import type { NodeId, Term } from "@aspenjs/ports";
 import type { Raft } from "../raft.ts";
 import type { Follower, Role } from "../roles/role.ts";
 

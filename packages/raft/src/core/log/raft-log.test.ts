@@ -1,11 +1,5 @@
-import {
-  HARD_STATE_ZERO,
-  LOG_ID_ZERO,
-  type LogEntry,
-  type LogReadOutcome,
-  type LogState,
-  type TermRun,
-} from "@aspenjs/api";
+import { HARD_STATE_ZERO, LOG_ID_ZERO, type LogEntry, type LogReadOutcome, type LogState } from "@aspenjs/ports";
+import type { TermRun } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { describe, expect, test } from "vitest";
 import { entryByteLength, RaftLog } from "./raft-log.ts";

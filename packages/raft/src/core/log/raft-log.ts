@@ -1,14 +1,5 @@
-import type {
-  EntryPayload,
-  LogEntry,
-  LogId,
-  LogIndex,
-  LogReadOutcome,
-  LogState,
-  LogStore,
-  Term,
-  TermRun,
-} from "@aspenjs/api";
+import type { EntryPayload, LogEntry, LogId, LogIndex, LogReadOutcome, LogState, LogStore, Term } from "@aspenjs/ports";
+import type { TermRun } from "@aspenjs/runtime";
 import { assert, TermRuns } from "@aspenjs/runtime/internal";
 
 /** The part of the log store through which the core reads back entries that it has handed to the store. */

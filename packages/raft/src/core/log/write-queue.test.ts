@@ -1,4 +1,4 @@
-import { HARD_STATE_ZERO, LOG_ID_ZERO, type LogState } from "@aspenjs/api";
+import { HARD_STATE_ZERO, LOG_ID_ZERO, type LogState } from "@aspenjs/ports";
 import { describe, expect, test } from "vitest";
 import type { LogOperation } from "../effect.ts";
 import { RaftLog } from "./raft-log.ts";

@@ -1,4 +1,4 @@
-import type { HardState, LogId, LogIndex, LogWriteBatch } from "@aspenjs/api";
+import type { HardState, LogId, LogIndex, LogWriteBatch } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import type { Effect, LogOperation } from "../effect.ts";
 import type { RaftLog } from "./raft-log.ts";

@@ -6,8 +6,8 @@ import {
   type Membership,
   type NodeId,
   type NodeRecord,
-} from "@aspenjs/api";
-import { assertMembership, compareNodeIds, membershipProblem } from "@aspenjs/api/internal";
+} from "@aspenjs/ports";
+import { assertMembership, compareNodeIds, membershipProblem } from "@aspenjs/ports/internal";
 import type { MembershipTarget, Token } from "../event.ts";
 import type { Raft } from "../raft.ts";
 import { createProgress } from "../roles/progress.ts";

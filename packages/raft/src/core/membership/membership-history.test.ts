@@ -1,4 +1,4 @@
-import { MEMBERSHIP_EMPTY, type Membership, type StoredMembership } from "@aspenjs/api";
+import { MEMBERSHIP_EMPTY, type Membership, type StoredMembership } from "@aspenjs/ports";
 import { describe, expect, test } from "vitest";
 import { MembershipHistory } from "./membership-history.ts";
 

@@ -1,4 +1,4 @@
-import type { LogId, LogIndex, StoredMembership } from "@aspenjs/api";
+import type { LogId, LogIndex, StoredMembership } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 
 /**

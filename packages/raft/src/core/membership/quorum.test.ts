@@ -1,4 +1,4 @@
-import type { Membership, NodeId } from "@aspenjs/api";
+import type { Membership, NodeId } from "@aspenjs/ports";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ballotOutcome, majorityOf, quorumValue } from "./quorum.ts";

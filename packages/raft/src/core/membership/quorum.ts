@@ -1,4 +1,4 @@
-import type { Membership, NodeId, PeerId } from "@aspenjs/api";
+import type { Membership, NodeId, PeerId } from "@aspenjs/ports";
 
 /** Returns how many of `count` voters are a majority. */
 export function majorityOf(count: number): number {

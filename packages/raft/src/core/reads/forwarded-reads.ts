@@ -1,4 +1,4 @@
-import type { NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
 import type { Token } from "../event.ts";
 import type { ReadIndexResponse } from "../message.ts";
 import type { Raft } from "../raft.ts";

@@ -1,4 +1,4 @@
-import type { LogIndex, PeerId } from "@aspenjs/api";
+import type { LogIndex, PeerId } from "@aspenjs/ports";
 import { isQuorumWith, quorumValue } from "../membership/quorum.ts";
 import type { Raft } from "../raft.ts";
 import type { Progress } from "../roles/progress.ts";

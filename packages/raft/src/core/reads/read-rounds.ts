@@ -1,4 +1,4 @@
-import { isVoter, type NodeId } from "@aspenjs/api";
+import { isVoter, type NodeId } from "@aspenjs/ports";
 import type { Raft } from "../raft.ts";
 import type { Progress } from "../roles/progress.ts";
 import type { Leader } from "../roles/role.ts";

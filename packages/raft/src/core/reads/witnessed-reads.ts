@@ -1,4 +1,4 @@
-import type { LogIndex, PeerId, Term } from "@aspenjs/api";
+import type { LogIndex, PeerId, Term } from "@aspenjs/ports";
 import { isQuorumWith } from "../membership/quorum.ts";
 import type { RaftView } from "../view.ts";
 

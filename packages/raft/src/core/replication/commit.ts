@@ -1,4 +1,4 @@
-import { isJoint, isVoter, type LogIndex } from "@aspenjs/api";
+import { isJoint, isVoter, type LogIndex } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { handOverAndStepDown } from "../leadership/transfer.ts";
 import { forgetRemovedMembers, leaveJoint } from "../membership/membership-change.ts";

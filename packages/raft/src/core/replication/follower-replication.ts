@@ -1,4 +1,4 @@
-import type { NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
 import { promiseTo } from "../election/promise.ts";
 import { followLeader } from "../leadership/stepping-down.ts";
 import {

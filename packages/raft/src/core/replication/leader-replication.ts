@@ -1,4 +1,4 @@
-import type { LogEntry, NodeId } from "@aspenjs/api";
+import type { LogEntry, NodeId } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { continueTransfer } from "../leadership/transfer.ts";
 import { entryByteLength } from "../log/raft-log.ts";

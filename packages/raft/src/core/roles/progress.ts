@@ -1,4 +1,4 @@
-import type { LogIndex } from "@aspenjs/api";
+import type { LogIndex } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import type { RaftConfig } from "../config.ts";
 import type { SnapshotTransferId } from "../event.ts";

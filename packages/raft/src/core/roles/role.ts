@@ -1,4 +1,4 @@
-import type { LogIndex, NodeId } from "@aspenjs/api";
+import type { LogIndex, NodeId } from "@aspenjs/ports";
 import type { Token } from "../event.ts";
 import type { Progress } from "./progress.ts";
 

@@ -1,4 +1,4 @@
-import { isSameLogId, type LogId, type NodeId, type StoredMembership, type Term } from "@aspenjs/api";
+import { isSameLogId, type LogId, type NodeId, type StoredMembership, type Term } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import type { Token } from "../event.ts";
 import { followLeader } from "../leadership/stepping-down.ts";

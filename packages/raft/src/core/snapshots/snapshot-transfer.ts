@@ -1,4 +1,4 @@
-import type { LogIndex, NodeId } from "@aspenjs/api";
+import type { LogIndex, NodeId } from "@aspenjs/ports";
 import type { SnapshotTransferId } from "../event.ts";
 import { continueTransfer } from "../leadership/transfer.ts";
 import { forgetRemovedMembers } from "../membership/membership-change.ts";

@@ -5,7 +5,7 @@ import {
   type LogId,
   type StateMachine,
   type StorageFault,
-} from "@aspenjs/api";
+} from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { createMemoryLogStore } from "@aspenjs/log-store/memory";

@@ -1,13 +1,5 @@
-import type {
-  ApplyOutcome,
-  Clock,
-  LogEntry,
-  LogId,
-  LogIndex,
-  LogStore,
-  StateMachine,
-  StorageFault,
-} from "@aspenjs/api";
+import type { ApplyOutcome, LogEntry, LogId, LogIndex, LogStore, StateMachine, StorageFault } from "@aspenjs/ports";
+import type { Clock } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { LatencyRecorder } from "../metrics/latency-recorder.ts";

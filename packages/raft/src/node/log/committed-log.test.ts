@@ -1,4 +1,4 @@
-import type { LogEntry, LogIndex, LogStore } from "@aspenjs/api";
+import type { LogEntry, LogIndex, LogStore } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { createMemoryLogStore, MemoryDisk } from "@aspenjs/log-store/memory";
 import { expect, test } from "vitest";

@@ -1,4 +1,4 @@
-import type { LogEntry, LogIndex, LogStore, StorageFault } from "@aspenjs/api";
+import type { LogEntry, LogIndex, LogStore, StorageFault } from "@aspenjs/ports";
 
 /** Entries that are committed and applied on this node, from the requested index on. */
 export type CommittedRead =

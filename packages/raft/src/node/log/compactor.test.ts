@@ -1,4 +1,4 @@
-import type { LogIndex, StateMachine } from "@aspenjs/api";
+import type { LogIndex, StateMachine } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { createMemoryLogStore } from "@aspenjs/log-store/memory";
 import { expect, test } from "vitest";

@@ -1,4 +1,4 @@
-import type { FlushOutcome, LogIndex, SnapshotMeta, StateMachine, StorageFault } from "@aspenjs/api";
+import type { FlushOutcome, LogIndex, SnapshotMeta, StateMachine, StorageFault } from "@aspenjs/ports";
 import { bytesBehind, purgeableThrough, type Retention, type SizedLog } from "./log-retention.ts";
 
 export interface CompactorDeps {

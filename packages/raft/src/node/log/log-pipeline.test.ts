@@ -1,4 +1,4 @@
-import { STORAGE_DONE, type LogStore, type StorageOutcome } from "@aspenjs/api";
+import { STORAGE_DONE, type LogStore, type StorageOutcome } from "@aspenjs/ports";
 import { createVirtualClock, type VirtualClock } from "@aspenjs/runtime/deterministic";
 import { beforeEach, expect, test } from "vitest";
 import type { Effect } from "../../core/effect.ts";

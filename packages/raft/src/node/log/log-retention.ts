@@ -1,4 +1,4 @@
-import type { LogIndex, LogStore } from "@aspenjs/api";
+import type { LogIndex, LogStore } from "@aspenjs/ports";
 import type { RaftView } from "../../core/view.ts";
 
 export type SizedLog = Pick<LogStore, "state" | "byteLength">;

@@ -1,4 +1,4 @@
-import type { LatencySummary } from "@aspenjs/api";
+import type { LatencySummary } from "@aspenjs/ports";
 
 /**
  * Records the latest durations of one kind of operation, for metrics. They are sorted only when a summary is requested,

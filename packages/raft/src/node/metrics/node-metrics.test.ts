@@ -1,4 +1,4 @@
-import { LOG_ID_ZERO, membershipOf } from "@aspenjs/api";
+import { LOG_ID_ZERO, membershipOf } from "@aspenjs/ports";
 import { expect, test } from "vitest";
 import type { RaftView } from "../../core/view.ts";
 import { describeNode } from "./node-metrics.ts";

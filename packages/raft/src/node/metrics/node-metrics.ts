@@ -1,4 +1,4 @@
-import { LOG_ID_ZERO, type LatencySummary, type LogId, type NodeMetrics, type NodeRole } from "@aspenjs/api";
+import { LOG_ID_ZERO, type LatencySummary, type LogId, type NodeMetrics, type NodeRole } from "@aspenjs/ports";
 import type { RaftView } from "../../core/view.ts";
 
 export interface NodeMeasures {

@@ -1,4 +1,4 @@
-import type { LogIndex, StateMachine } from "@aspenjs/api";
+import type { LogIndex, StateMachine } from "@aspenjs/ports";
 import { termToWitness } from "../../core/reads/witnessed-reads.ts";
 import type { RaftView } from "../../core/view.ts";
 import { limits } from "../limits.ts";

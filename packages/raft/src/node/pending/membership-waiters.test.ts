@@ -1,4 +1,4 @@
-import { membershipOf, type StoredMembership } from "@aspenjs/api";
+import { membershipOf, type StoredMembership } from "@aspenjs/ports";
 import { expect, test } from "vitest";
 import { MembershipWaiters } from "./membership-waiters.ts";
 

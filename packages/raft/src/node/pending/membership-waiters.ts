@@ -1,4 +1,4 @@
-import { isJoint, type LogIndex, type Membership, type StoredMembership } from "@aspenjs/api";
+import { isJoint, type LogIndex, type Membership, type StoredMembership } from "@aspenjs/ports";
 
 interface Waiter {
   readonly from: LogIndex;

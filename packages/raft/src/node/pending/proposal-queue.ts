@@ -1,4 +1,5 @@
-import type { CancelTimer, Clock, LogIndex } from "@aspenjs/api";
+import type { LogIndex } from "@aspenjs/ports";
+import type { CancelTimer, Clock } from "@aspenjs/runtime";
 import type { Proposal, Token } from "../../core/event.ts";
 import { limits } from "../limits.ts";
 

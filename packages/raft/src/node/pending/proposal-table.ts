@@ -1,4 +1,5 @@
-import { AspenError, LOG_ID_ZERO, type LogId, type LogIndex } from "@aspenjs/api";
+import { LOG_ID_ZERO, type LogId, type LogIndex } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { assert, NumberMap } from "@aspenjs/runtime/internal";
 import type { Token } from "../../core/event.ts";
 import { limits } from "../limits.ts";

@@ -1,4 +1,5 @@
-import { AspenError, type Clock, type LogIndex } from "@aspenjs/api";
+import type { LogIndex } from "@aspenjs/ports";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { NumberMap } from "@aspenjs/runtime/internal";
 import type { Token } from "../../core/event.ts";
 import { limits } from "../limits.ts";

@@ -1,4 +1,4 @@
-import { AspenError, type ErrorCode } from "@aspenjs/api";
+import { AspenError, type ErrorCode } from "@aspenjs/runtime";
 import type { Effect, RefusalReason } from "../../core/effect.ts";
 
 const CODES: Readonly<Record<RefusalReason, ErrorCode>> = {

@@ -1,4 +1,5 @@
-import { AspenError, type NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import type { RaftEvent, Token } from "../../core/event.ts";
 
 interface Waiter {

@@ -1,17 +1,15 @@
-import {
-  AspenError,
-  type Clock,
-  type LogIndex,
-  type Logger,
-  type NodeId,
-  type PeerId,
-  type SnapshotMeta,
-  type SnapshotSink,
-  type StateMachine,
-  type StorageFault,
-  type Term,
-  type TransportStream,
-} from "@aspenjs/api";
+import type {
+  LogIndex,
+  NodeId,
+  PeerId,
+  SnapshotMeta,
+  SnapshotSink,
+  StateMachine,
+  StorageFault,
+  Term,
+  TransportStream,
+} from "@aspenjs/ports";
+import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import type { Token } from "../../core/event.ts";
 import {
   decodeOffer,

@@ -1,4 +1,5 @@
-import { AspenError, SILENT_LOGGER, type LogEntry } from "@aspenjs/api";
+import type { LogEntry } from "@aspenjs/ports";
+import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { encodeLogCommand } from "@aspenjs/protocol/internal";
 import { createMemoryStateMachine } from "@aspenjs/state-machine/memory";

@@ -1,16 +1,14 @@
-import {
-  AspenError,
-  type Clock,
-  type Logger,
-  type LogIndex,
-  type NodeId,
-  type PeerId,
-  type SnapshotMeta,
-  type SnapshotSource,
-  type StateMachine,
-  type Transport,
-  type TransportStream,
-} from "@aspenjs/api";
+import type {
+  LogIndex,
+  NodeId,
+  PeerId,
+  SnapshotMeta,
+  SnapshotSource,
+  StateMachine,
+  Transport,
+  TransportStream,
+} from "@aspenjs/ports";
+import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import { isError } from "@aspenjs/runtime/internal";
 import type { Effect } from "../../core/effect.ts";
 import type { RaftEvent } from "../../core/event.ts";

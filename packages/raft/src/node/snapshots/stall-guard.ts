@@ -1,4 +1,4 @@
-import { AspenError, type CancelTimer, type Clock } from "@aspenjs/api";
+import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
 
 /** Calls `onStall` when a transfer makes no progress for `stallMs`. Each `touch` restarts the time. */
 export class StallGuard {

@@ -1,12 +1,5 @@
-import {
-  AspenError,
-  type Clock,
-  type IncomingRequest,
-  type LogIndex,
-  type NodeId,
-  type SnapshotMeta,
-  type Transport,
-} from "@aspenjs/api";
+import type { IncomingRequest, LogIndex, NodeId, SnapshotMeta, Transport } from "@aspenjs/ports";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import { decodeRepairRequest, encodeRepairRequest } from "../../wire/snapshot-codec.ts";
 import { limits } from "../limits.ts";

@@ -8,7 +8,7 @@ import type {
   TransactionResult,
   WriteCommand,
   WriteResult,
-} from "@aspenjs/api";
+} from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import { fellBack, type Answer, type Call, type RecordedCall } from "../../observation/client-events.ts";

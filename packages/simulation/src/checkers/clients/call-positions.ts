@@ -1,4 +1,4 @@
-import type { LogAction, Revision, WriteCommand } from "@aspenjs/api";
+import type { LogAction, Revision, WriteCommand } from "@aspenjs/kv";
 import type { MapInput, MapOutput, Operation } from "@aspenjs/linearizability";
 import type { Answer, RecordedCall } from "../../observation/client-events.ts";
 import { TURN_PREFIX } from "../../workload/turn-writer.ts";

@@ -6,7 +6,7 @@ import type {
   TransactionOperation,
   WriteCommand,
   WriteResult,
-} from "@aspenjs/api";
+} from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 import {
   checkLinearizability,

@@ -1,12 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import {
-  SYSTEM_KEY_PREFIX,
-  type LogAction,
-  type LogEntry,
-  type LogIndex,
-  type LogRecord,
-  type NodeId,
-} from "@aspenjs/api";
+import { SYSTEM_KEY_PREFIX, type LogAction, type LogRecord } from "@aspenjs/kv";
+import type { LogEntry, LogIndex, NodeId } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { commandsOfEntry, decodeLogCommand } from "@aspenjs/protocol/internal";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";

@@ -1,4 +1,4 @@
-import type { Revision } from "@aspenjs/api";
+import type { Revision } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 import type { RecordedCall } from "../../observation/client-events.ts";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";

@@ -1,5 +1,5 @@
-import type { Revision, WatchBatch } from "@aspenjs/api";
-import { isWatched } from "@aspenjs/api/internal";
+import type { Revision, WatchBatch } from "@aspenjs/kv";
+import { isWatched } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import type { WatchDelivery, WatchStart } from "../../observation/client-events.ts";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";

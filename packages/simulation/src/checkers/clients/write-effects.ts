@@ -1,4 +1,4 @@
-import type { Expected, LogAction, TransactionOperation } from "@aspenjs/api";
+import type { Expected, LogAction, TransactionOperation } from "@aspenjs/kv";
 import { latin1 } from "../latin1.ts";
 
 /**

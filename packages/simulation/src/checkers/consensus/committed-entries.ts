@@ -1,4 +1,4 @@
-import type { LogEntry, LogId, LogIndex, LogWriteBatch, Membership, NodeId } from "@aspenjs/api";
+import type { LogEntry, LogId, LogIndex, LogWriteBatch, Membership, NodeId } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import { entryDigest, type NodeLogs } from "./node-logs.ts";

@@ -1,4 +1,4 @@
-import type { NodeId, NodeRole, Term } from "@aspenjs/api";
+import type { NodeId, NodeRole, Term } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import type { Message } from "@aspenjs/raft";
 import type { ClusterObserver, NodeStart } from "../../observation/cluster-observer.ts";

@@ -1,4 +1,4 @@
-import type { LogEntry, LogId } from "@aspenjs/api";
+import type { LogEntry, LogId } from "@aspenjs/ports";
 import { expect, test } from "vitest";
 import { LeaderCompleteness } from "./leader-completeness.ts";
 import type { NodeLogs } from "./node-logs.ts";

@@ -1,4 +1,4 @@
-import type { LogEntry, LogId, LogIndex, NodeId, NodeRole, Term } from "@aspenjs/api";
+import type { LogEntry, LogId, LogIndex, NodeId, NodeRole, Term } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import type { NodeLogs } from "./node-logs.ts";

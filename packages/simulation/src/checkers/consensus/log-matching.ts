@@ -1,4 +1,4 @@
-import type { LogEntry, LogId, LogWriteBatch, NodeId } from "@aspenjs/api";
+import type { LogEntry, LogId, LogWriteBatch, NodeId } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import { entryDigest } from "./node-logs.ts";

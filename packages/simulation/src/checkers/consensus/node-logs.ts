@@ -7,7 +7,7 @@ import type {
   NodeId,
   StoredMembership,
   Term,
-} from "@aspenjs/api";
+} from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import type { ClusterObserver, NodeStart } from "../../observation/cluster-observer.ts";
 import { latin1 } from "../latin1.ts";

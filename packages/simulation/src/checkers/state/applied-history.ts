@@ -5,12 +5,10 @@ import {
   type CommandResult,
   type KeyValueEntry,
   type KeyValueStateMachine,
-  type LogEntry,
-  type LogIndex,
-  type NodeId,
   type Revision,
   type ScanQuery,
-} from "@aspenjs/api";
+} from "@aspenjs/kv";
+import type { LogEntry, LogIndex, NodeId } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { isLogBatch } from "@aspenjs/protocol/internal";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import type { CommandResult, LogEntry, LogIndex, NodeId } from "@aspenjs/api";
+import type { CommandResult } from "@aspenjs/kv";
+import type { LogEntry, LogIndex, NodeId } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import { resultText, type AppliedHistory } from "./applied-history.ts";

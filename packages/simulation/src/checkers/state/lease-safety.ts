@@ -1,4 +1,5 @@
-import type { CommandResult, LogEntry, LogIndex, NodeId } from "@aspenjs/api";
+import type { CommandResult } from "@aspenjs/kv";
+import type { LogEntry, LogIndex, NodeId } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { decodeLogCommand } from "@aspenjs/protocol/internal";
 import type { LeaseLoss, LockHolding } from "../../observation/client-events.ts";

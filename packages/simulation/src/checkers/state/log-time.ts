@@ -1,4 +1,4 @@
-import type { LogEntry, LogIndex, LogWriteBatch, NodeId, NodeRole, Term } from "@aspenjs/api";
+import type { LogEntry, LogIndex, LogWriteBatch, NodeId, NodeRole, Term } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { TURN_US_MAX } from "../../machine/simulated-process.ts";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";

@@ -1,4 +1,4 @@
-import type { LogEntry, LogIndex, NodeId } from "@aspenjs/api";
+import type { LogEntry, LogIndex, NodeId } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import type { AppliedHistory } from "./applied-history.ts";

@@ -2,8 +2,9 @@
  * The models of locks, semaphores and elections. Each is a waiting line of claims (requests for the primitive) in the
  * order of their commits. A claim may be granted once all earlier claims leave room for it.
  */
-import { AspenError, type KeyValueEntry } from "@aspenjs/api";
 import type { Hold } from "@aspenjs/coordination";
+import type { KeyValueEntry } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import { textOf, type Change } from "../ledger.ts";
 import type { Model, ModelTools } from "../model.ts";
 import type { Program } from "../program.ts";

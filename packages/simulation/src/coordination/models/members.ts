@@ -1,6 +1,6 @@
 /** The models of the service registry and of partitions. */
-import type { Mirror } from "@aspenjs/api/views";
 import type { Hold, PartitionMember } from "@aspenjs/coordination";
+import type { Mirror } from "@aspenjs/store-kit";
 import { textOf } from "../ledger.ts";
 import type { Model, ModelTools } from "../model.ts";
 import type { Program } from "../program.ts";

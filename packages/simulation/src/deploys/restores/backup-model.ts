@@ -1,4 +1,4 @@
-import { limits, SYSTEM_KEY_PREFIX, type KeyValueEntry, type KeyValueStateMachine } from "@aspenjs/api";
+import { limits, SYSTEM_KEY_PREFIX, type KeyValueEntry, type KeyValueStateMachine } from "@aspenjs/kv";
 import type { BackupLease } from "@aspenjs/protocol";
 import type { Deployment } from "../deployment.ts";
 import {

@@ -1,6 +1,6 @@
-import type { KeyValueStateMachine } from "@aspenjs/api";
 import type { IdentityStore } from "@aspenjs/cluster";
 import type { BackupParts } from "@aspenjs/cluster/internal";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
 import type { ClusterSecret } from "@aspenjs/protocol";
 import { assert, sleep } from "@aspenjs/runtime/internal";
 import { ignoreAspenErrors } from "../../cluster/simulated-client.ts";

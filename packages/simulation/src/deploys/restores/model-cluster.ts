@@ -1,4 +1,4 @@
-import type { Revision } from "@aspenjs/api";
+import type { Revision } from "@aspenjs/kv";
 import { pathOf, type CommittedState } from "./committed-states.ts";
 
 /** A write of a key that no other write changes. */

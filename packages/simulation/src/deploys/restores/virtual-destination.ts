@@ -1,4 +1,5 @@
-import { AspenError, type BackupDestination } from "@aspenjs/api";
+import type { BackupDestination } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { assert, sleep } from "@aspenjs/runtime/internal";
 import type { SimulatedProcess } from "../../machine/simulated-process.ts";

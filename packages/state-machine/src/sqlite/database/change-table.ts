@@ -1,5 +1,5 @@
 import type { Buffer } from "node:buffer";
-import type { Revision } from "@aspenjs/api";
+import type { Revision } from "@aspenjs/kv";
 import { freeBytes } from "@aspenjs/runtime/internal";
 import type { Database } from "better-sqlite3";
 import { decodeChunk, encodeChunk } from "../../history/change-chunk.ts";

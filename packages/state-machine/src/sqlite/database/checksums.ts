@@ -1,6 +1,6 @@
 /** SQLite does not detect a flipped bit in a row, so every row has a checksum. */
 import { crc32 } from "node:zlib";
-import type { KeyValueEntry } from "@aspenjs/api";
+import type { KeyValueEntry } from "@aspenjs/kv";
 import { undoFlippedBit } from "@aspenjs/runtime/internal";
 import type { ChangeChunk } from "../../history/change-chunk.ts";
 import type { SavedChanges } from "../../history/change-row.ts";

@@ -1,4 +1,4 @@
-import type { KeyValueEntry, LeaseId, Revision } from "@aspenjs/api";
+import type { KeyValueEntry, LeaseId, Revision } from "@aspenjs/kv";
 import type { EntryOrder, KeyBounds } from "@aspenjs/kv-rules";
 import { assert } from "@aspenjs/runtime/internal";
 import type { Database, Statement } from "better-sqlite3";

@@ -1,4 +1,4 @@
-import { compareKeys, type KeyValueEntry, type Revision } from "@aspenjs/api";
+import { compareKeys, type KeyValueEntry, type Revision } from "@aspenjs/kv";
 import type { KeyBounds } from "@aspenjs/kv-rules";
 import type { Database, Statement } from "better-sqlite3";
 import { entryChecksum } from "./checksums.ts";

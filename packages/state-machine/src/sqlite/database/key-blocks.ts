@@ -7,7 +7,7 @@
  */
 import { Buffer } from "node:buffer";
 import { crc32 } from "node:zlib";
-import { compareKeys, type Revision } from "@aspenjs/api";
+import { compareKeys, type Revision } from "@aspenjs/kv";
 import type { KeyBounds } from "@aspenjs/kv-rules";
 import { firstWhere } from "@aspenjs/runtime/internal";
 import type { Database, Statement } from "better-sqlite3";

@@ -1,8 +1,9 @@
 import type { Buffer } from "node:buffer";
-import type { LeaseId, LogId, LogIndex, StoredMembership } from "@aspenjs/api";
+import type { LeaseId } from "@aspenjs/kv";
 import type { SavedLease } from "@aspenjs/kv-rules";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
 import { storedMembershipToRow } from "@aspenjs/codec/internal";
+import type { LogId, LogIndex, StoredMembership } from "@aspenjs/ports";
 import type { Database } from "better-sqlite3";
 import type { ChangesOutline } from "../../history/change-history.ts";
 import { stateMachineLimits } from "../../limits.ts";

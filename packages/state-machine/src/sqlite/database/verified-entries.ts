@@ -1,5 +1,5 @@
 /** Reads and verifies all entries of a file, for snapshots, backups and checksums. */
-import { compareKeys, type KeyValueEntry, type Revision } from "@aspenjs/api";
+import { compareKeys, type KeyValueEntry, type Revision } from "@aspenjs/kv";
 import type { Database } from "better-sqlite3";
 import { DamagedEntryError } from "../sqlite-fault.ts";
 import { matchesEntryChecksum, plainBytes } from "./checksums.ts";

@@ -1,4 +1,4 @@
-import type { KeyValueEntry } from "@aspenjs/api";
+import type { KeyValueEntry } from "@aspenjs/kv";
 import type { KeyBounds } from "@aspenjs/kv-rules";
 import type { EntryTable } from "../database/entry-table.ts";
 import type { EntryCache } from "../memtable/entry-cache.ts";

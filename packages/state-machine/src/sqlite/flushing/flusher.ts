@@ -1,4 +1,4 @@
-import type { StorageFault } from "@aspenjs/api";
+import type { StorageFault } from "@aspenjs/ports";
 import { expectDetachedBuffers, SerialQueue } from "@aspenjs/runtime/internal";
 import type { BoundStatement } from "../database/statements.ts";
 import type { WritingResults, WritingTask } from "../maintenance/writing-work.ts";

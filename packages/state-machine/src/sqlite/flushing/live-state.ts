@@ -1,6 +1,7 @@
 import type { FileHandle } from "node:fs/promises";
-import type { CommandResult, LeaseId, LeaseKeys, LogEntry, LogId, LogIndex, LogStore, Revision } from "@aspenjs/api";
+import type { CommandResult, LeaseId, LeaseKeys, Revision } from "@aspenjs/kv";
 import { AllLeases } from "@aspenjs/kv-rules";
+import type { LogEntry, LogId, LogIndex, LogStore } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { open } from "@aspenjs/runtime/internal/fs";
 import type { Database } from "better-sqlite3";

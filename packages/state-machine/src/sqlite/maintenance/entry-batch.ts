@@ -1,5 +1,5 @@
 /** Entries for a new state file, in a form that is cheap to send to the thread that inserts them. */
-import type { KeyValueEntry } from "@aspenjs/api";
+import type { KeyValueEntry } from "@aspenjs/kv";
 import { freeBytes } from "@aspenjs/runtime/internal";
 import { entryChecksum } from "../database/checksums.ts";
 import { insertRows } from "../database/entry-writer.ts";

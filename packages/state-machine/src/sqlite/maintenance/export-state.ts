@@ -5,20 +5,12 @@
 import { Buffer } from "node:buffer";
 import { closeSync, openSync, unlinkSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import {
-  decodeValueBlob,
-  SYSTEM_KEY_PREFIX,
-  type KeyValueEntry,
-  type LeaseId,
-  type LogIndex,
-  type SnapshotContents,
-  type ValueBlob,
-} from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
+import { decodeValueBlob, SYSTEM_KEY_PREFIX, type KeyValueEntry, type LeaseId } from "@aspenjs/kv";
 import { blockIn, EXPIRY_LAYOUT, leasesIn } from "@aspenjs/kv-rules/internal";
+import type { LogIndex, SnapshotContents, ValueBlob } from "@aspenjs/ports";
 import { protocolLimits } from "@aspenjs/protocol";
 import { BACKUP_PART_LEASES, encodeBackupEntries } from "@aspenjs/protocol/internal";
-import { assert, freeBytes } from "@aspenjs/runtime/internal";
+import { assert, freeBytes, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { retryWhileHeldSync } from "@aspenjs/runtime/internal/fs";
 import type { Database } from "better-sqlite3";
 import { isBackedUp } from "../../snapshots/backed-up-keys.ts";

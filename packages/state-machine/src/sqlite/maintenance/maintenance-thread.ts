@@ -1,5 +1,5 @@
 import type { Worker } from "node:worker_threads";
-import type { StorageFault } from "@aspenjs/api";
+import type { StorageFault } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { startThread } from "@aspenjs/runtime/internal/fs";
 import type { ErrorOrigin } from "../sqlite-fault.ts";

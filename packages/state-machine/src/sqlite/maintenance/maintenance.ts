@@ -4,7 +4,7 @@
  *
  * No task opens `state.sqlite` through the file system: closing such a handle would drop the locks of SQLite on it.
  */
-import type { SnapshotMeta, StorageFault } from "@aspenjs/api";
+import type { SnapshotMeta, StorageFault } from "@aspenjs/ports";
 import { assert, unreachable } from "@aspenjs/runtime/internal";
 import type { Database } from "better-sqlite3";
 import { openBeside } from "../database/open-database.ts";

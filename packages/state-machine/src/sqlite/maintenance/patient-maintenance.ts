@@ -1,5 +1,5 @@
 import { access, constants } from "node:fs/promises";
-import type { StorageFault } from "@aspenjs/api";
+import type { StorageFault } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
 import { isShortage, outlastShortage, systemErrorCode, type ShortageWait } from "@aspenjs/runtime/internal/fs";
 import { originOf, type ErrorOrigin } from "../sqlite-fault.ts";

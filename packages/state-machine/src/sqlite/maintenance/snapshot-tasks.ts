@@ -2,7 +2,7 @@
 import { Buffer } from "node:buffer";
 import { constants, stat } from "node:fs/promises";
 import { dirname } from "node:path";
-import { isSameLogId, type SnapshotMeta } from "@aspenjs/api";
+import { isSameLogId, type SnapshotMeta } from "@aspenjs/ports";
 import { isErrorOf } from "@aspenjs/runtime/internal";
 import { availableBytes, copyFile, open, syncFile } from "@aspenjs/runtime/internal/fs";
 import { DecodeError } from "@aspenjs/codec";

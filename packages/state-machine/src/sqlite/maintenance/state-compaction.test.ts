@@ -1,7 +1,7 @@
 import { copyFile, mkdtemp, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { SILENT_LOGGER } from "@aspenjs/api";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { stateMachineLimits } from "../../limits.ts";
 import { openWriter } from "../database/open-database.ts";

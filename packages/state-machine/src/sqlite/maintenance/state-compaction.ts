@@ -4,7 +4,7 @@
  * same content.
  */
 import { dirname } from "node:path";
-import type { Logger } from "@aspenjs/api";
+import type { Logger } from "@aspenjs/runtime";
 import { availableBytes, fileLength, syncFile } from "@aspenjs/runtime/internal/fs";
 import { stateMachineLimits } from "../../limits.ts";
 import { createPrivateFile, emptyWal, openFinished, openWriter } from "../database/open-database.ts";

@@ -1,4 +1,4 @@
-import type { KeyValueEntry } from "@aspenjs/api";
+import type { KeyValueEntry } from "@aspenjs/kv";
 import type { Database } from "better-sqlite3";
 import { entryCells, insertEntries, KeyBlockWriter } from "../database/entry-writer.ts";
 import { damagedIndex } from "../database/key-blocks.ts";

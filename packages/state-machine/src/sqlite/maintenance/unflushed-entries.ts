@@ -1,4 +1,4 @@
-import { compareKeys, type KeyValueEntry } from "@aspenjs/api";
+import { compareKeys, type KeyValueEntry } from "@aspenjs/kv";
 import type { Database } from "better-sqlite3";
 import { verifiedEntries } from "../database/verified-entries.ts";
 import { EntryRecords, IS_DELETED, IS_LINKED } from "../memtable/entry-records.ts";

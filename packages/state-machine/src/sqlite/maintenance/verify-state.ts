@@ -1,4 +1,4 @@
-import { SYSTEM_KEY_PREFIX, type KeyValueEntry } from "@aspenjs/api";
+import { SYSTEM_KEY_PREFIX, type KeyValueEntry } from "@aspenjs/kv";
 import { ExpiryAudit } from "@aspenjs/kv-rules/internal";
 import type { Database } from "better-sqlite3";
 import type { SavedState } from "../../replica-state.ts";

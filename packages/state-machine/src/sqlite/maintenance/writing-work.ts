@@ -1,4 +1,4 @@
-import type { StorageFault } from "@aspenjs/api";
+import type { StorageFault } from "@aspenjs/ports";
 import type { Database } from "better-sqlite3";
 import { openFlusher } from "../database/open-database.ts";
 import { withDatabase } from "../database/state-files.ts";

@@ -1,4 +1,4 @@
-import type { KeyValueEntry } from "@aspenjs/api";
+import type { KeyValueEntry } from "@aspenjs/kv";
 import { expiryEntries } from "@aspenjs/kv-rules/internal";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect, onTestFinished, test, vi } from "vitest";

@@ -10,8 +10,8 @@
  * MSC7  The reader waits for each change at most once, for a bounded number of steps.
  * MSC8  A read of the latest state misses if a key may be overdue. The node then ends the key before it answers.
  */
-import type { KeyValueEntry, LeaseId, ReadLabel, Revision } from "@aspenjs/api";
 import { SlabAllocator } from "@aspenjs/codec/internal";
+import type { KeyValueEntry, LeaseId, ReadLabel, Revision } from "@aspenjs/kv";
 import { blockKey, blockOf, findRecord } from "@aspenjs/kv-rules/internal";
 import {
   APPLIED_INDEX,

@@ -6,7 +6,7 @@
  * Invariants
  * MM4  Every key of the table below from the first to the last key of a run is deleted.
  */
-import { compareKeys, type KeyValueEntry } from "@aspenjs/api";
+import { compareKeys, type KeyValueEntry } from "@aspenjs/kv";
 import type { KeyBounds } from "@aspenjs/kv-rules";
 
 /** Shorter runs of deleted keys are not remembered, because reading past them costs less than restarting a scan. */

@@ -1,4 +1,4 @@
-import type { KeyValueEntry } from "@aspenjs/api";
+import type { KeyValueEntry } from "@aspenjs/kv";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { EntryCache } from "./entry-cache.ts";

@@ -8,7 +8,7 @@
  *      longest time make room. It grows only while at least half of it holds live entries.
  * MY3  While `isWhole` is true, it has every entry of the state file whose key has no row in a memtable.
  */
-import type { KeyValueEntry } from "@aspenjs/api";
+import type { KeyValueEntry } from "@aspenjs/kv";
 import { CacheMemory, type RecordOwner } from "./cache-memory.ts";
 import { EntryRecords, IS_LINKED, recordBytes } from "./entry-records.ts";
 import { hashOf } from "./key-hash.ts";

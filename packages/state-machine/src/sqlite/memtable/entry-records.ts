@@ -1,6 +1,6 @@
 /** The layout of an entry in the cache and in a memtable. It is never stored in a file. */
-import type { KeyValueEntry } from "@aspenjs/api";
 import { SlabAllocator } from "@aspenjs/codec/internal";
+import type { KeyValueEntry } from "@aspenjs/kv";
 import { stateMachineLimits } from "../../limits.ts";
 import { HashIndex, type NewWords } from "./hash-index.ts";
 import { wordCountOf, wordsOf, type KeyWords } from "./key-hash.ts";

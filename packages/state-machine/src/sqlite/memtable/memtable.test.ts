@@ -1,4 +1,4 @@
-import { compareKeys, type KeyValueEntry } from "@aspenjs/api";
+import { compareKeys, type KeyValueEntry } from "@aspenjs/kv";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { MemoryTable, type KeyBounds, type KeyValueTable } from "@aspenjs/kv-rules";
 import { expect, test } from "vitest";

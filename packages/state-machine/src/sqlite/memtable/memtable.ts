@@ -8,7 +8,7 @@
  *      and scans rely on it, so no key may be added or deleted below while this table is in front of it.
  * MM3  The entry below a row is never read: it may be damaged, and is about to be replaced.
  */
-import { compareKeys, type KeyValueEntry, type LeaseId } from "@aspenjs/api";
+import { compareKeys, type KeyValueEntry, type LeaseId } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 import type { EntryOrder, KeyBounds, KeyValueTable } from "@aspenjs/kv-rules";
 import { SortedKeys } from "@aspenjs/kv-rules/internal";

@@ -1,4 +1,4 @@
-import type { KeyValueStateMachine } from "@aspenjs/api";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 import type { CachePart } from "./cache-layout.ts";
 import type { SharedCache } from "./shared-cache.ts";

@@ -1,5 +1,5 @@
 /** Finds the ranges of keys to which the WHERE clause of a query limits it. */
-import { compareKeys, type SqlParameter } from "@aspenjs/api";
+import { compareKeys, type SqlParameter } from "@aspenjs/kv";
 import type { KeyBounds } from "@aspenjs/kv-rules";
 import { clausesOf, tokensOf, type Token } from "./select-clauses.ts";
 

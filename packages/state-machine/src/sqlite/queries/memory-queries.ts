@@ -1,4 +1,4 @@
-import type { SqlReading, SqlReadResult } from "@aspenjs/api";
+import type { SqlReading, SqlReadResult } from "@aspenjs/kv";
 import type { Database } from "better-sqlite3";
 import type { MemoryContents } from "../../memory/memory-state-disk.ts";
 import { openEmpty } from "../database/open-database.ts";

@@ -4,8 +4,9 @@
  * SQLite cannot compute the checksum of a row, and a call to JavaScript for each row makes a scan ten times slower. So a
  * query verifies a bounded number of entries, with the code that other reads use.
  */
-import type { LogIndex, Revision, SqlCell, SqlReading } from "@aspenjs/api";
+import type { Revision, SqlCell, SqlReading } from "@aspenjs/kv";
 import type { KeyBounds } from "@aspenjs/kv-rules";
+import type { LogIndex } from "@aspenjs/ports";
 import type { ColumnDefinition, Database } from "better-sqlite3";
 import {
   APPLIED_COLUMNS,

@@ -1,4 +1,5 @@
-import { AspenError, type SqlReading, type SqlReadResult } from "@aspenjs/api";
+import type { SqlReading, SqlReadResult } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 
 export interface FileReading extends SqlReading {
   readonly isFileVerified: boolean;

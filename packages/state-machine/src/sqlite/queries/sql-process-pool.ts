@@ -7,7 +7,8 @@
  * MP1  A query ends at its deadline or signal, even in the middle of a statement.
  * MP2  From when `suspend` or `hold` resolves until `resume`, no process has the state open.
  */
-import { AspenError, type SqlReadResult } from "@aspenjs/api";
+import type { SqlReadResult } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import { assert, unreachable } from "@aspenjs/runtime/internal";
 import { nodeExecutable } from "@aspenjs/runtime/internal/fs";
 import { stateMachineLimits as limits } from "../../limits.ts";

@@ -1,4 +1,4 @@
-import { isKeyInRange } from "@aspenjs/api/internal";
+import { isKeyInRange } from "@aspenjs/kv/internal";
 import { expect, test } from "vitest";
 import { sqlReaderOf } from "./sql-reader.ts";
 

@@ -1,4 +1,4 @@
-import { limits, type KeyRange, type SqlReader, type SqlReading } from "@aspenjs/api";
+import { limits, type KeyRange, type SqlReader, type SqlReading } from "@aspenjs/kv";
 import { intersection, namedRanges } from "./key-ranges.ts";
 import { visibleRanges } from "./sql-views.ts";
 

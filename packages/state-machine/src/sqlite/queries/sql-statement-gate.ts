@@ -12,7 +12,8 @@
  *      except `json_each` and `json_tree`.
  * MV5  It calls no function that reaches outside the database.
  */
-import { AspenError, type SqlCell } from "@aspenjs/api";
+import type { SqlCell } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import { isError, isErrorOf } from "@aspenjs/runtime/internal";
 import { SqliteError, type Database, type Statement } from "better-sqlite3";
 import { openEmpty } from "../database/open-database.ts";

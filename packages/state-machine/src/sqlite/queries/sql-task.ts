@@ -1,6 +1,7 @@
 import { Buffer } from "node:buffer";
-import { AspenError, type SqlCell, type SqlParameter, type SqlReadResult } from "@aspenjs/api";
-import { SqlResultBudget } from "@aspenjs/api/internal";
+import type { SqlCell, SqlParameter, SqlReadResult } from "@aspenjs/kv";
+import { SqlResultBudget } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { openReader } from "../database/open-database.ts";
 import { QueryVerifier } from "./query-verifier.ts";
 import { planOf, statementProblem, type ReadStatement, type SqlStatementGate } from "./sql-statement-gate.ts";

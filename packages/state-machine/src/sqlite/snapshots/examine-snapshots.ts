@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { join } from "node:path";
-import type { LogId } from "@aspenjs/api";
+import type { LogId } from "@aspenjs/ports";
 import { fileLength } from "@aspenjs/runtime/internal/fs";
 import { stagedPath } from "../database/state-files.ts";
 import { digestFile } from "../maintenance/snapshot-tasks.ts";

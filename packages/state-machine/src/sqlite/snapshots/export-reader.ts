@@ -1,7 +1,9 @@
 import type { FileHandle } from "node:fs/promises";
 import { join } from "node:path";
-import { AspenError, compareKeys, type LeaseId, type SnapshotContents, type SnapshotReader } from "@aspenjs/api";
+import { compareKeys, type LeaseId } from "@aspenjs/kv";
+import type { SnapshotContents, SnapshotReader } from "@aspenjs/ports";
 import { decodeBackupEntries, encodeBackupEntries } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { firstWhere, freeBytes } from "@aspenjs/runtime/internal";
 import {
   heldFileError,

@@ -9,7 +9,8 @@
  * removes all other files that a crash has left, except a partly received snapshot.
  */
 import { join } from "node:path";
-import type { LogIndex, Logger, SnapshotMeta } from "@aspenjs/api";
+import type { LogIndex, SnapshotMeta } from "@aspenjs/ports";
+import type { Logger } from "@aspenjs/runtime";
 import {
   fileLength,
   makeDirectory,

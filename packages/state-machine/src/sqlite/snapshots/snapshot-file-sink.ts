@@ -6,7 +6,7 @@ import {
   type SnapshotSink,
   type StorageFault,
   type StorageOutcome,
-} from "@aspenjs/api";
+} from "@aspenjs/ports";
 import { SerialQueue } from "@aspenjs/runtime/internal";
 import { open, outlastShortage } from "@aspenjs/runtime/internal/fs";
 import { EarlySyncs } from "@aspenjs/runtime/internal/output";

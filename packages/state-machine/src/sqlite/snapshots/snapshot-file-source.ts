@@ -1,12 +1,7 @@
 import type { FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
-import {
-  AspenError,
-  type SnapshotMeta,
-  type SnapshotReader,
-  type SnapshotReadOutcome,
-  type SnapshotSource,
-} from "@aspenjs/api";
+import type { SnapshotMeta, SnapshotReader, SnapshotReadOutcome, SnapshotSource } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { isPresent, open, outlastShortage } from "@aspenjs/runtime/internal/fs";
 import { stateMachineLimits } from "../../limits.ts";

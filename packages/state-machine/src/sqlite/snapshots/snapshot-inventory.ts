@@ -1,7 +1,7 @@
 /** Which files are in the folder of snapshots, and which of them are still needed. Changes nothing. */
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import type { SnapshotMeta } from "@aspenjs/api";
+import type { SnapshotMeta } from "@aspenjs/ports";
 import { fileLength } from "@aspenjs/runtime/internal/fs";
 import { readSnapshotMeta } from "./snapshot-meta-file.ts";
 

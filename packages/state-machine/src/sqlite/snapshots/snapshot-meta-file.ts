@@ -1,7 +1,7 @@
 /** The `.meta` file of a snapshot: CRC-32 (4 bytes, big-endian) and the row of its meta. */
 import { Buffer } from "node:buffer";
-import type { SnapshotMeta } from "@aspenjs/api";
 import { tryDecode } from "@aspenjs/codec/internal";
+import type { SnapshotMeta } from "@aspenjs/ports";
 import { fileLength, readFile } from "@aspenjs/runtime/internal/fs";
 import { decodeSnapshotMeta, encodeSnapshotMeta } from "../../snapshots/snapshot-meta.ts";
 import { contentCrc, plainBytes } from "../database/checksums.ts";

@@ -4,7 +4,7 @@
  * A torn tail cannot always be told from damage, so the import never assumes that the files are complete. It finds the
  * last position for which they prove the whole state. The log must supply the entries after it.
  */
-import type { LogId, LogIndex } from "@aspenjs/api";
+import type { LogId, LogIndex } from "@aspenjs/ports";
 import type { Database } from "better-sqlite3";
 import { entryCells } from "../database/entry-writer.ts";
 import { readNumber } from "../database/state-schema.ts";

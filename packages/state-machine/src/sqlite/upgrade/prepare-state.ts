@@ -1,5 +1,6 @@
 import { basename, dirname } from "node:path";
-import { SILENT_LOGGER, type Logger, type LogStore } from "@aspenjs/api";
+import type { LogStore } from "@aspenjs/ports";
+import { SILENT_LOGGER, type Logger } from "@aspenjs/runtime";
 import { isErrorOf } from "@aspenjs/runtime/internal";
 import { rm, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import { SqliteError, type Database } from "better-sqlite3";

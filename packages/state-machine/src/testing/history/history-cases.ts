@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import type { KeyChange, KeyValueEntry, KeyValueStateMachine, RevisionChanges } from "@aspenjs/api";
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import type { KeyChange, KeyValueEntry, KeyValueStateMachine, RevisionChanges } from "@aspenjs/kv";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import { applied, historyOf, openEmpty, resultOf } from "../applying.ts";
 import {
   boundSet,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import { stateMachineLimits } from "../../limits.ts";
 import { applied, historyOf, installFrom, takenSnapshot } from "../applying.ts";
 import { expireOf, plainSet, prefixOf, rangeDeletion, timedSet, transactionOf, TTL_MS } from "../commands.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { compareKeys, limits } from "@aspenjs/api";
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import { compareKeys, limits } from "@aspenjs/kv";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import {
   applied,
   assertRefused,

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
-import type { KeyValueStateMachine, LogEntry } from "@aspenjs/api";
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
+import type { LogEntry } from "@aspenjs/ports";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import { applied, installFrom, keysOf, leasesOf, resultOf, takenSnapshot } from "../applying.ts";
 import {
   boundSet,

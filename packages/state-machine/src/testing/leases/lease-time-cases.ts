@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { limits, type CommandResult, type LeaseId } from "@aspenjs/api";
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import { limits, type CommandResult, type LeaseId } from "@aspenjs/kv";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import { applied, keysOf, openEmpty, prefix, resultOf, scannedKeys, written } from "../applying.ts";
 import {
   boundSet,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import {
   applied,
   assertRefused,

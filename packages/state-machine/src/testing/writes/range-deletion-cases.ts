@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { compareKeys, limits, type KeyValueStateMachine } from "@aspenjs/api";
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import { compareKeys, limits, type KeyValueStateMachine } from "@aspenjs/kv";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import { applied, openEmpty, prefix, resultOf, scannedKeys, written } from "../applying.ts";
 import { plainSet, prefixOf, rangeDeletion, transactionOf } from "../commands.ts";
 import { bytesOf, type LogScript } from "../log-script.ts";

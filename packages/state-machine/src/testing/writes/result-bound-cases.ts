@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { limits, type KeyValueStateMachine, type WriteCommand } from "@aspenjs/api";
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import { limits, type KeyValueStateMachine, type WriteCommand } from "@aspenjs/kv";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import { applied, assertRefused, openEmpty, resultOf, written } from "../applying.ts";
 import { comparison, plainSet, prefixOf, rangeDeletion, timedSet, transactionOf } from "../commands.ts";
 import { bytesOf, LogScript } from "../log-script.ts";

@@ -6,8 +6,8 @@ import {
   type KeyValueStateMachine,
   type OperationResult,
   type TransactionCommand,
-} from "@aspenjs/api";
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+} from "@aspenjs/kv";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import { applied, assertRefused, openEmpty, prefix, scannedKeys, written } from "../applying.ts";
 import { boundSet, comparison, grantOf, plainSet, prefixOf, timedSet, transactionOf } from "../commands.ts";
 import { bytesOf, type LogScript } from "../log-script.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import type { Expected, KeyValueEntry } from "@aspenjs/api";
-import type { AcceptanceCase } from "@aspenjs/api/testing";
+import type { Expected, KeyValueEntry } from "@aspenjs/kv";
+import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import { applied, openEmpty, prefix, written } from "../applying.ts";
 import { bytesOf } from "../log-script.ts";
 import type { StateMachineSubject } from "../state-machine-subject.ts";

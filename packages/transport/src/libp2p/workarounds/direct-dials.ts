@@ -3,9 +3,9 @@
  * same connection. Then addresses cannot race each other, and a probe of one address may report another one. This
  * service dials exactly one address, through libp2p's transport manager.
  */
+import { AspenError } from "@aspenjs/runtime";
 import type { Connection } from "@libp2p/interface";
 import type { Multiaddr } from "@multiformats/multiaddr";
-import { AspenError } from "@aspenjs/api";
 
 interface DialComponents {
   readonly transportManager: {

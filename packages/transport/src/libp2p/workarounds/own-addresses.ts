@@ -4,7 +4,7 @@
  * report none and no other member would dial it. This service reports every address that the node listens on, and those
  * that are missing.
  */
-import { addressOfUrl, isWebSocketAddress, selectAddresses } from "@aspenjs/api/internal";
+import { addressOfUrl, isWebSocketAddress, selectAddresses } from "@aspenjs/ports/internal";
 import { loopbackAddressLast } from "@libp2p/utils";
 import { CODE_P2P, multiaddr as multiaddrOf, type Component, type Multiaddr } from "@multiformats/multiaddr";
 import { parseAddress } from "../addresses.ts";

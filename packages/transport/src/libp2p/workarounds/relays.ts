@@ -4,6 +4,8 @@
  * session. This is a transport of our own: two endpoints meet in a stream that a relay forwards between its sessions
  * (section 9 of SPEC.md), which then carries Noise and Yamux like any other connection.
  */
+import type { TransportStream } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import {
   TypedEventEmitter,
   transportSymbol,
@@ -19,7 +21,6 @@ import {
 } from "@libp2p/interface";
 import { AbstractMultiaddrConnection, type SendResult } from "@libp2p/utils";
 import { multiaddr, type Multiaddr } from "@multiformats/multiaddr";
-import { AspenError, type TransportStream } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import type { Endpoint } from "../../endpoint.ts";
 import { RELAYED_PROTOCOL, RELAY_PROTOCOL, relayHeader } from "../../relay.ts";

@@ -4,8 +4,8 @@
  * mark). The dialling side compares them with its own mark.
  */
 import { Buffer } from "node:buffer";
+import type { Random } from "@aspenjs/runtime";
 import type { ConnectionEncrypter, MessageStream, PeerId } from "@libp2p/interface";
-import type { Random } from "@aspenjs/api";
 
 const MARK_BYTES = 16;
 

@@ -7,7 +7,7 @@
 import { once, setMaxListeners } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { webSocketPathOf } from "@aspenjs/api/internal";
+import { webSocketPathOf } from "@aspenjs/ports/internal";
 import {
   transportSymbol,
   TypedEventEmitter,

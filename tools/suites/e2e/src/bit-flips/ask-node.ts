@@ -1,9 +1,9 @@
 /** Runs a node on a directory in this process, and collects its answers. */
-import { AspenError } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
 import { connect } from "@aspenjs/client/libp2p";
 import type { AspenNode } from "@aspenjs/cluster";
 import { openDefaultNode } from "@aspenjs/cluster/default";
+import { AspenError } from "@aspenjs/runtime";
 import { within } from "../bounded-wait.ts";
 import { QUESTIONS } from "./questions.ts";
 import type { Sample } from "./sample-directories.ts";

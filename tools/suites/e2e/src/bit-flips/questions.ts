@@ -1,7 +1,7 @@
 /** The reads that a node must answer after each bit flip. The answers leave out what changes with every start. */
 import { buffer } from "node:stream/consumers";
-import type { CallOptions, WatchBatch } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
+import type { CallOptions, WatchBatch } from "@aspenjs/kv";
 import { DOCUMENT, HOUR_MS, KEY_COUNT, keyOf, PHASE_COUNT, type Sample } from "./sample-directories.ts";
 
 export type Question = (client: AspenClient, options: CallOptions, sample: Sample) => Promise<unknown>;

@@ -7,7 +7,7 @@
  *      such a read shows that and when it took effect.
  * YH3  A call that began after another had ended sees a revision at least as high, and a change gets a higher one.
  */
-import type { Revision } from "@aspenjs/api";
+import type { Revision } from "@aspenjs/kv";
 import type { Change, Operation, Sight } from "./operation.ts";
 
 interface Placed {

@@ -1,4 +1,4 @@
-import type { Revision } from "@aspenjs/api";
+import type { Revision } from "@aspenjs/kv";
 
 /** A key as a call saw it. */
 export interface Seen {

@@ -1,11 +1,5 @@
-import {
-  AspenError,
-  type KeyValueEntry,
-  type KeyValueStore,
-  type Random,
-  type ReadConsistency,
-  type Revision,
-} from "@aspenjs/api";
+import type { KeyValueEntry, KeyValueStore, ReadConsistency, Revision } from "@aspenjs/kv";
+import { AspenError, type Random } from "@aspenjs/runtime";
 import type { Operation, Seen, Sight } from "./operation.ts";
 
 const KEYS = ["a", "b", "c", "d"];

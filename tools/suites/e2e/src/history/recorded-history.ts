@@ -1,4 +1,4 @@
-import type { ReadConsistency } from "@aspenjs/api";
+import type { ReadConsistency } from "@aspenjs/kv";
 import { createSeededRandom } from "@aspenjs/transport/testing";
 import type { ClientOptions, ProcessCluster } from "../process-cluster.ts";
 import type { Operation } from "./operation.ts";

@@ -1,4 +1,4 @@
-import type { Random } from "@aspenjs/api";
+import type { Random } from "@aspenjs/runtime";
 
 const SECTOR_BYTES = 512;
 const PER_MILLE = 1_000;

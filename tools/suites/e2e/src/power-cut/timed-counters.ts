@@ -1,4 +1,5 @@
-import { AspenError, type KeyValueStore } from "@aspenjs/api";
+import type { KeyValueStore } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 
 const MICROS_PER_MS = 1_000;
 

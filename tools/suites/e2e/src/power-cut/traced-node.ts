@@ -1,4 +1,4 @@
-import type { NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/ports";
 import { NodeProcess, type NodeProcessOptions } from "../node-process.ts";
 import { DiskModel } from "./disk-model.ts";
 import { readDiskTrace, straceArguments } from "./disk-trace.ts";

@@ -4,8 +4,8 @@
  */
 import { readFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
-import type { NodeId } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
+import type { NodeId } from "@aspenjs/ports";
 import { ProcessCluster } from "../process-cluster.ts";
 import { digestOf, fill, FIRST_KEYS_PREFIX, type ContentOptions } from "./cluster-content.ts";
 import {

@@ -1,6 +1,7 @@
-import { AspenError, type PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/ports";
 import { encodeClientCall, PROTOCOL_IDS, type ClusterSecret } from "@aspenjs/protocol";
 import { admissionProof, decodeAdmissionAnswer, encodeAdmissionRequest } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
 
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));

@@ -5,9 +5,10 @@
  */
 import { randomBytes, randomInt } from "node:crypto";
 import { networkInterfaces } from "node:os";
-import { SILENT_LOGGER, type Clock, type PeerDiscovery, type Random } from "@aspenjs/api";
 import { DnsDiscovery } from "@aspenjs/discovery/dns";
 import { MdnsDiscovery } from "@aspenjs/discovery/mdns";
+import type { PeerDiscovery } from "@aspenjs/ports";
+import { SILENT_LOGGER, type Clock, type Random } from "@aspenjs/runtime";
 
 const LOOK_MS = 1_000;
 const [peerId = "", clusterId = "", kind = "", resolver = ""] = process.argv.slice(2);

@@ -1,6 +1,6 @@
 import { inspect } from "node:util";
-import { openLease } from "@aspenjs/api/views";
 import type { MemoryClient, Queue, Worker } from "@aspenjs/embedded";
+import { openLease } from "@aspenjs/store-kit";
 import { context, propagation, ROOT_CONTEXT, SpanKind, SpanStatusCode } from "@opentelemetry/api";
 import { expect, test, vi } from "vitest";
 import { inSpan } from "./recorder.ts";

@@ -1,5 +1,5 @@
-import type { NodeRecord } from "@aspenjs/api";
 import { createMemoryClusterController } from "@aspenjs/kv-rules/memory";
+import type { NodeRecord } from "@aspenjs/ports";
 import { expect, test } from "vitest";
 import { MemoryHost, nodeRecord } from "../../../../test/memory-host.ts";
 

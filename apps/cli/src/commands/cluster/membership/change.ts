@@ -1,7 +1,7 @@
 /** The commands that make one membership change, or move leadership. */
-import type { NodeId, NodeRecord } from "@aspenjs/api";
 import { parseMember, parseNodeId, parseNodeIds } from "@aspenjs/operator/internal";
 import { readNodeArgument } from "@aspenjs/operator/internal/fs";
+import type { NodeId, NodeRecord } from "@aspenjs/ports";
 import { argParser } from "../../../arguments/arg-parser.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";
 import { AspenCommand } from "../../../invocation/aspen-command.ts";

@@ -1,9 +1,9 @@
 import { dirname, join, resolve } from "node:path";
-import type { ClusterState, NodeRecord } from "@aspenjs/api";
 import { parseMember, UsageError } from "@aspenjs/operator/internal";
 import { DATA_DIRECTORY_DEFAULT, readNodeFile, recordOf, TICKET_FILE_NAME } from "@aspenjs/operator/internal/fs";
+import type { ClusterState, NodeRecord } from "@aspenjs/ports";
+import { isIrohAddress } from "@aspenjs/ports/internal";
 import { createFile, makeDirectory, systemErrorCode } from "@aspenjs/runtime/internal/fs";
-import { isIrohAddress } from "@aspenjs/api/internal";
 import { mintAdminTicket } from "../../../admin-ticket.ts";
 import { argParser, repeatableArgParser } from "../../../arguments/arg-parser.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";

@@ -1,8 +1,9 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { AspenError, type ClusterController } from "@aspenjs/api";
+import type { ClusterController } from "@aspenjs/kv";
 import { createMemoryClusterController } from "@aspenjs/kv-rules/memory";
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { MemoryHost, nodeRecord } from "../../../../test/memory-host.ts";
 

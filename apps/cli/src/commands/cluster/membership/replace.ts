@@ -1,4 +1,3 @@
-import { AspenError, type ClusterState, type NodeId, type NodeRecord } from "@aspenjs/api";
 import {
   assertReplaceable,
   membersOf,
@@ -10,6 +9,8 @@ import {
   type Replacement,
 } from "@aspenjs/operator/internal";
 import { readNodeArgument } from "@aspenjs/operator/internal/fs";
+import type { ClusterState, NodeId, NodeRecord } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { argParser } from "../../../arguments/arg-parser.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";
 import { EXIT_CODES, type ExitCode } from "../../../exit-code.ts";

@@ -1,7 +1,7 @@
 /** The commands that retry, cancel or remove jobs, which are named by their IDs or chosen with `--all`. */
-import { AspenError } from "@aspenjs/api";
 import { formatCount, printable, UsageError } from "@aspenjs/operator/internal";
 import { listJobs } from "@aspenjs/queue/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { durationParser } from "../../../arguments/arg-parser.ts";
 import { EXIT_CODES, type ExitCode } from "../../../exit-code.ts";
 import type { AspenCommand } from "../../../invocation/aspen-command.ts";

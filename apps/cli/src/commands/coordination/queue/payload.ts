@@ -1,6 +1,6 @@
-import { bytes } from "@aspenjs/api/views";
 import type { Queue } from "@aspenjs/coordination";
 import { decodeText, parseJson } from "@aspenjs/operator/internal";
+import { bytes } from "@aspenjs/store-kit";
 import type { Scope } from "../scope.ts";
 
 /**

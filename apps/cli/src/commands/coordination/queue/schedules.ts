@@ -1,6 +1,6 @@
 /** The commands that list and stop the schedules of a queue. Only programs can create schedules. */
-import { AspenError } from "@aspenjs/api";
 import { holdUpText, lastRunText, printable } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { AspenCommand } from "../../../invocation/aspen-command.ts";
 import { itemTable } from "../../../output/table.ts";
 import { scopedCommand, withScope, type ScopeOptions } from "../scope.ts";

@@ -1,6 +1,6 @@
-import { AspenError } from "@aspenjs/api";
 import { formatCount, jobFacts, printable, printableLines, processText } from "@aspenjs/operator/internal";
 import { errorText } from "@aspenjs/queue/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { AspenCommand } from "../../../invocation/aspen-command.ts";
 import { formatFields, itemTable, right } from "../../../output/table.ts";
 import { scopedCommand, type ScopeOptions, withScope } from "../scope.ts";

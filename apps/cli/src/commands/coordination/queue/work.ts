@@ -1,7 +1,7 @@
 import { once } from "node:events";
-import { AspenError } from "@aspenjs/api";
 import type { JobContext, JobFailure, Queue } from "@aspenjs/coordination";
 import { encodeText, formatDuration, printable, UsageError } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { Command } from "commander";
 import { countParser } from "../../../arguments/arg-parser.ts";
 import { EXIT_CODES, type ExitCode } from "../../../exit-code.ts";

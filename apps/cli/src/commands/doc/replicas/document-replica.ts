@@ -1,17 +1,11 @@
 import { once } from "node:events";
 import { basename } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import {
-  AspenError,
-  type CallOptions,
-  type DocumentChange,
-  type DocumentSynchronization,
-  type DocumentValue,
-  type DocumentWrite,
-} from "@aspenjs/api";
 import type { ClusterDocument, DocumentList, DocumentListRequest, ShareOptions } from "@aspenjs/client";
 import { limits as documentLimits, type SharedDocument } from "@aspenjs/docs-crdt";
 import { visibleChanges, visibleValue } from "@aspenjs/docs-crdt/internal";
+import type { CallOptions, DocumentChange, DocumentSynchronization, DocumentValue, DocumentWrite } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import { withoutToken } from "@aspenjs/runtime/internal";
 import { commandWord } from "../../../terminal/command-word.ts";
 import { limits } from "../../../limits.ts";

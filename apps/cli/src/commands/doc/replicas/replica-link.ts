@@ -3,8 +3,10 @@
  * this process waits for a peer.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import { AspenError, limits as apiLimits, type PeerAddress, type PeerId, type Transport } from "@aspenjs/api";
 import { connectToPeer, OnDemandSync } from "@aspenjs/docs-crdt";
+import { limits as apiLimits } from "@aspenjs/kv";
+import type { PeerAddress, PeerId, Transport } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { createLibp2pTransport, generateIdentity } from "@aspenjs/transport/libp2p";
 import { limits } from "../../../limits.ts";

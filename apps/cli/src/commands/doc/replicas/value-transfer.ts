@@ -3,9 +3,10 @@
  * uses, because other commands must be able to open the replica's own store in the meantime.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import { AspenError, type Clock, type PeerId, type Transport } from "@aspenjs/api";
 import { BlobExchange, type BlobStatus, type BlobStore } from "@aspenjs/blobs";
 import { formatCount } from "@aspenjs/operator/internal";
+import type { PeerId, Transport } from "@aspenjs/ports";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { SerialQueue } from "@aspenjs/runtime/internal";
 import { limits } from "../../../limits.ts";
 import { openTransferStore } from "./replica-file.ts";

@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
+import { AspenError } from "@aspenjs/runtime";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { expect, test } from "vitest";
 import { MemoryHost, storeWith, textBytes } from "../../../../test/memory-host.ts";

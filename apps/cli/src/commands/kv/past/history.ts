@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { printableEntryValue } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { AspenCommand } from "../../../invocation/aspen-command.ts";
 import type { Invocation } from "../../../invocation/invocation.ts";
 import { entryJson, rawValue } from "../../../output/entry-output.ts";

@@ -1,6 +1,7 @@
 /** Reads the changes of a key from the history that the cluster keeps for watches. */
-import { AspenError, limits, type KeyChange, type Revision } from "@aspenjs/api";
+import { limits, type KeyChange, type Revision } from "@aspenjs/kv";
 import type { Checked, CheckedEntry, CheckedStore } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 
 export interface PastChange {
   readonly revision: Revision;

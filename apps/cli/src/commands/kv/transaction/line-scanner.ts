@@ -8,9 +8,10 @@
  * IW3  An error names the line, the column in characters, and what was expected there.
  */
 import { isUtf8 } from "node:buffer";
-import { AspenError, limits } from "@aspenjs/api";
-import { assertUserKey } from "@aspenjs/api/internal";
+import { limits } from "@aspenjs/kv";
+import { assertUserKey } from "@aspenjs/kv/internal";
 import { decodeText, encodeText, printable, UsageError } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { withoutOwnSecrets } from "@aspenjs/runtime/internal";
 
 export interface Word {

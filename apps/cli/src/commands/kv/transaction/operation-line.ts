@@ -1,5 +1,5 @@
-import { limits, type KeyRange, type LeaseBinding, type TransactionOperation } from "@aspenjs/api";
-import { assertKeyRange } from "@aspenjs/api/internal";
+import { limits, type KeyRange, type LeaseBinding, type TransactionOperation } from "@aspenjs/kv";
+import { assertKeyRange } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { parseCount } from "../../../arguments/arg-parser.ts";
 import { parseLeaseId, parseTimeToLive } from "../../../arguments/lease-argument.ts";

@@ -1,4 +1,4 @@
-import { limits as apiLimits, type TransactionCommand } from "@aspenjs/api";
+import { limits as apiLimits, type TransactionCommand } from "@aspenjs/kv";
 import { UsageError } from "@aspenjs/operator/internal";
 import { describe, expect, test } from "vitest";
 import { textBytes } from "../../../../test/memory-host.ts";

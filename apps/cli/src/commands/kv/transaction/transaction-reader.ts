@@ -7,8 +7,8 @@
  * IT3  After the end, only empty lines are allowed: a surplus empty line must not discard operations.
  * IT4  Memory is bounded for any input.
  */
-import { limits as apiLimits, type Compare, type TransactionCommand, type TransactionOperation } from "@aspenjs/api";
-import { changesKeyTwice } from "@aspenjs/api/internal";
+import { limits as apiLimits, type Compare, type TransactionCommand, type TransactionOperation } from "@aspenjs/kv";
+import { changesKeyTwice } from "@aspenjs/kv/internal";
 import { UsageError } from "@aspenjs/operator/internal";
 import { firstWhere } from "@aspenjs/runtime/internal";
 import { limits } from "../../../limits.ts";

@@ -1,4 +1,4 @@
-import type { OperationResult, TransactionCommand, TransactionOperation, TransactionResult } from "@aspenjs/api";
+import type { OperationResult, TransactionCommand, TransactionOperation, TransactionResult } from "@aspenjs/kv";
 import { assert, unreachable } from "@aspenjs/runtime/internal";
 import { printable, printableEntryValue, type Checked, type CheckedEntry } from "@aspenjs/operator/internal";
 import { entryJson, entryLines } from "../../../output/entry-output.ts";

@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { failingStore, MemoryHost, textBytes } from "../../../../test/memory-host.ts";
 

@@ -1,4 +1,4 @@
-import type { TransactionCommand } from "@aspenjs/api";
+import type { TransactionCommand } from "@aspenjs/kv";
 import { EXIT_CODES, type ExitCode } from "../../../exit-code.ts";
 import { AspenCommand } from "../../../invocation/aspen-command.ts";
 import type { Invocation } from "../../../invocation/invocation.ts";

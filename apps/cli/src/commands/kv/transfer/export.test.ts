@@ -1,4 +1,4 @@
-import { compareKeys, type LargeValueStore } from "@aspenjs/api";
+import { compareKeys, type LargeValueStore } from "@aspenjs/kv";
 import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";

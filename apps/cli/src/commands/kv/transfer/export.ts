@@ -1,14 +1,10 @@
-import {
-  AspenError,
-  limits as apiLimits,
-  type KeyValueStore,
-  type ReadConsistency,
-  type ValueBlob,
-} from "@aspenjs/api";
-import { scanPages } from "@aspenjs/api/views";
 import type { BlobClient, BlobContent } from "@aspenjs/client";
+import { limits as apiLimits, type KeyValueStore, type ReadConsistency } from "@aspenjs/kv";
+import type { ValueBlob } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import type { OutputFile } from "@aspenjs/runtime/internal/output";
 import { formatCount, UsageError, type CheckedStore } from "@aspenjs/operator/internal";
+import { scanPages } from "@aspenjs/store-kit";
 import { argParser } from "../../../arguments/arg-parser.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";
 import { EXIT_CODES, type ExitCode } from "../../../exit-code.ts";

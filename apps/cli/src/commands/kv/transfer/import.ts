@@ -1,4 +1,4 @@
-import { limits as apiLimits } from "@aspenjs/api";
+import { limits as apiLimits } from "@aspenjs/kv";
 import { UsageError } from "@aspenjs/operator/internal";
 import { Option } from "commander";
 import { argParser, countParser } from "../../../arguments/arg-parser.ts";

@@ -1,6 +1,7 @@
-import { AspenError, type KeyValueStore, type WriteCommand, type WriteResultOf } from "@aspenjs/api";
+import type { KeyValueStore, WriteCommand, WriteResultOf } from "@aspenjs/kv";
 import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import { decodeText } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { MemoryBlobs } from "../../../../test/memory-blobs.ts";

@@ -7,8 +7,9 @@
  * IB3  When `run` returns, no batch is in flight, and every line up to `writtenThrough` has been written.
  * IB4  A large value in parts is written alone, after the batches before it, and is streamed from its lines.
  */
-import { AspenError, limits as apiLimits, type KeyValuePair } from "@aspenjs/api";
+import { limits as apiLimits, type KeyValuePair } from "@aspenjs/kv";
 import type { CheckedStore } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../../../limits.ts";
 import type { Line, OverlongLine } from "../../../terminal/line-reader.ts";
 import { LargeValueLines } from "./large-value-lines.ts";

@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import type { ImportRecord, RecordPlace, ValuePart } from "./source/import-record.ts";
 
 /** Reassembles a large value from the consecutive lines that hold its parts in an export. */

@@ -1,5 +1,5 @@
-import { limits } from "@aspenjs/api";
-import { assertUserKey } from "@aspenjs/api/internal";
+import { limits } from "@aspenjs/kv";
+import { assertUserKey } from "@aspenjs/kv/internal";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { anyKey, anyText } from "../../../../test/any-text.ts";

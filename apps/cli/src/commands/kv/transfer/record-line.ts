@@ -9,7 +9,7 @@
  * IJ5  A value above 1 MiB is several consecutive lines, `{"key": "…", "size": N, "offset": M, "valueBase64": "…"}`, of 64 KiB
  *      each but the last.
  */
-import { limits, type KeyValuePair } from "@aspenjs/api";
+import { limits, type KeyValuePair } from "@aspenjs/kv";
 import { decodeBase64, decodeText, encodeText, safeJson, valueFields } from "@aspenjs/operator/internal";
 import { badOutcome, pairOutcome, type RecordOutcome, type ValuePart } from "./source/import-record.ts";
 

@@ -1,6 +1,6 @@
-import { AspenError } from "@aspenjs/api";
 import { printable, UsageError } from "@aspenjs/operator/internal";
 import { decodeClientTicket, ticketError } from "@aspenjs/protocol";
+import { AspenError } from "@aspenjs/runtime";
 import { openLocalFile } from "../../../content/local-source.ts";
 import { EXIT_CODES, type ExitCode } from "../../../exit-code.ts";
 import type { Invocation } from "../../../invocation/invocation.ts";

@@ -1,8 +1,8 @@
 /** Reads a whole source without writing, and finds what its import would refuse. */
-import { AspenError, type ErrorCode } from "@aspenjs/api";
 import { formatCount } from "@aspenjs/operator/internal";
 import { ticketError, type ClientTicket } from "@aspenjs/protocol";
 import { allows } from "@aspenjs/protocol/internal";
+import { AspenError, type ErrorCode } from "@aspenjs/runtime";
 import { limits } from "../../../limits.ts";
 import { LargeValueLines } from "./large-value-lines.ts";
 import { NOTHING_LOST, tallied, type ImportRecord, type Tally } from "./source/import-record.ts";

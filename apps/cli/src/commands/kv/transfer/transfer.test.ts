@@ -1,8 +1,8 @@
 import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { AspenError } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
+import { AspenError } from "@aspenjs/runtime";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { failingStore, MemoryHost, textBytes } from "../../../../test/memory-host.ts";
 

@@ -1,8 +1,8 @@
 import { mkdtemp, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { AspenError } from "@aspenjs/api";
 import { reportedMode } from "@aspenjs/helpers/windows";
+import { AspenError } from "@aspenjs/runtime";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { ClusterDirectory } from "./cluster-directory.ts";
 

@@ -1,10 +1,11 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { AspenError, type NodeId } from "@aspenjs/api";
-import { isNodeId } from "@aspenjs/api/internal";
 import { parseJson } from "@aspenjs/operator/internal";
 import { readSmallFile, TICKET_FILE_NAME } from "@aspenjs/operator/internal/fs";
+import type { NodeId } from "@aspenjs/ports";
+import { isNodeId } from "@aspenjs/ports/internal";
 import { ClusterSecret } from "@aspenjs/protocol";
+import { AspenError } from "@aspenjs/runtime";
 import { ifPresent, ignoreInGit, makeDirectory, replaceFile } from "@aspenjs/runtime/internal/fs";
 
 /** The names of the files and folders by which the data directory of a node is recognised. */

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { limits } from "../../../limits.ts";
 

@@ -1,8 +1,8 @@
 /** Creates or resumes a cluster of `aspen-node` processes on this machine. */
 import { setTimeout as delay } from "node:timers/promises";
-import { AspenError, type NodeId, type NodeRecord } from "@aspenjs/api";
-import { selectAddressesOfNodes } from "@aspenjs/api/internal";
 import { readOrCreateSecretFile } from "@aspenjs/data-directory/fs";
+import type { NodeId, NodeRecord } from "@aspenjs/ports";
+import { selectAddressesOfNodes } from "@aspenjs/ports/internal";
 import {
   clientTicketBytes,
   clusterIdOf,
@@ -13,6 +13,7 @@ import {
 } from "@aspenjs/protocol";
 import { UsageError } from "@aspenjs/operator/internal";
 import { recordOf, type NodeFile } from "@aspenjs/operator/internal/fs";
+import { AspenError } from "@aspenjs/runtime";
 import { lockCommand } from "@aspenjs/runtime/internal/locks";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { parseAllowedOrigins } from "@aspenjs/transport/internal";

@@ -1,4 +1,4 @@
-import { compareKeys } from "@aspenjs/api";
+import { compareKeys } from "@aspenjs/kv";
 import { decodeText } from "@aspenjs/operator/internal";
 import { expect, test } from "vitest";
 import { textBytes } from "../../../../test/memory-host.ts";

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
-import { compareKeys, type KeyValuePair } from "@aspenjs/api";
+import { compareKeys, type KeyValuePair } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 import { encodeText, type CheckedStore } from "@aspenjs/operator/internal";
 import { limits } from "../../../limits.ts";

@@ -1,5 +1,5 @@
-import type { NodeId } from "@aspenjs/api";
 import { formatCount, formatDuration } from "@aspenjs/operator/internal";
+import type { NodeId } from "@aspenjs/ports";
 import type { Report } from "../../../output/report.ts";
 import { itemTable, right } from "../../../output/table.ts";
 

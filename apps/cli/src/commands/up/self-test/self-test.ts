@@ -8,7 +8,9 @@
  */
 import { mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { AspenError, type KeyValuePair, type NodeId } from "@aspenjs/api";
+import type { KeyValuePair } from "@aspenjs/kv";
+import type { NodeId } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { encodeText, ratePerSecond } from "@aspenjs/operator/internal";
 import { temporaryFolder } from "@aspenjs/runtime/internal/fs";

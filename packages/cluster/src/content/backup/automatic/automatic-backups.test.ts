@@ -1,6 +1,5 @@
 /** The leader's work on virtual time, with a replicated state of only the ledger and the cursor. */
 import { setImmediate } from "node:timers/promises";
-import { AspenError, SILENT_LOGGER } from "@aspenjs/api";
 import { createMemoryDestination } from "@aspenjs/data-directory";
 import { listSeries, restorableSeries } from "@aspenjs/data-directory/internal";
 import {
@@ -11,6 +10,7 @@ import {
   encodeBackupLedger,
   encodeRestoreNote,
 } from "@aspenjs/protocol/internal";
+import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { sleep } from "@aspenjs/runtime/internal";
 import { beforeEach, expect, test } from "vitest";

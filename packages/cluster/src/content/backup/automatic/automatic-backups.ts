@@ -1,7 +1,8 @@
-import { AspenError, type BackupStatus } from "@aspenjs/api";
 import { tryDecode } from "@aspenjs/codec/internal";
 import { backupOfName } from "@aspenjs/data-directory/internal";
+import type { BackupStatus } from "@aspenjs/kv";
 import { backupLimits, decodeRestoreNote, RESTORE_NOTE_KEY } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import type { LeaderTerm } from "../../../core/replication/leader-terms.ts";
 import type { Needs } from "../../../foundation/feature.ts";

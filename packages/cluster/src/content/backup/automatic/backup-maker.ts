@@ -1,4 +1,3 @@
-import { AspenError } from "@aspenjs/api";
 import {
   backupName,
   backupOfName,
@@ -16,6 +15,7 @@ import {
   type StoredBackup,
 } from "@aspenjs/data-directory/internal";
 import { backupLimits, type BackupLedger, type LedgerBackup } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { freeBytes, SerialQueue } from "@aspenjs/runtime/internal";
 import type { SystemValue } from "../../../core/replication/system-value.ts";
 import type { BackupParts } from "../../../foundation/backup-parts.ts";

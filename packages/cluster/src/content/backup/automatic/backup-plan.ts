@@ -12,7 +12,6 @@
  * KRP3  A replaced cluster writes and removes nothing at the destination. If an operator resumes it, it begins a series
  *       that replaces its successors.
  */
-import { AspenError, type Random } from "@aspenjs/api";
 import {
   backupOfName,
   currentSeries,
@@ -33,6 +32,7 @@ import {
   type Series,
 } from "@aspenjs/data-directory/internal";
 import type { BackupLedger, LedgerBackup } from "@aspenjs/protocol/internal";
+import { AspenError, type Random } from "@aspenjs/runtime";
 import { bytesToHex } from "@aspenjs/runtime/internal";
 import { sha256 } from "@aspenjs/runtime/internal/crypto";
 import type { Liveness } from "./marker-watch.ts";

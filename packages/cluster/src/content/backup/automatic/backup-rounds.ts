@@ -1,4 +1,4 @@
-import type { AspenError } from "@aspenjs/api";
+import type { AspenError } from "@aspenjs/runtime";
 import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import type { LeaderTerm } from "../../../core/replication/leader-terms.ts";
 import type { BackupParts } from "../../../foundation/backup-parts.ts";

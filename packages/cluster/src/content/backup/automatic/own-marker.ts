@@ -1,4 +1,3 @@
-import { AspenError, type BackupDestination } from "@aspenjs/api";
 import {
   endLife,
   latestOf,
@@ -9,6 +8,8 @@ import {
   type LifeOwner,
   type MarkerState,
 } from "@aspenjs/data-directory/internal";
+import type { BackupDestination } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { bytesToHex, SerialQueue } from "@aspenjs/runtime/internal";
 import type { Needs } from "../../../foundation/feature.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";

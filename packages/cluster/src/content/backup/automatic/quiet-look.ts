@@ -1,5 +1,5 @@
-import type { BackupDestination } from "@aspenjs/api";
 import { FILE_PREFIX, listSeries, markerName, type Series } from "@aspenjs/data-directory/internal";
+import type { BackupDestination } from "@aspenjs/ports";
 
 /** The nodes that need no watching, because they are members which this node reaches. */
 export interface KnownNodes {

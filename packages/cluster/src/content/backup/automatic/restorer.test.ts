@@ -1,8 +1,8 @@
 /** Cases that the simulation of restores reaches rarely or never. */
 import { setImmediate } from "node:timers/promises";
-import { AspenError, SILENT_LOGGER } from "@aspenjs/api";
 import { createMemoryDestination } from "@aspenjs/data-directory";
 import { backupName, listSeries, markerName, writeSmallFile } from "@aspenjs/data-directory/internal";
+import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { sleep } from "@aspenjs/runtime/internal";
 import { expect, test } from "vitest";

@@ -8,7 +8,6 @@
  * Invariant
  * KAR4  A restore is committed only after the node has stopped, and only if its log is still empty then.
  */
-import { AspenError, type KeyValueEntry } from "@aspenjs/api";
 import {
   findDamage,
   forkedFilesOf,
@@ -25,7 +24,9 @@ import {
   type Series,
   type StoredBackup,
 } from "@aspenjs/data-directory/internal";
+import type { KeyValueEntry } from "@aspenjs/kv";
 import { amendLedger, type BackupLedger } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { bytesToHex, sleep } from "@aspenjs/runtime/internal";
 import type { BackupParts, StagedRestore } from "../../../foundation/backup-parts.ts";
 import type { Needs } from "../../../foundation/feature.ts";

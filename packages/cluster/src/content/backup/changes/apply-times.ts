@@ -1,5 +1,6 @@
-import type { Clock, KeyValueStateMachine, Revision } from "@aspenjs/api";
+import type { KeyValueStateMachine, Revision } from "@aspenjs/kv";
 import type { RevisionTime } from "@aspenjs/protocol/internal";
+import type { Clock } from "@aspenjs/runtime";
 import { firstWhere } from "@aspenjs/runtime/internal";
 
 interface Mark extends RevisionTime {

@@ -1,8 +1,8 @@
 /** Nodes that share one log, each with a real state in memory. */
-import { AspenError, SILENT_LOGGER } from "@aspenjs/api";
 import { createMemoryDestination } from "@aspenjs/data-directory";
 import { backupName, changesAmong, secretFileName, writeSmallFile } from "@aspenjs/data-directory/internal";
 import { encodeLogCommand, readChangeFile } from "@aspenjs/protocol/internal";
+import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { createMemoryStateMachine, MemoryStateDisk } from "@aspenjs/state-machine/memory";
 import { stateMachineLimits } from "@aspenjs/state-machine";

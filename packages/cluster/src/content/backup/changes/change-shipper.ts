@@ -7,8 +7,8 @@
  * KAC3  Every full backup holds a cursor with its own number, so the files that it needs have that number or a higher one.
  * KAC4  Until a restored cluster has a verified backup of its own, its changes also continue those of its origin.
  */
-import { AspenError, type Revision } from "@aspenjs/api";
 import { backupOfName, isForeign, listSeries } from "@aspenjs/data-directory/internal";
+import type { Revision } from "@aspenjs/kv";
 import {
   CHAIN_HASH_BYTES,
   CHANGE_CURSOR_KEY,
@@ -18,6 +18,7 @@ import {
   type ChangeCursor,
   type RevisionTime,
 } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { assert, bytesToHex, SerialQueue, unlessAborted } from "@aspenjs/runtime/internal";
 import type { Needs } from "../../../foundation/feature.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";

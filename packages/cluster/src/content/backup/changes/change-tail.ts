@@ -5,8 +5,8 @@ import {
   type KeyValueStateMachine,
   type LeaseId,
   type Revision,
-  type ValueBlob,
-} from "@aspenjs/api";
+} from "@aspenjs/kv";
+import type { ValueBlob } from "@aspenjs/ports";
 import type { BackupLease } from "@aspenjs/protocol";
 import {
   encodeRevision,

@@ -1,5 +1,5 @@
-import type { BackupDestination } from "@aspenjs/api";
 import { changesPrefix, listFilesBefore, type Series, type StoredBackup } from "@aspenjs/data-directory/internal";
+import type { BackupDestination } from "@aspenjs/ports";
 
 interface Pruned {
   readonly own: Series;

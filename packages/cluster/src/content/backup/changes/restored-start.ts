@@ -1,7 +1,7 @@
-import type { KeyChange, KeyValueStateMachine, Revision } from "@aspenjs/api";
-import { changedKey } from "@aspenjs/api/internal";
 import { tryDecode } from "@aspenjs/codec/internal";
 import { backupOfName } from "@aspenjs/data-directory/internal";
+import type { KeyChange, KeyValueStateMachine, Revision } from "@aspenjs/kv";
+import { changedKey } from "@aspenjs/kv/internal";
 import {
   CLOCK_RECORD_KEY,
   decodeRestoreNote,

@@ -1,6 +1,7 @@
-import { AspenError, type BackupDestination, type Random, type ValueBlob } from "@aspenjs/api";
 import { changeName, changesAmong, changesPrefix, changeTree } from "@aspenjs/data-directory/internal";
+import type { BackupDestination, ValueBlob } from "@aspenjs/ports";
 import { changeFileBytes } from "@aspenjs/protocol/internal";
+import { AspenError, type Random } from "@aspenjs/runtime";
 import { bytesToHex, unlessAborted } from "@aspenjs/runtime/internal";
 import { isLostError } from "../../blobs/lost-values.ts";
 import type { BackupBlobs } from "../parts/blob-parts.ts";

@@ -7,9 +7,9 @@
  *       changes, they send no request and write no log entry.
  * KAD3  A node that stops stores every change of a document that it has acknowledged, or warns. That needs no majority.
  */
-import { AspenError } from "@aspenjs/api";
 import { backupOfName, backupPrefix } from "@aspenjs/data-directory/internal";
 import type { BackupLedger, CatalogedDocument } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { bytesToHex, SerialQueue, sleep, throwIfAborted, unlessAborted, waitAtMost } from "@aspenjs/runtime/internal";
 import type { Needs } from "../../../foundation/feature.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";

@@ -1,8 +1,8 @@
 /** Writes one file of documents. It has the format of a backup, with large values and documents but without keys. */
 import { join } from "node:path";
-import type { AspenError, BackupDestination, Clock, ValueBlob } from "@aspenjs/api";
 import { documentsName, type DocumentsName } from "@aspenjs/data-directory/internal";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
+import type { BackupDestination, ValueBlob } from "@aspenjs/ports";
 import type { BackupDocument } from "@aspenjs/protocol";
 import {
   BackupWriter,
@@ -10,6 +10,7 @@ import {
   encodeBackupHead,
   type CatalogedDocument,
 } from "@aspenjs/protocol/internal";
+import type { AspenError, Clock } from "@aspenjs/runtime";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
 import type { TemporaryFiles } from "../../../foundation/document-files.ts";
 import { temporaryFilesOnDisk } from "../../../foundation/temporary-files.ts";

@@ -1,6 +1,7 @@
 /** Writes large values as parts of a backup. */
-import { AspenError, type ValueBlob } from "@aspenjs/api";
+import type { ValueBlob } from "@aspenjs/ports";
 import { encodeBackupBlob, type BackupWriter } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { isLostError, type LostValues } from "../../blobs/lost-values.ts";
 
 /** The access that a backup needs to the blobs (large values) of this node. */

@@ -1,4 +1,4 @@
-import type { ValueBlob } from "@aspenjs/api";
+import type { ValueBlob } from "@aspenjs/ports";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
 
 /** Lets an automatic backup follow the copying of its documents. */

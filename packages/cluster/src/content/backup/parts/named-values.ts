@@ -1,5 +1,5 @@
-import type { ValueBlob } from "@aspenjs/api";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
+import type { ValueBlob } from "@aspenjs/ports";
 
 export interface MissingKey {
   readonly document: string;

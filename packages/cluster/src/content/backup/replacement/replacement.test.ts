@@ -1,7 +1,7 @@
 /** Whole nodes on virtual time. The test writes the record with which a restored cluster replaces them. */
-import { AspenError } from "@aspenjs/api";
 import { createMemoryDestination } from "@aspenjs/data-directory";
 import { listSeries, recordName, restorableSeries, writeSmallFile } from "@aspenjs/data-directory/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import { expect, test } from "vitest";
 import { expectVoters, LIST, reach, start, useNewCluster, warnings } from "../../../../test/instances.ts";

@@ -6,8 +6,9 @@
  * KRP1  The leader refuses the writes of clients from the moment at which it reads of a successor, and commits a mark
  *       that binds every later leader.
  */
-import { AspenError, type Term } from "@aspenjs/api";
+import type { Term } from "@aspenjs/ports";
 import { BACKUP_TASKS, notLeaderError, READ_ONLY_REASON } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { SystemValue } from "../../../core/replication/system-value.ts";
 import type { FenceVerdict } from "../../../core/replication/write-fence.ts";
 import type { Needs } from "../../../foundation/feature.ts";

@@ -11,17 +11,16 @@
  *      empty.
  */
 import { isDeepStrictEqual } from "node:util";
+import { mustDecode } from "@aspenjs/codec/internal";
+import { hasOwnerKey } from "@aspenjs/docs-crdt/internal";
 import {
-  AspenError,
   compareKeys,
   limits as apiLimits,
   type DocumentImport,
   type DocumentSettings,
   type DocumentSettingsChange,
-} from "@aspenjs/api";
-import { WRITE_LEVELS, writeLevelIn } from "@aspenjs/api/internal";
-import { mustDecode } from "@aspenjs/codec/internal";
-import { hasOwnerKey } from "@aspenjs/docs-crdt/internal";
+} from "@aspenjs/kv";
+import { WRITE_LEVELS, writeLevelIn } from "@aspenjs/kv/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 import {
   decodeDocumentCatalog,
@@ -33,6 +32,7 @@ import {
   type CatalogedDocument,
   type DocumentCatalog as Catalog,
 } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import type { ConsensusGateway } from "../../../core/replication/consensus-gateway.ts";
 import { systemEntries, writeSystemEntries } from "../../../core/replication/system-entries.ts";

@@ -6,11 +6,12 @@
  * KTK3  The cluster exchanges a document of others with peers outside only while its own ticket for it has not expired,
  *       and the client ticket that brought that ticket is not revoked.
  */
-import { AspenError, limits as apiLimits, type Clock, type KeyValueEntry } from "@aspenjs/api";
 import type { Grant, SharedDocument } from "@aspenjs/docs-crdt";
 import type { PeerProof } from "@aspenjs/docs-crdt/internal";
+import { limits as apiLimits, type KeyValueEntry } from "@aspenjs/kv";
 import { protocolLimits, ticketError } from "@aspenjs/protocol";
 import { decodeDocumentIssuers, documentIssuersKey, encodeDocumentIssuers } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import type { ConsensusGateway } from "../../../core/replication/consensus-gateway.ts";
 import { systemEntries, writeSystemEntries } from "../../../core/replication/system-entries.ts";
 import { SystemValue } from "../../../core/replication/system-value.ts";

@@ -1,7 +1,8 @@
 /** Whether a document exports keys of the cluster, or imports keys into it. */
-import { AspenError, type DocumentSettings } from "@aspenjs/api";
+import type { DocumentSettings } from "@aspenjs/kv";
 import type { ClientTicket } from "@aspenjs/protocol";
 import { allows, documentOperationOf, type DocumentRequest } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { assertInScope } from "../../../core/tickets/key-scope.ts";
 
 export function isTransferred({ exportedPrefixes, imported }: DocumentSettings): boolean {

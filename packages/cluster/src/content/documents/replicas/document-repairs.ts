@@ -1,7 +1,8 @@
 /** Repairs damaged replicas of documents in the background, with the entries of the other members. */
-import { AspenError, type Clock, type Logger, type Transport } from "@aspenjs/api";
 import type { DocumentSync, SharedDocument } from "@aspenjs/docs-crdt";
+import type { Transport } from "@aspenjs/ports";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import type { PeerDirectory } from "../../../core/network/peer-directory.ts";
 import type { DocumentFiles } from "../../../foundation/document-files.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";

@@ -5,16 +5,9 @@
  * DP6  Two connected members compare their digests when they connect, soon after a changed replica is closed, and once
  *      a minute.
  */
-import {
-  AspenError,
-  type Clock,
-  type Logger,
-  type NodeRecord,
-  type PeerId,
-  type Random,
-  type Transport,
-} from "@aspenjs/api";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
+import type { NodeRecord, PeerId, Transport } from "@aspenjs/ports";
+import { AspenError, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { abandonedError } from "@aspenjs/runtime/internal";
 import type { PeerClient } from "../../../core/network/peer-client.ts";
 import type { PeerDirectory } from "../../../core/network/peer-directory.ts";

@@ -4,9 +4,9 @@
  * Invariant
  * DP5  Every replica is open, or listed in `unread`, or exactly as the index describes it.
  */
-import { AspenError, type Clock, type Logger } from "@aspenjs/api";
 import type { DocumentOptions, SharedDocument } from "@aspenjs/docs-crdt";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import type { DocumentFiles } from "../../../foundation/document-files.ts";
 import { limits } from "../../../limits.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";

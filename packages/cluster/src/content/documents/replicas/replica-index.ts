@@ -7,10 +7,10 @@
  *      durable in it.
  */
 import { hash } from "node:crypto";
-import type { Logger } from "@aspenjs/api";
 import type { SharedDocument, SortedStore } from "@aspenjs/docs-crdt";
 import { Table } from "@aspenjs/docs-crdt/internal";
 import { MemoryStore } from "@aspenjs/docs-crdt/memory";
+import type { Logger } from "@aspenjs/runtime";
 import type { ClosedFiles } from "../../../foundation/document-files.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
 

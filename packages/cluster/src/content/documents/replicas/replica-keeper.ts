@@ -2,9 +2,9 @@
  * Keeps this node's document replicas in line with the cluster's catalog of documents, and the index in line with the
  * replicas.
  */
-import { AspenError, type Clock } from "@aspenjs/api";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import type { DocumentFiles } from "../../../foundation/document-files.ts";
 import { limits } from "../../../limits.ts";
 import { fetchEach } from "../../../tasks/fetch-each.ts";

@@ -5,17 +5,10 @@
  * DP1  A node asks a member about documents after the member has announced that it knows them. Others are asked about a
  *      document after they have proved that they may read it, or when its ticket names them.
  */
-import {
-  AspenError,
-  type Clock,
-  type Logger,
-  type NodeRecord,
-  type PeerId,
-  type Random,
-  type Transport,
-} from "@aspenjs/api";
 import { connectToPeer, type DocumentSync, type Grant, type SharedDocument } from "@aspenjs/docs-crdt";
+import type { NodeRecord, PeerId, Transport } from "@aspenjs/ports";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { DOCUMENTS } from "../../../core/network/features.ts";
 import type { PeerClient } from "../../../core/network/peer-client.ts";
 import type { PeerDirectory } from "../../../core/network/peer-directory.ts";

@@ -6,8 +6,9 @@
  *      is also answered if no other voter is connected, or after `documentHandOnMs`. A node with `voter: false` waits
  *      for two voters.
  */
-import { AspenError, type Clock, type NodeRecord, type Transport } from "@aspenjs/api";
 import type { DocumentSync, SharedDocument } from "@aspenjs/docs-crdt";
+import type { NodeRecord, Transport } from "@aspenjs/ports";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import type { PeerClient } from "../../../core/network/peer-client.ts";
 import type { PeerDirectory } from "../../../core/network/peer-directory.ts";

@@ -8,9 +8,10 @@
  *       that the same grant reaches, or a peer outside of the cluster has shown that it has the content. Until then
  *       nothing reads it through this entry.
  */
-import { AspenError, type PeerId, type Random } from "@aspenjs/api";
 import type { BlobExchange } from "@aspenjs/blobs";
 import type { Entry, SharedDocument, ValueExchange } from "@aspenjs/docs-crdt";
+import type { PeerId } from "@aspenjs/ports";
+import { AspenError, type Random } from "@aspenjs/runtime";
 import type { PeerClient } from "../../../core/network/peer-client.ts";
 import type { PeerDirectory } from "../../../core/network/peer-directory.ts";
 

@@ -1,6 +1,6 @@
-import type { PeerAddress } from "@aspenjs/api";
-import { isWebSocketAddress } from "@aspenjs/api/internal";
 import { limits as documentLimits } from "@aspenjs/docs-crdt";
+import type { PeerAddress } from "@aspenjs/ports";
+import { isWebSocketAddress } from "@aspenjs/ports/internal";
 
 /** A document ticket lists this many members: enough to reach the cluster, and few enough for a QR code. */
 const PEERS_MAX = 5;

@@ -1,5 +1,5 @@
-import type { KeyValueEntry } from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
+import type { KeyValueEntry } from "@aspenjs/kv";
 import { decodeKeyOrigin } from "@aspenjs/protocol/internal";
 
 /**

@@ -1,5 +1,5 @@
-import type { KeyTransfer } from "@aspenjs/api";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
+import type { KeyTransfer } from "@aspenjs/kv";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
 
 export interface TransferredDocument {

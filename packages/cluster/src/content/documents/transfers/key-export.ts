@@ -6,13 +6,15 @@
  *      ticket and a repeated comparison do no lasting harm.
  * DK2  Keys that were imported are not exported, so that clusters may import from each other.
  */
-import { AspenError, decodeValueBlob, type KeyValueStateMachine, type ValueBlob } from "@aspenjs/api";
 import {
   limits as documentLimits,
   type DocumentWrite,
   type EntryContent,
   type SharedDocument,
 } from "@aspenjs/docs-crdt";
+import { decodeValueBlob, type KeyValueStateMachine } from "@aspenjs/kv";
+import type { ValueBlob } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { isBelow, type KeyComparison, type SkippedKeys, type TransferredDocument } from "./key-comparison.ts";
 import { KeyCount } from "./key-count.ts";
 import { importedFrom } from "./key-import.ts";

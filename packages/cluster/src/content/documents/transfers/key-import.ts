@@ -8,15 +8,15 @@
  *      that were disabled, removed or limited to other keys stay, until another document provides them.
  */
 import {
-  AspenError,
   decodeValueBlob,
   type Compare,
   type KeyValueEntry,
   type KeyValueStateMachine,
   type TransactionOperation,
-  type ValueBlob,
-} from "@aspenjs/api";
-import { encodeValueBlob } from "@aspenjs/api/internal";
+} from "@aspenjs/kv";
+import { encodeValueBlob } from "@aspenjs/kv/internal";
+import type { ValueBlob } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { coveringPrefixes } from "@aspenjs/docs-crdt/internal";
 import { encodeKeyOrigin, keyOriginKey } from "@aspenjs/protocol/internal";

@@ -8,11 +8,12 @@
  *      crash, and none is left out.
  */
 import { hash } from "node:crypto";
-import { SYSTEM_KEY_PREFIX, type Clock, type KeyTransfer, type Logger, type Revision } from "@aspenjs/api";
-import { changedKey } from "@aspenjs/api/internal";
 import type { DocumentSync } from "@aspenjs/docs-crdt";
 import { placeOf } from "@aspenjs/docs-crdt/internal";
+import { SYSTEM_KEY_PREFIX, type KeyTransfer, type Revision } from "@aspenjs/kv";
+import { changedKey } from "@aspenjs/kv/internal";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
+import type { Clock, Logger } from "@aspenjs/runtime";
 import type { ConsensusGateway } from "../../../core/replication/consensus-gateway.ts";
 import type { LeaderTerm } from "../../../core/replication/leader-terms.ts";
 import type { DocumentFiles } from "../../../foundation/document-files.ts";

@@ -1,5 +1,7 @@
-import { AspenError, limits as apiLimits, type ValueBlob } from "@aspenjs/api";
 import type { BlobStore } from "@aspenjs/blobs";
+import { limits as apiLimits } from "@aspenjs/kv";
+import type { ValueBlob } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import type { NodeConfig } from "../../../foundation/node-config.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
 import type { LargeValues } from "../../blobs/large-values.ts";

@@ -1,4 +1,4 @@
-import type { KeyValueStateMachine } from "@aspenjs/api";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
 import { limits } from "../../../limits.ts";
 import type { KeyComparison } from "./key-comparison.ts";
 

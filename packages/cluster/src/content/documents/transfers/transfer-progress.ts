@@ -3,9 +3,9 @@
  * reaches back that far.
  */
 import { hash } from "node:crypto";
-import { limits, type Revision } from "@aspenjs/api";
 import { encodeRow } from "@aspenjs/codec";
 import { tryDecodeRow } from "@aspenjs/codec/internal";
+import { limits, type Revision } from "@aspenjs/kv";
 import { protocolLimits } from "@aspenjs/protocol";
 
 export interface TransferProgress {

@@ -1,4 +1,4 @@
-import { limits } from "@aspenjs/api";
+import { limits } from "@aspenjs/kv";
 import { decodeLogStreamEvent, encodeLogStreamEvent } from "@aspenjs/protocol/internal";
 import { expect, test } from "vitest";
 import { BATCH_WEIGHT_MAX, batchWeightOf } from "../../../core/replication/batch-weight.ts";

@@ -12,7 +12,7 @@ import type {
   LogRecord,
   TransactionCommand,
   TransactionOperation,
-} from "@aspenjs/api";
+} from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 
 /**

@@ -1,4 +1,5 @@
-import type { LogIndex, LogRecord } from "@aspenjs/api";
+import type { LogRecord } from "@aspenjs/kv";
+import type { LogIndex } from "@aspenjs/ports";
 import type { CommittedRead } from "@aspenjs/raft";
 import { limits } from "../../../limits.ts";
 import { recordsOf } from "./log-filter.ts";

@@ -1,4 +1,5 @@
-import { compareKeys, limits, type KeyRange, type LogAction, type LogEntry } from "@aspenjs/api";
+import { compareKeys, limits, type KeyRange, type LogAction } from "@aspenjs/kv";
+import type { LogEntry } from "@aspenjs/ports";
 import { describe, expect, test } from "vitest";
 import { bytesOf, checkLogFilter, entryOf } from "../../../../test/models/log-filter-model.ts";
 import { LogFilter, recordsOf } from "./log-filter.ts";

@@ -13,12 +13,12 @@ import {
   SYSTEM_KEY_PREFIX,
   type KeyRange,
   type LogAction,
-  type LogEntry,
   type LogRecord,
   type TransactionCommand,
   type TransactionOperation,
-} from "@aspenjs/api";
-import { atFirstLevel, filterCommand, isWrite, namesKeys } from "@aspenjs/api/internal";
+} from "@aspenjs/kv";
+import { atFirstLevel, filterCommand, isWrite, namesKeys } from "@aspenjs/kv/internal";
+import type { LogEntry } from "@aspenjs/ports";
 import { unreachable } from "@aspenjs/runtime/internal";
 import { commandsOfEntry, decodeLogCommand } from "@aspenjs/protocol/internal";
 import { VisibleKeys } from "../../../core/tickets/visible-keys.ts";

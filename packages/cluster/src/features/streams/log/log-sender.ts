@@ -9,14 +9,16 @@
  *      meanwhile, it ends with `lagged`.
  * KG3  The client's ticket is checked again before each page.
  */
-import { AspenError, type Clock, type Logger, type LogIndex, type LogRecord, type TransportStream } from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
+import type { LogRecord } from "@aspenjs/kv";
+import type { LogIndex, TransportStream } from "@aspenjs/ports";
 import {
   decodeLogStreamRequest,
   encodeLogStreamEvent,
   type LogStreamRequest,
   type LogStreamEvent,
 } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import { largeValueError, writesBlob } from "../../../clients/old-clients.ts";
 import { limits } from "../../../limits.ts";
 import { isForeignPosition } from "../sending/foreign-position.ts";

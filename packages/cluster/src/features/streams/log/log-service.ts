@@ -1,5 +1,6 @@
-import { AspenError, type LogIndex, type PeerId, type Transport, type TransportStream } from "@aspenjs/api";
+import type { LogIndex, PeerId, Transport, TransportStream } from "@aspenjs/ports";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
+import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../../../limits.ts";
 import { LogSender, type LogSenderDeps } from "./log-sender.ts";
 

@@ -1,4 +1,5 @@
-import { AspenError, limits } from "@aspenjs/api";
+import { limits } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { checkLogStreams, SteppedReader } from "../../../../test/models/log-stream-model.ts";
 import { ServedLog } from "../../../../test/served-log.ts";

@@ -1,5 +1,5 @@
-import type { CommandRecord, LogBatch, LogRecord, LogSubscription } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
+import type { CommandRecord, LogBatch, LogRecord, LogSubscription } from "@aspenjs/kv";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { MemoryCluster } from "../../../../test/memory-cluster.ts";
 import type { NodeConfig } from "../../../foundation/node-config.ts";

@@ -1,4 +1,4 @@
-import { AspenError, type Clock } from "@aspenjs/api";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { limits } from "../../../limits.ts";
 
 /** A node that has known no leader for long may be behind. It ends its streams, so that clients go to another node. */

@@ -1,5 +1,6 @@
-import { AspenError, type Clock, type TransportStream } from "@aspenjs/api";
+import type { TransportStream } from "@aspenjs/ports";
 import { joinFrames } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import { limits } from "../../../limits.ts";
 

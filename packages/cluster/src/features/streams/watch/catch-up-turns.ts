@@ -1,4 +1,4 @@
-import { AspenError, type Clock } from "@aspenjs/api";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { limits } from "../../../limits.ts";
 import type { WatchHub, Watcher } from "./watch-hub.ts";
 

@@ -1,4 +1,4 @@
-import { compareKeys } from "@aspenjs/api";
+import { compareKeys } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 
 /** The keys from `start` to the next segment. */

@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test, vi } from "vitest";
 import { checkWatchHub, ListedChanges, Listener } from "../../../../test/models/watch-model.ts";
 import { WatchHub } from "./watch-hub.ts";

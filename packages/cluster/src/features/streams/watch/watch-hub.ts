@@ -10,15 +10,15 @@
  * KW3  A watcher that refuses a revision falls behind, and costs nothing until it accepts again.
  */
 import {
-  AspenError,
   SYSTEM_KEY_PREFIX,
   type ChangePage,
   type KeyChange,
   type Revision,
   type RevisionChanges,
   type WatchFilter,
-} from "@aspenjs/api";
-import { changedKey } from "@aspenjs/api/internal";
+} from "@aspenjs/kv";
+import { changedKey } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "../../../limits.ts";
 import { WatchIndex } from "./watch-index.ts";

@@ -1,5 +1,5 @@
-import type { WatchFilter } from "@aspenjs/api";
-import { isWatched } from "@aspenjs/api/internal";
+import type { WatchFilter } from "@aspenjs/kv";
+import { isWatched } from "@aspenjs/kv/internal";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { WatchIndex } from "./watch-index.ts";

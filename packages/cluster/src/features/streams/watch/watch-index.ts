@@ -2,7 +2,7 @@
  * Finds the watchers of a key. A look-up costs a step for each match and for each length of watched prefixes, however
  * many watches there are.
  */
-import { compareKeys, type WatchFilter } from "@aspenjs/api";
+import { compareKeys, type WatchFilter } from "@aspenjs/kv";
 import { RangeIndex } from "./range-index.ts";
 
 export class WatchIndex<Watcher> {

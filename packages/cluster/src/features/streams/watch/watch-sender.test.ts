@@ -1,11 +1,6 @@
-import {
-  SILENT_LOGGER,
-  type ChangePage,
-  type Revision,
-  type RevisionChanges,
-  type TransportStream,
-} from "@aspenjs/api";
-import { encodeValueBlob } from "@aspenjs/api/internal";
+import type { ChangePage, Revision, RevisionChanges } from "@aspenjs/kv";
+import { encodeValueBlob } from "@aspenjs/kv/internal";
+import type { TransportStream } from "@aspenjs/ports";
 import { protocolLimits } from "@aspenjs/protocol";
 import {
   decodeWatchStreamEvent,
@@ -13,6 +8,7 @@ import {
   FrameAssembly,
   joinFrames,
 } from "@aspenjs/protocol/internal";
+import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { describe, expect, test } from "vitest";

@@ -2,18 +2,10 @@
  * The watches of one client, which share a stream. The changes queued for a client are bounded: beyond that its watches
  * fall behind, and read the history when there is room again.
  */
-import {
-  AspenError,
-  type Clock,
-  type KeyChange,
-  type Logger,
-  type PeerId,
-  type Revision,
-  type TransportStream,
-  type WatchFilter,
-} from "@aspenjs/api";
-import { assertWatchFilter, isProgressRequest } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
+import type { KeyChange, Revision, WatchFilter } from "@aspenjs/kv";
+import { assertWatchFilter, isProgressRequest } from "@aspenjs/kv/internal";
+import type { PeerId, TransportStream } from "@aspenjs/ports";
 import { protocolLimits } from "@aspenjs/protocol";
 import {
   decodeWatchStreamRequest,
@@ -24,6 +16,7 @@ import {
   type WatchStreamRequest,
   type WatchStreamEvent,
 } from "@aspenjs/protocol/internal";
+import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import type { Ticker } from "@aspenjs/runtime/internal";
 import type { Places } from "../../../clients/client-limits.ts";
 import { hasBlob, largeValueError } from "../../../clients/old-clients.ts";

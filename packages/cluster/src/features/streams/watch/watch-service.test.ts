@@ -1,5 +1,5 @@
-import { AspenError } from "@aspenjs/api";
 import { protocolLimits } from "@aspenjs/protocol";
+import { AspenError } from "@aspenjs/runtime";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { MemoryCluster } from "../../../../test/memory-cluster.ts";
 import { resolveNodeConfig } from "../../../foundation/node-config.ts";

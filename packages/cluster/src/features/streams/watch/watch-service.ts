@@ -1,4 +1,4 @@
-import type { Transport } from "@aspenjs/api";
+import type { Transport } from "@aspenjs/ports";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import { Ticker } from "@aspenjs/runtime/internal";
 import { limits } from "../../../limits.ts";

@@ -1,4 +1,4 @@
-import type { Clock } from "@aspenjs/api";
+import type { Clock } from "@aspenjs/runtime";
 import { limits } from "../../../limits.ts";
 
 /**

@@ -2,8 +2,9 @@
  * Makes the calls that add, change and read jobs, and checks that each answer was true at some revision during its
  * call.
  */
-import { AspenError, type Revision } from "@aspenjs/api";
 import type { AddOptions, Queue } from "@aspenjs/coordination";
+import type { Revision } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { ModelTools } from "../../model.ts";
 import { isNotApplied, type Program } from "../../program.ts";

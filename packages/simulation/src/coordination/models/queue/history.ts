@@ -2,8 +2,8 @@
  * Follows every job of a queue through the committed history. Each change of a job needs a cause: the outcome of a
  * handler, a call, or a worker's lost lease.
  */
-import type { KeyValueEntry, Revision } from "@aspenjs/api";
-import { STAMP_LENGTH, stampOf } from "@aspenjs/api/internal";
+import type { KeyValueEntry, Revision } from "@aspenjs/kv";
+import { STAMP_LENGTH, stampOf } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { textOf, type Change } from "../../ledger.ts";
 import type { ModelTools } from "../../model.ts";

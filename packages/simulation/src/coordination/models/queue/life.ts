@@ -1,8 +1,8 @@
 /**
  * What the queue model knows of a job. The model counts attempts and delays itself, and does not trust the stored job.
  */
-import type { KeyValueEntry, Revision } from "@aspenjs/api";
 import type { AddOptions } from "@aspenjs/coordination";
+import type { KeyValueEntry, Revision } from "@aspenjs/kv";
 import { textOf } from "../../ledger.ts";
 
 export const ATTEMPTS = 2;

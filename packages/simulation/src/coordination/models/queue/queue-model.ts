@@ -1,5 +1,5 @@
-import type { TransactionCommand, TransactionOperation, WriteCommand } from "@aspenjs/api";
 import type { Coordination, KeepOptions, Queue } from "@aspenjs/coordination";
+import type { TransactionCommand, TransactionOperation, WriteCommand } from "@aspenjs/kv";
 import { ignoreAspenErrors } from "../../../cluster/simulated-client.ts";
 import type { Change } from "../../ledger.ts";
 import type { Model, ModelTools } from "../../model.ts";

@@ -2,8 +2,8 @@
  * The workers of the queue model. Their handlers act out each job's script, and check what they see against the
  * history.
  */
-import { AspenError } from "@aspenjs/api";
 import type { Coordination, JobContext, JobInfo, Queue, Worker } from "@aspenjs/coordination";
+import { AspenError } from "@aspenjs/runtime";
 import type { ModelTools } from "../../model.ts";
 import { FULL, type Program } from "../../program.ts";
 import type { JobHistory } from "./history.ts";

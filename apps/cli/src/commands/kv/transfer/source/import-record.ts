@@ -1,6 +1,7 @@
 /** What an import reads: the pairs of a file of any format, with the lines that they come from. */
-import { AspenError, type KeyValuePair } from "@aspenjs/api";
-import { assertLeaseTtl, assertUserKey } from "@aspenjs/api/internal";
+import type { KeyValuePair } from "@aspenjs/kv";
+import { assertLeaseTtl, assertUserKey } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
 
 /** A part of a large value. */
 export interface ValuePart extends KeyValuePair {

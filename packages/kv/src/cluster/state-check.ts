@@ -1,0 +1,75 @@
+import type { NodeId } from "@aspenjs/ports";
+import type { NodeSpace } from "./node-observation.ts";
+
+/** Counts of the damaged blobs that a node has found since it started. */
+export interface BlobRepairs {
+  /** The number of blobs that were found damaged. The node fetches their damaged parts from other members. */
+  readonly damagedBlobs: number;
+  /** The number of damaged blobs that are intact again. */
+  readonly repairedBlobs: number;
+}
+
+/** What a node has found out about its own replica of the data. */
+export interface StateCheck extends BlobRepairs {
+  readonly nodeId: NodeId;
+  /**
+   * A description of the first damage that the node has found, or `undefined` if there is none. A damaged node leaves
+   * leadership to other voters, and reads of damaged keys to other nodes.
+   */
+  readonly damage: string | undefined;
+  /**
+   * The results of further checks. They are present only if the caller asked for them and the node's release has them.
+   */
+  readonly details?: StateDetails;
+}
+
+/** The results of a node's own checks. Counts begin at the start of the node. */
+export interface StateDetails {
+  /** The number of checksum comparisons in which this node's state matched that of a majority of the voters. */
+  readonly matchedComparisons: number;
+  /** The number of checksum comparisons in which this node's state differed from that of a majority. */
+  readonly failedComparisons: number;
+  /** How often a snapshot of another member has replaced its damaged or differing state. */
+  readonly stateRepairs: number;
+  /** Members whose state differs from this node's, while no majority shows which is right. */
+  readonly disputedWith: readonly NodeId[];
+  /** The number of large values that keys refer to, but whose content no member has. */
+  readonly lostValues: number;
+  /** The first keys whose large values are lost, limited to those that the caller may read. */
+  readonly lostKeys: readonly string[];
+  /** The node's room for more data, or `undefined` if it does not measure its disk. */
+  readonly space?: NodeSpace | undefined;
+  /**
+   * Background tasks that currently fail because of damage or a disk fault, and the check for a second cluster while it
+   * finds one. Left out if there are none. The reason may name documents, so it is empty for a ticket with key prefixes.
+   */
+  readonly failingTasks?: readonly { readonly task: string; readonly reason: string }[];
+  /** The state of automatic backups. Left out if the node has no destination for them. */
+  readonly backups?: BackupStatus;
+}
+
+/** What a node knows of the automatic backups of its cluster. */
+export interface BackupStatus {
+  /** The time from one backup to the next. */
+  readonly everyMs: number;
+  /**
+   * The age of the last verified backup, or `undefined` if there is none. On a node other than the leader, it depends
+   * on the wall clock.
+   */
+  readonly ageMs: number | undefined;
+  /**
+   * The state of the changes that follow the full backups. Left out by a node of release 0.7.0, and by a cluster that
+   * stores none on purpose, such as a drill.
+   */
+  readonly changes?: {
+    /**
+     * The age of the oldest change that the destination is not known to have, or `undefined` if the node knows of none.
+     * It counts from the node's start at the earliest.
+     */
+    readonly unstoredMs: number | undefined;
+    /** Whether the destination has a full backup that the changes can follow. Otherwise a restore loses them. */
+    readonly hasBase: boolean;
+  };
+  /** The node's tasks for backups that currently fail. The reason is empty for a ticket with key prefixes. */
+  readonly failingTasks: readonly { readonly task: string; readonly reason: string }[];
+}

@@ -1,0 +1,33 @@
+import type { ValueBlob } from "@aspenjs/ports";
+import type { LeaseId } from "../leases/lease.ts";
+
+/**
+ * The store's change counter, a 53-bit integer. Each command that changes at least one key takes the next revision.
+ * Revision 0 is the empty store.
+ */
+export type Revision = number;
+
+/** A key as the store holds it: its value, and when it was created and last changed. */
+export interface KeyValueEntry {
+  readonly key: string;
+  readonly value: Uint8Array;
+  /** Revision at which the key was created, after its last deletion if there was one. */
+  readonly createRevision: Revision;
+  /** Revision of the last change. */
+  readonly modRevision: Revision;
+  /** 1 at creation, incremented by every change. Starts again after a deletion. */
+  readonly version: number;
+  /** Absent when the key has no lease. */
+  readonly leaseId?: LeaseId;
+  /**
+   * The blob that holds the content, if this is a large value. `get` and `getMulti` return the content in `value` too.
+   * Scans, watches and the results of writes leave `value` empty; the store's `readBlob` then reads the content.
+   */
+  readonly blob?: ValueBlob;
+}
+
+/** A key and the value to store under it. */
+export interface KeyValuePair {
+  readonly key: string;
+  readonly value: Uint8Array;
+}

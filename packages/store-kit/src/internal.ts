@@ -1,0 +1,22 @@
+// For the other packages of Aspen. Any release may change or remove these names.
+export { isBorrowing } from "./codecs/borrowed-values.ts";
+export { withoutSorting } from "./codecs/json-codec.ts";
+export { ClientEnvironment } from "./environment/client-environment.ts";
+export { askingWrite, plainEnvironment, tellEnvironment, type StoreEnvironment } from "./environment/environment.ts";
+export { BACKGROUND_CLOCK, PLATFORM_CLOCK, PLATFORM_RANDOM, warn } from "./environment/platform.ts";
+export { isClusterReplaced, isOutage, isUnreachable, notApplied, pauseMs } from "./environment/retries.ts";
+export type { JobTrace, TraceCarrier, TracedCall, Tracer } from "./environment/tracer.ts";
+export { elapsedMs, now, type Moment } from "./leases/renewed-lease.ts";
+export { CallOrder } from "./order/call-order.ts";
+export type { Access } from "./order/claims.ts";
+export { reachOfRange, standInKey, type Reach } from "./order/reach.ts";
+export type { Turn } from "./order/turn.ts";
+export { detailsOf, valuesOnly, withDetails, type Call, type CallBody } from "./pipeline/call.ts";
+export { environmentOf, Keyspace, keyspaceOf, setEnvironment } from "./pipeline/keyspace.ts";
+export { LazyState } from "./pipeline/lazy-state.ts";
+export { LocalOrder } from "./pipeline/local-order.ts";
+export type { LifetimeChange, OpenTurn, Pipeline } from "./pipeline/pipeline.ts";
+export { deleteInSteps } from "./short-forms/delete-prefix.ts";
+export { frozenMap } from "./subscriptions/frozen-map.ts";
+export { Notifier } from "./subscriptions/notifier.ts";
+export { TextCalls } from "./views/view.ts";

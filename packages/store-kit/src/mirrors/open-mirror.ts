@@ -1,0 +1,290 @@
+/**
+ * A mirror is a local `Map` of the keys with a prefix. It reads them at one revision and then applies the changes from
+ * a watch. A step is the set of updates from one revision to a later one. If the history no longer has the changes that
+ * the watch needs, the mirror reads all keys again and applies the difference as one step.
+ *
+ * AVM1  The map changes only by whole steps, each within one turn of the event loop. So a program sees the content of
+ *       one revision, also after the mirror has read all keys again.
+ * AVM2  A mirror that has stopped changes no more.
+ */
+import type { CallOptions, KeyValueStore, Revision } from "@aspenjs/kv";
+import { assertKnownOptions, assertNoSurplus, limitArguments, wrongCall } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
+import {
+  abandonedError,
+  bindToContext,
+  isError,
+  onAbort,
+  sleep,
+  throwIfAborted,
+  waitFor,
+} from "@aspenjs/runtime/internal";
+import type { Codec } from "../codecs/codec.ts";
+import type { StoreEnvironment } from "../environment/environment.ts";
+import { warn } from "../environment/platform.ts";
+import { isOutage, pauseMs } from "../environment/retries.ts";
+import { isHistoryGone } from "../one-revision/change-feed.ts";
+import { environmentOf, pin } from "../pipeline/keyspace.ts";
+import { frozenMap, GuardedMap } from "../subscriptions/frozen-map.ts";
+import { Notifier } from "../subscriptions/notifier.ts";
+import type { MapSnapshot, Subscribable } from "../subscriptions/subscribable.ts";
+import { ChangeReader } from "./change-reader.ts";
+import { MirrorSource, type KeyUpdate, type Step } from "./mirror-source.ts";
+import type { Mirror, MirrorChange, MirrorOptions } from "./mirror.ts";
+
+const EXAMPLE = 'mirror("config/", { onError })';
+const WAIT_DEADLINE_MS = 10_000;
+
+/**
+ * Reads the keys that start with the prefix into a map, and keeps it current. Closing the store's client closes it.
+ * @example
+ * await using flags = await openMirror(store, json<boolean>(), "flags/");
+ * if (flags.get("flags/dark-mode")) enableDarkMode();
+ */
+export async function openMirror<Value>(
+  store: KeyValueStore,
+  codec: Codec<Value>,
+  prefix = "",
+  options: MirrorOptions = {},
+): Promise<Mirror<Value>> {
+  assertNoSurplus<typeof openMirror>("openMirror", 4, arguments);
+  if (typeof prefix !== "string" || typeof (codec as Partial<Codec<Value>> | undefined)?.decode !== "function") {
+    const problem =
+      typeof prefix === "string" ? "a mirror needs a codec" : 'the prefix must be a string, or "" for all keys';
+    throw wrongCall(problem, EXAMPLE);
+  }
+  assertKnownOptions(options, ["onError", "deadlineMs", "signal"], EXAMPLE);
+  throwIfAborted(options.signal);
+  return LiveMap.open(store, codec, prefix, options);
+}
+
+interface Waiter {
+  readonly revision: Revision;
+  readonly resolve: () => void;
+  readonly reject: (error: unknown) => void;
+}
+
+class LiveMap<Value> extends GuardedMap<Value> implements Mirror<Value> {
+  static {
+    limitArguments(
+      this.prototype as Omit<LiveMap<unknown>, keyof GuardedMap<unknown>>,
+      { waitFor: 2, sync: 1 },
+      { changes: 1 },
+    );
+  }
+
+  readonly #source: MirrorSource<Value>;
+  readonly #environment: StoreEnvironment;
+  readonly #onError: (error: AspenError) => unknown;
+  readonly #running = new AbortController();
+  /**
+   * Aborts the signal. Its listeners run in the async context that opened the mirror, no matter which code closes it.
+   */
+  readonly #abort = bindToContext((reason: AspenError) => this.#running.abort(reason));
+  readonly #readers = new Set<ChangeReader<Value>>();
+  readonly #waiters = new Set<Waiter>();
+  readonly #release: () => void;
+  readonly #notifier: Notifier;
+  readonly #subscribable: Subscribable<MapSnapshot<Value>>;
+  /** The cached result of `getSnapshot`. It is created on demand, and dropped at the next change. */
+  #snapshot: MapSnapshot<Value> | undefined;
+  #stopReason: AspenError | undefined;
+  #revision: Revision = 0;
+  #failure: AspenError | undefined;
+  #following: Promise<void> | undefined;
+
+  static async open<Value>(
+    store: KeyValueStore,
+    codec: Codec<Value>,
+    prefix: string,
+    options: MirrorOptions,
+  ): Promise<Mirror<Value>> {
+    const mirror = new LiveMap(store, codec, prefix, options);
+    try {
+      mirror.#apply(await mirror.#source.readAll());
+      mirror.signal.throwIfAborted();
+    } catch (error) {
+      await mirror.close();
+      throw options.signal?.aborted === true ? abandonedError(options.signal) : error;
+    }
+    mirror.#following = mirror.#keepFollowing();
+    return mirror;
+  }
+
+  private constructor(store: KeyValueStore, codec: Codec<Value>, prefix: string, options: MirrorOptions) {
+    super();
+    const { onError = warn, signal, deadlineMs } = options;
+    const calls = { signal: this.#running.signal, ...(deadlineMs === undefined ? {} : { deadlineMs }) };
+    this.#source = new MirrorSource(pin(store), codec, { kind: "prefix", prefix }, calls);
+    this.#environment = environmentOf(store);
+    this.#onError = bindToContext(onError);
+    this.#notifier = new Notifier(this.#environment.retryClock);
+    this.#subscribable = this.#notifier.subscribable(
+      () => (this.#snapshot ??= frozenMap(this, { error: this.#stopReason })),
+    );
+    const unregister = this.#environment.onClose(() => this.#stop(closed("its client")));
+    const close = (): void => this.#stop(closed("it"));
+    signal?.addEventListener("abort", close);
+    const { epoch } = this.#environment;
+    // If the client has already left the cluster, the first read fails instead.
+    const ignoreEpoch = epoch?.aborted === false ? onAbort(epoch, () => this.#fail(epoch.reason)) : undefined;
+    this.#release = () => {
+      unregister();
+      ignoreEpoch?.();
+      signal?.removeEventListener("abort", close);
+    };
+  }
+
+  get revision(): Revision {
+    return this.#revision;
+  }
+
+  get signal(): AbortSignal {
+    return this.#running.signal;
+  }
+
+  get subscribe(): Mirror<Value>["subscribe"] {
+    return this.#subscribable.subscribe;
+  }
+
+  get getSnapshot(): Mirror<Value>["getSnapshot"] {
+    return this.#subscribable.getSnapshot;
+  }
+
+  changes(options: { readonly signal?: AbortSignal } = {}): ChangeReader<Value> {
+    assertKnownOptions(options, ["signal"], "for await (const change of mirror.changes()) …");
+    const { signal } = options;
+    const close = (): void => reader.close();
+    const reader = new ChangeReader<Value>(() => {
+      this.#readers.delete(reader);
+      signal?.removeEventListener("abort", close);
+    });
+    this.#readers.add(reader);
+    signal?.addEventListener("abort", close);
+    if (signal?.aborted === true) reader.close();
+    if (this.signal.aborted) reader.end(this.#failure ?? "closed");
+    return reader;
+  }
+
+  async waitFor(revision: Revision, options: CallOptions = {}): Promise<void> {
+    const example = "mirror.waitFor((await store.put(key, value)).revision)";
+    if (!Number.isSafeInteger(revision) || revision < 0) {
+      throw wrongCall("a revision is an integer of at least 0", example);
+    }
+    assertKnownOptions(options, ["deadlineMs", "signal"], example);
+    if (revision <= this.#revision) return;
+    this.signal.throwIfAborted();
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    const waiter = { revision, resolve, reject };
+    this.#waiters.add(waiter);
+    try {
+      const waiting = { ...options, deadlineMs: options.deadlineMs ?? WAIT_DEADLINE_MS };
+      await waitFor(promise, this.#environment.retryClock, waiting, `the mirror did not reach revision ${revision}`);
+    } finally {
+      this.#waiters.delete(waiter);
+    }
+  }
+
+  async sync(options: CallOptions = {}): Promise<void> {
+    assertKnownOptions(options, ["deadlineMs", "signal"], "mirror.sync()");
+    this.signal.throwIfAborted();
+    const { retryClock: clock } = this.#environment;
+    const dueMs = clock.nowMs() + (options.deadlineMs ?? WAIT_DEADLINE_MS);
+    const revision = await this.#source.currentRevision(options);
+    await this.waitFor(revision, { ...options, deadlineMs: Math.max(1, Math.round(dueMs - clock.nowMs())) });
+  }
+
+  async close(): Promise<void> {
+    this.#stop(closed("it"));
+    await this.#following;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  async #keepFollowing(): Promise<void> {
+    const { retryClock: clock, random } = this.#environment;
+    let isComplete = true;
+    let failures = 0;
+    while (!this.signal.aborted) {
+      try {
+        if (!isComplete) this.#apply(await this.#source.readAll());
+        isComplete = true;
+        await this.#source.follow((step) => {
+          failures = 0;
+          this.#apply(step);
+        });
+      } catch (error) {
+        if (isHistoryGone(error)) isComplete = false;
+        else if (!isOutage(error)) this.#fail(error);
+      }
+      if (failures > 0) await sleep(clock, pauseMs(random, failures), this.signal);
+      failures += 1;
+    }
+  }
+
+  /**
+   * Applies all updates of a step before any user code runs, so that a program sees only whole revisions (AVM1). A
+   * mirror that has stopped ignores the step (AVM2).
+   */
+  #apply({ revision, updates }: Step<Value>): void {
+    if (this.signal.aborted) return;
+    for (const update of updates) this.#update(update, revision);
+    this.#revision = revision;
+    for (const waiter of this.#waiters) if (waiter.revision <= revision) waiter.resolve();
+    for (const update of updates) if (update.kind === "unreadable") void this.#report(update.error);
+  }
+
+  #update(update: KeyUpdate<Value>, revision: Revision): void {
+    const { key } = update;
+    const isNew = !this.has(key);
+    const previous = this.get(key);
+    if (update.kind === "put") this.setEntry(key, update.value);
+    else if (!this.deleteEntry(key)) return;
+    this.#noteChange();
+    for (const reader of this.#readers) {
+      const change: MirrorChange<Value> =
+        update.kind === "put"
+          ? { kind: "put", key, value: update.value, previous, revision }
+          : { kind: "delete", key, previous: previous as Value, revision };
+      reader.push({ change, isNew, bytes: update.kind === "put" ? update.bytes : 0 });
+    }
+  }
+
+  #noteChange(): void {
+    this.#snapshot = undefined;
+    this.#notifier.changed();
+  }
+
+  #fail(cause: unknown): void {
+    if (this.signal.aborted) return;
+    const { code, details } = cause instanceof AspenError ? cause : { code: "internal" as const, details: {} };
+    const message = `the mirror has stopped at revision ${this.#revision}: ${isError(cause) ? cause.message : "a bug"}`;
+    this.#failure = new AspenError(code, message, { details, retryable: false, cause });
+    this.#stop(this.#failure);
+    void this.#report(this.#failure);
+  }
+
+  #stop(reason: AspenError): void {
+    if (this.signal.aborted) return;
+    this.#release();
+    this.#stopReason = reason;
+    this.#noteChange();
+    for (const waiter of this.#waiters) waiter.reject(reason);
+    for (const reader of this.#readers) reader.end(this.#failure ?? "closed");
+    this.#abort(reason);
+  }
+
+  async #report(error: AspenError): Promise<void> {
+    try {
+      await this.#onError(error);
+    } catch (failure) {
+      warn(new AspenError("internal", `onError of a mirror failed with ${String(failure)}, for: ${error.message}`));
+    }
+  }
+}
+
+function closed(what: "it" | "its client"): AspenError {
+  return new AspenError("shutting_down", `the mirror has stopped, because ${what} was closed`, { retryable: false });
+}

@@ -1,0 +1,112 @@
+/**
+ * Remembers how the keys that a scan has not reached yet looked at the scan's revision, so that later pages can be
+ * restored to that revision.
+ *
+ * AVS2  The first change of a key after that revision carries the key's previous entry. An entry of a page that has not
+ *       changed since that revision is correct as it is. If neither is known, the scan fails.
+ */
+import {
+  compareKeys,
+  type KeyChange,
+  type KeyValueEntry,
+  type Revision,
+  type ScanResult,
+  type WatchBatch,
+} from "@aspenjs/kv";
+import { changedKey } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { firstWhere } from "@aspenjs/runtime/internal";
+
+const EARLIER_BYTES_MAX = 256 * 1_048_576;
+/** The approximate memory of an entry's objects, without its key and value. */
+const ENTRY_OVERHEAD_BYTES = 200;
+const NO_BYTES = new Uint8Array();
+
+/** The reason why a scan fails when the history has omitted the previous entries of a large write. */
+export const PREVIOUS_OMITTED = "one write has replaced more than 1 MiB of entries";
+
+interface Earlier {
+  readonly key: string;
+  /** The key's entry at the scan's revision. It is `unknown` if the history did not keep the previous entry. */
+  readonly entry: KeyValueEntry | "absent" | "unknown";
+}
+
+export function heldBytes(key: string, entry: KeyValueEntry | string): number {
+  return ENTRY_OVERHEAD_BYTES + key.length + (typeof entry === "string" ? 0 : entry.value.byteLength);
+}
+
+export class EarlierEntries {
+  readonly #revision: Revision;
+  readonly #direction: number;
+  readonly #keysOnly: boolean;
+  /** The changed keys that the scan has not reached, in reverse scan order, so that the next one is at the end. */
+  readonly #ahead: Earlier[] = [];
+  #position: string | undefined;
+  #bytes = 0;
+
+  constructor(revision: Revision, { reverse = false, keysOnly = false }: { reverse?: boolean; keysOnly?: boolean }) {
+    this.#revision = revision;
+    this.#direction = reverse ? -1 : 1;
+    this.#keysOnly = keysOnly;
+  }
+
+  record({ changes }: WatchBatch): void {
+    for (const change of changes) {
+      const key = changedKey(change);
+      if (this.#position !== undefined && this.#compare(key, this.#position) <= 0) continue;
+      const index = firstWhere(this.#ahead, (other) => this.#compare(other.key, key) <= 0);
+      if (this.#ahead[index]?.key === key) continue;
+      const entry =
+        change.previous === undefined ? (looksNew(change) ? "absent" : "unknown") : this.#kept(change.previous);
+      this.#ahead.splice(index, 0, { key, entry });
+      this.#bytes += heldBytes(key, entry);
+    }
+    if (this.#bytes <= EARLIER_BYTES_MAX) return;
+    throw scanOvertaken(
+      this.#revision,
+      `more than ${EARLIER_BYTES_MAX / 1_048_576} MiB of unread entries have changed`,
+    );
+  }
+
+  /**
+   * Returns the entries of the next page as they were at the scan's revision, by undoing later changes (AVS2). All
+   * changes up to the page's revision must have been passed to `record`.
+   */
+  restore(page: ScanResult): KeyValueEntry[] {
+    const entries = page.entries.filter(({ modRevision }) => modRevision <= this.#revision);
+    const end = page.continuation === undefined ? undefined : page.entries.at(-1)?.key;
+    this.#position = end ?? this.#position;
+    const reached = this.#ahead.splice(
+      end === undefined ? 0 : firstWhere(this.#ahead, ({ key }) => this.#compare(key, end) <= 0),
+    );
+    if (reached.length === 0) return entries;
+    const unchanged = new Set(entries.map(({ key }) => key));
+    for (const { key, entry } of reached) {
+      this.#bytes -= heldBytes(key, entry);
+      if (entry === "absent" || unchanged.has(key)) continue;
+      if (entry === "unknown") throw scanOvertaken(this.#revision, PREVIOUS_OMITTED);
+      entries.push(entry);
+    }
+    return entries.sort((left, right) => this.#compare(left.key, right.key));
+  }
+
+  #compare(left: string, right: string): number {
+    return this.#direction * compareKeys(left, right);
+  }
+
+  /** Copies the value, which may be a view of a much larger message. */
+  #kept(previous: KeyValueEntry): KeyValueEntry {
+    if (!this.#keysOnly) return { ...previous, value: Uint8Array.from(previous.value) };
+    const { blob: _blob, ...entry } = previous;
+    return { ...entry, value: NO_BYTES };
+  }
+}
+
+function looksNew(change: KeyChange): boolean {
+  return change.kind === "put" && change.entry.version === 1;
+}
+
+export function scanOvertaken(revision: Revision, reason: string, cause?: unknown): AspenError {
+  const message = `the scan cannot stay at revision ${revision}, because ${reason}; start it again`;
+  return new AspenError("lagged", message, { details: { revision }, cause });
+}

@@ -1,0 +1,139 @@
+/**
+ * The one way from views, primitives, queues and adapters to a store. A keyspace is a prefix of keys on a pipeline. The
+ * store of a client and its namespaces carry theirs, and `keyspaceOf` lifts any other store to one.
+ */
+import type { KeyValueStore, TransactionCommand, TransactionResult } from "@aspenjs/kv";
+import { mapCommand, mapResult } from "@aspenjs/kv/internal";
+import { WrapperEnvironment, type StoreEnvironment } from "../environment/environment.ts";
+import { NamespaceKeys } from "../namespaces/namespace-keys.ts";
+import { PrefixedStore } from "../namespaces/prefixed-store.ts";
+import type { Call, CallBody } from "./call.ts";
+import { LazyState } from "./lazy-state.ts";
+import { pinnedStore } from "./pinned-store.ts";
+import { PlainPipeline, type Pipeline } from "./pipeline.ts";
+
+/** The symbol is registered, because a program may have several copies of this package. */
+const KEYSPACE = Symbol.for("@aspenjs/api/keyspace");
+
+interface Carrier {
+  /** `owner` tells the store itself from a user's proxy around it, which passes this member on. */
+  readonly [KEYSPACE]?: { readonly owner: object; readonly keyspace: Keyspace };
+}
+
+const LIFTED = new WeakMap<object, Keyspace>();
+
+export class Keyspace {
+  /** Takes the single requests. It need not check the shape of arguments, because the public method has done that. */
+  readonly store: KeyValueStore;
+  readonly pipeline: Pipeline;
+  readonly environment: StoreEnvironment;
+  /** The keyspace of all keys of the pipeline. */
+  readonly root: Keyspace;
+  readonly prefix: string;
+  readonly #keys: NamespaceKeys | undefined;
+  #state: LazyState<KeyValueStore> | undefined;
+  #pinned: { readonly epoch: AbortSignal; readonly keyspace: Keyspace } | undefined;
+
+  constructor(
+    store: KeyValueStore,
+    environment: StoreEnvironment,
+    pipeline: Pipeline = new PlainPipeline(),
+    within?: { readonly root: Keyspace; readonly keys: NamespaceKeys },
+  ) {
+    this.store = store;
+    this.pipeline = pipeline;
+    this.environment = environment;
+    this.root = within?.root ?? this;
+    this.prefix = within?.keys.prefix ?? "";
+    this.#keys = within?.keys;
+  }
+
+  /** What all views and primitives of this keyspace share. */
+  get state(): LazyState<KeyValueStore> {
+    return (this.#state ??= new LazyState(this.store));
+  }
+
+  /** Returns the keyspace of the keys that start with the prefix. */
+  under(prefix: string): Keyspace {
+    const { root } = this;
+    const keys = new NamespaceKeys(this.prefix + prefix);
+    const inner = new Keyspace(new PrefixedStore(root.store, keys), this.environment, this.pipeline, { root, keys });
+    inner.attachTo(inner.store);
+    return inner;
+  }
+
+  /**
+   * Returns these keys in the client's current cluster only. The result has its own `state`, and its store refuses all
+   * calls once the client has changed to another cluster. Code that relies on earlier answers must use it.
+   */
+  pinned(): Keyspace {
+    const { epoch } = this.environment;
+    if (epoch === undefined) return this;
+    if (this.#pinned?.epoch === epoch) return this.#pinned.keyspace;
+    const keyspace =
+      this.root === this
+        ? new Keyspace(pinnedStore(this.store, epoch), this.environment, this.pipeline)
+        : this.root.pinned().under(this.prefix);
+    keyspace.attachTo(keyspace.store);
+    keyspace.#pinned = this.#pinned = { epoch, keyspace };
+    return keyspace;
+  }
+
+  /** Makes this the keyspace of a store that Aspen has made. */
+  attachTo<Store extends object>(owner: Store): Store {
+    return Object.defineProperty(owner, KEYSPACE, { value: { owner, keyspace: this }, configurable: true });
+  }
+
+  /** Adds the prefix to the call's keys, and runs the body after the earlier calls on those keys. */
+  run<Result>(call: Call, body: CallBody<Result>): Promise<Result> {
+    const names = this.#keys;
+    if (names === undefined) return this.pipeline.run(call, body);
+    const keys = call.keys.map((key) => names.toStore(key));
+    const ranges = call.ranges?.map((range) => names.rangeToStore(range));
+    const logged: Call["logged"] = () => {
+      const success = call.logged?.();
+      const command = success && ({ kind: "transaction", compares: [], success, failure: [] } as const);
+      return command && (mapCommand(command, names.commandToStore) as TransactionCommand).success;
+    };
+    return this.pipeline.run({ ...call, keys, ranges, logged: call.logged && logged }, (part, result) =>
+      body(part, result && (mapResult(result, names.resultFromStore) as TransactionResult)),
+    );
+  }
+
+  /**
+   * Lets the client's `close` finish a call that has no turn. The method is `async`, so that Node.js still reports a
+   * rejection that the program does not handle.
+   */
+  async beforeClose<Result>(call: Promise<Result>): Promise<Result> {
+    this.pipeline.stayOpenFor(call);
+    return call;
+  }
+}
+
+export function keyspaceOf(store: KeyValueStore): Keyspace {
+  const carried = (store as Carrier)[KEYSPACE];
+  const known = carried?.owner === store ? carried.keyspace : LIFTED.get(store);
+  if (known !== undefined) return known;
+  const lifted = new Keyspace(store, carried?.keyspace.environment ?? new WrapperEnvironment());
+  LIFTED.set(store, lifted);
+  return lifted;
+}
+
+/**
+ * Returns the store of `Keyspace.pinned`, for work that goes on in the background. Its calls make no spans. It is the
+ * same store if its client neither changes its cluster nor makes spans.
+ */
+export function pin(store: KeyValueStore): KeyValueStore {
+  const keyspace = keyspaceOf(store);
+  const { epoch, tracer } = keyspace.environment;
+  return (epoch ?? tracer) === undefined ? store : keyspace.pinned().store;
+}
+
+export function environmentOf(store: KeyValueStore): StoreEnvironment {
+  return keyspaceOf(store).environment;
+}
+
+/** Gives a store a keyspace with these clocks and clean-ups, in place of those of the system. */
+export function setEnvironment<Store extends KeyValueStore>(store: Store, environment: StoreEnvironment): Store {
+  return new Keyspace(store, environment).attachTo(store);
+}

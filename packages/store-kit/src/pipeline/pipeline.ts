@@ -1,0 +1,68 @@
+import type { CallOptions } from "@aspenjs/kv";
+import { CallOrder } from "../order/call-order.ts";
+import type { Turn } from "../order/turn.ts";
+import type { Call, CallBody } from "./call.ts";
+
+export interface LifetimeChange {
+  readonly key: string;
+  readonly modRevision: number;
+  readonly ttlMs: number | undefined;
+}
+
+/** A turn, at first without keys, for writes that are still being collected. Its owner releases it. */
+export interface OpenTurn {
+  readonly turn: Turn;
+  /** The options that the collected writes must pass, or they would wait for the end of their own turn. */
+  readonly part: CallOptions | undefined;
+  /** Waits for the turn, until the client's default deadline. */
+  readonly reached: () => Promise<void>;
+}
+
+/** What a client does for views and primitives besides their single requests. All keys include their namespace. */
+export interface Pipeline {
+  /** Whether requests on one key take effect in their order, even if they are not awaited. */
+  readonly keepsOrder: boolean;
+  /** How many calls wait for an earlier call or for a leader, and so cause no load. */
+  readonly heldCount: number;
+  /** Runs the body after the earlier calls on its keys, and holds back later ones until it has ended. */
+  run<Result>(call: Call, body: CallBody<Result>): Promise<Result>;
+  /** Returns the number of an unfinished call on the key, usually the latest, or `undefined` if there is none. */
+  latestOn(key: string): number | undefined;
+  openTurn(): OpenTurn;
+  /** Makes `close` wait for a call that has no turn, and accept all calls meanwhile, because any may be its part. */
+  stayOpenFor(call: Promise<unknown>): void;
+  /**
+   * Tells the pipeline that a call of `run` on a range has finished with all keys up to and including `key`, so that
+   * calls which wait for those keys can begin.
+   * @param part the options that `run` has passed to the body of that call, which identify it
+   */
+  releaseThrough?(key: string, part: CallOptions | undefined): void;
+  /** Gives a key another lifetime without its value. Returns `false` if it has another revision, or the node cannot. */
+  setLifetime?(change: LifetimeChange, options: CallOptions | undefined): Promise<boolean>;
+}
+
+/**
+ * Stands in for the pipeline of a user's own store. That includes a wrapper around the store of a client, because it may
+ * change keys or drop options. Calls begin at once, so that their first requests reach the store in their order.
+ */
+export class PlainPipeline implements Pipeline {
+  readonly keepsOrder = false;
+  readonly heldCount = 0;
+  #order: CallOrder | undefined;
+
+  run<Result>({ options }: Call, body: CallBody<Result>): Promise<Result> {
+    return body(options);
+  }
+
+  latestOn(key: string): number | undefined {
+    return this.#order?.latestOn(key);
+  }
+
+  openTurn(): OpenTurn {
+    const turn = (this.#order ??= new CallOrder()).enter({ keys: [] }, "write", undefined);
+    return { turn, part: undefined, reached: () => turn.reached() };
+  }
+
+  /** Aspen never closes a user's store. */
+  stayOpenFor(): void {}
+}

@@ -1,0 +1,65 @@
+import { limits } from "@aspenjs/kv";
+import { assertKnownOptions } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
+
+/** @throws AspenError `invalid_request` */
+export function assertInteger(what: string, value: unknown, min: number, max: number): asserts value is number {
+  if (typeof value === "number" && Number.isInteger(value) && value >= min && value <= max) return;
+  throw new AspenError("invalid_request", `${what} must be a whole number from ${min} to ${max}`, {
+    details: { min, max },
+  });
+}
+
+/** @throws AspenError `invalid_request` */
+export function assertFunction(what: string, value: unknown): void {
+  if (typeof value !== "function") throw new AspenError("invalid_request", `${what} must be a function`);
+}
+
+/**
+ * Refuses options with unknown names, because a caller without type checks may misspell one, which would be ignored.
+ * @throws AspenError `invalid_request`
+ */
+export function assertOptions(options: unknown, names: readonly string[]): void {
+  if (options !== undefined) assertKnownOptions(options, names, `(…, { ${names.join(", ")} })`);
+}
+
+/** As `assertOptions`, for a call that takes the `WaitOptions` besides these. */
+export function assertWaitOptions(options: unknown, names: readonly string[] = []): void {
+  if (options !== undefined) assertOptions(options, [...names, "deadlineMs", "signal"]);
+}
+
+/**
+ * Rounds a duration up to whole milliseconds and checks its range. A duration that a program has computed may have a
+ * fraction, or be negative because the moment has passed, which counts as 0.
+ * @throws AspenError `invalid_request`
+ */
+export function wholeMs(what: string, value: unknown, min = 0, max: number = limits.leaseTtlMsMax): number {
+  const ms = typeof value === "number" ? Math.max(0, Math.ceil(value)) : Number.NaN;
+  if (ms >= min && ms <= max) return ms;
+  throw new AspenError("invalid_request", `${what} must be a number of milliseconds from ${min} to ${max}`, {
+    details: { min, max },
+  });
+}
+
+/** @throws AspenError `invalid_request` */
+export function assertOneOf(what: string, value: unknown, allowed: readonly unknown[]): void {
+  if (allowed.includes(value)) return;
+  throw new AspenError(
+    "invalid_request",
+    `${what} is one of ${allowed.map((each) => JSON.stringify(each)).join(", ")}`,
+  );
+}
+
+/**
+ * Returns a rejected promise if `close` or `release` was called with options, which they do not take. Other arguments
+ * are allowed, because programs use these methods as listeners, which get an event or the name of a process signal.
+ */
+export function refusalOfOptions(name: string, given: ArrayLike<unknown>): Promise<never> | undefined {
+  // The constructor's name identifies an object literal even if it comes from another realm, such as a `vm` context.
+  const isOptions = (value: unknown): boolean => value?.constructor?.name === "Object" || value instanceof AbortSignal;
+  if (!Array.from(given).some(isOptions)) return undefined;
+  const details = { outcome: "not_applied" };
+  return Promise.reject(
+    new AspenError("invalid_request", `${name} takes no options, and would ignore them`, { details }),
+  );
+}

@@ -1,0 +1,84 @@
+import {
+  limits,
+  type CallOptions,
+  type KeyValueEntry,
+  type KeyValueStore,
+  type ScanRequest,
+  type ScanResult,
+} from "@aspenjs/kv";
+import { assertScanLimit } from "@aspenjs/kv/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
+import { pagesAtOneRevision } from "../one-revision/pages-at-one-revision.ts";
+import { pin } from "../pipeline/keyspace.ts";
+import { VIEW_SIGNATURES } from "./view-signatures.ts";
+
+/** A scan that reads page after page until the end of its range. */
+export interface ScanAllRequest extends Omit<ScanRequest, "limit"> {
+  /** Entries per page, 1 to 10,000. Default 1,000. */
+  readonly pageEntries?: number;
+  /**
+   * Returns every page as of the revision of the first, whatever is written meanwhile. While the store changes, the scan
+   * watches its range and reads up to 32 MiB ahead, and pages may have more or fewer entries than `pageEntries`. It fails
+   * with `lagged` if one write replaces more than 1 MiB of entries that it has not reached, or all writes together 256 MiB.
+   */
+  readonly atOneRevision?: boolean;
+}
+
+/**
+ * Yields all pages of a scan. Without `atOneRevision`, each page is read at its own revision, and only when the reader
+ * asks for it. Nothing keeps running after a reader leaves the loop. The deadline applies to each page; the signal ends
+ * the whole scan, between pages and within one.
+ */
+export async function* scanPages(
+  store: KeyValueStore,
+  request: ScanAllRequest,
+  options: CallOptions = {},
+): AsyncGenerator<ScanResult, void, void> {
+  VIEW_SIGNATURES.store(store);
+  VIEW_SIGNATURES.scanAll(request, options);
+  const { pageEntries: limit = limits.scanLimitDefault, atOneRevision = false, ...scan } = request;
+  assertScanLimit(limit);
+  if (limit === 0) throw new AspenError("invalid_request", "a page of a scan has at least one entry");
+  throwIfAborted(options?.signal);
+  for await (const page of (atOneRevision ? pagesAtOneRevision : currentPages)(
+    pin(store),
+    { ...scan, limit },
+    options ?? {},
+  )) {
+    throwIfAborted(options?.signal);
+    yield page;
+    if (page.continuation !== undefined) throwIfAborted(options?.signal);
+  }
+}
+
+async function* currentPages(
+  store: KeyValueStore,
+  { continuation: first, ...scan }: ScanRequest,
+  options: CallOptions,
+): AsyncGenerator<ScanResult, void, void> {
+  let continuation = first;
+  do {
+    const page = await store.scan({ ...scan, ...(continuation === undefined ? {} : { continuation }) }, options);
+    assert(page.continuation === undefined || page.entries.length > 0, "a truncated page has entries");
+    yield page;
+    continuation = page.continuation;
+  } while (continuation !== undefined);
+}
+
+/**
+ * Yields all entries of a scan over all its pages. Use `scanPages` to get the revision and consistency of each page
+ * too.
+ */
+export async function* scanAll(
+  store: KeyValueStore,
+  request: ScanAllRequest,
+  options: CallOptions = {},
+): AsyncGenerator<KeyValueEntry, void, void> {
+  for await (const page of scanPages(store, request, options)) {
+    for (const entry of page.entries) {
+      throwIfAborted(options?.signal);
+      yield entry;
+    }
+  }
+}
