@@ -11,12 +11,12 @@ import {
   type WaitOptions,
 } from "@aspenjs/store-kit";
 import { acrossEpochs, Context, refusalOfOptions } from "@aspenjs/store-kit/internal/primitives";
-import { type Barrier, barrier, type BarrierOptions } from "./holds/barrier.ts";
-import type { Claimants } from "./holds/claimants.ts";
-import { election, type Election } from "./holds/election.ts";
-import type { Hold } from "./holds/hold.ts";
-import { inspectLock, lock, type LockOptions, tryLock, withLock } from "./holds/lock.ts";
-import { semaphore, type Semaphore, type SemaphoreOptions } from "./holds/semaphore.ts";
+import { type Barrier, barrier, type BarrierOptions } from "./locks/barrier.ts";
+import type { Claimants } from "./locks/claimants.ts";
+import { election, type Election } from "./locks/election.ts";
+import type { Hold } from "./locks/lock-handle.ts";
+import { inspectLock, lock, type LockOptions, tryLock, withLock } from "./locks/lock.ts";
+import { semaphore, type Semaphore, type SemaphoreOptions } from "./locks/semaphore.ts";
 import { type Partitions, partitions, type PartitionsOptions } from "./members/partitions.ts";
 import { type Service, service } from "./members/service.ts";
 import {

@@ -38,12 +38,12 @@ export type {
   WorkOptions,
 } from "@aspenjs/queue";
 export { type ClientNamespace, coordinate, type Coordination, type Primitives } from "./coordination.ts";
-export type { Barrier, BarrierOptions } from "./holds/barrier.ts";
-export type { Claimant, Claimants } from "./holds/claimants.ts";
-export type { Election, Leader } from "./holds/election.ts";
-export type { Hold } from "./holds/hold.ts";
-export type { LockOptions } from "./holds/lock.ts";
-export type { AcquireOptions, Semaphore, SemaphoreOptions } from "./holds/semaphore.ts";
+export type { Barrier, BarrierOptions } from "./locks/barrier.ts";
+export type { Claimant, Claimants } from "./locks/claimants.ts";
+export type { Election, Leader } from "./locks/election.ts";
+export type { Hold } from "./locks/lock-handle.ts";
+export type { LockOptions } from "./locks/lock.ts";
+export type { AcquireOptions, Semaphore, SemaphoreOptions } from "./locks/semaphore.ts";
 export type { PartitionMember } from "./members/partition-member.ts";
 export type { Partitions, PartitionsOptions } from "./members/partitions.ts";
 export type { Registration, Service } from "./members/service.ts";

@@ -7,9 +7,9 @@ import {
   PREFIX_DEFAULT,
   unescapeName,
 } from "@aspenjs/store-kit/internal/primitives";
-import { type Claimants, claimantsOf } from "./holds/claimants.ts";
-import { WHOLE } from "./holds/line.ts";
-import { semaphoreOf } from "./holds/semaphore.ts";
+import { type Claimants, claimantsOf } from "./locks/claimants.ts";
+import { WHOLE } from "./locks/wait-queue.ts";
+import { semaphoreOf } from "./locks/semaphore.ts";
 
 const LINE_KINDS = ["lock", "semaphore", "election"] as const;
 

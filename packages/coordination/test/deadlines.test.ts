@@ -1,7 +1,7 @@
 import { getEventListeners } from "node:events";
 import { track, World } from "@aspenjs/test-world";
 import { expect, test } from "vitest";
-import { REMOVAL_WAIT_MS } from "../src/holds/claims.ts";
+import { REMOVAL_WAIT_MS } from "../src/locks/claims.ts";
 import type { Coordination } from "../src/index.ts";
 
 const OPTIONS = Symbol("options");

@@ -20,7 +20,7 @@ import {
   retryInOutage,
   whole,
 } from "@aspenjs/store-kit/internal/primitives";
-import { type Hold, isCausedBy, KeyHold, lossOfKey } from "../holds/hold.ts";
+import { type Hold, isCausedBy, KeyHold, lossOfKey } from "../locks/lock-handle.ts";
 import { findVariant, onlyVariant, variantConflict } from "../variants.ts";
 import { Presence } from "./presence.ts";
 import { shareOf } from "./shares.ts";

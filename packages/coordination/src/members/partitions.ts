@@ -7,7 +7,7 @@ import {
   assertWaitOptions,
   type Context,
 } from "@aspenjs/store-kit/internal/primitives";
-import type { Hold } from "../holds/hold.ts";
+import type { Hold } from "../locks/lock-handle.ts";
 import { type BackgroundOptions, report } from "../report.ts";
 import type { PartitionMember } from "./partition-member.ts";
 

@@ -11,7 +11,7 @@ import {
   settledWithin,
   untilChanged,
 } from "@aspenjs/store-kit/internal/primitives";
-import { REMOVAL_WAIT_MS, removeKeys } from "../holds/claims.ts";
+import { REMOVAL_WAIT_MS, removeKeys } from "../locks/claims.ts";
 
 export interface PresenceRequest {
   readonly key: string;

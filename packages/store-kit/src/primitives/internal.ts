@@ -26,7 +26,7 @@ export { isChanging, writeInOrder } from "./key-batches.ts";
 export { loaderOf, type Loader } from "./loader.ts";
 export { escapeName, PREFIX_DEFAULT, unescapeName } from "./names.ts";
 export { backOff, mayHaveApplied, retryFailedStarts, retryInOutage, retryLoading, type Timing } from "./retry.ts";
-export { Round, unbounded } from "./round.ts";
+export { Round, unbounded } from "./transaction-batch.ts";
 export { AnySignal, settledWithin } from "./signals.ts";
 export { countFitting, sendTogether, transaction, type BatchedCall } from "./transactions.ts";
 export { entriesUnder, whole, wholeEntry } from "./whole-entries.ts";

@@ -10,7 +10,7 @@ import type { OperationResult, TransactionCommand, TransactionOperation, Transac
 import { outsideContext, throwIfAborted } from "@aspenjs/runtime/internal";
 import type { Turn } from "../order/turn.ts";
 import type { Context } from "./context.ts";
-import { Round, unbounded } from "./round.ts";
+import { Round, unbounded } from "./transaction-batch.ts";
 import { transaction } from "./transactions.ts";
 
 /** A round of several keys takes this many calls, which fit into one transaction. */

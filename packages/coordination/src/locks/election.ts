@@ -16,8 +16,8 @@ import {
   whole,
 } from "@aspenjs/store-kit/internal/primitives";
 import { claimantOf } from "./claimants.ts";
-import { type Hold, isCausedBy, type KeyHold, runHolding } from "./hold.ts";
-import { enterLine, LINE_END } from "./line.ts";
+import { type Hold, isCausedBy, type KeyHold, runHolding } from "./lock-handle.ts";
+import { enterLine, LINE_END } from "./wait-queue.ts";
 
 /**
  * The largest value of a candidate. It is small because the value is stored in a key that the other candidates read.

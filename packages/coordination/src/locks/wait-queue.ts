@@ -32,7 +32,7 @@ import type { Lease } from "@aspenjs/store-kit";
 import { AnySignal, type Context, retryInOutage, untilChanged, whole } from "@aspenjs/store-kit/internal/primitives";
 import { claimOf, type Demand, type Joined, removeKeys, withClaim } from "./claims.ts";
 import { HandOver } from "./hand-over.ts";
-import { KeyHold, lossOfKey, lossOfLease } from "./hold.ts";
+import { KeyHold, lossOfKey, lossOfLease } from "./lock-handle.ts";
 
 /**
  * The capacity of a lock or an election. An exclusive claim weighs this much and so fills it; a shared claim weighs 1.

@@ -12,7 +12,7 @@ import {
 } from "@aspenjs/store-kit/internal/primitives";
 import { findVariant, onlyVariant, variantConflict } from "../variants.ts";
 import { type Joined, removeKeys, withClaim } from "./claims.ts";
-import { lossOfKey, lossOfLease } from "./hold.ts";
+import { lossOfKey, lossOfLease } from "./lock-handle.ts";
 
 /**
  * The most parties at a barrier. One `move` step lets them all pass, and its result must have room for all their keys.

@@ -14,8 +14,8 @@ import {
 } from "@aspenjs/store-kit/internal/primitives";
 import { findVariant, numberConflict, onlyVariant, variantConflict } from "../variants.ts";
 import { type Claimants, claimantsOf } from "./claimants.ts";
-import type { Hold, KeyHold } from "./hold.ts";
-import { enterLine, WHOLE } from "./line.ts";
+import type { Hold, KeyHold } from "./lock-handle.ts";
+import { enterLine, WHOLE } from "./wait-queue.ts";
 
 const LIMIT_MAX = WHOLE - 1;
 const LIMITS_KEPT_MAX = 100;

@@ -10,8 +10,8 @@ import {
   heldByHandler,
 } from "@aspenjs/store-kit/internal/primitives";
 import { type Claimants, claimantsOf } from "./claimants.ts";
-import { type Hold, type KeyHold, runHolding } from "./hold.ts";
-import { enterLine, WHOLE } from "./line.ts";
+import { type Hold, type KeyHold, runHolding } from "./lock-handle.ts";
+import { enterLine, WHOLE } from "./wait-queue.ts";
 
 /** How to take a lock. The deadline and the signal end the wait only; they do not release a lock that is held. */
 export interface LockOptions extends WaitOptions {

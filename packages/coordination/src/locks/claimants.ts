@@ -1,5 +1,5 @@
 import type { KeyValueEntry } from "@aspenjs/kv";
-import { weightOf } from "./line.ts";
+import { weightOf } from "./wait-queue.ts";
 import { claimOf } from "./claims.ts";
 
 /** A caller that holds or waits for a lock, permits of a semaphore, or a leadership. */
