@@ -24,7 +24,7 @@ interface Waiter {
   readonly reject: (error: AspenError) => void;
 }
 
-interface Line {
+interface WaitQueue {
   readonly keyspace: Keyspace;
   runningCount: number;
   /** The waiters form a queue of two stacks, because `shift` takes linear time in a long array. */
@@ -43,15 +43,15 @@ export function enqueueCall<Result>(keys: Namespace, call: () => Result | Promis
 
 class CallQueue {
   /** The lines that have calls, by the prefix of their namespace. */
-  readonly #lines = new Map<string, Line>();
+  readonly #queues = new Map<string, WaitQueue>();
   #runningCount = 0;
   #waitingCount = 0;
 
   add<Result>(keyspace: Keyspace, call: () => Result | Promise<Result>): Promise<Result> {
-    const line = this.#lines.get(keyspace.prefix) ?? { keyspace, runningCount: 0, arrived: [], next: [] };
-    this.#lines.set(keyspace.prefix, line);
-    this.#startWaiters(line);
-    if (this.#hasRoom(line)) return this.#run(line, call);
+    const queue = this.#queues.get(keyspace.prefix) ?? { keyspace, runningCount: 0, arrived: [], next: [] };
+    this.#queues.set(keyspace.prefix, queue);
+    this.#startWaiters(queue);
+    if (this.#hasRoom(queue)) return this.#run(queue, call);
     return new Promise((resolve, reject) => {
       if (this.#waitingCount === WAITING_MAX) {
         throw new AspenError("resource_exhausted", "too many calls of adapters wait; wait for some to end", {
@@ -59,37 +59,37 @@ class CallQueue {
         });
       }
       this.#waitingCount += 1;
-      line.arrived.push({ start: bindToContext(() => resolve(this.#run(line, call))), reject });
+      queue.arrived.push({ start: bindToContext(() => resolve(this.#run(queue, call))), reject });
     });
   }
 
-  #hasRoom({ runningCount, keyspace }: Line): boolean {
+  #hasRoom({ runningCount, keyspace }: WaitQueue): boolean {
     const allMax = RUNNING_MAX + Math.min(HELD_MAX, keyspace.pipeline.heldCount);
-    return this.#runningCount < allMax || runningCount < RUNNING_MAX / this.#lines.size;
+    return this.#runningCount < allMax || runningCount < RUNNING_MAX / this.#queues.size;
   }
 
-  #startWaiters(line: Line): void {
-    while (line.next.length + line.arrived.length > 0 && this.#hasRoom(line)) {
-      if (line.next.length === 0) line.next = line.arrived.splice(0).toReversed();
+  #startWaiters(queue: WaitQueue): void {
+    while (queue.next.length + queue.arrived.length > 0 && this.#hasRoom(queue)) {
+      if (queue.next.length === 0) queue.next = queue.arrived.splice(0).toReversed();
       this.#waitingCount -= 1;
-      line.next.pop()?.start();
+      queue.next.pop()?.start();
     }
   }
 
-  async #run<Result>(line: Line, call: () => Result | Promise<Result>): Promise<Result> {
+  async #run<Result>(queue: WaitQueue, call: () => Result | Promise<Result>): Promise<Result> {
     this.#runningCount += 1;
-    line.runningCount += 1;
+    queue.runningCount += 1;
     try {
       // The inner function turns a throw into a rejection, so that the next call never starts on this one's stack.
       return await (async () => call())();
     } catch (error) {
-      if (isUnreachable(error)) this.#rejectWaiters(line, error);
+      if (isUnreachable(error)) this.#rejectWaiters(queue, error);
       throw error;
     } finally {
       this.#runningCount -= 1;
-      line.runningCount -= 1;
-      this.#startWaiters(line);
-      if (line.runningCount === 0) this.#lines.delete(line.keyspace.prefix);
+      queue.runningCount -= 1;
+      this.#startWaiters(queue);
+      if (queue.runningCount === 0) this.#queues.delete(queue.keyspace.prefix);
     }
   }
 
@@ -97,7 +97,7 @@ class CallQueue {
    * Fails all waiting calls when the cluster is unreachable. Otherwise each thousand calls would wait for a deadline of
    * their own, and a library's fallback would come minutes late.
    */
-  #rejectWaiters({ next, arrived }: Line, cause: AspenError): void {
+  #rejectWaiters({ next, arrived }: WaitQueue, cause: AspenError): void {
     const error = notApplied(cause);
     this.#waitingCount -= next.length + arrived.length;
     for (const { reject } of [...next.splice(0), ...arrived.splice(0)]) reject(error);

@@ -1,5 +1,13 @@
 // For the other packages of Aspen. Any release may change or remove these names.
 export { PREFIX_DEFAULT } from "@aspenjs/store-kit/internal/primitives";
-export { coordinationPrefixOf, type LineListing, listLines, listServices, type ServiceListing } from "./listings.ts";
+export {
+  coordinationPrefixOf,
+  type WaitQueueListing,
+  type WaitQueueListing as LineListing,
+  listWaitQueues,
+  listWaitQueues as listLines,
+  listServices,
+  type ServiceListing,
+} from "./listings.ts";
 export { counterKeyOf } from "./numbers/counter.ts";
 export { decodeMessageBatch } from "./topics/message-batch.ts";

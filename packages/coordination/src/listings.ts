@@ -8,16 +8,16 @@ import {
   unescapeName,
 } from "@aspenjs/store-kit/internal/primitives";
 import { type Claimants, claimantsOf } from "./locks/claimants.ts";
-import { WHOLE } from "./locks/wait-queue.ts";
+import { EXCLUSIVE_WEIGHT } from "./locks/wait-queue.ts";
 import { semaphoreOf } from "./locks/semaphore.ts";
 
-const LINE_KINDS = ["lock", "semaphore", "election"] as const;
+const WAIT_QUEUE_KINDS = ["lock", "semaphore", "election"] as const;
 
 export interface ListingOptions extends CallOptions {
   /** The prefix of the primitives' keys, as it was given to `coordinate`. */
   readonly prefix?: string;
   /** Restricts the listing to the one primitive of this kind and name. */
-  readonly only?: { readonly kind: LineListing["kind"] | "service"; readonly name: string };
+  readonly only?: { readonly kind: WaitQueueListing["kind"] | "service"; readonly name: string };
 }
 
 /** Guesses the prefix of the primitives' keys for a client whose access ticket is limited to these key prefixes. */
@@ -30,8 +30,8 @@ export function coordinationPrefixOf(keyPrefixes: readonly string[]): string {
 }
 
 /** A lock, a semaphore or an election, with its holders and waiters. The only holder of an election is its leader. */
-export interface LineListing extends Claimants {
-  readonly kind: (typeof LINE_KINDS)[number];
+export interface WaitQueueListing extends Claimants {
+  readonly kind: (typeof WAIT_QUEUE_KINDS)[number];
   readonly name: string;
   /** The number of permits. Only a semaphore has it. */
   readonly limit?: number;
@@ -51,14 +51,14 @@ export interface ServiceListing {
 }
 
 /** All locks, semaphores and elections that are in use, by kind and then by name. */
-export async function listLines(store: KeyValueStore, options: ListingOptions = {}): Promise<LineListing[]> {
-  const ofKind = async (kind: LineListing["kind"]): Promise<LineListing[]> =>
+export async function listWaitQueues(store: KeyValueStore, options: ListingOptions = {}): Promise<WaitQueueListing[]> {
+  const ofKind = async (kind: WaitQueueListing["kind"]): Promise<WaitQueueListing[]> =>
     (await groupsOf(store, kind, options)).map(({ name, prefix, entries }) => ({
       kind,
       name,
-      ...(kind === "semaphore" ? semaphoreOf(prefix, entries, 0) : claimantsOf(entries, WHOLE)),
+      ...(kind === "semaphore" ? semaphoreOf(prefix, entries, 0) : claimantsOf(entries, EXCLUSIVE_WEIGHT)),
     }));
-  return (await Promise.all(LINE_KINDS.map(ofKind))).flat();
+  return (await Promise.all(WAIT_QUEUE_KINDS.map(ofKind))).flat();
 }
 
 /** All services that have instances, by name. */

@@ -1,7 +1,7 @@
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { track, type Tracked, World } from "@aspenjs/test-world";
 import { expect, test } from "vitest";
-import { listLines } from "../src/internal.ts";
+import { listWaitQueues } from "../src/internal.ts";
 
 const statesOf = (calls: readonly Tracked<unknown>[]): string[] => calls.map(({ state }) => state);
 
@@ -14,7 +14,7 @@ test("permits are granted in order, whichever holder releases", async () => {
   const small = track(pool().acquire());
   await world.advance();
   expect(await pool().tryAcquire()).toBeUndefined();
-  expect(await listLines(world.store)).toMatchObject([
+  expect(await listWaitQueues(world.store)).toMatchObject([
     { kind: "semaphore", name: "pool", limit: 3, holders: [{ label: "client 0" }, {}], waiters: [{ permits: 2 }, {}] },
   ]);
   await holds[0]?.release();

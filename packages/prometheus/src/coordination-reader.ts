@@ -2,7 +2,7 @@
  * Reads the state of queues and locks for Prometheus scrapes. Counting jobs loads the node, so a slow reading is reused
  * for several scrapes, and no scrape waits long for a new one.
  */
-import { listLines } from "@aspenjs/coordination/internal";
+import { listWaitQueues } from "@aspenjs/coordination/internal";
 import type { KeyValueStore } from "@aspenjs/kv";
 import { describeQueue, listQueueNames, type QueueListing, workSince } from "@aspenjs/queue/internal";
 import { AspenError, type Clock } from "@aspenjs/runtime";
@@ -121,7 +121,7 @@ export class CoordinationReader {
   }
 
   async #readLocks(store: KeyValueStore): Promise<{ readings: LockReading[]; omitted: number }> {
-    const lines = await listLines(store, { prefix: this.#prefix, signal: this.#closing.signal });
+    const lines = await listWaitQueues(store, { prefix: this.#prefix, signal: this.#closing.signal });
     const longest = lines.toSorted((left, right) => right.waiters.length - left.waiters.length).slice(0, NAMES_MAX);
     if (lines.length > NAMES_MAX) this.#note("locks", `only the ${NAMES_MAX} locks with the most waiters have metrics`);
     const readings = longest.map(({ kind, name, holders, waiters: [first], waiters }) => ({

@@ -30,7 +30,7 @@ const CALLS_PER_WRITE_MAX = 64;
 const RELEASE_WAIT_MS_MAX = 2;
 
 export interface ClaimWrite {
-  readonly line: string;
+  readonly waitQueue: string;
   readonly command: TransactionCommand;
   /**
    * Is set only for a command that creates a claim, and is called just before the command is sent. If it throws, the
@@ -48,10 +48,10 @@ type Call = ClaimWrite & BatchedCall;
 
 export function writeClaims(context: Context, write: ClaimWrite): Promise<TransactionResult> {
   const { promise, resolve, reject } = Promise.withResolvers<TransactionResult>();
-  const { line, command, assertWanted, waitsForHolder } = write;
+  const { waitQueue, command, assertWanted, waitsForHolder } = write;
   context.keyspace.state
     .get(ClaimWriter)
-    .add({ line, command, assertWanted, waitsForHolder, resolve, reject }, context.retryClock);
+    .add({ waitQueue, command, assertWanted, waitsForHolder, resolve, reject }, context.retryClock);
   return promise;
 }
 
@@ -60,18 +60,18 @@ export function writeClaims(context: Context, write: ClaimWrite): Promise<Transa
  * claim for that lock then waits a moment to share a write with the release. Sent separately, the release would wait in
  * the cluster until the claim's write is complete.
  */
-export function expectRelease(context: Context, line: string): void {
-  context.keyspace.state.get(ClaimWriter).releaseLine = line;
+export function expectRelease(context: Context, waitQueue: string): void {
+  context.keyspace.state.get(ClaimWriter).expectedReleaseQueue = waitQueue;
 }
 
 class ClaimWriter {
-  releaseLine: string | undefined;
+  expectedReleaseQueue: string | undefined;
   readonly #store: KeyValueStore;
   readonly #removals = new Set<Call>();
   readonly #joins = new Set<Call>();
-  readonly #refusedJoins = new Set<Call>();
+  readonly #rejectedJoins = new Set<Call>();
   #writeCount = 0;
-  #lastLine: string | undefined;
+  #lastWaitQueue: string | undefined;
   #isScheduled = false;
   #cancelWait: CancelTimer | undefined;
 
@@ -82,12 +82,12 @@ class ClaimWriter {
   add(call: Call, clock: Clock): void {
     (call.assertWanted === undefined ? this.#removals : this.#joins).add(call);
     const isOnlyCall = this.#removals.size + this.#joins.size === 1;
-    const mayWait = call.waitsForHolder === true && call.line === this.releaseLine && isOnlyCall;
-    if (call.line === this.releaseLine) this.releaseLine = undefined;
+    const mayWait = call.waitsForHolder === true && call.waitQueue === this.expectedReleaseQueue && isOnlyCall;
+    if (call.waitQueue === this.expectedReleaseQueue) this.expectedReleaseQueue = undefined;
     // A transaction takes only one new claim for each line. So waiting for the other calls of this turn of the event
     // loop pays off only while several lines are in use.
-    const isAlone = this.#writeCount === 0 || call.line === this.#lastLine;
-    this.#lastLine = call.line;
+    const isAlone = this.#writeCount === 0 || call.waitQueue === this.#lastWaitQueue;
+    this.#lastWaitQueue = call.waitQueue;
     if (mayWait) {
       this.#cancelWait = clock.setTimer(RELEASE_WAIT_MS_MAX, () => this.#sendShared());
       return;
@@ -124,15 +124,15 @@ class ClaimWriter {
       calls.push(call);
     }
     if (this.#writeCount >= WRITES_AT_A_TIME_MAX) return calls;
-    const [refused] = this.#refusedJoins;
-    if (refused !== undefined) return calls.length === 0 && this.#refusedJoins.delete(refused) ? [refused] : calls;
-    const lines = new Set<string>();
+    const [rejected] = this.#rejectedJoins;
+    if (rejected !== undefined) return calls.length === 0 && this.#rejectedJoins.delete(rejected) ? [rejected] : calls;
+    const waitQueues = new Set<string>();
     for (const call of this.#joins) {
-      if (calls.length === CALLS_PER_WRITE_MAX || lines.has(call.line)) break;
+      if (calls.length === CALLS_PER_WRITE_MAX || waitQueues.has(call.waitQueue)) break;
       this.#joins.delete(call);
       try {
         call.assertWanted?.();
-        lines.add(call.line);
+        waitQueues.add(call.waitQueue);
         calls.push(call);
       } catch (error) {
         call.reject(error);
@@ -148,7 +148,7 @@ class ClaimWriter {
       // (COT3).
       for (const call of calls) {
         if (call.assertWanted === undefined) void outsideContext(() => this.#send([call]));
-        else this.#refusedJoins.add(call);
+        else this.#rejectedJoins.add(call);
       }
     }
     this.#writeCount -= 1;

@@ -47,12 +47,12 @@ export function claimantOf(entry: KeyValueEntry): Claimant {
 
 /**
  * Splits a waiting line into the holders, which fit into the limit, and the waiters behind them.
- * @param line the entries of all callers, in the order of arrival
+ * @param entries the entries of all callers, in the order of arrival
  */
-export function claimantsOf(line: readonly KeyValueEntry[], limit: number): Claimants {
+export function claimantsOf(entries: readonly KeyValueEntry[], limit: number): Claimants {
   let room = limit;
-  const firstWaiter = line.findIndex((entry) => (room -= weightOf(claimOf(entry))) < 0);
-  const all = line.map(claimantOf);
+  const firstWaiter = entries.findIndex((entry) => (room -= weightOf(claimOf(entry))) < 0);
+  const all = entries.map(claimantOf);
   const holders = all.splice(0, firstWaiter < 0 ? all.length : firstWaiter);
   return { holders, waiters: all };
 }

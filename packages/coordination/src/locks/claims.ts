@@ -89,7 +89,7 @@ export async function withClaim<Value>(
     };
     try {
       const command = request.command({ value, leaseId: lease.id });
-      const written = writeClaims(context, { line: request.prefix, command, assertWanted, waitsForHolder });
+      const written = writeClaims(context, { waitQueue: request.prefix, command, assertWanted, waitsForHolder });
       const result = await unlessAborted(written, lease.signal);
       const [appended] = result.results;
       return { lease, result, key: appended?.kind === "append" ? appended.key : undefined };
@@ -134,7 +134,7 @@ export function removeKeys(
     const steps = keys.map((key) => ({ kind: "delete", key }) as const);
     // A guarded key can be created again, so its deletion is not batched: a later write of the key could overtake it.
     const { results } = await (guard === undefined
-      ? writeClaims(context, { line: folderOf(keys[0] ?? ""), command: transaction(steps) })
+      ? writeClaims(context, { waitQueue: folderOf(keys[0] ?? ""), command: transaction(steps) })
       : context.store.write(transaction(steps, [guard])));
     return results.filter((result) => result.kind === "delete" && result.deletedCount > 0).length;
   });

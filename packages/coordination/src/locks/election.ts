@@ -16,8 +16,8 @@ import {
   whole,
 } from "@aspenjs/store-kit/internal/primitives";
 import { claimantOf } from "./claimants.ts";
-import { type Hold, isCausedBy, type KeyHold, runHolding } from "./lock-handle.ts";
-import { enterLine, LINE_END } from "./wait-queue.ts";
+import { type Hold, isCausedBy, type LockHandle, runHolding } from "./lock-handle.ts";
+import { joinWaitQueue, WAIT_QUEUE_END } from "./wait-queue.ts";
 
 /**
  * The largest value of a candidate. It is small because the value is stored in a key that the other candidates read.
@@ -100,16 +100,16 @@ function checked(value: unknown): unknown {
   });
 }
 
-async function campaign({ context, what, prefix }: Contest, value: unknown, signal?: AbortSignal): Promise<KeyHold> {
-  const outcome = await enterLine(context, { what, prefix, demand: { value }, mayWait: true, signal });
+async function campaign({ context, what, prefix }: Contest, value: unknown, signal?: AbortSignal): Promise<LockHandle> {
+  const outcome = await joinWaitQueue(context, { what, prefix, demand: { value }, mayWait: true, signal });
   assert(outcome.kind === "held", "a call without conditions that may wait ends with a hold");
-  return outcome.hold;
+  return outcome.handle;
 }
 
 async function lead(
   contest: Contest,
   given: unknown,
-  work: (hold: Hold) => unknown,
+  work: (handle: Hold) => unknown,
   options?: WaitOptions,
 ): Promise<void> {
   const { context } = contest;
@@ -123,9 +123,9 @@ async function lead(
   try {
     await context.delayClose(async () => {
       for (;;) {
-        const hold = await campaignUntilElected(contest, value, signal);
+        const handle = await campaignUntilElected(contest, value, signal);
         deadline?.cancel();
-        const isFinished = await serve(hold, work, signal);
+        const isFinished = await serve(handle, work, signal);
         // The deadline may have passed just as the candidate was elected. `serve` has then resigned without a callback.
         throwIfAborted(deadline?.signal);
         if (!isFinished) throwIfAborted(context.epoch);
@@ -138,7 +138,7 @@ async function lead(
   }
 }
 
-async function campaignUntilElected(contest: Contest, value: unknown, signal: AbortSignal): Promise<KeyHold> {
+async function campaignUntilElected(contest: Contest, value: unknown, signal: AbortSignal): Promise<LockHandle> {
   for (let failureCount = 0; ; failureCount += 1) {
     try {
       return await campaign(contest, value, signal);
@@ -154,21 +154,21 @@ async function campaignUntilElected(contest: Contest, value: unknown, signal: Ab
  * Runs the leader's callback, and then resigns.
  * @returns `true` if the callback has finished while it was still the leader
  */
-async function serve(hold: KeyHold, work: (hold: Hold) => unknown, stop: AbortSignal): Promise<boolean> {
-  const ignoreStop = onAbort(stop, () => hold.lose(abandonedError(stop)));
+async function serve(handle: LockHandle, work: (handle: Hold) => unknown, stop: AbortSignal): Promise<boolean> {
+  const ignoreStop = onAbort(stop, () => handle.lose(abandonedError(stop)));
   try {
-    return await runHolding(hold, async () => {
+    return await runHolding(handle, async () => {
       try {
-        if (hold.loss === undefined) await work(hold);
+        if (handle.loss === undefined) await work(handle);
       } finally {
         ignoreStop();
       }
-      return hold.loss === undefined;
+      return handle.loss === undefined;
     });
   } catch (error) {
     // This check comes after the release, because a failed guard may reveal the loss of the leadership before the watch
     // does, and the release then aborts the signal.
-    if (isCausedBy(hold.signal, error) || (hold.signal.aborted && mayFollowFromLoss(error))) return false;
+    if (isCausedBy(handle.signal, error) || (handle.signal.aborted && mayFollowFromLoss(error))) return false;
     throw error;
   }
 }
@@ -228,7 +228,7 @@ async function* leadersOf<Value>(
     for (;;) {
       const { entry, revision } = await readFirst(contest, { signal });
       if ((entry?.key ?? prefix) !== known) return entry;
-      const last = entry?.key ?? prefix + LINE_END;
+      const last = entry?.key ?? prefix + WAIT_QUEUE_END;
       await untilChanged(context, { first: known, last, afterRevision: revision, signal });
     }
   };

@@ -58,7 +58,7 @@ export class HandOver {
       { kind: "scan", range, limit: 1, keysOnly: true },
     ]);
     const attempt = async (): Promise<number> => {
-      const { results, revision } = await writeClaims(this.#context, { line: this.#prefix, command });
+      const { results, revision } = await writeClaims(this.#context, { waitQueue: this.#prefix, command });
       const [deletion, front] = results;
       assert(deletion?.kind === "delete" && front?.kind === "scan", "a step has a result of its kind");
       if (front.entries[0]?.key === this.#nextKey) {

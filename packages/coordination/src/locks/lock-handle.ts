@@ -60,7 +60,7 @@ export interface Grant {
   readonly handOver?: HandOver | undefined;
 }
 
-export class KeyHold implements Hold {
+export class LockHandle implements Hold {
   static {
     keepUnproxied(this.prototype);
   }
@@ -193,15 +193,15 @@ export class KeyHold implements Hold {
 }
 
 /** Runs the work, and then releases the hold. An error of the work takes precedence over one of the release. */
-export async function runHolding<Value>(hold: Hold, work: (hold: Hold) => Value): Promise<Awaited<Value>> {
+export async function runHolding<Value>(handle: Hold, work: (handle: Hold) => Value): Promise<Awaited<Value>> {
   let value: Awaited<Value>;
   try {
-    value = await work(hold);
+    value = await work(handle);
   } catch (error) {
-    await hold.release().catch(() => undefined);
+    await handle.release().catch(() => undefined);
     throw error;
   }
-  await hold.release();
+  await handle.release();
   return value;
 }
 

@@ -7,11 +7,11 @@ import {
   type Context,
   currentHandler,
   entriesUnder,
-  heldByHandler,
+  trackInHandler,
 } from "@aspenjs/store-kit/internal/primitives";
 import { type Claimants, claimantsOf } from "./claimants.ts";
-import { type Hold, type KeyHold, runHolding } from "./lock-handle.ts";
-import { enterLine, WHOLE } from "./wait-queue.ts";
+import { type Hold, type LockHandle, runHolding } from "./lock-handle.ts";
+import { joinWaitQueue, EXCLUSIVE_WEIGHT } from "./wait-queue.ts";
 
 /** How to take a lock. The deadline and the signal end the wait only; they do not release a lock that is held. */
 export interface LockOptions extends WaitOptions {
@@ -19,17 +19,17 @@ export interface LockOptions extends WaitOptions {
   readonly mode?: "exclusive" | "shared";
 }
 
-export async function lock(context: Context, name: string, options?: LockOptions): Promise<KeyHold> {
-  const hold = await heldByHandler(enter(context, name, options, true));
-  assert(hold !== undefined, "a call that may wait ends with a hold");
-  return hold;
+export async function lock(context: Context, name: string, options?: LockOptions): Promise<LockHandle> {
+  const handle = await trackInHandler(enter(context, name, options, true));
+  assert(handle !== undefined, "a call that may wait ends with a hold");
+  return handle;
 }
 
 export function tryLock(context: Context, name: string, options?: LockOptions): Promise<Hold | undefined> {
-  return heldByHandler(enter(context, name, options, false));
+  return trackInHandler(enter(context, name, options, false));
 }
 
-type Work<Value> = (hold: Hold) => Value;
+type Work<Value> = (handle: Hold) => Value;
 
 export async function withLock<Value>(
   context: Context,
@@ -44,9 +44,9 @@ export async function withLock<Value>(
   const work = (isShort ? optionsOrWork : maybeWork) as Work<Value>;
   assertFunction("the callback of withLock", work);
   return await context.delayClose(async () => {
-    const hold = await lock(context, name, isShort ? undefined : optionsOrWork);
-    const value = await runHolding(hold, work);
-    const { loss } = hold;
+    const handle = await lock(context, name, isShort ? undefined : optionsOrWork);
+    const value = await runHolding(handle, work);
+    const { loss } = handle;
     // A closing client aborts the hold's signal but keeps the lock until the callback ends, so that is not reported as
     // a loss.
     if (loss !== undefined && loss.code !== "shutting_down") throw loss;
@@ -56,7 +56,7 @@ export async function withLock<Value>(
 
 export async function inspectLock(context: Context, name: string, options?: WaitOptions): Promise<Claimants> {
   assertWaitOptions(options);
-  return claimantsOf(await entriesUnder(context.store, context.prefixOf("lock", name), options), WHOLE);
+  return claimantsOf(await entriesUnder(context.store, context.prefixOf("lock", name), options), EXCLUSIVE_WEIGHT);
 }
 
 async function enter(
@@ -64,7 +64,7 @@ async function enter(
   name: string,
   options: LockOptions | undefined,
   mayWait: boolean,
-): Promise<KeyHold | undefined> {
+): Promise<LockHandle | undefined> {
   const prefix = context.prefixOf("lock", name);
   assertWaitOptions(options, ["mode"]);
   const { mode = "exclusive", signal } = options ?? {};
@@ -72,7 +72,7 @@ async function enter(
     throw new AspenError("invalid_request", 'the mode of a lock must be "exclusive" or "shared"');
   }
   const isEmpty = { range: { kind: "prefix", prefix }, target: "count", operator: "=", number: 0 } as const;
-  const outcome = await enterLine(context, {
+  const outcome = await joinWaitQueue(context, {
     what: `the lock "${name}"`,
     prefix,
     demand: mode === "shared" ? { isShared: true } : {},
@@ -80,5 +80,5 @@ async function enter(
     mayWait,
     signal,
   });
-  return outcome.kind === "held" ? outcome.hold : undefined;
+  return outcome.kind === "held" ? outcome.handle : undefined;
 }

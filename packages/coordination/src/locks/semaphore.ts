@@ -8,16 +8,16 @@ import {
   assertWaitOptions,
   type Context,
   entriesUnder,
-  heldByHandler,
+  trackInHandler,
   jsonOrNothing,
   whole,
 } from "@aspenjs/store-kit/internal/primitives";
 import { findVariant, numberConflict, onlyVariant, variantConflict } from "../variants.ts";
 import { type Claimants, claimantsOf } from "./claimants.ts";
-import type { Hold, KeyHold } from "./lock-handle.ts";
-import { enterLine, WHOLE } from "./wait-queue.ts";
+import type { Hold, LockHandle } from "./lock-handle.ts";
+import { joinWaitQueue, EXCLUSIVE_WEIGHT } from "./wait-queue.ts";
 
-const LIMIT_MAX = WHOLE - 1;
+const LIMIT_MAX = EXCLUSIVE_WEIGHT - 1;
 const LIMITS_KEPT_MAX = 100;
 const LIMIT_KEY = "limit";
 const CODEC = json<StoredLimit>();
@@ -63,11 +63,11 @@ export function semaphore(context: Context, name: string, options: SemaphoreOpti
   const state = new SemaphoreState(context, `the semaphore "${name}"`, prefix, options.limit);
   return {
     async acquire(how) {
-      const hold = await heldByHandler(state.enter(how, true));
-      assert(hold !== undefined, "a call that may wait ends with a hold");
-      return hold;
+      const handle = await trackInHandler(state.enter(how, true));
+      assert(handle !== undefined, "a call that may wait ends with a hold");
+      return handle;
     },
-    tryAcquire: (how) => heldByHandler(state.enter(how, false)),
+    tryAcquire: (how) => trackInHandler(state.enter(how, false)),
     setLimit: (limit, how) => state.setLimit(limit, how),
     async claimants(how) {
       assertWaitOptions(how);
@@ -85,10 +85,10 @@ export function semaphoreOf(
   entries: readonly KeyValueEntry[],
   limitIfUnused: number,
 ): Claimants & { readonly limit: number } {
-  const line = entries.filter(({ key }) => key !== prefix + LIMIT_KEY);
-  const given = Number.parseInt(line[0]?.key.slice(prefix.length) ?? "", 10) || limitIfUnused;
+  const claims = entries.filter(({ key }) => key !== prefix + LIMIT_KEY);
+  const given = Number.parseInt(claims[0]?.key.slice(prefix.length) ?? "", 10) || limitIfUnused;
   const limit = limitIn(entries.find(({ key }) => key === prefix + LIMIT_KEY))?.limits[0] ?? given;
-  return { ...claimantsOf(line, limit), limit };
+  return { ...claimantsOf(claims, limit), limit };
 }
 
 function limitIn(entry: KeyValueEntry | undefined): StoredLimit | undefined {
@@ -122,7 +122,7 @@ class SemaphoreState {
     this.#given = given;
   }
 
-  async enter(options: AcquireOptions | undefined, mayWait: boolean): Promise<KeyHold | undefined> {
+  async enter(options: AcquireOptions | undefined, mayWait: boolean): Promise<LockHandle | undefined> {
     assertWaitOptions(options, ["permits"]);
     const { permits = 1, signal } = options ?? {};
     assertInteger("the number of permits", permits, 1, LIMIT_MAX);
@@ -132,16 +132,16 @@ class SemaphoreState {
       const seen = this.#seen;
       const initial = this.#limitOf(seen);
       assertInteger(`the number of permits of ${this.#what}`, permits, 1, initial);
-      const outcome = await enterLine(this.#context, {
+      const outcome = await joinWaitQueue(this.#context, {
         what: this.#what,
-        prefix: `${this.#prefix}${this.#lineOf(seen)}/`,
+        prefix: `${this.#prefix}${this.#initialLimitOf(seen)}/`,
         demand: { permits },
         limit: { initial, key, of: (entry) => this.#limitOf(entry) },
         ...this.#conditions(seen),
         mayWait,
         signal,
       });
-      if (outcome.kind !== "refused") return outcome.kind === "held" ? outcome.hold : undefined;
+      if (outcome.kind !== "comparesFailed") return outcome.kind === "held" ? outcome.handle : undefined;
       await this.#learn(seen, outcome.results);
     }
   }
@@ -153,7 +153,7 @@ class SemaphoreState {
       throwIfAborted(this.#context.closing);
       const seen = this.#seen;
       const all = new Set([limit, this.#given, ...(storedLimitOf(seen)?.limits ?? [])]);
-      const value = CODEC.encode({ line: this.#lineOf(seen), limits: [...all].slice(0, LIMITS_KEPT_MAX) });
+      const value = CODEC.encode({ line: this.#initialLimitOf(seen), limits: [...all].slice(0, LIMITS_KEPT_MAX) });
       const success = [{ kind: "set", key: this.#key, value } as const, { kind: "get", key: this.#key } as const];
       const command = { kind: "transaction", ...this.#conditions(seen), success } as const;
       const { succeeded, results } = await this.#context.store.write(command, options);
@@ -167,17 +167,17 @@ class SemaphoreState {
     return storedLimitOf(entry)?.limits[0] ?? this.#given;
   }
 
-  #lineOf(entry: KeyValueEntry | undefined): number {
+  #initialLimitOf(entry: KeyValueEntry | undefined): number {
     return storedLimitOf(entry)?.line ?? this.#given;
   }
 
   #conditions(seen: KeyValueEntry | undefined): Pick<TransactionCommand, "compares" | "failure"> {
     const key = this.#key;
-    const line = this.#lineOf(seen);
+    const initialLimit = this.#initialLimitOf(seen);
     const isCurrent = { key, target: "modRevision", operator: "=", number: seen?.modRevision ?? 0 } as const;
     return {
-      compares: [isCurrent, ...onlyVariant(this.#prefix, line)],
-      failure: [{ kind: "get", key }, ...findVariant(this.#prefix, line)],
+      compares: [isCurrent, ...onlyVariant(this.#prefix, initialLimit)],
+      failure: [{ kind: "get", key }, ...findVariant(this.#prefix, initialLimit)],
     };
   }
 

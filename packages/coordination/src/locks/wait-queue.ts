@@ -32,22 +32,22 @@ import type { Lease } from "@aspenjs/store-kit";
 import { AnySignal, type Context, retryInOutage, untilChanged, whole } from "@aspenjs/store-kit/internal/primitives";
 import { claimOf, type Demand, type Joined, removeKeys, withClaim } from "./claims.ts";
 import { HandOver } from "./hand-over.ts";
-import { KeyHold, lossOfKey, lossOfLease } from "./lock-handle.ts";
+import { LockHandle, lossOfKey, lossOfLease } from "./lock-handle.ts";
 
 /**
  * The capacity of a lock or an election. An exclusive claim weighs this much and so fills it; a shared claim weighs 1.
  */
-export const WHOLE = 2 ** 40;
+export const EXCLUSIVE_WEIGHT = 2 ** 40;
 const FIRST_PAGE_MAX = 64;
 /** A key suffix that sorts after every stamp that the store appends, and so marks the end of a waiting line. */
-export const LINE_END = "~";
+export const WAIT_QUEUE_END = "~";
 
 export function weightOf({ isShared, permits }: Demand): number {
   if (isShared === true) return 1;
-  return typeof permits === "number" && permits >= 1 ? permits : WHOLE;
+  return typeof permits === "number" && permits >= 1 ? permits : EXCLUSIVE_WEIGHT;
 }
 
-export interface LineRequest {
+export interface WaitRequest {
   /** Names what is waited for in error messages, such as `the lock "a"`. */
   readonly what: string;
   readonly prefix: string;
@@ -65,9 +65,9 @@ export interface LineRequest {
 }
 
 export type Outcome =
-  | { readonly kind: "held"; readonly hold: KeyHold }
+  | { readonly kind: "held"; readonly handle: LockHandle }
   | { readonly kind: "busy" }
-  | { readonly kind: "refused"; readonly results: readonly OperationResult[] };
+  | { readonly kind: "comparesFailed"; readonly results: readonly OperationResult[] };
 
 /** The claims nearest ahead of a waiter at one revision, nearest first. */
 interface View {
@@ -80,19 +80,19 @@ interface View {
 
 /** The waiters of one context, by the prefix of their line and in the order of their keys. */
 class Waiters {
-  readonly byLine = new Map<string, Waiter[]>();
+  readonly byPrefix = new Map<string, Waiter[]>();
 }
 
 /**
  * Joins the waiting line. Resolves when the caller holds, when it would have to wait but may not, or when the request's
  * compares fail.
  */
-export async function enterLine(context: Context, request: LineRequest): Promise<Outcome> {
+export async function joinWaitQueue(context: Context, request: WaitRequest): Promise<Outcome> {
   const { prefix, demand, compares = [], failure = [] } = request;
   const stop = new AnySignal(request.signal, context.closing);
-  const isBehindOwn = request.mayWait && context.state.get(Waiters).byLine.has(prefix);
+  const isBehindOwn = request.mayWait && context.state.get(Waiters).byPrefix.has(prefix);
   const limit = isBehindOwn ? 2 : firstPageSize(request);
-  const look = {
+  const scanAhead = {
     kind: "scan",
     range: { kind: "prefix", prefix },
     reverse: true,
@@ -110,34 +110,39 @@ export async function enterLine(context: Context, request: LineRequest): Promise
         command: (claim) => ({
           kind: "transaction",
           compares,
-          success: [{ kind: "append", prefix, ...claim }, look],
+          success: [{ kind: "append", prefix, ...claim }, scanAhead],
           failure,
         }),
       },
-      (joined) => waitInLine(context, request, joined, stop),
+      (joined) => waitForGrant(context, request, joined, stop),
     );
   } finally {
     stop.detach();
   }
 }
 
-async function waitInLine(context: Context, request: LineRequest, joined: Joined, stop: AnySignal): Promise<Outcome> {
+async function waitForGrant(context: Context, request: WaitRequest, joined: Joined, stop: AnySignal): Promise<Outcome> {
   const { lease, result, key } = joined;
   const [, page] = result.results;
-  if (key === undefined || page?.kind !== "scan") return { kind: "refused", results: result.results };
+  if (key === undefined || page?.kind !== "scan") return { kind: "comparesFailed", results: result.results };
   const { what } = request;
   const token = result.revision;
   const ignoreLease = onAbort(lease.signal, () => stop.abort(lossOfLease(what, lease)));
   try {
     const waiter = new Waiter(context, request, { key, token, signal: stop.signal });
     const entries = await whole(context.store, page.entries);
-    const seenAt = await waiter.untilHeld(waiter.viewOf({ ...page, entries }, token, request.limit?.initial ?? WHOLE));
+    const seenAt = await waiter.untilHeld(
+      waiter.viewOf({ ...page, entries }, token, request.limit?.initial ?? EXCLUSIVE_WEIGHT),
+    );
     if (seenAt === undefined) {
       await removeKeys(context, lease, [key]);
       return { kind: "busy" };
     }
     assertStillWanted(what, lease, stop.signal);
-    return { kind: "held", hold: new KeyHold(context, { what, key, token, lease, seenAt, handOver: waiter.handOver }) };
+    return {
+      kind: "held",
+      handle: new LockHandle(context, { what, key, token, lease, seenAt, handOver: waiter.handOver }),
+    };
   } finally {
     ignoreLease();
   }
@@ -152,20 +157,20 @@ function assertStillWanted(what: string, lease: Lease, signal: AbortSignal): voi
 /**
  * Whether the request is exclusive. Any claim ahead then blocks it, so it needs only their keys and not their values.
  */
-function isExclusive({ demand }: LineRequest): boolean {
-  return weightOf(demand) === WHOLE;
+function isExclusive({ demand }: WaitRequest): boolean {
+  return weightOf(demand) === EXCLUSIVE_WEIGHT;
 }
 
 /** How many keys to read first: the caller's own claim, and as many ahead as usually decide whether it has to wait. */
-function firstPageSize({ demand, limit }: LineRequest): number {
-  return 1 + Math.min(FIRST_PAGE_MAX, (limit?.initial ?? WHOLE) - weightOf(demand) + 1);
+function firstPageSize({ demand, limit }: WaitRequest): number {
+  return 1 + Math.min(FIRST_PAGE_MAX, (limit?.initial ?? EXCLUSIVE_WEIGHT) - weightOf(demand) + 1);
 }
 
 class Waiter {
   /** Once this waiter holds, its release passes the lock to the context's next waiter through this object. */
   handOver: HandOver | undefined;
   readonly #context: Context;
-  readonly #request: LineRequest;
+  readonly #request: WaitRequest;
   readonly #key: string;
   readonly #token: Revision;
   readonly #signal: AbortSignal;
@@ -181,7 +186,7 @@ class Waiter {
   /** The newest revision at which this waiter knows the line. A read of an earlier revision would tell nothing new. */
   #knownRevision: Revision;
 
-  constructor(context: Context, request: LineRequest, own: { key: string; token: Revision; signal: AbortSignal }) {
+  constructor(context: Context, request: WaitRequest, own: { key: string; token: Revision; signal: AbortSignal }) {
     this.#context = context;
     this.#request = request;
     this.#key = own.key;
@@ -201,10 +206,10 @@ class Waiter {
       const view = this.#decides(atArrival) ? atArrival : await this.#readView();
       return this.#fits(view) ? view.revision : undefined;
     }
-    const lines = this.#context.state.get(Waiters).byLine;
-    if (!lines.has(prefix) && this.#fits(atArrival)) return atArrival.revision;
-    const own = lines.get(prefix) ?? [];
-    lines.set(prefix, own);
+    const byPrefix = this.#context.state.get(Waiters).byPrefix;
+    if (!byPrefix.has(prefix) && this.#fits(atArrival)) return atArrival.revision;
+    const own = byPrefix.get(prefix) ?? [];
+    byPrefix.set(prefix, own);
     this.#keyAhead = atArrival.ahead[0]?.key;
     // Answers may arrive in another order than the claims were created.
     own.splice(own.findLastIndex((other) => other.#key < this.#key) + 1, 0, this);
@@ -215,13 +220,13 @@ class Waiter {
       if (this.#heldAt !== undefined) return this.#heldAt;
       const known = isFirst && this.#decides(atArrival) ? atArrival : await this.#untilHandedOver();
       const view = await this.#untilRoom(known);
-      await this.#admitFollowers(own, view);
+      await this.#admitLaterWaiters(own, view);
       if (own[0] === this) this.#offerTo(own[1]);
       return view.revision;
     } finally {
       own.splice(own.indexOf(this), 1);
       const [next] = own;
-      if (next === undefined) lines.delete(prefix);
+      if (next === undefined) byPrefix.delete(prefix);
       else next.#wake?.();
     }
   }
@@ -247,7 +252,7 @@ class Waiter {
    */
   #offerTo(next: Waiter | undefined): void {
     if (next === undefined || next.#keyAhead !== this.#key || next.#wake === undefined) return;
-    if (this.#request.limit !== undefined || this.#weight + next.#weight <= WHOLE) return;
+    if (this.#request.limit !== undefined || this.#weight + next.#weight <= EXCLUSIVE_WEIGHT) return;
     this.handOver = new HandOver(this.#context, this.#request.prefix, next.#key);
     next.#awaited = this.handOver;
   }
@@ -256,7 +261,7 @@ class Waiter {
     const revision = await this.#awaited?.untilFirst(this.#signal);
     if (revision === undefined) return undefined;
     this.#knownRevision = revision;
-    return { revision, ahead: [], isComplete: true, limit: WHOLE };
+    return { revision, ahead: [], isComplete: true, limit: EXCLUSIVE_WEIGHT };
   }
 
   #untilRoom(first: View | undefined): Promise<View> {
@@ -303,7 +308,7 @@ class Waiter {
       // The limit is read after the line, so that permits that were released after it was lowered count against the new
       // limit.
       const limit = stored?.of((await this.#context.store.get({ key: stored.key }, { signal: this.#signal })).entry);
-      const view = this.viewOf(page, page.revision, limit ?? WHOLE);
+      const view = this.viewOf(page, page.revision, limit ?? EXCLUSIVE_WEIGHT);
       if (this.#decides(view) || size === limits.scanLimitMax) return view;
     }
   }
@@ -361,21 +366,23 @@ class Waiter {
    * Finds, with one read, the later waiters of this context that also fit into the limit, and marks them as holding.
    * Otherwise each of them would read all holders for itself.
    */
-  async #admitFollowers(own: readonly Waiter[], view: View): Promise<void> {
+  async #admitLaterWaiters(own: readonly Waiter[], view: View): Promise<void> {
     let room = view.limit - this.#weight - sum(view.ahead.map(({ weight }) => weight));
     if (room < 2 || (own[1] ?? this).#weight > room) return;
     // Waiters that joined after the view's revision are left out, because the limit may have changed by then.
-    const followers = own.slice(0, room + 1).filter((other) => other.#key > this.#key && other.#token <= view.revision);
-    const last = followers.at(-1);
+    const laterWaiters = own
+      .slice(0, room + 1)
+      .filter((other) => other.#key > this.#key && other.#token <= view.revision);
+    const last = laterWaiters.at(-1);
     if (last === undefined) return;
     const range = { kind: "range", start: `${this.#key}\u0000`, end: `${last.#key}\u0000` } as const;
     const read = (): Promise<ScanResult> => this.#scan({ range, limit: Math.min(room, limits.scanLimitMax) });
     const { entries, revision } = await retryInOutage(this.#context, this.#signal, read);
-    const byKey = new Map(followers.map((follower) => [follower.#key, follower]));
+    const byKey = new Map(laterWaiters.map((later) => [later.#key, later]));
     for (const entry of entries) {
       room -= weightOf(claimOf(entry));
-      const follower = byKey.get(entry.key);
-      if (room >= 0 && follower !== undefined) follower.#heldAt = revision;
+      const later = byKey.get(entry.key);
+      if (room >= 0 && later !== undefined) later.#heldAt = revision;
     }
   }
 }

@@ -20,7 +20,7 @@ import {
   retryInOutage,
   whole,
 } from "@aspenjs/store-kit/internal/primitives";
-import { type Hold, isCausedBy, KeyHold, lossOfKey } from "../locks/lock-handle.ts";
+import { type Hold, isCausedBy, LockHandle, lossOfKey } from "../locks/lock-handle.ts";
 import { findVariant, onlyVariant, variantConflict } from "../variants.ts";
 import { Presence } from "./presence.ts";
 import { shareOf } from "./shares.ts";
@@ -56,7 +56,7 @@ interface Setup {
   readonly variants: string;
   readonly prefix: string;
   readonly count: number;
-  readonly handler: (partition: number, hold: Hold) => unknown;
+  readonly handler: (partition: number, handle: Hold) => unknown;
   readonly onError: (error: unknown) => void;
 }
 
@@ -65,7 +65,7 @@ export async function joinPartitions(setup: Setup, stopping: AbortSignal | undef
   const condition = {
     compares: onlyVariant(variants, count),
     failure: findVariant(variants, count),
-    refusal: ({ results }: TransactionResult) =>
+    errorOf: ({ results }: TransactionResult) =>
       variantConflict(`the count of the partitions "${name}"`, variants, count, results),
   };
   const stop = new AnySignal(stopping, context.closing);
@@ -91,7 +91,7 @@ interface Membership {
 }
 
 interface Owned {
-  readonly hold: KeyHold;
+  readonly handle: LockHandle;
   readonly partition: number;
   readonly claim: string;
   readonly ended: Promise<void>;
@@ -120,14 +120,14 @@ class Member implements PartitionMember {
     this.#ended = context.delayClose(() => this.#run()).catch(setup.onError);
     onAbort(mirror.signal, () => stop.abort(abandonedError(mirror.signal)));
     onAbort(stop.signal, () => {
-      for (const { hold } of this.#owned.values()) hold.lose(abandonedError(stop.signal));
+      for (const { handle } of this.#owned.values()) handle.lose(abandonedError(stop.signal));
       if (context.isReplaced) setup.onError(stop.signal.reason);
       this.#noteChange();
     });
   }
 
   get held(): readonly number[] {
-    const held = [...this.#owned.values()].filter(({ hold }) => hold.isHeld);
+    const held = [...this.#owned.values()].filter(({ handle }) => handle.isHeld);
     return held.map(({ partition }) => partition).sort((left, right) => left - right);
   }
 
@@ -147,7 +147,7 @@ class Member implements PartitionMember {
     const following = this.#follow();
     for (let failureCount = 0; !stop.signal.aborted;) {
       if (!this.#isChanged) await new Promise<void>((resolve) => (this.#wake = resolve));
-      await this.#nextTurn();
+      await this.#nextTick();
       this.#isChanged = false;
       try {
         await this.#adjust();
@@ -176,7 +176,7 @@ class Member implements PartitionMember {
         seenRevision = mirror.revision;
         this.#dropLost();
         this.#noteChange();
-        await this.#nextTurn();
+        await this.#nextTick();
       }
     } catch (error) {
       // If the mirror has failed, it has already reported the error, and its signal stops the member.
@@ -188,7 +188,7 @@ class Member implements PartitionMember {
    * Waits for the next turn of the event loop. Checking all partitions is costly, so the changes of one turn share one
    * check.
    */
-  #nextTurn(): Promise<void> {
+  #nextTick(): Promise<void> {
     return new Promise((resolve) => this.#setup.context.retryClock.defer(resolve));
   }
 
@@ -199,9 +199,9 @@ class Member implements PartitionMember {
 
   #dropLost(): void {
     const { mirror } = this.#membership;
-    for (const { hold, claim, partition } of this.#owned.values()) {
-      const isGone = mirror.revision >= hold.token && mirror.get(hold.guard.key)?.claim !== claim;
-      if (isGone && hold.loss === undefined) hold.lose(lossOfKey(this.#describe(partition)));
+    for (const { handle, claim, partition } of this.#owned.values()) {
+      const isGone = mirror.revision >= handle.token && mirror.get(handle.guard.key)?.claim !== claim;
+      if (isGone && handle.loss === undefined) handle.lose(lossOfKey(this.#describe(partition)));
     }
   }
 
@@ -212,9 +212,9 @@ class Member implements PartitionMember {
     if (!members.includes(member)) return;
     const owners = this.#keys.map((key) => (mirror.has(key) ? (mirror.get(key)?.member ?? "") : undefined));
     const { quota, toClaim } = shareOf(member, members, owners);
-    const active = [...this.#owned.values()].filter(({ hold }) => hold.loss === undefined);
-    for (const { hold, partition } of active.slice(quota)) {
-      hold.lose(new AspenError("conflict", `${this.#describe(partition)} moves to another member`));
+    const active = [...this.#owned.values()].filter(({ handle }) => handle.loss === undefined);
+    for (const { handle, partition } of active.slice(quota)) {
+      handle.lose(new AspenError("conflict", `${this.#describe(partition)} moves to another member`));
     }
     const wanted = toClaim.filter((partition) => !this.#owned.has(partition)).slice(0, CLAIMS_PER_WRITE_MAX);
     if (wanted.length === 0) return;
@@ -274,31 +274,31 @@ class Member implements PartitionMember {
       lease,
       seenAt: undefined,
     };
-    const hold = new KeyHold(this.#setup.context, grant);
-    if (signal.aborted) hold.lose(abandonedError(signal));
+    const handle = new LockHandle(this.#setup.context, grant);
+    if (signal.aborted) handle.lose(abandonedError(signal));
     // The handler starts in a later microtask, so that the partition is already listed as held.
     const ended = Promise.resolve()
-      .then(() => this.#serve(partition, hold))
+      .then(() => this.#serve(partition, handle))
       // The partition's key is deleted only after its handler has ended (COP2).
-      .then(() => hold.release())
+      .then(() => handle.release())
       .catch(this.#setup.onError)
       .finally(() => {
         this.#owned.delete(partition);
         this.#noteChange();
       });
-    this.#owned.set(partition, { hold, partition, claim, ended });
+    this.#owned.set(partition, { handle, partition, claim, ended });
   }
 
-  async #serve(partition: number, hold: KeyHold): Promise<void> {
+  async #serve(partition: number, handle: LockHandle): Promise<void> {
     const { context, handler, onError } = this.#setup;
-    for (let failureCount = 0; hold.isHeld; failureCount += 1) {
+    for (let failureCount = 0; handle.isHeld; failureCount += 1) {
       try {
-        await handler(partition, hold);
-        return await hold.untilEnded();
+        await handler(partition, handle);
+        return await handle.untilEnded();
       } catch (error) {
-        if (!isCausedBy(hold.signal, error)) onError(error);
+        if (!isCausedBy(handle.signal, error)) onError(error);
       }
-      await backOff(context, failureCount, hold.signal);
+      await backOff(context, failureCount, handle.signal);
     }
   }
 

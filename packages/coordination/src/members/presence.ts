@@ -20,7 +20,7 @@ export interface PresenceRequest {
   readonly onError: (error: unknown) => void;
   /** The key is written only if the compares hold. */
   readonly condition?: Pick<TransactionCommand, "compares" | "failure"> & {
-    refusal(result: TransactionResult): AspenError;
+    errorOf(result: TransactionResult): AspenError;
   };
 }
 
@@ -112,7 +112,7 @@ export class Presence {
     // The lease's signal stops the client from retrying this write, which could otherwise overwrite a later value.
     const writing = this.#context.store.write({ kind: "transaction", compares, success, failure }, { signal });
     const result = await unlessAborted(writing, signal);
-    if (condition !== undefined && !result.succeeded) throw condition.refusal(result);
+    if (condition !== undefined && !result.succeeded) throw condition.errorOf(result);
     return result.revision;
   }
 

@@ -14,7 +14,7 @@ import { Backlog, type Budget, laggedError } from "./backlog.ts";
 import { decodeMessageBatch } from "./message-batch.ts";
 
 const WATCHES_MAX = { ofTopics: 256, withNamespaces: 512 };
-const MESSAGES_PER_TURN = 4_096;
+const MESSAGES_PER_TICK = 4_096;
 
 /**
  * Returns the inboxes of a client.
@@ -31,7 +31,7 @@ class Inboxes {
   readonly watches = new Map<string, SharedWatch>();
   readonly budget: Budget = { bytes: 0, backlogs: new Set() };
   #messageCount = 0;
-  #nextTurn: Promise<void> | undefined;
+  #nextTick: Promise<void> | undefined;
 
   constructor(store: KeyValueStore) {
     this.store = store;
@@ -52,11 +52,11 @@ class Inboxes {
    */
   pace(): Promise<void> | undefined {
     this.#messageCount += 1;
-    if (this.#messageCount <= MESSAGES_PER_TURN) return undefined;
-    return (this.#nextTurn ??= new Promise((resolve) => {
+    if (this.#messageCount <= MESSAGES_PER_TICK) return undefined;
+    return (this.#nextTick ??= new Promise((resolve) => {
       environmentOf(this.store).retryClock.defer(() => {
         this.#messageCount = 0;
-        this.#nextTurn = undefined;
+        this.#nextTick = undefined;
         resolve();
       });
     }));

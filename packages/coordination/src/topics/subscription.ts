@@ -104,8 +104,8 @@ async function messagesOf<Message>(
         if (isPromise(batch)) await batch;
         else {
           for (const message of batch) {
-            const nextTurn = inboxes.pace();
-            if (nextTurn) await nextTurn;
+            const nextTick = inboxes.pace();
+            if (nextTick) await nextTick;
             if (signal.aborted) break;
             yield decodeWith(codec, needsCopy ? new Uint8Array(message) : message, { key });
           }

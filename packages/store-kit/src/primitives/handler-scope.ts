@@ -16,7 +16,7 @@ export interface ResultRequest {
 }
 
 /** A lock, or permits of a semaphore. */
-export interface HandlerHold {
+export interface HandlerLock {
   onReleased: (() => void) | undefined;
   /** Aborts the signal of the hold. */
   lose(reason: AspenError): void;
@@ -28,7 +28,7 @@ export interface RunningHandler {
   readonly signal: AbortSignal;
   result(request: ResultRequest): Promise<unknown>;
   /** Keeps the job in its worker until the hold is released. A later run would otherwise wait for its own lock. */
-  noteHold(acquiring: Promise<HandlerHold | undefined>): void;
+  noteHold(acquiring: Promise<HandlerLock | undefined>): void;
   /** Aborts if the attempt ends during a sleep. The handler then never goes on, and its holds are released for it. */
   readonly dropped: AbortSignal;
 }
@@ -50,7 +50,7 @@ export function currentHandler(): RunningHandler | undefined {
 }
 
 /** Tells the current job handler, if there is one, that it is about to get a hold. */
-export function heldByHandler<Held extends HandlerHold | undefined>(acquiring: Promise<Held>): Promise<Held> {
+export function trackInHandler<Held extends HandlerLock | undefined>(acquiring: Promise<Held>): Promise<Held> {
   currentHandler()?.noteHold(acquiring);
   return acquiring;
 }

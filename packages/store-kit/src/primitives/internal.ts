@@ -17,8 +17,9 @@ export { checkedDeadline, startDeadline, withDeadline } from "./deadlines.ts";
 export {
   currentHandler,
   HANDLER_SCOPE,
-  heldByHandler,
-  type HandlerHold,
+  trackInHandler,
+  type HandlerLock,
+  type HandlerLock as HandlerHold,
   type HandlerScope,
   type ResultRequest,
 } from "./handler-scope.ts";
@@ -26,7 +27,7 @@ export { isChanging, writeInOrder } from "./key-batches.ts";
 export { loaderOf, type Loader } from "./loader.ts";
 export { escapeName, PREFIX_DEFAULT, unescapeName } from "./names.ts";
 export { backOff, mayHaveApplied, retryFailedStarts, retryInOutage, retryLoading, type Timing } from "./retry.ts";
-export { Round, unbounded } from "./transaction-batch.ts";
+export { TransactionBatch, TransactionBatch as Round, unbounded } from "./transaction-batch.ts";
 export { AnySignal, settledWithin } from "./signals.ts";
 export { countFitting, sendTogether, transaction, type BatchedCall } from "./transactions.ts";
 export { entriesUnder, whole, wholeEntry } from "./whole-entries.ts";

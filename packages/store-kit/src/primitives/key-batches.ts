@@ -10,7 +10,7 @@ import type { OperationResult, TransactionCommand, TransactionOperation, Transac
 import { outsideContext, throwIfAborted } from "@aspenjs/runtime/internal";
 import type { Turn } from "../order/turn.ts";
 import type { Context } from "./context.ts";
-import { Round, unbounded } from "./transaction-batch.ts";
+import { TransactionBatch, unbounded } from "./transaction-batch.ts";
 import { transaction } from "./transactions.ts";
 
 /** A round of several keys takes this many calls, which fit into one transaction. */
@@ -18,8 +18,8 @@ const SHARED_CALLS_MAX = 256;
 /** After this many ordinary writes in a row on a key, with no other call between them, rounds pay off again. */
 const STREAK_MAX = 16;
 
-interface KeyRound {
-  readonly round: Round;
+interface KeyBatch {
+  readonly batch: TransactionBatch;
   readonly turn: Turn;
   /** The round's keys, with the prefix of their namespace. The value is `true` if the round changes that key. */
   readonly keys: Map<string, boolean>;
@@ -55,10 +55,10 @@ export function isChanging(context: Context, key: string): boolean {
 class KeyBatches {
   readonly #context: Context;
   /** The latest unfinished round of each key. */
-  readonly #latest = new Map<string, KeyRound>();
+  readonly #latest = new Map<string, KeyBatch>();
   readonly #singles = new Map<string, Singles>();
   /** The round that collects the keys on which no other call is unfinished. */
-  #shared: KeyRound | undefined;
+  #shared: KeyBatch | undefined;
 
   constructor(context: Context) {
     this.#context = context;
@@ -72,17 +72,17 @@ class KeyBatches {
   write(ownKey: string, command: TransactionCommand, signal: AbortSignal | undefined): Promise<TransactionResult> {
     const key = this.#context.keyspace.prefix + ownKey;
     const isChange = command.success[0]?.kind !== "get";
-    const chosen = this.#roundFor(key);
+    const chosen = this.#batchFor(key);
     if (chosen === undefined) return this.#context.delayClose(() => this.#writeSingle(key, command, isChange, signal));
     if (!chosen.keys.has(key)) {
       chosen.turn.extend(key);
       this.#latest.set(key, chosen);
     }
     chosen.keys.set(key, isChange || chosen.keys.get(key) === true);
-    return chosen.round.add(command, signal);
+    return chosen.batch.add(command, signal);
   }
 
-  #roundFor(key: string): KeyRound | undefined {
+  #batchFor(key: string): KeyBatch | undefined {
     const { pipeline } = this.#context.keyspace;
     const latest = this.#latest.get(key);
     if (latest?.turn.isFollowed(key) === false) return hasRoom(latest) ? latest : this.#open(Infinity);
@@ -118,19 +118,19 @@ class KeyBatches {
     }
   }
 
-  #open(callsMax: number): KeyRound {
+  #open(callsMax: number): KeyBatch {
     const { keyspace, retryClock, store } = this.#context;
     const { turn, part, reached } = keyspace.pipeline.openTurn();
-    const opened: KeyRound = { round: new Round(), turn, keys: new Map(), callsMax };
+    const opened: KeyBatch = { batch: new TransactionBatch(), turn, keys: new Map(), callsMax };
     const send = async (): Promise<void> => {
       // The batch waits before it is sent, so that callers that have just got their results can add their next calls.
       const tick = (): Promise<void> => new Promise((resolve) => retryClock.defer(resolve));
       await tick();
       try {
         if (turn.blocker() !== undefined) await reached().then(tick);
-        await opened.round.send(store, part);
+        await opened.batch.send(store, part);
       } catch (error) {
-        opened.round.reject(error);
+        opened.batch.reject(error);
       }
       this.#end(opened);
     };
@@ -138,12 +138,12 @@ class KeyBatches {
     return opened;
   }
 
-  #end(ended: KeyRound): void {
+  #end(ended: KeyBatch): void {
     ended.turn.release();
     for (const key of ended.keys.keys()) if (this.#latest.get(key) === ended) this.#latest.delete(key);
   }
 }
 
-function hasRoom({ round, callsMax }: KeyRound): boolean {
-  return round.isOpen && round.callCount < callsMax;
+function hasRoom({ batch, callsMax }: KeyBatch): boolean {
+  return batch.isOpen && batch.callCount < callsMax;
 }

@@ -27,7 +27,7 @@ export function unbounded(signal?: AbortSignal): CallOptions {
 }
 
 /** The calls that are sent together, as far as they fit into a transaction. They must not set or delete keys directly. */
-export class Round {
+export class TransactionBatch {
   /** The collected calls, or `undefined` once the round has been sent or rejected. */
   #calls: Call[] | undefined = [];
 
@@ -59,7 +59,7 @@ export class Round {
     const calls = this.#close();
     while (calls.length > 0) {
       const count = countFitting(calls, ({ command }) => command.success);
-      const outage = await sendBatch(store, calls.splice(0, count), options);
+      const outage = await sendTransaction(store, calls.splice(0, count), options);
       if (outage === undefined) continue;
       // The remaining calls fail at once, because each further transaction would wait for its own deadline.
       const error = notApplied(outage);
@@ -71,7 +71,7 @@ export class Round {
 
   /** As `send`, but each call is a write of its own, and all have been made when this returns. */
   async sendEach(store: KeyValueStore, options: CallOptions | undefined): Promise<AspenError | undefined> {
-    return (await Promise.all(this.#close().map((call) => sendBatch(store, [call], options)))).find(Boolean);
+    return (await Promise.all(this.#close().map((call) => sendTransaction(store, [call], options)))).find(Boolean);
   }
 
   /** Fails the calls, unless the round has been sent. */
@@ -86,18 +86,18 @@ export class Round {
   }
 }
 
-async function sendBatch(
+async function sendTransaction(
   store: KeyValueStore,
-  batch: readonly Call[],
+  fitting: readonly Call[],
   options: CallOptions | undefined,
 ): Promise<AspenError | undefined> {
-  const calls = batch.filter(({ state }) => state !== "aborted");
+  const calls = fitting.filter(({ state }) => state !== "aborted");
   const [first] = calls;
   if (first === undefined) return undefined;
   for (const call of calls) call.state = "sent";
   const outcome = await (calls.length === 1 ? first.sendAlone : sendTogether)(store, calls, options);
   if (outcome !== "refused") return outcome;
   let outage: AspenError | undefined;
-  for (const call of calls) outage = await sendBatch(store, [call], options);
+  for (const call of calls) outage = await sendTransaction(store, [call], options);
   return outage;
 }

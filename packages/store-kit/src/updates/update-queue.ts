@@ -17,11 +17,11 @@ import type { StoreEnvironment } from "../environment/environment.ts";
 import { isSameBytes } from "../views/value-coder.ts";
 import type { State, Outcome, UpdateCall } from "./update-call.ts";
 
-const ROUND_CALLS_MAX = 1_000;
+const BATCH_CALLS_MAX = 1_000;
 /** A round starts no more callbacks after this time, because a long round is likely to conflict with another writer. */
-const ROUND_CALLBACKS_MS = 50;
+const BATCH_CALLBACKS_MS = 50;
 /** How long a round waits for an asynchronous callback before it goes on with the other calls. */
-const CALLBACK_PATIENCE_MS = 1_000;
+const CALLBACK_TIMEOUT_MS = 1_000;
 /** A call without a deadline fails after this many conflicts with other writers. */
 const CONFLICTS_MAX = 100;
 const BACKOFF_MS_MAX = 250;
@@ -54,12 +54,12 @@ export class UpdateQueue {
     const { retryClock: clock, random } = this.#environment;
     for (let calls = this.#take(); calls[0] !== undefined; calls = this.#take()) {
       const startMs = clock.nowMs();
-      const round = new Set(calls);
-      const isConflict = await this.#round(calls[0], round).catch((error: unknown) => {
-        for (const call of round) call.fail(error);
+      const batch = new Set(calls);
+      const isConflict = await this.#runBatch(calls[0], batch).catch((error: unknown) => {
+        for (const call of batch) call.fail(error);
         return false;
       });
-      this.#waiting = [...round].filter((call) => !call.isEnded).concat(this.#waiting);
+      this.#waiting = [...batch].filter((call) => !call.isEnded).concat(this.#waiting);
       this.#conflictsInARow = isConflict ? this.#conflictsInARow + 1 : 0;
       if (!isConflict) continue;
       // The back-off is a multiple of the round's own duration. That suits any network, and is zero when a test's clock
@@ -78,7 +78,7 @@ export class UpdateQueue {
     for (const call of this.#waiting) {
       if (!call.isEnded && calls[0] !== undefined && !canShare(calls[0], call)) break;
       takenCount += 1;
-      if (!call.isEnded && calls.push(call) === ROUND_CALLS_MAX) break;
+      if (!call.isEnded && calls.push(call) === BATCH_CALLS_MAX) break;
     }
     this.#waiting = this.#waiting.slice(takenCount);
     return calls;
@@ -86,15 +86,15 @@ export class UpdateQueue {
 
   /**
    * Reads the key, runs the callbacks, and writes the result. Returns whether another writer changed the key first. The
-   * caller queues the calls again that remain in `round` and have not ended.
+   * caller queues the calls again that remain in `batch` and have not ended.
    */
-  async #round(first: UpdateCall, round: Set<UpdateCall>): Promise<boolean> {
+  async #runBatch(first: UpdateCall, batch: Set<UpdateCall>): Promise<boolean> {
     const { store, key } = first.options;
-    const entry = await this.#request([...round], async (options) => {
+    const entry = await this.#request([...batch], async (options) => {
       const found = await store.get({ key }, options);
       return (await withWholeValues([found.entry], blobReaderOf(store), options))[0];
     });
-    const { outcomes, bytes } = await this.#applyAll(round, entry?.value);
+    const { outcomes, bytes } = await this.#applyAll(batch, entry?.value);
     const writers = [...outcomes].flatMap(([call, outcome]) => (outcome.kind === "changed" ? [call] : []));
     // The change of a call that has ended meanwhile must not be sent, so the round starts again without it (AU3).
     if (writers.some((call) => call.isEnded)) return false;
@@ -111,19 +111,19 @@ export class UpdateQueue {
    * Runs the callbacks in order, each on the result of the one before. `bytes` is the final value, if any callback
    * changed it.
    */
-  async #applyAll(round: Set<UpdateCall>, read: State): Promise<{ outcomes: Outcomes; bytes: State }> {
+  async #applyAll(batch: Set<UpdateCall>, read: State): Promise<{ outcomes: Outcomes; bytes: State }> {
     const { retryClock: clock } = this.#environment;
-    const endMs = clock.nowMs() + ROUND_CALLBACKS_MS;
+    const endMs = clock.nowMs() + BATCH_CALLBACKS_MS;
     const outcomes: Outcomes = new Map();
     let bytes: State;
-    for (const call of round) {
+    for (const call of batch) {
       if (outcomes.size > 0 && clock.nowMs() > endMs) break;
       const state = bytes ?? read;
       const { apply, inContext } = call.options;
       const applied = takeLateOutcome(call, state) ?? (call.isEnded ? undefined : inContext(() => apply(state)));
       const outcome = isPromise(applied) ? await this.#awaitOutcome(call, state, applied) : applied;
       if (outcome === undefined || call.isEnded) {
-        round.delete(call);
+        batch.delete(call);
         continue;
       }
       outcomes.set(call, outcome);
@@ -139,7 +139,7 @@ export class UpdateQueue {
   async #awaitOutcome(call: UpdateCall, state: State, pending: Promise<Outcome>): Promise<Outcome | undefined> {
     const { promise, resolve } = Promise.withResolvers<undefined>();
     call.onEnd = () => resolve(undefined);
-    const cancel = this.#environment.retryClock.setTimer(CALLBACK_PATIENCE_MS, call.onEnd);
+    const cancel = this.#environment.retryClock.setTimer(CALLBACK_TIMEOUT_MS, call.onEnd);
     const outcome = await Promise.race([pending, promise]);
     cancel();
     if (outcome !== undefined) return outcome;

@@ -41,7 +41,7 @@ export function update<Value>(
     throw new AspenError("invalid_request", `a deadline is more than 0 and at most ${DEADLINE_MS_MAX} ms`);
   }
   return new Promise((resolve, reject) => {
-    const refused = (error: unknown): Outcome => ({ kind: "unchanged", settle: () => reject(error) });
+    const rejected = (error: unknown): Outcome => ({ kind: "unchanged", settle: () => reject(error) });
     const outcomeOf = (state: State, value: Value | undefined): Outcome => {
       const settle = (): void => resolve(value);
       if (value !== undefined) return { kind: "changed", bytes: coder.encode(key, value), settle };
@@ -56,9 +56,9 @@ export function update<Value>(
         if (!isPromiseLike(next)) return outcomeOf(state, next);
         return Promise.resolve(next)
           .then((value) => outcomeOf(state, value))
-          .catch(refused);
+          .catch(rejected);
       } catch (error) {
-        return refused(error);
+        return rejected(error);
       }
     };
     const { retryClock: clock } = environmentOf(store);

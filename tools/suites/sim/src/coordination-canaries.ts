@@ -24,8 +24,8 @@ export const COORDINATION_CANARIES: readonly (Canary & { readonly why: string })
     name: "semaphore-counts-holders",
     why: "a holder of several permits counts as one",
     file: `${SOURCES}/locks/wait-queue.ts`,
-    find: "permits >= 1 ? permits : WHOLE",
-    replace: "permits >= 1 ? 1 : WHOLE",
+    find: "permits >= 1 ? permits : EXCLUSIVE_WEIGHT",
+    replace: "permits >= 1 ? 1 : EXCLUSIVE_WEIGHT",
   },
   {
     name: "election-reports-the-last-candidate",
@@ -88,8 +88,8 @@ export const COORDINATION_CANARIES: readonly (Canary & { readonly why: string })
     name: "partitions-move-before-the-handler-ends",
     why: "a partition is released as soon as its handler is told to stop",
     file: `${SOURCES}/members/partition-member.ts`,
-    find: "await handler(partition, hold);",
-    replace: "void handler(partition, hold);",
+    find: "await handler(partition, handle);",
+    replace: "void handler(partition, handle);",
   },
   {
     name: "schedule-adds-without-comparing",
