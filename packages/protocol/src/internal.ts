@@ -72,6 +72,7 @@ export {
   LARGE_VALUE_MEMBERS_KEY,
 } from "./blobs/large-value-members.ts";
 export { commandResultRow, readCommandResult } from "./command-results/command-result.ts";
+export { ifUnknownRequest, isUnknownRequest, mustDecodeRequest } from "./compat/unknown-request.ts";
 export {
   decodeDocumentCatalog,
   DOCUMENT_CATALOG_KEY,
