@@ -1,4 +1,3 @@
-import { mustDecode } from "@aspenjs/codec/internal";
 import type { IncomingRequest, Transport } from "@aspenjs/ports";
 import {
   decodeClientCall,
@@ -7,7 +6,7 @@ import {
   type ClientCall,
   type RequestKind,
 } from "@aspenjs/protocol";
-import { operationOf } from "@aspenjs/protocol/internal";
+import { mustDecodeRequest, operationOf } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock } from "@aspenjs/runtime";
 import type { Handler, Handlers } from "../foundation/request-handlers.ts";
 import type { ActivityRecorder } from "./activity-recorder.ts";
@@ -39,7 +38,7 @@ export function serveRequests(deps: ClientServiceDeps): void {
    * here.
    */
   function onRequest(incoming: IncomingRequest): Promise<Uint8Array> {
-    const { request, deadlineMs } = decodeOrRefuse(incoming.body);
+    const { request, deadlineMs } = decodeCall(incoming.body);
     if (request.kind === "hello") {
       return Promise.resolve(encodeClientAnswer("hello", access.greet(incoming.peerId, request.ticket)));
     }
@@ -60,11 +59,8 @@ export function serveRequests(deps: ClientServiceDeps): void {
   transport.handle(PROTOCOL_IDS.client, { onRequest });
 }
 
-function decodeOrRefuse(body: Uint8Array): ClientCall {
+function decodeCall(body: Uint8Array): ClientCall {
   // Decoded values may point into the body without being copied, because nothing else uses the body, and a write copies
   // its values into the log command.
-  const decode = () => decodeClientCall(body, true);
-  return mustDecode(decode, body, "invalid_request", (why) => `not a request of this protocol: ${why}`, {
-    reason: "unknownRequest",
-  });
+  return mustDecodeRequest("client", () => decodeClientCall(body, true), body);
 }

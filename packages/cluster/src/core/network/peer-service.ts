@@ -1,9 +1,9 @@
-import { mustDecode } from "@aspenjs/codec/internal";
 import type { IncomingRequest, Transport } from "@aspenjs/ports";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import {
   decodeClusterMessage,
   encodeClusterMessageAnswer,
+  mustDecodeRequest,
   type ClusterMessage,
   type ClusterMessageAnswerOf,
 } from "@aspenjs/protocol/internal";
@@ -24,12 +24,7 @@ export type PeerHandlers<Kinds extends Kind = Kind> = {
 export function servePeers(transport: Pick<Transport, "handle">, handlers: PeerHandlers): void {
   transport.handle(PROTOCOL_IDS.cluster, {
     async onRequest(incoming) {
-      const message = mustDecode(
-        decodeClusterMessage,
-        incoming.body,
-        "invalid_request",
-        "not a message of this protocol",
-      );
+      const message = mustDecodeRequest("cluster", decodeClusterMessage, incoming.body);
       // The cast is safe, because the type `PeerHandlers` matches each handler with the message and the answer of its
       // kind.
       const handler = handlers[message.kind] as PeerHandler<ClusterMessage>;

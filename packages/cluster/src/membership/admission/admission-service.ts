@@ -10,6 +10,7 @@ import {
   encodeAdmissionAnswer,
   encodeAdmissionRequest,
   isAdmissionProof,
+  mustDecodeRequest,
   type AdmissionAnswer,
   type AdmissionRequest,
   type AdmittedNode,
@@ -193,7 +194,7 @@ export class AdmissionService {
 
   async #answer({ peerId, body }: IncomingRequest): Promise<Uint8Array> {
     const { keyring, logger, identity, foundingId } = this.#deps;
-    const request = mustDecode(decodeAdmissionRequest, body, "invalid_request", "not an admission message");
+    const request = mustDecodeRequest("admission", decodeAdmissionRequest, body);
     if (request.kind === "challenge") return this.#answerChallenge(peerId, request.nonce);
     if (request.kind === "decline") {
       this.#challenges.delete(peerId);

@@ -9,12 +9,12 @@
  *      meanwhile, it ends with `lagged`.
  * KG3  The client's ticket is checked again before each page.
  */
-import { mustDecode } from "@aspenjs/codec/internal";
 import type { LogRecord } from "@aspenjs/kv";
 import type { LogIndex, TransportStream } from "@aspenjs/ports";
 import {
   decodeLogStreamRequest,
   encodeLogStreamEvent,
+  mustDecodeRequest,
   type LogStreamRequest,
   type LogStreamEvent,
 } from "@aspenjs/protocol/internal";
@@ -66,7 +66,7 @@ export class LogSender {
   /** Reads and authorizes the client's request. @throws AspenError `invalid_request`, and what `authorize` throws */
   constructor(deps: LogSenderDeps) {
     this.#deps = deps;
-    this.#request = decodeOrRefuse(deps.stream.header);
+    this.#request = mustDecodeRequest("client", decodeLogStreamRequest, deps.stream.header);
     this.#filter = new LogFilter(deps.authorize(this.#request.keyPrefixes));
     this.#leaderWatchdog = new LeaderWatchdog(deps.clock, deps.hasLeader);
     this.#sentMs = deps.clock.nowMs();
@@ -183,14 +183,4 @@ export class LogSender {
       if (this.#hasLeft) this.#wake();
     });
   }
-}
-
-function decodeOrRefuse(header: Uint8Array): LogStreamRequest {
-  return mustDecode(
-    decodeLogStreamRequest,
-    header,
-    "invalid_request",
-    (why) => `not a request of this protocol: ${why}`,
-    { reason: "unknownRequest" },
-  );
 }
