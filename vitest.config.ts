@@ -36,7 +36,7 @@ const NEEDS_THE_MACHINE =
  * Node.js loads these modules itself, as it does for users. It compiles each once for all processes of a run, whereas Vitest's
  * loader compiles them again for each test file, and makes every use of an import a call.
  */
-const SOURCES = /\/packages\/[^/]+\/src\/.*(?<!\.test)\.ts$/;
+const SOURCES = /\/(packages\/[^/]+\/src|sim\/src\/simulations)\/.*(?<!\.test)\.ts$/;
 /** Node.js loads these in every test, so that `use-build.mjs` can replace them. */
 const SCRIPTS = /\.script\.ts$/;
 

@@ -12,7 +12,7 @@ session.connect();
 await session.post("Profiler.enable");
 await session.post("Profiler.startPreciseCoverage", { callCount: true });
 const { drawRunOptions, simulateRun } = await import("@aspenjs/simulation");
-const { simulateDeploys } = await import("@aspenjs/simulation/internal");
+const { simulateDeploys } = await import("./simulations/deploys/simulate-deploys.ts");
 for (let seed = 1; seed <= DEPLOY_SEEDS; seed += 1) {
   const general = seed <= GENERAL_SEEDS ? await simulateRun(drawRunOptions(seed)) : undefined;
   const violation = general?.violation ?? (await simulateDeploys(seed)).violation;

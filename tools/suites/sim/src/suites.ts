@@ -1,11 +1,8 @@
-import {
-  simulateCoordination,
-  simulateDeploys,
-  simulateDiscovery,
-  simulateExpiry,
-  simulateRestores,
-} from "@aspenjs/simulation/internal";
-import { simulateTexts } from "@aspenjs/simulation/yjs/internal";
+import { simulateCoordination } from "./simulations/coordination/simulate-coordination.ts";
+import { simulateRestores } from "./simulations/deploys/restores/simulate-restores.ts";
+import { simulateDeploys, simulateDiscovery } from "./simulations/deploys/simulate-deploys.ts";
+import { simulateExpiry } from "./simulations/expiry/simulate-expiry.ts";
+import { simulateTexts } from "./simulations/yjs/simulate-texts.ts";
 
 /** The simulations other than the general one (`simulateRun`). A seed is their only option. */
 export const SUITES = {
