@@ -1085,6 +1085,9 @@ importers:
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
+      '@aspenjs/steps':
+        specifier: workspace:^
+        version: link:../steps
       '@aspenjs/store-kit':
         specifier: workspace:^
         version: link:../store-kit
@@ -1265,6 +1268,15 @@ importers:
       hash-wasm:
         specifier: 'catalog:'
         version: 4.13.0
+
+  packages/steps:
+    dependencies:
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
+      '@aspenjs/store-kit':
+        specifier: workspace:^
+        version: link:../store-kit
 
   packages/store-kit:
     dependencies:

@@ -1,11 +1,11 @@
 /** Job queues, and the transactions that add jobs, on any `KeyValueStore`. */
+export type { Backoff } from "@aspenjs/steps";
 export type { CoordinationOptions, RateLimitOptions, WaitOptions } from "@aspenjs/store-kit";
 export { createQueues, type Queues } from "./queues.ts";
 export type { JobError, JobHindrance, JobInfo, JobPage, JobState, JobStep, WorkerInfo } from "./job-info.ts";
 export type {
   AddedJob,
   AddOptions,
-  Backoff,
   JobOptions,
   JobTarget,
   KeepOptions,

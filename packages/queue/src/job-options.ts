@@ -1,12 +1,5 @@
+import type { Backoff } from "@aspenjs/steps";
 import type { WaitOptions } from "@aspenjs/store-kit";
-
-/** The wait before a retry. It doubles with each attempt, and up to a quarter is added at random. */
-export interface Backoff {
-  /** The wait before the second attempt. Default: 1,000. */
-  readonly delayMs?: number;
-  /** The longest wait between two attempts. Default: one hour, or `delayMs` if that is longer. */
-  readonly delayMsMax?: number;
-}
 
 /**
  * How often a job is tried. The options with which it was added take precedence over those of the worker's queue

@@ -1,10 +1,8 @@
 import { AspenError } from "@aspenjs/runtime";
 import { isError } from "@aspenjs/runtime/internal";
-import { withoutCredentials } from "./credentials.ts";
+import { messageOf } from "@aspenjs/steps/internal/errors";
 import type { JobError } from "./job-info.ts";
-import { thrownJson } from "./thrown-json.ts";
 
-const MESSAGE_LENGTH_MAX = 2_000;
 /**
  * The most characters that are stored for one error, with its stack and causes. A full cluster lets a failed job grow
  * by only 8 KiB.
@@ -12,21 +10,6 @@ const MESSAGE_LENGTH_MAX = 2_000;
 const REASON_LENGTH_MAX = 5_000;
 const WORKER_FRAMES = /\n.*#runJobHandler[^]*/;
 const ERRORS_MAX = 10;
-
-/**
- * Returns a message of limited length for any thrown value, because a handler may throw things that are not errors.
- * Messages are stored, so it has no credentials.
- */
-export function messageOf(error: unknown): string {
-  let message: string | undefined;
-  try {
-    const shown = isError(error) ? error.message : error;
-    message = Object(shown) === shown ? thrownJson(shown) : withoutCredentials(String(shown));
-  } catch {
-    // The getter of the message has thrown.
-  }
-  return (message ?? "a value that cannot be shown was thrown").slice(0, MESSAGE_LENGTH_MAX).toWellFormed();
-}
 
 export function asError(thrown: unknown): Error {
   return isError(thrown) ? thrown : new Error(messageOf(thrown), { cause: thrown });

@@ -6,7 +6,7 @@ import axios from "axios";
 import got from "got";
 import ky from "ky";
 import { afterAll, describe, expect, test, vi } from "vitest";
-import { storedErrorOf } from "../src/steps/stored-error.ts";
+import { storedErrorOf } from "@aspenjs/steps/internal";
 import { MINUTE_MS, withJob } from "./sleep-world.ts";
 
 const SECRET = "hunter2";

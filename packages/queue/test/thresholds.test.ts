@@ -10,7 +10,9 @@ const namesIn = (text, pattern) => new Set(Array.from(text.matchAll(pattern), ([
 const read = (path) => readFileSync(join(cwd, path), "utf8");
 
 test("the specification names each timer and threshold of steps and workers, and no other", () => {
-  const sources = globSync("src/{steps,worker}/**/*.ts", { cwd }).filter((path) => !path.endsWith(".test.ts"));
+  const sources = globSync(["src/worker/**/*.ts", "../steps/src/**/*.ts"], { cwd }).filter(
+    (path) => !path.endsWith(".test.ts"),
+  );
   const constants = namesIn(sources.map(read).join("\n"), /^(?:export )?const ([A-Z_]+) = \d/gm);
   const [, section] = read("SPEC.md").split("## Timers and thresholds");
   expect(namesIn(section, /`([A-Z_]+)`/g)).toEqual(constants.difference(OF_THE_FORMAT));

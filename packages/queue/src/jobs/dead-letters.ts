@@ -7,7 +7,7 @@ import { spanOf } from "../queue-counts.ts";
 import { exists, identityOf, isEmpty, NO_BYTES, originOf, prefixRange } from "../queue-keys.ts";
 import type { AnyQueue, QueueParts } from "../queue-parts.ts";
 import type { DeadJob, DeadLetters } from "../queue.ts";
-import { readFailureKeys } from "../steps/records.ts";
+import { readFailureKeys } from "./stored-journal.ts";
 import { changeAll } from "./bulk.ts";
 import { type Found, foundAt, idIn, infoOf, readJob } from "./find.ts";
 import { LIST_LIMIT_DEFAULT } from "./inspection.ts";

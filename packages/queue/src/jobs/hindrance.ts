@@ -1,12 +1,12 @@
 /** Finds out why a job does not run, and which steps it has finished. Nothing here writes. */
 import { limits } from "@aspenjs/kv";
+import { STEPS } from "@aspenjs/steps/internal";
 import { scanAll, type WaitOptions } from "@aspenjs/store-kit";
 import { entriesUnder, jsonOrNothing, unescapeName } from "@aspenjs/store-kit/internal/primitives";
 import type { JobHindrance, JobStep } from "../job-info.ts";
 import { spanOf, type Subject } from "../queue-counts.ts";
 import { nearStamp, originOf, prefixRange } from "../queue-keys.ts";
 import { jobOf, waitEndOf } from "../read-job.ts";
-import { STEPS } from "../steps/records.ts";
 import type { JobHeader } from "../stored-job.ts";
 import type { Bucket } from "../worker/throttle.ts";
 import { type Found, foundAt, idIn, lastUnder } from "./find.ts";

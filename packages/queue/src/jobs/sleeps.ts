@@ -1,10 +1,11 @@
 /** Finds out which sleeps a job is in. Nothing here writes. */
+import { isSleep, STEPS } from "@aspenjs/steps/internal";
 import type { WaitOptions } from "@aspenjs/store-kit";
 import { escapeName } from "@aspenjs/store-kit/internal/primitives";
 import type { JobInfo } from "../job-info.ts";
 import type { Subject } from "../queue-counts.ts";
 import { originOf } from "../queue-keys.ts";
-import { isSleep, readWaits, STEPS } from "../steps/records.ts";
+import { readWaits } from "./stored-journal.ts";
 import { LISTED_SLEEPS_MAX } from "../stored-job.ts";
 import type { Found } from "./find.ts";
 import { dataPrefix } from "./job-steps.ts";

@@ -6,6 +6,7 @@
  */
 import type { TransactionOperation } from "@aspenjs/kv";
 import { stampOf } from "@aspenjs/kv/internal";
+import { isSleep } from "@aspenjs/steps/internal";
 import type { WaitOptions } from "@aspenjs/store-kit";
 import { assertWaitOptions, escapeName, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { readLogTime } from "../queue-counts.ts";
@@ -13,7 +14,7 @@ import { identityOf, isUnchanged, NO_BYTES, originOf, UNSORTED_LANE } from "../q
 import { type AnyQueue, JSON_CODEC } from "../queue-parts.ts";
 import type { Queue } from "../queue.ts";
 import { changedJob } from "../read-job.ts";
-import { isSleep, readWaits, type StoredWait } from "../steps/records.ts";
+import { readWaits, type StoredWait } from "./stored-journal.ts";
 import { storedValue } from "../stored-job.ts";
 import { change } from "./control.ts";
 import type { Found } from "./find.ts";

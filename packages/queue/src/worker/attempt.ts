@@ -8,8 +8,8 @@
 import type { Compare, KeyValueEntry, TransactionOperation } from "@aspenjs/kv";
 import { stampOf } from "@aspenjs/kv/internal";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
+import { noLongerAwaited, type Suspension } from "@aspenjs/steps/internal";
 import { backOff, retryInOutage, transaction } from "@aspenjs/store-kit/internal/primitives";
-import { noLongerAwaited } from "../steps/durable-calls.ts";
 import type { Draft } from "../transactions/draft.ts";
 import { hasStaleReads } from "../transactions/stale-reads.ts";
 import { infoOf, workerOf } from "../jobs/find.ts";
@@ -17,7 +17,6 @@ import { retentionOf } from "../jobs/retention.ts";
 import type { QueueSettings } from "../jobs/settings.ts";
 import { isCrowded } from "../jobs/staged-ids.ts";
 import { exists, NO_BYTES } from "../queue-keys.ts";
-import type { Suspension } from "../steps/core/run-core.ts";
 import { ClaimedJob } from "./claimed-job.ts";
 import type { WorkerCore } from "./core/worker-core.ts";
 import { CrashRecords } from "./crash-records.ts";

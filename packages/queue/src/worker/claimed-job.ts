@@ -2,10 +2,10 @@
  * What the key and the header of a claimed job say about it: its attempt, its past crashes, and where its steps are.
  */
 import type { KeyValueEntry } from "@aspenjs/kv";
+import { ATTEMPTS_DEFAULT } from "@aspenjs/steps/internal";
 import { generatedId, identityOf, NO_BYTES, stampIn, UNSORTED_LANE } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import { jobOf } from "../read-job.ts";
-import { ATTEMPTS_DEFAULT } from "../steps/backoff.ts";
 import type { JobHeader, StoredJob } from "../stored-job.ts";
 import type { CrashHistory } from "./core/messages.ts";
 import type { Claim } from "./outcomes.ts";

@@ -5,13 +5,12 @@
  *      a read is therefore refused. While steps run in parallel, it is not known whose read it is. Those steps store
  *      the names of these reads, and a run that skips them may commit only if it has made the same reads itself.
  */
+import type { DurableRun, Ending } from "@aspenjs/steps/internal";
 import type { Context } from "@aspenjs/store-kit/internal/primitives";
 import type { AddOptions } from "../job-options.ts";
 import { childHash, type Parent } from "../jobs/derived-ids.ts";
 import type { QueueParts } from "../queue-parts.ts";
 import { Draft } from "../transactions/draft.ts";
-import type { DurableRun } from "../steps/durable-run.ts";
-import type { Ending } from "../steps/records.ts";
 
 export class StepGuard {
   readonly durable: () => DurableRun | undefined;

@@ -1,5 +1,17 @@
 import type { TransactionOperation } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";
+import {
+  type Call,
+  callStepFunction,
+  causesOf,
+  currentStep,
+  type DurableHost,
+  DurableRun,
+  type Ending,
+  type Journal,
+  type StepWork,
+  type Suspension,
+} from "@aspenjs/steps/internal";
 import type { JobTrace } from "@aspenjs/store-kit/internal";
 import {
   HANDLER_SCOPE,
@@ -7,20 +19,11 @@ import {
   type HandlerScope,
   type ResultRequest,
 } from "@aspenjs/store-kit/internal/primitives";
-import type { Call } from "../steps/core/open-calls.ts";
-import type { Suspension } from "../steps/core/run-core.ts";
-import type { DurableHost } from "../steps/run-host.ts";
-import { callStepFunction, currentStep } from "../steps/step-function.ts";
-import { causesOf } from "../steps/stored-error.ts";
 import type { Draft } from "../transactions/draft.ts";
 import { viewOf } from "../transactions/transaction-view.ts";
 import { logInTrace } from "../failure-log.ts";
 import { asError } from "../problems.ts";
 import type { JobContext } from "../queue.ts";
-import type { StepWork } from "../steps/durable-calls.ts";
-import { DurableRun } from "../steps/durable-run.ts";
-import type { Journal } from "../steps/journal.ts";
-import type { Ending } from "../steps/records.ts";
 import type { ClaimedJob } from "./claimed-job.ts";
 import { HandlerDraft, StepGuard } from "./handler-draft.ts";
 import { type CheckedStep, jobContextOf } from "./job-context.ts";

@@ -1,12 +1,10 @@
 /** Builds the second argument of a handler, which checks the arguments of each call and passes it on to the run. */
 import { assertNoSurplus, durationUntil } from "@aspenjs/kv/internal";
+import { ATTEMPTS_DEFAULT, type StepFunction, type StepWork } from "@aspenjs/steps/internal";
 import { assertFunction, assertOptions, type Context, wholeMs } from "@aspenjs/store-kit/internal/primitives";
 import type { RetryOptions } from "../job-options.ts";
 import { type AnyQueue, retryOf } from "../queue-parts.ts";
 import type { JobContext } from "../queue.ts";
-import { ATTEMPTS_DEFAULT } from "../steps/backoff.ts";
-import type { StepWork } from "../steps/durable-calls.ts";
-import type { StepFunction } from "../steps/step-function.ts";
 import type { ClaimedJob } from "./claimed-job.ts";
 
 const TIMEOUT_MS_MAX = 2 ** 31 - 1;

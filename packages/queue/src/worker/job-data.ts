@@ -1,14 +1,14 @@
 import type { TransactionOperation } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";
+import { Journal, type JournalStore } from "@aspenjs/steps/internal";
+import { messageOf } from "@aspenjs/steps/internal/errors";
 import { entriesUnder, retryInOutage } from "@aspenjs/store-kit/internal/primitives";
 import { isFull, waitForSpace } from "../full-store.ts";
 import { lastUnder } from "../jobs/find.ts";
 import { dataPrefix } from "../jobs/job-steps.ts";
-import { messageOf } from "../problems.ts";
 import { prefixRange, stampIn } from "../queue-keys.ts";
 import { type AnyQueue, JSON_CODEC } from "../queue-parts.ts";
-import { Journal, type JournalStore } from "../steps/journal.ts";
-import { readWaits } from "../steps/records.ts";
+import { readWaits } from "../jobs/stored-journal.ts";
 import type { ClaimedJob } from "./claimed-job.ts";
 import type { WorkerParts } from "./worker-parts.ts";
 

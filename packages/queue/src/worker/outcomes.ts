@@ -1,18 +1,17 @@
 /** The ways in which an attempt ends, and the steps that record them. */
 import type { TransactionCommand, TransactionOperation } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";
+import { backoffMsOf, isSleep, type Suspension } from "@aspenjs/steps/internal";
+import { messageOf } from "@aspenjs/steps/internal/errors";
 import { transaction } from "@aspenjs/store-kit/internal/primitives";
 import { dataPrefix, dropData, finish, takeOut } from "../jobs/job-steps.ts";
 import type { JobsPlan } from "../jobs/replace.ts";
 import { keepAfterEnd, retentionOf } from "../jobs/retention.ts";
 import type { QueueSettings } from "../jobs/settings.ts";
-import { messageOf, reasonOf } from "../problems.ts";
+import { reasonOf } from "../problems.ts";
 import { identityOf, moveOne, stampIn } from "../queue-keys.ts";
 import { type AnyQueue, JOB_BYTES_MAX, JSON_CODEC } from "../queue-parts.ts";
 import { changedJob } from "../read-job.ts";
-import { backoffMsOf } from "../steps/backoff.ts";
-import type { Suspension } from "../steps/core/run-core.ts";
-import { isSleep } from "../steps/records.ts";
 import { type JobHeader, LISTED_SLEEPS_MAX, type StoredJob, storedValue } from "../stored-job.ts";
 import type { WorkerParts } from "./worker-parts.ts";
 

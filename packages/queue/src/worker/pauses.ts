@@ -6,12 +6,10 @@
  */
 import type { Compare, TransactionOperation } from "@aspenjs/kv";
 import type { CancelTimer } from "@aspenjs/runtime";
+import { isSleep, REST_MS_MAX, type Suspension, TIMER_MS_MAX } from "@aspenjs/steps/internal";
 import { retryInOutage } from "@aspenjs/store-kit/internal/primitives";
 import { isPaused } from "../jobs/inspection.ts";
 import { moveOne } from "../queue-keys.ts";
-import { REST_MS_MAX, type Suspension } from "../steps/core/run-core.ts";
-import { isSleep } from "../steps/records.ts";
-import { TIMER_MS_MAX } from "../steps/sequencer.ts";
 import type { WorkerEvent } from "./core/messages.ts";
 import type { RunHost } from "./handler-run.ts";
 import { type Claim, type Outcome, returned, snoozed, suspended, suspendedHeader } from "./outcomes.ts";

@@ -3,7 +3,7 @@
  * runs, because slow work looks the same as handlers that wait for each other.
  */
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
-import type { Suspension } from "../steps/core/run-core.ts";
+import type { Suspension } from "@aspenjs/steps/internal";
 import type { WorkerCore } from "./core/worker-core.ts";
 import type { WorkerParts } from "./worker-parts.ts";
 

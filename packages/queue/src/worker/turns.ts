@@ -4,6 +4,7 @@
  */
 import type { KeyValueEntry, OperationResult, TransactionOperation, TransactionResult } from "@aspenjs/kv";
 import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
+import { type Wait, WAITS } from "@aspenjs/steps/internal";
 import { countFitting, jsonOrNothing, retryInOutage, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { isFull, retryUntilStored } from "../full-store.ts";
 import { follow } from "../follow.ts";
@@ -11,7 +12,6 @@ import { dataPrefix, emptyMove } from "../jobs/job-steps.ts";
 import { QueueSettings } from "../jobs/settings.ts";
 import { readLogTime } from "../queue-counts.ts";
 import { exists, isAbsent, stampIn, WOKEN_WAITS } from "../queue-keys.ts";
-import { type Wait, WAITS } from "../steps/records.ts";
 import type { Attempt } from "./attempt.ts";
 import type { Item, QueueStatus, Turn, Verdict, WorkerEvent, Write } from "./core/messages.ts";
 import type { WorkerCore } from "./core/worker-core.ts";

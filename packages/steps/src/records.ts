@@ -6,13 +6,11 @@
  *     waits/NAME    a sleep that has begun, or the backoff of a step that will be tried again
  *     notes/ORDER   a step that has failed, the end of a `queue.result`, or a late call
  */
-import type { KeyValueEntry } from "@aspenjs/kv";
-import type { WaitOptions } from "@aspenjs/store-kit";
-import { entriesUnder, unescapeName } from "@aspenjs/store-kit/internal/primitives";
-import { dataPrefix } from "../jobs/job-steps.ts";
-import type { Subject } from "../queue-counts.ts";
-import { JSON_CODEC } from "../queue-parts.ts";
-import type { StoredError } from "./stored-error.ts";
+import { type Codec, json } from "@aspenjs/store-kit";
+import { withoutSorting } from "@aspenjs/store-kit/internal";
+import type { StoredError } from "./errors/stored-error.ts";
+
+export const RECORD_CODEC: Codec<unknown> = /* @__PURE__ */ withoutSorting(/* @__PURE__ */ json<unknown>());
 
 export const STEPS = "steps/";
 export const WAITS = "waits/";
@@ -64,12 +62,6 @@ export interface Wait extends Pick<Ending, "parent"> {
   readonly wokenMs?: number;
 }
 
-export interface StoredWait {
-  readonly name: string;
-  readonly wait: Wait;
-  readonly entry: KeyValueEntry;
-}
-
 /** The cluster's time at which a wait is due, and the time at which `wake` ended it early, if it did. */
 export interface Deadline {
   readonly dueMs: number;
@@ -91,31 +83,4 @@ export function isEarlierFailure({ kind, isParallel, attempt }: Note, current: n
 
 export function isSleep({ failedCount }: Wait): boolean {
   return failedCount === undefined;
-}
-
-/** Reads the sleeps and the backoffs of steps that a job has begun and not finished, the earliest deadline first. */
-export async function readWaits(
-  { context, keys }: Subject,
-  origin: string,
-  options?: WaitOptions,
-): Promise<StoredWait[]> {
-  const prefix = dataPrefix(keys, origin) + WAITS;
-  const entries = await entriesUnder(context.store, prefix, options);
-  return entries
-    .map((entry) => ({
-      name: unescapeName(entry.key.slice(prefix.length)),
-      wait: JSON_CODEC.decode(entry.value) as Wait,
-      entry,
-    }))
-    .sort((left, right) => left.wait.dueMs - right.wait.dueMs);
-}
-
-/** Returns the keys of a job's failed steps, and of the results of other jobs that it has awaited in vain. */
-export async function readFailureKeys(
-  { context, keys }: Subject,
-  origin: string,
-  options: WaitOptions,
-): Promise<string[]> {
-  const entries = await entriesUnder(context.store, dataPrefix(keys, origin) + NOTES, options);
-  return entries.filter(({ value }) => (JSON_CODEC.decode(value) as Note).error !== undefined).map(({ key }) => key);
 }

@@ -1,6 +1,6 @@
 import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test, vi } from "vitest";
-import { messageOf, reasonOf } from "../problems.ts";
+import { messageOf } from "./message.ts";
 import { causesOf, lacksItsClass, rebuiltError, storedErrorOf } from "./stored-error.ts";
 
 const SECRET = "hunter2";
@@ -135,7 +135,7 @@ describe("the fields of an error", () => {
       chain(2, fields),
       new AggregateError([error, fields]),
     ]) {
-      expect(JSON.stringify([storedErrorOf(thrown), reasonOf(thrown), messageOf(thrown)])).not.toContain(SECRET);
+      expect(JSON.stringify([storedErrorOf(thrown), messageOf(thrown)])).not.toContain(SECRET);
     }
   });
 
@@ -222,7 +222,7 @@ describe("a stored error", () => {
 
   test("has no part of a password at which its message is cut", () => {
     const error = new Error(`${"x".repeat(1_982)} https://a:${SECRET}@b`);
-    expect(JSON.stringify([storedErrorOf(error), reasonOf(error)])).not.toContain(SECRET);
+    expect(JSON.stringify([storedErrorOf(error), messageOf(error)])).not.toContain(SECRET);
   });
 
   test.for([

@@ -1,5 +1,12 @@
 import type { Random } from "@aspenjs/runtime";
-import type { Backoff } from "../job-options.ts";
+
+/** The wait before a retry. It doubles with each attempt, and up to a quarter is added at random. */
+export interface Backoff {
+  /** The wait before the second attempt. Default: 1,000. */
+  readonly delayMs?: number;
+  /** The longest wait between two attempts. Default: one hour, or `delayMs` if that is longer. */
+  readonly delayMsMax?: number;
+}
 
 const BACKOFF_MS_DEFAULT = 1_000;
 const BACKOFF_MS_MAX_DEFAULT = 3_600_000;

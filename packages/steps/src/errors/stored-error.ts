@@ -5,8 +5,8 @@
  */
 import { AspenError } from "@aspenjs/runtime";
 import { isError } from "@aspenjs/runtime/internal";
-import { messageOf } from "../problems.ts";
-import { addHeaderMethods, thrownJson } from "../thrown-json.ts";
+import { messageOf } from "./message.ts";
+import { addHeaderMethods, thrownJson } from "./thrown-json.ts";
 
 const VALUE_LENGTH_MAX = 16_384;
 const FIELDS_MAX = 32;

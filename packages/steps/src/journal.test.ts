@@ -1,6 +1,6 @@
-import { track } from "@aspenjs/test-world";
 import { describe, expect, test } from "vitest";
-import { JSON_CODEC } from "../queue-parts.ts";
+import { track } from "../test/track.ts";
+import { RECORD_CODEC } from "./records.ts";
 import { Journal } from "./journal.ts";
 
 const WAIT = { dueMs: 10, untilMs: 110 };
@@ -11,10 +11,10 @@ const turn = () => new Promise((resolve) => setImmediate(resolve));
 /** Opens a journal with these records. `flushed` returns all writes so far by their paths, with `null` for a deletion. */
 function open(records = {}, answer = () => Promise.resolve()) {
   const [writes, errors] = [[], []];
-  const store = (path, value) => (writes.push([path, value ? JSON_CODEC.decode(value) : null]), answer(path));
+  const store = (path, value) => (writes.push([path, value ? RECORD_CODEC.decode(value) : null]), answer(path));
   const journal = new Journal(
     { store, onError: (error) => errors.push(error) },
-    Object.entries(records).map(([path, record]) => [path, JSON_CODEC.encode(record)]),
+    Object.entries(records).map(([path, record]) => [path, RECORD_CODEC.encode(record)]),
   );
   return { journal, errors, flushed: () => journal.flush().then(() => Object.fromEntries(writes)) };
 }

@@ -8,7 +8,7 @@ import type { RunCore } from "./core/run-core.ts";
 import type { Journal } from "./journal.ts";
 import { isEarlierFailure, NOTES } from "./records.ts";
 import type { DurableHost } from "./run-host.ts";
-import { causesOf, lacksItsClass } from "./stored-error.ts";
+import { causesOf, lacksItsClass } from "./errors/stored-error.ts";
 
 /** The most stored failures that are deleted in the transaction that makes a job dead, whose size is limited. */
 const LAST_NOTES_MAX = 500;

@@ -1,6 +1,6 @@
 /** What a run without a worker leaves to the next run of its job. */
-import { track } from "@aspenjs/test-world";
 import { describe, expect, test } from "vitest";
+import { track } from "./track.ts";
 import { awaiting, failureOf, loneRun, refuse, TWICE } from "./lone-run.ts";
 
 const caught = (promise) => promise.catch((error) => error);

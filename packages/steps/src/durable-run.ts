@@ -27,7 +27,7 @@ import type { DurableHost } from "./run-host.ts";
 import { RunPath, type Sequel, type Unfinished } from "./run-path.ts";
 import { Sequencer } from "./sequencer.ts";
 import { currentStep } from "./step-function.ts";
-import { causesOf } from "./stored-error.ts";
+import { causesOf } from "./errors/stored-error.ts";
 import { never, WatchedPromise, type Watcher } from "./watched-promise.ts";
 
 /** The promises of the calls inside steps. */

@@ -6,20 +6,18 @@
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
 import { type Context, type ResultRequest, retryInOutage } from "@aspenjs/store-kit/internal/primitives";
-import type { Backoff } from "../job-options.ts";
-import { messageOf } from "../problems.ts";
-import { JSON_CODEC } from "../queue-parts.ts";
-import { backoffMsOf } from "./backoff.ts";
+import { type Backoff, backoffMsOf } from "./backoff.ts";
+import { messageOf } from "./errors/message.ts";
+import { type Ending, type Note, RECORD_CODEC, type Wait } from "./records.ts";
 import type { Call } from "./core/open-calls.ts";
 import { REST_MS_MAX, type RunCore } from "./core/run-core.ts";
 import type { Journal } from "./journal.ts";
 import type { LateCalls } from "./late-calls.ts";
-import type { Ending, Note, Wait } from "./records.ts";
 import type { DurableHost } from "./run-host.ts";
 import type { RunPath } from "./run-path.ts";
 import type { Sequencer } from "./sequencer.ts";
 import { currentStep, type StepAttempt } from "./step-function.ts";
-import { rebuiltError, storedErrorOf } from "./stored-error.ts";
+import { rebuiltError, storedErrorOf } from "./errors/stored-error.ts";
 import { never } from "./watched-promise.ts";
 
 /** What the calls need of their run. `DurableRun` describes the members. */
@@ -313,7 +311,7 @@ function valueOf(settled: Settled): Ending {
 
 /** Copies a value of the journal, because the handler may change it, and may be called again with the same journal. */
 export function copyOf<Value>(value: Value): Value {
-  return typeof value === "object" ? (JSON_CODEC.decode(JSON_CODEC.encode(value)) as Value) : value;
+  return typeof value === "object" ? (RECORD_CODEC.decode(RECORD_CODEC.encode(value)) as Value) : value;
 }
 
 export function noLongerAwaited(): AspenError {

@@ -1,7 +1,7 @@
 /** How a run without a worker is suspended, is dropped and ends. */
 import { AspenError } from "@aspenjs/runtime";
-import { track } from "@aspenjs/test-world";
 import { describe, expect, test } from "vitest";
+import { track } from "./track.ts";
 import { awaiting, loneRun, refuse, TWICE } from "./lone-run.ts";
 
 describe("a suspension", () => {

@@ -9,17 +9,17 @@
  */
 import { AspenError } from "@aspenjs/runtime";
 import { escapeName, unescapeName } from "@aspenjs/store-kit/internal/primitives";
-import { JSON_CODEC } from "../queue-parts.ts";
 import {
+  type Ending,
   endMsOf,
   isEarlierFailure,
   isSleep,
-  NOTES,
-  STEPS,
-  WAITS,
-  type Ending,
   type Note,
+  NOTES,
+  RECORD_CODEC,
+  STEPS,
   type Wait,
+  WAITS,
 } from "./records.ts";
 
 /**
@@ -57,7 +57,7 @@ export class Journal {
     for (const [path, value] of records) {
       // The journal's paths begin with `steps/`, `waits/` or `notes/`. The job's status is stored beside them.
       if (!path.includes("/")) continue;
-      const record = JSON_CODEC.decode(value) as Note & Wait;
+      const record = RECORD_CODEC.decode(value) as Note & Wait;
       if (path.startsWith(STEPS)) this.#steps.set(unescapeName(path.slice(STEPS.length)), record);
       else if (path.startsWith(WAITS)) this.#waits.set(unescapeName(path.slice(WAITS.length)), record);
       else if (path.startsWith(NOTES)) this.#notes.set(keyOf(record), record);
@@ -137,7 +137,7 @@ export class Journal {
   /** Stores the result of a step. @throws AspenError if the store refuses it */
   async saveStep(name: string, ending: Ending): Promise<void> {
     void this.flush();
-    await this.#store.store(pathOf(STEPS, name), JSON_CODEC.encode(ending));
+    await this.#store.store(pathOf(STEPS, name), RECORD_CODEC.encode(ending));
     this.#parents.add(ending.parent);
     this.#steps.set(name, ending);
     this.stageWait(name, undefined);
@@ -211,7 +211,7 @@ export class Journal {
   flush(): Promise<void> {
     if (this.#staged.size === 0) return this.#flushed;
     const writes = Array.from(this.#staged, ([path, record]) =>
-      this.#store.store(path, record && JSON_CODEC.encode(record)),
+      this.#store.store(path, record && RECORD_CODEC.encode(record)),
     );
     this.#staged.clear();
     this.#flushed = Promise.all([this.#flushed, ...writes]).then(

@@ -1,7 +1,7 @@
 /** What single calls store and replay, in a run without a worker. */
 import { AspenError } from "@aspenjs/runtime";
-import { track } from "@aspenjs/test-world";
 import { describe, expect, test } from "vitest";
+import { track } from "./track.ts";
 import { awaiting, failureOf, loneRun, refuse, TWICE } from "./lone-run.ts";
 
 const seven = () => Promise.resolve(7);
@@ -155,4 +155,25 @@ test("QW10: a step that has called fail throws the same error when it is called 
 test("QW3: a step wins its race even if the loser's write is answered first", async () => {
   const { clock, step, delay } = loneRun({}, { "steps/first": 50 });
   expect(await clock.settle(Promise.race([step("first"), step("second", () => delay(5))]))).toBe("first");
+});
+
+test("QW1: a sleep stores its deadline, and a later run keeps it even if it asks for a longer sleep", async () => {
+  const first = loneRun();
+  void awaiting(first.sleep("nap", 500));
+  await first.clock.advance(1);
+  expect(first.stored.get("waits/nap")).toMatchObject({ dueMs: 500 });
+
+  const later = loneRun(Object.fromEntries(first.stored));
+  const nap = track(awaiting(later.sleep("nap", 9_000)));
+  await later.clock.advance(1);
+  expect(later.told.suspensions).toEqual(["asleep"]);
+  expect(later.stored.get("waits/nap")).toMatchObject({ dueMs: 500 });
+  expect(nap.state).toBe("pending");
+});
+
+test("QW14: a step name that is used twice is reported, even if the handler catches the error", async () => {
+  const { step, told } = loneRun();
+  await step("s");
+  await step("s").catch(() => undefined);
+  expect(told.reports).toEqual([expect.stringContaining("has run already")]);
 });

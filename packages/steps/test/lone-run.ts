@@ -1,10 +1,10 @@
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { HANDLER_SCOPE } from "@aspenjs/store-kit/internal/primitives";
-import { JSON_CODEC } from "../src/queue-parts.ts";
-import { DurableRun } from "../src/steps/durable-run.ts";
-import { Journal } from "../src/steps/journal.ts";
-import { callStepFunction } from "../src/steps/step-function.ts";
-import { storedErrorOf } from "../src/steps/stored-error.ts";
+import { RECORD_CODEC } from "../src/records.ts";
+import { DurableRun } from "../src/durable-run.ts";
+import { Journal } from "../src/journal.ts";
+import { callStepFunction } from "../src/step-function.ts";
+import { storedErrorOf } from "../src/errors/stored-error.ts";
 
 export const refuse = () => Promise.reject(new Error("no"));
 export const awaiting = async (promise) => void (await promise);
@@ -49,12 +49,12 @@ export function loneRun(records = {}, writeDelaysMs = {}) {
   const delay = (delayMs) => new Promise((resolve) => clock.setTimer(delayMs, resolve));
   const store = async (path, value) => {
     if (value === undefined) stored.delete(path);
-    else stored.set(path, JSON_CODEC.decode(value));
+    else stored.set(path, RECORD_CODEC.decode(value));
     if (path in writeDelaysMs) await delay(writeDelaysMs[path]);
   };
   const journal = new Journal(
     { store },
-    Array.from(stored, ([path, record]) => [path, JSON_CODEC.encode(record)]),
+    Array.from(stored, ([path, record]) => [path, RECORD_CODEC.encode(record)]),
   );
   const { host, told } = hostOf(clock, journal, controller.signal);
   const run = new DurableRun({ clock, retryClock: clock, random: { below: () => 0 } }, host);
