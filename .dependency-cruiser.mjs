@@ -138,7 +138,7 @@ const appLayers = {
  * earlier rows, but not the others of its own row. A name stands for the files directly in that folder.
  */
 const clusterLayers = [
-  ["tasks"],
+  ["compat", "tasks"],
 
   ["core/network", "core/observation", "core/space"],
   ["core/replication"],

@@ -1,4 +1,4 @@
-import { AspenError, type ErrorCode } from "@aspenjs/runtime";
+import { AspenError } from "@aspenjs/runtime";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { LARGE_VALUES } from "@aspenjs/protocol/internal";
 import { expect, test } from "vitest";
@@ -19,14 +19,19 @@ function gateBeside(listFeatures: () => Promise<readonly string[]>, spread = asy
   });
 }
 
-test("KQ1: only a member that does not know the question has an earlier release", async () => {
-  const codes: ErrorCode[] = ["forbidden", "timeout", "invalid_request"];
-  const outcomes = codes.map((code) =>
-    gateBeside(() => Promise.reject(new AspenError(code, "refused")))
+test("KQ1: a member counts as lacking large values only if it does not know the request for its features", async () => {
+  const errors = [
+    new AspenError("forbidden", "rejected"),
+    new AspenError("timeout", "late"),
+    new AspenError("invalid_request", "a wrong argument"),
+    new AspenError("invalid_request", "not a message of this protocol"),
+  ];
+  const outcomes = errors.map((error) =>
+    gateBeside(() => Promise.reject(error))
       .assertUnderstood()
       .catch((error: AspenError) => error.code),
   );
-  expect(await Promise.all(outcomes)).toEqual(["unavailable", "unavailable", "value_too_large"]);
+  expect(await Promise.all(outcomes)).toEqual(["unavailable", "unavailable", "unavailable", "value_too_large"]);
 });
 
 test("a member that refused the question when it had just started is asked again", async () => {

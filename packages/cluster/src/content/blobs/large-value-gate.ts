@@ -14,6 +14,7 @@ import {
   LARGE_VALUES,
 } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
+import { featuresOfMember } from "../../compat/member-features.ts";
 import type { PeerClient } from "../../core/network/peer-client.ts";
 import type { PeerDirectory } from "../../core/network/peer-directory.ts";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
@@ -129,16 +130,14 @@ export class LargeValueGate {
   async #ask(member: NodeRecord, peers: LargeValueGateDeps["peers"]): Promise<void> {
     const details = { nodeId: member.nodeId, outcome: "not_applied" };
     const prefix = `values above 1 MiB need all members, and node ${member.nodeId}`;
-    let features: readonly string[] = [];
+    let features: readonly string[];
     try {
-      features = await peers.listFeatures(member);
+      features = await featuresOfMember(peers, member);
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
-      // Only an earlier release does not know the message. A node that has just started may refuse it for a moment.
-      if (error.code !== "invalid_request") {
-        if (this.#deps.roster.has(member.nodeId)) return;
-        throw new AspenError("unavailable", `${prefix} does not answer. Start it`, { details, cause: error });
-      }
+      // The request can fail for a moment although the member runs, for example just after its start.
+      if (this.#deps.roster.has(member.nodeId)) return;
+      throw new AspenError("unavailable", `${prefix} does not answer. Start it`, { details, cause: error });
     }
     if (features.includes(LARGE_VALUES)) return;
     throw new AspenError("value_too_large", `${prefix} has an earlier release. Upgrade it first`, { details });

@@ -96,7 +96,7 @@ export class PeerClient {
 
   /**
    * Asks a connected member which features it supports.
-   * @throws AspenError `invalid_request`: its release does not know this message
+   * @throws AspenError as `request`; `isUnknownRequest` holds if the member does not know this message
    */
   listFeatures({ peerId }: NodeRecord): Promise<readonly string[]> {
     return this.request(peerId, { kind: "listFeatures" }, limits.featuresMs);
@@ -114,7 +114,7 @@ export class PeerClient {
 
   /**
    * Asks a member for the progress of verifying its blobs, and optionally starts that.
-   * @throws AspenError `invalid_request`: its release does not know this message
+   * @throws AspenError as `request`; `isUnknownRequest` holds if the member does not know this message
    */
   verifyBlobs({ peerId }: NodeRecord, isStarting: boolean): Promise<BlobVerification> {
     return this.request(peerId, { kind: "verifyMemberBlobs", isStarting });
@@ -122,7 +122,7 @@ export class PeerClient {
 
   /**
    * Asks a member whether it has a large value of a document.
-   * @throws AspenError `invalid_request`: its release does not know this message
+   * @throws AspenError as `request`; `isUnknownRequest` holds if the member does not know this message
    */
   hasDocumentContent(
     peerId: PeerId,
@@ -133,7 +133,7 @@ export class PeerClient {
 
   /**
    * Sends a member one message of the comparison of state checksums.
-   * @throws AspenError `invalid_request`: its release does not know this message
+   * @throws AspenError as `request`; `isUnknownRequest` holds if the member does not know this message
    */
   compare<Message extends ComparisonMessage>(
     { peerId }: NodeRecord,

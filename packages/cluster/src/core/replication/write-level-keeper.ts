@@ -22,6 +22,7 @@ import type { NodeRecord, PeerId } from "@aspenjs/ports";
 import { notLeaderError } from "@aspenjs/protocol/internal";
 import type { RaftView } from "@aspenjs/raft";
 import { AspenError, type Logger } from "@aspenjs/runtime";
+import { featuresOfMember } from "../../compat/member-features.ts";
 import { limits } from "../../limits.ts";
 import { FIRST_DATA_FORMAT } from "../network/features.ts";
 import type { PeerClient } from "../network/peer-client.ts";
@@ -212,11 +213,10 @@ export class WriteLevelKeeper {
     const { peers, localPeerId, features } = this.#deps;
     const known = member.peerId === localPeerId ? features : this.#founders.get(member.peerId);
     try {
-      return { member, features: known ?? (await peers.listFeatures(member)) };
+      return { member, features: known ?? (await featuresOfMember(peers, member)) };
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
-      // `invalid_request` comes only from release 0.1.0, which does not know this request and has no features.
-      return { member, features: error.code === "invalid_request" ? [] : undefined };
+      return { member, features: undefined };
     }
   }
 }

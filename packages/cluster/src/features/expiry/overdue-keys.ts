@@ -9,7 +9,7 @@
  */
 import type { KeyValueEntry, LeaseId, ReadConsistency, WriteCommand } from "@aspenjs/kv";
 import type { NodeRecord } from "@aspenjs/ports";
-import { notLeaderError } from "@aspenjs/protocol/internal";
+import { isUnknownRequest, notLeaderError } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import type { Needs } from "../../foundation/feature.ts";
 import { asAspenError } from "../../tasks/background-faults.ts";
@@ -169,7 +169,7 @@ export class OverdueKeys {
 
   /**
    * Asks the leader to end these leases, and notes its log time. It resolves only when the leader serves.
-   * @throws AspenError `invalid_request` from a leader of release 0.4.0 or earlier; as `PeerClient.request`
+   * @throws AspenError as `PeerClient.request`; `isUnknownRequest` holds if the leader knows neither request
    */
   async askLeader({ peerId }: NodeRecord, leaseIds: readonly LeaseId[]): Promise<void> {
     const { gate, peers, clock } = this.#deps;
@@ -180,11 +180,11 @@ export class OverdueKeys {
       const logTimeMs = await peers.request(peerId, { kind: "endOverdue", leaseIds });
       known = { kind: "answered", term, logTimeMs, askedMs };
     } catch (error) {
-      if (!AspenError.isCode(error, "invalid_request")) throw error;
+      if (!isUnknownRequest(error)) throw error;
       known = { kind: "unsupported", term };
     }
     if (term === gate.term) this.#leaderTime = known;
-    // A leader of an earlier release deletes all overdue keys before it serves.
+    // A leader that does not know `endOverdue` deletes all overdue keys before it serves.
     if (known.kind === "unsupported") await peers.request(peerId, { kind: "awaitLeader" });
   }
 

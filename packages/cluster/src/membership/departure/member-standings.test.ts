@@ -107,7 +107,11 @@ test("a member that has left in order is not dialled", async () => {
 test.each([
   ["closes too", async () => true, "closing"],
   ["stays", async () => false, "staying"],
-  ["has an earlier release", () => Promise.reject(new AspenError("invalid_request", "unknown")), "staying"],
+  [
+    "has an earlier release",
+    () => Promise.reject(new AspenError("invalid_request", "not a message of this protocol")),
+    "staying",
+  ],
 ])("each connected member is told of the closing, and one that %s counts as %s", async (_name, answer, expected) => {
   const { peers, standings, standing } = setUp();
   peers.request.mockImplementation(answer);

@@ -12,7 +12,8 @@ const DOWN = new AspenError("unavailable", "down");
 const FEW = new AspenError("unavailable", "few", { details: { missingVoters: true } });
 const FINAL = new AspenError("forbidden", "never");
 const DENIAL = notMemberError();
-const UNKNOWN = new AspenError("invalid_request", "an earlier release");
+const UNKNOWN = new AspenError("invalid_request", "not a message of this protocol");
+const INVALID = new AspenError("invalid_request", "another peer responds at its address");
 const announcementOf = (nodeId, fields) => ({ node: recordOf(nodeId), phase: "complete", unlisted: [], ...fields });
 
 /** Node 1 is a member with 2 and 3. `answers` has the error or the reason to wait with which each node answers. */
@@ -87,6 +88,7 @@ test("an instance that reaches no other has no consent", async () => {
 test.each([
   [undefined, { kind: "agreed" }],
   [DOWN, failed(DOWN)],
+  [INVALID, failed(INVALID)],
   [DENIAL, denied(true, 1)],
 ])("an instance that knows its leader asks only that one (row %#)", async (answer, expected) => {
   const { calls, peers } = setUp({ reports: [withLog(2)], leader: 3, answers: { 3: answer } });

@@ -2,6 +2,7 @@ import type { PeerAddress, PeerId } from "@aspenjs/ports";
 import { clientTicketBytes, decodeClientAnswer, encodeClientCall, PROTOCOL_IDS } from "@aspenjs/protocol";
 import {
   deniesMembership,
+  isUnknownRequest,
   notLeaderError,
   type ClusterMessageAnswerOf,
   type JoinAsLearnerMessage,
@@ -68,7 +69,7 @@ export class LeaderCalls {
         }
       }
     }
-    if (errors.some(({ code }) => code === "invalid_request")) {
+    if (errors.some(isUnknownRequest)) {
       if (announcement.isPermanentLearner === true) return wait(LEARNER_NEEDS_UPGRADE);
       return this.#askEarlierRelease(announcement, members).catch((cause: unknown) => failed(asAspenError(cause)));
     }

@@ -1,7 +1,7 @@
 import { setMaxListeners } from "node:events";
 import type { PeerAddress, PeerId, Transport } from "@aspenjs/ports";
 import { selectAddresses } from "@aspenjs/ports/internal";
-import type { NodeDescription } from "@aspenjs/protocol/internal";
+import { ifUnknownRequest, type NodeDescription } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock } from "@aspenjs/runtime";
 import { isError, sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import type { PeerClient } from "../../core/network/peer-client.ts";
@@ -220,11 +220,7 @@ export class MemberSurvey {
     if (isInitialized || addresses.length > 1) return false;
     return peers
       .request(peerId, { kind: "hasOnlyName", addresses: selectAddresses(addresses) })
-      .catch((error: unknown) => {
-        // A node of an earlier release does not know this request.
-        if (AspenError.isCode(error, "invalid_request")) return false;
-        throw error;
-      });
+      .catch(ifUnknownRequest(false));
   }
 
   #isOwn(address: string): boolean {

@@ -42,7 +42,7 @@ test("MF7: only non-members with the secret are asked, not too often, and a fail
 test("a stranger of an earlier release has no answer, and a bug is not taken for that", async () => {
   const { clock, clusters, peers } = setUp("own");
   peers.request
-    .mockRejectedValueOnce(new AspenError("invalid_request", "unknown"))
+    .mockRejectedValueOnce(new AspenError("invalid_request", "not a message of this protocol"))
     .mockRejectedValue(new TypeError("a bug"));
   await clusters.askStrangers();
   expect(clusters.strangers).toEqual([]);

@@ -34,6 +34,7 @@ import {
   deniesMembership,
   encodeClusterMessage,
   encodeNodeRegistry,
+  isUnknownRequest,
   NODE_REGISTRY_KEY,
   notLeaderError,
   notMemberError,
@@ -260,8 +261,8 @@ export class RegistryKeeper {
       this.#reported = reported;
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
-      // A leader of an earlier release does not know reports. It is not asked again.
-      if (error.code === "invalid_request" || error.code === "unsupported") this.#reported = reported;
+      // A leader that does not know reports is not sent the same report again.
+      if (isUnknownRequest(error) || error.code === "unsupported") this.#reported = reported;
       logger.log("debug", "the leader did not take this node's report", { leader, reason: error.message });
     }
   }

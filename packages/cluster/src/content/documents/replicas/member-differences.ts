@@ -7,6 +7,7 @@
  */
 import type { SharedDocument } from "@aspenjs/docs-crdt";
 import type { NodeRecord, PeerId, Transport } from "@aspenjs/ports";
+import { isUnknownRequest } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { abandonedError } from "@aspenjs/runtime/internal";
 import type { PeerClient } from "../../../core/network/peer-client.ts";
@@ -154,9 +155,9 @@ export class MemberDifferences {
       const answer = await peers.request(member.peerId, { kind: "digestDocuments", prefix });
       theirs = new Map(answer.map((each) => [each.prefix, each.digest]));
     } catch (error) {
-      // A member refuses this request if it stores no documents, or if it runs an earlier release. An earlier release
-      // holds at most 1,000 documents, so this node can compare all of them one by one.
-      if (!AspenError.isCode(error, "invalid_request") && !AspenError.isCode(error, "unsupported")) throw error;
+      // A member rejects this request if it stores no documents, or does not know digests. A member without digests
+      // stores at most 1,000 documents, so this node can compare all of them one by one.
+      if (!isUnknownRequest(error) && !AspenError.isCode(error, "unsupported")) throw error;
       return (await knowsDocuments(member)) ? catalog.page().map(({ documentId }) => documentId) : [];
     }
     // The result lists the prefixes of document ids whose digests differ between this node and the member. It is

@@ -9,6 +9,7 @@ import { connectToPeer, type DocumentSync, type Grant, type SharedDocument } fro
 import type { NodeRecord, PeerId, Transport } from "@aspenjs/ports";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock, type Logger, type Random } from "@aspenjs/runtime";
+import { featuresOfMember } from "../../../compat/member-features.ts";
 import { DOCUMENTS } from "../../../core/network/features.ts";
 import type { PeerClient } from "../../../core/network/peer-client.ts";
 import type { PeerDirectory } from "../../../core/network/peer-directory.ts";
@@ -197,14 +198,7 @@ export class DocumentPeers {
   async #askMember(sync: DocumentSync, member: NodeRecord): Promise<boolean> {
     const { transport, peers } = this.#deps;
     const { peerId } = member;
-    const knowsDocuments = await peers.listFeatures(member).then(
-      (features) => features.includes(DOCUMENTS),
-      (error: unknown) => {
-        // Only an earlier release does not know the message.
-        if (!AspenError.isCode(error, "invalid_request")) throw error;
-        return false;
-      },
-    );
+    const knowsDocuments = (await featuresOfMember(peers, member)).includes(DOCUMENTS);
     if (!transport.connectedPeers.includes(peerId)) throw new AspenError("unavailable", "the connection has ended");
     this.#members.set(peerId, knowsDocuments);
     if (knowsDocuments) sync.compareWith(peerId);

@@ -8,6 +8,7 @@
  */
 import type { DocumentSync, SharedDocument } from "@aspenjs/docs-crdt";
 import type { NodeRecord, Transport } from "@aspenjs/ports";
+import { ifUnknownRequest } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock } from "@aspenjs/runtime";
 import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import type { PeerClient } from "../../../core/network/peer-client.ts";
@@ -103,9 +104,10 @@ export class MemberReplicas {
       if (entry?.content.kind !== "blob" || largeValues === undefined) return;
       const { hash, byteLength } = entry.content;
       // Fetch only content that the member has for an entry under the same grant (KTK4). Other content is skipped,
-      // because only its author has it, who may stay offline.
+      // because only its author has it, who may stay offline. If the member does not know the question, its content
+      // arrives in the background.
       const question = { documentId: document.id, hash, prefix: entry.grant?.prefix ?? "" };
-      if (!(await peers.hasDocumentContent(member.peerId, question).catch(asUnknown))) return;
+      if (!(await peers.hasDocumentContent(member.peerId, question).catch(ifUnknownRequest(false)))) return;
       await largeValues.fetch({ hash, byteLength });
       await replica.inTurn(() => replica.setMissing(position, hash, false));
     });
@@ -134,13 +136,4 @@ export class MemberReplicas {
       while (isCurrent() && !(await peers.hasDocumentContent(peerId, question))) await sleep(clock, CONTENT_POLL_MS);
     }
   }
-}
-
-/**
- * Treats the refusal of a member with an earlier release, which does not know the request, as "no". Its content arrives
- * in the background.
- */
-function asUnknown(error: unknown): false {
-  if (AspenError.isCode(error, "invalid_request")) return false;
-  throw error;
 }

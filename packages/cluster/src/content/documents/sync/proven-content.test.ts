@@ -2,7 +2,18 @@ import { AspenError } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { provenExchange } from "./proven-content.ts";
 
-/** Fetches the content of the only entry from these members. `dead` never answers, and `damaged` cannot send. */
+/** The members that reject the question whether they have the content, and their errors. */
+const ERRORS = {
+  old: new AspenError("invalid_request", "not a message of this protocol"),
+  strict: new AspenError("invalid_request", "the prefix is not valid"),
+};
+
+async function hasDocumentContent(peerId) {
+  if (peerId in ERRORS) throw ERRORS[peerId];
+  return peerId === "dead" ? new Promise(() => {}) : peerId !== "behind";
+}
+
+/** Fetches the content of the only entry from these members. `dead` never responds, and `damaged` cannot send. */
 function fetchFrom(members, author) {
   const set = {
     blobs: { idsOf: () => ["id"], isMissing: () => true },
@@ -17,7 +28,7 @@ function fetchFrom(members, author) {
   return provenExchange({
     exchange: { fetch },
     directory: { isMember: () => true },
-    peers: { hasDocumentContent: async (peerId) => (peerId === "dead" ? new Promise(() => {}) : peerId !== "behind") },
+    peers: { hasDocumentContent },
     find: () => ({ id: "document", isOwner: true, author: "cluster", replica: { set } }),
   }).fetch("hash", { namedBy: { document: "document", author }, providers: members.map((peerId) => ({ peerId })) });
 }
@@ -29,4 +40,12 @@ test.each(["cluster", "visitor"])("DP3: a value of the %s waits for no dead or d
 
 test("KTK4: a visitor's value that no member has is not taken from the store", async () => {
   await expect(fetchFrom(["behind"], "visitor")).rejects.toMatchObject({ code: "unavailable" });
+});
+
+test("a visitor's value is fetched from a member that does not know the question", async () => {
+  expect(await fetchFrom(["old"], "visitor")).toBe("old");
+});
+
+test("KTK4: a member that responds with a validation error does not vouch for a visitor's value", async () => {
+  await expect(fetchFrom(["strict"], "visitor")).rejects.toMatchObject({ code: "unavailable" });
 });

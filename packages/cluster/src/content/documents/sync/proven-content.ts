@@ -11,6 +11,7 @@
 import type { BlobExchange } from "@aspenjs/blobs";
 import type { Entry, SharedDocument, ValueExchange } from "@aspenjs/docs-crdt";
 import type { PeerId } from "@aspenjs/ports";
+import { isUnknownRequest } from "@aspenjs/protocol/internal";
 import { AspenError, type Random } from "@aspenjs/runtime";
 import type { PeerClient } from "../../../core/network/peer-client.ts";
 import type { PeerDirectory } from "../../../core/network/peer-directory.ts";
@@ -33,9 +34,9 @@ export function provenExchange({ exchange, directory, peers, random, find }: Pro
   const isVouchedFor = (member: PeerId, question: ContentQuestion): Promise<boolean> =>
     peers.hasDocumentContent(member, question).catch((error: unknown) => {
       if (!(error instanceof AspenError)) throw error;
-      // A member of an earlier release does not know the request. It is trusted, because it may be the only one with
-      // the content.
-      return error.code === "invalid_request";
+      // A member that does not know the question is trusted, because it may be the only member with the content. Any
+      // other error, such as a timeout or a validation error, is no proof.
+      return isUnknownRequest(error);
     });
   return {
     fetch: async (hash, { namedBy, ...options }) => {
