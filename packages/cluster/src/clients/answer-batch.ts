@@ -7,7 +7,7 @@ import { encodeWireError } from "@aspenjs/transport/internal";
 import type { WriteOutcome } from "../core/replication/write-batcher.ts";
 import type { BatchHandler, Handler, RequestContext } from "../foundation/request-handlers.ts";
 import type { ActivityRecorder } from "./activity-recorder.ts";
-import { assertWithoutBlobs } from "./old-clients.ts";
+import { assertWithoutBlobs } from "../compat/clients-without-blobs.ts";
 
 export interface BatchAnswerDeps {
   /** Rejects with the error of a handler, extended by what the node knows about its cause. */

@@ -12,7 +12,7 @@ import type { Handler, Handlers } from "../foundation/request-handlers.ts";
 import type { ActivityRecorder } from "./activity-recorder.ts";
 import { answeringBatches } from "./answer-batch.ts";
 import type { ClientAccess } from "./client-access.ts";
-import { assertWithoutBlobs } from "./old-clients.ts";
+import { assertWithoutBlobs } from "../compat/clients-without-blobs.ts";
 
 export interface ClientServiceDeps {
   readonly transport: Pick<Transport, "handle">;

@@ -4,7 +4,7 @@ import { operationOf } from "@aspenjs/protocol/internal";
 import type { Clock } from "@aspenjs/runtime";
 import { limits } from "../../limits.ts";
 import { asAspenError } from "../../tasks/background-faults.ts";
-import { TAG_OFFSET, type BorrowedConnections } from "./borrowed-connections.ts";
+import { TAG_OFFSET, type BorrowedConnections } from "../../compat/borrowed-connections.ts";
 
 /** The transport sends a body up to this size in one frame. */
 const SHORT_BYTES_MAX = 65_536;

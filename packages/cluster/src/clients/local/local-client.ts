@@ -8,7 +8,7 @@ import { localCallerId } from "../../core/network/local-callers.ts";
 import type { PeerDirectory } from "../../core/network/peer-directory.ts";
 import type { TicketIssuer } from "../../core/tickets/ticket-issuer.ts";
 import { limits } from "../../limits.ts";
-import { borrowConnections, type BorrowedConnections } from "./borrowed-connections.ts";
+import { borrowConnections, type BorrowedConnections } from "../../compat/borrowed-connections.ts";
 import { forwardingTo } from "./forwarding.ts";
 import { LocalTransport } from "./local-transport.ts";
 

@@ -10,7 +10,7 @@ import type {
 } from "@aspenjs/ports";
 import type { Clock, Random } from "@aspenjs/runtime";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
-import type { BorrowedConnections } from "./borrowed-connections.ts";
+import type { BorrowedConnections } from "../../compat/borrowed-connections.ts";
 
 type ClientTransport = ConnectClientOptions["transport"];
 

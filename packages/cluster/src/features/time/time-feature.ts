@@ -1,4 +1,5 @@
 import type { Term } from "@aspenjs/ports";
+import { CLOCK_RECORD_KEY } from "@aspenjs/protocol/internal";
 import { AspenError, type Logger } from "@aspenjs/runtime";
 import { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import { LeaderTerms, type LeaderDuty, type LeaderTerm } from "../../core/replication/leader-terms.ts";
@@ -10,7 +11,7 @@ import type { Outage } from "../leases/lease-timing.ts";
 import { endAbandonedLeases } from "../leases/abandoned-leases.ts";
 import { AGREEMENT_MS } from "./clock-offsets.ts";
 import { TimeKeeper } from "./time-keeper.ts";
-import { deleteRecord, lastCommandOf, type LastCommand } from "./void-record.ts";
+import { lastCommandOf, type LastCommand } from "../../compat/void-clock-record.ts";
 
 type TimeNeeds = Needs<"nodeId" | "config" | "raft" | "state" | "gate" | "logClock" | "testClock"> &
   Needs<"logStore" | "isTakeover" | "transport" | "peers" | "clock" | "logger">;
@@ -101,9 +102,11 @@ async function prepareToServe(
   }
 }
 
+/** Deletes the record of the clocks, as a leader that does not count downtime must. */
 async function tryToDeleteRecord(state: ConsensusGateway, logger: Logger): Promise<void> {
   try {
-    await deleteRecord(state);
+    if (state.machine.get(CLOCK_RECORD_KEY) !== undefined)
+      await state.propose({ kind: "delete", key: CLOCK_RECORD_KEY });
   } catch (error) {
     if (!isLasting(error)) throw error;
     logger.log("warn", "the record of the clocks cannot be deleted", { reason: error.message });

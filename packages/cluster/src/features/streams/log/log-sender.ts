@@ -19,12 +19,13 @@ import {
   type LogStreamEvent,
 } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
-import { largeValueError, writesBlob } from "../../../clients/old-clients.ts";
+import { largeValueError } from "../../../compat/clients-without-blobs.ts";
+import { writesBlob } from "../../../clients/written-blobs.ts";
 import { limits } from "../../../limits.ts";
 import { isForeignPosition } from "../sending/foreign-position.ts";
 import { LeaderWatchdog } from "../sending/leader-watchdog.ts";
 import { writeFrames } from "../sending/write-frames.ts";
-import { foldBatches } from "./fold-batch.ts";
+import { foldBatches } from "../../../compat/fold-batch.ts";
 import type { LogFeed } from "./log-feed.ts";
 import { forEarlierClient, LogFilter } from "./log-filter.ts";
 

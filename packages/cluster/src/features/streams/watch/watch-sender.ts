@@ -19,7 +19,7 @@ import {
 import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import type { Ticker } from "@aspenjs/runtime/internal";
 import type { Places } from "../../../clients/client-limits.ts";
-import { hasBlob, largeValueError } from "../../../clients/old-clients.ts";
+import { hasBlob, largeValueError } from "../../../compat/clients-without-blobs.ts";
 import { isForeignPosition } from "../sending/foreign-position.ts";
 import { LeaderWatchdog } from "../sending/leader-watchdog.ts";
 import { writeFrames } from "../sending/write-frames.ts";

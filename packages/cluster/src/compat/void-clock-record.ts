@@ -8,8 +8,7 @@
 import type { KeyValueStateMachine } from "@aspenjs/kv";
 import { WRITE_LEVELS, writeLevelIn } from "@aspenjs/kv/internal";
 import type { LogStore, Term } from "@aspenjs/ports";
-import { CLOCK_RECORD_KEY, type ClockRecord } from "@aspenjs/protocol/internal";
-import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
+import type { ClockRecord } from "@aspenjs/protocol/internal";
 
 /**
  * The term of the last command in the log. If that command was `compacted`, this is only an upper bound: the term may
@@ -53,12 +52,4 @@ export function isVoid(
   // `scanSystem` stays one level lower.
   const level = machine.scanSystem === undefined ? WRITE_LEVELS.writeOrder : WRITE_LEVELS.documentRows;
   return record.trustedOffsetMs === undefined || writeLevelIn(machine) < level;
-}
-
-/**
- * Deletes the record of the clocks, as a leader that does not count downtime must.
- * @throws AspenError as `RaftNode.propose`
- */
-export async function deleteRecord(state: ConsensusGateway): Promise<void> {
-  if (state.machine.get(CLOCK_RECORD_KEY) !== undefined) await state.propose({ kind: "delete", key: CLOCK_RECORD_KEY });
 }

@@ -1,9 +1,9 @@
 import { limits } from "@aspenjs/kv";
 import { decodeLogStreamEvent, encodeLogStreamEvent } from "@aspenjs/protocol/internal";
 import { expect, test } from "vitest";
-import { BATCH_WEIGHT_MAX, batchWeightOf } from "../../../core/replication/batch-weight.ts";
+import { BATCH_WEIGHT_MAX, batchWeightOf } from "../core/replication/batch-weight.ts";
 import { foldBatches } from "./fold-batch.ts";
-import { forEarlierClient } from "./log-filter.ts";
+import { forEarlierClient } from "../features/streams/log/log-filter.ts";
 
 const set = (key, byte = 1) => ({ kind: "set", key, value: Uint8Array.of(byte) });
 const transaction = (compares, success) => ({ kind: "transaction", compares, success, failure: [] });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isVoid } from "./void-record.ts";
+import { isVoid } from "./void-clock-record.ts";
 
 test.each([
   ["a command of its own term is the last", "inLog", 3, 0, 4, false],

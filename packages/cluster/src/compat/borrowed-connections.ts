@@ -11,7 +11,7 @@ import { COMMAND_LEVEL_MAX, writeLevelFeatures } from "@aspenjs/kv/internal";
 import type { Transport } from "@aspenjs/ports";
 import { encodeClientCall, PROTOCOL_IDS } from "@aspenjs/protocol";
 import { LARGE_VALUES, operationOf } from "@aspenjs/protocol/internal";
-import { limits } from "../../limits.ts";
+import { limits } from "../limits.ts";
 
 export type BorrowedConnections = Pick<Transport, "request" | "openStream">;
 

@@ -2,19 +2,13 @@
  * Whether a change involves a reference to a blob. Clients of release 0.1.0 would mistake the reference for the value
  * itself, so they get an error instead.
  */
-import { decodeValueBlob, type KeyChange, type KeyValueEntry, type LogRecord } from "@aspenjs/kv";
-import { isWrite } from "@aspenjs/kv/internal";
+import { decodeValueBlob, type KeyChange, type KeyValueEntry } from "@aspenjs/kv";
 import { AspenError, type ErrorDetails } from "@aspenjs/runtime";
-import { writtenBlobs } from "./written-blobs.ts";
 
 export function hasBlob(change: KeyChange): boolean {
   return (
     (change.kind === "put" && isLarge(change.entry)) || (change.previous !== undefined && isLarge(change.previous))
   );
-}
-
-export function writesBlob(record: LogRecord): boolean {
-  return record.kind === "command" && isWrite(record.action) && writtenBlobs(record.action) !== undefined;
 }
 
 export function largeValueError(details: ErrorDetails = {}): AspenError {
