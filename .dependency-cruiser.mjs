@@ -150,7 +150,7 @@ const clusterLayers = [
   ["clients/local"],
   ["clients"],
 
-  ["membership/admission", "membership/peers"],
+  ["compat/formation", "membership/admission", "membership/peers"],
   ["membership/bootstrap", "membership/registry"],
   ["membership/changes"],
   ["membership/formation"],

@@ -1,6 +1,6 @@
 /**
- * Whether a change involves a reference to a blob. Clients of release 0.1.0 would mistake the reference for the value
- * itself, so they get an error instead.
+ * Keeps references to blobs away from clients of release 0.1.0. Such a client would mistake the reference for the value
+ * itself, so it gets an error instead.
  */
 import { decodeValueBlob, type KeyChange, type KeyValueEntry } from "@aspenjs/kv";
 import { AspenError, type ErrorDetails } from "@aspenjs/runtime";

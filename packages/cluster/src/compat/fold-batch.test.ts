@@ -3,7 +3,7 @@ import { decodeLogStreamEvent, encodeLogStreamEvent } from "@aspenjs/protocol/in
 import { expect, test } from "vitest";
 import { BATCH_WEIGHT_MAX, batchWeightOf } from "../core/replication/batch-weight.ts";
 import { foldBatches } from "./fold-batch.ts";
-import { forEarlierClient } from "../features/streams/log/log-filter.ts";
+import { forEarlierClient } from "./log-records.ts";
 
 const set = (key, byte = 1) => ({ kind: "set", key, value: Uint8Array.of(byte) });
 const transaction = (compares, success) => ({ kind: "transaction", compares, success, failure: [] });

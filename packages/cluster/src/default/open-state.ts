@@ -6,6 +6,7 @@ import type { LogStore, StorageFault } from "@aspenjs/ports";
 import type { Logger } from "@aspenjs/runtime";
 import type { DirectoryGuard } from "@aspenjs/runtime/internal/fs";
 import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
+import { stateFormatOf } from "../compat/rollback.ts";
 import { cacheBytesOf, type NodeConfig } from "../foundation/node-config.ts";
 
 /** How many processes for SQL queries are started in advance. Concurrent queries rarely need more. */
@@ -29,8 +30,7 @@ export async function openSqliteState(
   { dataDirectory, logger }: { readonly dataDirectory: string; readonly logger: Logger },
 ): Promise<KeyValueStateMachine> {
   const directory = dataPaths(dataDirectory).state;
-  // Release 0.1.0 must still be able to read the state in a directory of its format.
-  const format = version === 1 ? 3 : 6;
+  const format = stateFormatOf(version);
   const cacheBytesMax = cacheBytesOf(config);
   const cache = cacheBytesMax === undefined ? {} : { cacheBytesMax };
   const outcome = await openSqliteStateMachine({

@@ -90,8 +90,8 @@ export const COMMANDS: Variants<ByTag<WriteCommand, "kind">> = {
   },
   compareAndSwap: {
     code: 6,
-    // The cell for a lease or time to live is left out when there is none, because earlier releases refuse a longer
-    // row.
+    // The cell for a lease or time to live is left out when there is none, because a node of write level 0 rejects a
+    // longer row.
     row: (code, swap) => {
       const row = [code, keyCell(swap.key), expectedCodec.row(swap.expected), valueCell(swap.value)];
       const binding = leaseBindingCell(swap);
@@ -131,7 +131,7 @@ export const COMMANDS: Variants<ByTag<WriteCommand, "kind">> = {
 const stepCodec: VariantCodec<TransactionOperation> = variantCodec<ByTag<TransactionOperation, "kind">>(kindOf, {
   get: {
     code: 0,
-    // A plain get has no cell for `onlyTtl`, because earlier releases refuse a longer row.
+    // A plain get has no cell for `onlyTtl`, because a node below the write level `ttlStep` rejects a longer row.
     row: (code, { key, onlyTtl }) => (onlyTtl === true ? [code, keyCell(key), true] : [code, keyCell(key)]),
     read: (row) => {
       const key = readKey(row);

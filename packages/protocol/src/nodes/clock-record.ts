@@ -11,8 +11,8 @@ export interface ClockRecord {
   /** Each member's wall clock minus log time. */
   readonly offsetsMs: ReadonlyMap<NodeId, number>;
   /**
-   * The highest offset from log time that a correct wall clock can have. Release 0.4.0 writes it only in a cluster of
-   * one node whose clock was set back.
+   * The highest offset from log time that a correct wall clock can have. A stored record may lack it; see SPEC.md,
+   * section 6.
    */
   readonly trustedOffsetMs: number | undefined;
 }

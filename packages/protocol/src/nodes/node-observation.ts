@@ -31,7 +31,7 @@ const REACH = record({
 
 const PEER_CELLS = fields({ nodeId: ID, contact: CONTACT, contactAgeMs: DURATION, clock: optional(CLOCK) });
 
-/** @param withLinks whether the row of a connected peer ends with the kind of its link, which earlier clients refuse */
+/** @param withLinks whether the row of a connected peer ends with the kind of its link, as in `observeLinks` */
 export function nodeObservation(withLinks: boolean): Field<NodeObservation> {
   const peer = nested<PeerObservation>(
     (seen) => [...PEER_CELLS.cells(seen), ...(withLinks && seen.link ? [seen.link] : [])],

@@ -67,8 +67,8 @@ export const NODE_OPERATIONS = [
     tag: 24,
     ...ABOUT_NODE,
   }),
-  // Like `observe`, but it also says whether each link is direct or relayed. It is a separate operation because earlier
-  // clients refuse extra cells in the answer to `observe`.
+  // Like `observe`, but it also says whether each link is direct or relayed. It is a separate operation because the
+  // response to `observe` cannot get more cells (PE3).
   operation({
     request: message("observeLinks"),
     answer: nodeObservation(true),
@@ -105,7 +105,7 @@ export const NODE_OPERATIONS = [
     ...ABOUT_NODE,
     scope: () => "filteredByHandler",
   }),
-  // This is a request of its own, because a client of release 0.7.0 refuses a longer answer to `checkBackups`.
+  // This is a request of its own, because the response to `checkBackups` cannot get more cells (PE3).
   operation({
     request: message("checkChanges"),
     answer: fields({ nodeId: ID, changes: optional(record({ unstoredMs: optional(COUNT), hasBase: BOOLEAN })) }),

@@ -34,7 +34,7 @@ import {
 import { ClusterSecret } from "../secrets/cluster-secret.ts";
 import { TICKET_ID } from "../tickets/ticket-operations.ts";
 import { readLegalMembership } from "./cluster-state.ts";
-import { markable, markableMessage } from "./learner-mark.ts";
+import { markable, markableMessage } from "../compat/learner-mark.ts";
 import { ADDRESSES, CLUSTER_ID, CLUSTER_STATE, FEATURES, NODE_RECORD } from "./node-fields.ts";
 import { readSoftware, softwareRow } from "./node-registry.ts";
 
@@ -140,8 +140,8 @@ export const PEER_EXCHANGES = [
     answer: list(limits.nodeAddressesMax, enumeration(PEER_CONTACTS)),
     tag: 6,
   },
-  // The leader asks every member for its features before it uses one that earlier releases would not understand. Nodes
-  // of releases that predate this message refuse it.
+  // The leader asks every member for its features before it uses one that a member may lack. A node that does not
+  // know this message has no features.
   { request: message("listFeatures"), answer: FEATURES, tag: 7 },
   // Asks a member to store a replica of a blob. The member fetches the content from the sender or another member, and
   // protects it from garbage collection until the write that needs it has ended. It answers when the content is
@@ -191,8 +191,8 @@ export const PEER_EXCHANGES = [
   { request: message("fetchContent", { voters: NODE_IDS }), answer: NOTHING, tag: 17 },
   // Asks a new node whether its configured list of members consists of exactly these addresses.
   { request: message("hasOnlyName", { addresses: ADDRESSES }), answer: BOOLEAN, tag: 18 },
-  // A member of release 0.7.0 or earlier sends this to the leader before its first read in a term. The leader answers
-  // when it has deleted expired keys.
+  // A follower sends this to the leader before its first read in a term, if either of them does not know `endOverdue`.
+  // The leader responds when it has deleted expired keys.
   { request: message("awaitLeader"), answer: NOTHING, tag: 19 },
   // Asks a member for digests of its replicas of documents, grouped by the next longer prefixes of the documents' ids.
   {

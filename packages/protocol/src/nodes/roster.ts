@@ -10,7 +10,7 @@ export interface Roster {
    * Nodes that may join although they already have a log, because no operator has removed them. The newest comes last.
    */
   readonly invited: readonly NodeId[];
-  /** The members and invited nodes that must never get a vote. Release 0.6.0 cannot read a roster that has any. */
+  /** The members and invited nodes that must never get a vote. They need the write level `permanentLearners`. */
   readonly permanentLearners?: readonly NodeId[];
 }
 

@@ -14,7 +14,7 @@ export function notMemberError(): AspenError {
   return new AspenError("forbidden", "only members are in the node registry", { details: NOT_A_MEMBER });
 }
 
-/** Whether the error says that a node is not a member of its cluster. Errors of older releases lack this detail. */
+/** Whether the error says that a node is not a member of its cluster. Not every node sends this detail. */
 export function deniesMembership(error: AspenError): boolean {
   return error.details["isMember"] === false;
 }

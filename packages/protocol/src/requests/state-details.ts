@@ -10,13 +10,13 @@ export type StateDetailsAnswer = StateDetails & { readonly nodeId: NodeId };
 
 /**
  * A node lists this task in `failingTasks` while it sees a second cluster with the same secret. It is reported as a
- * task because earlier clients can show that, whereas they would refuse an answer with an additional field.
+ * task because every client can show a task, whereas the response cannot get an additional field (PE3).
  */
 export const OTHER_CLUSTER_TASK = "the check for a second cluster";
 
 /**
- * The names of the tasks of automatic backups. Only `checkBackups` lists them, because the health check of an earlier
- * release would count them as faults, for which a supervisor restarts the node.
+ * The names of the tasks of automatic backups. Only `checkBackups` lists them, because a health check that does not
+ * know them would count them as faults, for which a supervisor restarts the node.
  */
 export const BACKUP_TASKS = {
   backup: "the automatic backup",

@@ -1,6 +1,6 @@
 /**
  * Records which client ticket was used to issue each ticket of a document, or to give the cluster its own ticket for
- * that document. There is one system entry for each document, which earlier releases apply like any other entry.
+ * that document. There is one system entry for each document, which needs no write level.
  */
 import { decodeRow, encodeRow } from "@aspenjs/codec";
 import { limits, SYSTEM_KEY_PREFIX } from "@aspenjs/kv";

@@ -1,6 +1,6 @@
 /**
  * Records the key prefixes of the ticket that created a lease, in one system entry for each lease whose creator had
- * prefixes. The entry is bound to the lease, so it ends with it. Earlier releases apply it like any other entry.
+ * prefixes. The entry is bound to the lease, so it ends with it. It is an ordinary entry, and needs no write level.
  */
 import { SYSTEM_KEY_PREFIX, type LeaseId } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";

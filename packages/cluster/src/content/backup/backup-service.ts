@@ -20,8 +20,8 @@ export interface BackupServiceDeps extends Omit<BackupSourceDeps, "wallMs" | "is
  */
 const SKIP_LOST_VALUES = 1;
 /**
- * A header flag with which the client asks for a report of omitted content. It is optional because clients of earlier
- * releases fail on that unknown chunk.
+ * A header flag with which the client asks for a report of omitted content. It is optional because a client that
+ * does not know that chunk would fail on it.
  */
 const REPORT_OMISSIONS = 2;
 const LOGGED_KEYS_MAX = 5;

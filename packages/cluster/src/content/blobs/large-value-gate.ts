@@ -15,6 +15,7 @@ import {
 } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { featuresOfMember } from "../../compat/member-features.ts";
+import { noLargeValuesText } from "../../compat/upgrade-advice.ts";
 import type { PeerClient } from "../../core/network/peer-client.ts";
 import type { PeerDirectory } from "../../core/network/peer-directory.ts";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
@@ -129,7 +130,6 @@ export class LargeValueGate {
 
   async #ask(member: NodeRecord, peers: LargeValueGateDeps["peers"]): Promise<void> {
     const details = { nodeId: member.nodeId, outcome: "not_applied" };
-    const prefix = `values above 1 MiB need all members, and node ${member.nodeId}`;
     let features: readonly string[];
     try {
       features = await featuresOfMember(peers, member);
@@ -137,10 +137,11 @@ export class LargeValueGate {
       if (!(error instanceof AspenError)) throw error;
       // The request can fail for a moment although the member runs, for example just after its start.
       if (this.#deps.roster.has(member.nodeId)) return;
-      throw new AspenError("unavailable", `${prefix} does not answer. Start it`, { details, cause: error });
+      const message = `values above 1 MiB need all members, and node ${member.nodeId} does not answer. Start it`;
+      throw new AspenError("unavailable", message, { details, cause: error });
     }
     if (features.includes(LARGE_VALUES)) return;
-    throw new AspenError("value_too_large", `${prefix} has an earlier release. Upgrade it first`, { details });
+    throw new AspenError("value_too_large", noLargeValuesText(member.nodeId), { details });
   }
 }
 

@@ -365,7 +365,7 @@ function ignoreAbsence(error: unknown): false {
   throw error;
 }
 
-/** Ignores the failure of a request to a member that is unreachable or has an earlier release. */
+/** Ignores the failure of a request to a member that is unreachable or does not know the request. */
 function ignoreFailure(error: unknown): [] {
   if (error instanceof AspenError) return [];
   throw error;

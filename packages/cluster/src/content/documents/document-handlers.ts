@@ -1,13 +1,7 @@
 /** Answers the requests of clients about documents. The ticket was checked for the keys that each of them names. */
 import type { SharedDocument } from "@aspenjs/docs-crdt";
 import { visibleChanges, visibleValue } from "@aspenjs/docs-crdt/internal";
-import {
-  limits as apiLimits,
-  type DocumentStatus,
-  type DocumentSynchronization,
-  type DocumentValue,
-  type KeyOrigin,
-} from "@aspenjs/kv";
+import { limits as apiLimits, type DocumentSynchronization, type DocumentValue, type KeyOrigin } from "@aspenjs/kv";
 import { protocolLimits } from "@aspenjs/protocol";
 import {
   keyOriginKey,
@@ -19,6 +13,7 @@ import {
 } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { waitAtMost } from "@aspenjs/runtime/internal";
+import { listWithoutPages } from "../../compat/unpaged-documents.ts";
 import type { ShownTicket } from "../../core/tickets/ticket-checker.ts";
 import type { Handlers, RequestContext } from "../../foundation/request-handlers.ts";
 import { assertInTransferScope, assertMayTransfer, isTransferred } from "./catalog/transfer-scope.ts";
@@ -59,7 +54,8 @@ export function documentHandlers(available: DocumentAccessDeps | undefined): Han
       return deps().documents.use(row, (document) => work({ row, document }, request, context));
     };
   return {
-    listDocuments: (_request, { ticket }) => listAll(deps(), ticket),
+    listDocuments: (_request, { ticket }) =>
+      listWithoutPages((request) => pageDocuments(deps().documents, request, ticket)),
     pageDocuments: (request, { ticket }) => pageDocuments(deps().documents, request, ticket, deps().clock),
     listHeldBack: (_request, { ticket }) => listHeldBack(deps().documents, ticket),
     async createDocument(request, { ticket }) {
@@ -105,14 +101,6 @@ export function documentHandlers(available: DocumentAccessDeps | undefined): Han
     synchronizeDocument: onReplica((open) => synchronize(deps(), open)),
     keyOrigin: ({ key }) => originOf(deps(), key),
   };
-}
-
-/** Lists all documents in one answer, for clients of earlier releases, which cannot ask for a second page. */
-async function listAll({ documents }: DocumentAccessDeps, ticket: ShownTicket): Promise<readonly DocumentStatus[]> {
-  const limit = protocolLimits.documentsMax;
-  const page = await pageDocuments(documents, { prefix: "", after: "", limit, isWatched: false }, ticket);
-  if (!page.isTruncated) return page.documents;
-  throw new AspenError("unsupported", `the cluster has more than ${limit} documents; upgrade this client to list them`);
 }
 
 async function ensure(deps: DocumentAccessDeps, name: string, ticket: ShownTicket): Promise<undefined> {

@@ -448,7 +448,7 @@ export class NodeDocuments implements MemberDocuments {
 
 /**
  * Whether the document files may have changed without their index. That is possible below the write level
- * `documentRows`, where an earlier release or a recovery may have written them last.
+ * `documentRows`, where a node that keeps no index, or a recovery, may have written them last.
  */
 function mayHaveForeignChanges(state: ConsensusGateway): boolean {
   try {

@@ -1,5 +1,6 @@
 import type { KeyValueStateMachine, NodeSoftware } from "@aspenjs/kv";
 import { WRITE_LEVELS, writeLevelFeatures } from "@aspenjs/kv/internal";
+import { rollbackFeaturesOf } from "../../compat/rollback.ts";
 
 /**
  * The feature of encrypted session numbers, which only tickets for the same keys can use; see
@@ -13,9 +14,6 @@ export const DOCUMENTS = "documents";
 /** The node answers `fetchContent`; see `membership/changes/member-content.ts`. */
 export const FETCHES_CONTENT = "fetchesContent";
 
-/** The node's data directory has format 1, so that release 0.1.0 can still use it; see `write-level-keeper.ts`. */
-export const FIRST_DATA_FORMAT = "firstDataFormat";
-
 /**
  * A feature that a node lists to a client if it has so many clients that each should connect to the other members in
  * advance.
@@ -23,8 +21,8 @@ export const FIRST_DATA_FORMAT = "firstDataFormat";
 export const MANY_CLIENTS = "manyClients";
 
 /**
- * What this release understands, and earlier ones may not. `LARGE_VALUES` and `DOCUMENTS` are added by nodes that store
- * them.
+ * The features that this node always lists, and that other members may lack. A node that stores large values or
+ * documents adds `LARGE_VALUES` or `DOCUMENTS`.
  */
 export const FEATURES: readonly string[] = [SESSION_NUMBERS];
 
@@ -33,7 +31,7 @@ export const FEATURES: readonly string[] = [SESSION_NUMBERS];
  * supports.
  */
 export function writeFeaturesOf(machine: KeyValueStateMachine, software: NodeSoftware | undefined): readonly string[] {
-  return [...writeLevelFeatures(highestLevelOf(machine)), ...(software?.dataVersion === 1 ? [FIRST_DATA_FORMAT] : [])];
+  return [...writeLevelFeatures(highestLevelOf(machine)), ...rollbackFeaturesOf(software)];
 }
 
 /** The highest write level that a node with this state machine supports. */

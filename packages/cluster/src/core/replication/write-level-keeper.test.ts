@@ -2,7 +2,7 @@ import type { LogRecord, WriteCommand } from "@aspenjs/kv";
 import type { NodeId } from "@aspenjs/ports";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { MemoryCluster } from "../../../test/memory-cluster.ts";
-import { forEarlierClient } from "../../features/streams/log/log-filter.ts";
+import { forEarlierClient } from "../../compat/log-records.ts";
 import { PeerClient } from "../network/peer-client.ts";
 
 const value = new Uint8Array();

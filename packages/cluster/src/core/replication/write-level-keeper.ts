@@ -7,24 +7,20 @@
  * KWL2  A level is proposed only when every member, learners included, has just said that it supports it. Members need
  *       not be up afterwards.
  * KWL3  A node that does not support the level, or one that is being proposed, does not become a member.
- * KWL4  While a member could still go back to an earlier release, the level rises only for a command that needs it.
- * KWL5  A cluster at the level of batches stays there until a command asks for more, so that it can go back to release
- *       0.6.0. That command is refused without waiting for the members.
+ * KWL4  While a member lists `FIRST_DATA_FORMAT`, the level rises only for a command that needs it, so that the operator
+ *       can still undo the upgrade.
+ * KWL5  For the same reason, a cluster at `ROLLBACK_LEVEL` stays there until a command needs more. That command is
+ *       rejected without waiting for the members.
  */
-import {
-  releaseOfCommandLevel,
-  WRITE_LEVEL_MAX,
-  WRITE_LEVELS,
-  writeLevelIn,
-  writeLevelOfFeatures,
-} from "@aspenjs/kv/internal";
+import { releaseOfCommandLevel, WRITE_LEVEL_MAX, writeLevelIn, writeLevelOfFeatures } from "@aspenjs/kv/internal";
 import type { NodeRecord, PeerId } from "@aspenjs/ports";
 import { notLeaderError } from "@aspenjs/protocol/internal";
 import type { RaftView } from "@aspenjs/raft";
 import { AspenError, type Logger } from "@aspenjs/runtime";
 import { featuresOfMember } from "../../compat/member-features.ts";
+import { FIRST_DATA_FORMAT, ROLLBACK_LEVEL } from "../../compat/rollback.ts";
+import { levelTooLowText } from "../../compat/upgrade-advice.ts";
 import { limits } from "../../limits.ts";
-import { FIRST_DATA_FORMAT } from "../network/features.ts";
 import type { PeerClient } from "../network/peer-client.ts";
 import type { ConsensusGateway } from "./consensus-gateway.ts";
 import type { LeaderTerm } from "./leader-terms.ts";
@@ -46,14 +42,6 @@ interface Answer {
 }
 
 const NOT_APPLIED = { outcome: "not_applied" } as const;
-
-/** For the error message: why a node that supports only this write level may be stuck at it. */
-const LOW_LEVEL_REASONS: Readonly<Record<number, string>> = {
-  [WRITE_LEVELS.coordination]: "has a state machine without an expiry index",
-  [WRITE_LEVELS.writeOrder]: "has a state machine without scanSystem",
-  [WRITE_LEVELS.documentRows]: "runs release 0.4.0 or has a state machine without appliesBatches",
-  [WRITE_LEVELS.batches]: "runs release 0.5.0 or 0.6.0",
-};
 
 export class WriteLevelKeeper {
   readonly #deps: WriteLevelKeeperDeps;
@@ -117,7 +105,7 @@ export class WriteLevelKeeper {
   refuseAndRaise(level: number): never {
     const { role, leader } = this.#deps.raft.view;
     if (role !== "leader") throw notLeaderError(leader);
-    if (this.has(WRITE_LEVELS.batches)) {
+    if (this.has(ROLLBACK_LEVEL)) {
       const term = this.#restingTerm;
       this.#restingTerm = undefined;
       this.#isMoreWanted = true;
@@ -151,8 +139,7 @@ export class WriteLevelKeeper {
     if (supported < WRITE_LEVEL_MAX) await this.#deps.state.freshen("linearizable");
     return () => {
       if (this.#proposed <= supported && !this.has(supported + 1)) return;
-      const reason = LOW_LEVEL_REASONS[supported] ?? "runs an earlier release";
-      const message = `node ${node.nodeId} ${reason}, which cannot apply the writes of this cluster. Upgrade it first`;
+      const message = levelTooLowText(node.nodeId, supported);
       throw new AspenError("unsupported", message, { details: { ...NOT_APPLIED, nodeId: node.nodeId } });
     };
   }
@@ -170,7 +157,7 @@ export class WriteLevelKeeper {
       const isNeeded = this.#isMoreWanted;
       this.#isMoreWanted = false;
       if (this.has(ownLevel)) return true;
-      if (!isNeeded && (features.includes(FIRST_DATA_FORMAT) || this.has(WRITE_LEVELS.batches))) return true;
+      if (!isNeeded && (features.includes(FIRST_DATA_FORMAT) || this.has(ROLLBACK_LEVEL))) return true;
       await this.#raise(isNeeded);
       return this.has(ownLevel);
     } catch (error) {
@@ -222,7 +209,7 @@ export class WriteLevelKeeper {
 }
 
 function supportedLevel(answers: readonly Answer[], isNeeded: boolean): number {
-  // While a member could still go back to release 0.1.0, the level rises only for a command that needs it (KWL4).
+  // While a member has the first data format, the level rises only for a command that needs it (KWL4).
   if (!isNeeded && answers.some(({ features }) => features?.includes(FIRST_DATA_FORMAT))) return 0;
   return Math.min(WRITE_LEVEL_MAX, ...answers.map(({ features = [] }) => writeLevelOfFeatures(features)));
 }

@@ -41,7 +41,7 @@ export function floorRefusal(nodeId: NodeId, availableBytes: number): AspenError
 }
 
 /**
- * Whether an error means that a node has no room. It includes `disk_full`, with which earlier releases refuse large
+ * Whether an error means that a node has no room. It includes `disk_full`, with which some members reject large
  * values.
  */
 export function isLackOfSpace({ code, details }: AspenError): boolean {

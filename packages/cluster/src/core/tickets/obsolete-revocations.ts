@@ -1,7 +1,7 @@
 /**
  * Drops the revocations that a new cluster secret has made obsolete, so that the list has room again.
  *
- * A revocation does not say which secret signed its ticket, and earlier releases could not read a list that did. So a
+ * A revocation does not say which secret signed its ticket, and the format of the list cannot change (PE3). So a
  * second entry, the checkpoint, holds a copy of the list from a moment at which only one secret was valid, and the name
  * of that secret. Neither those tickets nor any that descend from them can have a later secret.
  *
@@ -17,11 +17,11 @@ import {
   encodeRevocations,
   REVOCATION_CHECKPOINT_KEY,
   REVOCATIONS_KEY,
-  SECRET_ROTATION_KEY,
   type Revocation,
 } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock } from "@aspenjs/runtime";
 import { SerialQueue } from "@aspenjs/runtime/internal";
+import { secretOfImpliedCheckpoint } from "../../compat/implied-checkpoint.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { systemEntries, writeSystemEntries } from "../replication/system-entries.ts";
 import { SystemValue } from "../replication/system-value.ts";
@@ -116,14 +116,10 @@ export class ObsoleteRevocations {
     throw new AspenError("unavailable", "others are changing the revoked tickets; try again");
   }
 
-  /** Earlier releases make no checkpoints. A list that is unchanged since before the first rotation is as good as one. */
   #impliedCheckpoint(): Checkpoint | undefined {
     const { state, keyring, readList } = this.#deps;
-    const changed = state.machine.get(REVOCATIONS_KEY)?.modRevision ?? Infinity;
-    const rotated = state.machine.get(SECRET_ROTATION_KEY)?.createRevision ?? 0;
-    const { phase, retired } = keyring.rotation;
-    const secretName = retired.at(-1);
-    if (changed > rotated || phase !== "settled" || secretName === undefined) return undefined;
+    const secretName = secretOfImpliedCheckpoint(state.machine, keyring.rotation);
+    if (secretName === undefined) return undefined;
     return { secretName, revocations: readList() };
   }
 

@@ -2,9 +2,9 @@
  * Knows which tickets a client ticket descends from, so that it ends when one of them is revoked.
  *
  * The id of a ticket has a name in its bytes 6 to 11. A ticket that another one has issued has the name of that issuer
- * in its first six bytes, and a mark in its last four. The signature covers the id, and earlier releases take it for
- * random bytes. Only when such a ticket issues tickets itself does the replicated state get an entry: the names of all
- * its issuers.
+ * in its first six bytes, and a mark in its last four. The signature covers the id, and a node that does not know
+ * this layout treats it as random bytes. Only when such a ticket issues tickets itself does the replicated state get an
+ * entry: the names of all its issuers.
  *
  * Invariants
  * KTK1  A ticket gets no later expiry than its issuer, and is refused once any ticket that it descends from is revoked.

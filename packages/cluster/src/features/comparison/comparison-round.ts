@@ -38,7 +38,7 @@ export async function collectVerdict(
   }
 }
 
-/** Counts a member as absent if the request failed, because it is unreachable or has an earlier release. */
+/** Counts a member as absent if the request failed, because it is unreachable or does not know the request. */
 function asAbsent(error: unknown): ChecksumAnswer {
   if (error instanceof AspenError) return { kind: "absent" };
   throw error;

@@ -1,4 +1,4 @@
-import type { Term } from "@aspenjs/ports";
+import { awaitLeaderHandler } from "../../compat/await-leader.ts";
 import type { Feature, Needs } from "../../foundation/feature.ts";
 import { KeySweeper } from "./key-sweeper.ts";
 import { OverdueKeys } from "./overdue-keys.ts";
@@ -15,19 +15,7 @@ export function expiryFeature(
 
   const endOverdueKeys = (): Promise<void> => overdue.end(ALL_KEYS);
 
-  // A follower of release 0.7.0 or earlier does not look for overdue keys. It asks this before its first read in a term,
-  // and again after each timeout, so the requests of a term share one deletion.
-  let deletion: { readonly term: Term; readonly done: Promise<void> } | undefined;
-  const awaitLeader = (): Promise<void> =>
-    gate.asLeader(() => {
-      if (deletion?.term === gate.term) return deletion.done;
-      const done = endOverdueKeys().catch((error: unknown) => {
-        if (deletion?.done === done) deletion = undefined;
-        throw error;
-      });
-      deletion = { term: gate.term, done };
-      return done;
-    });
+  const awaitLeader = awaitLeaderHandler(gate, endOverdueKeys);
 
   const feature = {
     name: "expiry",

@@ -10,7 +10,7 @@ import type { Term } from "@aspenjs/ports";
 const RATE = 1.01;
 
 export type LeaderTime =
-  /** The leader of this term runs release 0.7.0 or earlier, and cannot end keys for a follower. */
+  /** The leader of this term does not know `endOverdue`, and so cannot end keys for a follower. */
   | { readonly kind: "unsupported"; readonly term: Term }
   | { readonly kind: "answered"; readonly term: Term; readonly logTimeMs: number; readonly askedMs: number };
 

@@ -7,8 +7,7 @@
  * KN1  Under a ticket for other key prefixes, a session does not exist.
  * KN2  All nodes know the key of the numbers from the replicated state, so a session survives a change of leader, a
  *      restart, and the replacement of the cluster secret.
- * KN3  The key is made when all members understand it. Until then clients get the numbers of the log, as in earlier
- *      releases.
+ * KN3  The key is made when all members understand it. Until then clients get the plain numbers of the log.
  */
 import { protocolLimits, type SessionReference } from "@aspenjs/protocol";
 import { decodeSessionKey, encodeSessionKey, SESSION_KEY_KEY } from "@aspenjs/protocol/internal";
@@ -121,8 +120,8 @@ export class SessionNumbers {
         this.#key.value === undefined ? random.bytes(protocolLimits.sessionKeyBytes) : undefined,
       );
     } catch (error) {
-      // A member is unreachable or has an earlier release, or this node no longer leads. Clients then keep getting
-      // plain numbers.
+      // A member is unreachable or does not know the request, or this node no longer leads. Clients then keep
+      // getting plain numbers.
       if (!(error instanceof AspenError)) throw error;
     }
   }

@@ -105,8 +105,8 @@ async function prepareToServe(
 /** Deletes the record of the clocks, as a leader that does not count downtime must. */
 async function tryToDeleteRecord(state: ConsensusGateway, logger: Logger): Promise<void> {
   try {
-    if (state.machine.get(CLOCK_RECORD_KEY) !== undefined)
-      await state.propose({ kind: "delete", key: CLOCK_RECORD_KEY });
+    if (state.machine.get(CLOCK_RECORD_KEY) === undefined) return;
+    await state.propose({ kind: "delete", key: CLOCK_RECORD_KEY });
   } catch (error) {
     if (!isLasting(error)) throw error;
     logger.log("warn", "the record of the clocks cannot be deleted", { reason: error.message });

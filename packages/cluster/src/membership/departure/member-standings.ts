@@ -162,7 +162,7 @@ export class MemberStandings {
     try {
       if (await this.#deps.peers.request(peerId, { kind: "announceClosing" })) this.noteClosing(peerId);
     } catch (error) {
-      // A member that has an earlier release, or does not answer, counts as staying for as long as it is connected.
+      // A member that does not know the request, or does not respond, counts as staying while it is connected.
       if (!(error instanceof AspenError)) throw error;
     }
   }

@@ -103,7 +103,7 @@ export class ClusterFormation {
       voters: view.voters ?? (config.isPromotingLearners ? apiLimits.peersMax : undefined),
       unlisted: unlistedMembers(view),
       isNew: this.isNew,
-      // The request to leave is not marked, so that a leader of an earlier release can consent too.
+      // The request to leave lacks `isPermanentLearner`, so that a leader that cannot decode that field can consent too.
       ...(view.isPermanentLearner === true && !this.#stopping.signal.aborted && { isPermanentLearner: true }),
     });
   }

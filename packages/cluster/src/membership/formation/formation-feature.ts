@@ -1,6 +1,7 @@
 import type { PeerId } from "@aspenjs/ports";
 import type { PrepareInitAnswer, PrepareInitMessage } from "@aspenjs/protocol/internal";
 import type { ClientEntrance } from "../../clients/client-entrance.ts";
+import { impliesClosing } from "../../compat/formation/earlier-instances.ts";
 import type { NodeObserver } from "../../core/observation/node-observer.ts";
 import type { WriteLevelKeeper } from "../../core/replication/write-level-keeper.ts";
 import type { Feature, Needs } from "../../foundation/feature.ts";
@@ -83,8 +84,7 @@ export function formationFeature(node: FormationNeeds, uses: Uses) {
       hasOnlyName: ({ addresses }) => addresses.join() === discovery?.members?.join(),
       prepareInit: (message) => prepareMember(node, founding, message),
       announceCopy: (message, { peerId }) => {
-        // Instances of release 0.4.0 have no other way to say that they are closing.
-        if (message.phase === "leaving" && message.node.peerId === peerId) uses.standings.noteClosing(peerId);
+        if (impliesClosing(message, peerId)) uses.standings.noteClosing(peerId);
         return calls.receive(message, peerId);
       },
       joinAsLearner: (message, { peerId }) => {

@@ -8,7 +8,7 @@ const ID_BYTES = 16;
 /**
  * Tells two clusters with one secret apart. Their cluster ids are equal, because those follow from the secret, and
  * cannot change, because tickets name them. So the first leader that hears from an instance stores a random number,
- * also in a cluster that an earlier release has founded.
+ * also in an existing cluster that has none yet.
  */
 export class FoundingId {
   readonly #stored: SystemValue<string>;

@@ -1,5 +1,4 @@
 import type { PeerAddress, PeerId } from "@aspenjs/ports";
-import { clientTicketBytes, decodeClientAnswer, encodeClientCall, PROTOCOL_IDS } from "@aspenjs/protocol";
 import {
   deniesMembership,
   isUnknownRequest,
@@ -9,8 +8,9 @@ import {
   type NodeDescription,
 } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { assert } from "@aspenjs/runtime/internal";
 import type { ClientEntrance } from "../../clients/client-entrance.ts";
+import { joinWithoutAnnouncement, rejectsForwardedMessages } from "../../compat/formation/earlier-leader.ts";
+import { LEARNER_NEEDS_UPGRADE } from "../../compat/upgrade-advice.ts";
 import type { Needs } from "../../foundation/feature.ts";
 import { limits } from "../../limits.ts";
 import { asAspenError } from "../../tasks/background-faults.ts";
@@ -18,7 +18,6 @@ import type { PeerRecords } from "../peers/peer-records.ts";
 import { addressOf, answeringNodes } from "./address-reports.ts";
 import { kinshipOf, learnersWithLeader, missingMajority } from "./formation-plan.ts";
 import type { FormationView } from "./formation-view.ts";
-import { LEARNER_NEEDS_UPGRADE } from "./refusals.ts";
 import type { VoterKeeper } from "./voter-keeper.ts";
 import { AGREED, VOTERS_DEFAULT, wait, type Announcement, type Verdict } from "./voter-plan.ts";
 
@@ -71,7 +70,11 @@ export class LeaderCalls {
     }
     if (errors.some(isUnknownRequest)) {
       if (announcement.isPermanentLearner === true) return wait(LEARNER_NEEDS_UPGRADE);
-      return this.#askEarlierRelease(announcement, members).catch((cause: unknown) => failed(asAspenError(cause)));
+      const voters = announcement.voters ?? VOTERS_DEFAULT;
+      return joinWithoutAnnouncement(this.#deps, { ...announcement, voters }, members).then(
+        (hasPromoted) => (hasPromoted ? wait("the members are being changed") : AGREED),
+        (cause: unknown) => failed(asAspenError(cause)),
+      );
     }
     const error = errors.find(({ retryable }) => !retryable) ?? errors.find(namesMissingVoters) ?? errors[0];
     return denial ?? failed(error ?? new AspenError("unavailable", "no member answers"));
@@ -117,9 +120,7 @@ export class LeaderCalls {
     if (peerId === undefined) throw this.explain(new AspenError("unavailable", "no leader is known"));
     if (!isOwn) throw notLeaderError(leader);
     return peers.request(peerId, message).catch((error: unknown) => {
-      // A leader of an earlier release refuses forwarded messages, so the sender is redirected to ask the leader
-      // itself.
-      throw AspenError.isCode(error, "forbidden") && !deniesMembership(error) ? notLeaderError(leader) : error;
+      throw rejectsForwardedMessages(error) ? notLeaderError(leader) : error;
     });
   }
 
@@ -137,53 +138,6 @@ export class LeaderCalls {
     return new AspenError(error.code, `${error.message}: ${missing}`, {
       details: { ...error.details, missingVoters: true },
     });
-  }
-
-  /**
-   * Asks a member for the leader's address by greeting it as a client, because earlier releases tell only their clients
-   * where the leader is.
-   */
-  async #leaderKnownTo(peerId: PeerId): Promise<readonly PeerAddress[]> {
-    const { clients } = this.#deps;
-    // The ticket replaces that of the local callers, which share this connection, so it must allow as much as theirs.
-    const ticket = clientTicketBytes(
-      clients.issuer.issueClientTicket({ access: "admin", keyPrefixes: [], ttlMs: undefined }),
-    );
-    assert(ticket.kind === "bytes", "a node can read its own ticket");
-    const deadlineMs = limits.clusterCallMs;
-    const hello = encodeClientCall({ deadlineMs, request: { kind: "hello", ticket: ticket.bytes } });
-    const { nodes, leader } = decodeClientAnswer(
-      "hello",
-      await clients.local.borrowed.request(peerId, PROTOCOL_IDS.client, hello, { deadlineMs }),
-    );
-    return nodes.filter(({ nodeId }) => nodeId === leader);
-  }
-
-  /** Under a leader of release 0.3.0 or earlier, an instance joins and takes a free vote by itself. */
-  async #askEarlierRelease(
-    { node, phase, voters = VOTERS_DEFAULT, unlisted }: Announcement,
-    members: readonly PeerAddress[],
-  ): Promise<Verdict> {
-    const { directory, peers, clients } = this.#deps;
-    const { membership } = directory;
-    if (phase === "empty") {
-      const [leader] = await Promise.allSettled(members.slice(0, 1).map(({ peerId }) => this.#leaderKnownTo(peerId)));
-      await peers.joinAsLearner(
-        node,
-        [...(leader?.status === "fulfilled" ? leader.value : []), ...members].flatMap(({ addresses }) => addresses),
-      );
-    }
-    if (phase !== "complete" || !membership.learners.includes(node.nodeId)) return AGREED;
-    const replace = unlisted.find((nodeId) => membership.voters.includes(nodeId));
-    if (replace === undefined && membership.voters.length >= voters) return AGREED;
-    const client = clients.local.createClient();
-    const options = { ...(replace !== undefined && { replace }), deadlineMs: limits.clusterCallMs };
-    try {
-      await client.cluster.promoteLearner(node.nodeId, options);
-    } finally {
-      await client.close();
-    }
-    return wait("the members are being changed");
   }
 }
 

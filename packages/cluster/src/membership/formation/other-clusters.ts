@@ -72,8 +72,8 @@ export class OtherClusters {
       const stranger = await peers
         .request(peerId, { kind: "describeFounding" }, limits.featuresMs)
         .catch((error: unknown) => {
-          // Keep the last answer if the request fails: the node has an earlier release, or does not answer at the
-          // moment.
+          // Keep the last answer if the request fails: the node does not know the request, or does not respond at
+          // the moment.
           if (error instanceof AspenError) return last?.stranger;
           throw error;
         });

@@ -6,11 +6,6 @@ export const NEVER_MERGED =
   "Clusters are never merged, so keep all directories until you know which data you need. Then stop all instances of the other " +
   "cluster; if you start them with empty directories, the service loses the data of that cluster";
 
-/** What an instance with `voter: false` waits for while a leader could give it a vote by mistake. */
-export const LEARNER_NEEDS_UPGRADE =
-  '"voter: false" needs release 0.7.0 or later on every member, because an earlier leader could give this instance a vote. ' +
-  "Upgrade all members before you set it";
-
 /** Why empty instances found no cluster after they have met a permanent learner with data at this address. */
 export function survivorText(address: string): string {
   return (

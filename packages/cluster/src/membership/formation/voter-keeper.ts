@@ -3,6 +3,7 @@ import { findNodeRecord, memberIds, type NodeId, type NodeRecord } from "@aspenj
 import { notMemberError } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
+import { LEARNER_NEEDS_UPGRADE } from "../../compat/upgrade-advice.ts";
 import type { LeaderTerm } from "../../core/replication/leader-terms.ts";
 import type { WriteLevelKeeper } from "../../core/replication/write-level-keeper.ts";
 import type { Needs } from "../../foundation/feature.ts";
@@ -11,7 +12,6 @@ import type { LocalController } from "../changes/local-controller.ts";
 import type { PeerRecords } from "../peers/peer-records.ts";
 import type { RegistryKeeper } from "../registry/registry-keeper.ts";
 import type { FoundingId } from "./founding-id.ts";
-import { LEARNER_NEEDS_UPGRADE } from "./refusals.ts";
 import { timing } from "./timing.ts";
 import {
   AGREED,

@@ -123,8 +123,8 @@ function planUsualChange(members: readonly Member[]): VoterChange | undefined {
 }
 
 /**
- * Whether a non-voter has been silent for so long that it is removed. Instances of earlier releases are not on the
- * roster; they are recognized by having lost their vote to another, and by missing from a list of members.
+ * Whether a non-voter has been silent for so long that it is removed. An instance that never announces itself is
+ * not on the roster. It counts as an instance if another node has taken its vote, and it is missing from some member's list.
  */
 function isGone(
   { nodeId, isVoter, isInstance, presence, silenceMs, substitute }: Member,

@@ -176,7 +176,7 @@ export class AutomaticBackups {
         triedMs = clock.nowMs();
       }
       const ledger = this.#ledger.read();
-      // A leader of release 0.7.0 may never begin such a backup, so the wait for its start is short.
+      // A leader that stores no changes may never begin such a backup, so the wait for its start is short.
       const isUnderWay = ledger?.begun === undefined || ledger.begun.name !== ledger.verified?.name;
       const mayComplete = isUnderWay && raft.view.leader !== undefined && !this.#reports.isFailing("marker");
       // The leader need not guess, because it knows how its own attempts end.

@@ -35,6 +35,7 @@ import type { BackupLedger, LedgerBackup } from "@aspenjs/protocol/internal";
 import { AspenError, type Random } from "@aspenjs/runtime";
 import { bytesToHex } from "@aspenjs/runtime/internal";
 import { sha256 } from "@aspenjs/runtime/internal/crypto";
+import { REPLACED_BECOMES_READ_ONLY } from "../../../compat/upgrade-advice.ts";
 import type { Liveness } from "./marker-watch.ts";
 import { timing } from "../parts/timing.ts";
 
@@ -219,8 +220,8 @@ export function rivalProblem(view: BackupView, location: string): string | undef
   const files = `this cluster has aspen-${own.id}*, and the other aspen-${rival.id}*`;
   if (predecessorIdsOf(own).includes(rival.id)) {
     return (
-      `the cluster that this one has replaced runs again, and uses ${location}. It becomes read-only when it has a ` +
-      `leader, unless it runs release 0.7.0. Stop it, and keep its disks if you need its last writes: ${files}`
+      `the cluster that this one has replaced runs again, and uses ${location}. ${REPLACED_BECOMES_READ_ONLY}. ` +
+      `Stop it, and keep its disks if you need its last writes: ${files}`
     );
   }
   const isParent = backupOfName(ledger.origin)?.seriesId === rival.id;

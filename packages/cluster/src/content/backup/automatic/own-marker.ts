@@ -11,6 +11,7 @@ import {
 import type { BackupDestination } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
 import { bytesToHex, SerialQueue } from "@aspenjs/runtime/internal";
+import { REWRITE_MARKER_STEP, rewriteMarkerFile } from "../../../compat/backups.ts";
 import type { Needs } from "../../../foundation/feature.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
 import { timing } from "../parts/timing.ts";
@@ -32,8 +33,8 @@ interface Shown {
 }
 
 /**
- * Shows at the destination that this node runs, by a new sign of life at each renewal. It also rewrites the node's
- * marker, which is all that release 0.7.0 looks at. A bucket may refuse that, and so nothing depends on it.
+ * Shows at the destination that this node runs, by a new sign of life at each renewal. Each renewal also calls
+ * `rewriteMarkerFile`, whose failure is only logged.
  */
 export class OwnMarker {
   readonly #deps: Needs<"nodeId" | "clock" | "random" | "logger"> & { readonly destination: BackupDestination };
@@ -82,7 +83,7 @@ export class OwnMarker {
   }
 
   async #renew({ seriesId, state }: MarkerContent, signal: AbortSignal): Promise<void> {
-    const { nodeId, destination, clock, random } = this.#deps;
+    const { nodeId, destination, clock } = this.#deps;
     const last = this.#shown?.owner.seriesId === seriesId ? this.#shown : undefined;
     const startMs = clock.nowMs();
     const isFresh = startMs - (last?.writtenMs ?? -Infinity) < timing.renewalMs - timing.renewalRetryMs;
@@ -90,9 +91,7 @@ export class OwnMarker {
     const owner = { seriesId, nodeId, process: this.#process };
     const shown = { owner, state, name: lifeName(owner, (this.#count += 1), state), writtenMs: undefined };
     this.#shown = shown;
-    const marker = { state, renewal: bytesToHex(random.bytes(RANDOM_BYTES)), process: this.#process };
-    const marked = writeSmallFile(destination, markerName(seriesId, nodeId), marker, signal);
-    const attempted = this.#attempt("rewrite the marker for release 0.7.0", marked);
+    const attempted = this.#attempt(REWRITE_MARKER_STEP, rewriteMarkerFile(this.#deps, owner, state, signal));
     try {
       await writeSmallFile(destination, shown.name, undefined, signal);
     } finally {

@@ -12,6 +12,7 @@ import {
   type ChangeCursor,
   type RestoreNote,
 } from "@aspenjs/protocol/internal";
+import { noteOfRestore } from "../../../compat/backups.ts";
 
 const SCAN_BYTES = 65_536;
 
@@ -56,9 +57,7 @@ export class RestoredStart {
   #noteOf(ledger: BackupLedger | undefined): RestoreNote | undefined {
     if (ledger?.origin === undefined || ledger.verified?.name !== ledger.origin) return undefined;
     const entry = this.#machine.get(RESTORE_NOTE_KEY);
-    const note = entry && tryDecode(decodeRestoreNote, entry.value);
-    // After a restore by release 0.7.0, the note is missing, or is that of an earlier restore.
-    return note?.origin === ledger.origin ? note : undefined;
+    return noteOfRestore(entry && tryDecode(decodeRestoreNote, entry.value), ledger.origin);
   }
 }
 

@@ -1,5 +1,6 @@
 import { backupOfName, dateOfMoment } from "@aspenjs/data-directory/internal";
 import { BACKUP_TASKS as TASKS, type BackupLedger, type RestoreNote } from "@aspenjs/protocol/internal";
+import { noteOfRestore } from "../../../compat/backups.ts";
 import type { Needs } from "../../../foundation/feature.ts";
 import type { NodeWarning, NodeWarnings } from "../../../foundation/node-warnings.ts";
 
@@ -48,8 +49,7 @@ export class BackupReports {
         message: `an older backup was restored, because these are damaged: ${damaged.join(", ")}`,
       });
     }
-    // After a restore by release 0.7.0, the note is missing, or is that of an earlier restore.
-    const note = stored?.origin === origin ? stored : undefined;
+    const note = noteOfRestore(stored, origin);
     const date = dateOfMoment(note?.momentMs ?? backup.createdMs);
     if (note?.problem !== undefined) this.showLoss(`the restore has ended at ${date}: ${note.problem}`);
     const message =

@@ -124,7 +124,7 @@ export class Replacement implements ReplacementPort {
 
   #verdict(): FenceVerdict {
     if (this.isReplaced) {
-      // It is retryable, so that workers and holders of locks wait as in an outage, also those of earlier releases.
+      // The error is retryable, so that workers and lock holders wait as in an outage, even if they ignore its reason.
       const details = { reason: READ_ONLY_REASON, outcome: "not_applied" };
       return {
         kind: "refuse",

@@ -46,8 +46,8 @@ const NO_SETTINGS: DocumentSettings = { exportedPrefixes: [], imported: undefine
 const IMPORT_DEFAULTS: DocumentImport = { priority: 100, isEnabled: true, prefixes: [], excludedPrefixes: [] };
 
 /**
- * Each change of the shared list also moves up to this many documents, which earlier releases put there, into rows of
- * their own.
+ * Below the write level `documentRows`, all documents share one list. From that level on, each change of the list also
+ * moves up to this many of them into rows of their own.
  */
 const MOVED_MAX = 100;
 const TRIES_MAX = 16;

@@ -20,8 +20,8 @@ export interface OpenReplicasDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   /**
-   * Whether the files may have been changed by something that does not update the index, such as an earlier release or
-   * a restore.
+   * Whether the files may have been changed by something that does not update the index, such as a restore, or a
+   * node from before an upgrade.
    */
   readonly isIndexStale: boolean;
   readonly options: DocumentOptions;

@@ -170,7 +170,7 @@ export class DocumentPeers {
       const reader = shared.get(row.documentId);
       const isExpired = reader !== undefined && (endOfGrants(reader.grants) ?? Infinity) < clock.wallMs();
       const isRevoked = reader !== undefined && document.replica.set.isRevoked(reader.author);
-      // A peer of an earlier release stays connected when it refuses the ticket of this cluster.
+      // Not every peer disconnects when it rejects the ticket of this cluster, so this node ends the sharing itself.
       const isRefusing =
         row.peers.some((peer) => peer.peerId === peerId) &&
         sync.statusOf(document).some((status) => status.peerId === peerId && isRefusal(status.problem));

@@ -9,7 +9,7 @@ const ERRORS = {
 };
 
 async function hasDocumentContent(peerId) {
-  if (peerId in ERRORS) throw ERRORS[peerId];
+  if (peerId in ERRORS) return Promise.reject(ERRORS[peerId]);
   return peerId === "dead" ? new Promise(() => {}) : peerId !== "behind";
 }
 

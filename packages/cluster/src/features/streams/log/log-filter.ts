@@ -7,20 +7,14 @@
  * KF2  A subscriber with key prefixes gets no entries that name no keys: sessions, leases, memberships. The log does
  *      not say which keys were bound to a lease, so the end of a lease cannot be shown either.
  * KF3  No subscriber sees system keys, or the write level.
- * KF4  A client of an earlier release gets the part of a command that it can decode, marked as partial.
+ * KF4  A client of write level 0 gets the part of a command that it can decode, marked as partial.
  */
-import {
-  SYSTEM_KEY_PREFIX,
-  type KeyRange,
-  type LogAction,
-  type LogRecord,
-  type TransactionCommand,
-  type TransactionOperation,
-} from "@aspenjs/kv";
-import { atFirstLevel, filterCommand, isWrite, namesKeys } from "@aspenjs/kv/internal";
+import { SYSTEM_KEY_PREFIX, type KeyRange, type LogAction, type LogRecord } from "@aspenjs/kv";
+import { filterCommand, isWrite, namesKeys } from "@aspenjs/kv/internal";
 import type { LogEntry } from "@aspenjs/ports";
 import { unreachable } from "@aspenjs/runtime/internal";
 import { commandsOfEntry, decodeLogCommand } from "@aspenjs/protocol/internal";
+import { withPlainGets } from "../../../compat/log-records.ts";
 import { VisibleKeys } from "../../../core/tickets/visible-keys.ts";
 
 /**
@@ -43,25 +37,6 @@ export function recordsOf({ index, term, payload }: LogEntry): readonly LogRecor
     default:
       return unreachable(payload);
   }
-}
-
-/** No subscriber gets `onlyTtl`: it is internal, it changes no key, and earlier releases cannot decode it. */
-function withPlainGets(transaction: TransactionCommand): TransactionCommand {
-  const plain = (step: TransactionOperation): TransactionOperation => {
-    if (step.kind === "transaction") return withPlainGets(step);
-    return step.kind === "get" ? { kind: "get", key: step.key } : step;
-  };
-  return { ...transaction, success: transaction.success.map(plain), failure: transaction.failure.map(plain) };
-}
-
-/**
- * Reduces a record to the part that a client of an earlier release can decode, marked as partial (KF4).
- * @returns `undefined` if nothing is left
- */
-export function forEarlierClient(record: LogRecord): LogRecord | undefined {
-  if (record.kind !== "command" || !isWrite(record.action)) return record;
-  const action = atFirstLevel(record.action);
-  return action === record.action ? record : action && { ...record, action, isPartial: true };
 }
 
 export class LogFilter {

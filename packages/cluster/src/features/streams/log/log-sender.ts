@@ -21,13 +21,14 @@ import {
 import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import { largeValueError } from "../../../compat/clients-without-blobs.ts";
 import { writesBlob } from "../../../clients/written-blobs.ts";
+import { forEarlierClient } from "../../../compat/log-records.ts";
 import { limits } from "../../../limits.ts";
 import { isForeignPosition } from "../sending/foreign-position.ts";
 import { LeaderWatchdog } from "../sending/leader-watchdog.ts";
 import { writeFrames } from "../sending/write-frames.ts";
 import { foldBatches } from "../../../compat/fold-batch.ts";
 import type { LogFeed } from "./log-feed.ts";
-import { forEarlierClient, LogFilter } from "./log-filter.ts";
+import { LogFilter } from "./log-filter.ts";
 
 export interface LogSenderDeps {
   readonly stream: TransportStream;
@@ -46,7 +47,7 @@ export interface LogSenderDeps {
   /** The index of the last committed entry, as far as this node knows. */
   readonly committedIndex: () => LogIndex;
   readonly hasLeader: () => boolean;
-  /** Whether the client can read references to blobs. Clients of release 0.1.0 would take them for values. */
+  /** Whether the client can read references to blobs. Other clients would mistake them for values. */
   readonly knowsLargeValues: () => boolean;
   /** Whether the client can decode only the commands of write level 0. Default: no. */
   readonly isEarlierClient?: () => boolean;

@@ -37,7 +37,7 @@ export interface WatchSenderDeps {
    * @returns the id of the ticket
    */
   readonly authorize: (peerId: PeerId, filter?: WatchFilter) => string;
-  /** Whether the client can read references to blobs. Clients of release 0.1.0 would take them for values. */
+  /** Whether the client can read references to blobs. Other clients would mistake them for values. */
   readonly knowsLargeValues: (peerId: PeerId) => boolean;
   /**
    * Resolves with the store's revision, once this node has applied everything that was acknowledged before the call.
