@@ -18,7 +18,7 @@ import { follow } from "../follow.ts";
 import type { Lazy } from "../lazy.ts";
 import { messageOf, textOf } from "./message-text.ts";
 import { EMITTER_UID, NO_NAMESPACE, publishText, type Content, type Message } from "./messages.ts";
-import { Peers } from "./peers.ts";
+import { Peers } from "./compat/unregistered-servers.ts";
 import { isResponse, Requests, type Request } from "./requests.ts";
 
 const SERVICE = "servers";

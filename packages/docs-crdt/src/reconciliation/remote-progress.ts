@@ -7,7 +7,7 @@ import { entryId } from "../entries/entry-id.ts";
 import { decodeEntry } from "../entries/entry.ts";
 import { limits } from "../limits.ts";
 import type { DocumentRoom } from "../ports/document-room.ts";
-import { Leftovers } from "./leftovers.ts";
+import { Leftovers } from "../compat/leftovers.ts";
 
 interface Span {
   readonly after: number;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Peers } from "./peers.ts";
+import { Peers } from "./unregistered-servers.ts";
 
 test("a server of release 0.4.0 is forgotten after ten seconds of silence, and then no timer runs", () => {
   const [gone, timers] = [[], []];
