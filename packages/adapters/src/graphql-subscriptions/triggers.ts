@@ -2,8 +2,8 @@ import { AspenError } from "@aspenjs/runtime";
 
 /**
  * Builds a message for the topic: the trigger as JSON (which has no line feed), a line feed, and the payload. A space
- * after the trigger says that the payload is the JSON of a `Buffer`. No payload can imitate that mark, and engines of
- * release 0.5.0 ignore it.
+ * after the trigger says that the payload is the JSON of a `Buffer`. No payload can imitate that mark, and an engine
+ * that does not know the mark reads it as whitespace of the JSON.
  */
 export function messageOf(trigger: string, payload: string, isBuffer: boolean): string {
   return `${JSON.stringify(trigger)}${isBuffer ? " " : ""}\n${payload}`;

@@ -1,6 +1,6 @@
 /**
  * What servers and emitters tell each other. Each namespace of Socket.IO is a topic, and its messages are those of
- * `socket.io-adapter` with one more field. Servers of release 0.4.0 read and write the same topics.
+ * `socket.io-adapter` with one more field.
  */
 import type { ClientNamespace } from "@aspenjs/coordination";
 import { text } from "@aspenjs/store-kit";
@@ -25,7 +25,7 @@ export interface Content {
 export interface Message extends Content {
   readonly nsp: string;
   readonly uid: string;
-  /** The id under which the sending server is registered. Emitters and servers of release 0.4.0 have none. */
+  /** The id under which the sending server is registered. Emitters have none; see also `compat/unregistered-servers.ts`. */
   readonly serverId?: string;
 }
 

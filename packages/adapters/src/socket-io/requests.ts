@@ -6,6 +6,7 @@
  */
 import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
 import { MessageType } from "socket.io-adapter";
+import { senderOf } from "./compat/unregistered-servers.ts";
 import { NO_NAMESPACE, type Message } from "./messages.ts";
 
 export interface Request {
@@ -78,7 +79,7 @@ export class Requests {
     if (pending === undefined) return;
     if (response.type !== NO_NAMESPACE) pending.request.onResponse(response);
     if (pending.phase.kind === "waiting" && ANSWERS.has(response.type)) {
-      pending.phase.missing.delete(response.serverId ?? response.uid);
+      pending.phase.missing.delete(senderOf(response));
     }
     this.#settle(id, pending);
   }

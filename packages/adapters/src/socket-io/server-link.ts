@@ -2,10 +2,6 @@
  * Connects all namespaces of one Socket.IO server to the other servers. It has one watch of all topics and one
  * registration, so a namespace costs the cluster nothing, and a new one hears the other servers at once. It also
  * answers requests in namespaces that its server does not have.
- *
- * Servers of release 0.4.0 do not register. They send heartbeats, and count every server that has written to a
- * namespace in the last ten seconds. While such a server is heard, the link announces itself to it and answers its
- * heartbeats.
  */
 import { coordinate, type ClientNamespace, type Coordination } from "@aspenjs/coordination";
 import { decodeMessageBatch, PREFIX_DEFAULT } from "@aspenjs/coordination/internal";
@@ -13,32 +9,21 @@ import { AspenError } from "@aspenjs/runtime";
 import { bytesToHex, bytesToText, outsideContext, sleep } from "@aspenjs/runtime/internal";
 import type { Change } from "@aspenjs/store-kit";
 import { BACKGROUND_CLOCK, PLATFORM_CLOCK, PLATFORM_RANDOM } from "@aspenjs/store-kit/internal";
-import { MessageType } from "socket.io-adapter";
 import { follow } from "../follow.ts";
 import type { Lazy } from "../lazy.ts";
 import { messageOf, textOf } from "./message-text.ts";
-import { EMITTER_UID, NO_NAMESPACE, publishText, type Content, type Message } from "./messages.ts";
-import { Peers } from "./compat/unregistered-servers.ts";
+import { NO_NAMESPACE, publishText, type Content, type Message } from "./messages.ts";
+import { UnregisteredServers } from "./compat/unregistered-servers.ts";
 import { isResponse, Requests, type Request } from "./requests.ts";
 
 const SERVICE = "servers";
 const SERVERS_PREFIX = `${PREFIX_DEFAULT}service/${SERVICE}/`;
 const TOPICS_PREFIX = `${PREFIX_DEFAULT}topic/`;
 const REGISTER_RETRY_MS = 1_000;
-/**
- * The least time between two answers to heartbeats of release 0.4.0. Those come every five seconds, so this server is
- * never silent for the ten seconds after which that release forgets it.
- */
-const HEARTBEAT_PAUSE_MS = 2_500;
 
 /** The adapter of one namespace. */
 export interface Receiver {
   receive(message: Message): void;
-}
-
-interface OwnNamespace {
-  readonly receiver: Receiver;
-  heartbeatAtMs: number;
 }
 
 type Deliver = (text: string, requestId: string) => Promise<void>;
@@ -47,9 +32,15 @@ export class ServerLink {
   readonly #id = bytesToHex(PLATFORM_RANDOM.bytes(8));
   readonly #keys: Lazy<ClientNamespace>;
   readonly #onError: (error: unknown) => void;
-  readonly #namespaces = new Map<string, OwnNamespace>();
+  readonly #namespaces = new Map<string, Receiver>();
   readonly #requests = new Requests(PLATFORM_CLOCK);
-  readonly #peers = new Peers({ ...PLATFORM_CLOCK, ...BACKGROUND_CLOCK }, (id) => this.#requests.forgetServer(id));
+  /** The ids of the other servers that are registered under a lease. */
+  readonly #registered = new Set<string>();
+  readonly #unregistered = new UnregisteredServers({
+    clock: { ...PLATFORM_CLOCK, ...BACKGROUND_CLOCK },
+    send: (name, content) => this.send(name, content),
+    onGone: (id) => this.#requests.forgetServer(id),
+  });
   readonly #stop = new AbortController();
   readonly #started = Promise.withResolvers<void>();
   /**
@@ -85,20 +76,20 @@ export class ServerLink {
   }
 
   add(name: string, receiver: Receiver): void {
-    this.#namespaces.set(name, { receiver, heartbeatAtMs: -Infinity });
-    if (this.#peers.hasEarlierRelease) this.send(name, { type: MessageType.INITIAL_HEARTBEAT });
+    this.#namespaces.set(name, receiver);
+    this.#unregistered.addNamespace(name);
   }
 
   /** Removes the adapter of a namespace. When the last one is removed, the link closes. */
   async remove(name: string, receiver: Receiver): Promise<void> {
-    if (this.#namespaces.get(name)?.receiver !== receiver) return;
-    if (this.#peers.hasEarlierRelease) this.send(name, { type: MessageType.ADAPTER_CLOSE });
+    if (this.#namespaces.get(name) !== receiver) return;
+    this.#unregistered.removeNamespace(name);
     this.#namespaces.delete(name);
     if (this.#namespaces.size === 0) await this.#close();
   }
 
   serverCount(name: string): number {
-    return 1 + this.#peers.of(name).size;
+    return 1 + this.#serversIn(name).size;
   }
 
   send(name: string, content: Content): void {
@@ -144,12 +135,18 @@ export class ServerLink {
     });
   }
 
-  /**
-   * Encodes a message. In a namespace that this server does not have, it poses as an emitter, so that servers of
-   * release 0.4.0 do not count it there.
-   */
+  /** Returns the ids of the other servers that will respond to a request in the namespace. */
+  #serversIn(name: string): Set<string> {
+    return new Set([...this.#registered, ...this.#unregistered.idsIn(name)]);
+  }
+
+  #setRegistered(id: string, isRegistered: boolean): void {
+    if (isRegistered) this.#registered.add(id);
+    else if (this.#registered.delete(id)) this.#requests.forgetServer(id);
+  }
+
   #textOf(nsp: string, content: Content): string {
-    return textOf({ ...content, nsp, uid: this.#namespaces.has(nsp) ? this.#id : EMITTER_UID, serverId: this.#id });
+    return textOf({ ...content, nsp, uid: this.#unregistered.uidIn(nsp, this.#id), serverId: this.#id });
   }
 
   async #publish(name: string, text: string): Promise<void> {
@@ -169,7 +166,7 @@ export class ServerLink {
     try {
       const ids = await this.#others(keys);
       signal.throwIfAborted();
-      this.#peers.replaceRegistered(ids);
+      for (const id of new Set([...this.#registered, ...ids])) this.#setRegistered(id, ids.includes(id));
     } catch (error) {
       await changes.close();
       throw error;
@@ -177,9 +174,7 @@ export class ServerLink {
     if (this.#coordination === undefined) {
       this.#coordination = coordinate(keys);
       void this.#register(this.#coordination);
-      // This asks the servers of release 0.4.0 to announce themselves. They all answer, because every server has the
-      // namespace "/".
-      this.send("/", { type: MessageType.INITIAL_HEARTBEAT });
+      this.#unregistered.discover();
     }
     return changes;
   }
@@ -211,7 +206,7 @@ export class ServerLink {
   #onChange({ kind, key, value }: Change<Uint8Array>): void {
     if (key.startsWith(SERVERS_PREFIX)) {
       const id = key.slice(SERVERS_PREFIX.length);
-      if (id !== this.#id) this.#peers.setRegistered(id, kind === "put");
+      if (id !== this.#id) this.#setRegistered(id, kind === "put");
     } else if (key.startsWith(TOPICS_PREFIX) && value !== undefined) {
       for (const bytes of decodeMessageBatch(value)) {
         try {
@@ -224,35 +219,23 @@ export class ServerLink {
   }
 
   #onMessage(message: Message): void {
-    const { nsp, uid, serverId, data: { requestId } = {} } = message;
-    if (serverId === undefined && typeof uid === "string" && uid !== EMITTER_UID) this.#onEarlierRelease(message);
+    const { nsp, serverId, data: { requestId } = {} } = message;
+    this.#unregistered.receive(message);
     if (requestId !== undefined && isResponse(message)) this.#requests.receive(requestId, message);
     else if (serverId === this.#id) {
-      if (requestId !== undefined) this.#requests.expect(requestId, this.#peers.of(nsp));
+      if (requestId !== undefined) this.#requests.expect(requestId, this.#serversIn(nsp));
     } else if (this.#namespaces.has(nsp)) {
-      if (message.data !== undefined) this.#namespaces.get(nsp)?.receiver.receive(message);
+      if (message.data !== undefined) this.#namespaces.get(nsp)?.receive(message);
     } else if (requestId !== undefined && serverId !== undefined) {
       this.send(nsp, { type: NO_NAMESPACE, data: { requestId } });
-    }
-  }
-
-  #onEarlierRelease({ type, nsp, uid }: Message): void {
-    if (type === MessageType.ADAPTER_CLOSE) return this.#peers.forgetEarlier(nsp, uid);
-    const isFirst = !this.#peers.hasEarlierRelease;
-    this.#peers.noteEarlier(nsp, uid);
-    if (isFirst) for (const name of this.#namespaces.keys()) this.send(name, { type: MessageType.INITIAL_HEARTBEAT });
-    const own = this.#namespaces.get(nsp);
-    const nowMs = PLATFORM_CLOCK.nowMs();
-    if (own && (type === MessageType.INITIAL_HEARTBEAT || nowMs - own.heartbeatAtMs >= HEARTBEAT_PAUSE_MS)) {
-      own.heartbeatAtMs = nowMs;
-      this.send(nsp, { type: MessageType.HEARTBEAT });
     }
   }
 
   async #close(): Promise<void> {
     this.#stop.abort();
     this.#started.resolve();
-    this.#peers.clear();
+    this.#registered.clear();
+    this.#unregistered.clear();
     this.#requests.close();
     await this.#coordination?.close();
   }

@@ -24,7 +24,7 @@ const NO_BYTES = new Uint8Array(0);
 type StoredPlace =
   | Exclude<BlobPlace, { kind: "partial" }>
   | { readonly kind: "partial"; readonly file: string; readonly synced: string; readonly touched: string };
-/** Releases up to 0.5.0 ignore the last member. */
+/** A reader that does not know `unusedSinceMs` ignores it, so that member needs no new format. */
 type StoredRecord = readonly [byteLength: number, addedMs: number, place: StoredPlace, unusedSinceMs?: number];
 
 export class CatalogRows {

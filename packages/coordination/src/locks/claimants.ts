@@ -8,7 +8,7 @@ export interface Claimant {
   readonly token: number;
   /** The option `label` of the caller's `Coordination`, or else a random id of that `Coordination`. */
   readonly label: string;
-  /** The caller's host name and process id. Both are missing for a web page and for a client of release 0.3.0. */
+  /** The caller's host name and process id. Both are missing for a web page and for a client that does not record them. */
   readonly host?: string;
   readonly pid?: number;
   /** The mode of a lock. The permits of a semaphore are reported as `shared`. */

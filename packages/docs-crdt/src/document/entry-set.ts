@@ -178,8 +178,8 @@ export class EntrySet {
   }
 
   /**
-   * Removes the updates that a snapshot replaces from the Yjs document to which `key` belongs. A store can hold such
-   * updates because earlier releases kept them. Call it within a transaction.
+   * Removes the updates that a snapshot replaces from the Yjs document to which `key` belongs. Only
+   * `compat/replaced-updates.ts` needs this. Call it within a transaction.
    */
   removeReplaced(key: string): void {
     const [newest] = this.snapshots.beside(key);

@@ -13,6 +13,7 @@
  */
 import { AspenError } from "@aspenjs/runtime";
 import { firstWhere, latin1ToBytes } from "@aspenjs/runtime/internal";
+import { ReplacedUpdates } from "../compat/replaced-updates.ts";
 import type { FoundHead } from "../document/entry-set.ts";
 import type { Replica } from "../document/replica.ts";
 import { scopeRanges } from "../document/scope.ts";
@@ -21,7 +22,6 @@ import type { IdRange } from "../entries/entry-id.ts";
 import { EMPTY_FINGERPRINT, type RangeSummary } from "../fingerprints/fingerprint-index.ts";
 import { limits } from "../limits.ts";
 import { compareBytes, nameOfBytes } from "../rows/byte-order.ts";
-import { placeOf } from "../snapshots/spans.ts";
 import type { Differences } from "./differences.ts";
 import type { RangePart, SyncMessage } from "./message.ts";
 import type { RemoteProgress } from "./remote-progress.ts";
@@ -135,7 +135,7 @@ export class Reconciler {
       }
       this.#answerPart(part, reply);
     }
-    for (const key of reply.replacedKeys.values()) this.#replica.change(() => this.#replica.set.removeReplaced(key));
+    reply.replaced.removeFrom(this.#replica);
     return reply;
   }
 
@@ -222,9 +222,8 @@ export class Reconciler {
       if (!isSent(found) || this.#differences?.noteLacked(found.head) === true) continue;
       if (reply.isFull) return reply.addRest(this.#fingerprintOf({ from: found.id, before: range.before }));
       const signed = this.#replica.set.read(found.head);
-      const { key } = signed.entry;
       if (!this.#replica.set.snapshots.replaces(signed)) reply.addEntry(signed.bytes);
-      else if (!this.#isSendOnly) reply.replacedKeys.set(placeOf(key)?.prefix, key);
+      else if (!this.#isSendOnly) reply.replaced.add(signed.entry.key);
     }
     return undefined;
   }
@@ -255,11 +254,8 @@ export class Reconciler {
 class Reply implements SyncMessage {
   readonly entries: Uint8Array[] = [];
   readonly parts: RangePart[] = [];
-  /**
-   * For each Yjs document, the key of an entry that was not sent because a snapshot replaces it. An earlier release has
-   * left such entries in this store, and they are removed once the reply is built.
-   */
-  readonly replacedKeys = new Map<string | undefined, string>();
+  /** The entries that were not sent, because a snapshot replaces them. */
+  readonly replaced = new ReplacedUpdates();
   #byteLength = 0;
 
   get isFull(): boolean {

@@ -4,6 +4,7 @@
  */
 import { DecodeError } from "@aspenjs/codec";
 import { joinBytes } from "@aspenjs/runtime/internal";
+import { spanOfClientIdUpdate } from "../compat/client-id-updates.ts";
 import type { SignedEntry } from "../entries/entry.ts";
 import { segmentIn, type UpdateSegment } from "./update-segment.ts";
 
@@ -15,8 +16,8 @@ export interface Span {
 }
 
 /**
- * Matches `PREFIX/SESSION/NUMBER`. A session has 15 digits, preceded by `00` for a snapshot. Earlier releases used the
- * Yjs client id instead, which has up to 10 digits.
+ * Matches `PREFIX/SESSION/NUMBER`. A session has 15 digits, preceded by `00` for a snapshot. For the form with up to
+ * 10 digits, see `compat/client-id-updates.ts`.
  */
 const UPDATE_KEY = /^(.*\/)(?:(00)?([12]\d{14})|\d{1,10})\/(\d{8})$/s;
 export const SNAPSHOT_MARK = "00";
@@ -53,13 +54,10 @@ export function spanLengthOf({ partCount, bytes }: UpdateSegment): number {
   return partCount === 1 ? bytes.byteLength : 1;
 }
 
-/**
- * Returns the span of the entry with this key. An entry of an earlier release may change without growing, so its
- * session id is derived from its hash, which tells its versions apart.
- */
+/** Returns the span of the entry with this key. */
 export function spanAt(key: string, hash: Uint8Array, length: number): Span {
   const { session, number = 0 } = placeOf(key) ?? {};
-  if (session === undefined) return { session: sessionOf(hash), from: 0, before: 1 };
+  if (session === undefined) return spanOfClientIdUpdate(sessionOf(hash));
   return { session, from: number, before: number + length };
 }
 
@@ -82,7 +80,7 @@ export function joinSpans(spans: readonly Span[]): readonly Span[] {
   return joined;
 }
 
-/** Appends the spans to the update. Yjs ignores trailing bytes, so release 0.3.0 can still read it. */
+/** Appends the spans to the update. Yjs ignores trailing bytes, so the result is still a valid update. */
 export function encodeSnapshot(update: Uint8Array, spans: readonly Span[]): Uint8Array {
   const view = new DataView(new ArrayBuffer(spans.length * SPAN_BYTES + END_BYTES));
   let offset = 0;

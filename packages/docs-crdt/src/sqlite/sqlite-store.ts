@@ -27,6 +27,7 @@ import { findOutputTarget } from "@aspenjs/runtime/internal/output";
 import type { RowRange, SortedRow, SortedStore } from "../ports/sorted-store.ts";
 import { LAST } from "../rows/byte-order.ts";
 import { damagedError, openAlreadyError, storageError } from "./document-error.ts";
+import { keepFileLocked } from "./compat/file-lock.ts";
 import { openTable } from "./file-format.ts";
 import BetterSqlite3, { type Database } from "better-sqlite3";
 
@@ -76,8 +77,7 @@ export class SqliteStore implements SortedStore {
       const opened = await blockingTasks.run(async () => {
         createEmptyFile(path);
         database = withFullSync(startSqlite(() => new BetterSqlite3(path, { timeout: 0 })));
-        // Exclusive mode holds SQLite's lock on the file, by which earlier releases detect that it is in use.
-        database.pragma("locking_mode = EXCLUSIVE");
+        keepFileLocked(database);
         database.pragma("journal_mode = WAL");
         database.pragma("synchronous = NORMAL");
         const table = openTable(database);

@@ -2,7 +2,8 @@
 import { mustDecode } from "@aspenjs/codec/internal";
 import type { PeerId, Transport } from "@aspenjs/ports";
 import { AspenError, type Clock } from "@aspenjs/runtime";
-import { expiryText, lastExpiryMs, timeText } from "../document/held-back.ts";
+import { withPossibleExpiry } from "../compat/possible-expiry.ts";
+import { expiryText, lastExpiryMs } from "../document/held-back.ts";
 import { sharedPrefixes } from "../document/scope.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { keyOfId } from "../entries/entry-id.ts";
@@ -158,21 +159,15 @@ export class PeerReplica {
     throw new OtherPrefixes();
   }
 
-  /**
-   * Adds to a peer's `not_found` error that this replica's ticket has, or may have, expired. Peers of earlier releases
-   * give no reason, so only the local clock can tell then.
-   */
+  /** Explains a peer's `not_found` error if the peer, or else the local clock, says that the ticket has expired. */
   #explained(cause: unknown): unknown {
     const { grants } = this.document.replica.membership;
     const endMs = lastExpiryMs(grants);
     if (!AspenError.isCode(cause, "not_found") || !Number.isFinite(endMs)) return cause;
     if (cause.details["reason"] === "missing") return cause;
-    const possibly = `${cause.message}; or its clock is past ${timeText(endMs)}, when the ticket of this copy expires`;
     const expiry = expiryText(grants, cause.details["reason"] === "expired" ? Infinity : this.#deps.clock.wallMs());
-    return new AspenError("not_found", expiry ?? possibly, {
-      cause,
-      details: expiry === undefined ? {} : { reason: "expired" },
-    });
+    if (expiry === undefined) return withPossibleExpiry(cause, endMs);
+    return new AspenError("not_found", expiry, { cause, details: { reason: "expired" } });
   }
 }
 

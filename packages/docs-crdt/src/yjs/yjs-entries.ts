@@ -2,12 +2,12 @@
  * Finds the entries of one Yjs document among those that start with its key. A nested document such as `pages/oak` is
  * separate from `pages` (DM4 of SPEC.md).
  */
-import { parseUpdateMeta } from "yjs";
 import type { SharedDocument } from "../document/shared-document.ts";
 import type { Entry } from "../entries/entry.ts";
 import type { KeyId } from "../keys/key-id.ts";
 import { placeOf } from "../snapshots/spans.ts";
 import { StoredUpdates, type StoredUpdate } from "../snapshots/stored-updates.ts";
+import { NestedDocuments } from "./compat/nested-documents.ts";
 
 /** Matches `NAME/SESSION/NUMBER`. The last two parts have no slash, so each key belongs to only one Yjs document. */
 const ENTRY_KEY = /^(.*)\/\d+\/\d+$/s;
@@ -25,11 +25,8 @@ export class YjsEntries {
   readonly #stored = new StoredUpdates();
   /** For each author, the time of the newest entry that was read. */
   readonly #newestUs = new Map<KeyId, number>();
-  /**
-   * For each Yjs client, the nested documents that have edits of it, each with the clock at which those edits end. The
-   * map is built when it is first needed.
-   */
-  #clocksBelow: Map<number, Map<string, number>> | undefined;
+  /** It is built when an edit first waits for another that is missing. */
+  #nested: NestedDocuments | undefined;
 
   constructor(document: SharedDocument, name: string) {
     this.#document = document;
@@ -53,26 +50,25 @@ export class YjsEntries {
     const name = nameOf(entry.key);
     if (name === undefined) return undefined;
     if (this.#included.has(name)) return this.#read(entry);
-    if (this.#clocksBelow !== undefined) this.#noteBelow(entry, this.#clocksBelow);
+    if (this.#nested !== undefined) this.#noteNested(entry, this.#nested);
     return undefined;
   }
 
   /**
-   * Includes a nested document that edits of this one depend on. Release 0.2.0 merged nested documents into the one at
-   * the parent key. Edits from that time may refer to them, and Yjs cannot apply such edits without them.
+   * Includes a nested document that edits of this one depend on. `NestedDocuments` says why they can.
    * @param missing for each Yjs client, a clock that pending edits wait for
    * @returns the updates of the document that is included from now on, if one was found
    */
   includeReferenced(missing: ReadonlyMap<number, number>): readonly Uint8Array[] {
-    this.#clocksBelow ??= this.#readClocksBelow();
-    for (const [client, clock] of missing) {
-      for (const [name, endClock] of this.#clocksBelow.get(client) ?? []) {
-        if (endClock <= clock || this.#included.has(name)) continue;
-        this.#included.add(name);
-        return this.#updatesOf(name);
-      }
+    if (this.#nested === undefined) {
+      const nested = new NestedDocuments();
+      for (const entry of this.#list(`${this.#name}/`)) this.#noteNested(entry, nested);
+      this.#nested = nested;
     }
-    return [];
+    const name = this.#nested.findReferenced(missing, this.#included);
+    if (name === undefined) return [];
+    this.#included.add(name);
+    return this.#updatesOf(name);
   }
 
   /** Whether this entry is a revocation that removes an entry that has already been read. */
@@ -96,20 +92,11 @@ export class YjsEntries {
     }
   }
 
-  #readClocksBelow(): Map<number, Map<string, number>> {
-    const clocks = new Map<number, Map<string, number>>();
-    for (const entry of this.#list(`${this.#name}/`)) this.#noteBelow(entry, clocks);
-    return clocks;
-  }
-
-  #noteBelow(entry: Entry, clocks: Map<number, Map<string, number>>): void {
+  #noteNested(entry: Entry, nested: NestedDocuments): void {
     const name = nameOf(entry.key);
     if (name === undefined || !name.startsWith(`${this.#name}/`)) return;
     const update = this.#stored.add(entry)?.update;
-    for (const [client, endClock] of update === undefined ? [] : endClocksOf(update)) {
-      const names = clocks.get(client) ?? new Map<string, number>();
-      clocks.set(client, names.set(name, Math.max(endClock, names.get(name) ?? 0)));
-    }
+    if (update !== undefined) nested.add(name, update);
   }
 
   *#list(prefix: string): Generator<Entry, void> {
@@ -119,14 +106,5 @@ export class YjsEntries {
       if (last === undefined) return;
       page = this.#document.list({ prefix, after: last.key });
     }
-  }
-}
-
-function endClocksOf(update: Uint8Array): ReadonlyMap<number, number> {
-  try {
-    return parseUpdateMeta(update).to;
-  } catch {
-    // A malformed update is ignored here. It belongs to a nested Yjs document, whose own provider reports it.
-    return new Map();
   }
 }

@@ -15,6 +15,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { isPromise, outsideContext, sleep } from "@aspenjs/runtime/internal";
 import type { StoreEnvironment } from "../environment/environment.ts";
 import { isSameBytes } from "../views/value-coder.ts";
+import { keepLifetimeOf } from "./compat/keep-lifetime.ts";
 import type { State, Outcome, UpdateCall } from "./update-call.ts";
 
 const BATCH_CALLS_MAX = 1_000;
@@ -212,13 +213,9 @@ function swapOf({ options }: UpdateCall, entry: KeyValueEntry | undefined, value
   const { key, lifetime } = options;
   const swap = { kind: "compareAndSwap", key, value, ...lifetime } as const;
   if (entry === undefined) return { ...swap, expected: { kind: "absent" } };
-  // `keepLifetime` is sent only if the key has a lifetime to keep, because nodes of earlier releases do not know the
-  // field.
-  const isKept =
-    entry.leaseId !== undefined &&
-    (lifetime.ttlMs ?? lifetime.expiresAt ?? lifetime.leaseId ?? lifetime.keepLifetime) === undefined;
+  const isKept = (lifetime.ttlMs ?? lifetime.expiresAt ?? lifetime.leaseId ?? lifetime.keepLifetime) === undefined;
   const expected = { kind: "modRevision", modRevision: entry.modRevision } as const;
-  return { ...swap, expected, ...(isKept ? { keepLifetime: true } : {}) };
+  return { ...swap, expected, ...(isKept ? keepLifetimeOf(entry) : {}) };
 }
 
 /**

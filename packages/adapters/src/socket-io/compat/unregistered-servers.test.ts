@@ -1,5 +1,6 @@
+import { MessageType } from "socket.io-adapter";
 import { expect, test } from "vitest";
-import { Peers } from "./unregistered-servers.ts";
+import { UnregisteredServers } from "./unregistered-servers.ts";
 
 test("a server of release 0.4.0 is forgotten after ten seconds of silence, and then no timer runs", () => {
   const [gone, timers] = [[], []];
@@ -9,12 +10,13 @@ test("a server of release 0.4.0 is forgotten after ten seconds of silence, and t
     nowMs += ms;
     for (const callback of timers.splice(0)) callback();
   };
-  const peers = new Peers(clock, (id) => gone.push(id));
-  for (const id of ["silent", "alive"]) peers.noteEarlier("/", id);
+  const servers = new UnregisteredServers({ clock, send: () => {}, onGone: (id) => gone.push(id) });
+  const hear = (uid) => servers.receive({ type: MessageType.HEARTBEAT, nsp: "/", uid });
+  for (const id of ["silent", "alive"]) hear(id);
   pass(6_000);
-  peers.noteEarlier("/", "alive");
+  hear("alive");
   pass(6_000);
-  expect([[...peers.of("/")], gone]).toEqual([["alive"], ["silent"]]);
+  expect([[...servers.idsIn("/")], gone]).toEqual([["alive"], ["silent"]]);
   pass(6_000);
-  expect([peers.hasEarlierRelease, timers]).toEqual([false, []]);
+  expect([[...servers.idsIn("/")], gone, timers]).toEqual([[], ["silent", "alive"], []]);
 });
