@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { mkdtemp, rm, symlink } from "node:fs/promises";
+import { mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -11,6 +11,14 @@ import { startServer } from "./socket-io-server.ts";
 
 const RELEASE_0_4_0 = "843f6da44ac7ac1b660263132db20048ecae120c";
 const PACKAGE = join(import.meta.dirname, "..");
+/** The imports of that release's adapter from `@aspenjs/api`, with the packages that have the same names now. */
+const MOVED_IMPORTS = [
+  ["client.ts", "api/internal", "kv/internal"],
+  ["follow.ts", "api/internal", "store-kit/internal"],
+  ["items.ts", "api", "kv"],
+  ["items.ts", "api/views", "store-kit"],
+  ["socket-io/adapter.ts", "api/views", "store-kit"],
+];
 const run = promisify(execFile);
 
 /** The adapter from the history of this repository, on the current client. */
@@ -21,6 +29,10 @@ async function earlierAdapter() {
   await run("git", ["archive", "--output", archive, RELEASE_0_4_0, "src", "package.json"], { cwd: PACKAGE });
   await run("tar", ["-xf", archive, "-C", directory]);
   await symlink(join(PACKAGE, "node_modules"), join(directory, "node_modules"));
+  for (const [file, from, to] of MOVED_IMPORTS) {
+    const path = join(directory, "src", file);
+    await writeFile(path, (await readFile(path, "utf8")).replace(`"@aspenjs/${from}"`, `"@aspenjs/${to}"`));
+  }
   return (await import(join(directory, "src/socket-io/index.ts"))).createAdapter;
 }
 
