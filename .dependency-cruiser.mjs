@@ -18,7 +18,8 @@ const layers = {
   "kv-rules": ["kv", "ports", "store-kit"],
   protocol: ["codec", "kv", "ports"],
   s3: ["ports"],
-  queue: ["kv", "store-kit"],
+  steps: ["store-kit"],
+  queue: ["kv", "steps", "store-kit"],
   coordination: ["kv", "queue", "store-kit"],
   prometheus: ["coordination", "kv", "ports", "queue", "store-kit"],
   operator: ["kv", "ports", "protocol"],
@@ -76,7 +77,6 @@ const layers = {
     "client",
     "cluster",
     "codec",
-    "coordination",
     "discovery",
     "docs-crdt",
     "kv",
@@ -86,7 +86,6 @@ const layers = {
     "protocol",
     "raft",
     "state-machine",
-    "store-kit",
     "transport",
   ],
   // These two only re-export released names: see the rule old-packages-are-not-imported
@@ -194,7 +193,7 @@ const ADAPTER_FOLDERS = `(${Object.keys(adapters).join("|")}|dns|fs|http|segment
 const NATIVE_PACKAGE = "node_modules/(lmdb|better-sqlite3|libp2p|@libp2p/[^/]+|@chainsafe/libp2p-[^/]+)/";
 const NETWORK_MODULE = "^(node:)?(child_process|cluster|dgram|dns|http|http2|https|net|tls|worker_threads)(/|$)";
 const PORTABLE_PACKAGES =
-  "^packages/(runtime|ports|kv|store-kit|store-tests|kv-rules|codec|protocol|transport|client|coordination|queue|blobs|docs-crdt)/src/";
+  "^packages/(runtime|ports|kv|store-kit|store-tests|kv-rules|codec|protocol|transport|client|coordination|queue|steps|blobs|docs-crdt)/src/";
 /** The parts of those packages that only Node.js loads. `.oxlintrc.json` has the same list for the globals of Node.js. */
 const NODE_FOLDERS =
   "^packages/([^/]+/src/(fs|libp2p|sqlite)|client/src/system|runtime/src/platform/node|transport/src/(links|system|testing|tls))/";
@@ -203,6 +202,8 @@ const USERS_OF_NOBLE = "^packages/runtime/src/platform/portable/(crypto|ed25519|
 const TEST_FILES = "(\\.test\\.ts$|^(packages|apps|tools|tools/[^/]+)/[^/]+/test/)";
 /** These benchmarks measure Yjs next to Aspen. */
 const YJS_BENCHMARKS = "^tools/bench/(src/browser/page|packages/docs-crdt/editing-trace\\.bench)\\.ts$";
+/** This simulation edits shared text through Yjs. */
+const YJS_SIMULATION = "^tools/suites/sim/src/simulations/yjs/";
 /** The protocol of iroh's relays runs over WebSockets. */
 const IROH_RELAY = "^packages/iroh/src/system/relay/";
 /** Entries for programs, which need adapters. The tests of `connect` and `embedded` check what those load at once. */
@@ -304,7 +305,7 @@ const adapterRules = Object.entries(adapters).map(([folder, driver]) => ({
   name: `adapter-${folder}`,
   comment: `only src/${folder} knows this driver; everything else goes through the port`,
   severity: "error",
-  from: { pathNot: [`^packages/[^/]+/src/${folder}/`, TEST_FILES, YJS_BENCHMARKS, IROH_RELAY] },
+  from: { pathNot: [`^packages/[^/]+/src/${folder}/`, TEST_FILES, YJS_BENCHMARKS, YJS_SIMULATION, IROH_RELAY] },
   to: { path: [`node_modules/${driver.slice(1, -1)}/`, driver] },
 }));
 
@@ -439,7 +440,7 @@ export default {
       name: "simulation-touches-no-network-and-no-disk-log",
       comment: "of the adapters a simulation runs SQLite alone, which is deterministic in memory",
       severity: "error",
-      from: sourcesOf("packages/simulation"),
+      from: sourcesOf("(packages/simulation|tools/suites/sim/src/simulations)"),
       to: { path: "^packages/[^/]+/src/(lmdb|segments|libp2p|tls|links|fs|system|default)/" },
     },
     {
@@ -475,7 +476,7 @@ export default {
       comment: "contracts and bytes do no I/O",
       severity: "error",
       from: {
-        path: "^packages/(ports|kv|store-kit|store-tests|codec|coordination|queue|kv-rules|protocol|linearizability)/src/",
+        path: "^packages/(ports|kv|store-kit|store-tests|codec|coordination|queue|steps|kv-rules|protocol|linearizability)/src/",
         pathNot: TEST_FILES,
       },
       to: { dependencyTypes: ["core"] },
@@ -486,7 +487,7 @@ export default {
         "of the contracts and bytes only protocol knows of keys and signatures; one file of queue hashes job ids",
       severity: "error",
       from: {
-        path: "^packages/(ports|kv|store-kit|store-tests|codec|coordination|queue|kv-rules|linearizability)/src/",
+        path: "^packages/(ports|kv|store-kit|store-tests|codec|coordination|queue|steps|kv-rules|linearizability)/src/",
         pathNot: [TEST_FILES, "^packages/queue/src/jobs/derived-ids\\.ts$"],
       },
       to: { path: "^packages/runtime/src/crypto/" },

@@ -59,7 +59,7 @@ export const BATCH_CANARIES: readonly (Canary & { readonly why: string })[] = [
   {
     name: "batch-folded-in-reverse",
     why: "a subscriber of an earlier release gets the writes of a batch in the wrong order",
-    file: "packages/cluster/src/features/streams/log/fold-batch.ts",
+    file: "packages/cluster/src/compat/fold-batch.ts",
     find: "writes.flatMap((write) => stepsOf(write.action))",
     replace: "writes.toReversed().flatMap((write) => stepsOf(write.action))",
   },
