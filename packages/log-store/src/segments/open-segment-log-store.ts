@@ -13,7 +13,7 @@ import {
   type OpenLogStoreOutcome,
 } from "../store/open-log-store.ts";
 import { corruptFault } from "../store/storage-faults.ts";
-import { isLmdbNameTaken } from "./lmdb-stand-in.ts";
+import { isLmdbNameTaken } from "./compat/lmdb-stand-in.ts";
 import { openSegments } from "./open-segments.ts";
 import { SegmentDisk, type SegmentDiskOptions } from "./segment-disk.ts";
 import { segmentFault } from "./segment-fault.ts";

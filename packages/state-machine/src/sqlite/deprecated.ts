@@ -2,4 +2,4 @@
 export { /** @deprecated Internal. */ FileLock } from "./file-lock.ts";
 export type { /** @deprecated Internal. */ FoundingState } from "../founding-state.ts";
 export { /** @deprecated Internal. */ SqliteStateBuilder } from "./sqlite-state-builder.ts";
-export { /** @deprecated Internal. */ stateFileNames } from "./upgrade/change-files.ts";
+export { /** @deprecated Internal. */ stateFileNames } from "./compat/change-files.ts";

@@ -36,7 +36,7 @@ import { insertEntries } from "./database/entry-writer.ts";
 import { ABOVE_ALL_KEYS, blockRow, type KeyBlock } from "./database/key-blocks.ts";
 import { openBeside, openBuilder } from "./database/open-database.ts";
 import { withDatabase } from "./database/state-files.ts";
-import { completeFormat } from "./database/state-format.ts";
+import { completeFormat } from "./compat/state-format.ts";
 import { createSchema } from "./database/state-schema.ts";
 import { decodeMembership, insertState } from "./database/state-tables.ts";
 import { statementRunner, type Cell } from "./database/statements.ts";

@@ -10,7 +10,7 @@ import { storageFaultError } from "../storage-fault-error.ts";
 import { insertEntries } from "./database/entry-writer.ts";
 import { createPrivateFile, openBuilder } from "./database/open-database.ts";
 import { withDatabase } from "./database/state-files.ts";
-import { completeFormat } from "./database/state-format.ts";
+import { completeFormat } from "./compat/state-format.ts";
 import { createSchema } from "./database/state-schema.ts";
 import { insertState } from "./database/state-tables.ts";
 import { EntryBatch, insertPacked } from "./maintenance/entry-batch.ts";

@@ -54,7 +54,7 @@ import { SnapshotFileSink } from "./snapshots/snapshot-file-sink.ts";
 import { logFieldsOf } from "./snapshots/snapshot-meta-file.ts";
 import { isDamagedPart } from "./sqlite-fault.ts";
 import { storageFaultOf } from "./state-fault.ts";
-import { prepareState } from "./upgrade/prepare-state.ts";
+import { prepareState } from "./prepare-state.ts";
 
 export class SqliteStateMachine implements CachingMachine {
   readonly hasExpiryIndex = true;

@@ -8,7 +8,7 @@ import { openSqliteStateMachine, type SqliteStateMachineOptions } from "../../sr
 import { stateMachineLimits } from "../../src/limits.ts";
 import { DamageRecord } from "../../src/sqlite/damage-record.ts";
 import { LiveState, type LiveStateOptions } from "../../src/sqlite/flushing/live-state.ts";
-import { prepareState } from "../../src/sqlite/upgrade/prepare-state.ts";
+import { prepareState } from "../../src/sqlite/prepare-state.ts";
 import { InlineMaintenance } from "../../src/sqlite/maintenance/inline-maintenance.ts";
 import { SnapshotDirectory } from "../../src/sqlite/snapshots/snapshot-directory.ts";
 import type { MachineParts } from "../../src/sqlite/machine-parts.ts";

@@ -37,7 +37,7 @@ import {
 } from "../directory/directory-record.ts";
 import { FileOwners } from "../directory/file-owners.ts";
 import { LMDB_VERSION, logStoreOf } from "../directory/identity-record.ts";
-import { LOG_IN_SEGMENTS } from "./log-upgrade.ts";
+import { LOG_IN_SEGMENTS } from "../compat/log-upgrade.ts";
 import type { UpgradeChanges, UpgradeStep } from "./upgrade-step.ts";
 
 const FIRST_VERSION = 1;

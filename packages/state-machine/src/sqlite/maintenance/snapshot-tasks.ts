@@ -14,7 +14,7 @@ import { Blake3 } from "../../snapshots/blake3.ts";
 import { isSameSnapshot } from "../../snapshots/snapshot-meta.ts";
 import { createPrivateFile, openBeside, openBuilder, openFinished } from "../database/open-database.ts";
 import { removeDatabase, stagedPath, withDatabase } from "../database/state-files.ts";
-import { downgradeFormat, upgradeCopy } from "../database/state-format.ts";
+import { downgradeFormat, upgradeCopy } from "../compat/state-format.ts";
 import { assertIntact, checkSchema, formatOf, spaceOf, type StateFormat } from "../database/state-schema.ts";
 import { loadState } from "../database/state-tables.ts";
 import { verifiedEntries, verifyLeaseIndex } from "../database/verified-entries.ts";

@@ -4,14 +4,14 @@ import { SILENT_LOGGER, type Logger } from "@aspenjs/runtime";
 import { isErrorOf } from "@aspenjs/runtime/internal";
 import { rm, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import { SqliteError, type Database } from "better-sqlite3";
-import { SAVED_STATE_EMPTY } from "../../replica-state.ts";
-import { createPrivateFile, emptyWal, openWriter } from "../database/open-database.ts";
-import { upgradeFormat } from "../database/state-format.ts";
-import { assertIntact, checkSchema, createSchema, formatOf, isSchemaMissing } from "../database/state-schema.ts";
-import { insertState } from "../database/state-tables.ts";
-import { CorruptStateError, FaultError, isDamagedPart } from "../sqlite-fault.ts";
-import { changeFilePaths, unfinishedChangeFilePath } from "./change-files.ts";
-import { importChanges, planImport } from "./import-changes.ts";
+import { SAVED_STATE_EMPTY } from "../replica-state.ts";
+import { createPrivateFile, emptyWal, openWriter } from "./database/open-database.ts";
+import { upgradeFormat } from "./compat/state-format.ts";
+import { assertIntact, checkSchema, createSchema, formatOf, isSchemaMissing } from "./database/state-schema.ts";
+import { insertState } from "./database/state-tables.ts";
+import { CorruptStateError, FaultError, isDamagedPart } from "./sqlite-fault.ts";
+import { changeFilePaths, unfinishedChangeFilePath } from "./compat/change-files.ts";
+import { importChanges, planImport } from "./compat/import-changes.ts";
 
 export interface PrepareOptions {
   /**

@@ -7,7 +7,7 @@
  */
 import { join } from "node:path";
 import { isPresent, replaceFile } from "@aspenjs/runtime/internal/fs";
-import { DATABASE_FILE } from "../lmdb/database-file.ts";
+import { DATABASE_FILE } from "../../lmdb/database-file.ts";
 
 const TEXT = `This file is not the Raft log. The log is in the files beside it whose names end with ".segment".
 

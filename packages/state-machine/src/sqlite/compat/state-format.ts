@@ -1,12 +1,12 @@
 /** Converts a state between format 3, which all releases read, and the current format. */
 import type { Database } from "better-sqlite3";
-import { divideChunks } from "./change-table.ts";
-import { CRC32_RANGE, NUMBERS_CHECKSUM } from "./checksums.ts";
-import { leaseKeyCounts } from "./entry-table.ts";
-import { KeyBlockWriter } from "./entry-writer.ts";
-import { changeSchema, formatOf } from "./state-schema.ts";
-import { loadOutline, summaryOf } from "./state-tables.ts";
-import { statementRunner } from "./statements.ts";
+import { divideChunks } from "../database/change-table.ts";
+import { CRC32_RANGE, NUMBERS_CHECKSUM } from "../database/checksums.ts";
+import { leaseKeyCounts } from "../database/entry-table.ts";
+import { KeyBlockWriter } from "../database/entry-writer.ts";
+import { changeSchema, formatOf } from "../database/state-schema.ts";
+import { loadOutline, summaryOf } from "../database/state-tables.ts";
+import { statementRunner } from "../database/statements.ts";
 
 /**
  * An upgrade converts about this many bytes in each transaction. That bounds the WAL, so it needs little free space.

@@ -7,7 +7,7 @@ import { assertDone, faultError } from "../../fault-error.ts";
 import { dataPaths } from "../../data-paths.ts";
 import { assertRoom } from "../directory/disk-room.ts";
 import { logCopyBytes, logFileNames, openNodeLog } from "../directory/node-log.ts";
-import type { UpgradeStep } from "./upgrade-step.ts";
+import type { UpgradeStep } from "../upgrade/upgrade-step.ts";
 
 const READ_BYTES = 4 * 1_048_576;
 
