@@ -1,4 +1,5 @@
 import { withoutOwnSecrets, withoutToken } from "@aspenjs/runtime/internal";
+import { UPGRADE_HELP, UPGRADE_NOTE } from "./compat/upgrade-help.ts";
 import { addRelayCommand, type RelayCommand } from "./run-relay.ts";
 import { createRequire } from "node:module";
 import { fittedHelp, parseDate, printableLines, UsageError, warnOfReplacedFlags } from "@aspenjs/operator/internal";
@@ -64,7 +65,7 @@ export function defineProgram(
   program
     .command("compact")
     .description("give free space in the data directory of a stopped node back to the file system")
-    .option("--upgrade", "also upgrade the directory to the newest format, which release 0.1.0 cannot use")
+    .option("--upgrade", UPGRADE_HELP)
     .usage("--data-dir <path> [--upgrade]")
     .addHelpText("after", fittedHelp(COMPACT_NOTES))
     .action(({ upgrade = false }: { readonly upgrade?: boolean }) => {
@@ -199,7 +200,7 @@ function placeholderOf(setting: Setting): string {
 
 const COMPACT_NOTES = `
 The settings come from the same sources as those of the node. The command needs free space for a copy of the stored data.
-It can be interrupted at any time. --upgrade moves the log of release 0.1.0 to segment files, unless log-store is lmdb.
+It can be interrupted at any time. ${UPGRADE_NOTE}
 
 Examples:
   aspen-node compact --data-dir /var/lib/aspen`;

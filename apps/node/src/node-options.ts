@@ -18,6 +18,7 @@ import { workingDirectoryProblem } from "@aspenjs/runtime/internal/fs";
 import { parseAllowedOrigins } from "@aspenjs/transport/internal";
 import { hasIp6 } from "@aspenjs/transport/internal/system";
 import { assertListenAddresses, peerIdOfAddress } from "@aspenjs/transport/libp2p";
+import { isUncheckedMultiaddr } from "./compat/peer-addresses.ts";
 import type { Configuration } from "./configuration/configuration.ts";
 import { originText } from "./configuration/parsed-settings.ts";
 import { keyOf } from "./settings/setting-name.ts";
@@ -124,9 +125,7 @@ function dhtPeerAddressOf(text: string): string {
 /** Parses one value of `peers`, which may be a comma-separated list, as in an environment variable. */
 function peerAddressesOf(text: string): string[] {
   const addresses = text.split(",").map((address) => address.trim());
-  // Any multiaddr with a peer id is accepted as it is, because earlier releases accepted kinds that `parseNodeAddress`
-  // does not know.
-  return addresses.map((address) => (/^\/.*\/p2p\/\w+$/.test(address) ? address : parseNodeAddress(address)));
+  return addresses.map((address) => (isUncheckedMultiaddr(address) ? address : parseNodeAddress(address)));
 }
 
 function driftBoundsOf({ clockDriftWarnMs, clockDriftAlertMs }: SettingValues): DriftBounds {

@@ -1,5 +1,6 @@
 import { nodeLimits } from "@aspenjs/ports/internal";
 import { assert } from "@aspenjs/runtime/internal";
+import { dhtAliasesOf } from "./compat/limit-aliases.ts";
 
 const SECOND_MS = 1_000;
 const MINUTE_MS = 60 * SECOND_MS;
@@ -86,16 +87,7 @@ const current = {
 /** The limits of this package. A message beyond one of them is refused with a reason. */
 export const limits = {
   ...current,
-  // These aliases are the names that the DHT's limits had up to release 0.2.0.
-  tablePeriodMsMin: current.dhtPeriodMsMin,
-  tableLonelyPeriodMs: current.dhtLonelyPeriodMs,
-  tablePeriodMs: current.dhtPeriodMs,
-  tableLookupMs: current.dhtLookupMs,
-  tableReplicas: current.dhtReplicas,
-  tableQueriesMax: current.dhtQueriesMax,
-  tableConnectionsMax: current.dhtConnectionsMax,
-  tableHandshakesMax: current.dhtHandshakesMax,
-  tableEntriesMax: current.dhtEntriesMax,
+  ...dhtAliasesOf(current),
 } as const;
 
 /** The bytes of an announcement besides its addresses: version, key, sequence, expiry, signature and CBOR headers. */

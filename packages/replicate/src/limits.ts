@@ -10,9 +10,7 @@ export const limits = {
   /** The most commands in one log entry, and their most bytes. The first command alone may exceed the byte limit. */
   batchCommandsMax: 1_024,
   batchBytesMax: MIB,
-  /**
-   * The most batch checksums in one confirmation entry. Only a log of release 0.3.0 can have more unconfirmed batches.
-   */
+  /** The most batch checksums in one confirmation entry. Only a log without confirmations can have more batches. */
   checksumsMax: 20_000,
   /** How long `close` waits for the log to confirm the last commands, which the final snapshot needs. */
   closingMs: 1_000,

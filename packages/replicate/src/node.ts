@@ -9,12 +9,12 @@ import { runCall, withOutcome, type CallDeps } from "./calls/call.ts";
 import { Confirmer } from "./calls/confirmer.ts";
 import { Proposer } from "./calls/proposer.ts";
 import { Submitter } from "./calls/submitter.ts";
+import { sessionName } from "./compat/session-version.ts";
 import { Group, type GroupDeps } from "./group/group.ts";
 import { nodeIdOf } from "./group/node-id.ts";
 import { limits } from "./limits.ts";
 import { Replica, type ReplicaDeps } from "./machine/replica.ts";
 import { reasonOf } from "./machine/user-state.ts";
-import { sessionName } from "./machine/version.ts";
 import type { Replicated, SubmitOptions } from "./replicated.ts";
 import { encodeEntry } from "./wire/entry.ts";
 

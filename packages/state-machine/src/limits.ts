@@ -2,6 +2,7 @@ import { limits } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 import { COMMAND_RESULT_BYTES_MAX, LOG_COMMAND_BYTES_MAX } from "@aspenjs/protocol/internal";
+import { RETIRED_LIMITS } from "./compat/retired-limits.ts";
 
 const HISTORY_PREVIOUS_BYTES_MAX = 1_048_576;
 /** The most keys that one command can change. A transaction changes the keys that it names, and those in its ranges. */
@@ -112,20 +113,7 @@ export const stateMachineLimits = {
   lockPatienceMs: 2_000,
   /** After running queries have blocked this many checkpoints, new queries wait until a checkpoint has run. */
   checkpointsHeldUpMax: 2,
-  // The following limits have no effect. They remain because earlier releases exported them.
-  savedBytesMax: 64 * 1_048_576,
-  savedAtOnceKeysMax: 65_536,
-  savedAgainBytesMax: 128 * 1_048_576,
-  mergeAfterKeyChanges: 32_768,
-  mergeKeyChangesAfterBytes: 48 * 1_048_576,
-  mergeAfterBytes: 32 * 1_048_576,
-  mergeUpdatesMax: 20_000,
-  mergeBelowShare: 1 / 32,
-  mergeAtCloseMsMax: 5_000,
-  mergeAtCloseKeysMax: 500_000,
-  savedAtCloseBytesMax: 2 * 2 ** 30,
-  mergeCacheShare: 3 / 4,
-  sqlLingerMs: 60_000,
+  ...RETIRED_LIMITS,
 } as const;
 
 /** The bounds of the session table. */

@@ -126,7 +126,7 @@ export function markerStateOfText(text: string): MarkerState {
   return state === "leaderless" || state === "restoring" ? state : "serving";
 }
 
-/** Returns the process that has written a marker. Release 0.7.0 names none, and writes no signs of life. */
+/** Returns the process that has written a marker, if the marker names one (see `compat/first-series-format.ts`). */
 export function markerProcessOfText(text: string): unknown {
   return fieldsOf(text)["process"];
 }

@@ -1,12 +1,12 @@
 /**
  * Decides which clusters a restore or a recovery has replaced. The new series is their _successor_, and says so in its
- * record: `replaces` has the bare id of each. An empty start writes only names of backups there. Release 0.7.0 keeps
- * the ids, and ignores them.
+ * record: `replaces` has the bare id of each. An empty start writes only names of backups there.
  *
  * Invariant
  * KBS2  A cluster is replaced only by a restore or a recovery of its own data. An empty start, a copied volume and a
  *       cluster with another secret replace none.
  */
+import { isRestoreWithoutIds } from "../compat/first-series-format.ts";
 import { backupOfName, isSeriesId, type SeriesRecord } from "./destination-files.ts";
 import { isForeign, secretNamesOf, type OwnSecrets, type SeriesSecrets } from "./series-secrets.ts";
 
@@ -25,7 +25,8 @@ export function predecessorIdsOf({
 /** Whether the record of the first series says that it has replaced the cluster of the second. */
 export function succeeds(series: SeriesSecrets, old: SeriesSecrets): boolean {
   if (series.id === old.id || series.record?.replaces.includes(old.id) !== true) return false;
-  // An instance without a secret may restore a series of release 0.7.0, which does not say that it has a configured one.
+  // An instance without a secret may restore a series that has a configured secret but no secret file that says so
+  // (see `compat/first-series-format.ts`). Such a restore does not replace the cluster.
   const names = secretNamesOf(old);
   return !isConfigured(old) || isConfigured(series) || secretNamesOf(series).some((name) => names.includes(name));
 }
@@ -74,17 +75,13 @@ export function successorsOf(
   // A restored cluster may have ended before it wrote its record. The next restore of that data could not list it.
   const isLaterRestore = (series: SeriesSecrets): boolean =>
     !isRecorded && !isForeign(series, secrets) && predecessorIdsOf(series).some((id) => ownIds.includes(id));
-  // Release 0.7.0 lists no ids. It names its origin in `replaces` only after a restore or a recovery.
-  const isEarlierRestore = (series: SeriesSecrets): boolean =>
-    originIdOf(series) === own.id &&
-    series.record?.replaces.some((name) => backupOfName(name)?.seriesId === own.id) === true &&
-    predecessorIdsOf(series).length === 0 &&
-    !isForeign(series, secrets);
   return all.filter(
     (series) =>
       series.id !== own.id &&
       !ownIds.includes(series.id) &&
-      (succeeds(series, own) || isEarlierRestore(series) || isLaterRestore(series)),
+      (succeeds(series, own) ||
+        (isRestoreWithoutIds(series, own.id) && !isForeign(series, secrets)) ||
+        isLaterRestore(series)),
   );
 }
 

@@ -11,18 +11,11 @@ import {
 } from "@libp2p/gossipsub";
 import { boundGossipFrames } from "@aspenjs/codec/internal";
 import type { Reception } from "../announcements/announcement-book.ts";
+import { RECEIVED_FRAME_BYTES_MAX, SENT_FRAME_BYTES_MAX } from "../compat/gossip-frames.ts";
 import { limits } from "../limits.ts";
 
 /** The reasons for refusing an announcement that count against its sender, because honest nodes check first. */
 const WRONG: ReadonlySet<string> = new Set(["oversized", "malformed", "forged"]);
-
-/** Release 0.2.0 stops listening to a node that sends a larger frame. */
-const SENT_FRAME_BYTES_MAX = 4_096;
-/**
- * The limit is high because release 0.2.0 sends all announcements that a node asks for in one frame. The size of each
- * announcement is checked when it is received.
- */
-const RECEIVED_FRAME_BYTES_MAX = limits.peersMax * limits.announcementBytesMax;
 
 const topicOf = (clusterId: string): string => `/aspen/${clusterId}/announcements/1`;
 

@@ -6,7 +6,8 @@
  *
  * Invariants
  * AL1  A lease ends only when its deadline has passed by log time, or when it is revoked.
- * AL2  `extendLeases` gives all leases their whole time to live again. Only leaders of earlier releases propose it.
+ * AL2  `extendLeases` gives all leases their whole time to live again. This release applies it, but never
+ *      proposes it.
  * AL3  Keys are bound to existing leases only: when a lease ends, its keys are deleted.
  * AL4  A key's own lease, made by the command that set the key, ends when the key is deleted, or changed without
  *      `keepLifetime`. From write level 2 on, new ones are not here but in the expiry index.

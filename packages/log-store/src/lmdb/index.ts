@@ -1,5 +1,5 @@
 /**
- * The log store over LMDB. Nodes that were created with release 0.1.0 have their log in this form.
+ * The log store over LMDB. Data directories of format version 1 have their log in this form.
  * @packageDocumentation
  */
 export { examineLmdbLog } from "./audit/examine-lmdb-log.ts";

@@ -15,8 +15,7 @@
  *
  *   1 commit      as above
  *   2 seal        the log continues in another segment, which begins at this position
- *   3 mark        all frames before it are durable. It begins a sector, and has the end of the last frame in place of a number of
- *                 rows. Earlier releases wrote marks instead of the durable end; they are still read
+ *   3 mark        all frames before it are durable. It is read but no longer written: see `compat/mark-frames.ts`
  *
  * Invariant:
  *   LS1  A frame is read only if its checksums are right, and only at the position for which it was written.
@@ -67,9 +66,7 @@ export function readSegmentHead(bytes: Buffer): SegmentHead | undefined {
   return Number.isSafeInteger(position) && position >= 0 ? { salt: bytes.readUInt32LE(12), position } : undefined;
 }
 
-/**
- * Encodes the record of how far a segment is durable, which goes to `DURABLE_END_OFFSET`. Earlier releases ignore it.
- */
+/** Encodes the record of how far a segment is durable, which goes to `DURABLE_END_OFFSET`. */
 export function encodeDurableEnd(offset: number): Buffer {
   const bytes = Buffer.alloc(DURABLE_END_BYTES + 4);
   bytes.writeDoubleLE(offset);
@@ -124,21 +121,11 @@ export function writeSeal(segment: SegmentHead, offset: number): Buffer {
   return bytes;
 }
 
-/**
- * Encodes a mark, by which earlier releases recorded that the frames up to `endOffset` are durable. It belongs at the
- * start of the next sector. Only tests of old logs use this.
- */
-export function writeMark(segment: SegmentHead, endOffset: number): Buffer {
-  const bytes = Buffer.alloc(FRAME_HEAD_BYTES);
-  writeFrameHead(bytes, segment, nextSector(endOffset), { kind: "mark", headerBytes: 0, count: endOffset });
-  return bytes;
-}
-
 export function nextSector(endOffset: number): number {
   return (Math.floor(endOffset / SECTOR_BYTES) + 1) * SECTOR_BYTES;
 }
 
-function writeFrameHead(
+export function writeFrameHead(
   frame: Buffer,
   { salt, position }: SegmentHead,
   offset: number,

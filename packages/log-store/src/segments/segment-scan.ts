@@ -6,6 +6,7 @@
  * frame's head counts, and no frame after it. Everything else that cannot be read is damage, and so is an end before
  * the one that the head records (LS7).
  */
+import { isMarkedAt } from "./compat/mark-frames.ts";
 import {
   alignedOffset,
   FRAME_HEAD_BYTES,
@@ -67,12 +68,6 @@ export function scanSegment(
     }
   }
   return { head, endOffset: offset, end: { kind: "sealed" } };
-}
-
-function isMarkedAt(bytes: Buffer, head: SegmentHead, offset: number): boolean {
-  const at = nextSector(offset);
-  const mark = readFrameHead(bytes, head, at);
-  return mark?.kind === "mark" && mark.count === offset && isZero(bytes, offset, at);
 }
 
 /**

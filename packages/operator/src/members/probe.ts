@@ -10,14 +10,11 @@ export type Probe =
   | {
       readonly kind: "answered";
       readonly metrics: NodeMetrics;
-      /**
-       * What the node observes of its peers and its disk. It is `undefined` for older releases, which do not observe
-       * them.
-       */
+      /** What the node observes of its peers and its disk. It is `undefined` if the node does not support that request. */
       readonly observation: NodeObservation | undefined;
       /** Damage that the node has found in its state. */
       readonly damage: string | undefined;
-      /** The counts of damaged and repaired blobs. It is `undefined` for older releases, which do not report them. */
+      /** The counts of damaged and repaired blobs. It is `undefined` if the node does not report them. */
       readonly blobRepairs?: BlobRepairs | undefined;
       readonly details?: StateDetails | undefined;
       /** Documents for which the copying of keys is stalled. Only the leader knows them. */

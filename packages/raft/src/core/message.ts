@@ -54,7 +54,8 @@ export interface VoteResponse {
 
 /**
  * The `sequence` of a commit notice: an append without entries that only carries the commit index, and needs no answer.
- * Followers up to release 0.5.0 answer it, and the leader ignores that, because its other appends have higher numbers.
+ * A follower that does not know notices responds as to any append. The leader ignores that response, because its other
+ * appends have higher numbers.
  */
 export const NOTICE_SEQUENCE = 0;
 
@@ -89,7 +90,7 @@ export interface AppendResponse {
   readonly isPromiseWanted?: boolean;
   /**
    * For how long, from the arrival of the request, the sender promises to keep out of elections. The leader's lease
-   * relies on that (R13). It is absent if the sender promises nothing, as nodes of release 0.1.0 never do.
+   * relies on that (R13). It is absent if the sender promises nothing, or does not know promises.
    */
   readonly promisedMs?: number;
   readonly outcome: AppendOutcome;

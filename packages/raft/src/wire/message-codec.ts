@@ -2,6 +2,7 @@ import type { LogEntry, Term } from "@aspenjs/ports";
 import { unreachable } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow, type Cell, type Row, type RowReader } from "@aspenjs/codec";
 import { encodeRowPieces, logEntryToRow, logIdToRow, readLogEntry, readLogId } from "@aspenjs/codec/internal";
+import { roundCell, withFlag } from "../compat/promise-flag.ts";
 import type { AppendOutcome, AppendResponse, HeartbeatResponse, Message, MessageKind } from "../core/message.ts";
 
 /** The bounds on a received message. They fit one command of the largest size, or a batch of smaller ones. */
@@ -27,13 +28,6 @@ const KIND_NUMBERS: Readonly<Record<MessageKind, number>> = {
   readIndexRequest: 10,
   readIndexResponse: 11,
 };
-
-/**
- * The flag by which a leader asks for a lease promise on the wire: it is added to the number of the read round. A new
- * field is impossible, because release 0.1.0 refuses unknown fields, while it repeats a round's number unchanged. Only
- * the answer to such a request may have the extra field with the promise.
- */
-const PROMISE_WANTED = 2 ** 50;
 
 type Reader = (row: RowReader, term: Term) => Message;
 
@@ -150,16 +144,6 @@ function rowOf(message: Message): Row {
     default:
       return unreachable(message);
   }
-}
-
-function roundCell({ round, isPromiseWanted }: Extract<Message, { readonly round: number }>): number {
-  return isPromiseWanted === true ? PROMISE_WANTED + round : round;
-}
-
-/** Takes the flag `PROMISE_WANTED` out of a round that was read from the wire. */
-function withFlag<Read extends Extract<Message, { readonly round: number }>>(message: Read): Read {
-  const { round } = message;
-  return round < PROMISE_WANTED ? message : { ...message, round: round - PROMISE_WANTED, isPromiseWanted: true };
 }
 
 function withPromiseCell(row: Row, { promisedMs }: AppendResponse | HeartbeatResponse): Row {

@@ -1,9 +1,7 @@
-/** A checksum for small JSON files. Earlier releases ignore the field, and files without it are accepted. */
+/** A checksum for small JSON files. Files without a checksum are accepted. */
 import { crc32 } from "node:zlib";
 import { AspenError } from "../errors/aspen-error.ts";
-
-/** The fields that the checksum does not cover, because earlier releases change them without updating it. */
-const UNCOVERED = new Set(["checksum", "version", "pending"]);
+import { UNCHECKED_FIELDS } from "./compat/unchecked-fields.ts";
 
 /** The record with a `checksum` field that covers its other fields, except `version` and `pending`. */
 export function withChecksum(record: object): object {
@@ -20,6 +18,6 @@ export function assertChecksum(path: string, record: object): void {
 }
 
 function checksumOf(record: object): number {
-  const fields = Object.entries(record).filter(([name, value]) => !UNCOVERED.has(name) && value !== undefined);
+  const fields = Object.entries(record).filter(([name, value]) => !UNCHECKED_FIELDS.has(name) && value !== undefined);
   return crc32(JSON.stringify(fields.toSorted(([left], [right]) => (left < right ? -1 : 1))));
 }

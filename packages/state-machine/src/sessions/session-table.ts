@@ -13,21 +13,16 @@
  *      have. A refused write was not applied and may be retried.
  * MS5  A session ends when no command has used it for `sessionIdleMsMax` of log time. Beyond `sessionsMax` sessions, or
  *      beyond `sessionTableBytesMax` of results, the least recently used one ends; of several, the one opened first.
- *      From write level 1 on, the table holds `SESSIONS_GROWTH` times as many sessions.
+ *      From write level 1 on, the table holds more sessions (`sessionsMaxAt`).
  */
 import type { CommandResult } from "@aspenjs/kv";
 import { WRITE_LEVELS } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import type { SessionReference } from "@aspenjs/protocol";
+import { sessionsMaxAt } from "../compat/session-limit.ts";
 import { stateMachineLimits, type SessionLimits } from "../limits.ts";
 import { ResultWindow } from "./result-window.ts";
 import { commandResultOf, keepResult, resultByteLength, storedResult, type SavedSession } from "./session-row.ts";
-
-/**
- * From write level 1 on, the table holds this many times `sessionsMax` sessions. That is room for the clients of
- * several nodes, and for the sessions that crashed clients leave behind.
- */
-const SESSIONS_GROWTH = 5;
 
 interface OpenSession {
   readonly sessionId: number;
@@ -76,8 +71,7 @@ export class SessionTable {
 
   /**
    * Opens a session, and ends the least recently used ones if there are too many.
-   * @param writeLevel the cluster's write level. The limit on sessions is smaller at level 0, because nodes of earlier
-   * releases, which have that limit, may be members then.
+   * @param writeLevel the cluster's write level, which decides the limit on sessions
    */
   open(sessionId: number, logTimeMs: number, writeLevel: number = WRITE_LEVELS.first): void {
     assert(!this.#sessions.has(sessionId), "a log entry opens one session");
@@ -91,7 +85,7 @@ export class SessionTable {
     this.#sessions.set(sessionId, session);
     this.#lastUsed = session;
     this.#changed.add(sessionId);
-    const sessionsMax = this.#limits.sessionsMax * (writeLevel === WRITE_LEVELS.first ? 1 : SESSIONS_GROWTH);
+    const sessionsMax = sessionsMaxAt(writeLevel, this.#limits.sessionsMax);
     while (this.#sessions.size > sessionsMax) this.#remove(this.#leastRecentlyUsed(sessionId));
     this.#evict(sessionId);
   }

@@ -1,17 +1,7 @@
+import type { RETIRED_LIMITS } from "../compat/retired-limits.ts";
 import type { FlushLimits } from "./flushing/flush-plan.ts";
 
-type RetiredBound =
-  | "savedBytesMax"
-  | "savedAtOnceKeysMax"
-  | "savedAgainBytesMax"
-  | "mergeAfterKeyChanges"
-  | "mergeKeyChangesAfterBytes"
-  | "mergeAfterBytes"
-  | "mergeUpdatesMax"
-  | "mergeBelowShare"
-  | "mergeAtCloseMsMax"
-  | "mergeAtCloseKeysMax"
-  | "savedAtCloseBytesMax";
+type RetiredBound = Exclude<keyof typeof RETIRED_LIMITS, "mergeCacheShare" | "sqlLingerMs">;
 
 /**
  * The thresholds that start a flush. Those whose names begin with `merge` or `saved` are accepted and have no effect.

@@ -7,7 +7,7 @@ import type { TlsConnections } from "./tls-connections.ts";
 
 /**
  * Links over TLS to peers that can be reached directly over TCP, and over libp2p to all others: through relays, over
- * WebSockets and QUIC, and to nodes of release 0.1.0. Both listen on the same ports.
+ * WebSockets and QUIC, and to nodes that do not support TLS. Both listen on the same ports.
  */
 export class DirectBackend implements SessionBackend {
   readonly #libp2p: SessionBackend;

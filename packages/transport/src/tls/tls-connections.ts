@@ -79,7 +79,7 @@ export class TlsConnections {
 
   /**
    * Dials a peer over TLS. Returns `undefined` if the other side accepts the connection but not this handshake: it may
-   * be a node of release 0.1.0, which speaks only libp2p (TI3).
+   * be a node that speaks only libp2p (TI3).
    */
   async dial(
     { host, port }: TcpAddress,

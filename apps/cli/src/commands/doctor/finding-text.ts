@@ -1,5 +1,6 @@
 import { formatBytes, formatCount, HEALTH_BOUNDS_DEFAULT, IF_MAJORITY_LOST } from "@aspenjs/operator/internal";
 import type { NodeId } from "@aspenjs/ports";
+import { IF_UNRECORDED, UPGRADE_IS_FINAL } from "../../compat/doctor-advice.ts";
 import type { DoctorFinding } from "./node-examination.ts";
 import { commandWord } from "../../terminal/command-word.ts";
 
@@ -42,8 +43,6 @@ const REFUSED_READS =
   "The node refuses reads of the damaged part, which clients then send to other nodes, and serves the rest. " +
   "If it needs the damaged part to start, it does not start.";
 const RESTORE_IDENTITY = "restore the file from a copy of this directory, which loses nothing; if there is none:";
-const IF_UNRECORDED =
-  "If this part is in a backend of your own, ignore the steps below, and start the node once with this release.";
 const NO_ACTION = ["nothing: the next start repairs it"];
 
 /**
@@ -179,7 +178,7 @@ const OMISSIONS: Pick<Texts, KindsOf<"omission">> = {
   }),
   earlierVersion: ({ version, versionMax }) => ({
     problem: `the directory has format version ${version}, and this release uses version ${versionMax}`,
-    meaning: "The next start upgrades the directory. Earlier releases cannot open it afterwards.",
+    meaning: UPGRADE_IS_FINAL,
     remedy: ["run the doctor of the release that has written it, or run this command again after the next start"],
   }),
   foreignPart: ({ part }) => ({
@@ -255,7 +254,6 @@ const TEXTS: Texts = { ...DAMAGE, ...OMISSIONS, ...NOTICES };
 
 export function findingText(finding: DoctorFinding, context: FindingContext): FindingText {
   const text = textForNode(finding, context);
-  // Releases up to 0.5.0 did not record that a part is in the user's own backend, so such a part looks lost.
   const isAbsent = finding.kind === "logMissing" || (finding.kind === "entriesMissing" && finding.applied === 0);
   return isAbsent && !context.hasForeignPart ? { ...text, meaning: `${text.meaning} ${IF_UNRECORDED}` } : text;
 }

@@ -4,6 +4,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { Option } from "commander";
 import { argParser, countParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
+import { compatibleOption } from "../../compat/get-output.ts";
 import { downloadReport, downloadTo } from "../../content/download.ts";
 import { printPieces, printWithValue } from "../../content/entry-content.ts";
 import { openValue } from "../../content/remote-source.ts";
@@ -35,9 +36,6 @@ interface GetArguments extends GetOptions {
   readonly compatible?: string;
 }
 
-/** The earlier releases whose output format can be requested. */
-const EARLIER_RELEASES = ["0.1.0"];
-
 export function kvGetCommand(): AspenCommand {
   return new AspenCommand("get")
     .summary("get one or more keys")
@@ -48,9 +46,7 @@ export function kvGetCommand(): AspenCommand {
     .option("--keys-only", "omit the values; requires --prefix")
     .option("--revision <n>", "get one key as it was at this revision, if the cluster still keeps it", countParser(1))
     .addOption(new Option("--rev <n>", "the same").argParser(countParser(1)).hideHelp())
-    .addOption(
-      new Option("--compatible <release>", "print one key with -o jsonl as that release did").choices(EARLIER_RELEASES),
-    )
+    .addOption(compatibleOption())
     .addOption(consistencyOption())
     .addOption(fallbackOption())
     .notes(`
@@ -174,8 +170,8 @@ function notFoundText(key: string): string {
 }
 
 /**
- * Reports one key. In `jsonl`, the line is the entry alone, as for several keys. With `hasOldLines` it is the whole
- * result, as release 0.1.0 printed it.
+ * Reports one key. In `jsonl`, the line is the entry alone, as for several keys. With `hasOldLines`, which
+ * `--compatible` sets, the line is the whole result.
  */
 function getReport(label: ReadLabel, entry: CheckedEntry, hasOldLines: boolean): Omit<Report, "raw"> {
   const json = { entry: entryJson(entry), ...labelJson(label) };

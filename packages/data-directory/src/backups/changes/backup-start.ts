@@ -7,7 +7,7 @@ import type { BackupName } from "../destination-files.ts";
 
 export interface BackupStart {
   readonly head: BackupHead;
-  /** Where the files of changes continue the backup. It is `undefined` if none can, as after a backup of release 0.7.0. */
+  /** Where the files of changes continue the backup. It is `undefined` if the backup has no cursor of its series. */
   readonly root: ChangePosition | undefined;
 }
 

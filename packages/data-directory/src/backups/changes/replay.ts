@@ -94,7 +94,7 @@ export class Replay {
     const entry = entries.find(({ key }) => key === CHANGE_CURSOR_KEY);
     if (entry === undefined) return;
     const cursor = changeCursorOf(entry);
-    // Release 0.7.0 keeps the cursor of the series from which its cluster was restored.
+    // The cursor may be left from the series that this cluster was restored from (see `compat/first-series-format.ts`).
     if (cursor.seriesId === this.#options.backup.seriesId) this.#cursor = cursor;
   }
 

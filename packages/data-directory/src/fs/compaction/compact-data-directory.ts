@@ -12,8 +12,9 @@ import { compactSqliteState } from "@aspenjs/state-machine/sqlite";
 import { LOG_RETENTION_DEFAULTS, type LogRetention } from "../../limits.ts";
 import { dataPaths } from "../../data-paths.ts";
 import type { LogStoreKind } from "../../log-store-kind.ts";
+import { completeUpgrade } from "../compat/complete-upgrade.ts";
 import { logStoreOf } from "../directory/identity-record.ts";
-import { assertLogStore, completeUpgrade } from "../upgrade/directory-upgrade.ts";
+import { assertLogStore } from "../upgrade/directory-upgrade.ts";
 import { assertRoom, bytesOfFiles } from "../directory/disk-room.ts";
 import { compactNodeLog, logCopyBytes } from "../directory/node-log.ts";
 import { StoppedDirectory } from "../directory/stopped-directory.ts";
@@ -25,7 +26,10 @@ export interface CompactDataDirectoryOptions {
   readonly directory: string;
   /** Decides which entries stay in the log, as on a running node. */
   readonly config?: Partial<LogRetention>;
-  /** Also upgrades a directory of release 0.1.0, which can then no longer use it. Its log moves from LMDB to segments. */
+  /**
+   * Also upgrades the directory to the newest format version. The log of version 1 moves from LMDB to segments, and the
+   * release that created such a directory can then no longer use it.
+   */
   readonly isUpgrading?: boolean;
   /**
    * The expected log store. A directory with another one is refused. With "lmdb", an upgrade leaves the log in LMDB.

@@ -2,8 +2,9 @@
  * A part of a node is foreign if the user's own code stores it (`withLogStore` and `withStateMachine` of `NodeBuilder`).
  * The offline tools cannot read such a part, and must not take it for lost.
  *
- * An empty marker file records each foreign part. A field of `identity.json` would not do: release 0.5.0 drops unknown
- * fields when it rewrites that file, and a recovery needs the answer even if the identity is lost.
+ * An empty marker file, such as `log.foreign`, records each foreign part. A field of `identity.json` would not do: a
+ * recovery needs this fact even if the identity is lost, and a release that does not know the field would drop it when
+ * it rewrites that file.
  */
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/runtime";

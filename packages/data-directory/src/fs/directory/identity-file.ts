@@ -1,12 +1,13 @@
 import type { NodeId } from "@aspenjs/ports";
 import { AspenError, type Random } from "@aspenjs/runtime";
 import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
-import { isPresent, replaceFile, systemErrorCode, outlastShortage } from "@aspenjs/runtime/internal/fs";
+import { isPresent, replaceFile, outlastShortage } from "@aspenjs/runtime/internal/fs";
 import { protocolLimits } from "@aspenjs/protocol";
 import { generateIdentity, readIdentity } from "@aspenjs/transport/libp2p";
 import type { LogStoreKind } from "../../log-store-kind.ts";
 import { FOUNDING_LEARNED, type IdentityStore, type NodeIdentity } from "../../node-identity.ts";
 import { dataPaths } from "../../data-paths.ts";
+import { addMissingChecksum } from "../compat/identity-checksum.ts";
 import { currentVersion } from "../upgrade/directory-upgrade.ts";
 import {
   BATCHES_VERSION,
@@ -68,7 +69,7 @@ export class IdentityFile implements IdentityStore {
     if (options.nodeId !== undefined && options.nodeId !== nodeId) {
       throw new AspenError("invalid_request", `${path} is node ${nodeId}'s, not node ${options.nodeId}'s`);
     }
-    if (!text.includes('"checksum"')) await file.#addChecksum();
+    await addMissingChecksum(text, () => file.#update(file.#record));
     return file;
   }
 
@@ -147,18 +148,6 @@ export class IdentityFile implements IdentityStore {
 
   async recordTtlSteps(): Promise<void> {
     if (this.#record.version === BATCHES_VERSION) await this.#update({ ...this.#record, version: TTL_STEP_VERSION });
-  }
-
-  /**
-   * Adds a checksum to a file from an earlier release. On a full disk the node starts without it, and a later start
-   * adds it.
-   */
-  async #addChecksum(): Promise<void> {
-    try {
-      await this.#update(this.#record);
-    } catch (error) {
-      if (!["ENOSPC", "EDQUOT"].includes(systemErrorCode(error))) throw error;
-    }
   }
 
   async #update(record: IdentityRecord): Promise<void> {

@@ -88,7 +88,7 @@ export type Finding =
   | ({ readonly severity: "damage" } & Damage)
   | ({ readonly severity: "notice" } & Notice)
   | ({ readonly severity: "omission" } & Omission)
-  /** A full disk is reported as an omission. The type also allows `damage`, as release 0.1.0 reported it. */
+  /** A full disk is reported as an omission. The type still allows `damage`, so that code which expects it compiles. */
   | ({ readonly severity: "damage" | "omission" } & DiskFull);
 
 /**

@@ -7,6 +7,7 @@ import { decodeDocumentCatalog, DOCUMENT_CATALOG_KEY } from "@aspenjs/protocol/i
 import { AspenError } from "@aspenjs/runtime";
 import type { Replay, ReplayTarget } from "../../backups/changes/replay.ts";
 import { scanBackup } from "../../backups/read-destination.ts";
+import { WITHOUT_DOCUMENTS } from "../../compat/backup-without-documents.ts";
 import { dataPaths } from "../../data-paths.ts";
 import { assertRoom } from "../directory/disk-room.ts";
 import { FoundedNode, type FoundedNodeOptions } from "./founded-node.ts";
@@ -42,10 +43,6 @@ type Items = AsyncGenerator<BackupItem, void>;
  */
 const PAGE_FACTOR = 1.2;
 const ROW_BYTES = 40;
-
-const WITHOUT_DOCUMENTS =
-  "the backup lacks the content of its documents, which release 0.3.0 left out once a document had a ticket. They are " +
-  'empty. If the directory of an old node is left, use "aspen-node recover" on it instead, which first lists what is lost';
 
 /**
  * Builds a node from a backup in the staging directory, which the caller then commits or removes.

@@ -1,14 +1,16 @@
 /**
- * Upgrades a data directory to a version that this release uses, one step for each version.
+ * Upgrades a data directory to a version that this release uses, one step for each version. `compat/upgrade-steps.ts`
+ * lists the steps. Restores and recoveries replace files by the same staging and commit.
  *
  * A step reads the directory and writes changed files into a staging directory next to them. One atomic replacement of
  * `identity.json` then commits the step: it upgrades the format version and lists the files that still have to be put
  * in place. If that is interrupted, the next start repeats it.
  *
  * Invariants
- * KD1  Before the commit only the staging directory has changed, and older releases can still use the data directory.
- * KD2  After the commit older releases refuse the directory, and an interrupted step is completed before any store is
- *      opened.
+ * KD1  Before the commit only the staging directory has changed, so the release that wrote the data directory can
+ *      still use it.
+ * KD2  After the commit, releases that do not know the new version refuse the directory, and an interrupted step is
+ *      completed before any store is opened.
  * KD3  A directory of a later version than this release knows is refused, and not changed.
  */
 import { mkdir, stat } from "node:fs/promises";
@@ -28,6 +30,7 @@ import {
 } from "@aspenjs/runtime/internal/fs";
 import { dataPaths } from "../../data-paths.ts";
 import type { LogStoreKind } from "../../log-store-kind.ts";
+import { UPGRADE_STEPS } from "../compat/upgrade-steps.ts";
 import {
   formatDirectoryRecord,
   isPathWithin,
@@ -37,40 +40,9 @@ import {
 } from "../directory/directory-record.ts";
 import { FileOwners } from "../directory/file-owners.ts";
 import { LMDB_VERSION, logStoreOf } from "../directory/identity-record.ts";
-import { LOG_IN_SEGMENTS } from "../compat/log-upgrade.ts";
 import type { UpgradeChanges, UpgradeStep } from "./upgrade-step.ts";
 
 const FIRST_VERSION = 1;
-
-/**
- * The step from version 2 to 3. It only raises the number, so that earlier releases refuse the directory instead of
- * reporting the new formats as damage.
- */
-const CHECKED_STORES: UpgradeStep = {
-  name: "the state, the documents and the catalog of blobs get new formats",
-  isVersionOnly: true,
-  prepare: async ({ fields }) => ({ fields, replaced: [], removed: [] }),
-};
-
-/**
- * The step from version 3 to 4. It only raises the number, because release 0.4.0 would report a batch of writes in the
- * log as damage. A running node takes this step only when its cluster begins to write batches
- * (`IdentityFile.recordBatches`), so that it can be downgraded until then.
- */
-const BATCHES_IN_LOG: UpgradeStep = {
-  name: "the log may hold batches of writes",
-  isOptional: true,
-  prepare: async ({ fields }) => ({ fields, replaced: [], removed: [] }),
-};
-
-/** The step from version 4 to 5. A running node takes it too when its cluster reaches the write level. */
-const TTL_STEPS_IN_LOG: UpgradeStep = { ...BATCHES_IN_LOG, name: "the log may hold gets of a time to live" };
-
-/**
- * All upgrade steps, starting with the one to version 2. Each format change that an older release would misread needs a
- * step.
- */
-const UPGRADE_STEPS: readonly UpgradeStep[] = [LOG_IN_SEGMENTS, CHECKED_STORES, BATCHES_IN_LOG, TTL_STEPS_IN_LOG];
 
 /** The latest format version that this release knows. New data directories get it. */
 export function currentVersion(steps: readonly UpgradeStep[] = UPGRADE_STEPS): number {
@@ -110,22 +82,6 @@ export async function assertLogStore(
 export async function readLogStore(directory: string): Promise<LogStoreKind | undefined> {
   const record = await readDirectoryRecord(directory);
   return record && logStoreOf({ ...record.fields, version: record.version });
-}
-
-/**
- * Upgrades the directory to the newest version, including the optional steps. Call it after `upgradeDirectory`.
- * @param logStore "lmdb" leaves the log of version 1 where it is, and records that choice
- * @throws AspenError
- */
-export async function completeUpgrade(directory: string, logger: Logger, logStore?: LogStoreKind): Promise<void> {
-  const record = await readDirectoryRecord(directory);
-  if (record?.version === LMDB_VERSION && logStore === "lmdb") {
-    // Version 2 is skipped, because release 0.2.0 would look for segment files.
-    await makeStaging(directory);
-    await commitStaged(directory, 3, { fields: { ...record.fields, logStore }, replaced: [], removed: [] });
-  }
-  const steps = UPGRADE_STEPS.map((step): UpgradeStep => ({ ...step, isOptional: false }));
-  await upgradeDirectory(directory, logger, steps);
 }
 
 /**

@@ -12,7 +12,7 @@ export function decideSnapshot(raft: Raft, from: NodeId, token: Token, term: Ter
   const isLegitimate = term === raft.term && raft.role.kind !== "leader";
   if (isLegitimate) followLeader(raft, from);
   const isWanted = isLegitimate && lastIncluded.index > raft.committed;
-  // A deposed leader gets 0, because one of release 0.3.0 would count this node's entries as replicas of its own (R4).
+  // A deposed leader gets 0, so that it cannot count this node's entries as replicas of its own (R4).
   const matched = isLegitimate ? Math.min(raft.committed, raft.durable) : 0;
   raft.emit({ kind: "decideSnapshot", token, term: raft.term, isWanted, matched });
 }

@@ -72,26 +72,6 @@ export async function takeClaim(name: string, isFileKept = false): Promise<Relea
 }
 
 /**
- * Takes an `flock` on `path` in addition to the lock that `unlock` releases, which is the one that earlier releases
- * look for. Afterwards the caller holds both locks or neither.
- */
-export async function addClaim<Done>(
-  path: string,
-  unlock: (() => Done) | undefined,
-): Promise<(() => Done) | undefined> {
-  if (unlock === undefined) return undefined;
-  const release = await takeClaim(path).catch(async (error: unknown) => {
-    await unlock();
-    throw error;
-  });
-  if (release === undefined) return void (await unlock());
-  return () => {
-    release();
-    return unlock();
-  };
-}
-
-/**
  * Gives a lock file that root created to the directory's owner, so that a killed root command leaves no file that the
  * service cannot open.
  */

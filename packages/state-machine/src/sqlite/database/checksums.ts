@@ -4,6 +4,7 @@ import type { KeyValueEntry } from "@aspenjs/kv";
 import { undoFlippedBit } from "@aspenjs/runtime/internal";
 import type { ChangeChunk } from "../../history/change-chunk.ts";
 import type { SavedChanges } from "../../history/change-row.ts";
+import { OLD_EMPTY_VALUE_CRC } from "../compat/empty-value-crc.ts";
 import { DamagedEntryError } from "../sqlite-fault.ts";
 import type { StateFormat } from "./state-schema.ts";
 
@@ -36,10 +37,9 @@ export function entryChecksum(entry: KeyValueEntry, format: StateFormat): number
   return withNumbers(entry.value.byteLength === 0 ? ofKey : crc32(entry.value, ofKey), entry, format);
 }
 
-/** Verifies an entry. For an empty value it also accepts a CRC-32 of 0, which earlier releases stored on Node.js 22. */
 export function matchesEntryChecksum(entry: KeyValueEntry, format: StateFormat, checksum: number): boolean {
   if (entryChecksum(entry, format) === checksum) return true;
-  return entry.value.byteLength === 0 && withNumbers(0, entry, format) === checksum;
+  return entry.value.byteLength === 0 && withNumbers(OLD_EMPTY_VALUE_CRC, entry, format) === checksum;
 }
 
 /**

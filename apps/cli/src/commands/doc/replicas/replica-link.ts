@@ -130,10 +130,7 @@ export class ReplicaLink {
     throw failure ?? new AspenError("unavailable", `the ticket of this copy names no peer; ${remedy}`);
   }
 
-  /**
-   * Removes large values that no entry refers to, including those that an earlier release or an interrupted command
-   * left.
-   */
+  /** Removes all large values that no entry refers to, including those that earlier commands have left behind. */
   collectGarbage(): Promise<void> {
     return this.#parts.lender.borrow((_document, values) => values.collectGarbage());
   }

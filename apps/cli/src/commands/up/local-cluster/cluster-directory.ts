@@ -15,9 +15,7 @@ export const NODE_DATA_NAMES: readonly string[] = ["identity.json", "log", "stat
 export interface PlannedNode {
   readonly nodeId: NodeId;
   readonly port: number;
-  /**
-   * The node's port for browsers. It changes only if another program has taken it. Releases before 0.3.0 stored none.
-   */
+  /** The node's port for browsers. It changes only if another program has taken it. `cluster.json` may lack it. */
   readonly webSocketPort?: number;
 }
 

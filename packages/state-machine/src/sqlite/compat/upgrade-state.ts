@@ -1,0 +1,57 @@
+import { basename } from "node:path";
+import type { LogStore } from "@aspenjs/ports";
+import { SILENT_LOGGER, type Logger } from "@aspenjs/runtime";
+import type { Database } from "better-sqlite3";
+import { assertIntact, formatOf } from "../database/state-schema.ts";
+import { CorruptStateError, FaultError, isDamagedPart } from "../sqlite-fault.ts";
+import { importChanges, planImport } from "./import-changes.ts";
+import { upgradeFormat } from "./state-format.ts";
+
+export interface UpgradeOptions {
+  /**
+   * The format to use. 3 keeps the file readable for release 0.1.0. By default only an existing file keeps format 3.
+   */
+  readonly format?: number | undefined;
+  readonly log?: Pick<LogStore, "read"> | undefined;
+  readonly logger?: Logger | undefined;
+}
+
+/**
+ * Verifies a state file of format 3, 4 or 5, and upgrades it to format 6. A file of format 3 keeps that format unless
+ * the options ask for a later one.
+ * @returns why no part of the state can be trusted, or `undefined` if the file can be used
+ */
+export function upgradeState(database: Database, options: UpgradeOptions): string | undefined {
+  const { format = 3, log, logger = SILENT_LOGGER } = options;
+  const found = formatOf(database);
+  const isUpgrading = found > 3 || format > 3;
+  if (isUpgrading) logger.log("info", "the state is upgraded, which reads all of it", { from: found, to: 6 });
+  // Check the structure first. Earlier formats have no checksums of the index of keys, and the upgrade would otherwise
+  // compute valid checksums over a damaged index.
+  const problem = structureProblem(database) ?? (found === 5 ? importOrProblem(database, log) : undefined);
+  if (problem === undefined && isUpgrading) upgradeFormat(database);
+  return problem;
+}
+
+function structureProblem(database: Database): string | undefined {
+  try {
+    assertIntact(database, "integrity_check");
+    return undefined;
+  } catch (error) {
+    if (error instanceof CorruptStateError || isDamagedPart(error)) return (error as Error).message;
+    throw error;
+  }
+}
+
+function importOrProblem(database: Database, log: UpgradeOptions["log"]): string | undefined {
+  const plan = planImport(database);
+  const { through } = plan;
+  // No log has entry 0, so reading it returns the purge point, which tells where the log begins.
+  const start = log?.read(0, 0, 1);
+  if (start?.kind === "fault") throw new FaultError(start.fault);
+  if (through === undefined || (start?.kind === "purged" && start.purged.index > through)) {
+    return `the files ${basename(database.name)}.changes-* are damaged or lost, and the log cannot replace them`;
+  }
+  importChanges(database, plan);
+  return undefined;
+}
