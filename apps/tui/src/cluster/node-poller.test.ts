@@ -13,7 +13,7 @@ test("a node that comes back at its other address, with a later release, is aske
   const addresses = ["/ip4/127.0.0.1/tcp/1", "/ip4/127.0.0.1/tcp/2"];
   let [current] = addresses;
   const activity = vi.fn<() => Promise<never>>(() =>
-    Promise.reject(new AspenError("invalid_request", "unknown request")),
+    Promise.reject(new AspenError("invalid_request", "not a request of this protocol: kind: out of range")),
   );
   const poller = new NodePoller({ nodeId: 1, addresses } as Partial<Member> as Member, {
     clock,
@@ -34,5 +34,27 @@ test("a node that comes back at its other address, with a later release, is aske
   [, current] = addresses;
   await clock.advance(5_000);
   expect(activity).toHaveBeenCalledTimes(2);
+  await clock.settle(poller.stop());
+});
+
+test("a request that the node knows but rejects as invalid is sent again at the next poll", async () => {
+  const { client, controller } = new MemoryDashboard();
+  const clock = createVirtualClock();
+  await controller.init([nodeRecord(1)]);
+  const metrics = { ...(await controller.getMetrics()), nodeId: 1 };
+  const cluster = Object.assign(Object.create(controller) as typeof controller, { getMetrics: async () => metrics });
+  const activity = vi.fn<() => Promise<never>>(() =>
+    Promise.reject(new AspenError("invalid_request", "a wrong field")),
+  );
+  const member: Partial<Member> = { nodeId: 1, addresses: ["/ip4/127.0.0.1/tcp/1"] };
+  const poller = new NodePoller(member as Member, {
+    clock,
+    connect: async () => ({ ...client, cluster, activity }),
+    periodMs: () => 1_000,
+    onAnswer: () => {},
+    onFailure: () => {},
+  });
+  await clock.advance(5_000);
+  expect(activity.mock.calls.length).toBeGreaterThan(1);
   await clock.settle(poller.stop());
 });

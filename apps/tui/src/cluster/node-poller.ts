@@ -6,6 +6,7 @@
 import type { CallOptions, NodeObservation, StateCheck } from "@aspenjs/kv";
 import { unreachableAfter, type Member, type Unreachable, attemptAddresses } from "@aspenjs/operator/internal";
 import type { NodeId } from "@aspenjs/ports";
+import { isUnknownRequest } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
@@ -155,8 +156,8 @@ export class NodePoller {
   }
 
   /**
-   * Sends an optional request, and returns `undefined` if it fails. A request that a node of an earlier release refuses
-   * as unknown is not sent again.
+   * Sends an optional request, and returns `undefined` if it fails. A request that the node does not support is not
+   * sent again.
    */
   async #readIfKnown<Result>(request: string, read: () => Promise<Result>): Promise<Result | undefined> {
     if (this.#unknownRequests.has(request)) return undefined;
@@ -164,7 +165,7 @@ export class NodePoller {
       return await read();
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
-      if (error.code === "invalid_request" || error.code === "unsupported") this.#unknownRequests.add(request);
+      if (isUnknownRequest(error) || error.code === "unsupported") this.#unknownRequests.add(request);
       return undefined;
     }
   }

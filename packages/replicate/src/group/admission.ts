@@ -10,6 +10,7 @@ import {
   encodeAdmissionAnswer,
   encodeAdmissionRequest,
   isAdmissionProof,
+  mustDecodeRequest,
   type AdmissionAnswer,
   type AdmissionRequest,
 } from "@aspenjs/protocol/internal";
@@ -118,7 +119,7 @@ export class Admission {
 
   #answer(peerId: PeerId, body: Uint8Array): AdmissionAnswer {
     const { transport, gate, admissionKey, random } = this.#deps;
-    const request = mustDecode(decodeAdmissionRequest, body, "invalid_request", "not an admission message");
+    const request = mustDecodeRequest("admission", decodeAdmissionRequest, body);
     if (request.kind === "challenge") {
       const asked = { dialerPeerId: peerId, responderPeerId: transport.localPeerId, dialerNonce: request.nonce };
       return this.#challenges.answer(asked, [{ admissionKey }], random);
