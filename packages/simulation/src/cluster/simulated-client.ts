@@ -4,18 +4,18 @@ import { assert } from "@aspenjs/runtime/internal";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { connectClient, type AspenClient } from "@aspenjs/client";
 import { Endpoint } from "@aspenjs/transport";
+import { EndpointWithoutBatches } from "../compat/endpoint-without-batches.ts";
 import { MachineClock } from "../machine/machine-clock.ts";
 import { SimulatedProcess } from "../machine/simulated-process.ts";
 import type { VirtualNetwork } from "../network/virtual-network.ts";
 import type { VirtualTime } from "../time/virtual-time.ts";
-import { EarlierEndpoint } from "./earlier-endpoint.ts";
 
 export interface SimulatedClientInit {
   readonly name: string;
   readonly time: VirtualTime;
   readonly network: VirtualNetwork;
   readonly random: SeededRandom;
-  /** Whether the client supports batches of writes. If `false`, it behaves as a client of release 0.4.0. */
+  /** Whether the client supports batches of writes. If `false`, it sends each write alone. */
   readonly knowsBatches?: boolean;
   readonly ticket: () => string;
   readonly onBug: (error: unknown) => void;
@@ -63,7 +63,7 @@ export class SimulatedClient {
   /** Creates a network endpoint that is not started yet. A client may use only one endpoint at a time. */
   createEndpoint(): Endpoint {
     const { clock, random } = this.process;
-    const Kind = this.knowsBatches ? Endpoint : EarlierEndpoint;
+    const Kind = this.knowsBatches ? Endpoint : EndpointWithoutBatches;
     return new Kind(this.#init.network.createBackend(this.process, this.peerId), {
       gate: OPEN_GATE,
       clock,

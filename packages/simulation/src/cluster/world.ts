@@ -237,12 +237,12 @@ export class World {
     node.start();
   }
 
-  /** Adds a client that, with a chance of one in four, behaves as a client of release 0.4.0. @internal */
+  /** Adds a client that, with a chance of one in four, does not support batches of writes. @internal */
   addClientOfAnyRelease(name: string): SimulatedClient {
     return this.addClient(name, this.random.child(`release of ${name}`).below(4) > 0);
   }
 
-  /** Adds a client process. With `knowsBatches` set to `false`, it behaves as a client of release 0.4.0. */
+  /** Adds a client process. With `knowsBatches` set to `false`, the client sends each write alone. */
   addClient(name: string, knowsBatches = true): SimulatedClient {
     const client = new SimulatedClient({
       name,

@@ -107,7 +107,7 @@ export interface WatchDelivery {
 export interface LogDelivery extends LogBatch {
   readonly follower: string;
   /**
-   * If `false`, the subscriber behaves as a client of release 0.4.0, and gets a batch as one record. Default: `true`.
+   * Whether the subscriber supports batches of writes. If `false`, it gets a batch as one record. Default: `true`.
    */
   readonly knowsBatches?: boolean;
   /** The first entry that the follower had not received yet. */

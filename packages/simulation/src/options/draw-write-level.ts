@@ -6,7 +6,7 @@ export const WRITE_LEVEL_MIN = WRITE_LEVELS.writeOrder;
 
 /**
  * Draws the highest write level (version of the log's commands) that the nodes support. One run in five gets a level
- * without batches, as a cluster with an earlier release or with a user's own state machine has.
+ * without batches. That is the level of a cluster during an upgrade, or with a user's own state machine.
  */
 export function drawWriteLevel(seed: number): number {
   const random = new SeededRandom(seed).child("write level");

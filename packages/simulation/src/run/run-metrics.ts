@@ -43,8 +43,8 @@ export interface RunMetrics {
   readonly entriesFollowed: number;
   readonly followersLagged: number;
   /**
-   * The batches that subscribers of the log got write by write. `batchesFolded` counts those that a client of an
-   * earlier release got as one transaction.
+   * The batches that subscribers of the log got write by write. `batchesFolded` counts those that a client without
+   * support for batches got as one transaction.
    */
   readonly batchesFollowed: number;
   readonly batchesFolded: number;

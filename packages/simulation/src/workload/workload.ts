@@ -335,7 +335,7 @@ export class Workload {
     }
   }
 
-  /** Starts two subscribers of the log. The second behaves as a client of release 0.4.0. */
+  /** Starts two subscribers of the log. The second does not support batches of writes. */
   #startLogFollowers(): void {
     this.#startLogFollower(this.#world.addClient("e1"));
     this.#startLogFollower(this.#world.addClient("e2", false));

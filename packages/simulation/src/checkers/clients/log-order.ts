@@ -10,8 +10,8 @@ import { effectsOf } from "./write-effects.ts";
 /**
  * Checks that a log subscription delivers every committed entry once, in order and as it was applied, even when nodes
  * die and the client continues at another node. Only the entries that the nodes write for themselves may be left out. A
- * batch of writes arrives as one record per write, except that a client of an earlier release gets one transaction with
- * the same effect.
+ * batch of writes arrives as one record per write, except that a client that does not support batches gets one
+ * transaction with the same effect.
  */
 export class LogOrder implements ClusterObserver {
   readonly name = "log-order";

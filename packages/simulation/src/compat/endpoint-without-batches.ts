@@ -17,7 +17,7 @@ const FEATURES_OF_0_4_0 = [LARGE_VALUES, ...writeLevelFeatures(WRITE_LEVELS.coor
  * Makes the current client look like that of release 0.4.0 to the nodes. It lists the features of that release, and never
  * learns of batches. So it sends each write alone, and subscribes to the log over `/aspen/log/1`.
  */
-export class EarlierEndpoint extends Endpoint {
+export class EndpointWithoutBatches extends Endpoint {
   override async request(peerId: PeerId, protocol: string, body: Uint8Array, options: RequestOptions) {
     const call = protocol === PROTOCOL_IDS.client ? decodeClientCall(body) : undefined;
     assert(call?.request.kind !== "writeBatch", "a client sends batches only to a node that has offered them");
