@@ -8,14 +8,16 @@ export interface ChangeScope {
   readonly toolFolders: readonly string[];
 }
 
-/** A change to one of these files can make any other file break a rule. */
-const RULES = new Set([
+/** A change to one of these files or folders can make any other file break a rule. */
+const RULES = [
   ".oxfmtrc.json",
   ".oxlintrc.json",
   ".dependency-cruiser.mjs",
   "tools/checks/client-layers.mjs",
+  "tools/checks/lint-plugin.ts",
+  "tools/checks/lint-rules/",
   "tsconfig.base.json",
-]);
+];
 /** A longer list of paths may not fit into a command line on Windows. */
 const PATHS_MAX = 200;
 
@@ -23,6 +25,6 @@ export function scopeOf(changedFiles: readonly string[], packageFolders: readonl
   const packages = packageFolders.filter((folder) => changedFiles.some((file) => file.startsWith(`${folder}/`)));
   const others = changedFiles.filter((file) => !packages.some((folder) => file.startsWith(`${folder}/`)));
   const toolFolders = others.flatMap((file) => /^tools\/((docs|suites|support)\/)?[^/]+\//.exec(file)?.[0] ?? []);
-  const isWhole = others.length > PATHS_MAX || others.some((file) => RULES.has(file));
+  const isWhole = others.length > PATHS_MAX || others.some((file) => RULES.some((rule) => file.startsWith(rule)));
   return { packages, otherPaths: isWhole ? ["."] : others, toolFolders: [...new Set(toolFolders)] };
 }

@@ -19,9 +19,11 @@ function createWorkspace(): void {
     ".oxlintrc.json",
     ".dependency-cruiser.mjs",
     "tools/checks/client-layers.mjs",
+    "tools/checks/lint-plugin.ts",
+    "tools/checks/lint-rules",
     "tsconfig.base.json",
   ]) {
-    cpSync(join(ROOT_DIRECTORY, name), join(root, name));
+    cpSync(join(ROOT_DIRECTORY, name), join(root, name), { recursive: true });
   }
   write("package.json", JSON.stringify({ name: "gates", private: true, type: "module" }));
   for (const name of ["api", "codec", "kv", "log-store", "ports", "raft"]) writePackage(name);
@@ -172,6 +174,42 @@ const LINT_BREACHES: readonly (readonly [rule: string, code: string])[] = [
   ["no-unsafe-assignment", 'export const count: number = JSON.parse("1");'],
 ];
 
+/** A file, its content, and the project's own lint rules that it breaks. */
+type OwnRuleCase = readonly [path: string, code: string, rules: readonly string[]];
+
+const advice = (name: string, texts: readonly string[], rules: readonly string[]): OwnRuleCase[] =>
+  texts.map((text, index) => [`packages/raft/src/${name}-${index}.ts`, `export const text = ${text};`, rules]);
+
+const OWN_RULE_CASES: readonly OwnRuleCase[] = [
+  ...advice(
+    "silent-advice",
+    [
+      '"to join, start with an empty directory"',
+      '"Keep one, and start the others with empty ones"',
+      '"to start anew, remove its " + "data directory"',
+      `\`Restore \${path} from a copy\``,
+      `\`wipe \${path}\``,
+      `\`\${problem}: \${isAlone ? "Empty it" : "wait"}\``,
+      '["stop the node", ...(isAlone ? ["delete the volume"] : [])]',
+      "'if they are lost for good, use \"aspen-node recover\"'",
+      'new Command().summary("a").description("call deleteDocument").examples("b")',
+      '[{ a: "delete the copy" }, { a: "all is lost" }]',
+    ],
+    ["destructive-advice"],
+  ),
+  ...advice(
+    "allowed-advice",
+    ['["delete the copy", "its changes are lost"]', 'assert(isEmpty, "delete the copy")', '"aspen cluster remove"'],
+    [],
+  ),
+  ["packages/raft/src/fs/move.ts", 'import { rename as move } from "node:fs/promises";', ["no-plain-rename"]],
+  ["apps/cli/src/move.ts", 'import { renameSync } from "node:fs";', ["no-plain-rename"]],
+  ["packages/runtime/src/fs/durable-file.ts", 'import { rename } from "node:fs/promises";', []],
+  ["apps/cli/src/help.ts", 'export const example = "aspen kv ls";', ["no-command-alias"]],
+  ["packages/embedded/src/message.ts", 'export const text = "start another copy";', ["say-instance"]],
+  ["packages/embedded/src/comment.ts", '// Returns "a" as a copy.\nexport const text = "a";', []],
+];
+
 describe("lint", () => {
   let report = "";
   beforeAll(async () => {
@@ -188,6 +226,7 @@ describe("lint", () => {
     for (const path of FREE_TO_USE_TIME) {
       write(`packages/${path}`, "export const now = Date.now() + performance.now();\n");
     }
+    for (const [path, code] of OWN_RULE_CASES) write(path, `${code}\n`);
     report = (await runCommand("oxlint", ["--config=.oxlintrc.json", "--format=unix", "."], { cwd: root })).output;
   });
   afterAll(removeWorkspace);
@@ -204,6 +243,11 @@ describe("lint", () => {
       expect(rulesBrokenBy(`raft/src/breach-${position}.ts`)).toContain(rule);
     },
   );
+
+  test.each(OWN_RULE_CASES)("%s with %j breaks the project's rules %j", (path, _code, rules) => {
+    const lines = report.split("\n").filter((line) => line.startsWith(`${path}:`));
+    expect(lines.flatMap((line) => /aspen\(([\w-]+)\)\]$/.exec(line)?.[1] ?? [])).toEqual(rules);
+  });
 
   test("filename-case: a file is named in kebab case", () => {
     expect(rulesBrokenBy("raft/src/RaftNode.ts")).toEqual(["filename-case"]);

@@ -1,8 +1,12 @@
-/** Where two names mean nearly the same, readers meet one. The other keeps working, and only the reference lists it. */
+/**
+ * Where two names mean nearly the same, the guides use only one. The other keeps working, and only the reference lists it.
+ * This is a test and not a lint rule, because Oxlint reads neither Markdown nor YAML.
+ */
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ROOT_DIRECTORY } from "../support/helpers/workspace.ts";
+import { COMMAND_ALIAS } from "./lint-rules/retired-names.ts";
 
 const GUIDES = [
   "README.md",
@@ -11,8 +15,6 @@ const GUIDES = [
   "examples/*.{md,ts}",
   "examples/*/*.{md,ts,yaml}",
 ];
-const HELP = ["apps/cli/src/**/*.ts"];
-const MESSAGES = ["packages/cluster/src/membership/**/*.ts", "packages/embedded/src/{.,system}/*.ts"];
 
 const NAMES: [preferred: string, retired: RegExp, places: string[]][] = [
   ["getMany", /\bgetMulti\b/, GUIDES],
@@ -21,14 +23,8 @@ const NAMES: [preferred: string, retired: RegExp, places: string[]][] = [
   ["voters", /\bfoundingNodes\b/, GUIDES],
   ["mdns", /\blibp2pMdns\b|--libp2p-mdns/, GUIDES],
   ["deadlineMs", /signal: AbortSignal\.timeout/, ["docs/guides/*.md"]],
-  [
-    "the main name of a command",
-    /\baspen (?:\w+ list|kv (?:ls|keys|rm|delete|set)|queue (?:del|remove|get|promote)|lease timetolive)\b/,
-    [...GUIDES, ...HELP],
-  ],
+  ["the main name of a command", COMMAND_ALIAS, GUIDES],
   ["instance", /\bcop(?:y|ies) of (?:your|the|a) (?:service|program|app)/, GUIDES],
-  // This pattern finds the word in a string, and skips comments.
-  ["instance in messages", /^\s*(?![\s/*]).*["'`].* cop(?:y|ies)\b/, MESSAGES],
 ];
 
 test.each(NAMES)("texts say %s", (_preferred, retired, places) => {

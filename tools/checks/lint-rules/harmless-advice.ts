@@ -1,12 +1,5 @@
-/** No message advises emptying, deleting or recovering, unless it says what that loses or that it loses nothing. */
-import { globSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { expect, test } from "vitest";
-import { ROOT_DIRECTORY } from "../support/helpers/workspace.ts";
-import { destructiveAdvice, namesLoss } from "./destructive-advice.ts";
-
 /** For each reason why a text need not name a loss, how those texts begin. A text that ends in `$` must match whole. */
-const REASONS: Readonly<Record<string, readonly string[]>> = {
+export const HARMLESS_ADVICE: Readonly<Record<string, readonly string[]>> = {
   "It describes a call or an event, and advises nothing.": [
     "a command of another user was interrupted; delete the files",
     "a wrong clock has moved the schedule",
@@ -75,42 +68,3 @@ const REASONS: Readonly<Record<string, readonly string[]>> = {
     "if the directory was moved, move it back",
   ],
 };
-
-/** These are code for tests. */
-const NOT_FOR_USERS = /\.test\.ts$|\/testing\/|^packages\/(linearizability|simulation)\//;
-
-const silent = globSync("{apps,packages}/*/src/**/*.ts", { cwd: ROOT_DIRECTORY })
-  .filter((path) => !NOT_FOR_USERS.test(path.replaceAll("\\", "/")))
-  .flatMap((path) =>
-    destructiveAdvice(readFileSync(join(ROOT_DIRECTORY, path), "utf8")).map((text) => ({ path, text })),
-  )
-  .filter(({ text }) => !namesLoss(text));
-const recorded = Object.values(REASONS).flat();
-const begins = (text: string, start: string): boolean => `${text.trim()}$`.startsWith(start);
-
-test("advice that can cost data names the loss, or has a recorded reason", () => {
-  expect(silent.filter(({ text }) => !recorded.some((start) => begins(text, start)))).toEqual([]);
-});
-
-test("every recorded reason is still needed", () => {
-  expect(recorded.filter((start) => !silent.some(({ text }) => begins(text, start)))).toEqual([]);
-});
-
-test.each([
-  '"to join, start with an empty directory"',
-  '"Keep one, and start the others with empty ones"',
-  '"to start anew, remove its " + "data directory"',
-  `\`Restore \${path} from a copy\``,
-  `\`wipe \${path}\``,
-  `\`\${problem}: \${isAlone ? "Empty it" : "wait"}\``,
-  '["stop the node", ...(isAlone ? ["delete the volume"] : [])]',
-  "'if they are lost for good, use \"aspen-node recover\"'",
-  'new Command().summary("a").description("call deleteDocument").examples("b")',
-])("%s is found, and names no loss", (source) => {
-  expect(destructiveAdvice(source).map(namesLoss)).toEqual([false]);
-});
-
-test("a loss counts in the same list of steps, and not in another message", () => {
-  expect(destructiveAdvice('["delete the copy", "its changes are lost"]').map(namesLoss)).toEqual([true]);
-  expect(destructiveAdvice('[{ a: "delete the copy" }, { a: "all is lost" }]').map(namesLoss)).toEqual([false]);
-});

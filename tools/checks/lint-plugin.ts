@@ -1,0 +1,14 @@
+/** The project's own lint rules. `.oxlintrc.json` lists the files to which each applies. */
+import { destructiveAdvice } from "./lint-rules/destructive-advice.ts";
+import { noPlainRename } from "./lint-rules/no-plain-rename.ts";
+import { noCommandAlias, sayInstance } from "./lint-rules/retired-names.ts";
+
+export default {
+  meta: { name: "aspen" },
+  rules: {
+    "destructive-advice": destructiveAdvice,
+    "no-command-alias": noCommandAlias,
+    "no-plain-rename": noPlainRename,
+    "say-instance": sayInstance,
+  },
+};
