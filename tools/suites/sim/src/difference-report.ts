@@ -26,7 +26,7 @@ export async function reportDifference(options: RunOptions, stateKind: StateKind
 }
 
 /** Describes the first difference between two traces. */
-export function differenceText(left: readonly string[], right: readonly string[], isSame: boolean): string {
+function differenceText(left: readonly string[], right: readonly string[], isSame: boolean): string {
   const length = Math.max(left.length, right.length);
   for (let line = 0; line < length; line += 1) {
     if (left[line] === right[line]) continue;

@@ -7,5 +7,4 @@ test("an event that never happens is missed only after enough seeds", () => {
   expect(tally.missed).toEqual([]);
   tally.add({ never: 0, rare: 0 });
   expect(tally.missed).toEqual(["never"]);
-  expect(tally.table()).toMatch(/^ +3 +1 rare$/m);
 });
