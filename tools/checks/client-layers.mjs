@@ -9,7 +9,7 @@ const clientLayers = [
   ["backup", "keys"],
   ["."],
   ["lazy"],
-  ["system", "following"],
+  ["system", "tracking"],
   ["libp2p"],
 ];
 

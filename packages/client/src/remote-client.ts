@@ -139,10 +139,10 @@ class RemoteClient extends TextCalls {
 
   async revokeTicket(ticket: string, options?: CallOptions): Promise<number> {
     CLIENT_SIGNATURES.revokeTicket(ticket, options);
-    return this.#parts.pipeline.runParts(options, async (part) => {
-      const revokedCount = await this.#driver.call(revokeTicketRequest(ticket), part);
+    return this.#parts.pipeline.runSubRequests(options, async (subOptions) => {
+      const revokedCount = await this.#driver.call(revokeTicketRequest(ticket), subOptions);
       const key = shareKeyOf(ticket);
-      if (key !== undefined) await this.#innerStore.write({ kind: "delete", key }, part);
+      if (key !== undefined) await this.#innerStore.write({ kind: "delete", key }, subOptions);
       return revokedCount;
     });
   }
@@ -203,7 +203,7 @@ class RemoteClient extends TextCalls {
     if (state === undefined) return check;
     const stored = backups?.backups && (await this.#driver.call({ kind: "checkChanges" }, options).catch(ifKnown));
     const { nodeId, ...details } = { ...state, ...backups };
-    if ([check, state, stored].some((answer) => answer !== undefined && answer.nodeId !== nodeId)) {
+    if ([check, state, stored].some((response) => response !== undefined && response.nodeId !== nodeId)) {
       throw new AspenError("unavailable", "the connection changed to another node during the call");
     }
     if (details.backups === undefined || stored?.changes === undefined) return { ...check, details };
@@ -234,8 +234,8 @@ class RemoteClient extends TextCalls {
         "this client writes no files. Example: await writeFile(path, client.backup())",
       );
     }
-    await this.#parts.pipeline.runParts(options, (part) =>
-      writeFile(path, this.#backupBytes(bindCallbacks(part)), part.signal),
+    await this.#parts.pipeline.runSubRequests(options, (subOptions) =>
+      writeFile(path, this.#backupBytes(bindCallbacks(subOptions)), subOptions.signal),
     );
   }
 

@@ -1,7 +1,7 @@
 import { encodeWatchStreamEvent, joinFrames } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
-import { RevisionFloor } from "../src/sending/revision-floor.ts";
+import { MinimumRevision } from "../src/sending/minimum-revision.ts";
 import { firstRequests, ScriptedCluster } from "./scripted-cluster.ts";
 
 const STALE = { consistency: "stale" } as const;
@@ -87,15 +87,15 @@ test("CO7: a stale read waits beyond half of its deadline for a write that is on
 });
 
 test("CO10: a rollback does not lower the floor below a write that was answered during the check", async () => {
-  const floor = new RevisionFloor({ log() {} });
+  const minimumRevision = new MinimumRevision({ log() {} });
   const latest = Promise.withResolvers();
-  floor.raise(100);
-  const refusalOf = floor.beginRead(true, () => latest.promise);
+  minimumRevision.raise(100);
+  const refusalOf = minimumRevision.beginRead(true, () => latest.promise);
   for (const revision of [5, 5]) refusalOf({ revision });
-  floor.raise(6);
+  minimumRevision.raise(6);
   latest.resolve({ revision: 5 });
   await latest.promise;
-  expect(floor.revision).toBe(6);
+  expect(minimumRevision.revision).toBe(6);
 });
 
 test("CO8: a stale read does not go back behind a change from a watch", async () => {

@@ -39,7 +39,7 @@ export const limits = {
   /** The pause after storing a large value has failed for lack of space. */
   syncFullPauseMs: 2_000,
   /** If the transfer of large values makes no progress for this long, the state becomes `failed`. */
-  syncStallMs: 20_000,
+  syncNoProgressMs: 20_000,
   /** How many large values are fetched at a time, and their maximum total size. A larger value is fetched alone. */
   syncFetchesMax: 4,
   syncFetchBytesMax: 16 * 1_048_576,

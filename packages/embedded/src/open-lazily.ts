@@ -13,7 +13,7 @@ import { bindCallbacks } from "@aspenjs/runtime/internal";
 import { checkOptions, type CheckedOptions } from "./open-options.ts";
 import { loadNodeCode, type open } from "./open.ts";
 import type { BackgroundNode, KnownDirectory } from "./system/attach-client.ts";
-import { assertUpgrade, refuseUpgrade } from "./system/upgrade-event.ts";
+import { assertUpgrade, rejectUpgrade } from "./system/upgrade-event.ts";
 
 /**
  * How long a WebSocket request waits for the node to start. Then it gets status 503, and the browser's client tries
@@ -62,7 +62,7 @@ export function openLazily(
       () => node?.handleUpgrade(request, socket, head),
       (error: unknown) => {
         logger?.log("warn", "a WebSocket cannot be passed to the node", { reason: String(error) });
-        refuseUpgrade(socket);
+        rejectUpgrade(socket);
       },
     );
   };

@@ -4,7 +4,7 @@ import { ROUND_TRIP_MS, startVirtualClient } from "./virtual-client.ts";
 
 const PATIENT = { deadlineMs: 3_600_000 };
 /** The size of a crowd: a group of equal calls that start together, and are more than the client sends at once. */
-const CROWD_CALLS = 1_100;
+const BACKLOG_CALLS = 1_100;
 const times = (count, call) => Array.from({ length: count }, (_, index) => call(index));
 const codeOf = (call) =>
   call.then(
@@ -35,14 +35,14 @@ const KINDS = {
 };
 
 /** Measures how many round trips a crowd of gets needs on an idle client, when each get downloads a large value. */
-async function timeCrowd() {
+async function timeBacklog() {
   await using scene = await startVirtualClient();
   await scene.clock.settle(scene.upload("a")());
-  return (await scene.timed(() => Promise.all(times(CROWD_CALLS, () => scene.client.get("a"))))).roundTrips;
+  return (await scene.timed(() => Promise.all(times(BACKLOG_CALLS, () => scene.client.get("a"))))).roundTrips;
 }
 
 async function mixHeldAndFreeCalls(seed) {
-  const crowdRoundTrips = await timeCrowd();
+  const backlogRoundTrips = await timeBacklog();
   await using scene = await startVirtualClient(seed);
   const { client, clock, random } = scene;
   const pick = (items) => items[random.below(items.length)];
@@ -94,8 +94,8 @@ async function mixHeldAndFreeCalls(seed) {
       const call = { kind, access, start };
       const isHeld = [...unfinished].some((earlier) => mustFollow(call, earlier));
       const options = pick([PATIENT, { deadlineMs: 150 }, { deadlineMs: 950 }]);
-      const count = isHeld && where === "key" && random.below(10) === 0 ? CROWD_CALLS : 1;
-      call.isCrowdOfGets = kind === "get" && count > 1;
+      const count = isHeld && where === "key" && random.below(10) === 0 ? BACKLOG_CALLS : 1;
+      call.isBacklogOfGets = kind === "get" && count > 1;
       track(call, Promise.all(times(count, () => make(client.namespace(space), `${name}/`, options))));
     }
     await clock.advance(100);
@@ -106,7 +106,7 @@ async function mixHeldAndFreeCalls(seed) {
         : all.slice(0, position);
     const isDue = (call, position, all) =>
       call.kind !== undefined && !ahead(call, position, all).some((earlier) => mustFollow(call, earlier));
-    const waitsMax = 50 + crowdRoundTrips * [...unfinished].filter(({ isCrowdOfGets }) => isCrowdOfGets).length;
+    const waitsMax = 50 + backlogRoundTrips * [...unfinished].filter(({ isBacklogOfGets }) => isBacklogOfGets).length;
     for (let waits = 0; [...unfinished].some(isDue); waits += 1) {
       expect(waits, `${JSON.stringify([...unfinished].find(isDue))} waits for nothing`).toBeLessThan(waitsMax);
       await clock.advance(ROUND_TRIP_MS);
@@ -129,11 +129,13 @@ test("CQ1: past the bound, calls on crowded keys are refused, and no others", { 
   await using scene = await startVirtualClient();
   const { client, clock } = scene;
   const finish = scene.upload("cache/file");
-  const crowd = [client.deletePrefix("cache/"), ...times(11_009, (index) => client.get(`cache/${index}`))].map(codeOf);
+  const backlog = [client.deletePrefix("cache/"), ...times(11_009, (index) => client.get(`cache/${index}`))].map(
+    codeOf,
+  );
   const others = await scene.timed(() => Promise.all([client.put("a", "1"), client.get("a"), client.put("a", "2")]));
   expect([others.result[1], others.roundTrips]).toEqual(["1", 1]);
   await clock.settle(finish());
-  const codes = await clock.settle(Promise.all(crowd));
+  const codes = await clock.settle(Promise.all(backlog));
   expect(codes.filter((code) => code !== "ok")).toEqual(times(10, () => "resource_exhausted"));
 });
 

@@ -67,7 +67,7 @@ const STREAMS: Calls = {
   getStream: [[{ key, start: 0 }, options]],
   readBlob: [[{ hash, byteLength: 1 }, options]],
 };
-const shortForms = (value: unknown): Calls => ({
+const convenienceMethods = (value: unknown): Calls => ({
   get: [[key, { consistency: "stale" }]],
   put: [[key, value, { ttlMs: 500 }]],
   delete: [[key, options]],
@@ -103,7 +103,7 @@ const SUBJECTS: readonly (readonly [string, object, ...Calls[]])[] = [
   [
     "a client",
     aspen,
-    shortForms("1"),
+    convenienceMethods("1"),
     VIEWS,
     onlyOptions("joinTicket", "observe", "listNodes", "activity", "checkState", "backup"),
     {
@@ -116,8 +116,8 @@ const SUBJECTS: readonly (readonly [string, object, ...Calls[]])[] = [
   ],
   ["the store of a client", aspen.store, STORE, STREAMS],
   ["a store with added streams", withStreams(aspen.store), STORE, STREAMS],
-  ["a namespace", aspen.namespace("a"), STORE, shortForms("1"), VIEWS],
-  ["a typed store", aspen.json(), TYPED, shortForms(value)],
+  ["a namespace", aspen.namespace("a"), STORE, convenienceMethods("1"), VIEWS],
+  ["a typed store", aspen.json(), TYPED, convenienceMethods(value)],
   ["sql", aspen.sql, { query: [[{ sql: "SELECT ?", parameters: [new Any(1)] }, options]] }],
   ["the log", aspen.log, { subscribe: [[{ fromIndex: 1, keyPrefixes: [key] }, options]] }],
   [
@@ -248,8 +248,8 @@ test.each(SUBJECTS)("%s refuses every argument of a wrong type", async (_name, s
   for (const [method, calls] of tables.flatMap((table) => Object.entries(table))) {
     for (const { changed, path, mayWork } of calls.flatMap((call) => [...mutations(call, method)])) {
       const error = await errorOf(subject, method, changed);
-      const isShortForm = "update" in subject && path.endsWith(`${method}.0 = 'text'`);
-      if ((mayWork || isShortForm) && (error === undefined || error instanceof AspenError)) continue;
+      const isConvenienceMethod = "update" in subject && path.endsWith(`${method}.0 = 'text'`);
+      if ((mayWork || isConvenienceMethod) && (error === undefined || error instanceof AspenError)) continue;
       if (!AspenError.isCode(error, "invalid_request")) faults.push(`${path}: ${String(error)}`);
       else if (!error.message.includes(method) && !("key" in error.details)) faults.push(`${path}: ${error.message}`);
     }

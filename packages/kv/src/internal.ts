@@ -56,7 +56,8 @@ export {
   mapCommandValues,
   mapResult,
   namesKeys,
-  reachOfWrite,
+  keySetOfWrite,
+  keySetOfWrite as reachOfWrite,
   visitCommandValues,
 } from "./writes/any-command.ts";
 export { arePrefixesNested } from "./writes/coordination-definitions.ts";

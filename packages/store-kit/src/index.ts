@@ -27,7 +27,7 @@ export type {
   TouchOptions,
   UpdateOptions,
   WatchOptions,
-} from "./short-forms/short-forms.ts";
+} from "./convenience/short-forms.ts";
 export type { MapSnapshot, Subscribable } from "./subscriptions/subscribable.ts";
 export type { TextStore, TextView } from "./views/text-store.ts";
 export type {

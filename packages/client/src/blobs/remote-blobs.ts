@@ -78,16 +78,16 @@ export class RemoteBlobs implements BlobClient {
     this.#streams = streams;
     this.#references = references;
     this.tags = new RemoteBlobTags({ references, store }, (hash, options) =>
-      pipeline.runParts(options, (part) => this.#nameable(hash, part)),
+      pipeline.runSubRequests(options, (subOptions) => this.#nameable(hash, subOptions)),
     );
   }
 
   async add(source: ValueSource, { tag, ...options }: AddBlobOptions = {}): Promise<ValueBlob> {
     if (tag !== undefined) assertTagName(tag);
     const isStream = !(source instanceof Uint8Array);
-    return this.#pipeline.runParts(options, async (part) => {
-      const blob = writeBlob(this.#streams, isStream ? source : new Uint8Array(source), part);
-      if (tag !== undefined) await this.#references.set({ key: TAG_PREFIX + tag }, blob, part, isStream);
+    return this.#pipeline.runSubRequests(options, async (subOptions) => {
+      const blob = writeBlob(this.#streams, isStream ? source : new Uint8Array(source), subOptions);
+      if (tag !== undefined) await this.#references.set({ key: TAG_PREFIX + tag }, blob, subOptions, isStream);
       return blob;
     });
   }
@@ -154,7 +154,7 @@ export class RemoteBlobs implements BlobClient {
   }
 
   async ticket(hash: string, { ttlMs, ...options }: CallOptions & { readonly ttlMs?: number } = {}): Promise<string> {
-    return this.#pipeline.runParts(options, (part) => this.#ticket(hash, ttlMs, part));
+    return this.#pipeline.runSubRequests(options, (subOptions) => this.#ticket(hash, ttlMs, subOptions));
   }
 
   async #ticket(hash: string, ttlMs: number | undefined, options: CallOptions): Promise<string> {

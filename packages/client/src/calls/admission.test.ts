@@ -4,8 +4,8 @@ import { Admission } from "./admission.ts";
 function start(runningMax, queuedMax) {
   const admission = new Admission(runningMax, queuedMax);
   const started = [];
-  const call = (name, { lane = "leader", crowd, onStart } = {}) => {
-    const slot = admission.accept(lane, crowd ? "order" : "lane", crowd);
+  const call = (name, { lane = "leader", backlog, onStart } = {}) => {
+    const slot = admission.accept(lane, backlog ? "order" : "lane", backlog);
     const begin = () => (started.push(name), onStart?.(slot));
     if (admission.take(slot)) begin();
     else admission.queue(slot, begin);
@@ -27,22 +27,22 @@ test("CQ1, CQ3: each lane runs and queues its own number of calls, and refuses t
 
 test("CQ1: calls behind many different ones have a reserve, which is bounded too", () => {
   const { admission } = start(100, 100);
-  const crowd = { size: 0 };
+  const backlog = { size: 0 };
   const follow = (behind) => admission.accept("leader", "order", behind);
-  const slots = Array.from({ length: 200 }, () => follow(crowd));
-  expect(() => follow(crowd)).toThrow("on the same keys");
+  const slots = Array.from({ length: 200 }, () => follow(backlog));
+  expect(() => follow(backlog)).toThrow("on the same keys");
   slots.push(...Array.from({ length: 200 }, () => follow({ size: 0 })));
   expect(() => follow({ size: 0 })).toThrow("on the same keys");
   expect(admission.heldCount).toBe(400);
   for (const slot of slots) admission.release(slot);
-  expect([admission.heldCount, crowd.size]).toEqual([0, 0]);
+  expect([admission.heldCount, backlog.size]).toEqual([0, 0]);
 });
 
 test("CQ2: calls start in their order, and a crowd gets every second slot", () => {
   const { admission, started, call } = start(1, 1_000);
   const onStart = (slot) => admission.release(slot);
-  const [first, crowd] = [call("first"), { size: 100 }];
-  for (const name of "ABC") call(name, { crowd, onStart });
+  const [first, backlog] = [call("first"), { size: 100 }];
+  for (const name of "ABC") call(name, { backlog, onStart });
   for (const name of "ab") call(name, { onStart });
   admission.release(first);
   expect(started.slice(1).join("")).toBe("aAbBC");

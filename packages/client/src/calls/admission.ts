@@ -12,7 +12,7 @@ import { assert } from "@aspenjs/runtime/internal";
 export type LaneName = "leader" | "anyNode" | "fallback";
 
 /** The unfinished calls that have lined up behind one call, directly or behind each other. */
-export interface Crowd {
+export interface Backlog {
   size: number;
   /**
    * Whether the latest call to join belongs to a burst. Later requests of the crowd's calls then queue with that
@@ -22,7 +22,7 @@ export interface Crowd {
 }
 
 /** From this size on, the keys of a crowd count as crowded. */
-const CROWDED_SIZE_MIN = 100;
+const HOT_BACKLOG_SIZE_MIN = 100;
 /** Calls that are made without a pause, and find their lane full, count as a burst beyond this many. */
 const BURST_SIZE_MIN = 250;
 
@@ -34,7 +34,7 @@ export interface Slot {
    * already accepted call count towards `none`.
    */
   readonly bound: "lane" | "order" | "none";
-  readonly crowd: Crowd | undefined;
+  readonly backlog: Backlog | undefined;
   readonly isInBurst: boolean;
   state: "behind" | "accepted" | "queued" | "running" | "released";
   start: (() => void) | undefined;
@@ -46,8 +46,8 @@ interface Lane {
   /** Whether an attempt has failed since the latest answer. */
   isFailing: boolean;
   /** Calls on crowded keys and those of bursts queue apart, and the two queues alternate. */
-  readonly queues: readonly [others: SlotQueue, crowded: SlotQueue];
-  isCrowdNext: boolean;
+  readonly queues: readonly [others: SlotQueue, hot: SlotQueue];
+  isHotNext: boolean;
   isStarting: boolean;
 }
 
@@ -56,7 +56,7 @@ export class Admission {
   readonly #queuedMax: number;
   readonly #lanes = { leader: createLane(), anyNode: createLane(), fallback: createLane() };
   /** The calls that had to follow another when they were made, and those of them that still wait. */
-  #followerCount = 0;
+  #backlogCount = 0;
   #behindCount = 0;
   /** How many calls the program has made without a pause while their lane was full. */
   #burstSize = 0;
@@ -69,29 +69,29 @@ export class Admission {
   /** How many calls wait for an earlier call or for a leader. They cause no load, so adapters may start others instead. */
   get heldCount(): number {
     const { isFailing, acceptedCount } = this.#lanes.leader;
-    return isFailing ? acceptedCount + this.#followerCount : this.#behindCount;
+    return isFailing ? acceptedCount + this.#backlogCount : this.#behindCount;
   }
 
   /** @throws AspenError `resource_exhausted` */
-  accept(name: LaneName, bound: Slot["bound"], crowd?: Crowd): Slot {
+  accept(name: LaneName, bound: Slot["bound"], backlog?: Backlog): Slot {
     const lane = this.#lanes[name];
     const callsMax = this.#runningMax + this.#queuedMax;
     if (bound === "lane") {
       if (lane.acceptedCount >= callsMax) throw this.#refusal("the client has too many calls in flight");
       lane.acceptedCount += 1;
     } else if (bound === "order") {
-      assert(crowd !== undefined, "a call that follows another belongs to its crowd");
+      assert(backlog !== undefined, "a call that follows another belongs to its crowd");
       // Calls on other keys have a reserve of the same size, which keeps the memory bounded.
-      if (this.#followerCount >= (isCrowded(crowd) ? callsMax : 2 * callsMax)) {
+      if (this.#backlogCount >= (isHot(backlog) ? callsMax : 2 * callsMax)) {
         throw this.#refusal("too many calls of the client wait for earlier ones on the same keys");
       }
-      crowd.size += 1;
-      this.#followerCount += 1;
+      backlog.size += 1;
+      this.#backlogCount += 1;
       this.#behindCount += 1;
     }
-    const isInBurst = bound === "none" ? crowd?.isInBurst === true : this.#continuesBurst(lane);
-    if (crowd !== undefined) crowd.isInBurst = isInBurst;
-    return { lane, bound, crowd, isInBurst, state: bound === "order" ? "behind" : "accepted", start: undefined };
+    const isInBurst = bound === "none" ? backlog?.isInBurst === true : this.#continuesBurst(lane);
+    if (backlog !== undefined) backlog.isInBurst = isInBurst;
+    return { lane, bound, backlog, isInBurst, state: bound === "order" ? "behind" : "accepted", start: undefined };
   }
 
   /** Notes that the call no longer waits for its turn. */
@@ -115,19 +115,19 @@ export class Admission {
   queue(slot: Slot, start: () => void): void {
     slot.state = "queued";
     slot.start = start;
-    slot.lane.queues[isCrowded(slot.crowd) || slot.isInBurst ? 1 : 0].push(slot);
+    slot.lane.queues[isHot(slot.backlog) || slot.isInBurst ? 1 : 0].push(slot);
   }
 
   release(slot: Slot): void {
     this.noteReached(slot);
-    const { lane, state, bound, crowd } = slot;
+    const { lane, state, bound, backlog } = slot;
     assert(state !== "released", "a slot is released once");
     slot.state = "released";
     slot.start = undefined;
     if (bound === "lane") lane.acceptedCount -= 1;
-    if (bound === "order" && crowd !== undefined) {
-      crowd.size -= 1;
-      this.#followerCount -= 1;
+    if (bound === "order" && backlog !== undefined) {
+      backlog.size -= 1;
+      this.#backlogCount -= 1;
     }
     if (state !== "running") return;
     lane.runningCount -= 1;
@@ -141,11 +141,11 @@ export class Admission {
   #startNext(lane: Lane): void {
     if (lane.isStarting) return;
     lane.isStarting = true;
-    const [others, crowded] = lane.queues;
+    const [others, hot] = lane.queues;
     while (lane.runningCount < this.#runningMax) {
-      const slot = (lane.isCrowdNext ? crowded.shift() : undefined) ?? others.shift() ?? crowded.shift();
+      const slot = (lane.isHotNext ? hot.shift() : undefined) ?? others.shift() ?? hot.shift();
       if (slot === undefined) break;
-      lane.isCrowdNext = !lane.isCrowdNext;
+      lane.isHotNext = !lane.isHotNext;
       lane.runningCount += 1;
       slot.state = "running";
       slot.start?.();
@@ -166,13 +166,13 @@ export class Admission {
   }
 }
 
-function isCrowded(crowd: Crowd | undefined): boolean {
-  return crowd !== undefined && crowd.size >= CROWDED_SIZE_MIN;
+function isHot(backlog: Backlog | undefined): boolean {
+  return backlog !== undefined && backlog.size >= HOT_BACKLOG_SIZE_MIN;
 }
 
 function createLane(): Lane {
   const queues = [new SlotQueue(), new SlotQueue()] as const;
-  return { acceptedCount: 0, runningCount: 0, isFailing: false, queues, isCrowdNext: false, isStarting: false };
+  return { acceptedCount: 0, runningCount: 0, isFailing: false, queues, isHotNext: false, isStarting: false };
 }
 
 const COMPACTION_LENGTH_MIN = 1_024;

@@ -16,7 +16,7 @@ import { Admission, type LaneName, type Slot } from "./admission.ts";
 import { Closing } from "./closing.ts";
 import { LargeRequests } from "./large-requests.ts";
 import { deadlineOf, PendingCall, sharedCallOf } from "./pending-call.ts";
-import { Behind, noteEnd, type CallTurn } from "./progress.ts";
+import { Behind, noteEnd, type CallPlace } from "./progress.ts";
 
 export interface CallTableOptions {
   readonly clock: Clock;
@@ -58,7 +58,7 @@ export function laneOf({ consistency, fallback }: ReadOptions): LaneName {
 }
 
 /** Marks a request as a part of a call that the client has accepted. No bound refuses it, and neither does `close`. */
-export function asPart<Options extends CallOptions>(options: Options | undefined): Options {
+export function asSubRequest<Options extends CallOptions>(options: Options | undefined): Options {
   return withDetails(options, { parent: detailsOf(options).parent ?? {} });
 }
 
@@ -107,29 +107,29 @@ export class CallTable {
    * Runs the body as one call, once it has its turn and a slot. The call ends with the body's result, unless it has ended
    * before. A body that returns no promise ends the call itself.
    */
-  run<Answer>(
+  run<Result>(
     options: RunOptions,
-    body: (call: PendingCall) => Promise<Answer> | undefined,
-    turn?: CallTurn,
-  ): Promise<Answer> {
+    body: (call: PendingCall) => Promise<Result> | undefined,
+    place?: CallPlace,
+  ): Promise<Result> {
     // A slot is one of the limited places for concurrent requests. If a read was sent in a batch of writes and refused,
     // its retry needs no slot. Later writes may hold all slots while they wait for that read, which would be a
     // deadlock.
     const needsSlot =
-      options.isInternal !== true && options.lane !== "fallback" && detailsOf(options).parent?.turn?.isSent !== true;
-    const start = (call: PendingCall<Answer>): void => {
+      options.isInternal !== true && options.lane !== "fallback" && detailsOf(options).parent?.place?.isSent !== true;
+    const start = (call: PendingCall<Result>): void => {
       if (call.isEnded) return;
-      if (turn?.blocker() !== undefined) return void turn.reached().then(() => start(call));
+      if (place?.blocker() !== undefined) return void place.reached().then(() => start(call));
       if (needsSlot && !this.admission.take(call.slot)) return this.admission.queue(call.slot, () => start(call));
-      if (turn !== undefined) turn.note.call = call;
+      if (place !== undefined) place.note.call = call;
       try {
-        const answer = body(call);
-        if (answer !== undefined) call.endWith(answer);
+        const response = body(call);
+        if (response !== undefined) call.endWith(response);
       } catch (error) {
         call.fail(error);
       }
     };
-    return new Promise((resolve, reject) => this.begin(options, resolve, reject, start, turn));
+    return new Promise((resolve, reject) => this.begin(options, resolve, reject, start, place));
   }
 
   /**
@@ -137,14 +137,14 @@ export class CallTable {
    * call ends with exactly one of `resolve` and `reject`.
    * @param start must ensure that the call is eventually answered or fails
    */
-  begin<Answer>(
+  begin<Result>(
     options: RunOptions,
-    resolve: (answer: Answer) => void,
+    resolve: (response: Result) => void,
     reject: (error: unknown) => void,
-    start: (call: PendingCall<Answer>) => void,
-    turn?: CallTurn,
+    start: (call: PendingCall<Result>) => void,
+    place?: CallPlace,
   ): void {
-    let made: PendingCall<Answer> | undefined;
+    let made: PendingCall<Result> | undefined;
     try {
       const { parent, borrowsValues = false } = detailsOf(options);
       const isNew = options.isInternal !== true && parent === undefined;
@@ -155,15 +155,15 @@ export class CallTable {
       const signal = options.signal ?? undefined;
       const deadlineMs = deadlineOf(options, this.#options.deadlineMsDefault);
       if (signal?.aborted === true) throw abandonedError(signal, { outcome: "not_applied" });
-      const outer = parent?.turn as CallTurn | undefined;
-      const place = outer ?? turn;
-      const slot = this.#accept(lane, isNew, place);
+      const outer = parent?.place as CallPlace | undefined;
+      const effectivePlace = outer ?? place;
+      const slot = this.#accept(lane, isNew, effectivePlace);
       const { clock, obstacle } = this.#options;
       const number = this.#lastNumber + 1;
       this.#lastNumber = number;
       const gate = options.isStart === true ? undefined : this.#options.gate;
       const release = (): void => {
-        if (place?.note.crowd !== undefined) noteEnd(place.note.crowd, call);
+        if (effectivePlace?.note.backlog !== undefined) noteEnd(effectivePlace.note.backlog, call);
         this.#calls.delete(number);
         this.#largeRequests.release(call);
         this.admission.release(slot);
@@ -177,7 +177,7 @@ export class CallTable {
       closing?.noteBegun();
       call.expiresAtMs -= parent?.waitedMs ?? 0;
       call.sharesBytes = borrowsValues;
-      if (place?.note.crowd !== undefined) call.blockedBy = new Behind(place);
+      if (effectivePlace?.note.backlog !== undefined) call.blockedBy = new Behind(effectivePlace);
       if (outer !== undefined) outer.note.call = call;
       this.#hasLastBegunAlone = this.#calls.size === 0;
       this.#calls.set(number, call);
@@ -189,11 +189,11 @@ export class CallTable {
     }
   }
 
-  #accept(lane: LaneName, isNew: boolean, turn: CallTurn | undefined): Slot {
-    const blocker = turn?.blocker();
-    if (turn !== undefined && blocker !== undefined) turn.note.crowd ??= blocker.note.crowd ??= { size: 0 };
+  #accept(lane: LaneName, isNew: boolean, place: CallPlace | undefined): Slot {
+    const blocker = place?.blocker();
+    if (place !== undefined && blocker !== undefined) place.note.backlog ??= blocker.note.backlog ??= { size: 0 };
     const bound = blocker === undefined ? "lane" : "order";
-    return this.admission.accept(lane, isNew ? bound : "none", turn?.note.crowd);
+    return this.admission.accept(lane, isNew ? bound : "none", place?.note.backlog);
   }
 
   /**
@@ -253,10 +253,10 @@ export class CallTable {
 }
 
 /** Starts a call at once, unless the client is lazy and has not started yet. The call then waits for that. */
-function startAfter<Answer>(
+function startAfter<Result>(
   gate: ConnectionGate | undefined,
-  call: PendingCall<Answer>,
-  start: (call: PendingCall<Answer>) => void,
+  call: PendingCall<Result>,
+  start: (call: PendingCall<Result>) => void,
 ): void {
   if (gate === undefined || gate.isOpen) return start(call);
   const { blockedBy } = call;

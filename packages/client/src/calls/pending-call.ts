@@ -16,7 +16,7 @@ import { namesMissingVoters, RetryPolicy } from "./retry-policy.ts";
 /** Errors that mean that the cluster has no leader at the moment. */
 const LEADERLESS: ReadonlySet<ErrorCode> = new Set(["unavailable", "not_leader", "shutting_down"]);
 
-export interface PendingCallOptions<Answer> {
+export interface PendingCallOptions<Result> {
   readonly clock: Clock;
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
@@ -27,7 +27,7 @@ export interface PendingCallOptions<Answer> {
    * Returns why no node can answer at the moment, if that is known. The reason is added to the call's timeout error.
    */
   readonly obstacle: (() => AspenError | undefined) | undefined;
-  readonly resolve: (answer: Answer) => void;
+  readonly resolve: (response: Result) => void;
   readonly reject: (error: unknown) => void;
 }
 
@@ -50,7 +50,7 @@ export function reasonText(lastError: AspenError | undefined, lastRefusal: Aspen
   return `${last}; a node had refused with ${lastRefusal.code}: ${lastRefusal.message}`;
 }
 
-export class PendingCall<Answer = never> {
+export class PendingCall<Result = never> {
   readonly policy: RetryPolicy;
   readonly signal: AbortSignal | undefined;
   readonly candidates: Candidates;
@@ -62,13 +62,13 @@ export class PendingCall<Answer = never> {
   /** Whether the values that a read returns may be views into the response buffer, instead of copies. */
   sharesBytes = false;
   expiresAtMs: number;
-  readonly #options: PendingCallOptions<Answer>;
+  readonly #options: PendingCallOptions<Result>;
   readonly #stopListening: (() => void) | undefined;
   #cancelWait: CancelTimer | undefined;
-  #end: AspenError | "answered" | undefined;
+  #end: AspenError | "completed" | undefined;
   #release: () => void;
 
-  constructor(options: PendingCallOptions<Answer>, release: () => void) {
+  constructor(options: PendingCallOptions<Result>, release: () => void) {
     const { clock, deadlineMs, signal } = options;
     this.#options = options;
     this.#release = release;
@@ -105,7 +105,7 @@ export class PendingCall<Answer = never> {
    */
   assertPending(): void {
     if (this.#end === undefined) return;
-    throw this.#end === "answered" ? new AspenError("internal", "the call has been answered") : this.#end;
+    throw this.#end === "completed" ? new AspenError("internal", "the call has been answered") : this.#end;
   }
 
   /**
@@ -121,14 +121,14 @@ export class PendingCall<Answer = never> {
   }
 
   /** Ends the call with its answer, unless it has ended before. */
-  answer(answer: Answer): void {
-    if (this.#finish("answered")) this.#options.resolve(answer);
+  complete(response: Result): void {
+    if (this.#finish("completed")) this.#options.resolve(response);
   }
 
   /** Ends the call when the promise settles, unless it has ended before. */
-  endWith(result: Promise<Answer>): void {
+  endWith(result: Promise<Result>): void {
     result.then(
-      (answer) => this.answer(answer),
+      (response) => this.complete(response),
       (error: unknown) => this.fail(error),
     );
   }
@@ -173,7 +173,7 @@ export class PendingCall<Answer = never> {
     return first ?? undefined;
   }
 
-  #finish(end: AspenError | "answered"): boolean {
+  #finish(end: AspenError | "completed"): boolean {
     if (this.#end !== undefined) return false;
     this.#end = end;
     this.#cancelWait?.();

@@ -1,12 +1,12 @@
 /** What the client notes in the turn of each call, for the calls that follow it. */
 import { AspenError } from "@aspenjs/runtime";
-import type { Turn } from "@aspenjs/store-kit/internal";
+import type { QueuePlace } from "@aspenjs/store-kit/internal";
 import type { SharedCall } from "../connections/connection-gate.ts";
-import type { Crowd } from "./admission.ts";
+import type { Backlog } from "./admission.ts";
 import type { PendingCall } from "./pending-call.ts";
 import type { RetryPolicy } from "./retry-policy.ts";
 
-export type CallTurn = Turn<Progress>;
+export type CallPlace = QueuePlace<Progress>;
 
 /** What later writes need to know about the latest attempt of a write. */
 export interface SentWrite {
@@ -33,7 +33,7 @@ export class Progress {
    * The calls that wait in one line with this one. `failed` has the errors of the latest of them that has failed, so
    * that the timeouts of the others can name the cause.
    */
-  crowd: (Crowd & { failed?: Reasons | undefined }) | undefined;
+  backlog: (Backlog & { failed?: Reasons | undefined }) | undefined;
   /** Runs when a write has to wait for this call. */
   onFollowed: (() => void) | undefined;
   /** Stops repeating the transaction of a read for which no call waits any more. */
@@ -51,17 +51,17 @@ function reasonsOf({ policy, blockedBy }: PendingCall): Reasons {
   };
 }
 
-export function noteEnd(crowd: NonNullable<Progress["crowd"]>, call: PendingCall): void {
+export function noteEnd(backlog: NonNullable<Progress["backlog"]>, call: PendingCall): void {
   if (call.slot.state !== "running") return;
   const reasons = call.hasFailed ? reasonsOf(call) : undefined;
-  if (reasons === undefined || reasons.lastError !== undefined) crowd.failed = reasons;
+  if (reasons === undefined || reasons.lastError !== undefined) backlog.failed = reasons;
 }
 
 /** The search for the head of a line ends after this many calls, so that its cost does not grow with the line. */
 const HOPS_MAX = 8;
 
-function reasonsAhead(turn: CallTurn): Reasons | undefined {
-  let head = turn.firstBlocker();
+function reasonsAhead(place: CallPlace): Reasons | undefined {
+  let head = place.firstBlocker();
   for (let hops = 1, next = head; next !== undefined && hops < HOPS_MAX; hops += 1) {
     next = next.firstBlocker();
     head = next ?? head;
@@ -73,26 +73,26 @@ function reasonsAhead(turn: CallTurn): Reasons | undefined {
  * Finds the oldest call that this one waits for, directly or through others, and returns the error of its latest
  * failed attempt, if any.
  */
-export function failureAhead(turn: CallTurn): AspenError | undefined {
-  return reasonsAhead(turn)?.lastError;
+export function failureAhead(place: CallPlace): AspenError | undefined {
+  return reasonsAhead(place)?.lastError;
 }
 
 /** Explains the timeout of a call that has waited for its turn. */
 export class Behind implements SharedCall {
-  readonly #turn: CallTurn;
+  readonly #place: CallPlace;
 
-  constructor(turn: CallTurn) {
-    this.#turn = turn;
+  constructor(place: CallPlace) {
+    this.#place = place;
   }
 
   lastError(): AspenError | undefined {
-    const turn = this.#turn;
-    const error = failureAhead(turn) ?? turn.note.crowd?.failed?.lastError;
-    if (error !== undefined || turn.blocker() === undefined) return error;
+    const place = this.#place;
+    const error = failureAhead(place) ?? place.note.backlog?.failed?.lastError;
+    if (error !== undefined || place.blocker() === undefined) return error;
     return new AspenError("timeout", "an earlier call of this client on the same key is still under way");
   }
 
   lastRefusal(): AspenError | undefined {
-    return reasonsAhead(this.#turn)?.lastRefusal ?? this.#turn.note.crowd?.failed?.lastRefusal;
+    return reasonsAhead(this.#place)?.lastRefusal ?? this.#place.note.backlog?.failed?.lastRefusal;
   }
 }

@@ -192,7 +192,7 @@ describe("after several failures", () => {
     const policy = new RetryPolicy("repeatable");
     policy.onSent();
     expect(policy.mayHaveTakenEffect).toBe(true);
-    policy.onAnswered();
+    policy.onResponse();
     expect(policy.mayHaveTakenEffect).toBe(false);
   });
 });

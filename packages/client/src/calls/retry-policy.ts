@@ -137,7 +137,7 @@ export class RetryPolicy {
   }
 
   /** Notes an answer, and begins a new round, so that a further request of this call may go to the same node. */
-  onAnswered(): void {
+  onResponse(): void {
     this.#isInFlight = false;
     this.beginRound();
   }
@@ -152,8 +152,8 @@ export class RetryPolicy {
     const { smallRequestBytesMax, linkBytesPerSecondMin, nodeBytesPerSecondMin } = limits;
     const bytesPerSecond = requestBytes > smallRequestBytesMax ? linkBytesPerSecondMin : nodeBytesPerSecondMin;
     const largeBytes = Math.max(0, requestBytes + bytesUnderWay - smallRequestBytesMax);
-    const patienceMs = limits.attemptTimeoutMs + Math.ceil((largeBytes * 1_000) / bytesPerSecond);
-    return Math.min(remainingMs, patienceMs * 2 ** this.#timeouts);
+    const timeoutMs = limits.attemptTimeoutMs + Math.ceil((largeBytes * 1_000) / bytesPerSecond);
+    return Math.min(remainingMs, timeoutMs * 2 ** this.#timeouts);
   }
 
   /**

@@ -35,8 +35,8 @@ interface CoolDown {
   readonly failureCount: number;
 }
 
-/** Which nodes are not skipped. `answeringAlone` skips only those that were silent for a request that needs no leader. */
-export type Candidates = "responsive" | "answeringAlone" | "all";
+/** Which nodes are not skipped. `servingAlone` skips only those that were silent for a request that needs no leader. */
+export type Candidates = "responsive" | "servingAlone" | "all";
 
 export interface EndpointSelectorOptions {
   readonly addresses: readonly string[];
@@ -274,7 +274,7 @@ export class EndpointSelector {
   }
 
   #silences(candidates: Candidates | undefined): ReadonlyMap<string, number> {
-    return candidates === "answeringAlone" ? this.#silentAloneUntilMs : this.#unresponsiveUntilMs;
+    return candidates === "servingAlone" ? this.#silentAloneUntilMs : this.#unresponsiveUntilMs;
   }
 
   #isUnresponsive(endpoint: Endpoint, nowMs: number, candidates?: Candidates): boolean {

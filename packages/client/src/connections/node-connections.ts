@@ -61,7 +61,7 @@ export class NodeConnections {
   readonly #byPeer = new Map<PeerId, NodeConnection>();
   readonly #byNode = new Map<NodeId, NodeConnection>();
   /** When each node last answered a request, by the client's clock. */
-  readonly #answeredMs = new Map<NodeId, number>();
+  readonly #respondedMs = new Map<NodeId, number>();
   readonly #dials = new Map<string, Promise<DialOutcome>>();
   /** Peers that were not connected before this client dialed them. */
   readonly #ownPeers = new Set<PeerId>();
@@ -118,9 +118,9 @@ export class NodeConnections {
     );
   }
 
-  noteAnswer(connection: NodeConnection): void {
+  noteResponse(connection: NodeConnection): void {
     const nowMs = this.#options.clock.nowMs();
-    this.#answeredMs.set(connection.nodeId, nowMs);
+    this.#respondedMs.set(connection.nodeId, nowMs);
     this.checkManyClients(connection, nowMs);
   }
 
@@ -139,8 +139,8 @@ export class NodeConnections {
    * Whether the node has answered any request since this time. If so, a timeout means that it is slow, not
    * unresponsive.
    */
-  hasAnsweredSince({ nodeId }: NodeConnection, sinceMs: number): boolean {
-    return (this.#answeredMs.get(nodeId) ?? Number.NEGATIVE_INFINITY) >= sinceMs;
+  hasRespondedSince({ nodeId }: NodeConnection, sinceMs: number): boolean {
+    return (this.#respondedMs.get(nodeId) ?? Number.NEGATIVE_INFINITY) >= sinceMs;
   }
 
   /** Whether the transport still has the connection. If not, a request cannot arrive. If so, it may still get lost. */
@@ -215,9 +215,9 @@ export class NodeConnections {
    */
   #isForeignNode(error: AspenError): boolean {
     if (this.#byNode.size > 0) return false;
-    const { answeredBy } = error.details;
-    if (answeredBy === undefined) return isOfOtherCluster(error);
-    return !this.#options.endpoints.members.some(({ node }) => node?.peerId === answeredBy);
+    const { respondedBy } = error.details;
+    if (respondedBy === undefined) return isOfOtherCluster(error);
+    return !this.#options.endpoints.members.some(({ node }) => node?.peerId === respondedBy);
   }
 
   async #dialAddress(endpoint: Endpoint, address: string): Promise<DialOutcome> {
@@ -231,7 +231,7 @@ export class NodeConnections {
         },
       );
       if (endpoint.node !== undefined && endpoint.node.peerId !== peerId) {
-        return unreachable("another peer answered at the address of a member", { answeredBy: peerId });
+        return unreachable("another peer answered at the address of a member", { respondedBy: peerId });
       }
       const open = this.#byPeer.get(peerId) ?? (await this.#sendHello(peerId));
       if (open.kind !== "open") return open;
@@ -319,8 +319,8 @@ export class NodeConnections {
   async #exchangeFeatures(peerId: PeerId, announced?: Promise<Uint8Array>): Promise<readonly string[]> {
     this.#askedFeaturesMs = this.#options.clock.nowMs();
     try {
-      const answer = await (announced ?? this.#announceFeatures(peerId));
-      const { features, inlineValueBytesMax } = decodeClientAnswer("exchangeFeatures", answer);
+      const response = await (announced ?? this.#announceFeatures(peerId));
+      const { features, inlineValueBytesMax } = decodeClientAnswer("exchangeFeatures", response);
       this.inlineValueBytesMax = inlineValueBytesMax;
       const connection = this.#byPeer.get(peerId);
       if (connection !== undefined) {

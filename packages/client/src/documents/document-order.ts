@@ -3,14 +3,14 @@ import type { AnswerOf, ClientRequest } from "@aspenjs/protocol";
 import type { RequestByKind } from "@aspenjs/protocol/internal";
 import { CallOrder } from "@aspenjs/store-kit/internal";
 import { copyOf } from "../arguments/copy-argument.ts";
-import { Progress, type CallTurn } from "../calls/progress.ts";
+import { Progress, type CallPlace } from "../calls/progress.ts";
 import type { CallDriver } from "../sending/call-driver.ts";
 
 type DocumentRead = RequestByKind["readDocument" | "scanDocument"];
 
 interface WaitingWrite {
   readonly request: { changes: readonly DocumentWrite[] };
-  readonly turn: CallTurn;
+  readonly place: CallPlace;
   readonly done: Promise<unknown>;
 }
 
@@ -31,12 +31,12 @@ export class DocumentOrder {
   read<Request extends DocumentRead>(request: Request, options: CallOptions | undefined): Promise<AnswerOf<Request>> {
     const read: DocumentRead = request;
     const path = `${read.name}\u0000`;
-    const reach =
+    const keySet =
       read.kind === "readDocument"
         ? { keys: [path + read.key] }
         : { keys: [], ranges: [{ kind: "prefix", prefix: path + read.prefix } as const] };
-    const turn = this.#order.enter(reach, "readValues", new Progress());
-    return this.#send(turn, request, options).finally(() => turn.release());
+    const place = this.#order.enter(keySet, "readValues", new Progress());
+    return this.#send(place, request, options).finally(() => place.release());
   }
 
   write(name: string, given: readonly DocumentWrite[], options: CallOptions | undefined): Promise<unknown> {
@@ -47,26 +47,26 @@ export class DocumentOrder {
     const ranges = prefixes.map(({ key }) => ({ kind: "prefix", prefix: path + key }) as const);
     const plainKey = options === undefined && changes.length === 1 && prefixes.length === 0 ? keys[0] : undefined;
     const last = this.#replaceable.get(plainKey);
-    if (last?.turn.blocker() !== undefined && !last.turn.isFollowed()) {
+    if (last?.place.blocker() !== undefined && !last.place.isFollowed()) {
       last.request.changes = changes;
       return last.done;
     }
-    const turn = this.#order.enter({ keys, ranges }, "write", new Progress());
+    const place = this.#order.enter({ keys, ranges }, "write", new Progress());
     const request = { kind: "writeDocument", name, changes } as const;
-    const done = this.#send(turn, request, options).finally(() => {
-      turn.release();
-      if (this.#replaceable.get(plainKey)?.turn === turn) this.#replaceable.delete(plainKey);
+    const done = this.#send(place, request, options).finally(() => {
+      place.release();
+      if (this.#replaceable.get(plainKey)?.place === place) this.#replaceable.delete(plainKey);
     });
-    if (plainKey !== undefined) this.#replaceable.set(plainKey, { request, turn, done });
+    if (plainKey !== undefined) this.#replaceable.set(plainKey, { request, place, done });
     return done;
   }
 
   #send<Request extends ClientRequest>(
-    turn: CallTurn,
+    place: CallPlace,
     request: Request,
     options: CallOptions | undefined,
   ): Promise<AnswerOf<Request>> {
     const run = { ...options, repeatability: "repeatable", lane: "anyNode" } as const;
-    return this.#driver.run(run, (call) => this.#driver.request(call, request.kind, () => request), turn);
+    return this.#driver.run(run, (call) => this.#driver.request(call, request.kind, () => request), place);
   }
 }

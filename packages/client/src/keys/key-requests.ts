@@ -53,7 +53,7 @@ import { readBlob, resolveRange } from "../blobs/read-blob.ts";
 import type { ValueReferences } from "../blobs/value-references.ts";
 import type { ValueStreams } from "../blobs/value-streams.ts";
 import { writeBlob } from "../blobs/write-blob.ts";
-import { asPart } from "../calls/call-table.ts";
+import { asSubRequest } from "../calls/call-table.ts";
 import type { CallPipeline } from "../pipeline/call-pipeline.ts";
 import type { CallDriver } from "../sending/call-driver.ts";
 import type { WatchMultiplexer } from "../streams/watch-multiplexer.ts";
@@ -222,7 +222,7 @@ export class KeyRequests implements LargeValueStore {
       throw new AspenError("value_too_large", message, { details: { size: byteLength, max } });
     }
     // The download completes a read, so it may begin while the client finishes its calls.
-    return this.#pipeline.runParts(asPart(options), (part) => this.#download(blob, part));
+    return this.#pipeline.runSubRequests(asSubRequest(options), (subOptions) => this.#download(blob, subOptions));
   }
 
   async #download(blob: ValueBlob, options: CallOptions | undefined): Promise<Uint8Array> {

@@ -51,7 +51,7 @@ export interface StartContext {
 
 export interface LazyOptions extends Pick<
   ClientOptions,
-  "logger" | "tracing" | "endpoint" | "nearest" | "deadlineMs" | "writeFile" | "follower"
+  "logger" | "tracing" | "endpoint" | "nearest" | "deadlineMs" | "writeFile" | "tracker"
 > {
   /** Whether the node runs on this machine. */
   readonly isLocal?: boolean;
@@ -142,7 +142,7 @@ class LazyConnection {
     const clock = this.#lifecycle.workClock(createSystemClock());
     const client = withPrimitives(createRemoteClient({ ...this.#parts, clock }, ""));
     const close = client.close.bind(client);
-    defineStartedProperty(client, "clusterId", () => this.#options.follower?.clusterId ?? this.#clusterId);
+    defineStartedProperty(client, "clusterId", () => this.#options.tracker?.clusterId ?? this.#clusterId);
     return Object.assign(client, {
       ready: (...given: [CallOptions?]) => this.#asWork(() => this.#ready(given)),
       close: () => (this.#closing ??= this.#asWork(close)),
@@ -208,7 +208,7 @@ class LazyConnection {
       const { clusterId } = this.#access.ticket;
       // A restart must reach the same cluster, because in another one this client's session and lease ids would belong
       // to other clients. A follower has dropped them by now.
-      if (this.#options.follower === undefined && clusterId !== (this.#clusterId ?? clusterId)) {
+      if (this.#options.tracker === undefined && clusterId !== (this.#clusterId ?? clusterId)) {
         throw new AspenError(
           "conflict",
           "the client has used another cluster before; restart the program, or make a new client",

@@ -8,7 +8,7 @@ import { resolveMember } from "@aspenjs/transport/internal/system";
 import type { CoreClient } from "../aspen-client.ts";
 import { deadlineOf } from "../calls/pending-call.ts";
 import { connectCoreClient } from "../connect-client.ts";
-import { ClusterFollower } from "../following/cluster-follower.ts";
+import { ClusterTracker } from "../tracking/cluster-tracker.ts";
 import type { LazyOptions } from "../lazy/lazy-client.ts";
 import { limits } from "../limits.ts";
 import { processHost } from "../system/process-host.ts";
@@ -21,10 +21,10 @@ const PEERS_MAX = 64;
 
 export async function connectToPeers(given: OptionsWithTicket): Promise<CoreClient> {
   const options = clientOptionsOf(bindCallbacks(given));
-  const { follower, signal } = options;
+  const { tracker, signal } = options;
   const clock = createSystemClock();
   const route = await outsideContext(async () =>
-    follower.start(await startedTransport(options, clock), { clock, signal }),
+    tracker.start(await startedTransport(options, clock), { clock, signal }),
   );
   const client = await connectCoreClient({
     ...options,
@@ -33,7 +33,7 @@ export async function connectToPeers(given: OptionsWithTicket): Promise<CoreClie
     random: createSystemRandom(),
     ownsTransport: true,
   });
-  return Object.defineProperty(client, "clusterId", { get: () => follower.clusterId });
+  return Object.defineProperty(client, "clusterId", { get: () => tracker.clusterId });
 }
 
 export function lazyOptionsForPeers(given: OptionsWithTicket): LazyOptions {
@@ -43,7 +43,7 @@ export function lazyOptionsForPeers(given: OptionsWithTicket): LazyOptions {
     start: (context) =>
       connectRoute(options, context, async (signal) => {
         context.onWaiting("it looks for its peers");
-        return options.follower.start(await startedTransport(options, context.clock, context), { ...context, signal });
+        return options.tracker.start(await startedTransport(options, context.clock, context), { ...context, signal });
       }),
   };
 }
@@ -61,7 +61,7 @@ function clientOptionsOf({ peers, secret, ...options }: OptionsWithTicket) {
   deadlineOf(options, limits.deadlineMsDefault);
   const { logger, deadlineMs } = options;
   const host = processHost();
-  const follower = new ClusterFollower({
+  const tracker = new ClusterTracker({
     peers: readOption("peers", EXAMPLE, () => [...new Set(peers.map((peer) => parseNodeAddress(peer.trim())))]),
     secret: readOption("secret", EXAMPLE, () => secretOf(secret)),
     resolve: resolveMember,
@@ -70,7 +70,7 @@ function clientOptionsOf({ peers, secret, ...options }: OptionsWithTicket) {
     random: createSystemRandom(),
     warn: (error) => (logger === undefined ? host.warn(error) : logger.log("warn", error.message, { error })),
   });
-  return { ...options, follower, writeFile };
+  return { ...options, tracker, writeFile };
 }
 
 function missing(name: string): AspenError {

@@ -5,9 +5,9 @@ import { set } from "../../test/scripted-cluster.ts";
 test("CO4, CO6: a call begins after the earlier write, and a later one waits for all its parts", async () => {
   const { pipeline, write, writes, sent } = await open();
   write("a");
-  const call = pipeline.run({ access: "write", keys: ["a"] }, async (part) => {
-    await pipeline.write(set("first part"), part);
-    await pipeline.write(set("second part"), part);
+  const call = pipeline.run({ access: "write", keys: ["a"] }, async (subOptions) => {
+    await pipeline.write(set("first part"), subOptions);
+    await pipeline.write(set("second part"), subOptions);
   });
   write("a");
   for (let count = 1; count <= 3; count += 1) {

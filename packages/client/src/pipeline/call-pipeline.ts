@@ -25,20 +25,20 @@ import {
   type LifetimeChange,
   type OpenTurn,
   type Pipeline,
-  type Reach,
+  type KeySet,
 } from "@aspenjs/store-kit/internal";
 import { copyOf } from "../arguments/copy-argument.ts";
-import { asPart, laneOf } from "../calls/call-table.ts";
+import { asSubRequest, laneOf } from "../calls/call-table.ts";
 import { deadlineOf, type PendingCall } from "../calls/pending-call.ts";
-import { Progress, type CallTurn } from "../calls/progress.ts";
+import { Progress, type CallPlace } from "../calls/progress.ts";
 import { limits } from "../limits.ts";
 import type { KeyCache } from "../reads/key-cache.ts";
 import type { KeyReads } from "../reads/key-reads.ts";
 import { readWithFallback, type ReadRequest } from "../reads/local-fallback.ts";
 import type { CallDriver } from "../sending/call-driver.ts";
 import type { WriteSession } from "../writes/write-session.ts";
-import { answerOf, stepsOf } from "./logged-reads.ts";
-import { Reaches, reachOfRead, reachOfRenewal } from "./reaches.ts";
+import { responseOf, stepsOf } from "./reads-through-log.ts";
+import { KeySets, keySetOfRead, keySetOfRenewal } from "./key-sets.ts";
 import { WaitingCalls, type Ready } from "./waiting-calls.ts";
 
 export interface CallPipelineParts {
@@ -56,7 +56,7 @@ export interface Storing {
   readonly isStream?: boolean;
 }
 
-const NO_KEYS: Reach = { keys: [] };
+const NO_KEYS: KeySet = { keys: [] };
 /**
  * How many lease renewals may bypass the limit on concurrent calls. Queued behind a burst of other calls, they would
  * come too late, and the program would lose its locks.
@@ -68,7 +68,7 @@ export class CallPipeline implements Pipeline {
   /** A lazy client has another cache after each start. */
   cache: KeyCache | undefined;
   readonly #order = new CallOrder<Progress>();
-  readonly #reaches = new Reaches(this.#order);
+  readonly #keySets = new KeySets(this.#order);
   readonly #waiting: WaitingCalls;
   readonly #driver: CallDriver;
   readonly #session: WriteSession;
@@ -95,30 +95,30 @@ export class CallPipeline implements Pipeline {
   ): Promise<AnswerOf<Request>>;
   read(request: ReadRequest, options: CallOptions | undefined, fallback?: ReadFallback): Promise<object> {
     const { parent, access = "readEntries" } = detailsOf(options);
-    const reach = reachOfRead(request);
-    const isOrdered = access !== "none" && parent?.turn === undefined;
-    if (isOrdered && !this.#order.isFree(reach, access)) {
-      return this.#readLater(request, reach, access, options, fallback);
+    const keySet = keySetOfRead(request);
+    const isOrdered = access !== "none" && parent?.place === undefined;
+    if (isOrdered && !this.#order.isFree(keySet, access)) {
+      return this.#readLater(request, keySet, access, options, fallback);
     }
     // A hit needs no turn, because no later write can overtake it.
-    const hit = this.#readCache(request, reach, options);
+    const hit = this.#readCache(request, keySet, options);
     if (hit !== undefined) return hit;
-    const answer = this.#send(request, options, fallback);
-    this.cache?.noteRequest(answer);
-    return isOrdered ? holding(this.#order.enter(reach, access, new Progress()), answer) : answer;
+    const response = this.#send(request, options, fallback);
+    this.cache?.noteRequest(response);
+    return isOrdered ? holding(this.#order.enter(keySet, access, new Progress()), response) : response;
   }
 
   write(command: WriteCommand, options: CallOptions | undefined, storing?: Storing): Promise<WriteResult> {
     if (command.kind === "leaseRevoke" && this.#driver.closing.hasBegun) return this.#revokeLast(command, options);
-    const outer = detailsOf(options).parent?.turn;
+    const outer = detailsOf(options).parent?.place;
     // The writes of one call follow each other, whatever their keys are.
-    const reach = outer ? { keys: [standInKey(`part ${outer.position}`)] } : this.#reaches.ofWrite(command);
-    const turn = storing?.isStream
-      ? this.#order.enter({ keys: reach.keys }, "upload", new Progress())
-      : this.#order.enter(reach, "write", new Progress());
-    if (outer !== undefined) turn.prolong(outer);
-    if (storing === undefined) return this.#session.write(command, turn, options);
-    return this.#writeStored(storing.command, turn, asPart(options));
+    const keySet = outer ? { keys: [standInKey(`sub-request ${outer.position}`)] } : this.#keySets.ofWrite(command);
+    const place = storing?.isStream
+      ? this.#order.enter({ keys: keySet.keys }, "upload", new Progress())
+      : this.#order.enter(keySet, "write", new Progress());
+    if (outer !== undefined) place.prolong(outer);
+    if (storing === undefined) return this.#session.write(command, place, options);
+    return this.#writeStored(storing.command, place, asSubRequest(options));
   }
 
   async renew(leaseId: LeaseId, options: CallOptions | undefined): Promise<LeaseStatus> {
@@ -128,22 +128,22 @@ export class CallPipeline implements Pipeline {
       repeatability: "repeatable",
       isInternal: this.#renewalCount < PREFERRED_RENEWALS_MAX,
     } as const;
-    const turn = needsTurn(options) ? this.#order.enter(reachOfRenewal(leaseId), "add", new Progress()) : undefined;
+    const place = needsPlace(options) ? this.#order.enter(keySetOfRenewal(leaseId), "add", new Progress()) : undefined;
     this.#renewalCount += 1;
     try {
-      return await this.#driver.run(run, (call) => this.#driver.request(call, request.kind, () => request), turn);
+      return await this.#driver.run(run, (call) => this.#driver.request(call, request.kind, () => request), place);
     } finally {
       this.#renewalCount -= 1;
-      turn?.release();
+      place?.release();
     }
   }
 
   async run<Result>(call: Call, body: CallBody<Result>): Promise<Result> {
-    if (detailsOf(call.options).parent?.turn !== undefined) return body(call.options);
+    if (detailsOf(call.options).parent?.place !== undefined) return body(call.options);
     const options = { ...call.options };
     const joined = this.#waiting.join(call);
-    const turn = joined?.turn ?? this.#order.enter(this.#reaches.ofCall(call), call.access, new Progress());
-    const group = joined ?? (turn.blocker() && this.#waiting.open(call, turn));
+    const place = joined?.place ?? this.#order.enter(this.#keySets.ofCall(call), call.access, new Progress());
+    const group = joined ?? (place.blocker() && this.#waiting.open(call, place));
     let pending: PendingCall<void> | undefined;
     try {
       const ready = await new Promise<Ready | undefined>((resolve, reject) => {
@@ -157,16 +157,19 @@ export class CallPipeline implements Pipeline {
           () => {},
           reject,
           start,
-          turn,
+          place,
         );
       });
-      const parent = { turn, isLate: ready === undefined, waitedMs: pending && this.#driver.handOver(pending) };
+      const parent = { place, isLate: ready === undefined, waitedMs: pending && this.#driver.handOver(pending) };
       // Each call of a group gets its own copy, because a program may change the bytes.
-      return await body(withDetails(options, { parent }), group?.isShared ? copyOf(ready?.logged) : ready?.logged);
+      return await body(
+        withDetails(options, { parent }),
+        group?.isShared ? copyOf(ready?.logResult) : ready?.logResult,
+      );
     } finally {
-      turn.release();
-      if (turn.isEnded) turn.note.onAbandoned?.();
-      pending?.answer();
+      place.release();
+      if (place.isEnded) place.note.onAbandoned?.();
+      pending?.complete();
     }
   }
 
@@ -174,12 +177,12 @@ export class CallPipeline implements Pipeline {
    * Runs transfers and requests that `close` finishes as a whole, and that each take their own turn.
    * @throws AspenError if the client takes no new calls
    */
-  runParts<Options extends CallOptions, Result>(
+  runSubRequests<Options extends CallOptions, Result>(
     options: Options | undefined,
-    body: (part: Options) => Promise<Result>,
+    body: (subOptions: Options) => Promise<Result>,
   ): Promise<Result> {
     this.assertOpen(options);
-    const result = body(asPart(options));
+    const result = body(asSubRequest(options));
     this.#driver.closing.waitFor(result);
     return result;
   }
@@ -195,18 +198,18 @@ export class CallPipeline implements Pipeline {
 
   openTurn(): OpenTurn {
     this.#driver.assertOpen();
-    const turn = this.#order.enter(NO_KEYS, "write", new Progress());
-    this.#driver.closing.waitFor(turn.ended());
-    const reached = () => this.#driver.run({ repeatability: "repeatable", isInternal: true }, async () => {}, turn);
-    return { turn, part: withDetails(undefined, { parent: { turn } }), reached };
+    const place = this.#order.enter(NO_KEYS, "write", new Progress());
+    this.#driver.closing.waitFor(place.ended());
+    const reached = () => this.#driver.run({ repeatability: "repeatable", isInternal: true }, async () => {}, place);
+    return { turn: place, part: withDetails(undefined, { parent: { place } }), reached };
   }
 
   stayOpenFor(call: Promise<unknown>): void {
     this.#driver.closing.stayOpenFor(call);
   }
 
-  releaseThrough(key: string, part: CallOptions | undefined): void {
-    detailsOf(part).parent?.turn?.releaseThrough(key);
+  releaseThrough(key: string, subOptions: CallOptions | undefined): void {
+    detailsOf(subOptions).parent?.place?.releaseThrough(key);
   }
 
   setLifetime(change: LifetimeChange, options: CallOptions | undefined): Promise<boolean> {
@@ -235,47 +238,51 @@ export class CallPipeline implements Pipeline {
   /** The rare cases of a read are methods of their own, because their closures would allocate on every call. */
   #readLater(
     request: ReadRequest,
-    reach: Reach,
+    keySet: KeySet,
     access: Access,
     options: CallOptions | undefined,
     fallback: ReadFallback | undefined,
   ): Promise<object> {
     const { kind, consistency } = request;
     const sharedBy = `${access} ${kind === "get" ? consistency : JSON.stringify(request)}`;
-    const logged = access === "readValues" ? () => stepsOf(request, reach) : undefined;
-    const call = { keys: reach.keys, ranges: reach.ranges, access, options, consistency, sharedBy, logged };
-    return this.run(fallback ? { ...call, fallback } : call, (part, result) =>
-      result ? Promise.resolve(answerOf(request, result)) : this.read(request, part, fallback),
+    const logReadSteps = access === "readValues" ? () => stepsOf(request, keySet) : undefined;
+    const call = { keys: keySet.keys, ranges: keySet.ranges, access, options, consistency, sharedBy, logReadSteps };
+    return this.run(fallback ? { ...call, fallback } : call, (subOptions, result) =>
+      result ? Promise.resolve(responseOf(request, result)) : this.read(request, subOptions, fallback),
     );
   }
 
   #readCache(
     { kind, consistency }: ReadRequest,
-    { keys }: Reach,
+    { keys }: KeySet,
     options: CallOptions | undefined,
   ): Promise<object> | undefined {
     const { cache } = this;
     if (cache === undefined || (kind !== "get" && kind !== "getMulti")) return undefined;
     this.assertOpen(options);
     deadlineOf(options, limits.deadlineMsDefault);
-    const { floor } = this.#driver;
-    const found = cache.read(keys, consistency, floor.revision, detailsOf(options).borrowsValues === true);
+    const { minimumRevision } = this.#driver;
+    const found = cache.read(keys, consistency, minimumRevision.revision, detailsOf(options).borrowsValues === true);
     if (found === undefined) return undefined;
     const { appliedIndex, revision, entries } = found;
-    floor.raise(revision);
-    const answer =
+    minimumRevision.raise(revision);
+    const response =
       kind === "get"
         ? { consistency, appliedIndex, revision, entry: entries[0] }
         : { consistency, appliedIndex, revision, entries };
     const pause = cache.pause();
     // A signal may still abort, and `close` must know of a get that goes on to download a large value.
-    if (options?.signal || entries.some(isLarge)) return this.#answerAsCall(answer, pause, options);
-    return resolveAfter(pause, answer);
+    if (options?.signal || entries.some(isLarge)) return this.#resolveAsCall(response, pause, options);
+    return resolveAfter(pause, response);
   }
 
-  #answerAsCall(answer: object, pause: Promise<void> | undefined, options: CallOptions | undefined): Promise<object> {
+  #resolveAsCall(
+    response: object,
+    pause: Promise<void> | undefined,
+    options: CallOptions | undefined,
+  ): Promise<object> {
     const call = { ...options, repeatability: "repeatable", lane: "anyNode" } as const;
-    return this.#driver.run(call, () => resolveAfter(pause, answer));
+    return this.#driver.run(call, () => resolveAfter(pause, response));
   }
 
   #send(request: ReadRequest, options: CallOptions | undefined, fallback: ReadFallback | undefined): Promise<object> {
@@ -284,11 +291,11 @@ export class CallPipeline implements Pipeline {
     return request.kind === "get" ? this.#reads.get(request, options) : this.#driver.call(request, options);
   }
 
-  async #writeStored(storing: Promise<WriteCommand>, turn: CallTurn, part: CallOptions): Promise<WriteResult> {
+  async #writeStored(storing: Promise<WriteCommand>, place: CallPlace, subOptions: CallOptions): Promise<WriteResult> {
     const written = storing.then(
-      (stored) => this.#session.write(stored, turn, part, "withBlobs"),
+      (stored) => this.#session.write(stored, place, subOptions, "withBlobs"),
       (error: unknown) => {
-        turn.release();
+        place.release();
         throw error;
       },
     );
@@ -301,19 +308,19 @@ export class CallPipeline implements Pipeline {
    * out, because their senders decide how long they take.
    */
   #revokeLast(command: WriteCommand, options: CallOptions | undefined): Promise<WriteResult> {
-    this.#lastWrites ??= Promise.all(this.#order.writesBesideUploads().map((turn) => turn.ended())).then(() => {
+    this.#lastWrites ??= Promise.all(this.#order.writesBesideUploads().map((place) => place.ended())).then(() => {
       this.#lastWrites = undefined;
     });
-    return this.runParts(options, async (part) => {
-      await unlessAborted(this.#lastWrites ?? Promise.resolve(), part.signal);
-      return this.#session.write(command, this.#order.enter(NO_KEYS, "write", new Progress()), part);
+    return this.runSubRequests(options, async (subOptions) => {
+      await unlessAborted(this.#lastWrites ?? Promise.resolve(), subOptions.signal);
+      return this.#session.write(command, this.#order.enter(NO_KEYS, "write", new Progress()), subOptions);
     });
   }
 }
 
-function needsTurn(options: CallOptions | undefined): boolean {
+function needsPlace(options: CallOptions | undefined): boolean {
   const { parent, access } = detailsOf(options);
-  return access !== "none" && parent?.turn === undefined;
+  return access !== "none" && parent?.place === undefined;
 }
 
 function isLarge(entry: { readonly value: Uint8Array } | undefined): boolean {
@@ -325,8 +332,8 @@ function resolveAfter<Result>(pause: Promise<void> | undefined, result: Result):
 }
 
 /** Ends the turn with the call, before its caller goes on. */
-function holding<Result>(turn: CallTurn, call: Promise<Result>): Promise<Result> {
-  const release = (): void => turn.release();
+function holding<Result>(place: CallPlace, call: Promise<Result>): Promise<Result> {
+  const release = (): void => place.release();
   call.then(release, release);
   return call;
 }

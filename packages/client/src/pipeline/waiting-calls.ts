@@ -9,19 +9,19 @@ import type { TransactionOperation, TransactionResult } from "@aspenjs/kv";
 import type { Clock } from "@aspenjs/runtime";
 import type { Call } from "@aspenjs/store-kit/internal";
 import type { PendingCall } from "../calls/pending-call.ts";
-import { failureAhead, type CallTurn } from "../calls/progress.ts";
+import { failureAhead, type CallPlace } from "../calls/progress.ts";
 import type { WriteSession } from "../writes/write-session.ts";
 
 /** How long a `stale` read with `fallback` waits for earlier writes. Beyond this there is probably no leader. */
-const STALE_PATIENCE_MS = 500;
+const STALE_WAIT_MS_MAX = 500;
 
 /** How a wait has ended: in the call's turn, or with the result of its transaction. */
 export interface Ready {
-  readonly logged?: TransactionResult;
+  readonly logResult?: TransactionResult;
 }
 
 export interface Group {
-  readonly turn: CallTurn;
+  readonly place: CallPlace;
   readonly name: string | undefined;
   /** The calls that still wait. One that fails removes itself, so that a long wait collects no ended calls. */
   readonly waiters: Set<(ready: Promise<Ready>) => void>;
@@ -39,7 +39,7 @@ export class WaitingCalls {
   readonly #session: WriteSession;
   readonly #clock: Clock;
   readonly #joinable = new Map<string | undefined, Group>();
-  #isLogging = false;
+  #isSendingRead = false;
 
   constructor(session: WriteSession, clock: Clock) {
     this.#session = session;
@@ -49,18 +49,18 @@ export class WaitingCalls {
   /** Returns the group of equal calls, if the call can share its turn. The caller must release that turn. */
   join(call: Call): Group | undefined {
     const group = this.#joinable.size === 0 ? undefined : this.#joinable.get(nameOf(call));
-    if (group === undefined || group.turn.isEnded || group.turn.isFollowed()) return undefined;
-    group.turn.retain();
+    if (group === undefined || group.place.isEnded || group.place.isFollowed()) return undefined;
+    group.place.retain();
     group.isShared = true;
     return group;
   }
 
-  open(call: Call, turn: CallTurn): Group {
-    const group: Group = { turn, name: nameOf(call), waiters: new Set(), ready: undefined, isShared: false };
+  open(call: Call, place: CallPlace): Group {
+    const group: Group = { place, name: nameOf(call), waiters: new Set(), ready: undefined, isShared: false };
     if (group.name !== undefined) this.#joinable.set(group.name, group);
-    void turn.reached().then(() => this.#begin(group, REACHED));
-    const { logged } = call;
-    if (logged !== undefined) turn.note.onFollowed = () => this.#tryLogging(group, logged);
+    void place.reached().then(() => this.#begin(group, REACHED));
+    const { logReadSteps } = call;
+    if (logReadSteps !== undefined) place.note.onFollowed = () => this.#tryReadThroughLog(group, logReadSteps);
     return group;
   }
 
@@ -75,9 +75,9 @@ export class WaitingCalls {
     if (consistency !== "stale" && fallback === undefined) return ready;
     const halfMs = Math.max(0, Math.floor((pending.expiresAtMs - this.#clock.nowMs()) / 2));
     if (consistency !== "stale") return pending.waitAtMost(halfMs, ready);
-    const { turn } = group;
-    const hasFailed = (): boolean => (failureAhead(turn) ?? turn.note.call?.policy.lastError) !== undefined;
-    if (fallback !== undefined) return pending.waitAtMost(hasFailed() ? 0 : Math.min(halfMs, STALE_PATIENCE_MS), ready);
+    const { place } = group;
+    const hasFailed = (): boolean => (failureAhead(place) ?? place.note.call?.policy.lastError) !== undefined;
+    if (fallback !== undefined) return pending.waitAtMost(hasFailed() ? 0 : Math.min(halfMs, STALE_WAIT_MS_MAX), ready);
     // The read must see a write that is only slow, or that waits for an election.
     return pending.waitAtMost(halfMs, ready).then((value) => value ?? (hasFailed() ? undefined : ready));
   }
@@ -93,30 +93,30 @@ export class WaitingCalls {
    * Sends a read that a write follows as a transaction, once the writes before it are on their way. If they have ended
    * by then, an ordinary read costs less.
    */
-  #tryLogging(group: Group, logged: NonNullable<Call["logged"]>): void {
-    const { turn } = group;
-    turn.note.onFollowed = undefined;
-    if (group.ready !== undefined || turn.blocker() === undefined) return;
-    const retry = (): void => this.#tryLogging(group, logged);
+  #tryReadThroughLog(group: Group, logReadSteps: NonNullable<Call["logReadSteps"]>): void {
+    const { place } = group;
+    place.note.onFollowed = undefined;
+    if (group.ready !== undefined || place.blocker() === undefined) return;
+    const retry = (): void => this.#tryReadThroughLog(group, logReadSteps);
     // A read asks the previous one to go first. In a long line of reads, nested calls would overflow the stack.
-    if (this.#isLogging) return queueMicrotask(retry);
-    this.#isLogging = true;
-    const waiting = this.#session.waitToFollow(turn);
-    this.#isLogging = false;
+    if (this.#isSendingRead) return queueMicrotask(retry);
+    this.#isSendingRead = true;
+    const waiting = this.#session.waitToFollow(place);
+    this.#isSendingRead = false;
     if (waiting !== undefined) return void waiting.then(retry);
-    const steps = logged();
+    const steps = logReadSteps();
     if (steps === undefined) return;
-    const sending = this.#send(turn, steps);
+    const sending = this.#send(place, steps);
     // Each waiter gets the error by its own promise, but the group may have none left.
     sending.catch(() => {});
     this.#begin(group, sending);
   }
 
   /** If the cluster refuses the transaction, as under a ticket that may only read, the calls read in their turn instead. */
-  async #send(turn: CallTurn, success: readonly TransactionOperation[]): Promise<Ready> {
-    const logged = await this.#session.read({ kind: "transaction", compares: [], success, failure: [] }, turn);
-    if (logged !== undefined) return { logged };
-    await turn.reached();
+  async #send(place: CallPlace, success: readonly TransactionOperation[]): Promise<Ready> {
+    const logResult = await this.#session.read({ kind: "transaction", compares: [], success, failure: [] }, place);
+    if (logResult !== undefined) return { logResult };
+    await place.reached();
     return {};
   }
 }

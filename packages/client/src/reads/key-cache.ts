@@ -9,14 +9,14 @@ export interface KeyCache {
   read(
     keys: readonly string[],
     consistency: ReadConsistency,
-    floor: Revision,
+    minimumRevision: Revision,
     borrowsValues: boolean,
   ): Omit<GetMultiResult, "consistency"> | undefined;
   /**
    * The client calls this with the request that it sends right after a miss. An answer proves that the node still
    * works.
    */
-  noteRequest(answer: Promise<unknown>): void;
+  noteRequest(response: Promise<unknown>): void;
   /** Returns a promise if the latest hit must let the event loop run before it is delivered. */
   pause(): Promise<void> | undefined;
 }

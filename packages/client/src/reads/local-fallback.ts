@@ -12,7 +12,7 @@ import type { AnswerOf } from "@aspenjs/protocol";
 import type { RequestByKind } from "@aspenjs/protocol/internal";
 import { AspenError, type ErrorCode } from "@aspenjs/runtime";
 import { detailsOf } from "@aspenjs/store-kit/internal";
-import { asPart } from "../calls/call-table.ts";
+import { asSubRequest } from "../calls/call-table.ts";
 import { sharedCallOf } from "../calls/pending-call.ts";
 import type { CallDriver } from "../sending/call-driver.ts";
 
@@ -29,22 +29,22 @@ export function readWithFallback<Request extends ReadRequest>(
 ): Promise<AnswerOf<Request>> {
   return driver.run({ ...options, repeatability: "repeatable", lane: "fallback" }, async (call) => {
     const { signal } = call;
-    const part = asPart({ repeatability: "repeatable", ...(signal && { signal }) } as const);
+    const subOptions = asSubRequest({ repeatability: "repeatable", ...(signal && { signal }) } as const);
     try {
       // A late read has spent its first half waiting for earlier writes of its client.
       if (detailsOf(options).parent?.isLate !== true) {
-        return await driver.call(request, { ...part, deadlineMs: Math.ceil(call.remainingMs() / 2) });
+        return await driver.call(request, { ...subOptions, deadlineMs: Math.ceil(call.remainingMs() / 2) });
       }
     } catch (error) {
       // There is no fallback if the whole call has ended, because the caller aborted it or the client was closed.
       call.assertPending();
       if (!(error instanceof AspenError) || !WITHOUT_LEADER.has(error.code)) throw error;
     }
-    const secondHalf = { ...part, deadlineMs: call.remainingMs(), lane: "anyNode", candidates: "all" } as const;
-    const answer = await driver.run(secondHalf, (stale) => {
+    const secondHalf = { ...subOptions, deadlineMs: call.remainingMs(), lane: "anyNode", candidates: "all" } as const;
+    const response = await driver.run(secondHalf, (stale) => {
       call.blockedBy = sharedCallOf([stale]);
       return driver.request(stale, request.kind, () => ({ ...request, consistency: "stale" }));
     });
-    return { ...answer, consistency: "stale" };
+    return { ...response, consistency: "stale" };
   });
 }

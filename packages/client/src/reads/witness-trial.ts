@@ -14,7 +14,7 @@ export class WitnessTrial {
   #ordinaryMs = 0;
 
   /** How long a read waits for the leader and the witnesses, before it is repeated as an ordinary one. */
-  get patienceMs(): number {
+  get timeoutMs(): number {
     return Math.ceil(Math.max(limits.witnessPatienceMsMin, limits.witnessPatienceShare * this.#ordinaryMs));
   }
 

@@ -18,13 +18,13 @@ export interface EncodedRequest<Kind extends RequestKind> {
   /** Whether the transport sends the request at once, instead of at the end of the current tick of the event loop. */
   readonly isUrgent?: boolean;
   /** The least time to wait for the answer, if the deadline allows it. */
-  readonly patienceMsMin?: number;
+  readonly timeoutMsMin?: number;
   /** Whether the values of the answer may be views into its buffer. By default, the call decides. */
   readonly sharesBytes?: boolean;
 }
 
-export type SentOutcome<Answer> =
-  | { readonly kind: "answer"; readonly answer: Answer; readonly answerBytes: number }
+export type SentOutcome<Result> =
+  | { readonly kind: "response"; readonly response: Result; readonly responseBytes: number }
   | AttemptFailure;
 
 export interface FailedAttempt {

@@ -31,9 +31,9 @@ import type { EncodedRequest, FailedAttempt, Route, SentOutcome } from "./attemp
 import { explainRefusal } from "./earlier-node.ts";
 import { GetBatches } from "./get-batches.ts";
 import { MemberRefresh } from "./member-refresh.ts";
-import { readAnswer } from "./read-answer.ts";
+import { decodeResponse } from "./decode-response.ts";
 import { ReadPacing } from "./read-pacing.ts";
-import { RevisionFloor } from "./revision-floor.ts";
+import { MinimumRevision } from "./minimum-revision.ts";
 import { SharedBackOffs } from "./shared-back-offs.ts";
 
 /** Calls that their callers abort show that a node is unresponsive only once it has been silent for this long. */
@@ -49,17 +49,17 @@ export interface CallDriverOptions extends CallTableOptions {
   readonly connections: NodeConnections;
 }
 
-type AttemptOutcome<Answer> =
-  | SentOutcome<Answer>
+type AttemptOutcome<Result> =
+  | SentOutcome<Result>
   /** Nothing was sent, because the request is large and has to wait until other large requests have ended. */
   | { readonly kind: "mustWait"; readonly requestBytes: number };
 
-type Attempt<Answer> = AttemptOutcome<Answer> | Promise<AttemptOutcome<Answer>>;
+type Attempt<Result> = AttemptOutcome<Result> | Promise<AttemptOutcome<Result>>;
 
 const NONE_TRIED: ReadonlySet<string> = new Set();
 
 export class CallDriver extends CallTable {
-  readonly floor: RevisionFloor;
+  readonly minimumRevision: MinimumRevision;
   readonly #options: CallDriverOptions;
   readonly #members: MemberRefresh;
   readonly #backOffs: SharedBackOffs;
@@ -79,7 +79,7 @@ export class CallDriver extends CallTable {
   constructor(options: CallDriverOptions) {
     super(options);
     this.#options = options;
-    this.floor = new RevisionFloor(options.logger);
+    this.minimumRevision = new MinimumRevision(options.logger);
     this.#members = new MemberRefresh(options, (state) => this.learnState(state));
     this.#backOffs = new SharedBackOffs(options.clock, options.random);
     this.#gets = new GetBatches(this, options.clock);
@@ -98,8 +98,8 @@ export class CallDriver extends CallTable {
     const { retry: repeatability, routing } = operationOf(request.kind);
     const lane = "consistency" in request ? laneOf(request) : routing.needs === "state" ? "leader" : "anyNode";
     const prefers = options?.[ASK_NEAREST] === true ? "nearest" : routing.prefers;
-    const isAnsweredAlone = "consistency" in request ? request.consistency === "stale" : prefers !== routing.prefers;
-    const candidates = isAnsweredAlone ? "answeringAlone" : "responsive";
+    const needsNoQuorum = "consistency" in request ? request.consistency === "stale" : prefers !== routing.prefers;
+    const candidates = needsNoQuorum ? "servingAlone" : "responsive";
     return this.run({ candidates, ...options, repeatability, lane }, (call) => {
       const isSent = request.kind === "get" && this.#getAtOnce(call as PendingCall<GetResult>, request, prefers);
       return isSent ? undefined : this.request(call, request.kind, () => request, prefers);
@@ -118,18 +118,18 @@ export class CallDriver extends CallTable {
     const resolve = (outcome: SentOutcome<GetResult>): void => {
       this.#reads.end(call.isEnded ? undefined : outcome);
       if (call.isEnded) return;
-      if (outcome.kind !== "answer") {
+      if (outcome.kind !== "response") {
         return call.endWith(this.request(call, "get", () => request, prefers, { endpoint, failure: outcome }));
       }
-      this.floor.raise(outcome.answer.revision);
-      call.policy.onAnswered();
-      call.answer(outcome.answer);
+      this.minimumRevision.raise(outcome.response.revision);
+      call.policy.onResponse();
+      call.complete(outcome.response);
     };
     const reject = (error: unknown): void => {
       this.#reads.end(undefined);
       call.fail(error);
     };
-    this.#gets.add({ call, request, resolve, reject }, { endpoint, connection }, this.#reads.answerBytes);
+    this.#gets.add({ call, request, resolve, reject }, { endpoint, connection }, this.#reads.responseBytes);
     return true;
   }
 
@@ -152,7 +152,7 @@ export class CallDriver extends CallTable {
     if (kind === "get" && !failed) endpoint = this.#withoutHandshake(call, endpoint);
     const first = request();
     const pacing = this.#pacingOf(first);
-    const refusalOf = this.#floorCheckOf(first);
+    const refusalOf = this.#revisionCheckOf(first);
     for (;;) {
       let outcome: AttemptOutcome<AnswerOf<Request>> | undefined;
       const waiting = pacing?.begin(call);
@@ -164,11 +164,11 @@ export class CallDriver extends CallTable {
         pacing?.end(call.isEnded ? undefined : outcome);
       }
       call.assertPending();
-      if (outcome.kind === "answer") {
-        const error = refusalOf?.(outcome.answer as ReadLabel);
+      if (outcome.kind === "response") {
+        const error = refusalOf?.(outcome.response as ReadLabel);
         if (error === undefined) {
-          call.policy.onAnswered();
-          return outcome.answer;
+          call.policy.onResponse();
+          return outcome.response;
         }
         outcome = { kind: "failed", error };
       }
@@ -215,9 +215,9 @@ export class CallDriver extends CallTable {
   }
 
   /** Returns the check that the answer to a read must pass (CO8), or `undefined` for any other request. */
-  #floorCheckOf(request: ClientRequest): ReturnType<RevisionFloor["beginRead"]> | undefined {
+  #revisionCheckOf(request: ClientRequest): ReturnType<MinimumRevision["beginRead"]> | undefined {
     if (!("consistency" in request)) return undefined;
-    return this.floor.beginRead(request.consistency === "stale", () =>
+    return this.minimumRevision.beginRead(request.consistency === "stale", () =>
       this.call({ ...request, consistency: "linearizable" }, { isBackground: true, isInternal: true }),
     );
   }
@@ -244,10 +244,10 @@ export class CallDriver extends CallTable {
       }
       const request = build();
       if (request.kind === "get" && call.policy.lastError === undefined) {
-        const answerBytes = this.#pacingOf(request)?.answerBytes ?? 0;
+        const responseBytes = this.#pacingOf(request)?.responseBytes ?? 0;
         // The cast is needed because the compiler does not narrow the type parameter together with the request.
         return new Promise<SentOutcome<GetResult>>((resolve, reject) =>
-          this.#gets.add({ call, request, resolve, reject }, { endpoint, connection }, answerBytes),
+          this.#gets.add({ call, request, resolve, reject }, { endpoint, connection }, responseBytes),
         ) as Attempt<AnswerOf<Request>>;
       }
       // This throws if the call ended while the client was connecting, so that nothing is sent for an ended call (CD1).
@@ -294,7 +294,7 @@ export class CallDriver extends CallTable {
   async send<Kind extends RequestKind>(
     call: PendingCall,
     { endpoint, connection }: Route,
-    { request, body, isUrgent = false, patienceMsMin = 0, sharesBytes = call.sharesBytes }: EncodedRequest<Kind>,
+    { request, body, isUrgent = false, timeoutMsMin = 0, sharesBytes = call.sharesBytes }: EncodedRequest<Kind>,
     signal: AbortSignal | undefined,
   ): Promise<SentOutcome<AnswerOfKind<Kind>>> {
     const { transport, connections, endpoints, clock } = this.#options;
@@ -302,9 +302,9 @@ export class CallDriver extends CallTable {
     const sentMs = clock.nowMs();
     const remainingMs = Math.max(1, Math.ceil(call.expiresAtMs - sentMs));
     const bytesUnderWay = this.#bytesUnderWay.get(connection.peerId) ?? 0;
-    const patienceMs = call.policy.attemptTimeoutMs(remainingMs, body.byteLength, bytesUnderWay);
+    const timeoutMs = call.policy.attemptTimeoutMs(remainingMs, body.byteLength, bytesUnderWay);
     const pacedMs = connections.hasManyClients ? pacedTimeoutMs(remainingMs, call.policy.isRedirected) : 0;
-    const deadlineMs = Math.max(patienceMs, pacedMs, Math.min(remainingMs, patienceMsMin));
+    const deadlineMs = Math.max(timeoutMs, pacedMs, Math.min(remainingMs, timeoutMsMin));
     this.#countBytes(connection.peerId, body.byteLength);
     try {
       const sending = signal === undefined ? { deadlineMs, isUrgent } : { deadlineMs, signal };
@@ -312,18 +312,18 @@ export class CallDriver extends CallTable {
       if (globalThis.aspenFaultPoint?.("client/answer-lost") === true) {
         throw new AspenError("unavailable", "the answer got lost");
       }
-      connections.noteAnswer(connection);
+      connections.noteResponse(connection);
       call.slot.lane.isFailing = false;
       this.#members.follow(connection, sentMs);
       if (routing.prefers === "documentNode") endpoints.noteDocumentNode(connection.nodeId);
       return {
-        kind: "answer",
-        answer: readAnswer(request.kind, bytes, sharesBytes),
-        answerBytes: bytes.byteLength,
+        kind: "response",
+        response: decodeResponse(request.kind, bytes, sharesBytes),
+        responseBytes: bytes.byteLength,
       };
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
-      this.#noteResponse(call, connection, endpoint, error, sentMs);
+      this.#noteError(call, connection, endpoint, error, sentMs);
       await this.#learnFrom(call, connection, error);
       const explained =
         error.code === "invalid_request" ? await explainRefusal(error, request.command, connection) : error;
@@ -348,7 +348,7 @@ export class CallDriver extends CallTable {
   }
 
   /** A timeout marks the node as unresponsive, unless it has answered another request meanwhile. */
-  #noteResponse(
+  #noteError(
     call: PendingCall,
     connection: NodeConnection,
     endpoint: Endpoint,
@@ -356,10 +356,10 @@ export class CallDriver extends CallTable {
     sentMs: number,
   ): void {
     const { endpoints, connections, clock } = this.#options;
-    if (error.code !== "timeout") return connections.noteAnswer(connection);
-    if (connections.hasAnsweredSince(connection, sentMs)) return;
+    if (error.code !== "timeout") return connections.noteResponse(connection);
+    if (connections.hasRespondedSince(connection, sentMs)) return;
     const earlierMs = this.#silentSinceMs.get(connection) ?? sentMs;
-    const sinceMs = connections.hasAnsweredSince(connection, earlierMs) ? sentMs : Math.min(earlierMs, sentMs);
+    const sinceMs = connections.hasRespondedSince(connection, earlierMs) ? sentMs : Math.min(earlierMs, sentMs);
     this.#silentSinceMs.set(connection, sinceMs);
     // An early abort by the caller does not show that the node is unresponsive, because no node could have answered so
     // soon.

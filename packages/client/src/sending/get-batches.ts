@@ -15,7 +15,7 @@ const GETS_MAX = 128;
 /** A character has at most three bytes, so a batch with this many in its keys, and one more key, is a small request. */
 const KEY_CHARACTERS_MAX = limits.smallRequestBytesMax / 4;
 /** A batch leaves when its answer is expected to have this size. Larger ones gain nothing, and may exceed the limit. */
-const ANSWER_BYTES_MAX = 256 * 1_024;
+const RESPONSE_BYTES_MAX = 256 * 1_024;
 /** These errors concern the node or the connection, and so all gets. Any other may be caused by a single key (CGB2). */
 const SHARED_ERRORS: ReadonlySet<ErrorCode> = new Set([
   "timeout",
@@ -55,13 +55,13 @@ export class GetBatches {
     });
   }
 
-  /** Makes one attempt of a get. @param answerBytes the expected size of its answer */
-  add(get: Get, route: Route, answerBytes: number): void {
+  /** Makes one attempt of a get. @param responseBytes the expected size of its answer */
+  add(get: Get, route: Route, responseBytes: number): void {
     const batch = this.#batchFor(route, get.request.consistency);
     const count = batch.gets.push(get);
     batch.keyCharacters += get.request.key.length;
     const hasRoom =
-      count < GETS_MAX && count * answerBytes < ANSWER_BYTES_MAX && batch.keyCharacters < KEY_CHARACTERS_MAX;
+      count < GETS_MAX && count * responseBytes < RESPONSE_BYTES_MAX && batch.keyCharacters < KEY_CHARACTERS_MAX;
     if (hasRoom) this.#scheduler.schedule();
     else this.#send(batch);
   }
@@ -110,20 +110,20 @@ export class GetBatches {
     const sharesBytes = gets.every(({ call }) => call.sharesBytes);
     for (const { call } of gets) call.policy.onSent();
     const outcome = await this.#sender.send(patient, route, { request, body, sharesBytes, isUrgent: true }, undefined);
-    if (outcome.kind !== "answer") {
+    if (outcome.kind !== "response") {
       for (const get of gets) {
         if (SHARED_ERRORS.has(outcome.error.code)) get.resolve(outcome);
         else this.#sendAlone(route, get);
       }
       return;
     }
-    const { appliedIndex, revision, entries } = outcome.answer;
-    const answerBytes = outcome.answerBytes / gets.length;
+    const { appliedIndex, revision, entries } = outcome.response;
+    const responseBytes = outcome.responseBytes / gets.length;
     gets.forEach(({ resolve }, position) => {
       resolve({
-        kind: "answer",
-        answer: { consistency, appliedIndex, revision, entry: entries[position] },
-        answerBytes,
+        kind: "response",
+        response: { consistency, appliedIndex, revision, entry: entries[position] },
+        responseBytes,
       });
     });
   }

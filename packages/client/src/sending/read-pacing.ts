@@ -3,17 +3,17 @@ import type { AspenError } from "@aspenjs/runtime";
 import type { PendingCall } from "../calls/pending-call.ts";
 import type { SharedCall } from "../connections/connection-gate.ts";
 import { limits } from "../limits.ts";
-import { AnswerBudget } from "./answer-budget.ts";
+import { ResponseBudget } from "./response-budget.ts";
 
 /** How many reads are sent at a time after a sign of overload, which tells nothing about the size of their answers. */
 const OVERLOADED_READS_MAX = 16;
 
 export class ReadPacing implements SharedCall {
-  readonly #budget = new AnswerBudget(limits.largeRequestsBytesMax);
+  readonly #budget = new ResponseBudget(limits.largeRequestsBytesMax);
   #lastError: AspenError | undefined;
 
-  get answerBytes(): number {
-    return this.#budget.answerBytes;
+  get responseBytes(): number {
+    return this.#budget.responseBytes;
   }
 
   /** Begins an attempt if it need not wait. `end` must then follow. */
@@ -37,11 +37,11 @@ export class ReadPacing implements SharedCall {
   }
 
   end(
-    outcome: { readonly kind: string; readonly answerBytes?: number; readonly error?: AspenError } | undefined,
+    outcome: { readonly kind: string; readonly responseBytes?: number; readonly error?: AspenError } | undefined,
   ): void {
-    const { answerBytes, error } = outcome ?? {};
+    const { responseBytes, error } = outcome ?? {};
     this.#lastError = error;
-    if (answerBytes !== undefined) this.#budget.noteBytes(answerBytes);
+    if (responseBytes !== undefined) this.#budget.noteBytes(responseBytes);
     if (error?.code === "timeout" || error?.code === "resource_exhausted") this.#budget.narrowTo(OVERLOADED_READS_MAX);
     this.#budget.noteEnded(1);
   }

@@ -28,7 +28,7 @@ export interface StreamOptions {
   readonly gate?: ConnectionGate | undefined;
 }
 
-export interface FollowingOptions extends StreamOptions {
+export interface ChangeStreamOptions extends StreamOptions {
   /** Reads the cluster's current revision and log index, by a linearizable read of some key that the ticket allows. */
   readonly readPosition: () => Promise<GetResult>;
 }
@@ -40,7 +40,7 @@ export interface FollowingOptions extends StreamOptions {
  * with the result
  */
 export function historyCheck(
-  { readPosition, logger }: FollowingOptions,
+  { readPosition, logger }: ChangeStreamOptions,
   prepare: () => (position: GetResult) => void,
 ): () => void {
   let checking: Promise<void> | undefined;

@@ -15,14 +15,14 @@ import { AspenError, type Clock } from "@aspenjs/runtime";
 import { keepUnproxied } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { BatchQueue } from "./batch-queue.ts";
-import { historyCheck, ReconnectingStream, wentBack, type FollowingOptions } from "./reconnecting-stream.ts";
+import { historyCheck, ReconnectingStream, wentBack, type ChangeStreamOptions } from "./reconnecting-stream.ts";
 
 export interface RemoteLogSubscriptionOptions {
   readonly request: LogSubscriptionRequest;
   readonly clock: Clock;
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
-  readonly stream: FollowingOptions;
+  readonly stream: ChangeStreamOptions;
   readonly onEnded: (subscription: RemoteLogSubscription) => void;
 }
 

@@ -3,10 +3,10 @@ import { assertLogSubscription } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
 import { deadlineOf } from "../calls/pending-call.ts";
-import type { FollowingOptions } from "./reconnecting-stream.ts";
+import type { ChangeStreamOptions } from "./reconnecting-stream.ts";
 import { RemoteLogSubscription } from "./remote-log-subscription.ts";
 
-export interface RemoteLogOptions extends FollowingOptions {
+export interface RemoteLogOptions extends ChangeStreamOptions {
   readonly deadlineMsDefault: number;
 }
 

@@ -21,13 +21,13 @@ import { AspenError, isRetryable } from "@aspenjs/runtime";
 import { abandonedError } from "@aspenjs/runtime/internal";
 import { deadlineOf } from "../calls/pending-call.ts";
 import { limits } from "../limits.ts";
-import type { RevisionFloor } from "../sending/revision-floor.ts";
-import { historyCheck, ReconnectingStream, wentBack, type FollowingOptions } from "./reconnecting-stream.ts";
+import type { MinimumRevision } from "../sending/minimum-revision.ts";
+import { historyCheck, ReconnectingStream, wentBack, type ChangeStreamOptions } from "./reconnecting-stream.ts";
 import { RemoteWatch } from "./remote-watch.ts";
 
-export interface WatchMultiplexerOptions extends FollowingOptions {
+export interface WatchMultiplexerOptions extends ChangeStreamOptions {
   readonly deadlineMsDefault: number;
-  readonly floor: RevisionFloor;
+  readonly minimumRevision: MinimumRevision;
 }
 
 const NO_HEADER = new Uint8Array(0);
@@ -153,7 +153,7 @@ export class WatchMultiplexer {
         watch.onOpened(event.fromRevision);
         return;
       case "changes":
-        this.#options.floor.raise(event.revision);
+        this.#options.minimumRevision.raise(event.revision);
         if (!watch.onChanges(event.revision, event.changes, event.isLastPart)) this.#closeOnNode(watch);
         return;
       case "ended":

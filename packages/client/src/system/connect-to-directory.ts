@@ -21,19 +21,19 @@ export async function connectToDirectory(directory: string, { endpoint, ...optio
   return connectCoreClient({
     ...options,
     ...ports,
-    ...(await reach(directory, options)),
+    ...(await keySet(directory, options)),
     ...(endpoint && { endpoint }),
   });
 }
 
 /** Gets a client ticket from the node of a data directory. @throws AspenError */
 export async function ticketOfDirectory(directory: string, options: Options = {}): Promise<FoundTicket> {
-  const { transport, ticket } = await reach(directory, options);
+  const { transport, ticket } = await keySet(directory, options);
   await transport.stop();
   return { text: ticket(), source: `--data-dir ${directory}` };
 }
 
-async function reach(directory: string, { deadlineMs = limits.deadlineMsDefault, signal }: Options) {
+async function keySet(directory: string, { deadlineMs = limits.deadlineMsDefault, signal }: Options) {
   const silence = new OwnerSilence();
   const openStream = async (dialing: AbortSignal) => {
     const socket = await dialDirectory(directory, dialing, silence);

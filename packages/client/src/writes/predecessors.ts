@@ -4,15 +4,15 @@
  */
 import { protocolLimits, type SessionReference } from "@aspenjs/protocol";
 import { assert } from "@aspenjs/runtime/internal";
-import type { CallTurn } from "../calls/progress.ts";
+import type { CallPlace } from "../calls/progress.ts";
 import { limits } from "../limits.ts";
 import type { WriteNumber } from "./session-window.ts";
 
 /** One line of writes may take half of the slots and of the session's numbers, which leaves the rest to other keys. */
 const DEPTH_MAX = limits.callsInFlightMax / 2;
 
-export function predecessorsOf(turn: CallTurn): readonly CallTurn[] {
-  return turn.predecessors(protocolLimits.earlierWritesMax);
+export function predecessorsOf(place: CallPlace): readonly CallPlace[] {
+  return place.predecessors(protocolLimits.earlierWritesMax);
 }
 
 /**
@@ -21,25 +21,25 @@ export function predecessorsOf(turn: CallTurn): readonly CallTurn[] {
  * @param fragments the size of the write, or `undefined` if the cluster cannot order it
  */
 export function waitForPredecessors(
-  turn: CallTurn,
-  earlier: readonly CallTurn[],
+  place: CallPlace,
+  earlier: readonly CallPlace[],
   fragments: number | undefined,
 ): Promise<void> | undefined {
   const [first] = earlier;
   if (first === undefined) return undefined;
   if (fragments === undefined || earlier.length > protocolLimits.earlierWritesMax) {
-    return turn.waitFor(turn.blocker() ?? first, "ended");
+    return place.waitFor(place.blocker() ?? first, "ended");
   }
   for (const { note } of earlier) note.onFollowed?.();
-  const own = turn.note.sent?.attempt ?? 0;
+  const own = place.note.sent?.attempt ?? 0;
   const awaited = earlier.find(
     ({ note: { sent } }) =>
       sent === undefined || sent.fragments > fragments || sent.attempt < own || sent.depth >= DEPTH_MAX,
   );
-  return awaited && turn.waitFor(awaited, "sent");
+  return awaited && place.waitFor(awaited, "sent");
 }
 
-export function depthBehind(earlier: readonly CallTurn[]): number {
+export function depthBehind(earlier: readonly CallPlace[]): number {
   let depth = 0;
   for (const { note } of earlier) depth = Math.max(depth, note.sent?.depth ?? 0);
   return depth + 1;
@@ -54,13 +54,13 @@ export function fragmentsOf(bytes: number): number {
  * acknowledged. That is so if it has the lowest unacknowledged number, or if a write that it must follow now has a
  * higher number.
  */
-export function blocksWindow(refused: SessionReference | undefined, earlier: readonly CallTurn[]): boolean {
+export function blocksWindow(refused: SessionReference | undefined, earlier: readonly CallPlace[]): boolean {
   if (refused === undefined) return false;
   if (refused.after === undefined) return refused.sequence === refused.acknowledgedThrough + 1;
   return earlier.some(({ note: { sent } }) => sent !== undefined && sent.number.sequence > refused.sequence);
 }
 
-export function referenceOf({ session, sequence }: WriteNumber, earlier: readonly CallTurn[]): SessionReference {
+export function referenceOf({ session, sequence }: WriteNumber, earlier: readonly CallPlace[]): SessionReference {
   const {
     sessionId,
     window: { acknowledgedThrough },

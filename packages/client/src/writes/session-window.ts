@@ -72,10 +72,10 @@ export interface WriteNumber {
  * Whether the answer shows that another client has the session, because the cluster takes a number for acknowledged that
  * this client has not acknowledged (CS6). As after an expiry, this client's results are gone and its writes are refused.
  */
-export function isTakenOver({ session, sequence }: WriteNumber, answer: CommandResult): boolean {
+export function isTakenOver({ session, sequence }: WriteNumber, response: CommandResult): boolean {
   return (
-    answer.kind === "sequenceRefused" &&
-    answer.reason === "acknowledged" &&
+    response.kind === "sequenceRefused" &&
+    response.reason === "acknowledged" &&
     sequence > session.window.acknowledgedThrough
   );
 }

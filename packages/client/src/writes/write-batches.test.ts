@@ -58,8 +58,8 @@ function setUp(hasBatches = true, isLocal = false) {
 
 test("CWB1: a batch ends with its turn, also with a single write", async () => {
   const { clock, add, keysSent } = setUp();
-  for (const turn of ["ab", "c"]) {
-    for (const key of turn) add(key);
+  for (const place of ["ab", "c"]) {
+    for (const key of place) add(key);
     await clock.advance(0);
   }
   expect(keysSent()).toEqual(["ab", "c"]);
@@ -118,8 +118,8 @@ test("a write that has ended does not lend its deadline to the batch", async () 
 test("a single write travels with its own deadline and signal, and no caller can abort a batch", async () => {
   const { clock, attempts, add } = setUp();
   const { signal } = new AbortController();
-  for (const turn of ["a", "bc"]) {
-    for (const key of turn) add(key, undefined, { signal, deadlineMs: 70 });
+  for (const place of ["a", "bc"]) {
+    for (const key of place) add(key, undefined, { signal, deadlineMs: 70 });
     await clock.advance(0);
   }
   expect(attempts).toMatchObject([70, 70].map((deadlineMs) => ({ deadlineMs, endpoint: "first" })));
@@ -182,7 +182,7 @@ test.each([
   const value = new Uint8Array(10);
   const calls = keys.split("").map((key) => add(key, value));
   for (const call of calls) expect(call.policy.mayHaveTakenEffect).toBe(true);
-  await answer({ kind: "answer", answer: results });
+  await answer({ kind: "response", response: results });
   for (const call of calls) expect(call.policy.mayHaveTakenEffect).toBe(false);
   expect(outcomes).toEqual(keys.split("").map((key, position) => [key, written(7 + position)]));
 });
@@ -197,7 +197,7 @@ test("each write gets the answer at its position among the writes that were sent
     { isError: true, bytes: encodeWireError(BUSY) },
     { isError: true, bytes: Uint8Array.of(255) },
   ];
-  await answer({ kind: "answer", answer: answers });
+  await answer({ kind: "response", response: answers });
   const failed = (code) => ({ endpoint: "first", failure: { kind: "failed", error: { code } } });
   expect(outcomes.slice(1)).toMatchObject([
     ["set", written(7)],

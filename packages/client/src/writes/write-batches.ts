@@ -19,7 +19,7 @@ import type { PendingCall } from "../calls/pending-call.ts";
 import { limits } from "../limits.ts";
 import type { FailedAttempt, Route } from "../sending/attempt.ts";
 import type { CallDriver } from "../sending/call-driver.ts";
-import { readAnswer } from "../sending/read-answer.ts";
+import { decodeResponse } from "../sending/decode-response.ts";
 import { WritePacing } from "./write-pacing.ts";
 
 /** Receives the outcome of each write in a batch. Neither method may throw. */
@@ -110,13 +110,13 @@ export class WriteBatches<Write extends BatchedWrite> {
     const { call } = write;
     const body = encodeWriteCall(call.remainingMs(), [cells]);
     const sentMs = this.#clock.nowMs();
-    const encoded = { request, body, patienceMsMin: this.pacing.patienceMs };
+    const encoded = { request, body, timeoutMsMin: this.pacing.timeoutMs };
     const outcome = await this.#driver.send(call, route, encoded, call.signal);
-    if (outcome.kind !== "answer") {
+    if (outcome.kind !== "response") {
       return this.#listener.onFailed(write, { endpoint: route.endpoint, failure: outcome });
     }
-    this.pacing.noteAnswer(sentMs);
-    this.#answer(write, outcome.answer);
+    this.pacing.noteResponse(sentMs);
+    this.#complete(write, outcome.response);
   }
 
   /**
@@ -133,28 +133,30 @@ export class WriteBatches<Write extends BatchedWrite> {
       request: WRITE_BATCH,
       body,
       isUrgent: this.#driver.isLocal,
-      patienceMsMin: this.pacing.patienceMs,
+      timeoutMsMin: this.pacing.timeoutMs,
     };
     const sentMs = this.#clock.nowMs();
     const outcome = await this.#driver.send(patient, route, request, undefined);
-    if (outcome.kind === "answer") this.pacing.noteAnswer(sentMs);
+    if (outcome.kind === "response") this.pacing.noteResponse(sentMs);
     const { endpoint } = route;
     writes.forEach(({ write }, position) => {
-      const result = outcome.kind === "answer" ? resultOf(outcome.answer[position]) : outcome.error;
-      if (!(result instanceof AspenError)) this.#answer(write, result);
+      const result = outcome.kind === "response" ? resultOf(outcome.response[position]) : outcome.error;
+      if (!(result instanceof AspenError)) this.#complete(write, result);
       else this.#listener.onFailed(write, { endpoint, failure: { kind: "failed", error: result } });
     });
   }
 
-  #answer(write: Write, result: CommandResult): void {
-    write.call.policy.onAnswered();
+  #complete(write: Write, result: CommandResult): void {
+    write.call.policy.onResponse();
     if (result.kind === "written") this.pacing.noteResult(result.result);
     this.#listener.onResult(write, result);
   }
 }
 
-function resultOf(answer: BatchedAnswer | undefined): CommandResult | AspenError {
-  if (typeof answer === "number") return { kind: "written", result: { kind: "set", revision: answer } };
-  if (answer?.isError === false) return readAnswer("write", answer.bytes);
-  return (answer && decodeWireError(answer.bytes)) ?? new AspenError("internal", "the node's answer cannot be read");
+function resultOf(response: BatchedAnswer | undefined): CommandResult | AspenError {
+  if (typeof response === "number") return { kind: "written", result: { kind: "set", revision: response } };
+  if (response?.isError === false) return decodeResponse("write", response.bytes);
+  return (
+    (response && decodeWireError(response.bytes)) ?? new AspenError("internal", "the node's answer cannot be read")
+  );
 }

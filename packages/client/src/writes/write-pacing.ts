@@ -3,7 +3,7 @@ import type { WriteResult } from "@aspenjs/kv";
 import { mapResult, type FieldMap } from "@aspenjs/kv/internal";
 import type { Clock } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
-import { AnswerBudget } from "../sending/answer-budget.ts";
+import { ResponseBudget } from "../sending/response-budget.ts";
 
 /**
  * The results that the unanswered writes are expected to have together. A session keeps 4 MiB of results until the
@@ -11,9 +11,9 @@ import { AnswerBudget } from "../sending/answer-budget.ts";
  */
 const EXPECTED_BYTES_MAX = 2 * 1_048_576;
 /** An attempt waits this many times as long as the latest answer has taken. */
-const PATIENCE_FACTOR = 3;
+const TIMEOUT_FACTOR = 3;
 
-export class WritePacing extends AnswerBudget {
+export class WritePacing extends ResponseBudget {
   readonly #clock: Clock;
   readonly #addEntries: FieldMap = {
     entry: (entry) => {
@@ -22,8 +22,8 @@ export class WritePacing extends AnswerBudget {
     },
   };
   #resultBytes = 0;
-  #patienceMs = 0;
-  #answeredAtMs = 0;
+  #timeoutMs = 0;
+  #respondedAtMs = 0;
 
   constructor(clock: Clock) {
     super(EXPECTED_BYTES_MAX);
@@ -34,8 +34,8 @@ export class WritePacing extends AnswerBudget {
    * The least time that an attempt waits for its answer. While a node answers slowly, a fixed timeout would make the
    * client send every write twice (CWB7).
    */
-  get patienceMs(): number {
-    return this.#clock.nowMs() - this.#answeredAtMs < this.#patienceMs ? this.#patienceMs : 0;
+  get timeoutMs(): number {
+    return this.#clock.nowMs() - this.#respondedAtMs < this.#timeoutMs ? this.#timeoutMs : 0;
   }
 
   noteResult(result: WriteResult): void {
@@ -44,10 +44,10 @@ export class WritePacing extends AnswerBudget {
     this.noteBytes(this.#resultBytes);
   }
 
-  noteAnswer(sentMs: number): void {
-    this.#answeredAtMs = this.#clock.nowMs();
+  noteResponse(sentMs: number): void {
+    this.#respondedAtMs = this.#clock.nowMs();
     // The bound leaves a call with the default deadline the time to try another node.
-    const patienceMs = Math.min(PATIENCE_FACTOR * (this.#answeredAtMs - sentMs), limits.deadlineMsDefault / 2);
-    this.#patienceMs = Math.ceil(patienceMs);
+    const timeoutMs = Math.min(TIMEOUT_FACTOR * (this.#respondedAtMs - sentMs), limits.deadlineMsDefault / 2);
+    this.#timeoutMs = Math.ceil(timeoutMs);
   }
 }

@@ -418,14 +418,14 @@ test("CWB6: after large results, writes leave a few at a time, until the results
 
 test("CO5: a write follows a read in the log at once, but waits for its turn to end if that read is refused", async () => {
   const { clock, session, pipeline, write, writes, sent } = await open();
-  const { turn } = pipeline.openTurn();
-  turn.extend("a");
-  const read = session.read(transaction([{ kind: "get", key: "a" }]), turn);
+  const { turn: place } = pipeline.openTurn();
+  place.extend("a");
+  const read = session.read(transaction([{ kind: "get", key: "a" }]), place);
   write("a");
   await writes[0].answer(new AspenError("forbidden", "no"));
   await writes[1].answer(TOO_EARLY);
   expect([await read, ...sent()]).toEqual([undefined, "transaction 7:2", "a 7:3 after 2"]);
-  turn.release();
+  place.release();
   await clock.advance(0);
   expect(sent().at(-1)).toBe("a 7:3");
 });

@@ -172,7 +172,7 @@ test.each([plainValues, createMemoryBlobStore])("large values of the peer arrive
   const other = createMemoryDocument({ keys: member.document.keys, values: createMemoryBlobStore() });
   await other.put("late", large(9));
   await synchronize(member.document, other);
-  await clock.advance(2 * limits.syncStallMs);
+  await clock.advance(2 * limits.syncNoProgressMs);
   expect([replica.sync.getSnapshot().kind, replica.document.missingContentCount]).toEqual(["synced", 1]);
   await member.document.put("same content", large(9));
   await clock.settle(replica.document.waitForContent("late"), limits.syncCheckMs);
@@ -183,7 +183,7 @@ test("a peer that does not fetch a large value is a failure after a while", asyn
   await startMember("a", { fetches: false });
   const replica = await startReplica({ values: plainValues() });
   await replica.document.put("film", large(0));
-  await expect(replica.synced(2 * limits.syncStallMs)).rejects.toThrow(/does not fetch the content of "film"/);
+  await expect(replica.synced(2 * limits.syncNoProgressMs)).rejects.toThrow(/does not fetch the content of "film"/);
   expect(replica.seen).not.toContain("synced");
   await replica.document.delete("film");
   await clock.advance(1_000);
@@ -198,7 +198,7 @@ test("own content that the storage has lost before a peer got it is a failure", 
   await values.blobs.collectGarbage();
   await expect(replica.document.read("film")).rejects.toMatchObject({ code: "not_found" });
   await startMember("a");
-  await expect(replica.synced(2 * limits.syncStallMs)).rejects.toThrow(/neither this copy nor its peer .* "film"/);
+  await expect(replica.synced(2 * limits.syncNoProgressMs)).rejects.toThrow(/neither this copy nor its peer .* "film"/);
 });
 
 test("a full storage is a failure until there is room", async () => {

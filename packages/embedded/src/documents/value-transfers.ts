@@ -84,7 +84,7 @@ export class ValueTransfers {
     this.#settledMark = available.length === 0 && (lost ?? offered) === undefined ? mark : undefined;
     const failure = await this.#fetch(available, signal);
     if (failure !== undefined) return this.#errorToReport(failure);
-    if (this.#quietMs() < limits.syncStallMs) return undefined;
+    if (this.#quietMs() < limits.syncNoProgressMs) return undefined;
     return (lost && lostError(lost)) ?? (offered && notFetchedError(offered));
   }
 
@@ -134,7 +134,7 @@ export class ValueTransfers {
    */
   #errorToReport(error: AspenError): AspenError | undefined {
     const mayPass = error.retryable && error.code !== "disk_full";
-    return mayPass && this.#quietMs() < limits.syncStallMs ? undefined : error;
+    return mayPass && this.#quietMs() < limits.syncNoProgressMs ? undefined : error;
   }
 
   #quietMs(): number {

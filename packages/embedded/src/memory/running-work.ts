@@ -15,7 +15,7 @@ import { TICK_MS } from "./background-time.ts";
  * For how many ticks no work may begin or end, in a process with and without signs of I/O. A limit is halved whenever
  * it is reached, so that a test with many blocked handlers pays only for the first few.
  */
-const PATIENCE_TICKS = { active: 1_000 / TICK_MS, quiet: 100 / TICK_MS };
+const TIMEOUT_TICKS = { active: 1_000 / TICK_MS, quiet: 100 / TICK_MS };
 const ACTIVE_TICKS_MIN = 100 / TICK_MS;
 /** The longest wait at one stop of the clock, because jobs that add further jobs may never run out. */
 const TOTAL_TICKS_MAX = 3_000 / TICK_MS;
@@ -33,7 +33,7 @@ export class RunningWork {
   readonly #running = new Set<object>();
   /** The running work that has not been left behind. */
   #awaited = new Set<object>();
-  #patience = { ...PATIENCE_TICKS };
+  #timeoutTicks = { ...TIMEOUT_TICKS };
   /** The amount of I/O that was still pending after an earlier wait, such as a test runner's timer. It is ignored. */
   #lastingIoCount = 0;
   #isEndless = false;
@@ -74,10 +74,13 @@ export class RunningWork {
     if (this.#isEndless) return;
     const release = holdProcess();
     const end = await this.#wait().finally(release);
-    if (end === "done") this.#patience = { ...PATIENCE_TICKS };
+    if (end === "done") this.#timeoutTicks = { ...TIMEOUT_TICKS };
     else if (end === "endless") this.#isEndless = true;
     else {
-      this.#patience[end] = Math.max(end === "active" ? ACTIVE_TICKS_MIN : 0, Math.floor(this.#patience[end] / 2));
+      this.#timeoutTicks[end] = Math.max(
+        end === "active" ? ACTIVE_TICKS_MIN : 0,
+        Math.floor(this.#timeoutTicks[end] / 2),
+      );
       this.#lastingIoCount = this.#parts.readActivity().ioCount;
       this.#awaited.clear();
     }
@@ -93,8 +96,8 @@ export class RunningWork {
       const activity = this.#parts.readActivity();
       if (this.#hasNewIo(activity) || activity.cpuMs >= cpuMs + ACTIVE_CPU_MS_PER_TICK) quietFromTick = tick + 1;
       cpuMs = activity.cpuMs;
-      if (tick >= Math.max(quietFromTick, this.#changedAtTick) + this.#patience.quiet) return "quiet";
-      if (tick >= this.#changedAtTick + this.#patience.active) return "active";
+      if (tick >= Math.max(quietFromTick, this.#changedAtTick) + this.#timeoutTicks.quiet) return "quiet";
+      if (tick >= this.#changedAtTick + this.#timeoutTicks.active) return "active";
       if (tick >= startTick + TOTAL_TICKS_MAX) return "endless";
       await this.#untilTickOrEnd();
       await this.#parts.settle();

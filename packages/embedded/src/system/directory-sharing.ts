@@ -21,7 +21,7 @@ const POLL_MS = 20;
 const RETRY_MS = 500;
 const CHECK_MS = 2_000;
 /** How long a directory may be locked by a process that does not answer, before `open` gives up. */
-const UNANSWERED_MS_MAX = 20_000;
+const UNRESPONSIVE_MS_MAX = 20_000;
 /** How long `close` waits for a takeover that this caller has promised. */
 const PROMISED_TAKEOVER_MS = 5_000;
 const SHARING =
@@ -88,7 +88,7 @@ export class DirectorySharing {
         if (!AspenError.isCode(error, "conflict") || error.details["reason"] !== "alreadyOpen") throw error;
         conflictMs = Math.min(conflictMs, this.#clock.nowMs());
         if (!isShared) throw new AspenError("conflict", `${error.message}. ${SHARING}`, { details: error.details });
-        if (!isTakeover && this.#clock.nowMs() - conflictMs > UNANSWERED_MS_MAX) {
+        if (!isTakeover && this.#clock.nowMs() - conflictMs > UNRESPONSIVE_MS_MAX) {
           const reason =
             "That process does not share it: it is aspen-node, an earlier release, suspended, or has another /tmp";
           throw new AspenError("conflict", `${error.message}. ${reason}`, { details: error.details });

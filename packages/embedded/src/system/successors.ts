@@ -12,7 +12,7 @@ import { waitAtMost } from "@aspenjs/runtime/internal";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { writeLine } from "@aspenjs/transport/internal/system";
 
-const ANSWER_MS = 500;
+const RESPONSE_TIMEOUT_MS = 500;
 
 export class Successors {
   readonly #callers = new Map<Duplex, "unasked" | "asked" | "promised">();
@@ -29,7 +29,7 @@ export class Successors {
   /** Asks each caller once. An answer that comes late counts at the next call. */
   async isAnyWilling(): Promise<boolean> {
     const answers = [...this.#callers].flatMap(([stream, state]) => (state === "unasked" ? this.#ask(stream) : []));
-    if (answers.length > 0) await waitAtMost(createSystemClock(), ANSWER_MS, Promise.race(answers));
+    if (answers.length > 0) await waitAtMost(createSystemClock(), RESPONSE_TIMEOUT_MS, Promise.race(answers));
     return [...this.#callers.values()].includes("promised");
   }
 

@@ -52,7 +52,7 @@ type Cause = Pick<Error, "name" | "message"> & {
  * it as undialable.
  */
 export const UPGRADE_ADDRESS = "/upgrade";
-export interface UpgradeAnswer {
+export interface UpgradeResponse {
   readonly isAccepted?: boolean;
 }
 

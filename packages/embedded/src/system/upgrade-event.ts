@@ -19,6 +19,6 @@ export function assertUpgrade(
   }
 }
 
-export function refuseUpgrade(socket: Duplex): void {
+export function rejectUpgrade(socket: Duplex): void {
   socket.end(UNAVAILABLE, () => socket.destroy());
 }

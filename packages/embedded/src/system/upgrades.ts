@@ -6,13 +6,13 @@ import type { IncomingMessage } from "node:http";
 import { pipeline, type Duplex } from "node:stream";
 import { AspenError, type Logger } from "@aspenjs/runtime";
 import { dialDirectory, readLine, writeLine } from "@aspenjs/transport/internal/system";
-import { UPGRADE_ADDRESS, type UpgradeAnswer } from "./thread-messages.ts";
-import { assertUpgrade, refuseUpgrade } from "./upgrade-event.ts";
+import { UPGRADE_ADDRESS, type UpgradeResponse } from "./thread-messages.ts";
+import { assertUpgrade, rejectUpgrade } from "./upgrade-event.ts";
 
 /** The only request headers that are forwarded to the node, which must not get the application's cookies. */
 const PASSED_HEADER = /^(?:connection|upgrade|origin|sec-websocket-[a-z]+)$/;
 const TAKEN = new WeakSet<Duplex>();
-const ANSWER_MS = 5_000;
+const RESPONSE_TIMEOUT_MS = 5_000;
 
 export class Upgrades {
   readonly #directory: string;
@@ -35,7 +35,7 @@ export class Upgrades {
     socket.on("error", this.#noteEnd).once("close", () => this.#sockets.delete(socket));
     this.#pass(request as IncomingMessage, socket, head).catch((error: unknown) => {
       this.#logger?.log("warn", "a WebSocket cannot be passed to the node", { reason: String(error) });
-      refuseUpgrade(socket);
+      rejectUpgrade(socket);
     });
   };
 
@@ -45,12 +45,12 @@ export class Upgrades {
   }
 
   async #pass(request: IncomingMessage, socket: Duplex, head: Uint8Array): Promise<void> {
-    const signal = AbortSignal.timeout(ANSWER_MS);
+    const signal = AbortSignal.timeout(RESPONSE_TIMEOUT_MS);
     const { remoteAddress = "127.0.0.1", remotePort = 1 } = request.socket;
     const node = this.#isClosed ? undefined : await dialDirectory(this.#directory, signal);
     if (node === undefined) throw new AspenError("unavailable", "the node does not run, or has no local socket");
     writeLine(node, { address: UPGRADE_ADDRESS, from: { remoteAddress, remotePort } });
-    const { isAccepted } = (await readLine(node, signal)) as UpgradeAnswer;
+    const { isAccepted } = (await readLine(node, signal)) as UpgradeResponse;
     if (isAccepted !== true) {
       node.destroy();
       const problem = 'handleUpgrade needs the URL of the server, as in open({ announce: "wss://example.com/aspen" })';

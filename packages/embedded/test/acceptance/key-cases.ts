@@ -12,7 +12,7 @@ async function fill(aspen: AspenClient, name: string, count: number): Promise<vo
 
 const leaseOf = async (aspen: AspenClient, key: string) => (await aspen.store.get({ key })).entry?.leaseId;
 
-const shortFormCases: readonly ClientCase[] = [
+const convenienceCases: readonly ClientCase[] = [
   clientCase("put, get and delete take a key and text", async ({ aspen }, key) => {
     expect(await aspen.get(key)).toBeUndefined();
     await aspen.put(key, "grüße 🌲");
@@ -157,4 +157,4 @@ const livingCases: readonly ClientCase[] = [
   }),
 ];
 
-export const keyCases: readonly ClientCase[] = [...shortFormCases, ...writeCases, ...livingCases];
+export const keyCases: readonly ClientCase[] = [...convenienceCases, ...writeCases, ...livingCases];

@@ -1,7 +1,7 @@
 import { AssertionFailure } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { codeOf } from "../../test/refusal-of.ts";
-import { addsData, assertWriteCommand, filterCommand, mapCommand, mapResult, reachOfWrite } from "./any-command.ts";
+import { addsData, assertWriteCommand, filterCommand, mapCommand, mapResult, keySetOfWrite } from "./any-command.ts";
 import type { TransactionOperation } from "./transaction.ts";
 import type { WriteCommand, WriteResult } from "./write-command.ts";
 
@@ -49,7 +49,7 @@ const SAMPLES: readonly (readonly [WriteCommand, readonly string[], boolean, boo
 
 describe.each(SAMPLES)("sample %#", (command, keys, hasRange, isAdding) => {
   test("reaches its keys and ranges, and says whether it adds data", () => {
-    expect({ ...reachOfWrite(command) }).toEqual({ keys, ranges: hasRange ? [range] : [] });
+    expect({ ...keySetOfWrite(command) }).toEqual({ keys, ranges: hasRange ? [range] : [] });
     expect(addsData(command)).toBe(isAdding);
     expect(mapCommand(command, {})).toBe(command);
   });
@@ -69,14 +69,14 @@ describe.each(SAMPLES)("sample %#", (command, keys, hasRange, isAdding) => {
       () => undefined,
     );
     const withoutKeys = keys.length === 0 && !hasRange ? [] : undefined;
-    expect(visible && reachOfWrite(visible).keys).toEqual(keys.includes("b") ? ["b"] : withoutKeys);
+    expect(visible && keySetOfWrite(visible).keys).toEqual(keys.includes("b") ? ["b"] : withoutKeys);
   });
 });
 
 test.each(["increment", "constructor", "__proto__"])("the unknown kind %s is refused everywhere", (kind) => {
   const unknown = { kind, key: "a" };
   for (const command of [unknown as WriteCommand, inFailure(unknown as TransactionOperation)]) {
-    for (const use of [assertWriteCommand, reachOfWrite, addsData]) {
+    for (const use of [assertWriteCommand, keySetOfWrite, addsData]) {
       expect(() => use(command)).toThrow(AssertionFailure);
     }
   }

@@ -36,7 +36,7 @@ export function mapResult(result: WriteResult, map: FieldMap): WriteResult {
   return mapped;
 }
 
-class WriteReach implements FieldMap {
+class WriteKeySet implements FieldMap {
   readonly keys: string[] = [];
   readonly ranges: KeyRange[] = [];
 
@@ -50,11 +50,11 @@ class WriteReach implements FieldMap {
 }
 
 /** The keys that a write reads or changes, in both branches of a transaction. */
-export function reachOfWrite(command: WriteCommand): Pick<WriteReach, "keys" | "ranges"> {
+export function keySetOfWrite(command: WriteCommand): Pick<WriteKeySet, "keys" | "ranges"> {
   if (command.kind === "set") return { keys: [command.key], ranges: [] };
-  const reach = new WriteReach();
-  mapCommand(command, reach);
-  return reach;
+  const keySet = new WriteKeySet();
+  mapCommand(command, keySet);
+  return keySet;
 }
 
 /**
@@ -77,7 +77,7 @@ export function filterCommand(
 
 /** Whether the command names any key or range. Commands that grant or revoke a lease do not. */
 export function namesKeys(command: WriteCommand): boolean {
-  const { keys, ranges } = reachOfWrite(command);
+  const { keys, ranges } = keySetOfWrite(command);
   return keys.length + ranges.length > 0;
 }
 

@@ -27,14 +27,14 @@ export function hasRepeatedChange<Item>(fields: Field<Item>, item: Item): boolea
   fields(item, collect, "");
   if (new Set(keys).size < keys.length) return true;
   if (ranges.length > 0) keys.sort(compareKeys);
-  return ranges.some((range) => reaches(range, keys));
+  return ranges.some((range) => containsAny(range, keys));
 }
 
 /**
  * Whether the range contains any of the sorted keys. It uses a binary search for the first key at or after the range's
  * start, because a valid transaction may have hundreds of long keys and as many ranges.
  */
-function reaches(range: KeyRange, sorted: readonly string[]): boolean {
+function containsAny(range: KeyRange, sorted: readonly string[]): boolean {
   const start = range.kind === "prefix" ? range.prefix : range.start;
   const first = sorted[firstWhere(sorted, (key) => compareKeys(key, start) >= 0)];
   if (first === undefined) return false;

@@ -15,7 +15,7 @@ import type {
   IterablePromise,
   ScanOptions,
   WatchOptions,
-} from "../short-forms/short-forms.ts";
+} from "../convenience/short-forms.ts";
 import type { TextView } from "../views/text-store.ts";
 import type { TypedEntry } from "../views/typed-requests.ts";
 

@@ -3,10 +3,10 @@ import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { searchSeeds } from "@aspenjs/seeds";
 import { expect, test } from "vitest";
 import { CallOrder } from "./call-order.ts";
-import { standInKey } from "./reach.ts";
+import { standInKey } from "./key-set.ts";
 
 /** `a` is a key, `a*` a prefix, and `a..c` the range from `a` up to but without `c`. Spaces separate several. */
-function reachOf(text) {
+function keySetOf(text) {
   const parts = text.split(" ");
   const rangeOf = (part) => {
     if (part.endsWith("*")) return { kind: "prefix", prefix: part.slice(0, -1) };
@@ -18,7 +18,7 @@ function reachOf(text) {
 
 function enterAll(...writes) {
   const order = new CallOrder();
-  return { order, turns: writes.map((text) => order.enter(reachOf(text), "write")) };
+  return { order, places: writes.map((text) => order.enter(keySetOf(text), "write")) };
 }
 
 test.each([
@@ -59,9 +59,9 @@ test.each([
   [["a*", "a..ab"], "ac", [0]],
   [["ab b", "a*"], "b", [0]],
 ])("CO1: after the writes %j, a write to %s follows those at %j", (writes, next, positions) => {
-  const { order, turns } = enterAll(...writes);
-  const earlier = order.enter(reachOf(next), "write").predecessors();
-  expect(earlier.map((turn) => turns.indexOf(turn)).toSorted((left, right) => left - right)).toEqual(positions);
+  const { order, places } = enterAll(...writes);
+  const earlier = order.enter(keySetOf(next), "write").predecessors();
+  expect(earlier.map((place) => places.indexOf(place)).toSorted((left, right) => left - right)).toEqual(positions);
 });
 
 const WRITING = ["write", "upload", "touch", "add", "readEntries", "readValues"];
@@ -84,62 +84,62 @@ const mustFollow = (later, earlier) =>
   earlier.position < later.position &&
   FOLLOWS[later.access].includes(earlier.access) &&
   later.note.some((key) => earlier.note.includes(key));
-const hasBegunOnOneRange = (turn) =>
-  turn.blocker() === undefined && turn.claims.length === 1 && typeof turn.claims[0].place !== "string";
+const hasBegunOnOneRange = (place) =>
+  place.blocker() === undefined && place.locks.length === 1 && typeof place.locks[0].target !== "string";
 
-function releaseSome(turn, key) {
-  if (!turn.note.includes(key) || key === turn.note.at(-1)) return;
-  turn.releaseThrough(key);
-  turn.note.splice(0, turn.note.indexOf(key) + 1);
+function releaseSome(place, key) {
+  if (!place.note.includes(key) || key === place.note.at(-1)) return;
+  place.releaseThrough(key);
+  place.note.splice(0, place.note.indexOf(key) + 1);
 }
 
 test("CO4, CO11: a turn waits for exactly the calls that it must follow, and its predecessors stand for them", async () => {
   await searchSeeds(async (seed) => {
     const random = new SeededRandom(seed);
     const pick = (items) => items[random.below(items.length)];
-    const place = () => pick([pick(KEYS), pick(KEYS), `${pick(["", ...KEYS])}*`, `${pick(KEYS)}..${pick(KEYS)}`]);
-    const [order, turns] = [new CallOrder(), []];
+    const target = () => pick([pick(KEYS), pick(KEYS), `${pick(["", ...KEYS])}*`, `${pick(KEYS)}..${pick(KEYS)}`]);
+    const [order, places] = [new CallOrder(), []];
     for (let round = 0; round < 600; round += 1) {
-      if (random.below(24) < turns.length) turns.splice(random.below(turns.length), 1)[0].release();
+      if (random.below(24) < places.length) places.splice(random.below(places.length), 1)[0].release();
       else if (random.below(4) === 0) {
-        for (const turn of turns.filter(hasBegunOnOneRange)) releaseSome(turn, pick(KEYS));
+        for (const place of places.filter(hasBegunOnOneRange)) releaseSome(place, pick(KEYS));
       } else {
-        const reach = reachOf(Array.from({ length: 1 + random.below(3) }, place).join(" "));
+        const keySet = keySetOf(Array.from({ length: 1 + random.below(3) }, target).join(" "));
         const access = pick(["write", pick(Object.keys(FOLLOWS)), pick(Object.keys(FOLLOWS))]);
-        const isFree = order.isFree(reach, access);
-        turns.push(order.enter(reach, access, keysOf(reach)));
-        expect(isFree).toBe(turns.at(-1).blocker() === undefined);
+        const isFree = order.isFree(keySet, access);
+        places.push(order.enter(keySet, access, keysOf(keySet)));
+        expect(isFree).toBe(places.at(-1).blocker() === undefined);
       }
       const covered = new Map();
-      for (const turn of turns) {
-        const earlier = turns.filter((other) => mustFollow(turn, other));
+      for (const place of places) {
+        const earlier = places.filter((other) => mustFollow(place, other));
         // A touch is never sent, so a call behind it searches again after its end.
-        const behind = (other) => (other.access === "touch" ? turns : [other, ...covered.get(other)]);
-        covered.set(turn, new Set(turn.predecessors().flatMap(behind)));
-        for (const found of [turn.blocker(), turn.firstBlocker()]) {
+        const behind = (other) => (other.access === "touch" ? places : [other, ...covered.get(other)]);
+        covered.set(place, new Set(place.predecessors().flatMap(behind)));
+        for (const found of [place.blocker(), place.firstBlocker()]) {
           expect(found === undefined ? earlier.length === 0 : earlier.includes(found)).toBe(true);
         }
-        expect(earlier.every((other) => covered.get(turn).has(other))).toBe(true);
+        expect(earlier.every((other) => covered.get(place).has(other))).toBe(true);
       }
     }
   });
 });
 
 test.each([
-  ["in order", (turns) => turns],
-  ["in reverse", (turns) => turns.toReversed()],
-  ["in reverse, on one key", (turns) => turns.toReversed(), "a"],
+  ["in order", (places) => places],
+  ["in reverse", (places) => places.toReversed()],
+  ["in reverse, on one key", (places) => places.toReversed(), "a"],
 ])("CO11: when 2,000 writes end %s, each count between them wakes a few times", async (_name, ordered, key) => {
   const order = new CallOrder();
   const writes = [];
   const counts: Promise<void>[] = [];
   let waitCount = 0;
-  const wait = async (turn) => {
-    for (; turn.blocker() !== undefined; waitCount += 1) await turn.waitFor(turn.blocker(), "ended");
+  const wait = async (place) => {
+    for (; place.blocker() !== undefined; waitCount += 1) await place.waitFor(place.blocker(), "ended");
   };
   for (let number = 0; number < 2_000; number += 1) {
-    writes.push(order.enter(reachOf(key ?? `a${number}`), "write"));
-    const count = order.enter(reachOf("a*"), "readValues");
+    writes.push(order.enter(keySetOf(key ?? `a${number}`), "write"));
+    const count = order.enter(keySetOf("a*"), "readValues");
     expect(count.predecessors().map(({ position }) => position)).toEqual([count.position - 1]);
     counts.push(wait(count));
   }
@@ -152,13 +152,13 @@ test.each([
 });
 
 test("CO1: a write stays ahead of later ones however many other writes pass meanwhile", () => {
-  const { order, turns } = enterAll("slow");
-  for (let count = 0; count < 600; count += 1) order.enter(reachOf(`k${count}`), "write").release();
-  expect(order.enter(reachOf("slow"), "write").blocker()).toBe(turns[0]);
+  const { order, places } = enterAll("slow");
+  for (let count = 0; count < 600; count += 1) order.enter(keySetOf(`k${count}`), "write").release();
+  expect(order.enter(keySetOf("slow"), "write").blocker()).toBe(places[0]);
 });
 
 test("a waiter hears of the next attempt if it has asked for that, and of the end in any case", async () => {
-  const [first, second] = enterAll("a", "a").turns;
+  const [first, second] = enterAll("a", "a").places;
   const heard = [];
   const listen = (until) => void second.waitFor(first, until).then(() => heard.push(until));
   ["ended", "sent"].forEach(listen);
@@ -174,7 +174,7 @@ test("a waiter hears of the next attempt if it has asked for that, and of the en
 test("CO6: the turn of a call lasts until its parts can no longer take effect", () => {
   const {
     order,
-    turns: [call, later],
+    places: [call, later],
   } = enterAll("*", "a");
   const part = order.enter({ keys: [standInKey("part")] }, "write");
   part.prolong(call);
@@ -185,19 +185,19 @@ test("CO6: the turn of a call lasts until its parts can no longer take effect", 
 });
 
 test("CO6: a turn that releases the start of its range wakes the calls on those keys, and no others", async () => {
-  const [deletion, ...later] = enterAll("a*", "a1", "a2", "a3", "a0 a4").turns;
+  const [deletion, ...later] = enterAll("a*", "a1", "a2", "a3", "a0 a4").places;
   const woken = [];
-  for (const turn of later) void turn.waitFor(deletion, "ended").then(() => woken.push(turn.position));
+  for (const place of later) void place.waitFor(deletion, "ended").then(() => woken.push(place.position));
   void deletion.ended().then(() => woken.push("end"));
   deletion.releaseThrough("a2");
   await Promise.resolve();
   expect(woken).toEqual([2, 3]);
-  expect(later.map((turn) => turn.blocker()?.position)).toEqual([undefined, undefined, 1, 1]);
+  expect(later.map((place) => place.blocker()?.position)).toEqual([undefined, undefined, 1, 1]);
 });
 
 test("the writes beside uploads leave out those that an upload holds up through other calls", () => {
   const order = new CallOrder();
   const calls = ["a write", "a upload", "b write", "a write", "a..c readValues", "b write", "c write"];
-  for (const [text, access] of calls.map((call) => call.split(" "))) order.enter(reachOf(text), access);
+  for (const [text, access] of calls.map((call) => call.split(" "))) order.enter(keySetOf(text), access);
   expect(order.writesBesideUploads().map(({ position }) => position)).toEqual([1, 3, 7]);
 });

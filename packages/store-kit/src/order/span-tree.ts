@@ -5,7 +5,7 @@
  * It is sorted by start, end and position. Each node knows the highest end, and the lowest and highest position, of its
  * subtree, so a search skips every subtree that cannot have a match. No library of interval trees has the second dimension.
  */
-import type { Span } from "./reach.ts";
+import type { Span } from "./key-set.ts";
 
 /** A place in the sorted tree. */
 export interface Cursor extends Span {

@@ -1,11 +1,11 @@
 /** What views and primitives tell a pipeline about a call, beyond its public options. */
 import type { CallOptions, ReadOptions, TransactionOperation, TransactionResult } from "@aspenjs/kv";
-import type { Access } from "../order/claims.ts";
-import type { Reach } from "../order/reach.ts";
-import type { Turn } from "../order/turn.ts";
+import type { Access } from "../order/range-locks.ts";
+import type { KeySet } from "../order/key-set.ts";
+import type { QueuePlace } from "../order/queue-place.ts";
 
 /** A call that may need several requests, its parts. It has one turn for all of them. */
-export interface Call extends Reach, ReadOptions {
+export interface Call extends KeySet, ReadOptions {
   readonly access: Access;
   /** The id of the lease to which this call attaches the keys that it writes. */
   readonly leaseId?: number | undefined;
@@ -19,20 +19,20 @@ export interface Call extends Reach, ReadOptions {
    * Returns the steps of a transaction that makes this read, if it can be one at the moment. A read between two writes is
    * sent in that form, so that all three share a round trip.
    */
-  readonly logged?: (() => readonly TransactionOperation[] | undefined) | undefined;
+  readonly logReadSteps?: (() => readonly TransactionOperation[] | undefined) | undefined;
 }
 
 /**
  * Makes the requests of a call.
- * @param part the options for each request. Without them it would wait for the end of its own call
- * @param logged the result of the call's transaction, if it was sent as one. Later writes may have taken effect then
+ * @param subOptions the options for each request. Without them it would wait for the end of its own call
+ * @param logResult the result of the call's transaction, if it was sent as one. Later writes may have taken effect then
  */
-export type CallBody<Result> = (part: CallOptions | undefined, logged?: TransactionResult) => Promise<Result>;
+export type CallBody<Result> = (subOptions: CallOptions | undefined, logResult?: TransactionResult) => Promise<Result>;
 
 /** The call that a request is a part of. The client has accepted it, and so refuses none of its parts. */
 export interface Parent {
   /** The turn of all parts. Without it, each takes its own. */
-  readonly turn?: Turn;
+  readonly place?: QueuePlace;
   /** How long the call has waited for its turn. That time counts towards the deadline of each part. */
   readonly waitedMs?: number | undefined;
   /** Whether the call has given up waiting for its turn, and settles for stale data. */

@@ -90,13 +90,15 @@ export class Keyspace {
     if (names === undefined) return this.pipeline.run(call, body);
     const keys = call.keys.map((key) => names.toStore(key));
     const ranges = call.ranges?.map((range) => names.rangeToStore(range));
-    const logged: Call["logged"] = () => {
-      const success = call.logged?.();
+    const logReadSteps: Call["logReadSteps"] = () => {
+      const success = call.logReadSteps?.();
       const command = success && ({ kind: "transaction", compares: [], success, failure: [] } as const);
       return command && (mapCommand(command, names.commandToStore) as TransactionCommand).success;
     };
-    return this.pipeline.run({ ...call, keys, ranges, logged: call.logged && logged }, (part, result) =>
-      body(part, result && (mapResult(result, names.resultFromStore) as TransactionResult)),
+    return this.pipeline.run(
+      { ...call, keys, ranges, logReadSteps: call.logReadSteps && logReadSteps },
+      (subOptions, result) =>
+        body(subOptions, result && (mapResult(result, names.resultFromStore) as TransactionResult)),
     );
   }
 

@@ -7,9 +7,9 @@ import type { AspenError } from "@aspenjs/runtime";
 import { abandonedError, onAbort } from "@aspenjs/runtime/internal";
 import { isUnreachable, notApplied } from "../environment/retries.ts";
 import { CallOrder } from "../order/call-order.ts";
-import type { Access } from "../order/claims.ts";
-import type { Reach } from "../order/reach.ts";
-import type { Turn } from "../order/turn.ts";
+import type { Access } from "../order/range-locks.ts";
+import type { KeySet } from "../order/key-set.ts";
+import type { QueuePlace } from "../order/queue-place.ts";
 
 /** A call with more predecessors waits for their ends, which bounds the cost of each search. */
 const PREDECESSORS_MAX = 64;
@@ -25,23 +25,23 @@ export class LocalOrder {
   /** The latest call that has found no cluster, with the position of the last call that was made before it began. */
   #outage: { readonly cause: AspenError; readonly position: number } | undefined;
 
-  isFree(reach: Reach, access: Access): boolean {
-    return this.#order.isFree(reach, access);
+  isFree(keySet: KeySet, access: Access): boolean {
+    return this.#order.isFree(keySet, access);
   }
 
-  enter(reach: Reach, access: Access): Turn {
-    return this.#order.enter(reach, access, undefined);
+  enter(keySet: KeySet, access: Access): QueuePlace {
+    return this.#order.enter(keySet, access, undefined);
   }
 
   /** Runs the work in its turn, which is at once if it follows no call, and then releases the turn. */
-  async run<Result>(turn: Turn, call: LocalCall, work: () => Promise<Result>): Promise<Result> {
+  async run<Result>(place: QueuePlace, call: LocalCall, work: () => Promise<Result>): Promise<Result> {
     try {
-      for (let wait = nextWait(turn, call); wait !== undefined; wait = nextWait(turn, call)) {
-        await wait.finally(onAbort(call.signal, () => turn.release()));
+      for (let wait = nextWait(place, call); wait !== undefined; wait = nextWait(place, call)) {
+        await wait.finally(onAbort(call.signal, () => place.release()));
         if (call.signal?.aborted === true) throw abandonedError(call.signal, { outcome: "not_applied" });
         // A call that has waited through the whole failure of another fails too. Otherwise each call of a long line
         // would wait for a deadline of its own.
-        if (this.#outage !== undefined && turn.position <= this.#outage.position) throw notApplied(this.#outage.cause);
+        if (this.#outage !== undefined && place.position <= this.#outage.position) throw notApplied(this.#outage.cause);
       }
       let position = this.#order.lastPosition;
       // The position is read again after a microtask, so that calls made together with this one also fail with it.
@@ -53,17 +53,17 @@ export class LocalOrder {
         throw cause;
       }
     } finally {
-      turn.release();
+      place.release();
     }
   }
 }
 
-function nextWait(turn: Turn, { mayOverlap }: LocalCall): Promise<void> | undefined {
-  const earlier = mayOverlap === true ? turn.predecessors(PREDECESSORS_MAX) : undefined;
+function nextWait(place: QueuePlace, { mayOverlap }: LocalCall): Promise<void> | undefined {
+  const earlier = mayOverlap === true ? place.predecessors(PREDECESSORS_MAX) : undefined;
   if (earlier === undefined || earlier.length > PREDECESSORS_MAX) {
-    const blocker = turn.blocker() ?? earlier?.[0];
-    return blocker && turn.waitFor(blocker, "ended");
+    const blocker = place.blocker() ?? earlier?.[0];
+    return blocker && place.waitFor(blocker, "ended");
   }
   const unsent = earlier.find(({ isSent }) => !isSent);
-  return unsent && turn.waitFor(unsent, "sent");
+  return unsent && place.waitFor(unsent, "sent");
 }

@@ -1,6 +1,6 @@
 import type { CallOptions } from "@aspenjs/kv";
 import { CallOrder } from "../order/call-order.ts";
-import type { Turn } from "../order/turn.ts";
+import type { QueuePlace } from "../order/queue-place.ts";
 import type { Call, CallBody } from "./call.ts";
 
 export interface LifetimeChange {
@@ -11,7 +11,7 @@ export interface LifetimeChange {
 
 /** A turn, at first without keys, for writes that are still being collected. Its owner releases it. */
 export interface OpenTurn {
-  readonly turn: Turn;
+  readonly turn: QueuePlace;
   /** The options that the collected writes must pass, or they would wait for the end of their own turn. */
   readonly part: CallOptions | undefined;
   /** Waits for the turn, until the client's default deadline. */
@@ -34,9 +34,9 @@ export interface Pipeline {
   /**
    * Tells the pipeline that a call of `run` on a range has finished with all keys up to and including `key`, so that
    * calls which wait for those keys can begin.
-   * @param part the options that `run` has passed to the body of that call, which identify it
+   * @param subOptions the options that `run` has passed to the body of that call, which identify it
    */
-  releaseThrough?(key: string, part: CallOptions | undefined): void;
+  releaseThrough?(key: string, subOptions: CallOptions | undefined): void;
   /** Gives a key another lifetime without its value. Returns `false` if it has another revision, or the node cannot. */
   setLifetime?(change: LifetimeChange, options: CallOptions | undefined): Promise<boolean>;
 }
@@ -59,8 +59,8 @@ export class PlainPipeline implements Pipeline {
   }
 
   openTurn(): OpenTurn {
-    const turn = (this.#order ??= new CallOrder()).enter({ keys: [] }, "write", undefined);
-    return { turn, part: undefined, reached: () => turn.reached() };
+    const place = (this.#order ??= new CallOrder()).enter({ keys: [] }, "write", undefined);
+    return { turn: place, part: undefined, reached: () => place.reached() };
   }
 
   /** Aspen never closes a user's store. */

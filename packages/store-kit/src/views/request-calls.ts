@@ -14,7 +14,7 @@ import type { ErrorDetails } from "@aspenjs/runtime";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
 import { scanOptionsFor } from "../codecs/borrowed-values.ts";
 import type { Keyspace } from "../pipeline/keyspace.ts";
-import { isRequest, ShortCalls, withDefault } from "../short-forms/short-calls.ts";
+import { isRequest, ConvenienceMethods, withDefault } from "../convenience/convenience-methods.ts";
 import type {
   Change,
   ChangeWatch,
@@ -24,7 +24,7 @@ import type {
   ScanOptions,
   ShortForms,
   WatchOptions,
-} from "../short-forms/short-forms.ts";
+} from "../convenience/short-forms.ts";
 import { scanPages } from "./scan-pages.ts";
 import type {
   TypedCompareAndDeleteRequest,
@@ -49,7 +49,9 @@ import { VIEW_SIGNATURES } from "./view-signatures.ts";
 import { viewOfWatch, type WatchView } from "./watch-view.ts";
 
 type RequestForm<Request> = [request: Request, options?: CallOptions | undefined];
-type EitherForm<Short extends (...given: never[]) => unknown, Request> = Parameters<Short> | RequestForm<Request>;
+type EitherForm<Convenience extends (...given: never[]) => unknown, Request> =
+  | Parameters<Convenience>
+  | RequestForm<Request>;
 
 const ARGUMENTS = {
   get: 2,
@@ -72,7 +74,7 @@ const ARGUMENTS = {
 } as const;
 
 /** Adds the calls that take request objects to the short forms. `Item` is the type of the values in those calls. */
-export abstract class RequestCalls<Value, Item, Batch = TypedWatchBatch<Item>> extends ShortCalls<Value> {
+export abstract class RequestCalls<Value, Item, Batch = TypedWatchBatch<Item>> extends ConvenienceMethods<Value> {
   static {
     limitArguments(this.prototype, ARGUMENTS, { scanAll: 2 });
   }

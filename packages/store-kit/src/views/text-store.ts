@@ -30,7 +30,7 @@ import type {
   ScanOptions,
   ShortForms,
   WatchOptions,
-} from "../short-forms/short-forms.ts";
+} from "../convenience/short-forms.ts";
 import type { ScanAllRequest } from "./scan-pages.ts";
 import type {
   TypedCompareAndDeleteRequest,

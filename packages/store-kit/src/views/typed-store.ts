@@ -35,7 +35,7 @@ import type {
   ScanOptions,
   ShortForms,
   WatchOptions,
-} from "../short-forms/short-forms.ts";
+} from "../convenience/short-forms.ts";
 import type {
   TypedCompareAndDeleteRequest,
   TypedCompareAndSwapRequest,

@@ -46,7 +46,7 @@ export const BATCH_CANARIES: readonly (Canary & { readonly why: string })[] = [
     name: "retry-overtakes-a-write",
     why: "a repeated write overtakes an earlier write to its key",
     file: "packages/client/src/pipeline/call-pipeline.ts",
-    find: ": this.#reaches.ofWrite(command);",
+    find: ": this.#keySets.ofWrite(command);",
     replace: ": { keys: [] };",
   },
   {

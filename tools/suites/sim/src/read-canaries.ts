@@ -49,7 +49,7 @@ export const READ_CANARIES = [
   {
     name: "stale-read-below-the-floor",
     why: "a client accepts a stale read from a node that is behind what the client has seen",
-    file: "packages/client/src/sending/revision-floor.ts",
+    file: "packages/client/src/sending/minimum-revision.ts",
     find: "const atStart = isStale ? this.#revision : 0;",
     replace: "const atStart = 0;",
   },

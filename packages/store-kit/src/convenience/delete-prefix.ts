@@ -11,14 +11,14 @@ import { wrongCall } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import type { Keyspace } from "../pipeline/keyspace.ts";
 import type { DeletePrefixOptions } from "./short-forms.ts";
-import { callOptionsOf, SHORT_SIGNATURES } from "./short-signatures.ts";
+import { callOptionsOf, CONVENIENCE_SIGNATURES } from "./convenience-signatures.ts";
 
 /** The keys deleted per step. It is far below the limit, because the nodes serve no other request during a step. */
 const STEP_KEYS = 1_000;
 
 /** Returns the number of deleted keys. */
 export async function deletePrefix(keyspace: Keyspace, prefix: string, options?: DeletePrefixOptions): Promise<number> {
-  SHORT_SIGNATURES.deletePrefix(prefix, options);
+  CONVENIENCE_SIGNATURES.deletePrefix(prefix, options);
   if (prefix === "" && options?.all !== true) {
     throw wrongCall(
       "the empty prefix deletes every key, so it needs the option all",
@@ -27,7 +27,7 @@ export async function deletePrefix(keyspace: Keyspace, prefix: string, options?:
   }
   const range = { kind: "prefix", prefix } as const;
   const call = { access: "write", keys: [], ranges: [range], options: callOptionsOf(options) } as const;
-  return keyspace.run(call, (part) => deleteAll(keyspace, range, part));
+  return keyspace.run(call, (subOptions) => deleteAll(keyspace, range, subOptions));
 }
 
 async function deleteAll(keyspace: Keyspace, range: KeyRange, call: CallOptions | undefined): Promise<number> {

@@ -27,12 +27,12 @@ import type {
   UpdateOptions,
   WatchOptions,
 } from "./short-forms.ts";
-import { callOptionsOf, lifetimeOf, SHORT_SIGNATURES } from "./short-signatures.ts";
+import { callOptionsOf, lifetimeOf, CONVENIENCE_SIGNATURES } from "./convenience-signatures.ts";
 
 /**
  * Implements the calls that take a key instead of a request object, on the store and codec that a subclass provides.
  */
-export abstract class ShortCalls<Value> implements ShortForms<Value> {
+export abstract class ConvenienceMethods<Value> implements ShortForms<Value> {
   protected abstract coder(): ValueCoder<Value>;
 
   /**
@@ -41,7 +41,7 @@ export abstract class ShortCalls<Value> implements ShortForms<Value> {
    */
   get(key: string, options?: GetOptions): Promise<Value | undefined> {
     try {
-      SHORT_SIGNATURES.get(key, options);
+      CONVENIENCE_SIGNATURES.get(key, options);
       const coder = this.coder();
       const consistency = options?.consistency ?? coder.consistency;
       const plain = consistency === undefined ? { key } : { key, consistency };
@@ -57,17 +57,17 @@ export abstract class ShortCalls<Value> implements ShortForms<Value> {
   }
 
   async getMany(keys: readonly string[], options?: GetOptions): Promise<(Value | undefined)[]> {
-    SHORT_SIGNATURES.getMany(keys, options);
+    CONVENIENCE_SIGNATURES.getMany(keys, options);
     return getMany(this.coder(), [...keys], withDefault(options ?? {}, this.coder().consistency));
   }
 
   async has(key: string, options?: CallOptions): Promise<boolean> {
-    SHORT_SIGNATURES.has(key, options);
+    CONVENIENCE_SIGNATURES.has(key, options);
     return (await headOf(this.coder().store, key, valuesOnly(options))) !== undefined;
   }
 
   async put(key: string, value: Value, options?: PutOptions): Promise<{ readonly revision: Revision }> {
-    SHORT_SIGNATURES.put(key, value, options);
+    CONVENIENCE_SIGNATURES.put(key, value, options);
     const coder = this.coder();
     const command = { kind: "set", key, value: coder.encode(key, value), ...lifetimeOf(coder.store, options) } as const;
     const { revision } = await coder.store.write(command, callOptionsOf(options));
@@ -75,23 +75,23 @@ export abstract class ShortCalls<Value> implements ShortForms<Value> {
   }
 
   async ttl(key: string, options?: CallOptions): Promise<number | undefined> {
-    SHORT_SIGNATURES.ttl(key, options);
+    CONVENIENCE_SIGNATURES.ttl(key, options);
     return ttlOf(this.coder().keyspace, key, options);
   }
 
   async touch(key: string, options?: TouchOptions): Promise<boolean> {
-    SHORT_SIGNATURES.touch(key, options);
+    CONVENIENCE_SIGNATURES.touch(key, options);
     return touch(this.coder().keyspace, key, options);
   }
 
   async count(prefix?: string, options?: CallOptions): Promise<number> {
-    SHORT_SIGNATURES.count(prefix, options);
+    CONVENIENCE_SIGNATURES.count(prefix, options);
     const range = { kind: "prefix", prefix: prefix ?? "" } as const;
     return (await this.coder().store.scan({ range, limit: 0 }, valuesOnly(options))).count;
   }
 
   async delete(key: string, options?: CallOptions): Promise<boolean> {
-    SHORT_SIGNATURES.delete(key, options);
+    CONVENIENCE_SIGNATURES.delete(key, options);
     return (await this.coder().store.write({ kind: "delete", key }, options)).deletedCount > 0;
   }
 
@@ -100,7 +100,7 @@ export abstract class ShortCalls<Value> implements ShortForms<Value> {
   }
 
   async compareAndSwap(key: string, expected: Value | undefined, value: Value, options?: PutOptions): Promise<boolean> {
-    SHORT_SIGNATURES.compareAndSwap(key, expected, value, options);
+    CONVENIENCE_SIGNATURES.compareAndSwap(key, expected, value, options);
     return compareAndSwap(this.coder(), key, expected, value, options);
   }
 
@@ -137,7 +137,7 @@ export abstract class ShortCalls<Value> implements ShortForms<Value> {
   ): Promise<Value>;
   update(key: string, change: ValueChange<Value>, options?: UpdateOptions): Promise<Value | undefined>;
   async update(key: string, change: ValueChange<Value>, options?: UpdateOptions): Promise<Value | undefined> {
-    SHORT_SIGNATURES.update(key, change, options);
+    CONVENIENCE_SIGNATURES.update(key, change, options);
     return this.coder().keyspace.beforeClose(update(this.coder(), key, change, options));
   }
 
@@ -147,7 +147,7 @@ export abstract class ShortCalls<Value> implements ShortForms<Value> {
   }
 
   async #scan(prefix: string | undefined, options: ScanOptions | undefined): Promise<TypedEntry<Value>[]> {
-    SHORT_SIGNATURES.scan(prefix, options);
+    CONVENIENCE_SIGNATURES.scan(prefix, options);
     const coder = this.coder();
     const call = callOptionsOf(options);
     const { limit = Infinity, reverse = false } = options ?? {};
@@ -161,7 +161,7 @@ export abstract class ShortCalls<Value> implements ShortForms<Value> {
   }
 
   async #watch(prefix: string | undefined, options: WatchOptions | undefined): Promise<ChangeWatch<Value>> {
-    SHORT_SIGNATURES.watch(prefix, options);
+    CONVENIENCE_SIGNATURES.watch(prefix, options);
     const coder = this.coder();
     const filter = { kind: "prefix", prefix: prefix ?? "" } as const;
     const start = options?.fromRevision === undefined ? {} : { fromRevision: options.fromRevision };

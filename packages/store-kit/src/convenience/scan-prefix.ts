@@ -13,7 +13,7 @@ const SHORT_BYTES_MAX = 256 * 1_024;
  * The most entries of a scan that is sent as a transaction. It exceeds `SHORT_ENTRIES_MAX`, because the writes before
  * the scan may add keys.
  */
-const LOGGED_ENTRIES_MAX = 490;
+const LOG_READ_ENTRIES_MAX = 490;
 const REMEMBERED_MAX = 1_000;
 
 /** The scans that were short the last time. A limit alone does not tell that, because each value may have 1 MiB. */
@@ -41,13 +41,20 @@ export function scanPrefix(
   assertKeyRange(request.range);
   const shortScans = root.state.get(ShortScans);
   const name = `scan ${limit} ${reverse} ${keyspace.prefix}${prefix}`;
-  const step = { kind: "scan", ...request, limit: Math.min(limit, LOGGED_ENTRIES_MAX) } as const;
-  const logged = () => (shortScans.names.has(name) ? [step] : undefined);
-  const call = { access: "readEntries", keys: [], ranges: [request.range], sharedBy: name, logged, options } as const;
-  return keyspace.run(call, async (part, result) => {
+  const step = { kind: "scan", ...request, limit: Math.min(limit, LOG_READ_ENTRIES_MAX) } as const;
+  const logReadSteps = () => (shortScans.names.has(name) ? [step] : undefined);
+  const call = {
+    access: "readEntries",
+    keys: [],
+    ranges: [request.range],
+    sharedBy: name,
+    logReadSteps,
+    options,
+  } as const;
+  return keyspace.run(call, async (subOptions, result) => {
     const entries = result
-      ? await entriesOf(keyspace, request, result, part ?? {})
-      : (await readRange(store, request, part)).entries;
+      ? await entriesOf(keyspace, request, result, subOptions ?? {})
+      : (await readRange(store, request, subOptions)).entries;
     shortScans.note(name, entries);
     return entries;
   });

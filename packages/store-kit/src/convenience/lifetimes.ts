@@ -8,7 +8,7 @@ import type { Keyspace } from "../pipeline/keyspace.ts";
 import { update } from "../updates/update.ts";
 import { ValueCoder } from "../views/value-coder.ts";
 import type { TouchOptions } from "./short-forms.ts";
-import { callOptionsOf, lifetimeOf } from "./short-signatures.ts";
+import { callOptionsOf, lifetimeOf } from "./convenience-signatures.ts";
 
 /** After this many conflicts, `touch` falls back to `update`, which backs off when a key changes all the time. */
 const SETTING_ATTEMPTS_MAX = 3;
@@ -52,16 +52,16 @@ async function withLeaseOf<Result>(
 export function ttlOf(keyspace: Keyspace, key: string, options: CallOptions | undefined): Promise<number | undefined> {
   assertUserKey(key);
   const { store } = keyspace;
-  const logged = () => [{ kind: "get", key, onlyTtl: true } as const];
+  const logReadSteps = () => [{ kind: "get", key, onlyTtl: true } as const];
   return keyspace.run(
-    { access: "readEntries", keys: [key], readsTimeLeft: true, sharedBy: "ttl", logged, options },
-    async (part, result) => {
+    { access: "readEntries", keys: [key], readsTimeLeft: true, sharedBy: "ttl", logReadSteps, options },
+    async (subOptions, result) => {
       if (result !== undefined) {
         assert(result.results[0]?.kind === "get", "a step has a result of its kind");
         return result.results[0].ttlMs;
       }
-      return withLeaseOf(store, await headOf(store, key, part), part, Infinity, async (leaseId) => {
-        const { lease } = await store.getLease({ leaseId }, part);
+      return withLeaseOf(store, await headOf(store, key, subOptions), subOptions, Infinity, async (leaseId) => {
+        const { lease } = await store.getLease({ leaseId }, subOptions);
         // The result is at least 1, so that it can be passed to `put`, which refuses 0 ("for ever" in many libraries).
         return lease && Math.max(1, lease.remainingMs);
       });
@@ -78,10 +78,10 @@ export function touch(keyspace: Keyspace, key: string, options: TouchOptions = {
     sharedBy: `touch ${lifetime}`,
     options: callOptionsOf(options),
   } as const;
-  return keyspace.run(call, (part) => touchInTurn(keyspace, key, lifetime, part));
+  return keyspace.run(call, (subOptions) => touchInOrder(keyspace, key, lifetime, subOptions));
 }
 
-async function touchInTurn(
+async function touchInOrder(
   keyspace: Keyspace,
   key: string,
   lifetime: number | "kept",

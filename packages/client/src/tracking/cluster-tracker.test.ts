@@ -1,6 +1,6 @@
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { afterEach, expect, test, vi } from "vitest";
-import { ClusterFollower } from "./cluster-follower.ts";
+import { ClusterTracker } from "./cluster-tracker.ts";
 import { Introductions } from "./introductions.ts";
 import { Surveyor } from "./surveyor.ts";
 
@@ -12,12 +12,12 @@ test("each long outage gets one warning, and a short one none", async () => {
   vi.spyOn(Introductions.prototype, "ticket").mockReturnValue("");
   const clock = createVirtualClock();
   const warnings = [];
-  const follower = new ClusterFollower({
+  const tracker = new ClusterTracker({
     clock,
     random: { below: () => 0, bytes: (length) => new Uint8Array(length) },
     warn: (error) => warnings.push(error),
   });
-  await clock.settle(follower.start({ connectedPeers: [], onPeerEvent() {} }, { clock }));
+  await clock.settle(tracker.start({ connectedPeers: [], onPeerEvent() {} }, { clock }));
   const counts = [];
   for (const outageMs of [25_000, 120_000, 45_000]) {
     visit.isServing = false;

@@ -4,11 +4,11 @@
  */
 import { limits, type TransactionOperation, type TransactionResult } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
-import type { Reach } from "@aspenjs/store-kit/internal";
+import type { KeySet } from "@aspenjs/store-kit/internal";
 import type { ReadRequest } from "../reads/local-fallback.ts";
 
 /** Only a read whose result is sure to fit has steps, because the later writes do not wait for its outcome. */
-export function stepsOf(read: ReadRequest, { keys }: Reach): TransactionOperation[] | undefined {
+export function stepsOf(read: ReadRequest, { keys }: KeySet): TransactionOperation[] | undefined {
   if (read.kind === "get" || read.kind === "getMulti") {
     const fits = keys.length * limits.valueBytesMax < limits.scanPageBytesMax;
     return fits ? keys.map((key) => ({ kind: "get", key })) : undefined;
@@ -19,7 +19,7 @@ export function stepsOf(read: ReadRequest, { keys }: Reach): TransactionOperatio
   return [{ kind: "scan", range: read.range, limit: Math.min(read.limit, 1), keysOnly: read.keysOnly }];
 }
 
-export function answerOf({ kind, consistency }: ReadRequest, { results, revision }: TransactionResult): object {
+export function responseOf({ kind, consistency }: ReadRequest, { results, revision }: TransactionResult): object {
   const label = { consistency, appliedIndex: 0, revision };
   const [first] = results;
   if (first?.kind === "scan") return { ...label, entries: first.entries, count: first.count, isTruncated: false };

@@ -1,20 +1,20 @@
 /** Tells which keys and leases a request has, which decides its place in the order. */
 import { limits, type KeyRange, type LeaseId, type TransactionOperation, type WriteCommand } from "@aspenjs/kv";
 import { mapCommand, type FieldMap } from "@aspenjs/kv/internal";
-import { reachOfRange, standInKey, type Call, type CallOrder, type Reach } from "@aspenjs/store-kit/internal";
+import { keySetOfRange, standInKey, type Call, type CallOrder, type KeySet } from "@aspenjs/store-kit/internal";
 import type { ReadRequest } from "../reads/local-fallback.ts";
 
 /** The client remembers this many keys that it has put under leases. Beyond it, it forgets the oldest lease. */
 const LEASED_KEYS_MAX = 20_000;
 
-export function reachOfRead(read: ReadRequest): Reach {
+export function keySetOfRead(read: ReadRequest): KeySet {
   switch (read.kind) {
     case "get":
       return { keys: [read.key] };
     case "getMulti":
       return { keys: read.keys };
     case "scan":
-      return reachOfRange(read.range);
+      return keySetOfRange(read.range);
     case "getLease":
       return { keys: [keyOfLease(read.leaseId)] };
     case "listLeases":
@@ -22,7 +22,7 @@ export function reachOfRead(read: ReadRequest): Reach {
   }
 }
 
-export class Reaches {
+export class KeySets {
   /** A revocation does not name the keys that it deletes, so the client remembers those that it has put itself (CO12). */
   readonly #leasedKeys = new Map<LeaseId, Set<string>>();
   readonly #leaseOfKey = new Map<string | undefined, LeaseId>();
@@ -33,7 +33,7 @@ export class Reaches {
     this.#order = order;
   }
 
-  ofWrite(command: WriteCommand): Reach {
+  ofWrite(command: WriteCommand): KeySet {
     if (command.kind === "set" || command.kind === "compareAndSwap") {
       return this.#ofBinding([command.key], command.leaseId);
     }
@@ -44,20 +44,20 @@ export class Reaches {
       // The sender of an upload must not decide how long the other keys of the lease last.
       return { keys: [keyOfLease(leaseId), ...deleted.filter((key) => !this.#order.isUploading(key))] };
     }
-    const reach = new CommandReach();
-    mapCommand(command, reach);
-    if (command.kind === "transaction") this.#visit(command, reach.ranges);
-    return reach;
+    const keySet = new CommandKeySet();
+    mapCommand(command, keySet);
+    if (command.kind === "transaction") this.#visit(command, keySet.ranges);
+    return keySet;
   }
 
-  ofCall(call: Call): Reach {
+  ofCall(call: Call): KeySet {
     if (call.leaseId !== undefined) return this.#ofBinding(call.keys, call.leaseId);
     const leaseId = call.readsTimeLeft === true ? this.#leaseOfKey.get(call.keys[0]) : undefined;
     return leaseId === undefined ? call : { keys: [...call.keys, keyOfTimeLeft(leaseId)] };
   }
 
   /** Returns the reach of a write that sets these keys, under the lease if there is one. */
-  #ofBinding(keys: readonly string[], leaseId: LeaseId | undefined): Reach {
+  #ofBinding(keys: readonly string[], leaseId: LeaseId | undefined): KeySet {
     if (leaseId === undefined) return { keys };
     for (const key of keys) this.#remember(leaseId, key);
     return { keys, addedTo: [keyOfLease(leaseId)] };
@@ -101,7 +101,7 @@ export class Reaches {
 }
 
 /** Collects the reach of a command. It skips immediate repeats, because a batch of jobs has one prefix for all. */
-class CommandReach implements FieldMap, Reach {
+class CommandKeySet implements FieldMap, KeySet {
   readonly keys: string[] = [];
   readonly ranges: KeyRange[] = [];
   addedTo: string[] | undefined;
@@ -120,7 +120,7 @@ class CommandReach implements FieldMap, Reach {
   }
 }
 
-export function reachOfRenewal(leaseId: LeaseId): Reach {
+export function keySetOfRenewal(leaseId: LeaseId): KeySet {
   return { keys: [keyOfLease(leaseId), keyOfTimeLeft(leaseId)] };
 }
 

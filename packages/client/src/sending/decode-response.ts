@@ -2,7 +2,7 @@ import { mustDecode } from "@aspenjs/codec/internal";
 import { decodeClientAnswer, type AnswerOfKind, type RequestKind } from "@aspenjs/protocol";
 
 /** Decodes a node's answer to a request of this kind. @throws AspenError `internal` if the answer is malformed */
-export function readAnswer<Kind extends RequestKind>(
+export function decodeResponse<Kind extends RequestKind>(
   kind: Kind,
   bytes: Uint8Array,
   sharesBytes = false,

@@ -6,7 +6,7 @@
 import type { ReadLabel, Revision } from "@aspenjs/kv";
 import { AspenError, type Logger } from "@aspenjs/runtime";
 
-export class RevisionFloor {
+export class MinimumRevision {
   readonly #logger: Logger;
   #revision: Revision = 0;
   /** The check for a rollback that is under way, with the highest revision that was seen since its start. */
@@ -36,7 +36,7 @@ export class RevisionFloor {
    * `stale` read only has to reach the floor of its start, because it might never catch up with concurrent writes.
    * @param readLatest makes the same read as a linearizable one
    */
-  beginRead(isStale: boolean, readLatest: () => Promise<ReadLabel>): (answer: ReadLabel) => AspenError | undefined {
+  beginRead(isStale: boolean, readLatest: () => Promise<ReadLabel>): (response: ReadLabel) => AspenError | undefined {
     const atStart = isStale ? this.#revision : 0;
     let refusalCount = 0;
     return ({ revision }) => {

@@ -4,7 +4,7 @@ import { sameBytes } from "../codecs/codec.ts";
 import { decodeText } from "../codecs/text-codec.ts";
 import { isSameBytes, type ValueCoder } from "../views/value-coder.ts";
 import type { PutOptions } from "./short-forms.ts";
-import { callOptionsOf, lifetimeOf } from "./short-signatures.ts";
+import { callOptionsOf, lifetimeOf } from "./convenience-signatures.ts";
 
 /** Sets the key if it has the expected value, in whichever form that is stored. */
 export async function compareAndSwap<Value>(
@@ -27,8 +27,9 @@ export async function compareAndSwap<Value>(
   const own = { ...swap, value: new Uint8Array(swap.value) };
   // Callers that race to replace the same value share a turn, in which the first of them wins.
   const sharedBy = `compareAndSwap ${own.leaseId} ${new TextDecoder().decode(wanted)}`;
-  return coder.keyspace.run({ access: "write", keys: [key], leaseId: own.leaseId, sharedBy, options: call }, (part) =>
-    swapAnyForm(coder, own, wanted, part),
+  return coder.keyspace.run(
+    { access: "write", keys: [key], leaseId: own.leaseId, sharedBy, options: call },
+    (subOptions) => swapAnyForm(coder, own, wanted, subOptions),
   );
 }
 

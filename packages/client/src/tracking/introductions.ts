@@ -25,7 +25,7 @@ import { AspenError, type Random } from "@aspenjs/runtime";
 import { assert, bytesToHex } from "@aspenjs/runtime/internal";
 import { getKeyRequest } from "../arguments/request-validation.ts";
 import { limits } from "../limits.ts";
-import { readAnswer } from "../sending/read-answer.ts";
+import { decodeResponse } from "../sending/decode-response.ts";
 import type { ClusterIdentity } from "./cluster-choice.ts";
 
 export interface Introduction extends ClusterIdentity {
@@ -110,14 +110,14 @@ export class Introductions {
 
   async #ask<Request extends AdmissionRequest>(peerId: PeerId, request: Request) {
     const bytes = await this.#transport.request(peerId, PROTOCOL_IDS.admission, encodeAdmissionRequest(request), STEP);
-    const answer = mustDecode(decodeAdmissionAnswer, bytes, "unsupported", "the node's answer cannot be read");
-    if (answer.kind === request.kind) return answer as Extract<AdmissionAnswer, { kind: Request["kind"] }>;
+    const response = mustDecode(decodeAdmissionAnswer, bytes, "unsupported", "the node's answer cannot be read");
+    if (response.kind === request.kind) return response as Extract<AdmissionAnswer, { kind: Request["kind"] }>;
     throw new AspenError("unsupported", "the node's answer does not belong to the request");
   }
 
   async #call<Request extends ClientRequest>(peerId: PeerId, request: Request): Promise<AnswerOf<Request>> {
     const body = encodeClientCall({ ...STEP, request });
-    return readAnswer<Request["kind"]>(
+    return decodeResponse<Request["kind"]>(
       request.kind,
       await this.#transport.request(peerId, PROTOCOL_IDS.client, body, STEP),
     );

@@ -1,6 +1,6 @@
 /** Says which calls must follow which, and finds them. A claim is one key or range of a call, with the access to it. */
-import { spanOf, type Reach } from "./reach.ts";
-import { spanAt, TurnIndex, type Place } from "./turn-index.ts";
+import { spanOf, type KeySet } from "./key-set.ts";
+import { spanAt, LockIndex, type LockTarget } from "./lock-index.ts";
 
 /**
  * What a call does with its keys.
@@ -12,26 +12,26 @@ import { spanAt, TurnIndex, type Place } from "./turn-index.ts";
  */
 export type Access = "write" | "upload" | "touch" | "add" | "readEntries" | "readValues" | "wait";
 
-interface Placed {
+interface Positioned {
   readonly position: number;
 }
 
-export interface Rule<Turn extends Placed> {
+export interface Rule<Holder extends Positioned> {
   /** The unfinished calls with this access. */
-  readonly own: TurnIndex<Turn>;
+  readonly own: LockIndex<Holder>;
   /** The calls that one with this access follows. */
-  readonly follows: readonly TurnIndex<Turn>[];
+  readonly follows: readonly LockIndex<Holder>[];
 }
 
-export type Rules<Turn extends Placed> = Readonly<Record<Access, Rule<Turn>>>;
+export type Rules<Holder extends Positioned> = Readonly<Record<Access, Rule<Holder>>>;
 
-export interface Claim<Turn extends Placed> {
-  readonly place: Place;
-  readonly rule: Rule<Turn>;
+export interface RangeLock<Holder extends Positioned> {
+  readonly target: LockTarget;
+  readonly rule: Rule<Holder>;
 }
 
-export function createRules<Turn extends Placed>(): Rules<Turn> {
-  const index = (): TurnIndex<Turn> => new TurnIndex();
+export function createRules<Holder extends Positioned>(): Rules<Holder> {
+  const index = (): LockIndex<Holder> => new LockIndex();
   const all = [index(), index(), index(), index(), index(), index()] as const;
   const [writes, uploads, touches, adds, entryReads, valueReads] = all;
   return {
@@ -45,13 +45,17 @@ export function createRules<Turn extends Placed>(): Rules<Turn> {
   };
 }
 
-export function claimsOf<Turn extends Placed>(rules: Rules<Turn>, reach: Reach, access: Access): Claim<Turn>[] {
+export function locksOf<Holder extends Positioned>(
+  rules: Rules<Holder>,
+  keySet: KeySet,
+  access: Access,
+): RangeLock<Holder>[] {
   const rule = rules[access];
-  const claims = reach.keys.map((place): Claim<Turn> => ({ place, rule }));
-  if (reach.addedTo !== undefined) for (const place of reach.addedTo) claims.push({ place, rule: rules.add });
-  if (reach.ranges === undefined) return claims;
-  for (const place of reach.ranges.map(spanOf)) if (place.start < place.end) claims.push({ place, rule });
-  return claims;
+  const locks = keySet.keys.map((target): RangeLock<Holder> => ({ target, rule }));
+  if (keySet.addedTo !== undefined) for (const target of keySet.addedTo) locks.push({ target, rule: rules.add });
+  if (keySet.ranges === undefined) return locks;
+  for (const target of keySet.ranges.map(spanOf)) if (target.start < target.end) locks.push({ target, rule });
+  return locks;
 }
 
 /**
@@ -59,18 +63,18 @@ export function claimsOf<Turn extends Placed>(rules: Rules<Turn>, reach: Reach, 
  * @param choice which turn of that place. The latest usually ends last. With `any`, a call that waits for one after the
  * other of n turns wakes about log n times, in whichever order they end
  */
-export function findConflict<Turn extends Placed>(
-  { place, rule }: Claim<Turn>,
+export function findConflict<Holder extends Positioned>(
+  { target, rule }: RangeLock<Holder>,
   after: number,
   before: number,
-  own?: Turn,
+  own?: Holder,
   choice: "latest" | "any" = "any",
-): Turn | undefined {
-  let latest: Turn | undefined;
+): Holder | undefined {
+  let latest: Holder | undefined;
   for (const index of rule.follows) {
-    const tree = index.treeFor(place, own);
+    const tree = index.treeFor(target, own);
     if (tree === undefined) continue;
-    const { start, end } = spanAt(place);
+    const { start, end } = spanAt(target);
     const found = tree.any({ start, end, after: latest?.position ?? after, before });
     if (found !== undefined && choice === "any") return found.value;
     if (found !== undefined) latest = tree.previous(found, before)?.value;
@@ -79,11 +83,14 @@ export function findConflict<Turn extends Placed>(
 }
 
 /** Returns the earliest turn that the claim conflicts with, if it lies before the position. */
-export function findEarliest<Turn extends Placed>({ place, rule }: Claim<Turn>, before: number): Turn | undefined {
-  const query = { ...spanAt(place), after: 0, before };
-  let earliest: Turn | undefined;
+export function findEarliest<Holder extends Positioned>(
+  { target, rule }: RangeLock<Holder>,
+  before: number,
+): Holder | undefined {
+  const query = { ...spanAt(target), after: 0, before };
+  let earliest: Holder | undefined;
   for (const index of rule.follows) {
-    const tree = index.treeFor(place);
+    const tree = index.treeFor(target);
     for (let node = tree?.any(query); node !== undefined; node = tree?.any(query)) {
       earliest = node.value;
       query.before = node.position;
@@ -100,21 +107,21 @@ export function findEarliest<Turn extends Placed>({ place, rule }: Claim<Turn>, 
  * in this way follows the previous read of its place. The search also ends at that read, or at the latest write of the
  * claim's own place, because either has followed all that came before. A chain of calls thus costs the same for each.
  */
-export function collectPredecessors<Turn extends Placed>(
-  rules: Rules<Turn>,
-  { place, rule }: Claim<Turn>,
-  own: Turn,
-  found: Set<Turn>,
+export function collectPredecessors<Holder extends Positioned>(
+  rules: Rules<Holder>,
+  { target, rule }: RangeLock<Holder>,
+  own: Holder,
+  found: Set<Holder>,
   max: number,
 ): void {
-  const span = spanAt(place);
+  const span = spanAt(target);
   const isRead = rule === rules.readValues || rule === rules.readEntries;
-  const write = rules.write.own.treeFor(place, own)?.previous(span, own.position);
-  const read = isRead ? rule.own.treeFor(place, own)?.previous(span, own.position) : undefined;
+  const write = rules.write.own.treeFor(target, own)?.previous(span, own.position);
+  const read = isRead ? rule.own.treeFor(target, own)?.previous(span, own.position) : undefined;
   let oldest = (read?.position ?? 0) > (write?.position ?? 0) ? read : write;
   const query = { start: span.start, end: span.end, after: oldest?.position ?? 0, before: own.position };
   for (const index of rule.follows) {
-    const tree = index.treeFor(place, own);
+    const tree = index.treeFor(target, own);
     for (let node = tree?.last(query); node !== undefined && found.size <= max;) {
       found.add(node.value);
       oldest = undefined;

@@ -6,7 +6,7 @@ import type { NodeRecord, Transport } from "@aspenjs/ports";
 import type { ClusterSecret } from "@aspenjs/protocol";
 import { AspenError, type Clock, type Random } from "@aspenjs/runtime";
 import { sleep, throwIfAborted, waitAtMost } from "@aspenjs/runtime/internal";
-import type { ConnectClientOptions, Follower } from "../connect-client.ts";
+import type { ConnectClientOptions, Tracker } from "../connect-client.ts";
 import type { ClusterAccess } from "../connections/cluster-access.ts";
 import { limits } from "../limits.ts";
 import type { RemoteClientParts } from "../remote-client.ts";
@@ -26,7 +26,7 @@ const PAUSE_MS = 250;
  */
 const QUIET_OUTAGE_MS = 30_000;
 
-export interface FollowerOptions extends Pick<SurveyorOptions, "peers" | "resolve"> {
+export interface ClusterTrackerOptions extends Pick<SurveyorOptions, "peers" | "resolve"> {
   readonly secret: ClusterSecret;
   readonly deadlineMs: number | undefined;
   /** A clock whose timers do not keep the process alive. */
@@ -51,8 +51,8 @@ interface Run {
   readonly stopped: AbortSignal;
 }
 
-export class ClusterFollower implements Follower {
-  readonly #options: FollowerOptions;
+export class ClusterTracker implements Tracker {
+  readonly #options: ClusterTrackerOptions;
   #client: { readonly parts: RemoteClientParts; readonly access: ClusterAccess } | undefined;
   #choice = NO_CHOICE;
   #epoch = new AbortController();
@@ -63,7 +63,7 @@ export class ClusterFollower implements Follower {
   /** Resolves when a connection has failed since the latest survey began. */
   #trouble = Promise.withResolvers<void>();
 
-  constructor(options: FollowerOptions) {
+  constructor(options: ClusterTrackerOptions) {
     this.#options = options;
   }
 
@@ -196,7 +196,7 @@ export class ClusterFollower implements Follower {
     if (this.#client !== undefined) {
       const { driver, session, watches, log, streams } = this.#client.parts;
       session.reset();
-      driver.floor.reset();
+      driver.minimumRevision.reset();
       for (const part of [driver, watches, log, streams]) part.failAll(error);
     }
     // The signal aborts last, because its listeners run code of the program, whose calls belong to the new epoch.

@@ -1,7 +1,7 @@
 import type { KeyRange } from "@aspenjs/kv";
 
 /** The keys that a call reads or changes. */
-export interface Reach {
+export interface KeySet {
   readonly keys: readonly string[];
   readonly ranges?: readonly KeyRange[] | undefined;
   /** Further keys, on which the call has the access `add`, whatever its access to the others is. */
@@ -17,7 +17,7 @@ export function standInKey(name: string): string {
 }
 
 /** A range that holds exactly one key, as for `has`, counts as that key, because keys are faster to look up. */
-export function reachOfRange(range: KeyRange): Reach {
+export function keySetOfRange(range: KeyRange): KeySet {
   const isOneKey = range.kind === "range" && range.end === `${range.start}\u0000`;
   return isOneKey ? { keys: [range.start] } : { keys: [], ranges: [range] };
 }
@@ -28,13 +28,13 @@ export interface Span {
   readonly end: string;
 }
 
-export function spanOf(place: string | KeyRange): Span {
-  if (typeof place === "string") {
-    const start = sortable(place);
+export function spanOf(target: string | KeyRange): Span {
+  if (typeof target === "string") {
+    const start = sortable(target);
     return { start, end: `${start}\u0000` };
   }
-  if (place.kind === "range") return { start: sortable(place.start), end: sortable(place.end) };
-  const start = sortable(place.prefix);
+  if (target.kind === "range") return { start: sortable(target.start), end: sortable(target.end) };
+  const start = sortable(target.prefix);
   // In the sortable form, U+FFFF stands for the second half of a surrogate pair, with which no character begins.
   return { start, end: `${start}\uffff` };
 }

@@ -3,7 +3,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { valuesOnly } from "../pipeline/call.ts";
 import type { ValueCoder } from "../views/value-coder.ts";
 import type { GetOptions } from "./short-forms.ts";
-import { callOptionsOf, readOptionsOf } from "./short-signatures.ts";
+import { callOptionsOf, readOptionsOf } from "./convenience-signatures.ts";
 
 /** Reads the keys in as many requests as their number and sizes need. */
 export function getMany<Value>(
@@ -14,13 +14,13 @@ export function getMany<Value>(
   const read = readOptionsOf(options ?? {});
   const call = valuesOnly(callOptionsOf(options));
   const isOneRequest = keys.length * limits.valueBytesMax < limits.scanPageBytesMax;
-  if (isOneRequest) return getInParts(coder, keys, read, call);
-  return coder.keyspace.run({ access: "readValues", keys, ...read, options: call }, (part) =>
-    getInParts(coder, keys, read, part),
+  if (isOneRequest) return getInChunks(coder, keys, read, call);
+  return coder.keyspace.run({ access: "readValues", keys, ...read, options: call }, (subOptions) =>
+    getInChunks(coder, keys, read, subOptions),
   );
 }
 
-async function getInParts<Value>(
+async function getInChunks<Value>(
   coder: ValueCoder<Value>,
   keys: readonly string[],
   read: ReadOptions,
@@ -28,16 +28,16 @@ async function getInParts<Value>(
 ): Promise<(Value | undefined)[]> {
   const values: (Value | undefined)[] = [];
   for (let count: number = limits.batchItemsMax; values.length < keys.length;) {
-    const part = keys.slice(values.length, values.length + count);
+    const chunk = keys.slice(values.length, values.length + count);
     try {
-      const { entries } = await coder.store.getMulti({ keys: part, ...read }, call);
+      const { entries } = await coder.store.getMulti({ keys: chunk, ...read }, call);
       for (const entry of await coder.entries(entries, call)) values.push(entry?.value);
       // The batch grows again after each success, so that a few large values do not slow down all the keys after them.
       count = Math.min(limits.batchItemsMax, Math.ceil(count * 1.2));
     } catch (error) {
       const isTooMuch = AspenError.isCode(error, "batch_too_large") || AspenError.isCode(error, "value_too_large");
-      if (!isTooMuch || part.length === 1) throw error;
-      count = Math.ceil(part.length / 2);
+      if (!isTooMuch || chunk.length === 1) throw error;
+      count = Math.ceil(chunk.length / 2);
     }
   }
   return values;
