@@ -215,9 +215,9 @@ export class NodeConnections {
    */
   #isForeignNode(error: AspenError): boolean {
     if (this.#byNode.size > 0) return false;
-    const { respondedBy } = error.details;
-    if (respondedBy === undefined) return isOfOtherCluster(error);
-    return !this.#options.endpoints.members.some(({ node }) => node?.peerId === respondedBy);
+    const { answeredBy } = error.details;
+    if (answeredBy === undefined) return isOfOtherCluster(error);
+    return !this.#options.endpoints.members.some(({ node }) => node?.peerId === answeredBy);
   }
 
   async #dialAddress(endpoint: Endpoint, address: string): Promise<DialOutcome> {
@@ -231,7 +231,7 @@ export class NodeConnections {
         },
       );
       if (endpoint.node !== undefined && endpoint.node.peerId !== peerId) {
-        return unreachable("another peer answered at the address of a member", { respondedBy: peerId });
+        return unreachable("another peer answered at the address of a member", { answeredBy: peerId });
       }
       const open = this.#byPeer.get(peerId) ?? (await this.#sendHello(peerId));
       if (open.kind !== "open") return open;

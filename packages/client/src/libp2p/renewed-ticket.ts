@@ -67,7 +67,7 @@ export class RenewedTicket {
         const peerId = await transport.connect(address, options).catch(async (error: unknown) => {
           // An unexpected node answered. A deploy may have replaced all nodes that the ticket names, and a new ticket
           // has the new ones.
-          if (error instanceof AspenError && "respondedBy" in error.details) await this.#renew();
+          if (error instanceof AspenError && "answeredBy" in error.details) await this.#renew();
           throw error;
         });
         await this.#renew();

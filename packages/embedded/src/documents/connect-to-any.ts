@@ -50,7 +50,7 @@ export async function connectToAny(
  */
 function mostInformative(failures: readonly Failure[]): AspenError | undefined {
   const failure =
-    failures.find(({ error }) => "respondedBy" in error.details) ??
+    failures.find(({ error }) => "answeredBy" in error.details) ??
     failures.find(({ error }) => error.code !== "unsupported") ??
     failures.find(({ address }) => isWebSocketAddress(address)) ??
     failures[0];

@@ -196,7 +196,7 @@ export class RunningSync implements SyncHandle {
     }
     const isHopeless = ["unsupported", "forbidden", "invalid_request"].includes(failure.code);
     const isRefused = refusal?.code === "not_found" || refusal?.code === "forbidden";
-    this.#noteFailedRound(isRefused || isHopeless || "respondedBy" in failure.details);
+    this.#noteFailedRound(isRefused || isHopeless || "answeredBy" in failure.details);
     // After a refusal, the ticket is renewed before a failure is reported, because a new ticket may be accepted.
     if (isRefused && this.#end === undefined) await Promise.race([renewal?.renewIfDue(), this.#ended.promise]);
     if (document.replica.membership.author.id !== membership.author.id && !this.#hasRetried) {
@@ -206,7 +206,7 @@ export class RunningSync implements SyncHandle {
     // Unknown nodes answer, and new tickets are for another document. So the cluster was recreated, and no node can
     // report the deletion itself.
     const cause = renewal?.failure?.cause;
-    if ("respondedBy" in failure.details && AspenError.isCode(cause, "conflict")) refusal ??= replacedError();
+    if ("answeredBy" in failure.details && AspenError.isCode(cause, "conflict")) refusal ??= replacedError();
     const error = refusal === undefined ? failure : refusedError(refusal, renewal?.failure);
     this.#lastFailure =
       refusal !== undefined || isHopeless
