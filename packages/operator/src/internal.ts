@@ -56,5 +56,5 @@ export {
 } from "./text/value-text.ts";
 export { UsageError } from "./usage-error.ts";
 export type { Checked, CheckedEntry, CheckedStore } from "./values/checked-store.ts";
-export { attemptAddresses } from "./members/web-socket-turn.ts";
+export { attemptAddresses } from "./members/attempt-addresses.ts";
 export { linksText } from "./members/member-links.ts";

@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import type { KeyValueEntry } from "@aspenjs/kv";
 import { MemoryTable } from "@aspenjs/kv-rules";
 import type { LogId, SnapshotMeta, StorageFault } from "@aspenjs/ports";
-import { savedStateOf, type FoundingState } from "../founding-state.ts";
+import { savedStateOf, type FoundingState } from "../bootstrap-state.ts";
 import { canonicalChunks, readCanonicalState, type CanonicalState } from "../snapshots/canonical-state.ts";
 import type { StateLimits } from "../limits.ts";
 import { ReplicaState } from "../replica-state.ts";

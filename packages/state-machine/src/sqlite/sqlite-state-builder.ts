@@ -5,7 +5,7 @@ import { WRITE_LEVELS } from "@aspenjs/kv/internal";
 import { expiryEntries, writeLevelEntry } from "@aspenjs/kv-rules/internal";
 import { makeDirectory, open, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import { EarlySyncs } from "@aspenjs/runtime/internal/output";
-import { savedStateOf, type FoundingState } from "../founding-state.ts";
+import { savedStateOf, type FoundingState } from "../bootstrap-state.ts";
 import { storageFaultError } from "../storage-fault-error.ts";
 import { insertEntries } from "./database/entry-writer.ts";
 import { createPrivateFile, openBuilder } from "./database/open-database.ts";

@@ -44,7 +44,7 @@ import { BUG, committedOf, faultedPhase, liveIn, refusalIn } from "./machine-par
 import type { Committed, Faulted, MachineParts, Phase } from "./machine-parts.ts";
 import { InlineMaintenance } from "./maintenance/inline-maintenance.ts";
 import type { Maintenance, MaintenanceOutcome, MaintenanceTask } from "./maintenance/maintenance.ts";
-import { PatientMaintenance, reopenPatiently } from "./maintenance/patient-maintenance.ts";
+import { PatientMaintenance, reopenPatiently } from "./maintenance/retrying-maintenance.ts";
 import type { CachePart } from "./memtable/cache-layout.ts";
 import type { CachingMachine } from "./memtable/share-cache.ts";
 import { SharedCache } from "./memtable/shared-cache.ts";

@@ -31,7 +31,7 @@ import { formatIdentityRecord, logStoreField, type IdentityRecord } from "../dir
 import { STATE_PATH } from "../directory/sqlite-records.ts";
 import { StoppedDirectory } from "../directory/stopped-directory.ts";
 import { currentVersion, upgradeDirectory } from "../upgrade/directory-upgrade.ts";
-import { FoundedNode, randomId, type Founded, type OldState } from "./founded-node.ts";
+import { FoundedNode, randomId, type Founded, type OldState } from "./bootstrap-node.ts";
 import { keepCurrentFiles, storeFiles } from "./kept-files.ts";
 import { MissingBlobs, type MissingValues } from "./missing-blobs.ts";
 import { findDocuments, type RecoveredDocuments } from "./missing-documents.ts";

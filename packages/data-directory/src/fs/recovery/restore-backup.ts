@@ -10,7 +10,7 @@ import type { LogStoreKind } from "../../log-store-kind.ts";
 import { FileOwners } from "../directory/file-owners.ts";
 import { StoppedDirectory } from "../directory/stopped-directory.ts";
 import { upgradeDirectory } from "../upgrade/directory-upgrade.ts";
-import { randomId, type Founded } from "./founded-node.ts";
+import { randomId, type Founded } from "./bootstrap-node.ts";
 import { ContentCounter, type RestoredCounts } from "./restored-counts.ts";
 import { unpackBackup, type Additions } from "./unpack-backup.ts";
 

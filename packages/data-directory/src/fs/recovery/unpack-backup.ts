@@ -10,7 +10,7 @@ import { scanBackup } from "../../backups/read-destination.ts";
 import { WITHOUT_DOCUMENTS } from "../../compat/backup-without-documents.ts";
 import { dataPaths } from "../../data-paths.ts";
 import { assertRoom } from "../directory/disk-room.ts";
-import { FoundedNode, type FoundedNodeOptions } from "./founded-node.ts";
+import { FoundedNode, type FoundedNodeOptions } from "./bootstrap-node.ts";
 import { StagedDocuments } from "./staged-documents.ts";
 
 export interface UnpackOptions extends FoundedNodeOptions {

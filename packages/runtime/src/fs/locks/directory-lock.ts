@@ -10,7 +10,7 @@ import { addClaim } from "../compat/add-claim.ts";
 import { BSD_LOCK_FLAGS } from "./claim.ts";
 import { PRIVATE_FILE_MODE } from "../durable-file.ts";
 import { systemErrorCode } from "../file-access.ts";
-import { withPatience } from "./patience.ts";
+import { withPatience } from "./retry-lock.ts";
 
 const CLAIM_FILE = "claim";
 

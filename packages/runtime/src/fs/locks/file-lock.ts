@@ -9,7 +9,7 @@ import { takeClaim } from "./claim.ts";
 import type { SqlDatabase } from "../checked-table/sql-database.ts";
 import { createEmptyFile } from "../durable-file.ts";
 import { systemErrorCode } from "../file-access.ts";
-import { withPatience } from "./patience.ts";
+import { withPatience } from "./retry-lock.ts";
 
 /** Opens an existing file with better-sqlite3, which this package does not load, and with a `timeout` of 0. */
 type OpenLockFile = (path: string, isReadOnly: boolean) => LockFile;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { originOf } from "../sqlite-fault.ts";
 import type { AnyMaintenanceOutcome, Maintenance } from "./maintenance.ts";
-import { PatientMaintenance } from "./patient-maintenance.ts";
+import { PatientMaintenance } from "./retrying-maintenance.ts";
 
 const DONE = { kind: "done", result: undefined } as const;
 

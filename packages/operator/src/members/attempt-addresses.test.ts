@@ -1,6 +1,6 @@
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
-import { attemptAddresses } from "./web-socket-turn.ts";
+import { attemptAddresses } from "./attempt-addresses.ts";
 
 const [TCP, WEB_SOCKET] = ["/ip4/10.0.0.1/tcp/7600", "/ip4/10.0.0.1/tcp/8600/ws"];
 
