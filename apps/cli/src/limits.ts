@@ -37,7 +37,7 @@ export const limits = {
   /** How many values of a document one call lists. */
   documentPageValues: 1_000,
   /** How long a command waits for the file of a document while another command has it open. */
-  replicaPatienceMs: 10_000,
+  replicaOpenTimeoutMs: 10_000,
   /**
    * While a document's file is kept synchronized: the deadline for connecting to a peer, and the pause between two
    * rounds.
@@ -48,10 +48,10 @@ export const limits = {
   replicaRetryMs: 50,
   /**
    * A synchronization closes the document's file after `replicaLingerMs` without work. Even when it is busy, it closes
-   * the file briefly after `replicaTurnMs`, so that other commands can open it.
+   * the file briefly after `replicaHoldMsMax`, so that other commands can open it.
    */
   replicaLingerMs: 20,
-  replicaTurnMs: 1_000,
+  replicaHoldMsMax: 1_000,
   /** How long to wait for a peer whose replica differs to start an exchange of its own. */
   replicaAskedBackMs: 1_500,
   /** How many commands may synchronize one document's file at the same time. */

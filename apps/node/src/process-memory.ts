@@ -46,7 +46,7 @@ export function limitMemory(): void {
 
 /** By the end of the first period, a node has loaded its code and found its cluster. */
 const QUIET_PERIOD_MS = 5_000;
-/** Founding a cluster and keeping its records take fewer log entries than this in one period. */
+/** Bootstrapping a cluster and keeping its records take fewer log entries than this in one period. */
 const QUIET_ENTRIES_MAX = 15;
 
 /**

@@ -6,7 +6,7 @@ import {
   hasRetired,
   isDamageError,
   isTooNewError,
-  markersAround,
+  heartbeatsAround,
   readBackupStart,
   Replay,
   type Replayed,
@@ -118,7 +118,7 @@ async function restoreStored(task: Restore, catalog: BackupCatalog, name: string
       write(`warning: an older backup was restored, because these are damaged: ${damaged.join(", ")}`);
     }
     for (const { problem } of all.flatMap(({ unreadable }) => unreadable)) write(`warning: ${printable(problem)}`);
-    if (markersAround(all, series).length > 0) write(originalWarning(task));
+    if (heartbeatsAround(all, series).length > 0) write(originalWarning(task));
     return;
   }
   if (damaged.length > 0 || atMs === undefined) {

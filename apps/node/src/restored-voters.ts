@@ -5,9 +5,9 @@ import { AspenError, type Logger } from "@aspenjs/runtime";
 const POLL_MS = 1_000;
 
 /**
- * Gives a restored cluster as many voters as a founding would have. The restoring node is its only voter, and the other
- * founding nodes join as learners. All get their votes in one change, so a node that restarts meanwhile is still the
- * only voter, and continues.
+ * Promotes learners after a restore, until the cluster has as many voters as `founding-nodes` asks for. The restoring
+ * node is the only voter at first, and the other nodes join as learners. They are all promoted in one membership change,
+ * so that the restoring node, if it restarts meanwhile, is still the only voter and continues.
  */
 export async function restoreVoters(
   node: AspenNode,

@@ -121,7 +121,7 @@ async function runOnce(run: Run): Promise<NodeExit | "restart"> {
   return exit;
 }
 
-/** Founds or joins a cluster, as far as the settings allow that without an operator. */
+/** Bootstraps or joins a cluster, as far as the settings allow that without an operator. */
 async function enterCluster(node: AspenNode, { options, ticket, logger }: Run, ending: AbortSignal): Promise<void> {
   if (formsByList(options, ticket)) {
     await node.formCluster().catch((error: unknown) => {

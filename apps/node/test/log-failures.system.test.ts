@@ -51,7 +51,7 @@ test("a pipe that is not read neither blocks the program nor holds up its end", 
 });
 
 test("a late reader learns how many lines are lost, and gets the last ones and the crash", async () => {
-  const { stdout, stderr } = startFlood("pipe", "--patient");
+  const { stdout, stderr } = startFlood("pipe", "--long-flush");
   assert(stdout !== null && stderr !== null);
   await once(stdout, "data");
   const log = await text(stderr);

@@ -19,30 +19,30 @@ export {
   backupOfName,
   backupPrefix,
   FILE_PREFIX,
-  markerName,
+  heartbeatFileName,
   recordName,
   secretFileName,
   writeSmallFile,
-  type MarkerState,
+  type HeartbeatState,
   type SecretFile,
 } from "./backups/destination-files.ts";
 export { endLife, latestOf, lifeName, listLives, type LifeOwner } from "./backups/life-files.ts";
 export {
   currentSeries,
   historyOf,
-  markersAround,
+  heartbeatsAround,
   replacedBy,
   restorableBackups,
   restorableSeries,
   rivalsOf,
   surplusBackups,
-  unreadableMarkers,
-  type Marker,
+  unreadableHeartbeatFiles,
+  type Heartbeat,
   type Series,
   type StoredBackup,
 } from "./backups/lineage.ts";
 export { storeManualBackup } from "./backups/manual-series.ts";
-export { findDamage, isDamageError, listSeries, removeMarker } from "./backups/read-destination.ts";
+export { findDamage, isDamageError, listSeries, removeHeartbeat } from "./backups/read-destination.ts";
 export {
   DOCUMENT_FILES_PREFIX,
   documentsName,
@@ -58,3 +58,10 @@ export {
   type OwnSecrets,
 } from "./backups/series-secrets.ts";
 export { predecessorIdsOf, successorsOf } from "./backups/succession.ts";
+export { heartbeatFileName as markerName, type HeartbeatState as MarkerState } from "./backups/destination-files.ts";
+export {
+  heartbeatsAround as markersAround,
+  unreadableHeartbeatFiles as unreadableMarkers,
+  type Heartbeat as Marker,
+} from "./backups/lineage.ts";
+export { removeHeartbeat as removeMarker } from "./backups/read-destination.ts";

@@ -15,21 +15,21 @@ export interface NodeIdentity {
 }
 
 /**
- * The value of `founding` for a node that has learned its cluster's id from a member. It keeps the node from founding
- * another cluster with that id.
+ * The value of `founding` for a node that has learned its cluster's id from a member. It keeps the node from
+ * bootstrapping another cluster with that id.
  */
 export const FOUNDING_LEARNED = "learned";
 
 /** Keeps a node's identity across restarts. */
 export interface IdentityStore {
   readonly identity: NodeIdentity;
-  /** The digest of the initial membership with which this node has agreed to found a cluster, if it has. */
+  /** The digest of the initial membership with which this node has agreed to bootstrap a cluster, if it has. */
   readonly founding: string | undefined;
-  /** Durably records that the node founds a cluster with this membership. It is called once in a node's lifetime. */
+  /** Durably records that the node bootstraps a cluster with this membership. A node calls it at most once. */
   recordFounding(digest: string): Promise<void>;
   /**
-   * Whether the node has neither learned an id nor begun to found a cluster. Otherwise only an empty node with automatic
-   * backups calls `learnClusterId`.
+   * Whether the node has neither learned an id nor begun to bootstrap a cluster. Otherwise only an empty node with
+   * automatic backups calls `learnClusterId`.
    */
   readonly canLearnClusterId?: boolean;
   /**

@@ -34,7 +34,7 @@ test("a node that lost its directory does not vote until a majority has replaced
   expect(await group.run(group.node(witness).submit(1))).toBe(31);
 });
 
-test("two empty nodes do not found a second group next to a survivor", async () => {
+test("two empty nodes do not bootstrap a second group next to a survivor", async () => {
   const group = await new MemoryGroup(COUNTER).startAll();
   for (const name of ["a", "b"]) {
     await group.crash(name);

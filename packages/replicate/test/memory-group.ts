@@ -24,7 +24,7 @@ export const COUNTER: Machine<number, number, number> = {
 class Stored {
   readonly peerId: PeerId;
   readonly disk = new MemoryDisk();
-  founders: readonly PeerId[] | undefined;
+  initialMembers: readonly PeerId[] | undefined;
   snapshot: Uint8Array | undefined;
   isFull = false;
 
@@ -119,7 +119,7 @@ export class MemoryGroup<State, Command, Result> {
       gate,
       transport,
       machine,
-      founders: stored.founders,
+      initialMembers: stored.initialMembers,
       snapshot: stored.snapshot,
       logStore: opened.store,
       acceptChangedOutcomes: options.acceptChangedOutcomes,
@@ -128,7 +128,7 @@ export class MemoryGroup<State, Command, Result> {
       peers: peers.map((peer) => ({ name: peer, address: peer })),
       onError: (error: Error) => void this.warnings.push(error.message),
       onWaiting: (reason: string) => void (this.waitingFor = reason),
-      writeFounders: async (founders: readonly PeerId[]) => void (stored.founders = founders),
+      writeInitialMembers: async (initialMembers: readonly PeerId[]) => void (stored.initialMembers = initialMembers),
       writeSnapshot: async (bytes: Uint8Array) => {
         if (stored.isFull) throw Object.assign(new Error("no space"), { code: "ENOSPC" });
         crash.signal.throwIfAborted();

@@ -8,7 +8,7 @@ export interface Part {
   readonly isLast: boolean;
 }
 
-/** A small file, such as a marker, does not get the memory of a whole part. */
+/** A small file, such as a heartbeat file, does not get the memory of a whole part. */
 const SMALL_FILE_BYTES = 4096;
 
 /**

@@ -2,8 +2,8 @@ import { encodeRow } from "@aspenjs/codec";
 import type { LeaseId, Revision } from "@aspenjs/kv";
 import type { LogId, Membership } from "@aspenjs/ports";
 
-/** What the state of a new cluster has besides its entries. */
-export interface FoundingState {
+/** The state with which a restore or a recovery bootstraps a new cluster, apart from the entries. */
+export interface BootstrapState {
   /** The log of the new cluster continues after this entry. */
   readonly lastApplied: LogId;
   readonly membership: Membership;
@@ -14,7 +14,7 @@ export interface FoundingState {
 }
 
 /** Returns the state with which a new cluster starts. Every lease has its full time to live. */
-export function savedStateOf({ lastApplied, membership, revision, logTimeMs, leases }: FoundingState) {
+export function savedStateOf({ lastApplied, membership, revision, logTimeMs, leases }: BootstrapState) {
   return {
     lastApplied,
     revision,

@@ -8,7 +8,7 @@ import { limits } from "../../src/limits.ts";
 const LINES = 4_000;
 
 // A test that reads the last lines must not depend on how fast it is.
-if (process.argv[2] === "--patient") Object.assign(limits, { logFlushMsMax: 120_000 });
+if (process.argv[2] === "--long-flush") Object.assign(limits, { logFlushMsMax: 120_000 });
 const logger = createLevelLogger(takeOverStderr(), () => "info");
 spawnSync("true", { stdio: ["ignore", "ignore", "inherit"] });
 for (let line = 1; line <= LINES; line += 1) logger.log("info", "x".repeat(1_000), { line });

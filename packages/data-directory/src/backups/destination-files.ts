@@ -1,14 +1,15 @@
 /**
  * The names and contents of the files at a destination of backups. The backups of one cluster are a series. A series
- * also has one record, which says where it comes from, files that name its secrets, and one marker for each running
- * node. BACKUPS.md of `@aspenjs/cluster` describes the format.
+ * also has one record, which says where it comes from, files that name its secrets, and one heartbeat file for each
+ * running node. A node rewrites its heartbeat file, `aspen-SERIES.NODE.marker`, regularly to show that it still runs.
+ * BACKUPS.md of `@aspenjs/cluster` describes the format.
  */
 import type { BackupDestination } from "@aspenjs/ports";
 import { isErrorOf } from "@aspenjs/runtime/internal";
 
 export const FILE_PREFIX = "aspen-";
 
-/** What the name of a backup says. */
+/** The fields that are encoded in the file name of a backup. */
 export interface BackupName {
   readonly name: string;
   readonly seriesId: string;
@@ -32,7 +33,7 @@ export interface SeriesRecord {
   readonly replaces: readonly string[];
 }
 
-/** What the name of a secret file says. Its content is never read. */
+/** The fields that are encoded in the name of a secret file. The content of that file is never read. */
 export interface SecretFile {
   readonly seriesId: string;
   /** The public name of the secret. */
@@ -40,8 +41,8 @@ export interface SecretFile {
   readonly status: "configured" | "generated" | "retired";
 }
 
-/** What the node that writes a marker is doing. */
-export type MarkerState = "serving" | "leaderless" | "restoring";
+/** The state that a node reports in its heartbeat. */
+export type HeartbeatState = "serving" | "leaderless" | "restoring";
 
 const FORMAT = 1;
 const NUMBER_DIGITS = 10;
@@ -54,7 +55,7 @@ export function backupName(seriesId: string, number: number, createdMs: number):
   return `${backupPrefix(seriesId)}${String(number).padStart(NUMBER_DIGITS, "0")}-${time}.backup`;
 }
 
-/** Returns the start of the names of a series' backups. The names of its record and markers start differently. */
+/** Returns the prefix of the names of a series' backups. It does not match the record or the heartbeat files. */
 export function backupPrefix(seriesId: string): string {
   return `${FILE_PREFIX}${seriesId}-`;
 }
@@ -67,7 +68,7 @@ export function recordName(seriesId: string): string {
   return `${FILE_PREFIX}${seriesId}.json`;
 }
 
-export function markerName(seriesId: string, nodeId: number): string {
+export function heartbeatFileName(seriesId: string, nodeId: number): string {
   return `${FILE_PREFIX}${seriesId}.${nodeId}.marker`;
 }
 
@@ -91,18 +92,18 @@ export function backupOfName(name = ""): BackupName | undefined {
   return Number.isNaN(createdMs) ? undefined : { name, seriesId, number: Number(number), createdMs, date };
 }
 
-/** Returns the series to which a record or a marker belongs, and `undefined` for any other file. */
+/** Returns the series to which a record or a heartbeat file belongs, and `undefined` for any other file. */
 export function seriesOfSmallFile(name: string): string | undefined {
   return /^aspen-([\da-f]{16})\.(?:json|\d+\.marker)$/.exec(name)?.[1];
 }
 
-/** Writes a record, a marker, or a secret file, which has no fields. @throws AspenError as the destination */
+/** Writes a record, a heartbeat file, or a secret file (without fields). @throws AspenError as the destination */
 export function writeSmallFile(
   destination: BackupDestination,
   name: string,
   fields:
     | SeriesRecord
-    | { readonly state: MarkerState; readonly renewal: string; readonly process?: string }
+    | { readonly state: HeartbeatState; readonly renewal: string; readonly process?: string }
     | undefined,
   signal: AbortSignal,
 ): Promise<void> {
@@ -120,14 +121,14 @@ export function recordOfText(text: string): SeriesRecord | undefined {
   return areNames ? { secretName, origin, replaces } : undefined;
 }
 
-/** A marker that cannot be understood counts as `serving`, which is the state that prevents the most. */
-export function markerStateOfText(text: string): MarkerState {
+/** Parses a heartbeat file. A damaged file counts as `serving`, the state that blocks the most actions of other nodes. */
+export function heartbeatStateOfText(text: string): HeartbeatState {
   const { state } = fieldsOf(text);
   return state === "leaderless" || state === "restoring" ? state : "serving";
 }
 
-/** Returns the process that has written a marker, if the marker names one (see `compat/first-series-format.ts`). */
-export function markerProcessOfText(text: string): unknown {
+/** Returns the process that wrote a heartbeat file, if the file names one (see `compat/first-series-format.ts`). */
+export function heartbeatProcessOfText(text: string): unknown {
   return fieldsOf(text)["process"];
 }
 

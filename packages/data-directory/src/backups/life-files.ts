@@ -1,10 +1,11 @@
 /**
- * The files by which a process shows that it runs. It writes a new one regularly, and removes the one before. No file is
- * written twice or read, so this also works in a bucket that locks its files. The names do not begin with `FILE_PREFIX`,
- * because in such a bucket they pile up.
+ * Life files are the second way in which a process shows that it runs, beside its heartbeat file. The process regularly
+ * writes a new life file, and removes the previous one. The name contains all information, so no life file is rewritten
+ * or read, and they also work in a bucket that locks its files. The names do not begin with `FILE_PREFIX`, because in
+ * such a bucket they pile up, and would slow down every listing.
  */
 import type { BackupDestination } from "@aspenjs/ports";
-import { writeSmallFile, type MarkerState } from "./destination-files.ts";
+import { writeSmallFile, type HeartbeatState } from "./destination-files.ts";
 
 /** One run of one node. */
 export interface LifeOwner {
@@ -18,7 +19,7 @@ export interface LifeFile extends LifeOwner {
   readonly name: string;
   /** Orders the files of one process. */
   readonly count: number;
-  readonly state: MarkerState | "stopped";
+  readonly state: HeartbeatState | "stopped";
 }
 
 /** The files of one process. The last one says what the process does now. */
@@ -28,7 +29,7 @@ const LIFE_PREFIX = "aspen.life-";
 const LIFE_NAME = /^aspen\.life-([\da-f]{16})-(\d+)-([\da-f]+)-(\d{10})\.(serving|leaderless|restoring|stopped)$/;
 const COUNT_DIGITS = 10;
 
-/** Returns the start of the names of all signs of life, or of those of a series, a node or a process. */
+/** Returns the prefix that matches all life files, or only the files of a series, a node or a process. */
 export function lifePrefix({ seriesId, nodeId, process }: Partial<LifeOwner> = {}): string {
   return LIFE_PREFIX + [seriesId, nodeId, process].map((part) => (part === undefined ? "" : `${part}-`)).join("");
 }
@@ -41,7 +42,7 @@ export function latestOf(life: Life): LifeFile {
   return life[life.length - 1] as LifeFile;
 }
 
-/** Lists the signs of life by process. @throws AspenError as the destination */
+/** Lists the life files, grouped by process. @throws AspenError as the destination */
 export async function listLives(
   destination: BackupDestination,
   owner: Partial<LifeOwner>,
@@ -61,17 +62,18 @@ export async function listLives(
 /**
  * Removes the files of a process that has ended. If that fails, it adds a file which says so, so that no restore waits
  * for the process.
- * @param marker the name of its marker, which must go first, because it would count again without the other files
+ * @param heartbeatFile the name of the process's heartbeat file. It is removed first, because without life files it
+ * would count as a heartbeat again
  * @throws AspenError as the destination, if that file cannot be written either
  */
 export async function endLife(
   destination: BackupDestination,
   life: Life,
-  marker: string | undefined,
+  heartbeatFile: string | undefined,
   signal: AbortSignal,
 ): Promise<void> {
   try {
-    if (marker !== undefined) await destination.remove(marker, signal);
+    if (heartbeatFile !== undefined) await destination.remove(heartbeatFile, signal);
     for (const { name } of life) await destination.remove(name, signal);
   } catch (error) {
     const latest = latestOf(life);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { createMemoryDestination } from "../memory-destination.ts";
 import { backupName, backupOfName } from "./destination-files.ts";
-import { historyOf, markersAround, replacedBy, restorableSeries, surplusBackups } from "./lineage.ts";
+import { historyOf, heartbeatsAround, replacedBy, restorableSeries, surplusBackups } from "./lineage.ts";
 import { listSeries } from "./read-destination.ts";
 
 /** "a3" is backup 3 of the series "a". Its time runs backwards, as that of a wrong clock may. */
@@ -64,11 +64,11 @@ test.each([
   expect(shortOf(surplusBackups(all, all[0], OWN, 1))).toBe(expected);
 });
 
-test("another service is not replaced, and its markers count only if it runs the same data", () => {
+test("another service is not replaced, and its heartbeats count only if it runs the same data", () => {
   const other = { secretName: "other", runs: true };
   const claim = { ...series("d", [], other), record: undefined };
   const all = [A, series("b", [1], other), series("c", [], { ...other, origin: "a3" }), claim];
-  expect(markersAround(all, A)).toEqual([{ name: "c" }, { name: "d" }]);
+  expect(heartbeatsAround(all, A)).toEqual([{ name: "c" }, { name: "d" }]);
   expect(replacedBy(all, OWN, undefined)).toEqual([nameOf("a3")]);
   expect(replacedBy(all, OWN, nameOf("b1"))).toEqual([nameOf("a3")]);
   expect(replacedBy(all, { ...OWN, isConfigured: false }, nameOf("b1"))).toEqual([

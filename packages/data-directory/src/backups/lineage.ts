@@ -13,7 +13,7 @@
  *       It removes none of a series that belongs to another secret.
  * KBL3  A backup that a cluster completes after a restore has replaced it is not the latest.
  */
-import { backupOfName, recordName, type BackupName, type MarkerState } from "./destination-files.ts";
+import { backupOfName, recordName, type BackupName, type HeartbeatState } from "./destination-files.ts";
 import type { Life } from "./life-files.ts";
 import {
   belongsTo,
@@ -29,17 +29,20 @@ export interface StoredBackup extends BackupName {
   readonly byteLength: number;
 }
 
-/** What shows that a node runs: the signs of life of its process, or else its marker. The text changes at each renewal. */
-export interface Marker {
+/**
+ * The evidence that a node runs: the life files of its process or, if there are none, its heartbeat file. `text` changes
+ * at each renewal, so a node whose `text` stays the same for a long time has stopped.
+ */
+export interface Heartbeat {
   readonly name: string;
   readonly nodeId: number;
   readonly text: string;
-  readonly state: MarkerState;
-  /** The signs of life, and the name of the marker file if the same process has written it. */
-  readonly life?: { readonly files: Life; readonly markerName: string | undefined };
+  readonly state: HeartbeatState;
+  /** The life files, and the name of the heartbeat file if the same process has written it. */
+  readonly life?: { readonly files: Life; readonly heartbeatFileName: string | undefined };
 }
 
-/** A record or marker that is listed, but cannot be read. */
+/** A record or heartbeat file that is listed, but cannot be read. */
 export interface UnreadableFile {
   readonly name: string;
   /** A sentence that names the file and the reason. */
@@ -49,7 +52,7 @@ export interface UnreadableFile {
 export interface Series extends SeriesSecrets {
   /** The newest comes first. */
   readonly backups: readonly StoredBackup[];
-  readonly markers: readonly Marker[];
+  readonly markers: readonly Heartbeat[];
   readonly unreadable: readonly UnreadableFile[];
 }
 
@@ -119,8 +122,8 @@ export function restorableBackups(
   return end === -1 ? history : history.slice(0, end);
 }
 
-/** Returns the markers of all nodes that may run the data of this series. The others belong to another service. */
-export function markersAround(all: readonly Series[], series: Series | undefined): readonly Marker[] {
+/** Returns the heartbeats of all nodes that may serve the data of this series, and not those of other services. */
+export function heartbeatsAround(all: readonly Series[], series: Series | undefined): readonly Heartbeat[] {
   const names = series === undefined ? [] : secretNamesOf(series);
   const isRelated = (other: Series): boolean =>
     names.length === 0 ||
@@ -128,15 +131,15 @@ export function markersAround(all: readonly Series[], series: Series | undefined
     secretNamesOf(other).some((name) => names.includes(name)) ||
     historyOf(all, other).some(({ seriesId }) => seriesId === series?.id);
   // A replaced node without a leader cannot learn that it is replaced, and its data is older than that of its successor.
-  const mayServe = (other: Series): readonly Marker[] =>
+  const mayServe = (other: Series): readonly Heartbeat[] =>
     all.some((each) => succeeds(each, other))
       ? other.markers.filter(({ state }) => state !== "leaderless")
       : other.markers;
   return all.flatMap((other) => (other.markers.length > 0 && isRelated(other) ? mayServe(other) : []));
 }
 
-/** Returns the markers that cannot be read. Their nodes may still run. */
-export function unreadableMarkers(all: readonly Series[]): readonly UnreadableFile[] {
+/** Returns the heartbeat files that cannot be read. Their nodes may still run. */
+export function unreadableHeartbeatFiles(all: readonly Series[]): readonly UnreadableFile[] {
   return all.flatMap(({ id, unreadable }) => unreadable.filter(({ name }) => name !== recordName(id)));
 }
 
@@ -163,10 +166,11 @@ export function replacedBy(
   return [...all.flatMap((series) => (others.includes(series) ? [] : (series.backups[0]?.name ?? []))), ...ids];
 }
 
-/** Returns the rivals of a series: the other ones that are current, or whose nodes may still run. */
+/** Returns the rivals of a series: the other series that are current, or whose nodes may still run. */
 export function rivalsOf(all: readonly Series[], own: Series): readonly Series[] {
   const current = currentSeries(all, own);
-  const mayRun = (series: Series): boolean => series.markers.length > 0 || unreadableMarkers([series]).length > 0;
+  const mayRun = (series: Series): boolean =>
+    series.markers.length > 0 || unreadableHeartbeatFiles([series]).length > 0;
   return all.filter((series) => series.id !== own.id && (mayRun(series) || current.includes(series)));
 }
 

@@ -5,27 +5,27 @@ import { freeBytes, isError } from "@aspenjs/runtime/internal";
 import {
   backupOfName,
   FILE_PREFIX,
-  markerName,
-  markerProcessOfText,
-  markerStateOfText,
+  heartbeatFileName,
+  heartbeatProcessOfText,
+  heartbeatStateOfText,
   recordName,
   recordOfText,
   secretFileOfName,
   seriesOfSmallFile,
 } from "./destination-files.ts";
 import { endLife, latestOf, lifePrefix, listLives, type Life } from "./life-files.ts";
-import type { Marker, Series, UnreadableFile } from "./lineage.ts";
+import type { Heartbeat, Series, UnreadableFile } from "./lineage.ts";
 
 const READS_AT_ONCE = 8;
-/** Aspen writes no longer record or marker, so the rest of a longer file is not read. */
+/** Records and heartbeat files are never longer than this, so reading stops here. */
 const SMALL_FILE_CHARACTERS_MAX = 2_097_152;
 
 type SmallFile = { readonly name: string; readonly text: string } | UnreadableFile;
 
 /**
- * Lists the series at a destination, and ignores all other files. A record or marker that cannot be read does not fail
- * the call, because one archived file would then stop all backups.
- * @param lives the signs of life, if the caller has listed them or needs none
+ * Lists the series at a destination, and ignores all other files. A record or heartbeat file that cannot be read does
+ * not fail the call, because one archived file would then stop all backups.
+ * @param lives the life files, if the caller has listed them or needs none
  * @throws AspenError as the destination
  */
 export async function listSeries(
@@ -72,21 +72,24 @@ function parseSmallFiles(
   lives: readonly Life[],
 ): Pick<Series, "record" | "markers" | "unreadable"> {
   const read = files.filter((file) => "text" in file);
-  // A locked bucket may archive a marker, which then says nothing that the node's signs of life do not say.
-  const superseded = lives.map((life) => markerName(id, latestOf(life).nodeId));
+  // A locked bucket may archive a heartbeat file. That is no problem if the node also writes life files.
+  const superseded = lives.map((life) => heartbeatFileName(id, latestOf(life).nodeId));
   const unreadable = files.filter((file) => "problem" in file).filter(({ name }) => !superseded.includes(name));
   const recordFile = read.find(({ name }) => name === recordName(id));
   const record = recordFile && recordOfText(recordFile.text);
   if (recordFile !== undefined && record === undefined) {
     unreadable.push({ name: recordFile.name, problem: `${recordFile.name} is damaged` });
   }
-  const markerFiles = read.filter((file) => file !== recordFile);
-  return { record, markers: markersOf(markerFiles, lives), unreadable };
+  const heartbeatFiles = read.filter((file) => file !== recordFile);
+  return { record, markers: heartbeatsOf(heartbeatFiles, lives), unreadable };
 }
 
-/** A marker file counts only if its process has no signs of life, because a locked bucket keeps its first text for ever. */
-function markersOf(files: readonly { name: string; text: string }[], lives: readonly Life[]): readonly Marker[] {
-  const processes = new Map(files.map((file) => [file, markerProcessOfText(file.text)]));
+/**
+ * Returns one heartbeat for each running process. A heartbeat file counts only if its process has no life files, because
+ * a bucket that locks its files keeps the first text of the heartbeat file for ever.
+ */
+function heartbeatsOf(files: readonly { name: string; text: string }[], lives: readonly Life[]): readonly Heartbeat[] {
+  const processes = new Map(files.map((file) => [file, heartbeatProcessOfText(file.text)]));
   const alone = files.filter((file) => !lives.some((life) => latestOf(life).process === processes.get(file)));
   const ofLives = lives.flatMap((life) => {
     const latest = latestOf(life);
@@ -94,24 +97,24 @@ function markersOf(files: readonly { name: string; text: string }[], lives: read
     const written = files.find((file) => processes.get(file) === process)?.name;
     return state === "stopped"
       ? []
-      : { name: lifePrefix(latest), nodeId, text, state, life: { files: life, markerName: written } };
+      : { name: lifePrefix(latest), nodeId, text, state, life: { files: life, heartbeatFileName: written } };
   });
   const nodeIdOf = (name: string): number => Number(name.split(".")[1]);
   return [
-    ...alone.map((file) => ({ ...file, nodeId: nodeIdOf(file.name), state: markerStateOfText(file.text) })),
+    ...alone.map((file) => ({ ...file, nodeId: nodeIdOf(file.name), state: heartbeatStateOfText(file.text) })),
     ...ofLives,
   ];
 }
 
 /** Removes the files of a node that has ended. @throws AspenError as the destination */
-export function removeMarker(
+export function removeHeartbeat(
   destination: BackupDestination,
-  { name, life }: Marker,
+  { name, life }: Heartbeat,
   signal: AbortSignal,
 ): Promise<void> {
   return life === undefined
     ? destination.remove(name, signal)
-    : endLife(destination, life.files, life.markerName, signal);
+    : endLife(destination, life.files, life.heartbeatFileName, signal);
 }
 
 /** Returns `undefined` if the file was removed after it was listed. */

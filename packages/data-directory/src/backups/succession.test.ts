@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { backupName, backupOfName } from "./destination-files.ts";
-import { historyOf, markersAround, replacedBy, restorableSeries } from "./lineage.ts";
+import { historyOf, heartbeatsAround, replacedBy, restorableSeries } from "./lineage.ts";
 import { predecessorIdsOf, successorsOf } from "./succession.ts";
 
 /** "a" is a series, and "a3" is its backup 3. */
@@ -105,6 +105,6 @@ test.each([
 
 test("a replaced node without a leader does not delay the restore of its successor", () => {
   const old = series("a", [3], { markers: ["leaderless", "serving"] });
-  expect(markersAround([old, B], B).map(({ name }) => name)).toEqual(["a serving"]);
-  expect(markersAround([old, EMPTY], EMPTY)).toHaveLength(2);
+  expect(heartbeatsAround([old, B], B).map(({ name }) => name)).toEqual(["a serving"]);
+  expect(heartbeatsAround([old, EMPTY], EMPTY)).toHaveLength(2);
 });

@@ -56,16 +56,16 @@ export class ExpiryIndex {
    * A lower bound on the index's deadline keys, at which `dueBy` begins. A search from the very start would have to
    * skip all entries that were deleted lately.
    */
-  #floor = deadlines.lower;
-  #floorMs = 0;
+  #lowerBoundKey = deadlines.lower;
+  #lowerBoundMs = 0;
   #batch: Batch | undefined;
   /** The memory of the batch's block, and that in which any other block is changed. */
   readonly #batchMemory = new BlockMemory();
   readonly #scratch = new BlockMemory();
 
   /** No lease of the index is due before this log time. Searches for due leases raise it to the earliest deadline. */
-  get floorMs(): number {
-    return this.#floorMs;
+  get lowerBoundMs(): number {
+    return this.#lowerBoundMs;
   }
 
   /**
@@ -121,8 +121,8 @@ export class ExpiryIndex {
    */
   dueBy(table: ReadTable, logTimeMs: number, leasesMax: number): LeaseId[] {
     const due: LeaseId[] = [];
-    if (leasesMax === 0 || this.#floor === deadlines.upper || this.#floorMs > logTimeMs) return due;
-    const bounds = { lower: this.#floor, upper: deadlines.upper };
+    if (leasesMax === 0 || this.#lowerBoundKey === deadlines.upper || this.#lowerBoundMs > logTimeMs) return due;
+    const bounds = { lower: this.#lowerBoundKey, upper: deadlines.upper };
     let first: string | undefined;
     for (const { key } of table.entriesIn(bounds, { reverse: false, keysOnly: true }, leasesMax)) {
       first ??= key;
@@ -131,7 +131,7 @@ export class ExpiryIndex {
       leases.sort((left, right) => left.deadlineMs - right.deadlineMs);
       for (const { leaseId, deadlineMs } of leases) if (deadlineMs <= logTimeMs) due.push(leaseId);
     }
-    this.#setFloor(first);
+    this.#setLowerBound(first);
     return due.slice(0, leasesMax);
   }
 
@@ -140,10 +140,10 @@ export class ExpiryIndex {
    * under a later deadline, so no due lease is missed, but one may be returned twice.
    */
   dueAfter(table: ReadTable, logTimeMs: number, after?: string): { leaseIds: LeaseId[]; next: string | undefined } {
-    const isFirst = after === undefined || after < this.#floor;
-    const bounds = { lower: isFirst ? this.#floor : `${after}\u0000`, upper: deadlines.upper };
+    const isFirst = after === undefined || after < this.#lowerBoundKey;
+    const bounds = { lower: isFirst ? this.#lowerBoundKey : `${after}\u0000`, upper: deadlines.upper };
     const [listed] = bounds.lower === bounds.upper ? [] : table.entriesIn(bounds, NAMES_ASCENDING, 1);
-    if (isFirst) this.#setFloor(listed?.key);
+    if (isFirst) this.#setLowerBound(listed?.key);
     if (listed === undefined || deadlineIn(listed.key) > logTimeMs) return { leaseIds: [], next: undefined };
     const leases = leasesIn(blockIn(listed.key), this.#recordsOf(table, blockIn(listed.key)));
     const leaseIds = leases.filter(({ deadlineMs }) => deadlineMs <= logTimeMs).map(({ leaseId }) => leaseId);
@@ -172,9 +172,9 @@ export class ExpiryIndex {
   }
 
   /** @param listed a deadline key, or `undefined` if the index is empty */
-  #setFloor(listed: string | undefined): void {
-    this.#floor = listed ?? deadlines.upper;
-    this.#floorMs = listed === undefined ? Infinity : deadlineIn(listed);
+  #setLowerBound(listed: string | undefined): void {
+    this.#lowerBoundKey = listed ?? deadlines.upper;
+    this.#lowerBoundMs = listed === undefined ? Infinity : deadlineIn(listed);
   }
 
   #recordsOf(table: ReadTable, block: number): Uint8Array {
@@ -212,7 +212,7 @@ export class ExpiryIndex {
     if (afterMs === Infinity) return previous;
     const listed = deadlineKey(block, afterMs);
     table.put(systemEntry(listed));
-    if (listed < this.#floor) this.#setFloor(listed);
+    if (listed < this.#lowerBoundKey) this.#setLowerBound(listed);
     return previous;
   }
 }

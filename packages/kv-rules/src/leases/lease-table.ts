@@ -85,7 +85,7 @@ export class LeaseTable {
 
   /** No key's own time to live ends before this log time, here or in the expiry index. @internal */
   get keyFloorMs(): number {
-    return Math.min(this.#keyFloorMs, this.expiry.floorMs);
+    return Math.min(this.#keyFloorMs, this.expiry.lowerBoundMs);
   }
 
   find(leaseId: LeaseId): SavedLease | undefined {

@@ -39,7 +39,7 @@ export interface LmdbLogStoreOptions extends LogStoreIdentity {
 const ROW_OVERHEAD_BYTES = 64;
 
 /** How long to wait for the directory's lock, which a process that is just ending may still hold. */
-const LOCK_PATIENCE_MS = 1_900;
+const LOCK_TIMEOUT_MS = 1_900;
 
 /**
  * Opens the log of one node, or creates it. It first reads and verifies the whole log. A log that is damaged, belongs to another
@@ -130,7 +130,7 @@ async function openFile(options: LmdbLogStoreOptions): Promise<OpenedFile | { ki
     directory = await realpath(options.directory);
     // Lock the directory before LMDB opens the file. LMDB's own locks are not enough: it resets its reader table if the
     // current owner is this same process, or has lost its POSIX locks.
-    release = await lockDirectory(directory, "aspen-log", LOCK_PATIENCE_MS);
+    release = await lockDirectory(directory, "aspen-log", LOCK_TIMEOUT_MS);
     // Check again, because the process that held the lock until now may have created the file.
     isNew &&= !(await isPresent(join(directory, DATABASE_FILE)));
   } catch (error) {

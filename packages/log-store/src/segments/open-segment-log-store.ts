@@ -20,7 +20,7 @@ import { segmentFault } from "./segment-fault.ts";
 import { findSegments, readSegmentLog } from "./segment-log.ts";
 
 /** How long to wait for the directory's lock, which a process that is just ending may still hold. */
-const LOCK_PATIENCE_MS = 1_900;
+const LOCK_TIMEOUT_MS = 1_900;
 
 /** Where the files of a log are kept, and which node it belongs to. */
 export interface SegmentLogStoreOptions extends LogStoreIdentity {
@@ -49,7 +49,7 @@ export async function openSegmentLogStore(options: SegmentLogStoreOptions): Prom
     }
     await makeDirectory(options.directory);
     const directory = await realpath(options.directory);
-    release = await lockDirectory(directory, "aspen-log", LOCK_PATIENCE_MS);
+    release = await lockDirectory(directory, "aspen-log", LOCK_TIMEOUT_MS);
     if (release === undefined) return { kind: "fault", fault: claimedFault(directory) };
     const outcome = await openClaimed({ ...options, directory }, await loadChainHasher(), release);
     if (outcome.kind === "fault") await release();

@@ -1,12 +1,13 @@
 import { stat } from "node:fs";
 import { isMainThread } from "node:worker_threads";
 
-const PATIENCE_MS = 10;
+/** When a write has taken this long, the watch checks whether the thread pool is full. */
+const CHECK_AFTER_MS = 10;
 
 /**
- * Notices that a write is stuck in a full thread pool (see `pool-bypass.ts`). That shows when a trivial `stat` call,
- * which needs no disk, gets no answer either. All writes share one timer, because nearly all of them end long before it
- * fires.
+ * Detects that a write is stuck in a full thread pool (see `pool-bypass.ts`). The pool counts as full if a trivial `stat`
+ * call, which needs no disk, does not complete either. All writes share one timer, because nearly all writes complete
+ * long before it fires.
  */
 export class PoolWatch {
   #timer: NodeJS.Timeout | undefined;
@@ -15,7 +16,7 @@ export class PoolWatch {
   /** Resolves with `true` when the write ends, or earlier with `false` if the pool is full. It takes one write at a time. */
   endsInPool(writing: Promise<void>): Promise<boolean> {
     if (isMainThread) return writing.then(() => true);
-    this.#timer = this.#timer?.refresh() ?? setTimeout(() => this.#check(), PATIENCE_MS);
+    this.#timer = this.#timer?.refresh() ?? setTimeout(() => this.#check(), CHECK_AFTER_MS);
     return new Promise((resolve, reject) => {
       const write = { resolve, isAsking: false, hasEnded: false };
       this.#write = write;

@@ -6,7 +6,7 @@
  */
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { setImmediate as turn } from "node:timers/promises";
+import { setImmediate } from "node:timers/promises";
 import { STORAGE_DONE, type LogIndex, type StorageFault, type StorageOutcome } from "@aspenjs/ports";
 import type { Logger } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
@@ -187,7 +187,7 @@ export class SegmentDisk implements RowDisk {
   }
 
   async pause(): Promise<void> {
-    await turn();
+    await setImmediate();
   }
 
   async close(): Promise<void> {

@@ -17,7 +17,7 @@ export type Probe =
       /** The counts of damaged and repaired blobs. It is `undefined` if the node does not report them. */
       readonly blobRepairs?: BlobRepairs | undefined;
       readonly details?: StateDetails | undefined;
-      /** Documents for which the copying of keys is stalled. Only the leader knows them. */
+      /** Documents for which the copying of keys makes no progress. Only the leader knows them. */
       readonly stuckDocuments?: readonly StuckDocument[];
       /** Documents for which this node or a connected peer holds back changes or lacks content, with the reasons. */
       readonly heldBackDocuments?: readonly { readonly name: string; readonly reasons: readonly string[] }[];

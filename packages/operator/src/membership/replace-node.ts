@@ -39,21 +39,21 @@ const TEMPORARY_ERRORS = new Set(["conflict", "not_leader", "resource_exhausted"
  */
 export async function replaceNode(options: ReplaceNodeOptions): Promise<ClusterState> {
   const { host, cluster, replacement, signal } = options;
-  const stall = new StallTimer(host);
+  const noProgress = new NoProgressTimer(host);
   let state = await cluster.currentState();
   while (!signal.aborted) {
     const step = replacementStep(state.membership, replacement);
     if (step === "done") return state;
     try {
       state = await takeStep(options, step);
-      stall.restart();
+      noProgress.restart();
     } catch (error) {
       if (!(error instanceof AspenError) || !TEMPORARY_ERRORS.has(error.code)) throw error;
       options.onStep(waitingText(replacement, error));
-      stall.noteLag(lagOf(error));
-      if (stall.isExpired) {
+      noProgress.noteLag(lagOf(error));
+      if (noProgress.isExpired) {
         if (lagOf(error) === undefined || !(await options.isSuccessorAlive(state))) throw error;
-        stall.restart();
+        noProgress.restart();
       }
       await host.wait(RETRY_MS, signal);
       // The membership may have changed, also by a request whose answer was lost.
@@ -87,7 +87,7 @@ function takeStep(options: ReplaceNodeOptions, step: Exclude<ReplacementStep, "d
 }
 
 /** Expires when there has been no progress for a while. */
-class StallTimer {
+class NoProgressTimer {
   readonly #host: WaitingHost;
   #startedAtMs: number;
   #lag: number | undefined;

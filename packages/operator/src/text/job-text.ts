@@ -22,7 +22,7 @@ interface ShownJob extends JobTimes {
   readonly progress: unknown;
   readonly worker: string | undefined;
   readonly waitsFor?:
-    | { readonly kind: keyof typeof HINDRANCES; readonly untilMs?: number; readonly id?: string | undefined }
+    | { readonly kind: keyof typeof BLOCKING_REASONS; readonly untilMs?: number; readonly id?: string | undefined }
     | undefined;
   readonly sleeps?: readonly Sleep[] | undefined;
   readonly steps?: readonly { readonly name: string }[] | undefined;
@@ -39,7 +39,7 @@ const HOUR_MS = 3_600_000;
 /** A job's due time and the end of its sleep are computed at different moments, and may differ by this much. */
 const DUE_TOLERANCE_MS = 1_000;
 
-const HINDRANCES = {
+const BLOCKING_REASONS = {
   paused: "the queue is paused",
   noWorker: "the queue has no worker",
   busy: "the workers take other jobs first",
@@ -52,8 +52,8 @@ const HINDRANCES = {
 };
 
 const HOLD_UPS = {
-  paused: HINDRANCES.paused,
-  noWorker: HINDRANCES.noWorker,
+  paused: BLOCKING_REASONS.paused,
+  noWorker: BLOCKING_REASONS.noWorker,
   wrongClock: "a wrong clock has moved it into the future; define it again",
   overdue: "no process adds its jobs, or the store is full",
 };
@@ -81,13 +81,13 @@ function relativeText(aheadMs: number, format = durationText): string {
   return aheadMs > 0 ? `in ${format(aheadMs)}` : `${format(-aheadMs)} ago`;
 }
 
-function hindranceText({ kind, untilMs, id }: NonNullable<ShownJob["waitsFor"]>, wallMs: number): string {
-  if (untilMs !== undefined) return `${HINDRANCES[kind]} ${relativeText(untilMs - wallMs)}`;
-  return id === undefined ? HINDRANCES[kind] : `${HINDRANCES[kind]}: ${id}`;
+function blockingReasonText({ kind, untilMs, id }: NonNullable<ShownJob["waitsFor"]>, wallMs: number): string {
+  if (untilMs !== undefined) return `${BLOCKING_REASONS[kind]} ${relativeText(untilMs - wallMs)}`;
+  return id === undefined ? BLOCKING_REASONS[kind] : `${BLOCKING_REASONS[kind]}: ${id}`;
 }
 
 function reasonText({ waitsFor, sleeps }: ShownJob, wallMs: number): string | undefined {
-  if (waitsFor?.kind !== "snooze") return waitsFor && hindranceText(waitsFor, wallMs);
+  if (waitsFor?.kind !== "snooze") return waitsFor && blockingReasonText(waitsFor, wallMs);
   const wait = sleeps?.[0] === undefined ? "snooze" : `sleep "${sleeps[0].name}"`;
   return `its ${wait} ends ${relativeText((waitsFor.untilMs ?? wallMs) - wallMs)}`;
 }
@@ -124,7 +124,7 @@ export function lastRunText(
 export function holdUpText(heldUp: HoldUp, wallMs: number): string {
   if (heldUp.kind !== "overlap") return HOLD_UPS[heldUp.kind];
   const { jobId, state, waitsFor } = heldUp;
-  return `its last job ${jobId} is still ${state}${waitsFor ? `; ${hindranceText(waitsFor, wallMs)}` : ""}`;
+  return `its last job ${jobId} is still ${state}${waitsFor ? `; ${blockingReasonText(waitsFor, wallMs)}` : ""}`;
 }
 
 /** Returns what is known of a job as pairs of a name and a value. The texts are not escaped for a terminal. */

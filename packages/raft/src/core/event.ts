@@ -48,7 +48,7 @@ export type RaftEvent =
    * sender's reads take a round of heartbeats.
    */
   | { readonly kind: "receive"; readonly from: NodeId; readonly peerId?: PeerId; readonly message: Message }
-  /** Founds a new cluster with this membership. Only a node without a log accepts it. */
+  /** Bootstraps a new cluster with this membership. Only a node without a log accepts it. */
   | { readonly kind: "bootstrap"; readonly token: Token; readonly membership: Membership }
   | { readonly kind: "propose"; readonly proposals: readonly Proposal[] }
   | { readonly kind: "changeMembership"; readonly token: Token; readonly target: MembershipTarget }

@@ -105,12 +105,12 @@ export class RaftNode<Result> {
     this.#timing = timing;
     this.#core = new RaftCore(timing.core, deps.random, start);
     this.#damage = new StateDamage(deps.stateMachine, deps.logger, () => this.#applier.isBehindLog);
-    const turnWhileRunning = () => {
+    const stepWhileRunning = () => {
       if (this.#state === "running") this.#steps.scheduleAfterInput();
     };
-    this.#ticks = new NodeTicks(deps.clock, timing.tickMs, turnWhileRunning);
-    this.#steps = new StepScheduler(deps.clock, this.#ticks, () => this.#turn());
-    this.#proposing = new ProposalQueue(deps.clock, turnWhileRunning, () => this.#pipeline.slowSyncMs);
+    this.#ticks = new NodeTicks(deps.clock, timing.tickMs, stepWhileRunning);
+    this.#steps = new StepScheduler(deps.clock, this.#ticks, () => this.#runStep());
+    this.#proposing = new ProposalQueue(deps.clock, stepWhileRunning, () => this.#pipeline.slowSyncMs);
     this.#proposals = new ProposalTable(timing.proposalsMax);
     this.#reads = new ReadTable(timing.readsMax, deps.clock);
     this.#loneReads = new LoneReads(deps.stateMachine);
@@ -214,7 +214,7 @@ export class RaftNode<Result> {
       this.assertApplying();
       if (this.#loneReads.admit(this.#core.view, this.#applier.applied)) return Promise.resolve();
       const ready = this.#reads.add(mode);
-      if (this.#loneReads.isTurnDue) this.#steps.scheduleAfterInput();
+      if (this.#loneReads.mustYield) this.#steps.scheduleAfterInput();
       else this.#steps.schedule(1);
       return ready;
     } catch (error) {
@@ -222,7 +222,7 @@ export class RaftNode<Result> {
     }
   }
 
-  /** Founds a cluster with this first membership. @throws AspenError `already_initialized`, `invalid_request` */
+  /** Bootstraps a cluster with this membership. @throws AspenError `already_initialized`, `invalid_request` */
   async bootstrap(membership: Membership): Promise<void> {
     this.#assertRunning();
     const token = this.#nextToken();
@@ -348,7 +348,7 @@ export class RaftNode<Result> {
   }
 
   /** Passes everything that has arrived to the core as one step, which gives one write and one message per follower. */
-  #turn(): void {
+  #runStep(): void {
     if (this.#state !== "running") return;
     const { fault } = this.#deps.stateMachine;
     if (fault !== undefined) return this.#fail({ kind: "storage", fault });

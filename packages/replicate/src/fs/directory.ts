@@ -29,23 +29,23 @@ const SNAPSHOT_FILE = "snapshot";
  */
 const HARMLESS_NAMES = /^(\..*|lost\+found|claim|replicate\.json\.new)$/;
 /** How long to wait for the directory's lock, in case the process that holds it is just ending. */
-const LOCK_PATIENCE_MS = 1_000;
+const LOCK_TIMEOUT_MS = 1_000;
 
 interface DirectoryRecord {
   readonly format: number;
   /** The node's Ed25519 private key, in base64. */
   readonly privateKey: string;
-  /** The group's founding members and this node's configured peers. It is set once the node belongs to a group. */
+  /** The group's initial members and this node's configured peers. It is set once the node belongs to a group. */
   readonly group?: { readonly founders: readonly PeerId[]; readonly peers: readonly PeerEntry[] };
 }
 
 export interface Directory {
   readonly privateKey: Uint8Array;
-  readonly founders: readonly PeerId[] | undefined;
+  readonly initialMembers: readonly PeerId[] | undefined;
   readonly guard: DirectoryGuard;
   readonly logStore: LogStore;
   readonly snapshot: Uint8Array | undefined;
-  readonly writeFounders: (founders: readonly PeerId[]) => Promise<void>;
+  readonly writeInitialMembers: (initialMembers: readonly PeerId[]) => Promise<void>;
   readonly writeSnapshot: (bytes: Uint8Array) => Promise<void>;
   readonly release: () => Promise<void>;
 }
@@ -53,7 +53,7 @@ export interface Directory {
 /** Locks the directory of a node and reads it, or creates it. */
 export async function openDirectory(path: string, peers: readonly PeerEntry[], logger: Logger): Promise<Directory> {
   await makeDirectory(path);
-  const unlock = await lockDirectory(path, "aspen-replicate", LOCK_PATIENCE_MS);
+  const unlock = await lockDirectory(path, "aspen-replicate", LOCK_TIMEOUT_MS);
   if (unlock === undefined) {
     throw new AspenError(
       "conflict",
@@ -81,10 +81,10 @@ export async function openDirectory(path: string, peers: readonly PeerEntry[], l
     return {
       privateKey,
       guard,
-      founders: record.group?.founders,
+      initialMembers: record.group?.founders,
       logStore: opened.store,
       snapshot,
-      writeFounders: (founders) => write(() => writeRecord(path, { ...record, group: { founders, peers } })),
+      writeInitialMembers: (founders) => write(() => writeRecord(path, { ...record, group: { founders, peers } })),
       writeSnapshot: (bytes) => write(() => replaceFile(join(path, SNAPSHOT_FILE), bytes)),
       release: async () => {
         try {

@@ -18,9 +18,9 @@ export interface PeerEntry {
 
 export interface GroupDeps extends AdmissionDeps {
   readonly peers: readonly PeerEntry[];
-  readonly founders: readonly PeerId[] | undefined;
-  /** Stores the group's founding members. They are durable when the promise resolves. */
-  readonly writeFounders: (founders: readonly PeerId[]) => Promise<void>;
+  readonly initialMembers: readonly PeerId[] | undefined;
+  /** Stores the group's initial members. They are durable when the promise resolves. */
+  readonly writeInitialMembers: (initialMembers: readonly PeerId[]) => Promise<void>;
   readonly stopped: AbortSignal;
   readonly onFailed: (error: unknown) => void;
 }
@@ -36,13 +36,13 @@ interface Seat extends PeerEntry {
 
 /**
  * Turns a list of addresses into the members of Raft. Addresses alone cannot identify members: a node that has lost its
- * directory returns at the same address without its log and votes, and must neither vote as the old node nor found a
- * second group. So members are identified by their keys, under these rules:
+ * directory returns at the same address without its log and votes, and must neither vote as the old node nor
+ * bootstrap a second group. So members are identified by their keys, under these rules:
  *
- * - A group is identified by its founders, the nodes that first formed it. A node takes part in only one group, ever,
- *   and stores the founders before it accepts any Raft message.
- * - A node founds a group only if all of its peers are new and have reached the same set of nodes. So one surviving
- *   member of a group prevents the founding of a second one.
+ * - A group is identified by its initial members, the nodes that bootstrapped it. A node takes part in only one group,
+ *   ever, and stores the initial members before it accepts any Raft message.
+ * - A node bootstraps a group only if all of its peers are new and have reached the same set of nodes. So one surviving
+ *   member of a group prevents the bootstrap of a second group.
  * - A new node at the address of a member replaces that member, by a change that a majority of the old members commits.
  */
 export class Group implements RaftPeers {
@@ -52,7 +52,7 @@ export class Group implements RaftPeers {
   readonly #statuses = new Map<PeerId, Status>();
   /** The connected peers that belong to the same group. */
   readonly #nodeIds = new Map<PeerId, NodeId>();
-  #founders: readonly PeerId[] | undefined;
+  #initialMembers: readonly PeerId[] | undefined;
   #step: Promise<void> | undefined;
   isStarting = true;
 
@@ -60,7 +60,7 @@ export class Group implements RaftPeers {
     this.#deps = deps;
     this.#admission = new Admission(deps);
     this.#seats = deps.peers.map((peer) => ({ ...peer, error: new AspenError("unavailable", "no answer yet") }));
-    this.#founders = deps.founders;
+    this.#initialMembers = deps.initialMembers;
     deps.transport.handle(PROTOCOL, {
       onRequest: async ({ peerId, body }) => {
         this.#noteStatus(peerId, body);
@@ -86,7 +86,7 @@ export class Group implements RaftPeers {
   }
 
   start(raft: RaftNode<undefined>): void {
-    for (const seat of this.#seats) this.#follow(seat, raft).catch(this.#deps.onFailed);
+    for (const seat of this.#seats) this.#poll(seat, raft).catch(this.#deps.onFailed);
     this.#advance(raft);
   }
 
@@ -106,9 +106,10 @@ export class Group implements RaftPeers {
   }
 
   #need(): string {
-    const founders = this.#founders ?? [...this.#statuses.values()].find(({ isFounded }) => isFounded)?.peerIds;
-    if (founders === undefined) return "The first start needs all nodes, with the same peers and secret";
-    if (founders.includes(this.#deps.transport.localPeerId)) {
+    const initialMembers =
+      this.#initialMembers ?? [...this.#statuses.values()].find(({ hasGroup }) => hasGroup)?.peerIds;
+    if (initialMembers === undefined) return "The first start needs all nodes, with the same peers and secret";
+    if (initialMembers.includes(this.#deps.transport.localPeerId)) {
       return "A majority of the nodes must run, with their directories";
     }
     return (
@@ -126,10 +127,10 @@ export class Group implements RaftPeers {
     if (status === undefined) return undefined;
     if (status.peerIds.length === 0) return own.length === 0 ? undefined : "has not reached all of its peers";
     if (own.length === 0 || isSame(status.peerIds, own)) return undefined;
-    return status.isFounded ? "belongs to another group" : "has other peers";
+    return status.hasGroup ? "belongs to another group" : "has other peers";
   }
 
-  async #follow(seat: Seat, raft: RaftNode<undefined>): Promise<void> {
+  async #poll(seat: Seat, raft: RaftNode<undefined>): Promise<void> {
     const { transport, clock, stopped } = this.#deps;
     while (!stopped.aborted && seat.peerId !== transport.localPeerId) {
       try {
@@ -168,13 +169,13 @@ export class Group implements RaftPeers {
   #noteStatus(peerId: PeerId, bytes: Uint8Array): void {
     const status = mustDecode(decodeStatus, bytes, "unsupported", "the peer's status cannot be read");
     this.#statuses.set(peerId, status);
-    if (status.isFounded && this.#founders !== undefined && isSame(status.peerIds, this.#founders)) {
+    if (status.hasGroup && this.#initialMembers !== undefined && isSame(status.peerIds, this.#initialMembers)) {
       if (!this.#nodeIds.has(peerId)) this.#nodeIds.set(peerId, nodeIdOf(peerId));
     }
   }
 
   #status(): Status {
-    return { isFounded: this.#founders !== undefined, peerIds: this.#founders ?? this.#seated() ?? [] };
+    return { hasGroup: this.#initialMembers !== undefined, peerIds: this.#initialMembers ?? this.#seated() ?? [] };
   }
 
   /**
@@ -196,17 +197,17 @@ export class Group implements RaftPeers {
 
   async #takeStep(raft: RaftNode<undefined>): Promise<void> {
     if (this.isStarting) this.#assertPeersFit();
-    if (this.#founders === undefined) {
-      const founders = this.#chooseFounders();
-      if (founders === undefined) return;
-      await this.#deps.writeFounders(founders);
-      this.#founders = founders;
+    if (this.#initialMembers === undefined) {
+      const initialMembers = this.#chooseInitialMembers();
+      if (initialMembers === undefined) return;
+      await this.#deps.writeInitialMembers(initialMembers);
+      this.#initialMembers = initialMembers;
     }
     const { last, hardState, role } = raft.view;
-    if (last.index === 0 && hardState.term === 0 && this.#founders.includes(this.#deps.transport.localPeerId)) {
-      // Every founder writes the same first log entry. Raft refuses that if a leader has already reached this node,
-      // which is harmless.
-      await raft.bootstrap({ ...votersOf(this.#founders), outgoingVoters: [] }).catch(ignoreRefusal);
+    if (last.index === 0 && hardState.term === 0 && this.#initialMembers.includes(this.#deps.transport.localPeerId)) {
+      // Every initial member writes the same first log entry. Raft rejects that if a leader has already reached this
+      // node, which is harmless.
+      await raft.bootstrap({ ...votersOf(this.#initialMembers), outgoingVoters: [] }).catch(ignoreRefusal);
     } else if (role === "leader") await this.#replaceLostMembers(raft);
   }
 
@@ -221,7 +222,7 @@ export class Group implements RaftPeers {
     }
     const [first] = this.#seats;
     if (
-      this.#founders === undefined &&
+      this.#initialMembers === undefined &&
       others.length === 0 &&
       /^\/dns\w*\/(?!localhost\/)/.test(first?.address ?? "")
     ) {
@@ -239,15 +240,15 @@ export class Group implements RaftPeers {
     }
   }
 
-  #chooseFounders(): readonly PeerId[] | undefined {
+  #chooseInitialMembers(): readonly PeerId[] | undefined {
     const { localPeerId } = this.#deps.transport;
     const seated = this.#seated();
     const statuses = this.#seats
       .filter(({ peerId }) => peerId !== localPeerId)
       .map(({ peerId }) => (peerId === undefined ? undefined : this.#statuses.get(peerId)));
-    const founded = statuses.flatMap((status) => (status?.isFounded === true ? [status.peerIds] : []));
-    const [founders] = founded;
-    if (founders === undefined) {
+    const groups = statuses.flatMap((status) => (status?.hasGroup === true ? [status.peerIds] : []));
+    const [initialMembers] = groups;
+    if (initialMembers === undefined) {
       return seated !== undefined && statuses.every((status) => isSame(status?.peerIds ?? [], seated))
         ? seated
         : undefined;
@@ -256,15 +257,15 @@ export class Group implements RaftPeers {
     // answered, because that address may turn out to be this node's own.
     const size = statuses.length + 1;
     const isSizeKnown = seated !== undefined || statuses.length < this.#seats.length;
-    const mayFit = founders.length === size || (!isSizeKnown && founders.length === size - 1);
-    if (!mayFit || !founded.every((other) => isSame(other, founders))) {
-      const problem = `peers leads to a group of ${founders.length} nodes, and does not match it`;
+    const mayFit = initialMembers.length === size || (!isSizeKnown && initialMembers.length === size - 1);
+    if (!mayFit || !groups.every((other) => isSame(other, initialMembers))) {
+      const problem = `peers leads to a group of ${initialMembers.length} nodes, and does not match it`;
       throw new AspenError(
         "invalid_request",
         `${problem}: use the peers of its other nodes. A group cannot grow or shrink`,
       );
     }
-    return founders.length === size ? founders : undefined;
+    return initialMembers.length === size ? initialMembers : undefined;
   }
 
   /**
@@ -293,7 +294,7 @@ export function sharedNameError(name: string | undefined): AspenError {
 }
 
 /**
- * Ignores Raft's refusal of a membership change, because the next round of status checks looks at the membership again.
+ * Ignores the error with which Raft rejects a membership change, because the next poll of the peers tries again.
  */
 function ignoreRefusal(error: unknown): void {
   if (!(error instanceof AspenError)) throw error;

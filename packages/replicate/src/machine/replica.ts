@@ -172,7 +172,7 @@ export class Replica implements StateMachine<undefined> {
     if (!(await this.#deps.confirm())) {
       return { kind: "fault", fault: { code: "io_failed", message: "the last commands are not confirmed" } };
     }
-    const fault = await this.#inTurn(async () => {
+    const fault = await this.#afterEarlierWrites(async () => {
       const isNewest = applied.lastApplied.index >= this.#durable.index;
       return this.fault ?? (isNewest ? await this.#store(meta, bytes) : undefined);
     });
@@ -206,7 +206,7 @@ export class Replica implements StateMachine<undefined> {
         if (byteLength <= limits.snapshotBytesMax) chunks.push(bytes);
         return Promise.resolve(STORAGE_DONE);
       },
-      install: () => this.#inTurn(() => this.#install(meta, concatBytes(chunks))),
+      install: () => this.#afterEarlierWrites(() => this.#install(meta, concatBytes(chunks))),
       close: () => Promise.resolve(),
     });
   }
@@ -263,7 +263,7 @@ export class Replica implements StateMachine<undefined> {
     }
   }
 
-  #inTurn<Value>(task: () => Promise<Value>): Promise<Value> {
+  #afterEarlierWrites<Value>(task: () => Promise<Value>): Promise<Value> {
     const done = this.#writing.then(task);
     this.#writing = done;
     return done;

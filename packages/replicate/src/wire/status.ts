@@ -6,25 +6,25 @@ import { limits } from "../limits.ts";
 /** What two nodes tell each other once both have proved the secret. */
 export interface Status {
   /** Whether the node belongs to a group. Once it does, it never changes to another group. */
-  readonly isFounded: boolean;
+  readonly hasGroup: boolean;
   /**
-   * The sorted ids of the group's founders or, without a group, of the node and all of its peers. The list is empty
-   * while a node without a group has not reached all of its peers.
+   * The sorted ids of the group's initial members or, without a group, of the node and all of its peers. The list is
+   * empty while a node without a group has not reached all of its peers.
    */
   readonly peerIds: readonly PeerId[];
 }
 
 export const STATUS_BYTES_MAX = 4_096;
 
-export function encodeStatus({ isFounded, peerIds }: Status): Uint8Array {
-  return encodeRow([isFounded, peerIds]);
+export function encodeStatus({ hasGroup, peerIds }: Status): Uint8Array {
+  return encodeRow([hasGroup, peerIds]);
 }
 
 /** @throws DecodeError */
 export function decodeStatus(bytes: Uint8Array): Status {
   const row = decodeRow(bytes, STATUS_BYTES_MAX);
-  const isFounded = row.boolean("isFounded");
+  const hasGroup = row.boolean("hasGroup");
   const peerIds = row.list("peerIds", limits.peersMax + 1, (items) => items.text("peerId", nodeLimits.peerIdBytesMax));
   row.end();
-  return { isFounded, peerIds };
+  return { hasGroup, peerIds };
 }

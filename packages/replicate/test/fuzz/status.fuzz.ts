@@ -3,8 +3,8 @@ import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { decodeStatus, encodeStatus, STATUS_BYTES_MAX, type Status } from "../../src/wire/status.ts";
 
 const SAMPLES: readonly Status[] = [
-  { isFounded: true, peerIds: ["a", "b"] },
-  { isFounded: false, peerIds: [] },
+  { hasGroup: true, peerIds: ["a", "b"] },
+  { hasGroup: false, peerIds: [] },
 ];
 
 export const target = defineTarget<Status>({

@@ -34,7 +34,7 @@ export const ERROR_CODES = [
   "not_initialized",
   /**
    * The node belongs to a cluster already. Write: not applied. Use that cluster. A node with another, empty
-   * directory can found a new one, which has none of this data.
+   * directory can bootstrap a new cluster, without this data.
    */
   "already_initialized",
   /**

@@ -10,9 +10,9 @@ import { setTimeout as delay } from "node:timers/promises";
 import { AspenError } from "../errors/aspen-error.ts";
 import { addRemedy, systemErrorCode } from "./system-error.ts";
 
-const PATIENCE_MS = 3_000;
+const RETRY_TIMEOUT_MS = 3_000;
 /** A synchronous call waits less, because its thread does nothing else meanwhile. */
-const BLOCKING_PATIENCE_MS = 1_000;
+const BLOCKING_RETRY_TIMEOUT_MS = 1_000;
 const PAUSE_MS = 20;
 /** These calls are never repeated, because they may have had a part of their effect. */
 const FINAL_CALLS = /^(fsync|fdatasync|write|close)$/;
@@ -45,7 +45,7 @@ export async function retryWhileHeld<Result>(
       return await call();
     } catch (error) {
       if (!isHeldFile(error) || finalCodes.includes(systemErrorCode(error))) throw error;
-      if (waitedMs >= PATIENCE_MS) throw addRemedy(error, REMEDY);
+      if (waitedMs >= RETRY_TIMEOUT_MS) throw addRemedy(error, REMEDY);
     }
     await delay(PAUSE_MS);
   }
@@ -57,7 +57,7 @@ export function retryWhileHeldSync<Result>(call: () => Result): Result {
       return call();
     } catch (error) {
       if (!isHeldFile(error)) throw error;
-      if (waitedMs >= BLOCKING_PATIENCE_MS) throw addRemedy(error, REMEDY);
+      if (waitedMs >= BLOCKING_RETRY_TIMEOUT_MS) throw addRemedy(error, REMEDY);
     }
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, PAUSE_MS);
   }

@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import type { KeyValueEntry } from "@aspenjs/kv";
 import { MemoryTable } from "@aspenjs/kv-rules";
 import type { LogId, SnapshotMeta, StorageFault } from "@aspenjs/ports";
-import { savedStateOf, type FoundingState } from "../bootstrap-state.ts";
+import { savedStateOf, type BootstrapState } from "../bootstrap-state.ts";
 import { canonicalChunks, readCanonicalState, type CanonicalState } from "../snapshots/canonical-state.ts";
 import type { StateLimits } from "../limits.ts";
 import { ReplicaState } from "../replica-state.ts";
@@ -105,7 +105,7 @@ export class MemoryStateDisk {
   }
 
   /** Replaces all that the disk holds by the state of a new cluster, as a restore does. @internal */
-  found(entries: readonly KeyValueEntry[], state: FoundingState): void {
+  found(entries: readonly KeyValueEntry[], state: BootstrapState): void {
     this.replace(bytesOf({ entries, state: savedStateOf(state) }));
     this.snapshot = undefined;
     this.incoming = undefined;

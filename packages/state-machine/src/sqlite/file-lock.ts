@@ -11,10 +11,10 @@ export class FileLock {
 
   /**
    * Takes the lock exclusively. Creates the file when it is missing.
-   * @returns `undefined` when it is still locked after `patienceMs`
+   * @returns `undefined` when it is still locked after `timeoutMs`
    */
-  static async forWriting(path: string, patienceMs: number): Promise<FileLock | undefined> {
-    const release = await lockFile(path, openLockFile, patienceMs);
+  static async forWriting(path: string, timeoutMs: number): Promise<FileLock | undefined> {
+    const release = await lockFile(path, openLockFile, timeoutMs);
     return release && new FileLock(release);
   }
 

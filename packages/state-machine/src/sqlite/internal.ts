@@ -1,6 +1,6 @@
 // For the other packages of Aspen. Any release may change or remove these names.
 export { FileLock } from "./file-lock.ts";
-export type { FoundingState } from "../bootstrap-state.ts";
+export type { BootstrapState } from "../bootstrap-state.ts";
 export { SqliteStateBuilder } from "./sqlite-state-builder.ts";
 export { stateFileNames } from "./compat/change-files.ts";
 export { MemoryQueries } from "./queries/memory-queries.ts";

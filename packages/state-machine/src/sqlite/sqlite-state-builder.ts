@@ -5,7 +5,7 @@ import { WRITE_LEVELS } from "@aspenjs/kv/internal";
 import { expiryEntries, writeLevelEntry } from "@aspenjs/kv-rules/internal";
 import { makeDirectory, open, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import { EarlySyncs } from "@aspenjs/runtime/internal/output";
-import { savedStateOf, type FoundingState } from "../bootstrap-state.ts";
+import { savedStateOf, type BootstrapState } from "../bootstrap-state.ts";
 import { storageFaultError } from "../storage-fault-error.ts";
 import { insertEntries } from "./database/entry-writer.ts";
 import { createPrivateFile, openBuilder } from "./database/open-database.ts";
@@ -107,7 +107,7 @@ export class SqliteStateBuilder {
   }
 
   /** Makes the state durable, and checks that keys and leases belong together. @throws AspenError */
-  async finish(state: FoundingState): Promise<void> {
+  async finish(state: BootstrapState): Promise<void> {
     try {
       await guarded(() => this.#complete(state));
     } finally {
@@ -115,7 +115,7 @@ export class SqliteStateBuilder {
     }
   }
 
-  async #complete(state: FoundingState): Promise<void> {
+  async #complete(state: BootstrapState): Promise<void> {
     const { logTimeMs, leases } = state;
     await this.#insertAll();
     withDatabase(openBuilder(this.#path), (database) => {
@@ -157,7 +157,7 @@ export class SqliteStateBuilder {
  */
 const INDEXED_NUMBER_MAX = 2 ** 52;
 
-function isIndexed({ leaseId, isOwnedByKey }: FoundingState["leases"][number]): boolean {
+function isIndexed({ leaseId, isOwnedByKey }: BootstrapState["leases"][number]): boolean {
   return isOwnedByKey && leaseId <= INDEXED_NUMBER_MAX;
 }
 
@@ -165,7 +165,7 @@ function isIndexed({ leaseId, isOwnedByKey }: FoundingState["leases"][number]): 
  * Yields the system entries of the expiry index for these leases, and the write level that enables the index. That
  * level is safe at once, because the only member of the new cluster runs this release.
  */
-function* expiryIndexOf(leases: FoundingState["leases"], logTimeMs: number): Generator<KeyValueEntry> {
+function* expiryIndexOf(leases: BootstrapState["leases"], logTimeMs: number): Generator<KeyValueEntry> {
   const byNumber = leases.map((lease) => ({ ...lease, deadlineMs: logTimeMs + lease.ttlMs }));
   yield* expiryEntries(byNumber.sort((left, right) => left.leaseId - right.leaseId));
   if (leases.length > 0) yield writeLevelEntry(WRITE_LEVELS.expiryIndex);

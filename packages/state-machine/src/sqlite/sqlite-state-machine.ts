@@ -44,7 +44,7 @@ import { BUG, committedOf, faultedPhase, liveIn, refusalIn } from "./machine-par
 import type { Committed, Faulted, MachineParts, Phase } from "./machine-parts.ts";
 import { InlineMaintenance } from "./maintenance/inline-maintenance.ts";
 import type { Maintenance, MaintenanceOutcome, MaintenanceTask } from "./maintenance/maintenance.ts";
-import { PatientMaintenance, reopenPatiently } from "./maintenance/retrying-maintenance.ts";
+import { RetryingMaintenance, reopenWithRetries } from "./maintenance/retrying-maintenance.ts";
 import type { CachePart } from "./memtable/cache-layout.ts";
 import type { CachingMachine } from "./memtable/share-cache.ts";
 import { SharedCache } from "./memtable/shared-cache.ts";
@@ -88,7 +88,7 @@ export class SqliteStateMachine implements CachingMachine {
     this.#maintenance = parts.newMaintenance();
     this.#phase = { kind: "open", live };
     this.#committed = committedOf(live.state);
-    const inline = new PatientMaintenance(new InlineMaintenance(), { ...parts, signal: parts.closing?.signal });
+    const inline = new RetryingMaintenance(new InlineMaintenance(), { ...parts, signal: parts.closing?.signal });
     this.#flusher = new Flusher({
       ...parts,
       write: async (task, isSmall) => {
@@ -411,7 +411,7 @@ export class SqliteStateMachine implements CachingMachine {
     await live.close();
     await swapState(databasePath);
     const reopen = async () => LiveState.open((await prepareState(databasePath, {})).database, live.options);
-    const installed = await reopenPatiently(databasePath, reopen, this.#parts);
+    const installed = await reopenWithRetries(databasePath, reopen, this.#parts);
     this.#committed = committedOf(installed.state);
     this.#readers.noteReplaced();
     damage.clear();

@@ -1,5 +1,5 @@
 /**
- * `fill` applies entries until its small file system is full. `look` opens what that left, and applies the rest again. Each
+ * `fill` applies entries until its small file system is full. `reopen` opens what that left, and applies the rest again. Each
  * prints its result as one line of JSON.
  */
 import { join } from "node:path";

@@ -24,7 +24,7 @@ describe.skipIf(!canMount)("a disk that is full", () => {
     const script =
       `mount -t tmpfs -o size=6m none "${root}" && filled=$(${node} fill) && echo "$filled" && ` +
       `index=$(echo "$filled" | sed 's/.*"index":\\([0-9]*\\).*/\\1/') && ` +
-      `mount -o remount,size=32m "${root}" && ${node} look "$index"`;
+      `mount -o remount,size=32m "${root}" && ${node} reopen "$index"`;
     const [filled = "", reopened = ""] = execFileSync(UNSHARE, ["-m", "sh", "-c", script])
       .toString()
       .trim()

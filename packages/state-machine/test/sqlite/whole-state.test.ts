@@ -222,7 +222,7 @@ const builtEntry = (item: number, byteLength: number): KeyValueEntry => ({
   version: 2,
   ...(item === 5 ? { leaseId: 7 } : {}),
 });
-const FOUNDING = {
+const BOOTSTRAP_STATE = {
   lastApplied: { term: 1, index: 20_000 },
   revision: 20_000,
   logTimeMs: 0,
@@ -234,7 +234,7 @@ test("a state that is built in several batches has all entries, and needs no upg
   const entries = Array.from({ length: 17_000 }, (_, item) => builtEntry(item, item < 20 ? 250_000 : item % 3));
   const builder = await SqliteStateBuilder.create(join(root, "built"));
   for (const part of [entries.slice(0, 7), entries.slice(7)]) await builder.add(part);
-  await builder.finish(FOUNDING);
+  await builder.finish(BOOTSTRAP_STATE);
   const file = new BetterSqlite3(join(root, "built", "state.sqlite"));
   expect(withDatabase(file, (database) => database.pragma("user_version", { simple: true }))).toBe(6);
   const machine = await openMachine({ directory: join(root, "built"), maintenance: "inline" });
@@ -247,6 +247,6 @@ test("a state that is built in several batches has all entries, and needs no upg
 test("a batch that the thread cannot store fails the build", async () => {
   const builder = await SqliteStateBuilder.create(join(root, "twice"));
   await builder.add(Array.from({ length: 20 }, (_, item) => builtEntry(Math.max(1, item), 250_000)));
-  await expect(builder.finish(FOUNDING)).rejects.toEqual(CORRUPT);
+  await expect(builder.finish(BOOTSTRAP_STATE)).rejects.toEqual(CORRUPT);
   await builder.discard();
 });

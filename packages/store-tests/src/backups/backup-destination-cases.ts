@@ -99,11 +99,11 @@ export const backupDestinationCases: readonly AcceptanceCase<BackupDestinationSu
   }),
   requirement("a large file from a reused buffer appears whole, and only at its end", async (one, other, signal) => {
     await one.write("a", text("old"), signal);
-    const look = async (): Promise<void> => {
+    const checkDuringWrite = async (): Promise<void> => {
       deepEqual(await listing(other, signal), ["a 3"]);
       equal(await textOf(other.read("a", signal)), "old");
     };
-    await one.write("a", large(look), signal);
+    await one.write("a", large(checkDuringWrite), signal);
     await assertLarge(other.read("a", signal));
   }),
   requirement("a write does not hold up other calls, and the last to end is whole", async (one, other, signal) => {

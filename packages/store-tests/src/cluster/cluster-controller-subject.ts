@@ -93,14 +93,14 @@ async function changed(
   });
 }
 
-/** Waits, for a limited time, until `look` returns a result. */
+/** Calls `poll` until it returns a result. The test fails after `TRIES_MAX` calls. */
 export async function eventually<Result>(
   subject: Pick<ClusterControllerSubject, "pause">,
   what: string,
-  look: () => Promise<Result | undefined>,
+  poll: () => Promise<Result | undefined>,
 ): Promise<Result> {
   for (let tries = 1; tries <= TRIES_MAX; tries += 1) {
-    const result = await retryWhileBusy(subject, look);
+    const result = await retryWhileBusy(subject, poll);
     if (result !== undefined) return result;
     await subject.pause(PAUSE_MS);
   }

@@ -1,7 +1,7 @@
 import { PassThrough } from "node:stream";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
-import { HANDSHAKE_PATIENCE_MS, HandshakeQueue } from "./handshake-queue.ts";
+import { SLOW_HANDSHAKE_MS, HandshakeQueue } from "./handshake-queue.ts";
 
 const HELLO = Buffer.of(0x16, 3, 1, 0, 2, 7, 7);
 const TIMEOUT_MS = 5_000;
@@ -58,7 +58,7 @@ test("TL6: a slow peer keeps the next one waiting only for a while, and one that
   await connect("a1");
   await connect("a2");
   (await connect("a3")).end();
-  await settle(HANDSHAKE_PATIENCE_MS);
+  await settle(SLOW_HANDSHAKE_MS);
   expect(begun).toEqual(["a1", "a2"]);
 });
 

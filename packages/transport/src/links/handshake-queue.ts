@@ -22,7 +22,7 @@ const RUNNING_SHARE = 1 / 4;
 /**
  * A handshake that takes longer than this stops counting as running, so that a slow peer does not hold up the queue.
  */
-export const HANDSHAKE_PATIENCE_MS = 500;
+export const SLOW_HANDSHAKE_MS = 500;
 
 type QueueLimits = Pick<TransportLimits, "connectionsMax" | "handshakesMax" | "handshakeTimeoutMs">;
 
@@ -44,7 +44,7 @@ export class HandshakeQueue {
   /** The hosts with waiting connections (the keys of `#ready`) in round-robin order. The last host is served next. */
   readonly #hosts: string[] = [];
   #runningCount = 0;
-  #isTurnDue = false;
+  #isStartScheduled = false;
   #isStopped = false;
 
   constructor(clock: Clock, limits: QueueLimits) {
@@ -128,13 +128,13 @@ export class HandshakeQueue {
    * turns.
    */
   #beginNext(): void {
-    if (this.#isTurnDue || this.#runningCount >= this.#limits.handshakesMax * RUNNING_SHARE) return;
+    if (this.#isStartScheduled || this.#runningCount >= this.#limits.handshakesMax * RUNNING_SHARE) return;
     const host = this.#hosts.pop();
     if (host === undefined) return;
     this.#hosts.unshift(host);
-    this.#isTurnDue = true;
+    this.#isStartScheduled = true;
     this.#clock.defer(() => {
-      this.#isTurnDue = false;
+      this.#isStartScheduled = false;
       this.#beginNext();
     });
     this.#ready.get(host)?.at(-1)?.();
@@ -143,7 +143,7 @@ export class HandshakeQueue {
   #run(handshake: () => Promise<void>): void {
     this.#runningCount += 1;
     const over = Promise.withResolvers<void>();
-    const cancelTimer = this.#clock.setTimer(HANDSHAKE_PATIENCE_MS, over.resolve);
+    const cancelTimer = this.#clock.setTimer(SLOW_HANDSHAKE_MS, over.resolve);
     void Promise.race([handshake(), over.promise]).finally(() => {
       cancelTimer();
       this.#runningCount -= 1;

@@ -30,11 +30,11 @@ describe("the handshake", () => {
     decider.link.feed(helloFrame());
     expect([decider.session.kind, decider.events]).toEqual(["open", [`connected ${REMOTE_ID}`]]);
 
-    const follower = startScript({ peerId: DECIDER_ID });
-    follower.link.feed(helloFrame());
-    expect([follower.session.kind, follower.events]).toEqual(["greeted", []]);
-    follower.link.feed(frame(FRAME_KINDS.accept, 0));
-    expect([follower.session.kind, follower.events]).toEqual(["open", [`connected ${DECIDER_ID}`]]);
+    const nonDecider = startScript({ peerId: DECIDER_ID });
+    nonDecider.link.feed(helloFrame());
+    expect([nonDecider.session.kind, nonDecider.events]).toEqual(["greeted", []]);
+    nonDecider.link.feed(frame(FRAME_KINDS.accept, 0));
+    expect([nonDecider.session.kind, nonDecider.events]).toEqual(["open", [`connected ${DECIDER_ID}`]]);
   });
 
   test("another protocol version is answered with both versions, and the link closes", async () => {

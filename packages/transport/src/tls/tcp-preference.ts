@@ -21,7 +21,7 @@ const WEB_SOCKET_PART = /(\/tcp\/\d+)\/(wss?|tls\/ws)(?:\/http-path\/[^/]+)?/;
  * The retry over TCP may take this multiple of the time that the WebSocket upgrade took. A TLS handshake needs about
  * twice the round trips of an upgrade, and some computing.
  */
-const PATIENCE_PER_UPGRADE = 4;
+const TIMEOUT_PER_UPGRADE = 4;
 
 export class TcpPreference implements SessionBackend {
   readonly #backend: SessionBackend;
@@ -96,8 +96,8 @@ export class TcpPreference implements SessionBackend {
     if (target !== undefined && (tcpAddress !== undefined || !this.#hasDialledWebSocket)) {
       const startMs = clock.nowMs();
       await this.#requireUpgrade(target, address, signal);
-      const patienceMs = limits.addressHeadStartMs + PATIENCE_PER_UPGRADE * (clock.nowMs() - startMs);
-      const link = tcpAddress === undefined ? undefined : await this.#tryTcp(tcpAddress, expected, patienceMs, signal);
+      const waitMsMax = limits.addressHeadStartMs + TIMEOUT_PER_UPGRADE * (clock.nowMs() - startMs);
+      const link = tcpAddress === undefined ? undefined : await this.#tryTcp(tcpAddress, expected, waitMsMax, signal);
       if (link !== undefined) return link;
     }
     this.#hasDialledWebSocket = true;
@@ -111,15 +111,15 @@ export class TcpPreference implements SessionBackend {
   async #tryTcp(
     address: string,
     expected: PeerId | undefined,
-    patienceMs: number,
+    waitMsMax: number,
     signal: AbortSignal,
   ): Promise<SessionLink | undefined> {
     const { clock, limits } = this.#parts;
-    const patience = new AbortController();
-    const timeoutMs = Math.min(patienceMs, limits.connectTimeoutMs / 4);
-    const cancelTimer = clock.setTimer(timeoutMs, () => patience.abort(deadlinePassed()));
+    const timeout = new AbortController();
+    const timeoutMs = Math.min(waitMsMax, limits.connectTimeoutMs / 4);
+    const cancelTimer = clock.setTimer(timeoutMs, () => timeout.abort(deadlinePassed()));
     try {
-      return await this.#backend.dial(address, expected, AbortSignal.any([signal, patience.signal]));
+      return await this.#backend.dial(address, expected, AbortSignal.any([signal, timeout.signal]));
     } catch (error) {
       if (signal.aborted || !(error instanceof AspenError)) throw error;
       return undefined;

@@ -23,8 +23,11 @@ import { MountQueue } from "./mount-queue.ts";
 const READ_BYTES = 256 * 1024;
 /** A large file is synced in steps, because one long sync would hold up the other calls and look like a hung mount. */
 const UNSYNCED_BYTES_MAX = 8 * 1024 * 1024;
-/** A turn in the queue costs as much as a `stat`. Longer turns would hold up the signs of life on a slow mount. */
-const STATS_IN_A_TURN = 16;
+/**
+ * A listing runs this many `stat` calls as one call of the `MountQueue`, because queueing a call costs as much as a
+ * `stat`. Larger batches would delay the writes of life files on a slow mount.
+ */
+const STATS_PER_BATCH = 16;
 /** The name of a file while it is written. No finished file has an underscore in its name. */
 const UNFINISHED_NAME = /^[a-z0-9.-]+_[0-9a-f]{16}\.unfinished$/;
 
@@ -51,7 +54,7 @@ export class DirectoryDestination implements BackupDestination {
     const files: DestinationFile[] = [];
     const names = (await this.#names(prefix, signal)).filter(isDestinationName);
     const addFiles = async (): Promise<void> => {
-      for (const name of names.splice(-STATS_IN_A_TURN)) {
+      for (const name of names.splice(-STATS_PER_BATCH)) {
         const stats = await this.#ifPresent(stat(join(this.#directory, name)));
         if (stats?.isFile() === true) files.push({ name, byteLength: stats.size });
       }

@@ -7,10 +7,10 @@ import { AspenError, type Clock } from "@aspenjs/runtime";
 
 const MOUNT_SILENCE_MS_MAX = 60_000;
 
-type Turn = () => Promise<void>;
+type QueuedCall = () => Promise<void>;
 
 /** The running and waiting calls by directory. They are shared, so that opening a hung directory again takes no thread. */
-const queues = new Map<string, Set<Turn>>();
+const queues = new Map<string, Set<QueuedCall>>();
 
 export class MountQueue {
   readonly #directory: string;
@@ -21,32 +21,32 @@ export class MountQueue {
     this.#clock = clock;
   }
 
-  /** Makes the call in its turn. The call is dropped if the caller stops waiting before that. */
+  /** Runs the call after the earlier calls. The call is dropped if the caller stops waiting before it starts. */
   async run<Result>(call: () => Promise<Result>, signal: AbortSignal): Promise<Result> {
     signal.throwIfAborted();
     const { result, drop } = this.#add(call);
     return this.#wait(result, signal).finally(drop);
   }
 
-  /** Makes the call in its turn, even if the caller has stopped waiting. */
+  /** Runs the call after the earlier calls, even if the caller has stopped waiting. */
   cleanUp(call: () => Promise<void>, signal: AbortSignal): Promise<void> {
     return this.#wait(this.#add(call).result, signal);
   }
 
   #add<Result>(call: () => Promise<Result>): { readonly result: Promise<Result>; readonly drop: () => void } {
     const { promise, resolve, reject } = Promise.withResolvers<Result>();
-    const turn: Turn = () => Promise.resolve().then(call).then(resolve, reject);
+    const queued: QueuedCall = () => Promise.resolve().then(call).then(resolve, reject);
     const running = queues.get(this.#directory);
-    const turns = (running ?? new Set<Turn>()).add(turn);
-    if (running === undefined) void this.#drain(turns);
-    return { result: promise, drop: () => void turns.delete(turn) };
+    const queue = (running ?? new Set<QueuedCall>()).add(queued);
+    if (running === undefined) void this.#drain(queue);
+    return { result: promise, drop: () => void queue.delete(queued) };
   }
 
-  async #drain(turns: Set<Turn>): Promise<void> {
-    queues.set(this.#directory, turns);
-    for (const turn of turns) {
-      await turn();
-      turns.delete(turn);
+  async #drain(queue: Set<QueuedCall>): Promise<void> {
+    queues.set(this.#directory, queue);
+    for (const queued of queue) {
+      await queued();
+      queue.delete(queued);
     }
     queues.delete(this.#directory);
   }

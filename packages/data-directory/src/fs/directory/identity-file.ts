@@ -42,7 +42,7 @@ export class IdentityFile implements IdentityStore {
   readonly privateKey: Uint8Array;
   readonly #path: string;
   #record: IdentityRecord;
-  #isFounding = false;
+  #isBootstrapping = false;
 
   private constructor(path: string, record: IdentityRecord) {
     this.#path = path;
@@ -112,7 +112,7 @@ export class IdentityFile implements IdentityStore {
   }
 
   get canLearnClusterId(): boolean {
-    return this.#record.founding === null && !this.#isFounding;
+    return this.#record.founding === null && !this.#isBootstrapping;
   }
 
   async learnClusterId(clusterId: string): Promise<void> {
@@ -127,13 +127,13 @@ export class IdentityFile implements IdentityStore {
    * cluster.
    */
   async replaceClusterId(clusterId: string): Promise<void> {
-    assert(this.canLearnClusterId, "the node has neither learned an id nor begun to found a cluster");
+    assert(this.canLearnClusterId, "the node has neither learned an id nor begun to bootstrap a cluster");
     await this.#update({ ...this.#record, clusterId });
     this.identity.clusterId = clusterId;
   }
 
   async recordFounding(digest: string): Promise<void> {
-    this.#isFounding = true;
+    this.#isBootstrapping = true;
     await this.#update({ ...this.#record, founding: digest });
   }
 

@@ -1,10 +1,11 @@
 /**
- * Makes the first node of a new cluster from the state of another cluster.
+ * Bootstraps a new cluster: creates its first node from the state of another cluster, for a restore or a recovery.
  *
  * Invariants
- * KFN1  The new cluster has an id of its own. Members and tickets of the other one are refused.
- * KFN2  Revisions and log indexes continue above those of the other cluster, and of all that were made from it before.
- *      So a revision or lease id that an old client remembers never means something else here.
+ * KFN1  The new cluster has an id of its own. Members and tickets of the other cluster are rejected.
+ * KFN2  Revisions and log indexes continue above the highest ones of the other cluster, and of all clusters that were
+ *      restored from it before. So a revision or lease id that an old client remembers never means something else
+ *      in the new cluster.
  * KFN3  Until the identity is replaced, the data directory is unchanged. After that, the next start completes an
  *      interrupted change.
  */
@@ -12,7 +13,7 @@ import type { KeyValueEntry, Revision } from "@aspenjs/kv";
 import type { LogId, NodeId } from "@aspenjs/ports";
 import type { Logger, Random } from "@aspenjs/runtime";
 import { readFile } from "@aspenjs/runtime/internal/fs";
-import { SqliteStateBuilder, type FoundingState } from "@aspenjs/state-machine/internal/sqlite";
+import { SqliteStateBuilder, type BootstrapState } from "@aspenjs/state-machine/internal/sqlite";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { dataPaths } from "../../data-paths.ts";
 import type { LogStoreKind } from "../../log-store-kind.ts";
@@ -27,7 +28,7 @@ const WRONG_CLOCK =
   "the clock of this machine is wrong, or that of the old cluster was; revisions continue at a random point above the old " +
   "ones, which may be below those of an earlier restore or recovery";
 
-export interface FoundedNodeOptions {
+export interface BootstrapNodeOptions {
   /** The data directory, which this process has locked. */
   readonly directory: string;
   readonly clusterId: string;
@@ -40,6 +41,7 @@ export interface FoundedNodeOptions {
   readonly prepare?: (staging: string) => Promise<void>;
 }
 
+/** The first node of a new cluster, and the revision at which that cluster starts. */
 export interface Founded {
   readonly nodeId: NodeId;
   readonly clusterId: string;
@@ -47,18 +49,18 @@ export interface Founded {
 }
 
 /** The state that the old cluster had applied, from which the new one starts. */
-export interface OldState extends Omit<FoundingState, "membership"> {
+export interface OldState extends Omit<BootstrapState, "membership"> {
   /** When the old cluster had this state, by its own clock, if that is known. */
   readonly wallMs: number | undefined;
 }
 
-export class FoundedNode {
+export class BootstrapNode {
   /** The builder of the new state. The caller adds the entries to it before `complete`. */
   readonly state: SqliteStateBuilder;
-  readonly #options: FoundedNodeOptions;
+  readonly #options: BootstrapNodeOptions;
   readonly #identity: IdentityFile;
 
-  private constructor(options: FoundedNodeOptions, identity: IdentityFile, state: SqliteStateBuilder) {
+  private constructor(options: BootstrapNodeOptions, identity: IdentityFile, state: SqliteStateBuilder) {
     this.#options = options;
     this.#identity = identity;
     this.state = state;
@@ -69,11 +71,11 @@ export class FoundedNode {
    * the directory.
    * @throws AspenError
    */
-  static async begin(options: FoundedNodeOptions): Promise<FoundedNode> {
+  static async begin(options: BootstrapNodeOptions): Promise<BootstrapNode> {
     const staging = await makeStaging(options.directory);
     await options.prepare?.(staging);
     const identity = await IdentityFile.open({ ...options, directory: staging });
-    return new FoundedNode(options, identity, await SqliteStateBuilder.create(dataPaths(staging).state));
+    return new BootstrapNode(options, identity, await SqliteStateBuilder.create(dataPaths(staging).state));
   }
 
   /**

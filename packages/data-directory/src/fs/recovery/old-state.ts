@@ -3,7 +3,7 @@
  * state. If the log or the state is damaged, it uses what is still readable, and records what was lost.
  */
 import { join } from "node:path";
-import { setImmediate as turn } from "node:timers/promises";
+import { setImmediate } from "node:timers/promises";
 import type { KeyValueStateMachine } from "@aspenjs/kv";
 import { salvageSegments } from "@aspenjs/log-store/internal/segments";
 import type { LogEntry, LogId, LogIndex, LogState, LogStore } from "@aspenjs/ports";
@@ -42,7 +42,7 @@ export interface OldStateTask {
   readonly signal: AbortSignal | undefined;
 }
 
-const TURN_ENTRIES = 4_096;
+const ENTRIES_PER_YIELD = 4_096;
 const READ_BYTES = 1_048_576;
 /**
  * The most lost log entries that are replaced by blank ones. A larger gap means that the state and the log do not
@@ -174,7 +174,7 @@ async function applyRest(
     ? { state: log.state, entries: entriesAfter(log, start) }
     : await salvageSegments(dataPaths(copies).log, start);
   const apply = async (entry: LogEntry): Promise<void> => {
-    if (entry.index % TURN_ENTRIES === 0) await turn();
+    if (entry.index % ENTRIES_PER_YIELD === 0) await setImmediate();
     signal?.throwIfAborted();
     const outcome = await machine.apply([entry]);
     if (outcome.kind !== "applied") throw faultError(outcome.fault);

@@ -31,7 +31,7 @@ import { formatIdentityRecord, logStoreField, type IdentityRecord } from "../dir
 import { STATE_PATH } from "../directory/sqlite-records.ts";
 import { StoppedDirectory } from "../directory/stopped-directory.ts";
 import { currentVersion, upgradeDirectory } from "../upgrade/directory-upgrade.ts";
-import { FoundedNode, randomId, type Founded, type OldState } from "./bootstrap-node.ts";
+import { BootstrapNode, randomId, type Founded, type OldState } from "./bootstrap-node.ts";
 import { keepCurrentFiles, storeFiles } from "./kept-files.ts";
 import { MissingBlobs, type MissingValues } from "./missing-blobs.ts";
 import { findDocuments, type RecoveredDocuments } from "./missing-documents.ts";
@@ -137,7 +137,7 @@ async function prepare(
     founding: null,
     isLogExpected: false,
   };
-  const node = await FoundedNode.begin({
+  const node = await BootstrapNode.begin({
     directory,
     clusterId: next.clusterId,
     nodeId: Number(record.nodeId),
@@ -153,7 +153,7 @@ async function prepare(
   const { old, preview, files } = await takeOldState(task, node).catch(fail);
   const commit = async (): Promise<RecoveredNode> => {
     let oldFiles = "";
-    const founded = await node.complete(old);
+    const created = await node.complete(old);
     await node.commit(async (newLog) => {
       const changes = await keepCurrentFiles(
         directory,
@@ -166,7 +166,7 @@ async function prepare(
     });
     await upgradeDirectory(directory, logger);
     await stopped.close();
-    return { ...founded, oldFiles };
+    return { ...created, oldFiles };
   };
   const discard = async (): Promise<void> => {
     await node.state.discard();
@@ -182,7 +182,7 @@ interface TakenState {
 }
 
 /** Reconstructs the old state, copies its entries into the new node, and salvages damaged documents and blobs. */
-async function takeOldState(task: OldStateTask, node: FoundedNode): Promise<TakenState> {
+async function takeOldState(task: OldStateTask, node: BootstrapNode): Promise<TakenState> {
   const { directory, copies, record, losses, signal } = task;
   const paths = dataPaths(directory);
   try {
@@ -240,7 +240,7 @@ async function takeOldState(task: OldStateTask, node: FoundedNode): Promise<Take
 
 async function takeEntries(
   reader: SnapshotReader,
-  node: FoundedNode,
+  node: BootstrapNode,
   missing: MissingBlobs,
   signal?: AbortSignal,
 ): Promise<void> {

@@ -10,10 +10,10 @@ import { scanBackup } from "../../backups/read-destination.ts";
 import { WITHOUT_DOCUMENTS } from "../../compat/backup-without-documents.ts";
 import { dataPaths } from "../../data-paths.ts";
 import { assertRoom } from "../directory/disk-room.ts";
-import { FoundedNode, type FoundedNodeOptions } from "./bootstrap-node.ts";
+import { BootstrapNode, type BootstrapNodeOptions } from "./bootstrap-node.ts";
 import { StagedDocuments } from "./staged-documents.ts";
 
-export interface UnpackOptions extends FoundedNodeOptions {
+export interface UnpackOptions extends BootstrapNodeOptions {
   readonly source: AsyncIterable<Uint8Array>;
   readonly onBegun?: (head: BackupHead) => void;
   /** Rewrites each batch of the backup's keys and values before the restore stores it. */
@@ -57,7 +57,7 @@ export async function unpackBackup(options: UnpackOptions) {
   onBegun?.(head);
   const stateBytes = PAGE_FACTOR * (head.entryBytes + head.entryCount * ROW_BYTES);
   await assertRoom(directory, "the restore", stateBytes + head.blobBytes + head.documentBytes);
-  const node = await FoundedNode.begin(options);
+  const node = await BootstrapNode.begin(options);
   const staged = dataPaths(dataPaths(directory).staging);
   const blobs = new StagedBlobs(staged.blobs);
   const documents = new StagedDocuments(staged.documents);
@@ -72,11 +72,11 @@ export async function unpackBackup(options: UnpackOptions) {
     await documents.sync();
     const contentFolders = [...(blobs.isUsed ? ["blobs"] : []), ...(documents.isUsed ? ["documents"] : [])];
     const { revision, logTimeMs, momentMs: wallMs } = replay?.outcome ?? { ...head, momentMs: head.createdMs };
-    const founded = await node.complete(
+    const created = await node.complete(
       { lastApplied: head.lastApplied, revision, logTimeMs, leases, wallMs },
       replay && ((first) => [replay.noteEntry(first)]),
     );
-    return { node, contentFolders, counts, restored: { ...founded, head, digest } };
+    return { node, contentFolders, counts, restored: { ...created, head, digest } };
   } catch (error) {
     await Promise.all([blobs.close(), node.state.discard()]);
     throw error;
@@ -84,7 +84,7 @@ export async function unpackBackup(options: UnpackOptions) {
 }
 
 function targetOf(
-  { state }: FoundedNode,
+  { state }: BootstrapNode,
   { blobs, documents }: StagedContent,
   additions: Additions | undefined,
 ): ReplayTarget {
@@ -105,7 +105,7 @@ function targetOf(
  */
 async function takeItems(
   items: Items,
-  node: FoundedNode,
+  node: BootstrapNode,
   { blobs, documents }: StagedContent,
   { amend, additions, replay }: UnpackOptions,
 ): Promise<{ readonly leases: readonly BackupLease[]; readonly digest: string; readonly listedCount: number }> {

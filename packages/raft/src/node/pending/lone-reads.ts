@@ -16,13 +16,13 @@ export class LoneReads {
   }
 
   /** Whether the next read must wait for the event loop. A caller that reads in a loop would otherwise starve timers and I/O. */
-  get isTurnDue(): boolean {
+  get mustYield(): boolean {
     return this.#countSinceStep >= limits.loneReadsMax;
   }
 
   /** Whether the state is fresh enough for a linearizable read now. */
   admit(view: RaftView, applied: LogIndex): boolean {
-    if (view.membership.membership.voters.length !== 1 || this.isTurnDue) return false;
+    if (view.membership.membership.voters.length !== 1 || this.mustYield) return false;
     // After damage or a fault the read takes the normal path, because the node reacts to those in its next step.
     if (this.#stateMachine.damage !== undefined || this.#stateMachine.fault !== undefined) return false;
     if (termToWitness(view, applied, []) === undefined) return false;

@@ -17,12 +17,12 @@ test("R12: a write beyond the bound is refused until another one is answered", a
 
 test("the first entry of a cluster is awaited across a change of the leader, and a write is not", async () => {
   const table = new ProposalTable<string>(2);
-  const founding = table.add(1, 0);
+  const bootstrap = table.add(1, 0);
   const write = table.add(2, 10);
   table.place(1, { index: 1, term: 0 });
   table.place(2, { index: 3, term: 1 });
   table.abandonBehind(0);
-  table.settle([{ index: 1, term: 0 }], ["founded"]);
+  table.settle([{ index: 1, term: 0 }], ["bootstrapped"]);
   await expect(write).rejects.toMatchObject({ details: { outcome: "unknown" } });
-  expect(await founding).toBe("founded");
+  expect(await bootstrap).toBe("bootstrapped");
 });

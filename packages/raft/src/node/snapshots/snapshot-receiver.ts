@@ -53,7 +53,8 @@ export class SnapshotReceiver {
   readonly #deps: SnapshotReceiverDeps;
   readonly #offers = new Map<Token, (decision: SnapshotDecision) => void>();
   #current: TransportStream | undefined;
-  #turn: Promise<void> = Promise.resolve();
+  /** Settles when the latest transfer has ended. Transfers run one at a time. */
+  #lastTransfer: Promise<void> = Promise.resolve();
 
   constructor(deps: SnapshotReceiverDeps) {
     this.#deps = deps;
@@ -84,9 +85,9 @@ export class SnapshotReceiver {
     this.#current?.abort(new AspenError("unavailable", "a newer snapshot replaces this one"));
     this.#current = stream;
     // This transfer starts only after the one that it replaces has closed its sink.
-    const turn = this.#turn.then(() => this.#receive(stream, meta, decision, isRepair ? from : undefined));
-    this.#turn = turn.catch(() => {});
-    await turn;
+    const transfer = this.#lastTransfer.then(() => this.#receive(stream, meta, decision, isRepair ? from : undefined));
+    this.#lastTransfer = transfer.catch(() => {});
+    await transfer;
   }
 
   abort(): void {

@@ -10,7 +10,7 @@ import { addClaim } from "../compat/add-claim.ts";
 import { BSD_LOCK_FLAGS } from "./claim.ts";
 import { PRIVATE_FILE_MODE } from "../durable-file.ts";
 import { systemErrorCode } from "../file-access.ts";
-import { withPatience } from "./retry-lock.ts";
+import { retryLock } from "./retry-lock.ts";
 
 const CLAIM_FILE = "claim";
 
@@ -21,11 +21,11 @@ const HELD_CODES = process.platform === "linux" ? ["EADDRINUSE"] : ["EAGAIN", "E
 type Release = () => Promise<void>;
 
 /**
- * @returns a function that releases the lock once; `undefined` when the directory is still locked after `patienceMs`
+ * @returns a function that releases the lock once; `undefined` when the directory is still locked after `timeoutMs`
  * @throws Error with the system's code
  */
-export function lockDirectory(directory: string, name: string, patienceMs: number): Promise<Release | undefined> {
-  return withPatience(patienceMs, async () => {
+export function lockDirectory(directory: string, name: string, timeoutMs: number): Promise<Release | undefined> {
+  return retryLock(timeoutMs, async () => {
     try {
       const release =
         process.platform === "linux"

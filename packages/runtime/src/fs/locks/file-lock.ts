@@ -9,7 +9,7 @@ import { takeClaim } from "./claim.ts";
 import type { SqlDatabase } from "../checked-table/sql-database.ts";
 import { createEmptyFile } from "../durable-file.ts";
 import { systemErrorCode } from "../file-access.ts";
-import { withPatience } from "./retry-lock.ts";
+import { retryLock } from "./retry-lock.ts";
 
 /** Opens an existing file with better-sqlite3, which this package does not load, and with a `timeout` of 0. */
 type OpenLockFile = (path: string, isReadOnly: boolean) => LockFile;
@@ -17,11 +17,11 @@ type LockFile = Pick<SqlDatabase, "exec"> & { close(): unknown };
 
 /**
  * Locks out writers and readers. Creates the file when it is missing.
- * @returns a function that releases the lock; `undefined` when the file is still locked after `patienceMs`
+ * @returns a function that releases the lock; `undefined` when the file is still locked after `timeoutMs`
  */
-export async function lockFile(path: string, open: OpenLockFile, patienceMs = 0): Promise<(() => void) | undefined> {
+export async function lockFile(path: string, open: OpenLockFile, timeoutMs = 0): Promise<(() => void) | undefined> {
   createEmptyFile(path);
-  return withPatience(patienceMs, () =>
+  return retryLock(timeoutMs, () =>
     // The journal in memory keeps SQLite from creating a journal file next to the lock file.
     addClaim(`${path}-claim`, take(open(path, false), "PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE")),
   );

@@ -2,14 +2,17 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 const PAUSE_MS = 100;
 
-/** Tries again for `patienceMs` while `take` returns `undefined`, because an earlier owner may be about to end. */
-export async function withPatience<Lock>(
-  patienceMs: number,
+/**
+ * Calls `take` until it returns a lock, because the process that holds the lock may be about to exit.
+ * @returns `undefined` if the lock is still held after `timeoutMs`
+ */
+export async function retryLock<Lock>(
+  timeoutMs: number,
   take: () => Promise<Lock | undefined> | Lock | undefined,
 ): Promise<Lock | undefined> {
   for (let waitedMs = 0; ; waitedMs += PAUSE_MS) {
     const lock = await take();
-    if (lock !== undefined || waitedMs >= patienceMs) return lock;
+    if (lock !== undefined || waitedMs >= timeoutMs) return lock;
     await sleep(PAUSE_MS);
   }
 }

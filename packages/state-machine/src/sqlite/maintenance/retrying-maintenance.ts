@@ -18,10 +18,10 @@ interface MaintenanceConditions extends ShortageWait {
 }
 
 /**
- * Repeats a task that has failed for a passing shortage, such as of file descriptors or threads, so that this is no
- * fault (MQ3). If the abort signal ends the wait, the outcome is the fault `closed`.
+ * Retries a task that has failed because of a temporary shortage, such as of file descriptors or threads, so that the
+ * shortage does not stop the node (MQ3). If the abort signal ends the retries, the outcome is the fault `closed`.
  */
-export class PatientMaintenance implements Maintenance {
+export class RetryingMaintenance implements Maintenance {
   readonly #inner: Maintenance;
   readonly #wait: MaintenanceConditions;
 
@@ -70,9 +70,9 @@ export class PatientMaintenance implements Maintenance {
 
 /**
  * Opens the state that a snapshot has just replaced. It retries during a shortage of file descriptors, because the old
- * state is gone and the node has nothing else to answer from.
+ * state is gone and the node has no other state to serve reads from.
  */
-export function reopenPatiently<State>(path: string, open: () => Promise<State>, wait: ShortageWait): Promise<State> {
+export function reopenWithRetries<State>(path: string, open: () => Promise<State>, wait: ShortageWait): Promise<State> {
   return outlastShortage(
     () =>
       open().catch(async (error: unknown) => {
@@ -84,13 +84,13 @@ export function reopenPatiently<State>(path: string, open: () => Promise<State>,
 }
 
 /**
- * Throws `resource_exhausted` if an error came from a passing shortage, so that the caller repeats the work.
+ * Throws `resource_exhausted` if an error came from a temporary shortage, so that the caller retries the work.
  * @param path the database of the work that has failed
  */
 async function throwIfShortage(message: string, origin: ErrorOrigin | undefined, path: string): Promise<void> {
   if (origin === undefined) return;
-  const isPassing = NOT_OPENED.test(origin.code)
+  const isTemporary = NOT_OPENED.test(origin.code)
     ? (await access(path, constants.R_OK | constants.W_OK).catch(systemErrorCode)) === undefined
     : isShortage(Object.assign(new Error(message), origin));
-  if (isPassing) throw new AspenError("resource_exhausted", message);
+  if (isTemporary) throw new AspenError("resource_exhausted", message);
 }

@@ -69,8 +69,8 @@ export class SnapshotDirectory {
     this.#highestNumber += 1;
     const finalPath = snapshotPath(this.#path, this.#highestNumber);
     await renameOver(path, finalPath);
-    await this.#patiently(() => syncDirectory(this.#path));
-    await this.#patiently(() => replaceFile(snapshotMetaPath(finalPath), sealSnapshotMeta(meta)));
+    await this.#withRetries(() => syncDirectory(this.#path));
+    await this.#withRetries(() => replaceFile(snapshotMetaPath(finalPath), sealSnapshotMeta(meta)));
     const replaced = this.#latest;
     this.#latest = { meta, path: finalPath, isVerified: true };
     if (replaced !== undefined) await removeSnapshot(replaced.path);
@@ -97,14 +97,14 @@ export class SnapshotDirectory {
 
   /** Prepares to receive a snapshot. @returns how many bytes of it were received earlier */
   async beginIncoming(meta: SnapshotMeta): Promise<number> {
-    const earlier = await this.#patiently(() => readSnapshotMeta(this.#incomingMetaPath));
+    const earlier = await this.#withRetries(() => readSnapshotMeta(this.#incomingMetaPath));
     if (earlier !== undefined && isSameSnapshot(earlier, meta)) {
       const byteLength = await fileLength(this.incomingPath);
       if (byteLength !== undefined && byteLength <= meta.byteLength) return byteLength;
     }
     await this.dropIncoming();
-    await this.#patiently(() => replaceFile(this.#incomingMetaPath, sealSnapshotMeta(meta)));
-    await this.#patiently(() => createPrivateFile(this.incomingPath));
+    await this.#withRetries(() => replaceFile(this.#incomingMetaPath, sealSnapshotMeta(meta)));
+    await this.#withRetries(() => createPrivateFile(this.incomingPath));
     return 0;
   }
 
@@ -122,7 +122,7 @@ export class SnapshotDirectory {
     await removeDatabase(this.incomingPath);
   }
 
-  #patiently<Result>(work: () => Promise<Result>): Promise<Result> {
+  #withRetries<Result>(work: () => Promise<Result>): Promise<Result> {
     return outlastShortage(work, { logger: this.#logger });
   }
 

@@ -119,8 +119,8 @@ async function rotateInOneRun(invocation: Invocation, clientsMs: number): Promis
   if (!(await waitForClients(invocation, clientsMs))) return EXIT_CODES.unavailable;
   return invocation.withTicket(ticket, invocation.options.endpoint, async (client) => {
     // A node that joined in the meantime needs the new secret, too.
-    const look = () => client.rotateSecret({ step: "look" });
-    const held = await pollStatus(invocation, look, ({ missing }) => missing.length === 0);
+    const poll = () => client.rotateSecret({ step: "look" });
+    const held = await pollStatus(invocation, poll, ({ missing }) => missing.length === 0);
     if (held === undefined) return EXIT_CODES.unavailable;
     await client.rotateSecret({ step: "finish", secretName });
     invocation.hint(RETIRED);

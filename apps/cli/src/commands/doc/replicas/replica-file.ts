@@ -104,10 +104,10 @@ export async function removeReplica(path: string): Promise<void> {
 
 /**
  * Retries `open` while another command has the file or store open.
- * @throws AspenError `conflict` if it is still in use after `replicaPatienceMs`
+ * @throws AspenError `conflict` if it is still in use after `replicaOpenTimeoutMs`
  */
 async function whenFree<Result>(open: () => Promise<Result>): Promise<Result> {
-  const endMs = performance.now() + limits.replicaPatienceMs;
+  const endMs = performance.now() + limits.replicaOpenTimeoutMs;
   for (;;) {
     try {
       return await open();

@@ -14,7 +14,7 @@ interface Step {
  *
  * Only one process can have the file open. Keeping it open for a whole synchronization would block other commands, and
  * opening it for each step would be slow. So steps that follow each other closely share one opening, and the file is
- * closed when no step is waiting, and briefly after `replicaTurnMs`, so that other commands get their turn.
+ * closed when no step is waiting, and briefly after `replicaHoldMsMax`, so that other commands can open it.
  */
 export class ReplicaLender {
   readonly #path: string;
@@ -71,8 +71,8 @@ export class ReplicaLender {
   async #run(): Promise<void> {
     while (this.#steps.length > 0) {
       try {
-        const isTurnOver = await withReplica(this.#path, (document, values) => this.#runSteps(document, values));
-        if (isTurnOver) await delay(2 * limits.replicaRetryMs);
+        const isHeldTooLong = await withReplica(this.#path, (document, values) => this.#runSteps(document, values));
+        if (isHeldTooLong) await delay(2 * limits.replicaRetryMs);
       } catch (error) {
         this.#fault = error;
         if (this.#steps.length === 0) this.#unreported = { error };
@@ -84,11 +84,11 @@ export class ReplicaLender {
 
   /**
    * Runs the queued operations on the document (the steps), while this process has the replica's file open.
-   * @returns true if it stopped because the file has been open for `replicaTurnMs`; false if no step was left, or one
+   * @returns true if it stopped because the file has been open for `replicaHoldMsMax`; false if no step was left, or one
    * has failed
    */
   async #runSteps(document: SharedDocument, values: ReplicaValues): Promise<boolean> {
-    for (const endMs = performance.now() + limits.replicaTurnMs; performance.now() < endMs;) {
+    for (const endMs = performance.now() + limits.replicaHoldMsMax; performance.now() < endMs;) {
       if (this.#steps.length === 0) await this.#linger();
       // A failed step may have left the replica unusable, so the file is closed and opened again for the next step.
       if ((await this.#steps.shift()?.run(document, values)) !== true) return false;

@@ -112,14 +112,14 @@ export class ReplicaLink {
 
   /**
    * Synchronizes the replica with the first peer that answers and accepts its ticket.
-   * @param patienceMs how long to wait for large values while none of them makes progress
+   * @param idleTimeoutMs how long to wait for large values while none of them makes progress
    * @throws AspenError `unavailable` if no peer answers, or the error with which a peer refuses the ticket
    */
-  async synchronize(dialMs: number, patienceMs: number): Promise<SyncResult> {
+  async synchronize(dialMs: number, idleTimeoutMs: number): Promise<SyncResult> {
     let failure: AspenError | undefined;
     for (const peer of await this.#peers()) {
       try {
-        return await this.#synchronizeWith(await this.#connect(peer, dialMs), patienceMs);
+        return await this.#synchronizeWith(await this.#connect(peer, dialMs), idleTimeoutMs);
       } catch (error) {
         if (!(error instanceof AspenError) || this.isOwnFault(error)) throw error;
         // If all peers fail, a refusal is reported in preference to a missing answer, because it tells the user more.
@@ -185,7 +185,7 @@ export class ReplicaLink {
     return peerId;
   }
 
-  async #synchronizeWith(peerId: PeerId, patienceMs: number): Promise<SyncResult> {
+  async #synchronizeWith(peerId: PeerId, idleTimeoutMs: number): Promise<SyncResult> {
     const { lender, values } = this.#parts;
     const first = await this.#exchangeEntries(peerId);
     let { heldBack = [] } = first;
@@ -201,7 +201,7 @@ export class ReplicaLink {
       Promise.resolve(`${peerId} ${replica.durablePosition} ${replica.set.blobs.missingCount}`),
     );
     const known = this.#surveyed?.name === name ? this.#surveyed.lacking : await values.survey(peerId);
-    const lacking = known === NOTHING_LACKING ? known : await values.complete(peerId, known, patienceMs);
+    const lacking = known === NOTHING_LACKING ? known : await values.complete(peerId, known, idleTimeoutMs);
     this.#surveyed = { name, lacking: lacking.here.length + lacking.there.length === 0 ? NOTHING_LACKING : lacking };
     return { heldBack, lacking: lackingTexts(lacking), redatedEntries: first.redatedEntries ?? 0 };
   }

@@ -117,9 +117,9 @@ export class ValueTransfer {
 
   /**
    * Downloads the values that this replica lacks, and waits for the peer to download those that it lacks. Gives up
-   * after `patienceMs` without progress, and returns what is still missing.
+   * after `idleTimeoutMs` without progress, and returns what is still missing.
    */
-  async complete(peerId: PeerId, lacking: Lacking, patienceMs: number): Promise<Lacking> {
+  async complete(peerId: PeerId, lacking: Lacking, idleTimeoutMs: number): Promise<Lacking> {
     let { here, there } = lacking;
     let least = Number.POSITIVE_INFINITY;
     for (let endMs = 0; ; await delay(POLL_MS)) {
@@ -136,7 +136,7 @@ export class ValueTransfer {
       const left = here.length + there.length + 1 / (2 + groups);
       if (left < least) {
         least = left;
-        endMs = performance.now() + patienceMs;
+        endMs = performance.now() + idleTimeoutMs;
       }
       if (performance.now() >= endMs) return { here, there };
     }
