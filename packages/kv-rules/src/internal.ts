@@ -10,5 +10,4 @@ export {
   findRecord,
   leasesIn,
 } from "./leases/expiry-block.ts";
-export { leaseDeadlinesOf } from "./leases/lease-deadlines.ts";
 export { raiseWriteLevel, writeLevelEntry } from "./commands/raise-write-level.ts";

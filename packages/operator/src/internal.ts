@@ -1,7 +1,7 @@
 // For the other packages of Aspen. Any release may change or remove these names.
 export { parseDate } from "./arguments/date-argument.ts";
 export { parseDuration } from "./arguments/duration.ts";
-export { irohArgument, listenArgument, parseEndpoint } from "./arguments/endpoint-address.ts";
+export { asArgument, parseEndpoint } from "./arguments/endpoint-address.ts";
 export { parseMember, parseNodeId, parseNodeIds } from "./arguments/node-argument.ts";
 export { warnOfReplacedFlags } from "./arguments/repeated-flags.ts";
 export {
@@ -44,7 +44,7 @@ export { printable, printableAscii, printableLines, printableTable, safeJson } f
 export { formatBytes, formatCount, formatDuration, ratePerSecond } from "./text/quantity.ts";
 export { shellWord } from "./text/shell-word.ts";
 export { sqlCellJson, sqlRecords } from "./text/sql-json.ts";
-export { cutToWidth, padToWidth, terminalCell, textWidth, wrapWords } from "./text/text-width.ts";
+export { cutToWidth, padToWidth, textWidth, wrapWords } from "./text/text-width.ts";
 export {
   decodeBase64,
   decodeText,

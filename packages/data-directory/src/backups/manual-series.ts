@@ -1,6 +1,6 @@
 /**
  * Stores a backup that a client has fetched at a destination which is not the cluster's own. Such backups form a series
- * without changes and signs of life. Nothing prunes it.
+ * without files of changes and without heartbeats. Nothing prunes that series.
  *
  * Invariant
  * KBM1  A backup is stored by command only where no other series is, so it never changes what another cluster restores.

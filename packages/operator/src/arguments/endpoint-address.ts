@@ -1,5 +1,4 @@
-import { irohAddressOf } from "@aspenjs/ports/internal";
-import { parseListenAddress, parseNodeAddress } from "@aspenjs/protocol/internal";
+import { parseNodeAddress } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { UsageError } from "../usage-error.ts";
 
@@ -9,19 +8,6 @@ import { UsageError } from "../usage-error.ts";
  */
 export function parseEndpoint(text: string): string {
   return asArgument(parseNodeAddress, text);
-}
-
-/** As `parseEndpoint`, for an address to listen on, whose port may be 0. @throws UsageError */
-export function listenArgument(text: string): string {
-  return asArgument(parseListenAddress, text);
-}
-
-/**
- * Converts the URL of an iroh relay into the address to listen on.
- * @throws UsageError
- */
-export function irohArgument(text: string): string {
-  return asArgument(irohAddressOf, text);
 }
 
 /** Runs a parser on a command-line argument, and turns its `AspenError` into a `UsageError`. */

@@ -13,4 +13,4 @@ export {
   shake128,
 } from "./crypto.ts";
 export type { KeyObject } from "./key-object.ts";
-export type { Ed25519BackgroundVerifier, Ed25519Signer, Ed25519Verifier, Sha256 } from "./primitives.ts";
+export type { Ed25519Signer, Sha256 } from "./primitives.ts";

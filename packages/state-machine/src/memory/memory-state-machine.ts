@@ -11,7 +11,6 @@ import type {
   StoredLease,
 } from "@aspenjs/kv";
 import { AllLeases, scanTable, type KeyBounds, type SavedLease } from "@aspenjs/kv-rules";
-import { leaseDeadlinesOf } from "@aspenjs/kv-rules/internal";
 import type {
   AppliedState,
   ApplyOutcome,
@@ -24,6 +23,7 @@ import type {
   TakeSnapshotOutcome,
 } from "@aspenjs/ports";
 import { decodeEntries } from "../decoded-entry.ts";
+import { leaseDeadlinesOf } from "../lease-deadlines.ts";
 import { scanSystem } from "../scan-system.ts";
 import { Blake3 } from "../snapshots/blake3.ts";
 import { isSameSnapshot } from "../snapshots/snapshot-meta.ts";

@@ -14,7 +14,6 @@ import {
   type StoredLease,
 } from "@aspenjs/kv";
 import { scanTable, type KeyBounds, type SavedLease } from "@aspenjs/kv-rules";
-import { leaseDeadlinesOf } from "@aspenjs/kv-rules/internal";
 import {
   isSameLogId,
   type AppliedState,
@@ -32,6 +31,7 @@ import {
 import { AspenError } from "@aspenjs/runtime";
 import { assert, SerialQueue } from "@aspenjs/runtime/internal";
 import { decodeEntries, type DecodedEntry } from "../decoded-entry.ts";
+import { leaseDeadlinesOf } from "../lease-deadlines.ts";
 import { scanSystem } from "../scan-system.ts";
 import { snapshotOrderProblem } from "../snapshots/snapshot-meta.ts";
 import { storageFaultError } from "../storage-fault-error.ts";

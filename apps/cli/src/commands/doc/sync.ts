@@ -1,5 +1,7 @@
 import type { DocumentSynchronization } from "@aspenjs/kv";
-import { irohArgument, listenArgument, parseEndpoint, printable, UsageError } from "@aspenjs/operator/internal";
+import { asArgument, parseEndpoint, printable, UsageError } from "@aspenjs/operator/internal";
+import { irohAddressOf } from "@aspenjs/ports/internal";
+import { parseListenAddress } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { repeatableArgParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
@@ -27,12 +29,12 @@ export function docSyncCommand(): AspenCommand {
     .option(
       "--listen <address>",
       "like --watch, and let other copies connect at this host:port; new tickets of the copy name it",
-      repeatableArgParser(listenArgument),
+      repeatableArgParser((text) => asArgument(parseListenAddress, text)),
     )
     .option(
       "--iroh <url>",
       "like --listen, behind a router: at the URL that aspen-node relay prints",
-      repeatableArgParser(irohArgument),
+      repeatableArgParser((text) => asArgument(irohAddressOf, text)),
     )
     .option(
       "--peer <address>",

@@ -4,6 +4,5 @@
  * @packageDocumentation
  */
 export { takeClaim } from "./claim.ts";
-export { lockCommand } from "./command-lock.ts";
 export { lockDirectory } from "./directory-lock.ts";
 export { isFileClaimed, lockFile, lockFileForReading } from "./file-lock.ts";

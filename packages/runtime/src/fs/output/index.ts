@@ -8,9 +8,7 @@ export { findOutputTarget } from "./output-target.ts";
 export { stageOutputDirectory } from "./staged-directory.ts";
 export { stageOutputFile } from "./staged-file.ts";
 
-export type { TreeFile } from "./file-tree.ts";
 export type { OutputFile, OutputFileOptions } from "./output-file.ts";
 export type { OutputTarget } from "./output-target.ts";
-export type { StagedDirectoryOptions } from "./staged-directory.ts";
-export type { StagedFileOptions, StagedOutput } from "./staged-file.ts";
+export type { StagedOutput } from "./staged-file.ts";
 export { writePrivateOutput } from "./private-output.ts";

@@ -14,13 +14,13 @@ import {
 import { UsageError } from "@aspenjs/operator/internal";
 import { recordOf, type NodeFile } from "@aspenjs/operator/internal/fs";
 import { AspenError } from "@aspenjs/runtime";
-import { lockCommand } from "@aspenjs/runtime/internal/locks";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { parseAllowedOrigins } from "@aspenjs/transport/internal";
 import { mintAdminTicket } from "../../../admin-ticket.ts";
 import { limits } from "../../../limits.ts";
 import type { Host } from "../../../terminal/host.ts";
 import type { ClusterDirectory, PlannedNode } from "./cluster-directory.ts";
+import { lockCommand } from "./command-lock.ts";
 import { findFreePorts } from "./free-port.ts";
 import { nodeCountText } from "./node-count.ts";
 import { findNodeProgram, NodeProcess } from "./node-process.ts";

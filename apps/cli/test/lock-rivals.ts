@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 
 /** Above the highest process ID on Linux. */
 const DEAD_PID = 2 ** 22 + 1;
-const SOURCE = fileURLToPath(new URL("../src/fs/locks/command-lock.ts", import.meta.url));
+const SOURCE = fileURLToPath(new URL("../src/commands/up/local-cluster/command-lock.ts", import.meta.url));
 
 /** Tries to take the lock at the first input, prints the result, and exits at the second input. */
 const RIVAL = `

@@ -1,17 +1,16 @@
 import type { KeyValueStateMachine } from "@aspenjs/kv";
-import type { KeyValueTable } from "../keys/key-value-table.ts";
-import type { LeaseTable } from "./lease-table.ts";
+import type { KeyValueTable, LeaseTable } from "@aspenjs/kv-rules";
 
 type Deadlines = NonNullable<KeyValueStateMachine["deadlines"]>;
 
-export interface LeaseSource {
+interface LeaseSource {
   /** Returns the lease table without any I/O, or `undefined` while the state cannot be read. */
   peek(): LeaseTable | undefined;
   /** Runs a read on the current state. @throws AspenError as the other reads of the state machine */
   read<Result>(read: (leases: LeaseTable, table: KeyValueTable) => Result): Result;
 }
 
-/** Implements `KeyValueStateMachine.deadlines` for a backend that runs these rules. */
+/** Implements `KeyValueStateMachine.deadlines` for the state machines in memory and in SQLite. */
 export function leaseDeadlinesOf(source: LeaseSource): Deadlines {
   return {
     keyFloorMs: () => source.peek()?.keyFloorMs ?? 0,

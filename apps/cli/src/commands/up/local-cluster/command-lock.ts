@@ -8,10 +8,16 @@
  */
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { createFile } from "../durable-file.ts";
-import { ifPresent, readAtMost, systemErrorCode } from "../file-access.ts";
-import { readFile, rm, writeFile } from "../held-files.ts";
-import { isProcessAlive } from "../process-alive.ts";
+import {
+  createFile,
+  ifPresent,
+  isProcessAlive,
+  readAtMost,
+  readFile,
+  rm,
+  systemErrorCode,
+  writeFile,
+} from "@aspenjs/runtime/internal/fs";
 
 const LOCK_BYTES_MAX = 32;
 const RELEASED = "0\n";
