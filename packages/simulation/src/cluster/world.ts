@@ -9,6 +9,7 @@ import type { StateLimits } from "@aspenjs/state-machine";
 import { createMemoryStateMachine } from "@aspenjs/state-machine/memory";
 import { limits, type TransportLimits } from "@aspenjs/transport";
 import { VirtualStateDisk, type StateDisk } from "../disk/state-disk.ts";
+import { watchRejections } from "../event-loop/rejections.ts";
 import { NO_MESSAGE_FAULTS, type MessageCounts, type MessageFaults } from "../network/lossy-transport.ts";
 import type { RouteQuality } from "../network/network-conditions.ts";
 import { VirtualNetwork } from "../network/virtual-network.ts";
@@ -137,6 +138,11 @@ export class World {
 
   failWith(checker: string, error: unknown, prefix = ""): void {
     this.fail(checker, prefix + String(error), isError(error) ? error.stack : undefined);
+  }
+
+  /** Runs the work, and fails the run if a promise is rejected without a handler meanwhile. @internal */
+  failOnRejections(work: () => Promise<void>): Promise<void> {
+    return watchRejections((error) => this.failWith("uncaught", error, "unhandled rejection: "), work);
   }
 
   /** Calls the listener for each elected leader. Returns a function that removes the listener. */

@@ -1,8 +1,12 @@
 import { assert } from "@aspenjs/runtime/internal";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
+import { KeySpace } from "../workload/key-space.ts";
+import { Workload } from "../workload/workload.ts";
 import { faultNamed } from "./fault-catalogue.ts";
 import type { PlannedFault } from "./fault-plan.ts";
 import type { FaultTarget, Undo } from "./fault.ts";
+
+const NO_WORKLOAD = { clientCount: 0, lockHolderCount: 0, watcherCount: 0, thinkMsMax: 0, consistencies: [] };
 
 /** Injects planned faults and ends them after their durations. */
 export class FaultInjector {
@@ -13,6 +17,12 @@ export class FaultInjector {
 
   constructor(target: FaultTarget) {
     this.#target = target;
+  }
+
+  /** Creates an injector for a simulation that brings its own clients. @internal */
+  static withoutWorkload(world: FaultTarget["world"], operator: FaultTarget["operator"]): FaultInjector {
+    const workload = new Workload(world, { ...NO_WORKLOAD, keys: new KeySpace(1) });
+    return new FaultInjector({ world, workload, operator });
   }
 
   /** Schedules the faults of the plan, except those whose time has passed. */

@@ -6,7 +6,6 @@ import { Linearizability } from "../checkers/clients/linearizability.ts";
 import { Liveness } from "../checkers/liveness.ts";
 import { compileHashFunctions, World } from "../cluster/world.ts";
 import type { StateDisk } from "../disk/state-disk.ts";
-import { watchRejections } from "../event-loop/rejections.ts";
 import type { TraceLine, Violation } from "../observation/trace.ts";
 import { SESSION_IDLE_MS_MAX, type RunOptions } from "../options/run-options.ts";
 import type { Workload } from "../workload/workload.ts";
@@ -74,16 +73,13 @@ export async function simulateRun(options: RunOptions, environment: RunEnvironme
   const chaos = new ChaosPhase(world, options);
   const queues = new BoundedQueues(world);
   queues.start();
-  await watchRejections(
-    (error) => world.failWith("uncaught", error, "unhandled rejection: "),
-    async () => {
-      await chaos.run();
-      await expectRecovery(world, checkers);
-      await expectAllDelivered(world, checkers, chaos.workload);
-      if (world.violation === undefined) await new EverydayPhase(world, chaos, checkers).run(options);
-      await expectAllDelivered(world, checkers, chaos.workload);
-    },
-  );
+  await world.failOnRejections(async () => {
+    await chaos.run();
+    await expectRecovery(world, checkers);
+    await expectAllDelivered(world, checkers, chaos.workload);
+    if (world.violation === undefined) await new EverydayPhase(world, chaos, checkers).run(options);
+    await expectAllDelivered(world, checkers, chaos.workload);
+  });
   chaos.workload.abandonCalls();
   const linearizability = new Linearizability({ keys: chaos.keys, history: checkers.history });
   if (world.violation === undefined) {

@@ -5,7 +5,6 @@ import { createCheckers } from "../checkers/all-checkers.ts";
 import { BoundedQueues } from "../checkers/bounded-queues.ts";
 import { Liveness } from "../checkers/liveness.ts";
 import { compileHashFunctions, World } from "../cluster/world.ts";
-import { watchRejections } from "../event-loop/rejections.ts";
 import type { TraceLine, Violation } from "../observation/trace.ts";
 import { Operator } from "../operator/operator.ts";
 import { ScenarioCluster } from "./scenario-cluster.ts";
@@ -80,7 +79,7 @@ export async function runScenario(
     if (options.mustRecover === false) return;
     await new Liveness(world).assertConverged(CONVERGENCE_US, checkers.stateMachineSafety);
   };
-  await watchRejections((error) => world.failWith("uncaught", error, "unhandled rejection: "), run);
+  await world.failOnRejections(run);
   return {
     seed,
     violation: world.violation,

@@ -7,10 +7,7 @@ import {
   drawWriteLevel,
   FaultInjector,
   GENERAL_FAULTS,
-  KeySpace,
   Operator,
-  watchRejections,
-  Workload,
   World,
   type WorldOptions,
 } from "@aspenjs/simulation/internal";
@@ -70,7 +67,6 @@ const NODE_FAULTS = new Set([
   ...["kill-process", "kill-midway", "power-cut", "power-cut-everywhere", "pause-process", "transfer-leadership"],
   ...["isolate-node", "split-cluster", "one-way-cut", "reset-connections", "bad-network", "clock-jump"],
 ]);
-export const NO_WORKLOAD = { clientCount: 0, lockHolderCount: 0, watcherCount: 0, thinkMsMax: 0, consistencies: [] };
 
 export const CLUSTER: Pick<WorldOptions, "config" | "quality" | "pace" | "driftPpmMax"> = {
   config: { tickMs: 50, heartbeatMs: 150, electionMsMin: 450, electionMsMax: 900 },
@@ -97,10 +93,7 @@ export async function simulateCoordination(
   await compileHashFunctions();
   const run = new CoordinationRun(seed, onTraceLine);
   const { world, counts } = run;
-  await watchRejections(
-    (error) => world.failWith("uncaught", error, "unhandled rejection: "),
-    () => run.run(),
-  );
+  await world.failOnRejections(() => run.run());
   return { violation: world.violation, traceHash: world.trace.digest(world.time.eventCount), counts };
 }
 
@@ -171,8 +164,7 @@ class CoordinationRun {
     const { world } = this;
     const { time } = world;
     const random = world.random.child("plan");
-    const workload = new Workload(world, { ...NO_WORKLOAD, keys: new KeySpace(1) });
-    const injector = new FaultInjector({ world, workload, operator });
+    const injector = FaultInjector.withoutWorkload(world, operator);
     const faults = GENERAL_FAULTS.filter(({ name }) => NODE_FAULTS.has(name)).map((fault) => ({
       ...fault,
       durationMsMax: Math.min(fault.durationMsMax, FAULT_MS_MAX),

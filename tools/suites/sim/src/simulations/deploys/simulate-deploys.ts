@@ -6,7 +6,6 @@ import type { TraceLine } from "@aspenjs/simulation";
 import {
   compileHashFunctions,
   drawWriteLevel,
-  watchRejections,
   World,
   type ClusterObserver,
   type WorldOptions,
@@ -93,12 +92,10 @@ async function simulate(profile: Profile, seed: number, onTraceLine: OnTraceLine
   for (const name of Object.keys(profile.firstStarts)) counts[`first start: ${name}`] = 0;
   for (const name of Object.keys({ ...profile.steps, ...LAST_STEPS })) counts[`step: ${name}`] = 0;
   counts["changes watched"] = 0;
-  await watchRejections(
-    (error) => world.failWith("uncaught", error, "unhandled rejection: "),
-    () =>
-      run(deployment, profile, seed).catch((error: unknown) => {
-        if (!(error instanceof RunOver)) throw error;
-      }),
+  await world.failOnRejections(() =>
+    run(deployment, profile, seed).catch((error: unknown) => {
+      if (!(error instanceof RunOver)) throw error;
+    }),
   );
   counts["batches of writes"] = batches.logIds.size;
   counts["simulated ms"] = Math.round(world.time.nowUs / 1_000);

@@ -1,15 +1,7 @@
 import { AspenError } from "@aspenjs/runtime";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { assert } from "@aspenjs/runtime/internal";
-import {
-  drawFaultPlan,
-  FaultInjector,
-  GENERAL_FAULTS,
-  KeySpace,
-  Operator,
-  Workload,
-  type Route,
-} from "@aspenjs/simulation/internal";
+import { drawFaultPlan, FaultInjector, GENERAL_FAULTS, Operator, type Route } from "@aspenjs/simulation/internal";
 import { expectEntries } from "./acknowledged.ts";
 import { addContent, expectMembers, scaleUp } from "./deploy-steps.ts";
 import type { Deployment, Step } from "./deployment.ts";
@@ -20,7 +12,6 @@ const FAULT_NAMES = new Set([
   ...["isolate-node", "isolate-leader", "split-cluster", "one-way-cut", "reset-connections", "bad-network"],
   ...["slow-disk", "state-disk-failure"],
 ]);
-const NO_WORKLOAD = { clientCount: 0, lockHolderCount: 0, watcherCount: 0, thinkMsMax: 0, consistencies: [] };
 const CHAOS_MS = 10_000;
 
 /** Steps in which faults, damaged data or full disks hit a deployment, between deploys or during them. */
@@ -28,8 +19,7 @@ export const TROUBLE_STEPS: Readonly<Record<string, Step>> = {
   async "faults while scaling up"(deployment) {
     const { world, random } = deployment;
     deployment.isHealthy = false;
-    const workload = new Workload(world, { ...NO_WORKLOAD, keys: new KeySpace(1) });
-    const injector = new FaultInjector({ world, workload, operator: new Operator(world, deployment.voterCount) });
+    const injector = FaultInjector.withoutWorkload(world, new Operator(world, deployment.voterCount));
     const faults = GENERAL_FAULTS.filter(({ name }) => FAULT_NAMES.has(name));
     const startMs = Math.ceil(world.time.nowUs / 1_000);
     scaleUp(deployment);

@@ -5,7 +5,10 @@
  */
 import type { FoundPeer, PeerDiscovery, PeerId } from "@aspenjs/ports";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
-import type { NetworkConditions, SimulatedProcess, VirtualTime } from "@aspenjs/simulation/internal";
+import type { SimulatedProcess, World } from "@aspenjs/simulation/internal";
+
+type VirtualTime = World["time"];
+type NetworkConditions = World["network"]["conditions"];
 
 /**
  * The longest delay. Instances are promised to form one cluster only if they find each other within the 3 s for which a

@@ -6,14 +6,11 @@ import {
   drawWriteLevel,
   FaultInjector,
   GENERAL_FAULTS,
-  KeySpace,
   Operator,
   WatchOrder,
-  watchRejections,
-  Workload,
   World,
 } from "@aspenjs/simulation/internal";
-import { CLUSTER, NO_WORKLOAD, type SuiteReport } from "../coordination/simulate-coordination.ts";
+import { CLUSTER, type SuiteReport } from "../coordination/simulate-coordination.ts";
 import { CALLS } from "./calls.ts";
 import { CallChecker, metOverdue } from "./check-calls.ts";
 import { CIRCUMSTANCES, ExpiryLoad, GROUP_KEYS, type Burst } from "./expiry-load.ts";
@@ -39,10 +36,7 @@ export async function simulateExpiry(seed: number, onTraceLine?: (line: TraceLin
   await compileHashFunctions();
   const run = new ExpiryRun(seed, onTraceLine);
   const { world, counts } = run;
-  await watchRejections(
-    (error) => world.failWith("uncaught", error, "unhandled rejection: "),
-    () => run.run(),
-  );
+  await world.failOnRejections(() => run.run());
   return { violation: world.violation, traceHash: world.trace.digest(world.time.eventCount), counts };
 }
 
@@ -77,8 +71,7 @@ class ExpiryRun {
     const load = new ExpiryLoad(world, lifetimes, bursts, this.#count);
     const watchOrder = new WatchOrder(lifetimes, () => 0);
     load.start(watchOrder);
-    const workload = new Workload(world, { ...NO_WORKLOAD, keys: new KeySpace(1) });
-    const injector = new FaultInjector({ world, workload, operator });
+    const injector = FaultInjector.withoutWorkload(world, operator);
     injector.schedule(this.#drawFaults(bursts, startMs, endMs));
     // A lone node has to trust its clock.
     if (world.nodes.size > 1 && this.#random.below(3) > 0) this.#setClocksWrong(load);

@@ -1,6 +1,6 @@
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
 import type { TraceLine } from "@aspenjs/simulation";
-import { compileHashFunctions, watchRejections, World } from "@aspenjs/simulation/internal";
+import { compileHashFunctions, World } from "@aspenjs/simulation/internal";
 import { CLUSTER, type SuiteReport } from "../coordination/simulate-coordination.ts";
 import { TEXT_EVENTS, TextPeer, type TextRun } from "./text-peer.ts";
 
@@ -22,10 +22,7 @@ export async function simulateTexts(seed: number, onTraceLine?: (line: TraceLine
   const run: TextRun = { world, peers: [], letters: new Map(), count };
   const owner = createMemoryDocument({ random: world.random.child("owner") });
   for (const name of ["t1", "t2", "t3"]) run.peers.push(new TextPeer(run, name, () => owner.createTicket()));
-  await watchRejections(
-    (error) => world.failWith("uncaught", error, "unhandled rejection: "),
-    () => check(run),
-  );
+  await world.failOnRejections(() => check(run));
   return { violation: world.violation, traceHash: world.trace.digest(world.time.eventCount), counts };
 }
 

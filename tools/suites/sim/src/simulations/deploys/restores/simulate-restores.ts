@@ -1,7 +1,7 @@
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { assert } from "@aspenjs/runtime/internal";
 import type { TraceLine } from "@aspenjs/simulation";
-import { compileHashFunctions, watchRejections, World, type ClusterObserver } from "@aspenjs/simulation/internal";
+import { compileHashFunctions, World, type ClusterObserver } from "@aspenjs/simulation/internal";
 import type { SuiteReport } from "../../coordination/simulate-coordination.ts";
 import { RunOver } from "../deployment.ts";
 import { drawCluster } from "../simulate-deploys.ts";
@@ -39,12 +39,10 @@ export async function simulateRestores(
   const { counts } = run;
   for (const name of Object.keys(STEPS)) counts[`step: ${name}`] = 0;
   run.count(`peers: ${peers}`);
-  await watchRejections(
-    (error) => world.failWith("uncaught", error, "unhandled rejection: "),
-    () =>
-      takeSteps(run, steps).catch((error: unknown) => {
-        if (!(error instanceof RunOver)) throw error;
-      }),
+  await world.failOnRejections(() =>
+    takeSteps(run, steps).catch((error: unknown) => {
+      if (!(error instanceof RunOver)) throw error;
+    }),
   );
   counts["simulated ms"] = run.nowMs;
   return { violation: world.violation, traceHash: world.trace.digest(world.time.eventCount), counts };
