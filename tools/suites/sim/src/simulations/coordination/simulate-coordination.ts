@@ -16,7 +16,7 @@ import { Fleet } from "./fleet.ts";
 import { Ledger, type Change } from "./ledger.ts";
 import { PROGRAM_FAULTS, type Model, type ModelTools } from "./model.ts";
 import { barrierModel } from "./models/barrier.ts";
-import { electionModel, lockModel, semaphoreModel } from "./models/lines.ts";
+import { electionModel, lockModel, semaphoreModel } from "./models/wait-queues.ts";
 import { partitionsModel, serviceModel } from "./models/members.ts";
 import { counterModel, rateLimitModel, sequenceModel } from "./models/numbers.ts";
 import { QueueModel } from "./models/queue/queue-model.ts";

@@ -123,8 +123,8 @@ export class Calls {
     const rare = [() => this.#remove("remove", id), () => this.#pause(), () => this.#clear()];
     // A job that has lost its worker before often loses it again here, because only a third crash makes a job dead.
     if (state === "active" && life.crashCount > 0 && random.below(2) === 0) return revoke();
-    // The calls that are rare otherwise treat a resting job in a way of their own.
-    if (life.claim?.rest === "stored" && random.below(3) === 0) return random.pick(rare)();
+    // The rare calls have special code for a suspended job, so they are picked more often here.
+    if (life.claim?.suspension === "stored" && random.below(3) === 0) return random.pick(rare)();
     const ofDead = [
       () => this.#call({ kind: "retry", id }, (how) => this.queue.dead.retry(id, how)),
       () => this.#call({ kind: "retry", id: undefined }, (how) => this.queue.dead.retryAll(how)),

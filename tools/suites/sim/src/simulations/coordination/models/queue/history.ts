@@ -20,7 +20,7 @@ import {
   type Run,
   type State,
 } from "./life.ts";
-import { RestCheck } from "./rests.ts";
+import { SuspensionCheck } from "./suspensions.ts";
 import type { RetentionCheck } from "./retention.ts";
 
 /** A call that changes jobs. Without an answer, it may take effect at any later time. */
@@ -51,8 +51,8 @@ export class JobHistory {
     ...["claimed", "completed", "dead", "dead without a retry", "dead of a crash", "retried by hand", "timed out"],
     ...["snoozed", "woken early", "step stored", "removed while it waits", "removed while it is active"],
     ...["removed with stored steps", "taken back by its worker", "completed after its lease had ended"],
-    ...["isolated trial", "permit taken", "suspended", "queued from its rest", "rescued from its rest"],
-    ...["removed while it rests", ...RestCheck.situations],
+    ...["isolated run", "permit taken", "queued asleep", "queued while suspended", "rescued while suspended"],
+    ...["removed while it is suspended", ...SuspensionCheck.situations],
   ];
   readonly prefix: string;
   readonly effects: string;
@@ -62,18 +62,18 @@ export class JobHistory {
   readonly calls: Call[] = [];
   /** For each worker, the number of rate-limit permits that it has taken and no handler has used yet. */
   readonly permits = new Map<string | undefined, number>();
-  /** For each worker, how many resting jobs were removed. It may ask for one permit for each before it notices that. */
-  readonly #removedRests = new Map<string | undefined, number>();
+  /** For each worker, how many suspended jobs were removed. It may ask for one permit for each before it notices that. */
+  readonly #removedSuspensions = new Map<string | undefined, number>();
   readonly #tools: ModelTools;
   readonly #retention: RetentionCheck;
-  readonly #rests: RestCheck;
+  readonly #suspensions: SuspensionCheck;
 
   constructor(tools: ModelTools, name: string, retention: RetentionCheck) {
     this.prefix = `queue/${name}/`;
     this.effects = `effects/${name}/`;
     this.#tools = tools;
     this.#retention = retention;
-    this.#rests = new RestCheck(tools, this);
+    this.#suspensions = new SuspensionCheck(tools, this);
   }
 
   get isPaused(): boolean {
@@ -97,7 +97,7 @@ export class JobHistory {
     for (const { after } of steps) if (after !== undefined) this.#storeStep(after);
     for (const { life, after } of moves) life.enter(this.#stateOf(after), ledger.revision);
     for (const move of moves) this.#explain(move, writer);
-    this.#rests.onCommit(changes, writer);
+    this.#suspensions.onCommit(changes, writer);
     for (const { life, after } of moves) if (life.state === "active") this.#claim(life, after);
     for (const { key, before, after } of steps) {
       const { life } = this.#runIn(before ?? after);
@@ -136,8 +136,8 @@ export class JobHistory {
     const emptyAtUs = Math.max(Number(textOf(before)), Math.floor(ledger.logTimeMs) * 1_000);
     const taken = Math.round((Number(textOf(after)) - emptyAtUs) / ((1_000 * RATE.perMs) / RATE.limit));
     const held = this.where(({ state, claim }) => state === "active" && claim?.worker === worker).length;
-    const removedLeft = (this.#removedRests.get(worker) ?? 0) - Math.max(0, taken - held);
-    this.#removedRests.set(worker, removedLeft);
+    const removedLeft = (this.#removedSuspensions.get(worker) ?? 0) - Math.max(0, taken - held);
+    this.#removedSuspensions.set(worker, removedLeft);
     expect(removedLeft >= 0, `worker ${worker} takes ${taken} permits for the ${held} jobs that it has claimed`);
     expect(
       Number(textOf(after)) <= 1_000 * (ledger.logTimeMs + (RATE.burst * RATE.perMs) / RATE.limit),
@@ -182,18 +182,18 @@ export class JobHistory {
     } else if (!isLive(to)) this.#remove(life, from);
     else if (worker !== undefined) {
       expect(!ledger.entries.has(`${this.prefix}workers/${worker}`), `${life.name} is taken from a worker that lives`);
-      if (life.claim?.rest === "stored") this.#rescueFromRest(life, life.claim);
+      if (life.claim?.suspension === "stored") this.#rescueSuspended(life, life.claim);
       else life.crashCount += 1;
     }
   }
 
   /** The job's next run must be in the same attempt, and its worker cannot take it back (QW7). */
-  #rescueFromRest(life: Life, { lastRun }: Claim): void {
-    assert(lastRun !== undefined, "a resting job has a handler");
+  #rescueSuspended(life: Life, { lastRun }: Claim): void {
+    assert(lastRun !== undefined, "a suspended job has a handler");
     [life.usedAttempts, life.crashCount] = [lastRun.attempt - 1, 0];
     life.claim = undefined;
     life.due.atMs = 0;
-    this.#tools.count("rescued from its rest", life.name);
+    this.#tools.count("rescued while suspended", life.name);
   }
 
   #add(life: Life, { delayMs = 0, once = false }: Job["options"]): void {
@@ -215,12 +215,12 @@ export class JobHistory {
     if (claim?.worker === worker) {
       if (textOf(entry).includes('"trial"') && entry?.version === 2) {
         expect(life.crashCount > 1, `${name} is isolated after ${life.crashCount} crashes`);
-        count("isolated trial", name);
+        count("isolated run", name);
       }
       // If no handler has run, the worker may have missed the answer to its own claim. It then cannot tell the job from
       // that of a crashed worker, and may count one more attempt.
       if (claim.lastRun === undefined) claim.attemptMax = attemptMax;
-      else if (claim.rest !== "stored") count("taken back by its worker", name);
+      else if (claim.suspension !== "stored") count("taken back by its worker", name);
       return;
     }
     life.claim = { worker, revision: ledger.revision, attemptMin: life.usedAttempts + 1, attemptMax };
@@ -256,7 +256,7 @@ export class JobHistory {
       this.#complete(life, claim);
     } else if (run !== undefined && !hasKeptPlace) {
       const isPause = end === "snoozed" || end === "asleep";
-      if (end === "asleep") count(claim.rest === "stored" ? "queued from its rest" : "suspended", name);
+      if (end === "asleep") count(claim.suspension === "stored" ? "queued while suspended" : "queued asleep", name);
       expect(isPause || (end === "threw" && run.attempt < ATTEMPTS), problem);
       [life.usedAttempts, life.crashCount] = [run.attempt - Number(isPause), 0];
       life.due.atMs = 0;
@@ -278,8 +278,8 @@ export class JobHistory {
 
   #remove(life: Life, from: State): void {
     const { expect, count } = this.#tools;
-    const isResting = life.claim?.rest === "stored";
-    const isActive = from === "active" && !isResting;
+    const isSuspended = life.claim?.suspension === "stored";
+    const isActive = from === "active" && !isSuspended;
     const isSpared = (kind: Call["kind"]): boolean => (kind === "replace" ? life.hasStarted : isActive);
     const isCause = ({ kind, takesActive }: Call): boolean =>
       kind === "cancel"
@@ -288,9 +288,9 @@ export class JobHistory {
           life.state === "gone" &&
           (takesActive === true || !isSpared(kind));
     expect(this.#callsFor(life).some(isCause), `${life.name} was ${from}, and is ${life.state} without a cause`);
-    count(`removed while it ${isActive ? "is active" : isResting ? "rests" : "waits"}`, life.name);
+    count(`removed while it ${isActive ? "is active" : isSuspended ? "is suspended" : "waits"}`, life.name);
     const worker = life.claim?.worker;
-    if (isResting) this.#removedRests.set(worker, (this.#removedRests.get(worker) ?? 0) + 1);
+    if (isSuspended) this.#removedSuspensions.set(worker, (this.#removedSuspensions.get(worker) ?? 0) + 1);
     if (life.steps.size > 0) count("removed with stored steps", life.name);
     life.claim = undefined;
     this.#end(life);

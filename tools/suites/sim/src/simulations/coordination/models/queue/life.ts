@@ -8,7 +8,7 @@ import { textOf } from "../../ledger.ts";
 export const ATTEMPTS = 2;
 export const HUGE_STEP = "huge";
 export const SLEEP_PREFIX = "sleep-";
-/** The sleeps that only a wake may end. A job rests in its worker during the first, and is queued for the second. */
+/** The sleeps that only a wake may end. A job is suspended in its worker during the first, and is queued for the second. */
 export const LONG_SLEEPS_MS = [59_000, 3_600_000];
 export const RATE = { limit: 40, perMs: 1_000, burst: 2 };
 export const SNOOZE_MS = { briefly: 150, "until woken": 3_600_000 };
@@ -34,7 +34,7 @@ export interface Job {
   readonly options: AddOptions;
 }
 
-/** `waiting` includes delayed jobs, and those that wait for their group. `active` includes those that rest. */
+/** `waiting` includes delayed jobs, and those that wait for their group. `active` includes suspended jobs. */
 export type State = "waiting" | "active" | "completed" | "cancelled" | "dead" | "gone";
 
 /** One call of a job's handler. It uses its `number` as its result, its written effect and the result of its steps. */
@@ -56,10 +56,10 @@ export interface Claim {
   isTimedOut?: boolean;
   hasLostLease?: boolean;
   /**
-   * The state of the job's rest, until its handler goes on. Only the worker's own deletion of the record makes it
+   * The state of the job's suspension, until its handler resumes. Only the worker's own deletion of the record makes it
    * `ended`, so it stays `stored` if the job is removed, rescued or queued.
    */
-  rest?: "stored" | "ended";
+  suspension?: "stored" | "ended";
 }
 
 export class Life {
@@ -85,7 +85,7 @@ export class Life {
   /** Whether `wake` was called (`given`) or also answered (`told`). A job that snoozes until woken then goes on. */
   approval: "given" | "told" | undefined;
   end: { readonly revision: Revision; readonly atMs: number; readonly run: Run | undefined } | undefined;
-  readonly #states: { readonly revision: Revision; readonly state: State; readonly isResting: boolean }[] = [];
+  readonly #states: { readonly revision: Revision; readonly state: State; readonly isSuspended: boolean }[] = [];
 
   constructor(job: Job) {
     this.job = job;
@@ -105,14 +105,14 @@ export class Life {
     return this.#states.findLast((change) => change.revision <= revision)?.state ?? "gone";
   }
 
-  /** Returns the state that calls must see, for which a resting job is delayed (QW7). */
+  /** Returns the state that calls must see, for which a suspended job is delayed (QW7). */
   shownAt(revision: Revision): State {
-    const { state = "gone", isResting } = this.#states.findLast((change) => change.revision <= revision) ?? {};
-    return isResting ? "waiting" : state;
+    const { state = "gone", isSuspended } = this.#states.findLast((change) => change.revision <= revision) ?? {};
+    return isSuspended ? "waiting" : state;
   }
 
   enter(state: State, revision: Revision): void {
-    this.#states.push({ state, revision, isResting: state === "active" && this.claim?.rest === "stored" });
+    this.#states.push({ state, revision, isSuspended: state === "active" && this.claim?.suspension === "stored" });
   }
 }
 

@@ -53,7 +53,7 @@ export class Workers {
   static readonly situations = [
     ...["runs while an earlier handler of it still runs", "runs again after a conflict", "told of its cancellation"],
     ...["step skipped", "step skipped after a lost lease", "step refused"],
-    ...["read in a step refused", "step kept in memory", "slept", "sleep ended by a wake", "goes on after a rest"],
+    ...["read in a step refused", "step kept in memory", "slept", "sleep ended by a wake", "resumed in memory"],
   ];
   readonly #tools: ModelTools;
   readonly #history: JobHistory;
@@ -173,14 +173,14 @@ export class Workers {
   #checkGoingOn(seat: Seat, { life, claim }: Run): void {
     const { expect, count } = this.#tools;
     expect(
-      claim.rest !== "stored",
-      `${life.name} is ${life.state}, and goes on although its worker has not ended its rest`,
+      claim.suspension !== "stored",
+      `${life.name} is ${life.state}, and goes on although its worker has not ended its suspension`,
     );
     this.#checkSlot(seat, life);
-    if (claim.rest === undefined) return;
-    delete claim.rest;
+    if (claim.suspension === undefined) return;
+    delete claim.suspension;
     this.#usePermit(seat, life);
-    count("goes on after a rest", life.name);
+    count("resumed in memory", life.name);
   }
 
   #checkAbort({ deployedAtMs }: Seat, { life, claim, end }: Run, reason: unknown): void {
@@ -215,7 +215,7 @@ export class Workers {
     if (life.job.sleepsMs.length > 0) {
       const since = ledger.revision;
       await this.#sleep(seat, run, context);
-      // A wake during a rest ends the sleep, and no later snooze, so the handler has to decide again.
+      // A wake during a suspension ends the sleep, and no later snooze, so the handler has to decide again.
       const hasRested = ledger.heldSince(since, (revision) => life.shownAt(revision) !== life.stateAt(revision));
       if (hasRested && this.#history.wasWokenSince(life, since)) isReady = checkReady();
     }

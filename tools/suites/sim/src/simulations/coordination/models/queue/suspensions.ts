@@ -1,6 +1,6 @@
 /**
- * Checks the records of jobs that rest in their workers (QW7), and notes which sleeps a wake has ended. The model's
- * handlers do no plain work beside their sleeps, so none of them may end its rest in a paused queue.
+ * Checks the records of jobs that are suspended in their workers (QW7), and notes which sleeps a wake has ended. The model's
+ * handlers do no untracked work beside their sleeps, so none of them may resume in a paused queue.
  */
 import { textOf, type Change } from "../../ledger.ts";
 import type { ModelTools } from "../../model.ts";
@@ -13,8 +13,8 @@ interface History {
   wasWokenSince(life: Life, revision: number): boolean;
 }
 
-export class RestCheck {
-  static readonly situations = ["rests", "woken while it rests", "rest ended"];
+export class SuspensionCheck {
+  static readonly situations = ["suspended in memory", "woken while suspended", "suspension ended"];
   readonly #tools: ModelTools;
   readonly #history: History;
 
@@ -23,20 +23,23 @@ export class RestCheck {
     this.#history = history;
   }
 
-  /** @param writer the worker whose turn the commit is */
+  /** @param writer the worker whose transaction the commit is */
   onCommit(changes: readonly Change[], writer: string | undefined): void {
     const { expect, ledger } = this.#tools;
     const { prefix, lives } = this.#history;
-    const [active, rests] = [`${prefix}jobs/active/`, `${prefix}rests/`];
+    const [active, suspensions] = [`${prefix}jobs/active/`, `${prefix}rests/`];
     for (const change of changes) {
       const { key, after } = change;
       if (writer === undefined && key.includes("/waits/") && textOf(after).includes('"wokenMs"')) this.#noteMarked(key);
-      const folder = [active, rests].find((each) => key.startsWith(each));
+      const folder = [active, suspensions].find((each) => key.startsWith(each));
       if (folder === undefined) continue;
       const name = key.slice(folder.length);
       const job = ledger.entries.get(active + name);
-      expect(job !== undefined || !ledger.entries.has(rests + name), `the record ${rests + name} has no job`);
-      const life = job && folder === rests ? lives.get(jobOf(job).number) : undefined;
+      expect(
+        job !== undefined || !ledger.entries.has(suspensions + name),
+        `the record ${suspensions + name} has no job`,
+      );
+      const life = job && folder === suspensions ? lives.get(jobOf(job).number) : undefined;
       if (life !== undefined) this.#explain(life, change, writer);
     }
   }
@@ -47,16 +50,16 @@ export class RestCheck {
     const { name, claim } = life;
     if (before !== undefined && after !== undefined) {
       expect(this.#history.wasWokenSince(life, ledger.revision), `the record of ${name} changes without a wake`);
-      return count("woken while it rests", name);
+      return count("woken while suspended", name);
     }
     if (claim === undefined || claim.worker !== writer) {
-      return expect(false, `a rest of ${name} begins or ends without its worker`);
+      return expect(false, `a suspension of ${name} begins or ends without its worker`);
     }
-    expect(claim.lastRun?.end === "asleep", `${name} rests, but its handler does not sleep`);
-    expect(after !== undefined || !this.#history.isPaused, `${name} ends its rest while the queue is paused`);
-    claim.rest = after === undefined ? "ended" : "stored";
+    expect(claim.lastRun?.end === "asleep", `${name} is suspended, but its handler does not sleep`);
+    expect(after !== undefined || !this.#history.isPaused, `${name} resumes while the queue is paused`);
+    claim.suspension = after === undefined ? "ended" : "stored";
     life.enter("active", ledger.revision);
-    count(after === undefined ? "rest ended" : "rests", name);
+    count(after === undefined ? "suspension ended" : "suspended in memory", name);
   }
 
   #noteMarked(key: string): void {

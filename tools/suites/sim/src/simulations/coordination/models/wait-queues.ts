@@ -1,5 +1,5 @@
 /**
- * The models of locks, semaphores and elections. Each is a waiting line of claims (requests for the primitive) in the
+ * The models of locks, semaphores and elections. Each is a wait queue of claims (requests for the primitive) in the
  * order of their commits. A claim may be granted once all earlier claims leave room for it.
  */
 import type { Hold } from "@aspenjs/coordination";
@@ -32,7 +32,7 @@ interface Claim {
   readonly leaseId: number | undefined;
 }
 
-class Line {
+class WaitQueue {
   readonly prefixes: readonly string[];
   /** The fencing tokens of all claims that could rightly be granted at some revision, as earlier ones left room. */
   readonly entitled = new Set<number>();
@@ -147,41 +147,44 @@ class Line {
 }
 
 export function lockModel(tools: ModelTools): Model {
-  const lines = LOCK_NAMES.map((name) => ({ name, line: new Line(tools, `lock/${name}`, EXCLUSIVE) }));
+  const locks = LOCK_NAMES.map((name) => ({ name, waitQueue: new WaitQueue(tools, `lock/${name}`, EXCLUSIVE) }));
   const round = (program: Program): Promise<boolean> =>
     program.several([1, 1, 3, 4], async () => {
       const { co, random } = program;
-      const { name, line } = random.pick(lines);
+      const { name, waitQueue } = random.pick(locks);
       const mode = random.pick(["exclusive", "exclusive", "shared"] as const);
       const method = random.pick(["lock", "lock", "lock", "tryLock"] as const);
-      return line.useAndRelease(program, await program.impatiently((how) => co[method](name, { ...how, mode })));
+      return waitQueue.useAndRelease(program, await program.impatiently((how) => co[method](name, { ...how, mode })));
     });
   return {
-    prefixes: lines.flatMap(({ line }) => line.prefixes),
+    prefixes: locks.flatMap(({ waitQueue }) => waitQueue.prefixes),
     situations: [...CONCURRENT_SITUATIONS, "calls share a transaction"],
     onCommit(changes) {
       const isJoin = changes.some(({ key, after }) => key.startsWith("lock/") && after !== undefined);
       if (isJoin && changes.length > 1) tools.count("calls share a transaction");
-      for (const { line } of lines) line.onCommit(changes);
+      for (const { waitQueue } of locks) waitQueue.onCommit(changes);
     },
     round,
   };
 }
 
 export function semaphoreModel(tools: ModelTools): Model {
-  const line = new Line(tools, "semaphore/a", PERMITS);
+  const waitQueue = new WaitQueue(tools, "semaphore/a", PERMITS);
   const round = (program: Program): Promise<boolean> =>
     program.several([1, 1, 3], async () => {
       const semaphore = program.co.semaphore("a", { limit: PERMITS });
       const permits = program.random.pick([1, 1, 2, PERMITS]);
       const method = program.random.pick(["acquire", "acquire", "tryAcquire"] as const);
-      return line.useAndRelease(program, await program.impatiently((how) => semaphore[method]({ ...how, permits })));
+      return waitQueue.useAndRelease(
+        program,
+        await program.impatiently((how) => semaphore[method]({ ...how, permits })),
+      );
     });
-  return { prefixes: line.prefixes, situations: CONCURRENT_SITUATIONS, onCommit: line.onCommit, round };
+  return { prefixes: waitQueue.prefixes, situations: CONCURRENT_SITUATIONS, onCommit: waitQueue.onCommit, round };
 }
 
 export function electionModel(tools: ModelTools): Model {
-  const line = new Line(tools, "election/a", EXCLUSIVE);
+  const waitQueue = new WaitQueue(tools, "election/a", EXCLUSIVE);
   /** The token of the leader that each program has seen last; `undefined` for none. */
   const seen = new Map<Program, number | undefined>();
   const observe = (program: Program): AsyncDisposable => {
@@ -192,7 +195,7 @@ export function electionModel(tools: ModelTools): Model {
         seen.set(program, leader?.token);
         if (leader === undefined) continue;
         const { token, value, label } = leader;
-        const isRight = token > highest && line.entitled.has(token) && value === label;
+        const isRight = token > highest && waitQueue.entitled.has(token) && value === label;
         tools.expect(isRight, `${program.name} observes the leader with token ${token} after ${highest}`);
         tools.count("observed", token);
         highest = token;
@@ -201,13 +204,13 @@ export function electionModel(tools: ModelTools): Model {
     return leaders;
   };
   return {
-    prefixes: line.prefixes,
+    prefixes: waitQueue.prefixes,
     situations: [...SITUATIONS, "observed"],
-    onCommit: line.onCommit,
+    onCommit: waitQueue.onCommit,
     async round(program) {
       await program.keep("observer", () => observe(program));
       const election = program.co.election("a");
-      await program.impatiently((how) => election.lead(program.name, (hold) => line.use(program, hold), how));
+      await program.impatiently((how) => election.lead(program.name, (hold) => waitQueue.use(program, hold), how));
       return true;
     },
     pending(programs) {
