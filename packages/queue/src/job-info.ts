@@ -95,7 +95,7 @@ export interface JobPage<Job = unknown, Result = unknown> {
 export interface WorkerInfo {
   readonly id: string;
   readonly label: string;
-  /** The worker's host name and process id. Both are missing for a web page and for a worker of release 0.3.0. */
+  /** The worker's host name and process id. Both are missing if the worker does not report them, as in a web page. */
   readonly host?: string;
   readonly pid?: number;
   readonly concurrency: number;

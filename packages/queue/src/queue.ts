@@ -228,7 +228,7 @@ export interface Schedule {
   readonly nextAtMs: number | undefined;
   /**
    * The last occurrence that has got a job, in milliseconds since 1970, and the id of that job for `get`. The id may be
-   * missing if a process of release 0.7.0 or earlier has added the job, or has written the schedule since.
+   * missing if a process that does not derive the ids of scheduled jobs has added the job, or has written the schedule since.
    */
   readonly lastRun?: { readonly atMs: number; readonly jobId?: string } | undefined;
   /**

@@ -70,8 +70,8 @@ export interface JobHeader extends RetryOptions {
    */
   readonly asleep?: string | undefined;
   /**
-   * Is set if the job is in the line because its handler waits for sleeps, or for the retry of a step. Release 0.5.0 copies
-   * this field when it queues the job again, so it applies only while its `at` is that of the header.
+   * Is set if the job is in the line because its handler waits for sleeps, or for the retry of a step. It applies only
+   * while its `at` equals the header's `at` (see `compat/sleeps.ts`).
    */
   readonly suspension?: { readonly at: number; readonly sleeps: NonNullable<JobInfo["sleeps"]> } | undefined;
   /**
@@ -84,7 +84,7 @@ export interface JobHeader extends RetryOptions {
    * job.
    */
   readonly mark?: string;
-  /** The trace context of the call that added the job. Releases before 0.7.0 ignore it. */
+  /** The trace context of the call that added the job. */
   readonly trace?: TraceCarrier;
 }
 

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 
 /** These numbers are facts of the stored format, and not choices. */
-const OF_THE_FORMAT = new Set(["LEVEL", "OWN_ITEMS", "CLAIMED_VERSION", "OWN_ROUND_TRIP_MOVES"]);
+const OF_THE_FORMAT = new Set(["OWN_ITEMS", "CLAIMED_VERSION", "OWN_ROUND_TRIP_MOVES"]);
 
 const cwd = join(import.meta.dirname, "..");
 const namesIn = (text, pattern) => new Set(Array.from(text.matchAll(pattern), ([, name]) => name));

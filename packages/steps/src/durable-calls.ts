@@ -6,6 +6,7 @@
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
 import { type Context, type ResultRequest, retryInOutage } from "@aspenjs/store-kit/internal/primitives";
+import { overrulesFailure } from "./compat/journal-entries.ts";
 import { type Backoff, backoffMsOf } from "./backoff.ts";
 import { messageOf } from "./errors/message.ts";
 import { type Ending, type Note, RECORD_CODEC, type Wait } from "./records.ts";
@@ -51,10 +52,7 @@ type Settled = PromiseSettledResult<Ending>;
 export async function runStep(run: Run, call: Call, { callFunction, isFromFail, retry }: StepWork): Promise<Ending> {
   const { name, repeat } = call;
   const done = run.journal.stepOf(name);
-  // Only release 0.5.0 stores a result without `order`. That release ignores a stored failure of the step, so the job
-  // has continued with the result, and the replay must do the same.
-  const isOverruled = done !== undefined && done.order === undefined;
-  const known = (isOverruled ? undefined : run.journal.noteOf({ kind: "failure", name, repeat })) ?? done;
+  const known = (overrulesFailure(done) ? undefined : run.journal.noteOf({ kind: "failure", name, repeat })) ?? done;
   if (known !== undefined) return replay(run, call, known, retry !== undefined);
   run.checked(() => run.journal.admit(name, "step"));
   // The step starts only after the stored failures have been replayed. The handler may rethrow one of them and be

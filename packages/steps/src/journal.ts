@@ -9,6 +9,7 @@
  */
 import { AspenError } from "@aspenjs/runtime";
 import { escapeName, unescapeName } from "@aspenjs/store-kit/internal/primitives";
+import { endedWait } from "./compat/journal-entries.ts";
 import {
   type Ending,
   endMsOf,
@@ -65,7 +66,7 @@ export class Journal {
       if (record.order > this.#lastOrder) this.#lastOrder = record.order;
     }
     for (const name of [...this.#steps.keys(), ...this.#waits.keys()]) this.#names.add(name);
-    // A worker of release 0.5.0 leaves the wait behind when it finishes a sleep or a step.
+    // A wait is deleted only after the result of its step is stored, so a crash in between leaves the wait behind.
     for (const name of this.#waits.keys()) if (this.#steps.has(name)) this.stageWait(name, undefined);
   }
 
@@ -188,15 +189,12 @@ export class Journal {
     }
   }
 
-  /**
-   * Ends the sleep for which the job was put back into the queue. The sleep's record may not show that it is over,
-   * because release 0.5.0 stores no deadline when it begins a sleep, and marks nothing when it wakes one.
-   */
+  /** Ends the sleep for which the job was put back into the queue, even if the sleep's record does not show it as over. */
   noteSleptOut(name: string, nowMs: number): void {
     const wait = this.#waits.get(name);
     this.sleptOut = name;
     if (this.#steps.has(name) || (wait !== undefined && wait.dueMs <= nowMs)) return;
-    this.stageWait(name, { dueMs: nowMs, untilMs: 0, wokenMs: nowMs, ...wait });
+    this.stageWait(name, endedWait(wait, nowMs));
   }
 
   /**

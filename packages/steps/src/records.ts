@@ -1,6 +1,6 @@
 /**
  * The records of a job's journal, which are JSON values below `job-data/ORIGIN/`. They are stored, so a field never
- * changes its meaning. Release 0.5.0 knows only `steps/`, and deletes the others with the job.
+ * changes its meaning. `compat/journal-entries.ts` says which fields may be missing.
  *
  *     steps/NAME    a step that has succeeded, or a sleep that is over
  *     waits/NAME    a sleep that has begun, or the backoff of a step that will be tried again
@@ -18,7 +18,7 @@ export const NOTES = "notes/";
 
 /** How a call of `step`, `sleep` or `queue.result` has ended. */
 export interface Ending {
-  /** The position among the endings of the job, from 1. Release 0.5.0 stores none. */
+  /** The position among the endings of the job, from 1. */
   readonly order?: number;
   /** Whether other calls were under way at the same time. Only then does the order matter to a later run. */
   readonly isParallel?: true | undefined;
@@ -29,7 +29,7 @@ export interface Ending {
   readonly isSleep?: true;
   /** The step in whose function a parallel call was made, or `null` if there is none. It is missing if that is unknown. */
   readonly parent?: string | null | undefined;
-  /** Whether the handler has acted on this note or sleep (QW6). Release 0.6.0 does not store that. */
+  /** Whether the handler has acted on this note or sleep (QW6). */
   readonly isKept?: boolean;
   /** Marks a step that has had its effect, and whose result had no JSON form. */
   readonly isResultLost?: true;

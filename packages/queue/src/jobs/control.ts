@@ -10,13 +10,8 @@ import { stampOf } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import type { WaitOptions } from "@aspenjs/store-kit";
 import { isOutage } from "@aspenjs/store-kit/internal";
-import {
-  assertInteger,
-  assertOneOf,
-  assertWaitOptions,
-  jsonOrNothing,
-  transaction,
-} from "@aspenjs/store-kit/internal/primitives";
+import { assertInteger, assertOneOf, assertWaitOptions, transaction } from "@aspenjs/store-kit/internal/primitives";
+import { assertNoticesChanges } from "../compat/workers.ts";
 import { isFull } from "../full-store.ts";
 import { JOB_STATES } from "../job-info.ts";
 import type { Retention } from "../job-options.ts";
@@ -66,13 +61,7 @@ export async function guarded(
   const stillRuns = [isAsRead, isAbsent(restKeyOf(keys, entry.key))];
   const { entry: alive } = await context.store.get({ key }, options);
   if (alive === undefined) return transaction(steps, [...stillRuns, isAbsent(key)]);
-  if ((jsonOrNothing(alive.value) as { level?: number } | undefined)?.level === undefined) {
-    throw new AspenError(
-      "unsupported",
-      "a worker of release 0.3.0 runs this job; upgrade it, or wait for the job's end",
-      { details: { id } },
-    );
-  }
+  assertNoticesChanges(alive.value, id);
   return transaction(
     [...steps, { kind: "set", key, value: alive.value, keepLifetime: true }],
     [...stillRuns, exists(key)],

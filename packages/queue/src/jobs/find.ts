@@ -7,7 +7,8 @@ import { blobReaderOf, STAMP_LENGTH, withWholeValues } from "@aspenjs/kv/interna
 import { AspenError } from "@aspenjs/runtime";
 import { scanAll, text, type WaitOptions } from "@aspenjs/store-kit";
 import { type Context, escapeName, unescapeName, wholeEntry } from "@aspenjs/store-kit/internal/primitives";
-import type { JobError, JobInfo, JobState } from "../job-info.ts";
+import { errorOf } from "../compat/job-headers.ts";
+import type { JobInfo, JobState } from "../job-info.ts";
 import { reasonOf } from "../problems.ts";
 import { firstEntries, type Subject } from "../queue-counts.ts";
 import {
@@ -258,17 +259,6 @@ export function attemptsOf(
   // An active job with a high version counts once too. Either its slow worker has taken it back, which is no crash, or
   // it comes from a crash and its next attempt has not begun.
   return Math.min(attempts, used + Number(version > 2 || key.startsWith(keys.active)));
-}
-
-/**
- * Returns the job's last error. The detailed `reason` is used only if it matches the message in `error`, because
- * release 0.3.0 writes only `error` and leaves an older `reason` in place.
- */
-export function errorOf({ error, reason }: JobHeader): JobError | undefined {
-  if (error === undefined) return undefined;
-  return reason !== undefined && error.startsWith(reason.message.slice(0, -1))
-    ? reason
-    : { name: "Error", message: error };
 }
 
 export function infoOf<Job, Result>(

@@ -1,6 +1,6 @@
 /**
  * Searches a queue for two things to repair: ids whose job is lost (`lost-jobs.ts`), and jobs from `replace: "next"`
- * whose id is free, which a worker of release 0.4.0 leaves behind when it ends a job. It also deletes the staged
+ * whose id is free (`compat/stranded-successors.ts`). It also deletes the staged
  * keys that were never committed (`staged-ids.ts`).
  *
  * No call here reads more than a fixed number of keys, unless it finds a lost job. A small queue is searched at once. A
@@ -13,14 +13,14 @@
 import type { KeyValueEntry, TransactionCommand } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";
 import { scanAll, text, type WaitOptions } from "@aspenjs/store-kit";
-import { transaction, unescapeName } from "@aspenjs/store-kit/internal/primitives";
+import { transaction } from "@aspenjs/store-kit/internal/primitives";
+import { queueStrandedSuccessors } from "../compat/stranded-successors.ts";
 import { spanOf } from "../queue-counts.ts";
-import { isAbsent, isEmpty, isUnchanged, laneOf, nearStamp, NO_BYTES, prefixRange, stampIn } from "../queue-keys.ts";
+import { isAbsent, isUnchanged, laneOf, nearStamp, NO_BYTES, prefixRange, stampIn } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import { jobOf } from "../read-job.ts";
-import { writeAll } from "./bulk.ts";
 import { idIn } from "./find.ts";
-import { emptyMove, promoteSuccessor, successorsPrefix } from "./job-steps.ts";
+import { emptyMove, successorsPrefix } from "./job-steps.ts";
 import { deadLetterIfLost } from "./lost-jobs.ts";
 import { dropStagedIds } from "./staged-ids.ts";
 
@@ -45,7 +45,7 @@ export async function searchQueue(queue: AnyQueue, report: Report, options: Wait
     (await hasKeys(queue, keys.ids, options)) &&
     !(await searchIfSmall(queue, report, options)) &&
     (await hasKeys(queue, keys.blocked, options));
-  const nextSuccessor = await searchSuccessors(queue, successorsPrefix(keys), options);
+  const nextSuccessor = await queueStrandedSuccessors(queue, successorsPrefix(keys), options);
   return continuePass(queue, report, options, areIdsLeft ? keys.ids : nextSuccessor);
 }
 
@@ -81,8 +81,8 @@ export async function continuePass(
   if (!succeeded) return true;
   const next = start.startsWith(keys.ids)
     ? ((await searchIds(queue, start, report, options)) ??
-      (await searchSuccessors(queue, successorsPrefix(keys), options)))
-    : await searchSuccessors(queue, start, options);
+      (await queueStrandedSuccessors(queue, successorsPrefix(keys), options)))
+    : await queueStrandedSuccessors(queue, start, options);
   const steps = next === undefined ? [{ kind: "deleteRange", range: prefixRange(folder) } as const] : moveTo(next);
   await context.store.write(transaction(steps, [isUnchanged(position, revision)]), options);
   return next !== undefined;
@@ -142,18 +142,4 @@ async function repairIfLost(queue: AnyQueue, idKey: string, report: Report, opti
   const id = idIn(queue.keys.ids, idKey);
   if (!(await deadLetterIfLost(queue, id, options))) return;
   report(new AspenError("corrupt", `the record of job "${id}" is missing; add the job again`, { details: { id } }));
-}
-
-/** Queues the successors on one page whose id is free. @returns the start of the next page, if there is one */
-async function searchSuccessors(queue: AnyQueue, start: string, options: WaitOptions): Promise<string | undefined> {
-  const { context, keys } = queue;
-  const prefix = successorsPrefix(keys);
-  const range = spanOf(start, spanOf(prefix).end);
-  const { entries, isTruncated } = await context.store.scan({ range, limit: PAGE_KEYS, keysOnly: true }, options);
-  const ids = new Set(
-    entries.map(({ key }) => unescapeName(key.slice(prefix.length, key.indexOf("/", prefix.length)))),
-  );
-  const commands = [...ids].map((id) => transaction(promoteSuccessor(keys, id), [isEmpty(keys.idPrefix(id))]));
-  await writeAll(queue, commands, options);
-  return isTruncated ? entries.at(-1)?.key : undefined;
 }

@@ -3,10 +3,11 @@ import type { Revision } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";
 import type { WaitOptions } from "@aspenjs/store-kit";
 import { assertWaitOptions } from "@aspenjs/store-kit/internal/primitives";
+import { errorOf } from "../compat/job-headers.ts";
 import type { Follower } from "../follow.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import type { StoredJob } from "../stored-job.ts";
-import { errorOf, findEnded, findLive, isBack, searchJob } from "./find.ts";
+import { findEnded, findLive, isBack, searchJob } from "./find.ts";
 import { followJobs } from "./job-waits.ts";
 import { searchSuccessor } from "./successors.ts";
 

@@ -1,14 +1,13 @@
 /** Finds out which sleeps a job is in. Nothing here writes. */
-import { isSleep, STEPS } from "@aspenjs/steps/internal";
+import { isSleep } from "@aspenjs/steps/internal";
 import type { WaitOptions } from "@aspenjs/store-kit";
-import { escapeName } from "@aspenjs/store-kit/internal/primitives";
+import { namedSleeps } from "../compat/sleeps.ts";
 import type { JobInfo } from "../job-info.ts";
 import type { Subject } from "../queue-counts.ts";
 import { originOf } from "../queue-keys.ts";
 import { readWaits } from "./stored-journal.ts";
 import { LISTED_SLEEPS_MAX } from "../stored-job.ts";
 import type { Found } from "./find.ts";
-import { dataPrefix } from "./job-steps.ts";
 
 type Sleeps = NonNullable<JobInfo["sleeps"]>;
 
@@ -21,22 +20,8 @@ export async function sleepsInLine(
   { header }: Found,
   options?: WaitOptions,
 ): Promise<Sleeps | undefined> {
-  const { at, delayMs = 0, suspension, asleep: name, isSnoozed, origin } = header;
-  if (suspension?.at === at) return suspension.sleeps;
-  if (name === undefined || !isSnoozed || origin === undefined) return undefined;
-  // Release 0.5.0 stores only the name, and leaves it in place when the sleep is over.
-  return (await hasEnded(queue, origin, name, options)) ? undefined : [{ name, untilMs: at + delayMs }];
-}
-
-/** Whether the end of this step or sleep is stored. */
-export async function hasEnded(
-  { context, keys }: Subject,
-  origin: string,
-  name: string,
-  options?: WaitOptions,
-): Promise<boolean> {
-  const key = dataPrefix(keys, origin) + STEPS + escapeName("the name of a sleep", name);
-  return (await context.store.get({ key }, options)).entry !== undefined;
+  const { at, suspension } = header;
+  return suspension?.at === at ? suspension.sleeps : namedSleeps(queue, header, options);
 }
 
 /** Returns the sleeps that are under way in a job that a worker has. */

@@ -9,6 +9,8 @@ import { stampOf } from "@aspenjs/kv/internal";
 import { isSleep } from "@aspenjs/steps/internal";
 import type { WaitOptions } from "@aspenjs/store-kit";
 import { assertWaitOptions, escapeName, transaction } from "@aspenjs/store-kit/internal/primitives";
+import { hasEnded } from "../compat/sleeps.ts";
+import { WAKE_TTL_MS } from "../compat/workers.ts";
 import { readLogTime } from "../queue-counts.ts";
 import { identityOf, isUnchanged, NO_BYTES, originOf, UNSORTED_LANE } from "../queue-keys.ts";
 import { type AnyQueue, JSON_CODEC } from "../queue-parts.ts";
@@ -19,13 +21,8 @@ import { storedValue } from "../stored-job.ts";
 import { change } from "./control.ts";
 import type { Found } from "./find.ts";
 import { emptyMove, takeOut, wokenKey } from "./job-steps.ts";
-import { hasEnded, sleepsInLine } from "./sleeps.ts";
+import { sleepsInLine } from "./sleeps.ts";
 
-/**
- * The lifetime of the key that marks a running job as woken. It needs one, because a worker of release 0.3.0 does not
- * delete that key when it ends the job.
- */
-const WAKE_TTL_MS = 7 * 86_400_000;
 /** How many waits one transaction marks. */
 const MARKS_MAX = 300;
 
@@ -96,7 +93,6 @@ async function wakeInLine(wake: Wake, found: Found, isInGroup: boolean): Promise
 
 async function chosenWaits({ queue, sleep, call }: Wake, { entry, header }: Found): Promise<StoredWait[]> {
   const origin = originOf(entry, header);
-  // A worker of release 0.5.0 leaves the stored wait behind when it finishes a sleep.
   if (origin === undefined || (typeof sleep === "string" && (await hasEnded(queue, origin, sleep, call)))) return [];
   const waits = await readWaits(queue, origin, call);
   return waits.filter(({ name, wait }) => sleep === undefined || sleep === (isSleep(wait) && name));

@@ -1,13 +1,14 @@
 /** Builds the transactions that add the jobs of a schedule's due occurrences, and move the schedule past them. */
 import type { TransactionCommand, TransactionOperation } from "@aspenjs/kv";
 import { countFitting, transaction } from "@aspenjs/store-kit/internal/primitives";
+import { lastRunOf } from "../compat/schedules.ts";
 import { occurrenceHash } from "../jobs/derived-ids.ts";
 import { isEmpty, isUnchanged } from "../queue-keys.ts";
 import { type AnyQueue, withHash } from "../queue-parts.ts";
 import { type Stored, storedValue } from "../stored-job.ts";
 import type { NextOccurrence } from "./cron-times.ts";
 import { lastOccurrence } from "./occurrences.ts";
-import { lastRunOf, type ScheduleHeader } from "./stored-schedule.ts";
+import type { ScheduleHeader } from "./stored-schedule.ts";
 
 const SKIP_AFTER_MS = 60_000;
 const JOBS_MAX = 100;

@@ -1,5 +1,6 @@
 import { AspenError } from "@aspenjs/runtime";
 import { assertOneOf, assertOptions, wholeMs } from "@aspenjs/store-kit/internal/primitives";
+import { cronOfInterval } from "../compat/schedules.ts";
 import type { QueueParts } from "../queue-parts.ts";
 import type { IntervalOptions, ScheduleOptions } from "../queue.ts";
 import type { Stored } from "../stored-job.ts";
@@ -43,7 +44,7 @@ export function definitionOf<Job>(
   }
   assertOneOf("missed", missed, ["all", "last", "skip"]);
   assertOneOf("overlap", overlap, [true, false]);
-  const times = everyMs === undefined ? { cron } : { cron: `@every ${everyMs}ms`, everyMs };
+  const times = everyMs === undefined ? { cron } : { cron: cronOfInterval(everyMs), everyMs };
   return {
     header: {
       ...times,

@@ -2,13 +2,14 @@
 import type { KeyValueEntry } from "@aspenjs/kv";
 import { scanPages, type WaitOptions } from "@aspenjs/store-kit";
 import { assertWaitOptions, unescapeName, wholeEntry } from "@aspenjs/store-kit/internal/primitives";
+import { lastRunOf } from "../compat/schedules.ts";
 import { findLive, lastUnder, stateOf } from "../jobs/find.ts";
 import { hindranceOf } from "../jobs/hindrance.ts";
 import type { Subject } from "../queue-counts.ts";
 import { prefixRange } from "../queue-keys.ts";
 import type { Schedule } from "../queue.ts";
 import { AHEAD_MS_MAX } from "./occurrences.ts";
-import { lastRunOf, noScheduleError, type ScheduleHeader, scheduleOf } from "./stored-schedule.ts";
+import { noScheduleError, type ScheduleHeader, scheduleOf } from "./stored-schedule.ts";
 
 /** How late an occurrence must be to show that no process adds jobs. A scheduler that polls may need this long. */
 const OVERDUE_MS = 60_000;
@@ -63,9 +64,7 @@ async function describe(
   if (header === undefined) throw noScheduleError(entry.key);
   const { cron, timeZone, everyMs, job } = header;
   const live = job.id === undefined ? undefined : await findLive(queue, job.id, options);
-  // The job itself is the better source, because releases up to 0.5.0 do not store which occurrences they left out.
-  const lastRun =
-    live?.header.scheduledAt === undefined ? lastRunOf(header) : { atMs: live.header.scheduledAt, jobId: live.id };
+  const lastRun = lastRunOf(header, live);
   let heldUp = whyHeldUp(header, state);
   if (heldUp === undefined && live !== undefined) {
     const waitsFor = await hindranceOf(queue, live, options);

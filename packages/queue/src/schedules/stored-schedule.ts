@@ -9,10 +9,7 @@ import type { Stored } from "../stored-job.ts";
  * milliseconds since 1970.
  */
 export interface ScheduleHeader {
-  /**
-   * The cron expression. With `everyMs` it is a text that release 0.3.0 cannot parse, so that a process of that release
-   * leaves the schedule to newer ones.
-   */
+  /** The cron expression, or the result of `cronOfInterval` if `everyMs` is set. */
   readonly cron: string;
   readonly everyMs?: number;
   readonly timeZone: string;
@@ -22,16 +19,8 @@ export interface ScheduleHeader {
   readonly next: number | null;
   /** The last occurrence that has got its job, or was left out for `overlap: false`; or 0. */
   readonly last: number;
-  /**
-   * The last run, and the value that `last` had when this was written. Releases up to 0.5.0 copy the field unchanged
-   * when they add jobs, so it is out of date if the two values differ.
-   */
+  /** The last run, and the value that `last` had when this was written. Read it with `lastRunOf`. */
   readonly record?: { readonly last: number; readonly run: Schedule["lastRun"] } | undefined;
-}
-
-export function lastRunOf({ last, record, job }: ScheduleHeader): Schedule["lastRun"] {
-  if (record?.last === last) return record.run;
-  return last === 0 ? undefined : { atMs: last, ...(job.id !== undefined && { jobId: job.id }) };
 }
 
 /** Decodes a stored schedule, or returns `undefined` if the value is not one. */

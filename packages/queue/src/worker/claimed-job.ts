@@ -3,6 +3,7 @@
  */
 import type { KeyValueEntry } from "@aspenjs/kv";
 import { ATTEMPTS_DEFAULT } from "@aspenjs/steps/internal";
+import { storedCrashCount } from "../compat/job-headers.ts";
 import { generatedId, identityOf, NO_BYTES, stampIn, UNSORTED_LANE } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import { jobOf } from "../read-job.ts";
@@ -74,13 +75,9 @@ export class ClaimedJob {
     return this.entry.version > CLAIMED_VERSION;
   }
 
-  /**
-   * How many crashes the job was in. Release 0.4.0 stores no count, but writes `trial` after the first, which counts as
-   * one.
-   */
+  /** How many crashes the job was in. */
   get crashCount(): number {
-    const { crashes, trial } = this.job.header;
-    return (crashes ?? Number(trial !== undefined)) + this.#unrecorded.crashes;
+    return storedCrashCount(this.job.header) + this.#unrecorded.crashes;
   }
 
   get past(): CrashHistory {

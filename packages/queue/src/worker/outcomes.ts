@@ -4,6 +4,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { backoffMsOf, isSleep, type Suspension } from "@aspenjs/steps/internal";
 import { messageOf } from "@aspenjs/steps/internal/errors";
 import { transaction } from "@aspenjs/store-kit/internal/primitives";
+import { namedSleepFields } from "../compat/sleeps.ts";
 import { dataPrefix, dropData, finish, takeOut } from "../jobs/job-steps.ts";
 import type { JobsPlan } from "../jobs/replace.ts";
 import { keepAfterEnd, retentionOf } from "../jobs/retention.ts";
@@ -161,7 +162,7 @@ export function suspendedHeader(queue: AnyQueue, claim: Claim, suspension: Suspe
   return changedJob(claim, at, { ...suspendedChange(suspension, at), used: claim.number - 1, delayMs }).header;
 }
 
-/** If the first wait is a sleep, the header names it as release 0.5.0 does, so that its workers can go on with the job. */
+/** Returns the header fields that say what a suspended job waits for: its sleeps, or the error of a step that is retried. */
 function suspendedChange({ waits }: Suspension, at: number): Partial<JobHeader> {
   const sleeps = waits
     .filter(isSleep)
@@ -170,7 +171,7 @@ function suspendedChange({ waits }: Suspension, at: number): Partial<JobHeader> 
   const [first] = waits;
   const cause =
     first && isSleep(first)
-      ? ({ asleep: first.name, isSnoozed: true } as const)
+      ? namedSleepFields(first.name)
       : { asleep: undefined, error: first?.error, reason: undefined };
   return { ...cause, suspension: { at, sleeps } };
 }

@@ -2,7 +2,7 @@
 import { entriesUnder, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { isFull } from "../full-store.ts";
 import { changeAll, writeAll } from "../jobs/bulk.ts";
-import { readRests, restKeyOf, restOf, withRest } from "../jobs/rests.ts";
+import { readRests, restOf, withRest } from "../jobs/rests.ts";
 import { readLogTime } from "../queue-counts.ts";
 import { isAbsent, isUnchanged, NO_BYTES, prefixRange } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
@@ -54,17 +54,4 @@ export async function rescueRests(queue: AnyQueue, worker: string, signal: Abort
     );
     await writeAll(queue, deletions, options);
   }
-}
-
-/** Deletes the records of jobs that are gone. A client or a worker of an earlier release leaves them behind. */
-export async function dropOrphanedRests(
-  queue: AnyQueue,
-  jobKeys: readonly string[],
-  signal: AbortSignal,
-): Promise<void> {
-  // By the time a deletion arrives, the same worker may have the job again, with a new record.
-  const deletions = jobKeys.map((key) =>
-    transaction([{ kind: "delete", key: restKeyOf(queue.keys, key) }], [isAbsent(key)]),
-  );
-  await writeAll(queue, deletions, { signal });
 }

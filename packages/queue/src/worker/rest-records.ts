@@ -10,6 +10,7 @@ import { changedKey } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { heapBytesMax } from "@aspenjs/runtime/internal";
 import { retryInOutage, transaction } from "@aspenjs/store-kit/internal/primitives";
+import { dropOrphanedRests } from "../compat/orphaned-rests.ts";
 import { follow } from "../follow.ts";
 import { isFull } from "../full-store.ts";
 import { lastUnder } from "../jobs/find.ts";
@@ -17,7 +18,6 @@ import { emptyMove } from "../jobs/job-steps.ts";
 import { jobKeyOf, readRests, type Rest, restKeyOf } from "../jobs/rests.ts";
 import { exists, isAbsent, prefixRange } from "../queue-keys.ts";
 import { type AnyQueue, JSON_CODEC } from "../queue-parts.ts";
-import { dropOrphanedRests } from "./rescue-rests.ts";
 
 /** The jobs that rest in the workers of one client take at most this share of the heap, and this many bytes (QW11). */
 const HEAP_SHARE = 1 / 8;

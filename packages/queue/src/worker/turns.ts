@@ -6,6 +6,7 @@ import type { KeyValueEntry, OperationResult, TransactionOperation, TransactionR
 import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
 import { type Wait, WAITS } from "@aspenjs/steps/internal";
 import { countFitting, jsonOrNothing, retryInOutage, transaction } from "@aspenjs/store-kit/internal/primitives";
+import { dropOrphanedRests } from "../compat/orphaned-rests.ts";
 import { isFull, retryUntilStored } from "../full-store.ts";
 import { follow } from "../follow.ts";
 import { dataPrefix, emptyMove } from "../jobs/job-steps.ts";
@@ -16,7 +17,6 @@ import type { Attempt } from "./attempt.ts";
 import type { Item, QueueStatus, Turn, Verdict, WorkerEvent, Write } from "./core/messages.ts";
 import type { WorkerCore } from "./core/worker-core.ts";
 import { JobNotifier } from "./job-notifier.ts";
-import { dropOrphanedRests } from "./rescue-rests.ts";
 import { Throttle } from "./throttle.ts";
 import { readWorkerJobs } from "./worker-jobs.ts";
 import { WorkerKeys } from "./worker-keys.ts";

@@ -3,6 +3,7 @@ import { AspenError, type CancelTimer } from "@aspenjs/runtime";
 import { unlessAborted } from "@aspenjs/runtime/internal";
 import { isOutage } from "@aspenjs/store-kit/internal";
 import { type Context, retryInOutage, transaction } from "@aspenjs/store-kit/internal/primitives";
+import { WORKER_LEVEL } from "../compat/workers.ts";
 import { isFull } from "../full-store.ts";
 import { exists, isUnchanged, moveOne, prefixRange, type QueueKeys } from "../queue-keys.ts";
 import { type AnyQueue, JSON_CODEC } from "../queue-parts.ts";
@@ -12,11 +13,6 @@ import type { WorkerParts } from "./worker-parts.ts";
 import { poolOf } from "./worker-pool.ts";
 
 const TOTALS_DELAY_MS = 1_000;
-/**
- * The protocol level in a worker's key. It tells other clients that the worker notices when they change that key, which
- * they need in order to cancel a running job (QO1). Release 0.3.0 writes no level.
- */
-const LEVEL = 2;
 
 type Parts = Pick<WorkerParts<unknown>, "ttlMs" | "concurrency" | "rate"> & { readonly queue: AnyQueue };
 
@@ -109,7 +105,12 @@ export class WorkerKeys {
       }
       const leaseId = await unlessAborted(this.#lease.current(), signal);
       const { concurrency, rate } = this.#parts;
-      const value = JSON_CODEC.encode({ ...owner, concurrency, level: LEVEL, ...(rate && { rate: bucketOf(rate) }) });
+      const value = JSON_CODEC.encode({
+        ...owner,
+        concurrency,
+        level: WORKER_LEVEL,
+        ...(rate && { rate: bucketOf(rate) }),
+      });
       this.turn += 2;
       const steps = [this.key, this.#turnKey(0)].map((key) => ({ kind: "set", key, value, leaseId }) as const);
       await store

@@ -13,7 +13,7 @@ export function leftOutOf(
   hasBegun: (name: string) => boolean,
   step?: string,
 ): string[] {
-  // A parallel call without `parent`, such as one of release 0.6.0, may lie inside any parallel step that has ended
+  // A parallel call whose `parent` is unknown may lie inside any parallel step that has ended
   // later, and whose function a replay does not call.
   const mayBeNested = ({ isParallel, parent }: Ending): boolean => isParallel === true && parent === undefined;
   const outer = finished.filter(([name, record]) => hasBegun(name) && record.isParallel && !record.isSleep);

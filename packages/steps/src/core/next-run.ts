@@ -2,6 +2,7 @@
  * Decides which calls a retry makes again (QW6, QW9). The same rules apply to a handler and to the function of a step,
  * and "the code" below means either. A note is the stored failure of a step, or a stored result of `queue.result`.
  */
+import { wasActedOn } from "../compat/journal-entries.ts";
 import type { Ending, Note } from "../records.ts";
 import type { Call } from "./open-calls.ts";
 import { rejectedTogether, rivalsOf } from "./waiters.ts";
@@ -44,9 +45,8 @@ export function planNextRun(past: Past, setback: Setback, scope: "handler" | "st
   // A handler that calls a failed step again, as p-retry does, gets all those tries again.
   const repeated = new Set(causes.map(({ name }) => name));
   const lastOrder = Math.max(0, ...Array.from(steps.values(), ({ order = 0 }) => order));
-  // Release 0.6.0 does not store `isKept`, so a later step is the only sign that its handler has acted on a note.
-  const stays = ({ kind, name, order, isKept = order < lastOrder }: Note): boolean =>
-    kind === "late" || (isKept && !repeated.has(name));
+  const stays = (note: Note): boolean =>
+    note.kind === "late" || (wasActedOn(note, lastOrder) && !repeated.has(note.name));
   const kept = failuresBeside(calls, new Set(notes.filter(stays).map(({ order }) => order))).filter(
     ({ name }) => !repeated.has(name),
   );
