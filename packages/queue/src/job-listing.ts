@@ -5,7 +5,7 @@ import { environmentOf } from "@aspenjs/store-kit/internal";
 import { escapeName, PREFIX_DEFAULT } from "@aspenjs/store-kit/internal/primitives";
 import { attemptsOf, foundAt, stateOf } from "./jobs/find.ts";
 import { successorsPrefix } from "./jobs/job-steps.ts";
-import { readRests, withRest } from "./jobs/rests.ts";
+import { readRests, withRest } from "./jobs/suspensions.ts";
 import { isSuccessorId } from "./jobs/successors.ts";
 import { NO_BYTES, prefixRange, QueueKeys } from "./queue-keys.ts";
 

@@ -6,7 +6,7 @@ import type { WaitOptions } from "@aspenjs/store-kit";
 import { assertWaitOptions, type Context, transaction, wholeEntry } from "@aspenjs/store-kit/internal/primitives";
 import type { JobState } from "./job-info.ts";
 import { successorsPrefix } from "./jobs/job-steps.ts";
-import { restsPrefix } from "./jobs/rests.ts";
+import { restsPrefix } from "./jobs/suspensions.ts";
 import { prefixRange, type QueueKeys } from "./queue-keys.ts";
 import type { QueueCounts } from "./queue.ts";
 import { isLost, jobOf } from "./read-job.ts";

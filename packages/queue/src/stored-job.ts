@@ -76,7 +76,7 @@ export interface JobHeader extends RetryOptions {
   readonly suspension?: { readonly at: number; readonly sleeps: NonNullable<JobInfo["sleeps"]> } | undefined;
   /**
    * The number of the attempt that runs isolated, which means with no other job from a crash beside it. See
-   * `trials.ts`.
+   * `isolated-runs.ts`.
    */
   readonly trial?: number | undefined;
   /**

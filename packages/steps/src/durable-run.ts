@@ -22,7 +22,7 @@ import { copyOf, runResult, runSleep, runStep, type StepWork } from "./durable-c
 import type { Journal } from "./journal.ts";
 import { LateCalls } from "./late-calls.ts";
 import type { Ending } from "./records.ts";
-import { RunHolds } from "./run-holds.ts";
+import { RunHolds } from "./run-locks.ts";
 import type { DurableHost } from "./run-host.ts";
 import { RunPath, type Sequel, type Unfinished } from "./run-path.ts";
 import { Sequencer } from "./sequencer.ts";

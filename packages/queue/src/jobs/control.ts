@@ -34,7 +34,7 @@ import {
   takeOutOfGroup,
 } from "./job-steps.ts";
 import { deadLetterIfLost } from "./lost-jobs.ts";
-import { readRests, restKeyOf, withRest } from "./rests.ts";
+import { readRests, restKeyOf, withRest } from "./suspensions.ts";
 import { clearKeptUntil, keepAfterEnd, retentionOf, trimKept } from "./retention.ts";
 import { QueueSettings } from "./settings.ts";
 import { searchSuccessor } from "./successors.ts";

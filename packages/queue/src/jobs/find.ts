@@ -26,7 +26,7 @@ import type { QueueParts } from "../queue-parts.ts";
 import { isLost, jobOf, waitEndOf } from "../read-job.ts";
 import type { JobHeader, StoredJob } from "../stored-job.ts";
 import { successorsPrefix } from "./job-steps.ts";
-import { readRest } from "./rests.ts";
+import { readRest } from "./suspensions.ts";
 
 /**
  * How many rounds a search for a job makes. A round misses a job only if that is moved back to the queue meanwhile,

@@ -27,10 +27,10 @@ import {
   stateOf,
   workerOf,
 } from "./find.ts";
-import { delayOf, hindranceOf, stepsOf } from "./hindrance.ts";
+import { delayOf, hindranceOf, stepsOf } from "./blocking-reason.ts";
 import { dataPrefix } from "./job-steps.ts";
 import { followJobs } from "./job-waits.ts";
-import { jobKeyOf, readRests, restsPrefix, withRest } from "./rests.ts";
+import { jobKeyOf, readRests, restsPrefix, withRest } from "./suspensions.ts";
 import { sleepsInLine, sleepsInWorker } from "./sleeps.ts";
 import { findSuccessor, isSuccessorId } from "./successors.ts";
 

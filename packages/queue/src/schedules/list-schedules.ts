@@ -4,7 +4,7 @@ import { scanPages, type WaitOptions } from "@aspenjs/store-kit";
 import { assertWaitOptions, unescapeName, wholeEntry } from "@aspenjs/store-kit/internal/primitives";
 import { lastRunOf } from "../compat/schedules.ts";
 import { findLive, lastUnder, stateOf } from "../jobs/find.ts";
-import { hindranceOf } from "../jobs/hindrance.ts";
+import { hindranceOf } from "../jobs/blocking-reason.ts";
 import type { Subject } from "../queue-counts.ts";
 import { prefixRange } from "../queue-keys.ts";
 import type { Schedule } from "../queue.ts";

@@ -23,7 +23,7 @@ import {
 } from "@aspenjs/store-kit/internal/primitives";
 import { untilAddable } from "../calls/queue-order.ts";
 import { nameOf } from "../queue-parts.ts";
-import { ConflictLines } from "./conflict-lines.ts";
+import { ConflictLines } from "./conflict-queues.ts";
 import { Draft } from "./draft.ts";
 import { hasStaleReads, readsStillHold } from "./stale-reads.ts";
 import { TransactionDeadline } from "./transaction-deadline.ts";

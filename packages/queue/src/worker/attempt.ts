@@ -27,7 +27,7 @@ import { type Claim, committed, completed, failed, movedBack, type Outcome, retu
 import { Pauses, type PausesHost } from "./pauses.ts";
 import { plannedOutcome } from "./planned-outcome.ts";
 import { observerOf, type RunObserver } from "./run-observer.ts";
-import type { Stalls } from "./stalls.ts";
+import type { Stalls } from "./deadlock-detector.ts";
 import type { WorkerParts, WorkerSignals } from "./worker-parts.ts";
 import type { WorkerPool } from "./worker-pool.ts";
 

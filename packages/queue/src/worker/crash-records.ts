@@ -10,7 +10,7 @@ import type { JobHeader } from "../stored-job.ts";
 import type { ClaimedJob } from "./claimed-job.ts";
 import type { WorkerEvent } from "./core/messages.ts";
 import { type Claim, returned } from "./outcomes.ts";
-import type { CrashedJob, Trials } from "./trials.ts";
+import type { CrashedJob, Trials } from "./isolated-runs.ts";
 
 interface CrashedAttempt {
   readonly claimed: ClaimedJob;

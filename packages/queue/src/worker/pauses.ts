@@ -13,7 +13,7 @@ import { moveOne } from "../queue-keys.ts";
 import type { WorkerEvent } from "./core/messages.ts";
 import type { RunHost } from "./handler-run.ts";
 import { type Claim, type Outcome, returned, snoozed, suspended, suspendedHeader } from "./outcomes.ts";
-import type { RestRecord, RestRecords } from "./rest-records.ts";
+import type { RestRecord, RestRecords } from "./suspension-records.ts";
 import type { WorkerParts } from "./worker-parts.ts";
 
 /**

@@ -11,11 +11,11 @@ import { changedKey } from "@aspenjs/kv/internal";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
 import { backOff, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { follow } from "../follow.ts";
-import { restKeyOf, restsPrefix } from "../jobs/rests.ts";
+import { restKeyOf, restsPrefix } from "../jobs/suspensions.ts";
 import { countKeys, firstEntries } from "../queue-counts.ts";
 import { isAbsent, isEmpty, prefixRange } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
-import { rescueRests } from "./rescue-rests.ts";
+import { rescueRests } from "./rescue-suspended.ts";
 import type { WorkerKeys } from "./worker-keys.ts";
 import { poolOf } from "./worker-pool.ts";
 

@@ -14,11 +14,11 @@ import type { WorkerEffect, WorkerEvent } from "./core/messages.ts";
 import { WorkerCore } from "./core/worker-core.ts";
 import type { Outcome } from "./outcomes.ts";
 import { rescueJobs } from "./rescue.ts";
-import { RestRecords } from "./rest-records.ts";
-import { Stalls } from "./stalls.ts";
+import { RestRecords } from "./suspension-records.ts";
+import { Stalls } from "./deadlock-detector.ts";
 import { Sweeper } from "./sweeper.ts";
 import { takeBack } from "./take-back.ts";
-import { Turns, type TurnsHost } from "./turns.ts";
+import { Turns, type TurnsHost } from "./worker-transactions.ts";
 import type { WorkerParts, WorkerSignals } from "./worker-parts.ts";
 import { poolOf, type WorkerPool } from "./worker-pool.ts";
 

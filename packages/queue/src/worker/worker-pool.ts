@@ -1,6 +1,6 @@
 import { outsideContext } from "@aspenjs/runtime/internal";
 import type { Context } from "@aspenjs/store-kit/internal/primitives";
-import { Trials } from "./trials.ts";
+import { Trials } from "./isolated-runs.ts";
 import type { WorkerLease } from "./worker-lease.ts";
 
 /**

@@ -14,7 +14,7 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
   {
     name: "queue-acknowledges-without-its-guard",
     why: "a worker that has lost its lease commits the effect of a job that another worker has taken",
-    file: `${SOURCES}/worker/turns.ts`,
+    file: `${SOURCES}/worker/worker-transactions.ts`,
     find: "...this.own.guard,",
     replace:
       '...(items.length > 0 && items.every(({ job, write }) => !write && host.core.outcomeOf(job).kind === "committed") ? [] : this.own.guard),',
@@ -134,7 +134,7 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
   {
     name: "queue-claims-while-paused",
     why: "workers take jobs of a paused queue",
-    file: `${SOURCES}/worker/turns.ts`,
+    file: `${SOURCES}/worker/worker-transactions.ts`,
     find: "[isAbsent(keys.paused)]",
     replace: "[]",
   },
@@ -169,7 +169,7 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
   {
     name: "queue-takes-permits-for-a-claim",
     why: "a worker uses the rate limit for jobs that it may never get",
-    file: `${SOURCES}/worker/turns.ts`,
+    file: `${SOURCES}/worker/worker-transactions.ts`,
     find: "stepsFor(permits.length)",
     replace: "stepsFor(permits.length + claimLimit)",
   },
@@ -190,14 +190,14 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
   {
     name: "queue-ends-a-rest-unchecked",
     why: "a handler goes on although its resting job was removed, or its queue is paused",
-    file: `${SOURCES}/worker/rest-records.ts`,
+    file: `${SOURCES}/worker/suspension-records.ts`,
     find: '...unlessPaused])) return "ended";',
     replace: '...unlessPaused]) || true) return "ended";',
   },
   {
     name: "queue-rescue-of-a-rest-uses-an-attempt",
     why: "a crash counts against a job that only slept",
-    file: `${SOURCES}/worker/rescue-rests.ts`,
+    file: `${SOURCES}/worker/rescue-suspended.ts`,
     find: "number: used + 1",
     replace: "number: used + 2",
   },

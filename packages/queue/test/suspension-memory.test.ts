@@ -1,7 +1,7 @@
 import { getHeapStatistics } from "node:v8";
 import { World } from "@aspenjs/test-world";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { RestRecords } from "../src/worker/rest-records.ts";
+import { RestRecords } from "../src/worker/suspension-records.ts";
 
 function limitHeap(byteLength) {
   const statistics = { ...getHeapStatistics(), heap_size_limit: byteLength };

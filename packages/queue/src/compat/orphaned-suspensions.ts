@@ -1,6 +1,6 @@
 import { transaction } from "@aspenjs/store-kit/internal/primitives";
 import { writeAll } from "../jobs/bulk.ts";
-import { restKeyOf } from "../jobs/rests.ts";
+import { restKeyOf } from "../jobs/suspensions.ts";
 import { isAbsent } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 

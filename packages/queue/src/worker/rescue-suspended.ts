@@ -1,8 +1,8 @@
-/** Clears up the records of resting jobs that their worker cannot clear up itself. See `jobs/rests.ts`. */
+/** Clears up the records of resting jobs that their worker cannot clear up itself. See `jobs/suspensions.ts`. */
 import { entriesUnder, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { isFull } from "../full-store.ts";
 import { changeAll, writeAll } from "../jobs/bulk.ts";
-import { readRests, restOf, withRest } from "../jobs/rests.ts";
+import { readRests, restOf, withRest } from "../jobs/suspensions.ts";
 import { readLogTime } from "../queue-counts.ts";
 import { isAbsent, isUnchanged, NO_BYTES, prefixRange } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";

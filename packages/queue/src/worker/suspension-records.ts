@@ -1,5 +1,5 @@
 /**
- * A worker's side of the records that `jobs/rests.ts` describes.
+ * A worker's side of the records that `jobs/suspensions.ts` describes.
  *
  * A call that wakes or removes a resting job does not change the worker's key, because the worker would then have to
  * read thousands of jobs again. So whatever ends a rest requires that the job is still there, and that its record is as
@@ -10,12 +10,12 @@ import { changedKey } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { heapBytesMax } from "@aspenjs/runtime/internal";
 import { retryInOutage, transaction } from "@aspenjs/store-kit/internal/primitives";
-import { dropOrphanedRests } from "../compat/orphaned-rests.ts";
+import { dropOrphanedRests } from "../compat/orphaned-suspensions.ts";
 import { follow } from "../follow.ts";
 import { isFull } from "../full-store.ts";
 import { lastUnder } from "../jobs/find.ts";
 import { emptyMove } from "../jobs/job-steps.ts";
-import { jobKeyOf, readRests, type Rest, restKeyOf } from "../jobs/rests.ts";
+import { jobKeyOf, readRests, type Rest, restKeyOf } from "../jobs/suspensions.ts";
 import { exists, isAbsent, prefixRange } from "../queue-keys.ts";
 import { type AnyQueue, JSON_CODEC } from "../queue-parts.ts";
 

@@ -6,7 +6,7 @@ import type { KeyValueEntry, OperationResult, TransactionOperation, TransactionR
 import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
 import { type Wait, WAITS } from "@aspenjs/steps/internal";
 import { countFitting, jsonOrNothing, retryInOutage, transaction } from "@aspenjs/store-kit/internal/primitives";
-import { dropOrphanedRests } from "../compat/orphaned-rests.ts";
+import { dropOrphanedRests } from "../compat/orphaned-suspensions.ts";
 import { isFull, retryUntilStored } from "../full-store.ts";
 import { follow } from "../follow.ts";
 import { dataPrefix, emptyMove } from "../jobs/job-steps.ts";
