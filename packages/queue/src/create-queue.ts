@@ -11,7 +11,7 @@ import {
 } from "@aspenjs/store-kit/internal/primitives";
 import { addOne } from "./calls/add-groups.ts";
 import { addMany } from "./calls/add-many.ts";
-import { type Concern, CONCERNS, enter, inOrder, isFree, isInLine, orderOf } from "./calls/queue-order.ts";
+import { type Concern, CONCERNS, enter, inOrder, isFree, isInWaitQueue, orderOf } from "./calls/queue-order.ts";
 import { QueueHandle, QueueParts, type AnyQueue } from "./queue-parts.ts";
 import type { AsJson, Queue, QueueCounts, QueueOptions, WorkOptions } from "./queue.ts";
 import { definitionOf } from "./schedules/definition.ts";
@@ -86,7 +86,7 @@ export function createQueue<Job, Result>(
     list: onDemand((code) => code.listState<Job, Result>, CONCERNS.readState),
     // Behind an addition, `counts` is the cheaper way, because later additions need not wait for its answer.
     count: async (state, options) =>
-      isInLine(state) && !isFree(parts, CONCERNS.count())
+      isInWaitQueue(state) && !isFree(parts, CONCERNS.count())
         ? (await counts(parts, options))[state]
         : countOne(state, options),
     counts: (options) => counts(parts, options),
@@ -147,11 +147,11 @@ async function counts(queue: AnyQueue, options: WaitOptions | undefined): Promis
   const { keyspace, closing } = queue.context;
   const { keepsOrder } = keyspace.pipeline;
   const signal = options?.signal;
-  const turn = enter(queue, CONCERNS.count());
+  const place = enter(queue, CONCERNS.count());
   const work = async (): Promise<QueueCounts> => {
     const counting = (await loadOnDemand(closing, signal)).countJobs(queue, options);
-    if (keepsOrder) turn.noteSent();
+    if (keepsOrder) place.noteSent();
     return counting;
   };
-  return keyspace.beforeClose(orderOf(queue).run(turn, { signal, mayOverlap: keepsOrder }, work));
+  return keyspace.beforeClose(orderOf(queue).run(place, { signal, mayOverlap: keepsOrder }, work));
 }

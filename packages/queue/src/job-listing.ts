@@ -5,7 +5,7 @@ import { environmentOf } from "@aspenjs/store-kit/internal";
 import { escapeName, PREFIX_DEFAULT } from "@aspenjs/store-kit/internal/primitives";
 import { attemptsOf, foundAt, stateOf } from "./jobs/find.ts";
 import { successorsPrefix } from "./jobs/job-steps.ts";
-import { readRests, withRest } from "./jobs/suspensions.ts";
+import { readSuspensions, withSuspension } from "./jobs/suspensions.ts";
 import { isSuccessorId } from "./jobs/successors.ts";
 import { NO_BYTES, prefixRange, QueueKeys } from "./queue-keys.ts";
 
@@ -36,11 +36,11 @@ export async function* listJobs(
   const { prefix = PREFIX_DEFAULT, ...call } = options;
   const keys = new QueueKeys(`${prefix}queue/${escapeName("the queue name", name)}/`);
   const queue = { context: { store, clock: environmentOf(store).clock }, keys };
-  const rests = await readRests(queue, keys.active, call);
+  const records = await readSuspensions(queue, keys.active, call);
   for (const folder of [keys.jobs, successorsPrefix(keys)]) {
     for await (const entry of scanAll(store, { range: prefixRange(folder) }, call)) {
       if (isSuccessorId(keys, entry.key)) continue;
-      const found = withRest(await foundAt(queue, entry, call), rests.get(entry.key));
+      const found = withSuspension(await foundAt(queue, entry, call), records.get(entry.key));
       const { priority = 0, group, error } = found.header;
       const job = found.payload === NO_BYTES ? undefined : found.payload;
       yield {

@@ -6,7 +6,7 @@ import type { WaitOptions } from "@aspenjs/store-kit";
 import { assertWaitOptions, type Context, transaction, wholeEntry } from "@aspenjs/store-kit/internal/primitives";
 import type { JobState } from "./job-info.ts";
 import { successorsPrefix } from "./jobs/job-steps.ts";
-import { restsPrefix } from "./jobs/suspensions.ts";
+import { suspensionsPrefix } from "./jobs/suspensions.ts";
 import { prefixRange, type QueueKeys } from "./queue-keys.ts";
 import type { QueueCounts } from "./queue.ts";
 import { isLost, jobOf } from "./read-job.ts";
@@ -122,15 +122,15 @@ async function estimateLogTime({ context }: Subject, last: KeyValueEntry, option
 }
 
 function stateRanges(keys: QueueKeys): KeyRange[] {
-  return [keys.waiting, keys.blocked, keys.active, keys.dead, successorsPrefix(keys), restsPrefix(keys)].map(
+  return [keys.waiting, keys.blocked, keys.active, keys.dead, successorsPrefix(keys), suspensionsPrefix(keys)].map(
     prefixRange,
   );
 }
 
 function withDelayed(totals: readonly number[], counted: number): QueueCounts {
-  const [inLine = 0, blocked = 0, active = 0, dead = 0, successorKeys = 0, rests = 0] = totals;
+  const [inLine = 0, blocked = 0, active = 0, dead = 0, successorKeys = 0, records = 0] = totals;
   const delayed = Math.min(inLine, counted);
-  const resting = Math.min(active, rests);
+  const resting = Math.min(active, records);
   return {
     waiting: inLine - delayed + blocked + Math.floor(successorKeys / KEYS_PER_SUCCESSOR),
     delayed: delayed + resting,
@@ -228,7 +228,7 @@ export async function countState(subject: Subject, state: JobState, options?: Wa
   if (state !== "active" && state !== "delayed") return countSpans(subject, state, options);
   const [count, resting] = await Promise.all([
     countSpans(subject, state, options),
-    countKeys(subject.context.store, prefixRange(restsPrefix(subject.keys)), options),
+    countKeys(subject.context.store, prefixRange(suspensionsPrefix(subject.keys)), options),
   ]);
   return state === "active" ? Math.max(0, count - resting) : count + resting;
 }

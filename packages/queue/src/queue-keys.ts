@@ -116,7 +116,7 @@ export class QueueKeys {
   readonly dead: string;
   readonly schedules: string;
   readonly workers: string;
-  readonly turns: string;
+  readonly sequences: string;
   readonly totals: string;
   readonly wakes: string;
   readonly takenBack: string;
@@ -134,7 +134,7 @@ export class QueueKeys {
     this.dead = `${prefix}dead/`;
     this.schedules = `${prefix}schedules/`;
     this.workers = `${prefix}workers/`;
-    this.turns = `${prefix}turns/`;
+    this.sequences = `${prefix}turns/`;
     this.totals = `${prefix}totals/`;
     this.wakes = `${prefix}wakes/`;
     this.takenBack = `${prefix}taken-back/`;
@@ -178,9 +178,9 @@ export class QueueKeys {
 
   #addUnchecked(job: StoredJob): TransactionOperation[] {
     const { group } = job.header;
-    if (group === undefined) return this.#lineUp(job);
+    if (group === undefined) return this.#enqueue(job);
     const { key, blocked } = this.group(group);
-    const first = [{ kind: "set", key, value: NO_BYTES } as const, ...this.#lineUp(job)];
+    const first = [{ kind: "set", key, value: NO_BYTES } as const, ...this.#enqueue(job)];
     return [transaction(first, [isAbsent(key)], this.#append(blocked, job, { delayMs: 0 }))];
   }
 
@@ -188,13 +188,13 @@ export class QueueKeys {
    * Returns the steps that queue a job under its priority and due time. The job must have no other key, and if it has a
    * group, it must be that group's current job.
    */
-  putInLine(job: StoredJob): TransactionOperation[] {
-    const steps = this.#lineUp(job);
+  putInWaitQueue(job: StoredJob): TransactionOperation[] {
+    const steps = this.#enqueue(job);
     // The caller may free the job's id just before, and one branch of a transaction cannot both delete and set a key.
     return steps[0]?.kind === "set" ? [transaction(steps)] : steps;
   }
 
-  #lineUp(job: StoredJob): TransactionOperation[] {
+  #enqueue(job: StoredJob): TransactionOperation[] {
     const { id, priority = 0, delayMs = 0, runAt, stamp, used = 0 } = job.header;
     const lane = priority === 0 ? this.#defaultLane : this.waiting + laneOf(priority);
     if (runAt === undefined || used > 0) return this.#append(lane, job, { delayMs });

@@ -24,11 +24,11 @@ const FAMILIES = {
   retried: STEADY,
   unsteady: UNSTEADY,
   branching: {
-    leaves: [...UNSTEADY.leaves, "slowPlainWork", "slowPlainWork", "shortRetry"],
+    leaves: [...UNSTEADY.leaves, "slowUntrackedWork", "slowUntrackedWork", "shortRetry"],
     trees: [...UNSTEADY.trees, "reminder", "reminder", "reminder"],
   },
   limited: {
-    leaves: ["step", "sleep", "slowPlainWork", "shortRetry", "sharedLimit", "sharedLimit", ...SETBACKS],
+    leaves: ["step", "sleep", "slowUntrackedWork", "shortRetry", "sharedLimit", "sharedLimit", ...SETBACKS],
     trees: ["sequence", "fallback"],
   },
 };
@@ -96,7 +96,7 @@ export async function runSaga(node, tools) {
     sharedLimit: () => sharedLimit(() => retriedStep(shortMs)),
     sharedLimitInside: () => step(name, () => sharedLimit(failingWork), { backoff: { delayMs: shortMs } }),
     shortRetry: () => retriedStep(shortMs),
-    slowPlainWork: () => wait(clock, 5 * workMs),
+    slowUntrackedWork: () => wait(clock, 5 * workMs),
     reminder: async () => {
       let isAwaited = false;
       const remind = async () => {

@@ -1,7 +1,7 @@
 import { getHeapStatistics } from "node:v8";
 import { World } from "@aspenjs/test-world";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { RestRecords } from "../src/worker/suspension-records.ts";
+import { SuspensionRecords } from "../src/worker/suspension-records.ts";
 
 function limitHeap(byteLength) {
   const statistics = { ...getHeapStatistics(), heap_size_limit: byteLength };
@@ -24,7 +24,7 @@ test("QW11: a small heap keeps only as many handlers as fit into an eighth of it
 
 test("QW11: a large heap keeps handlers of up to 256 MiB", () => {
   limitHeap(2 ** 40);
-  const rests = new RestRecords({ pool: { restingBytes: 255 * 2 ** 20 } });
+  const rests = new SuspensionRecords({ pool: { suspendedBytes: 255 * 2 ** 20 } });
   expect([rests.hasRoomFor(2 ** 20), rests.hasRoomFor(2 ** 20 + 1)]).toEqual([true, false]);
 });
 

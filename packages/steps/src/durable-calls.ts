@@ -9,9 +9,9 @@ import { type Context, type ResultRequest, retryInOutage } from "@aspenjs/store-
 import { overrulesFailure } from "./compat/journal-entries.ts";
 import { type Backoff, backoffMsOf } from "./backoff.ts";
 import { messageOf } from "./errors/message.ts";
-import { type Ending, type Note, RECORD_CODEC, type Wait } from "./records.ts";
+import { type JournalEntry, type Note, RECORD_CODEC, type Wait } from "./records.ts";
 import type { Call } from "./core/open-calls.ts";
-import { REST_MS_MAX, type RunCore } from "./core/run-core.ts";
+import { IN_MEMORY_MS_MAX, type RunCore } from "./core/run-core.ts";
 import type { Journal } from "./journal.ts";
 import type { LateCalls } from "./late-calls.ts";
 import type { DurableHost } from "./run-host.ts";
@@ -31,7 +31,7 @@ interface Run {
   readonly lateCalls: LateCalls;
   readonly journal: Journal;
   readonly isEnding: boolean;
-  untilRunning(by: "plainWork" | "call"): Promise<void> | undefined;
+  untilRunning(by: "untrackedWork" | "call"): Promise<void> | undefined;
   leaveWaiting(call: Call): Promise<never>;
   checked(check: () => void): void;
   noteMisuse(error: unknown): void;
@@ -40,16 +40,20 @@ interface Run {
 }
 
 export interface StepWork {
-  readonly callFunction: (attempt: StepAttempt) => Promise<Ending>;
+  readonly callFunction: (attempt: StepAttempt) => Promise<JournalEntry>;
   /** Whether `fail` has thrown this error, or one of its causes. */
   readonly isFromFail: (error: unknown) => boolean;
   /** The step's own retry settings. Without them, its function is called once in each attempt of the job. */
   readonly retry: { readonly attempts: number; readonly backoff: Backoff | undefined } | undefined;
 }
 
-type Settled = PromiseSettledResult<Ending>;
+type Settled = PromiseSettledResult<JournalEntry>;
 
-export async function runStep(run: Run, call: Call, { callFunction, isFromFail, retry }: StepWork): Promise<Ending> {
+export async function runStep(
+  run: Run,
+  call: Call,
+  { callFunction, isFromFail, retry }: StepWork,
+): Promise<JournalEntry> {
   const { name, repeat } = call;
   const done = run.journal.stepOf(name);
   const known = (overrulesFailure(done) ? undefined : run.journal.noteOf({ kind: "failure", name, repeat })) ?? done;
@@ -67,7 +71,7 @@ export async function runStep(run: Run, call: Call, { callFunction, isFromFail, 
   let delayMs = (run.journal.waitOf(name)?.dueMs ?? 0) - run.host.nowMsMax();
   for (;;) {
     const backoff = run.journal.waitOf(name);
-    call.keepsSlot = delayMs <= REST_MS_MAX;
+    call.keepsSlot = delayMs <= IN_MEMORY_MS_MAX;
     if (backoff !== undefined) await waitOut(run, call, backoff);
     await untilStepMayStart(run);
     const attempt: StepAttempt = { call, signal: currentStep(run.host.link)?.signal, hasFailed: false };
@@ -77,7 +81,7 @@ export async function runStep(run: Run, call: Call, { callFunction, isFromFail, 
     endWork?.();
     if (settled.status === "rejected" && call.children.length > 0) await run.untilSiblingsEnd(call, settled.reason);
     call.state = "busy";
-    await run.untilRunning(attempt.signal?.aborted ? "call" : "plainWork");
+    await run.untilRunning(attempt.signal?.aborted ? "call" : "untrackedWork");
     if (run.core.isClosed) return unstoredEnd(run, call, settled);
     if (settled.status === "fulfilled") return finishStep(run, call, settled.value);
     const error: unknown = settled.reason;
@@ -103,7 +107,7 @@ export async function runStep(run: Run, call: Call, { callFunction, isFromFail, 
   }
 }
 
-export async function runSleep(run: Run, call: Call, delayMs: number): Promise<Ending> {
+export async function runSleep(run: Run, call: Call, delayMs: number): Promise<JournalEntry> {
   const { name } = call;
   const known = run.journal.stepOf(name);
   if (known === undefined || known.isParallel) run.lateCalls.expect(run.journal);
@@ -121,7 +125,12 @@ export async function runSleep(run: Run, call: Call, delayMs: number): Promise<E
 }
 
 /** @param unneeded aborts when the handler no longer waits for the result */
-export async function runResult(run: Run, call: Call, request: ResultRequest, unneeded: AbortSignal): Promise<Ending> {
+export async function runResult(
+  run: Run,
+  call: Call,
+  request: ResultRequest,
+  unneeded: AbortSignal,
+): Promise<JournalEntry> {
   const known = run.journal.noteOf({ kind: "result", name: call.name, repeat: call.repeat });
   if (known !== undefined && !known.isStale) return replay(run, call, known, false);
   const waiting = Promise.allSettled([request.wait(unneeded).then((result) => ({ result }))]).then(([settled]) =>
@@ -159,18 +168,18 @@ async function orderOfResult(run: Run, call: Call, request: ResultRequest, waiti
   return sequencer.alarm(() => ({ dueMs, wokenMs: dueMs }));
 }
 
-async function replay(run: Run, call: Call, ending: Ending | Note, isFinal: boolean): Promise<Ending> {
-  if (ending.isParallel || call.isParallel) await run.sequencer.inOrder(ending.order ?? 0, true);
-  if (ending.isResultLost) {
+async function replay(run: Run, call: Call, entry: JournalEntry | Note, isFinal: boolean): Promise<JournalEntry> {
+  if (entry.isParallel || call.isParallel) await run.sequencer.inOrder(entry.order ?? 0, true);
+  if (entry.isResultLost) {
     const message = `the step "${call.name}" is not repeated, and returns undefined, because its result had no JSON form`;
     run.host.report(new AspenError("invalid_request", message, { details: { id: run.host.id } }));
   }
-  if (!("kind" in ending)) return ending;
-  call.note = ending;
-  if (ending.error === undefined) return ending;
-  const error = rebuiltError(copyOf(ending.error));
+  if (!("kind" in entry)) return entry;
+  call.note = entry;
+  if (entry.error === undefined) return entry;
+  const error = rebuiltError(copyOf(entry.error));
   call.failure = { error, isFinal, isReplayed: true };
-  if (ending.fatal !== undefined) run.host.onFatal(error, ending.fatal);
+  if (entry.fatal !== undefined) run.host.onFatal(error, entry.fatal);
   throw error;
 }
 
@@ -186,13 +195,13 @@ async function untilStepMayStart({ core, journal, host }: Run): Promise<void> {
  * Stores what the function of a step has returned. If that has no JSON form, the step is stored both as refused and as
  * finished. The refusal makes the job dead, and is forgotten then, so that `dead.retry` goes on behind the step.
  */
-async function finishStep(run: Run, call: Call, returned: Ending): Promise<Ending> {
+async function finishStep(run: Run, call: Call, returned: JournalEntry): Promise<JournalEntry> {
   const { journal, path, host } = run;
   path.hasAdvanced = true;
   if (journal.hasCallsInside(call.name)) path.check(journal, call.name);
-  let ending: Ending;
+  let entry: JournalEntry;
   try {
-    ending = copyOf(returned);
+    entry = copyOf(returned);
   } catch (cause) {
     const reason = new AspenError(
       "invalid_request",
@@ -210,10 +219,10 @@ async function finishStep(run: Run, call: Call, returned: Ending): Promise<Endin
     await saveResult(run, call, { isResultLost: true });
     throw reason;
   }
-  return saveResult(run, call, ending);
+  return saveResult(run, call, entry);
 }
 
-async function saveResult(run: Run, call: Call, value: Ending): Promise<Ending> {
+async function saveResult(run: Run, call: Call, value: JournalEntry): Promise<JournalEntry> {
   const order = run.journal.nextOrder();
   const saved = run.journal.saveStep(call.name, { ...value, order, ...placeOf(call) });
   const settled = Promise.allSettled([saved]);
@@ -225,7 +234,7 @@ async function saveResult(run: Run, call: Call, value: Ending): Promise<Ending> 
   return value;
 }
 
-function placeOf({ isParallel, isUnplaced, parent }: Call): Pick<Ending, "isParallel" | "parent"> {
+function placeOf({ isParallel, isUnplaced, parent }: Call): Pick<JournalEntry, "isParallel" | "parent"> {
   return { isParallel, parent: isParallel && !isUnplaced ? (parent?.name ?? null) : undefined };
 }
 
@@ -237,9 +246,9 @@ function stageNote(
   isFinal: boolean,
 ): void {
   const { kind, name, repeat, isParallel } = call;
-  const ending = settled.status === "fulfilled" ? settled.value : { error: storedErrorOf(settled.reason) };
+  const entry = settled.status === "fulfilled" ? settled.value : { error: storedErrorOf(settled.reason) };
   call.note = {
-    ...ending,
+    ...entry,
     kind: kind === "result" ? kind : "failure",
     name,
     repeat,
@@ -292,7 +301,7 @@ function isInterruption(run: Run, error: unknown): boolean {
 }
 
 /** Ends a step that has outlasted its run, as the loser of a race may. */
-function unstoredEnd({ host, path }: Run, { name }: Call, settled: Settled): Ending {
+function unstoredEnd({ host, path }: Run, { name }: Call, settled: Settled): JournalEntry {
   if (settled.status === "fulfilled" && path.hasSequel) {
     const problem = `the step "${name}" has succeeded after its handler had given up, so a retry runs it again`;
     host.report(
@@ -302,7 +311,7 @@ function unstoredEnd({ host, path }: Run, { name }: Call, settled: Settled): End
   return valueOf(settled);
 }
 
-function valueOf(settled: Settled): Ending {
+function valueOf(settled: Settled): JournalEntry {
   if (settled.status === "rejected") throw settled.reason as unknown;
   return settled.value;
 }

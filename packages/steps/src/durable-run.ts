@@ -12,17 +12,17 @@ import {
   escapeName,
   HANDLER_SCOPE,
   type Context,
-  type HandlerHold,
+  type HandlerLock,
   type ResultRequest,
 } from "@aspenjs/store-kit/internal/primitives";
 import type { Call, OpenCalls } from "./core/open-calls.ts";
-import { REST_MS_MAX, RunCore, type RunEffect, type RunEvent, type Suspension } from "./core/run-core.ts";
+import { IN_MEMORY_MS_MAX, RunCore, type RunEffect, type RunEvent, type Suspension } from "./core/run-core.ts";
 import { isAwaited } from "./core/waiters.ts";
 import { copyOf, runResult, runSleep, runStep, type StepWork } from "./durable-calls.ts";
 import type { Journal } from "./journal.ts";
 import { LateCalls } from "./late-calls.ts";
-import type { Ending } from "./records.ts";
-import { RunHolds } from "./run-locks.ts";
+import type { JournalEntry } from "./records.ts";
+import { RunLocks } from "./run-locks.ts";
 import type { DurableHost } from "./run-host.ts";
 import { RunPath, type Sequel, type Unfinished } from "./run-path.ts";
 import { Sequencer } from "./sequencer.ts";
@@ -31,7 +31,7 @@ import { causesOf } from "./errors/stored-error.ts";
 import { never, WatchedPromise, type Watcher } from "./watched-promise.ts";
 
 /** The promises of the calls inside steps. */
-const NESTED_ENDINGS = new WeakMap<Call, Promise<unknown>>();
+const NESTED_PROMISES = new WeakMap<Call, Promise<unknown>>();
 
 export class DurableRun implements Watcher {
   readonly context: Context;
@@ -41,7 +41,7 @@ export class DurableRun implements Watcher {
   readonly sequencer: Sequencer;
   readonly lateCalls: LateCalls;
   readonly #lastCalls = new Map<string, Call>();
-  #holds: RunHolds | undefined;
+  #locks: RunLocks | undefined;
   #unawaitedErrors: Map<object, unknown> | undefined;
   #misuses: Set<unknown> | undefined;
   #unneeded: AnySignal | undefined;
@@ -68,7 +68,7 @@ export class DurableRun implements Watcher {
   }
 
   get dropped(): AbortSignal {
-    return (this.#holds ??= new RunHolds()).released;
+    return (this.#locks ??= new RunLocks()).released;
   }
 
   /** Whether the handler has ended or is interrupted. Its waits then never end. */
@@ -104,8 +104,8 @@ export class DurableRun implements Watcher {
     return this.#call("result", request.name, () => (call) => runResult(this, call, request, signal));
   }
 
-  noteHold(acquiring: Promise<HandlerHold | undefined>): void {
-    (this.#holds ??= new RunHolds()).add(acquiring, () => this.sequencer.check());
+  noteHold(acquiring: Promise<HandlerLock | undefined>): void {
+    (this.#locks ??= new RunLocks()).add(acquiring, () => this.sequencer.check());
     void this.untilRunning("call");
   }
 
@@ -159,7 +159,7 @@ export class DurableRun implements Watcher {
       this.#onClosed = resolve;
       this.tell({ kind: "handlerEnded", isDone });
     });
-    if (this.#holds !== undefined) sequencer.check();
+    if (this.#locks !== undefined) sequencer.check();
     for (const error of this.#unawaitedErrors?.values() ?? []) this.host.report(error);
     if (hasPast) {
       this.#journal ??= await this.host
@@ -189,8 +189,8 @@ export class DurableRun implements Watcher {
   }
 
   /** Resolves when the run has a slot of the worker, and asks for one if the run is suspended. */
-  untilRunning(by: "plainWork" | "call"): Promise<void> | undefined {
-    this.tell({ kind: "stirred", by });
+  untilRunning(by: "untrackedWork" | "call"): Promise<void> | undefined {
+    this.tell({ kind: "selfWoken", by });
     if (this.core.phase === "dropped") return never();
     return this.core.isSuspended ? (this.#resumed ??= Promise.withResolvers()).promise : undefined;
   }
@@ -227,14 +227,14 @@ export class DurableRun implements Watcher {
       (call) =>
         isFromChild && call.kind === "step" && call.state !== "waiting" && !this.open.isOvertaken(call, "sleeps"),
     );
-    return Promise.allSettled(running.flatMap((call) => NESTED_ENDINGS.get(call) ?? []));
+    return Promise.allSettled(running.flatMap((call) => NESTED_PROMISES.get(call) ?? []));
   }
 
   onQuiet(): void {
     const status = {
       nowMs: this.nowMs(),
       hasStaged: this.#journal?.hasStaged === true,
-      hasHolds: (this.#holds?.size ?? 0) > 0,
+      hasLocks: (this.#locks?.size ?? 0) > 0,
       isInterrupted: this.host.isInterrupted,
       waitOf: (name: string) => this.journal.waitOf(name),
     };
@@ -245,7 +245,7 @@ export class DurableRun implements Watcher {
     this.#unawaitedErrors?.delete(promise);
     if (call.state !== "waiting" || isAwaited(call)) return;
     // This wait may end before those for which the run is suspended.
-    void this.untilRunning("plainWork");
+    void this.untilRunning("untrackedWork");
     this.sequencer.check();
   }
 
@@ -268,17 +268,17 @@ export class DurableRun implements Watcher {
         return void sequencer.pausedDuring(this.journal.flush());
       case "suspend":
         sequencer.pause();
-        return host.onSuspended(this.#withDoubt(effect.suspension));
+        return host.onSuspended(this.#possiblyBusyIfStepsAreLeft(effect.suspension));
       case "askForSlot":
-        return host.onStirred();
-      case "reportPlainWork":
-        return host.report(plainWorkError(host.id));
+        return host.onSelfWoken();
+      case "reportUntrackedWork":
+        return host.report(untrackedWorkError(host.id));
       case "strand":
         return host.onStranded();
       case "close":
         return this.#onClosed?.();
-      case "releaseHolds":
-        return this.#holds?.release((error) => host.report(error));
+      case "releaseLocks":
+        return this.#locks?.release((error) => host.report(error));
       default:
         return unreachable(effect);
     }
@@ -288,41 +288,41 @@ export class DurableRun implements Watcher {
    * Keeps a run in memory for a while if it has not reached a step that an earlier run has finished. Work outside of
    * steps may still lead there, so a report of a left-out step could be wrong.
    */
-  #withDoubt(suspension: Suspension): Suspension {
-    const wouldLeave = suspension.kind === "asleep" && suspension.dueMs > this.nowMs() + REST_MS_MAX;
-    const isDoubtful = wouldLeave && this.path.hasAdvanced && this.path.leftOut(this.journal).length > 0;
-    return isDoubtful ? { ...suspension, kind: "doubtful" } : suspension;
+  #possiblyBusyIfStepsAreLeft(suspension: Suspension): Suspension {
+    const wouldLeave = suspension.kind === "asleep" && suspension.dueMs > this.nowMs() + IN_MEMORY_MS_MAX;
+    const isPossiblyBusy = wouldLeave && this.path.hasAdvanced && this.path.leftOut(this.journal).length > 0;
+    return isPossiblyBusy ? { ...suspension, kind: "possiblyBusy" } : suspension;
   }
 
-  #call(kind: Call["kind"], name: string, prepare: () => (call: Call) => Promise<Ending>): Promise<unknown> {
+  #call(kind: Call["kind"], name: string, prepare: () => (call: Call) => Promise<JournalEntry>): Promise<unknown> {
     const isLate = this.lateCalls.noteCall(name);
     const call = this.open.begin(kind, name, currentStep(this.host.link)?.call);
     const hasContext = HANDLER_SCOPE.getStore()?.link === this.host.link;
     if (!hasContext && this.open.some(({ state }) => state === "running")) call.isUnplaced = true;
     // The sequencer must notice if the handler now awaits work outside any step. See `late-calls.ts`.
     if (kind === "sleep") this.sequencer.check();
-    const ending = this.#carryOut(call, isLate, prepare);
-    if (call.parent !== undefined) NESTED_ENDINGS.set(call, ending);
-    return new WatchedPromise(ending, call, this);
+    const settled = this.#carryOut(call, isLate, prepare);
+    if (call.parent !== undefined) NESTED_PROMISES.set(call, settled);
+    return new WatchedPromise(settled, call, this);
   }
 
-  async #carryOut(call: Call, isLate: boolean, prepare: () => (call: Call) => Promise<Ending>): Promise<unknown> {
+  async #carryOut(call: Call, isLate: boolean, prepare: () => (call: Call) => Promise<JournalEntry>): Promise<unknown> {
     const { kind, name } = call;
     try {
       const work = this.checked(prepare);
       throwIfAborted(currentStep(this.host.link)?.signal);
       if (kind !== "result") this.#takeName(call);
-      await this.untilRunning("plainWork");
+      await this.untilRunning("untrackedWork");
       this.#journal ??= await this.host.readJournal();
       this.tell({ kind: "called", call });
       const late = { kind: "late", name, repeat: 0 } as const;
       if (isLate && this.journal.noteOf(late) === undefined) {
         this.journal.stageNote({ ...late, order: this.nextOrder() });
       }
-      const ending = await work(call);
+      const entry = await work(call);
       if (kind === "sleep" && this.isEnding) return await this.leaveWaiting(call);
-      this.host.onStepEnded(name, ending);
-      return copyOf(ending.result);
+      this.host.onStepEnded(name, entry);
+      return copyOf(entry.result);
     } catch (error) {
       // The attempt has ended while the journal was read, which the handler's `catch` must not take for a failure.
       if (kind === "sleep" && this.host.signal.aborted) return await this.leaveWaiting(call);
@@ -350,7 +350,7 @@ export class DurableRun implements Watcher {
   }
 }
 
-function plainWorkError(id: string): AspenError {
+function untrackedWorkError(id: string): AspenError {
   return new AspenError(
     "invalid_request",
     `job ${JSON.stringify(id)} has awaited other work beside a sleep or a long backoff, so concurrency and timeoutMs ` +

@@ -1,12 +1,12 @@
 // For the other packages of Aspen. Any release may change or remove these names.
 export { ATTEMPTS_DEFAULT, backoffMsOf } from "./backoff.ts";
 export type { Call } from "./core/open-calls.ts";
-export { REST_MS_MAX, type Suspension } from "./core/run-core.ts";
+export { IN_MEMORY_MS_MAX, type Suspension } from "./core/run-core.ts";
 export { noLongerAwaited, type StepWork } from "./durable-calls.ts";
 export { DurableRun } from "./durable-run.ts";
 export { causesOf, storedErrorOf } from "./errors/stored-error.ts";
 export { Journal, type JournalStore } from "./journal.ts";
-export { type Ending, isSleep, type Note, NOTES, STEPS, type Wait, WAITS } from "./records.ts";
+export { type JournalEntry, isSleep, type Note, NOTES, STEPS, type Wait, WAITS } from "./records.ts";
 export type { DurableHost } from "./run-host.ts";
 export { TIMER_MS_MAX } from "./sequencer.ts";
 export { callStepFunction, currentStep, type StepFunction } from "./step-function.ts";

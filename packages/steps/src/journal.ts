@@ -11,7 +11,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { escapeName, unescapeName } from "@aspenjs/store-kit/internal/primitives";
 import { endedWait } from "./compat/journal-entries.ts";
 import {
-  type Ending,
+  type JournalEntry,
   endMsOf,
   isEarlierFailure,
   isSleep,
@@ -42,14 +42,14 @@ export class Journal {
   /** The sleep that was over when the job was claimed, unless it has started anew since. */
   sleptOut: string | undefined;
   readonly #store: JournalStore;
-  readonly #steps = new Map<string, Ending>();
+  readonly #steps = new Map<string, JournalEntry>();
   readonly #waits = new Map<string, Wait>();
   readonly #notes = new Map<string, Note>();
   /** The names of all steps and sleeps that have begun. */
   readonly #names = new Set<string>();
-  readonly #staged = new Map<string, Ending | Wait | undefined>();
+  readonly #staged = new Map<string, JournalEntry | Wait | undefined>();
   /** The names of the steps that have records of calls inside them. */
-  readonly #parents = new Set<Ending["parent"]>();
+  readonly #parents = new Set<JournalEntry["parent"]>();
   #flushed: Promise<void> = Promise.resolve();
   #lastOrder = 0;
 
@@ -70,7 +70,7 @@ export class Journal {
     for (const name of this.#waits.keys()) if (this.#steps.has(name)) this.stageWait(name, undefined);
   }
 
-  get steps(): ReadonlyMap<string, Ending> {
+  get steps(): ReadonlyMap<string, JournalEntry> {
     return this.#steps;
   }
 
@@ -87,7 +87,7 @@ export class Journal {
   }
 
   /** Returns the finished steps, and the sleeps that are over, whether or not a run has learned of that. */
-  finishedAt(nowMs: number): (readonly [name: string, record: Ending])[] {
+  finishedAt(nowMs: number): (readonly [name: string, record: JournalEntry])[] {
     const over = [...this.#waits].filter(([, wait]) => isSleep(wait) && endMsOf(wait, nowMs) <= nowMs);
     return [...this.#steps, ...over.map(([name, { parent }]) => [name, { parent, isParallel: true }] as const)];
   }
@@ -104,7 +104,7 @@ export class Journal {
     return ++this.#lastOrder;
   }
 
-  stepOf(name: string): Ending | undefined {
+  stepOf(name: string): JournalEntry | undefined {
     return this.#steps.get(name);
   }
 
@@ -136,17 +136,17 @@ export class Journal {
   }
 
   /** Stores the result of a step. @throws AspenError if the store refuses it */
-  async saveStep(name: string, ending: Ending): Promise<void> {
+  async saveStep(name: string, entry: JournalEntry): Promise<void> {
     void this.flush();
-    await this.#store.store(pathOf(STEPS, name), RECORD_CODEC.encode(ending));
-    this.#parents.add(ending.parent);
-    this.#steps.set(name, ending);
+    await this.#store.store(pathOf(STEPS, name), RECORD_CODEC.encode(entry));
+    this.#parents.add(entry.parent);
+    this.#steps.set(name, entry);
     this.stageWait(name, undefined);
   }
 
-  stageSleepOver(name: string, ending: Ending): void {
-    this.#steps.set(name, ending);
-    this.#staged.set(pathOf(STEPS, name), ending);
+  stageSleepOver(name: string, entry: JournalEntry): void {
+    this.#steps.set(name, entry);
+    this.#staged.set(pathOf(STEPS, name), entry);
     this.stageWait(name, undefined);
   }
 

@@ -17,7 +17,7 @@ export const WAITS = "waits/";
 export const NOTES = "notes/";
 
 /** How a call of `step`, `sleep` or `queue.result` has ended. */
-export interface Ending {
+export interface JournalEntry {
   /** The position among the endings of the job, from 1. */
   readonly order?: number;
   /** Whether other calls were under way at the same time. Only then does the order matter to a later run. */
@@ -35,7 +35,7 @@ export interface Ending {
   readonly isResultLost?: true;
 }
 
-export interface Note extends Ending {
+export interface Note extends JournalEntry {
   /** A `late` call was made after other asynchronous work, while a sleep was under way (QW3). */
   readonly kind: "failure" | "result" | "late";
   readonly name: string;
@@ -50,7 +50,7 @@ export interface Note extends Ending {
   readonly fatal?: "failed" | "refused" | undefined;
 }
 
-export interface Wait extends Pick<Ending, "parent"> {
+export interface Wait extends Pick<JournalEntry, "parent"> {
   /** The deadline, in the cluster's time. */
   readonly dueMs: number;
   /** The deadline in milliseconds since 1970, for listings. */

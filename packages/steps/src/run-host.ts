@@ -2,7 +2,7 @@ import type { AspenError } from "@aspenjs/runtime";
 import type { HandlerScope } from "@aspenjs/store-kit/internal/primitives";
 import type { Suspension } from "./core/run-core.ts";
 import type { Journal } from "./journal.ts";
-import type { Ending } from "./records.ts";
+import type { JournalEntry } from "./records.ts";
 
 /** What the steps and sleeps of a run need of the worker. */
 export interface DurableHost {
@@ -31,13 +31,13 @@ export interface DurableHost {
   onFatal(error: unknown, kind: "failed" | "refused"): void;
   /** Is called when code of the handler is left in a call that will never end. */
   onLeftWaiting(): void;
-  onStepEnded(name: string, ending: Ending): void;
+  onStepEnded(name: string, entry: JournalEntry): void;
   onSuspended(suspension: Suspension): void;
   /**
    * Is called when a suspended handler continues because something other than a sleep has ended. The host must then
    * call `resume` or `drop`.
    */
-  onStirred(): void;
+  onSelfWoken(): void;
   /** Is called when the handler awaits a sleep that will never end, because the run is interrupted. */
   onStranded(): void;
 }

@@ -1,13 +1,13 @@
 import { AspenError } from "@aspenjs/runtime";
-import { AnySignal, type HandlerHold } from "@aspenjs/store-kit/internal/primitives";
+import { AnySignal, type HandlerLock } from "@aspenjs/store-kit/internal/primitives";
 
 /** The locks and permits that a handler has, or is about to get. */
-export class RunHolds {
-  readonly #holds = new Set<Promise<HandlerHold | undefined>>();
+export class RunLocks {
+  readonly #locks = new Set<Promise<HandlerLock | undefined>>();
   readonly #released = new AnySignal();
 
   get size(): number {
-    return this.#holds.size;
+    return this.#locks.size;
   }
 
   /** Aborts when `release` frees the locks and permits on behalf of the handler. */
@@ -15,13 +15,13 @@ export class RunHolds {
     return this.#released.signal;
   }
 
-  add(acquiring: Promise<HandlerHold | undefined>, onGone: () => void): void {
+  add(acquiring: Promise<HandlerLock | undefined>, onGone: () => void): void {
     const forget = (): void => {
-      this.#holds.delete(acquiring);
+      this.#locks.delete(acquiring);
       onGone();
     };
-    this.#holds.add(acquiring);
-    acquiring.then((hold) => (hold === undefined ? forget() : (hold.onReleased = forget)), forget);
+    this.#locks.add(acquiring);
+    acquiring.then((lock) => (lock === undefined ? forget() : (lock.onReleased = forget)), forget);
   }
 
   /**
@@ -29,14 +29,14 @@ export class RunHolds {
    */
   release(report: (error: unknown) => void): void {
     this.#released.abort();
-    const release = (hold: HandlerHold | undefined): void => {
+    const release = (lock: HandlerLock | undefined): void => {
       // Other work may still run under the lock, so the release is reported to it as an ordinary loss of the lock.
       const message = "the lock or permit was lost: the run of the job that held it has ended during a sleep";
-      hold?.lose(new AspenError("conflict", message, { details: { isLost: true } }));
-      hold?.release().catch(report);
+      lock?.lose(new AspenError("conflict", message, { details: { isLost: true } }));
+      lock?.release().catch(report);
     };
     // A failure to acquire is ignored here, because the handler's own call rejects with it.
-    for (const acquiring of this.#holds) acquiring.then(release, () => undefined);
-    this.#holds.clear();
+    for (const acquiring of this.#locks) acquiring.then(release, () => undefined);
+    this.#locks.clear();
   }
 }

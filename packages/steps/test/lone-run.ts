@@ -17,7 +17,7 @@ export function failureOf(name, facts = {}) {
 
 /** A host in the second attempt of its job, which only records what the run tells it. */
 function hostOf(clock, journal, signal) {
-  const told = { reports: [], suspensions: [], stirs: 0 };
+  const told = { reports: [], suspensions: [], selfWakes: 0 };
   const report = (error) => void told.reports.push(error.message);
   const host = {
     id: "a",
@@ -36,7 +36,7 @@ function hostOf(clock, journal, signal) {
     onStepEnded: () => undefined,
     onLeftWaiting: () => undefined,
     onSuspended: ({ kind }) => told.suspensions.push(kind),
-    onStirred: () => (told.stirs += 1),
+    onSelfWoken: () => (told.selfWakes += 1),
   };
   return { host, told };
 }

@@ -126,7 +126,7 @@ describe("an awaited result", () => {
     await clock.advance(0);
     const child = track(result("child", seven));
     await clock.advance(0);
-    expect([child.state, told.stirs]).toEqual(["pending", 1]);
+    expect([child.state, told.selfWakes]).toEqual(["pending", 1]);
     await run[method]();
     await clock.advance(0);
     expect([child.value, told.reports]).toEqual([7, []]);

@@ -8,7 +8,7 @@ describe("a suspension", () => {
   test.for([
     [60_001, {}, "asleep"],
     [60_000, { "steps/old": {} }, "asleep"],
-    [60_001, { "steps/old": {} }, "doubtful"],
+    [60_001, { "steps/old": {} }, "possiblyBusy"],
     [60_001, { "steps/old": {}, "waits/nap": { dueMs: 60_001 } }, "asleep"],
   ])("for %i ms with the journal %j is %s", async ([delayMs, records, kind]) => {
     const { clock, sleep, told } = loneRun(records);
@@ -32,20 +32,20 @@ describe("a suspension", () => {
     for (const call of [long, long, done, short]) {
       void awaiting(call);
       await clock.advance(1);
-      seen.push(told.stirs);
+      seen.push(told.selfWakes);
     }
     expect([told.suspensions, seen]).toEqual([["asleep"], [0, 0, 0, 1]]);
   });
 
   test.for(["is released", "is not granted", "fails"])("waits for a lock until that %s", async (how) => {
     const { clock, run, sleep, delay, told } = loneRun();
-    const hold = {};
-    run.noteHold(delay(5).then({ "is released": () => hold, fails: refuse }[how]));
+    const lock = {};
+    run.noteHold(delay(5).then({ "is released": () => lock, fails: refuse }[how]));
     void awaiting(sleep("nap", 50));
     await clock.advance(4);
     expect(told.suspensions).toEqual([]);
     await clock.advance(1);
-    hold.onReleased?.();
+    lock.onReleased?.();
     await clock.advance(0);
     expect(told.suspensions).toEqual(["asleep"]);
   });

@@ -5,25 +5,25 @@
 import { loadOnDemand } from "#platform/on-demand";
 import { abandonedError, onAbort, outsideContext, throwIfAborted } from "@aspenjs/runtime/internal";
 import type { Turn } from "@aspenjs/store-kit/internal";
-import { Round, transaction, unbounded } from "@aspenjs/store-kit/internal/primitives";
+import { TransactionBatch, transaction, unbounded } from "@aspenjs/store-kit/internal/primitives";
 import type { AddedJob } from "../job-options.ts";
 import { addedJob, type AnyQueue, needsPlan, type NewJob } from "../queue-parts.ts";
-import { enter, keyOf, LINE, namesOfAdding, orderOf } from "./queue-order.ts";
+import { enter, keyOf, WAIT_QUEUE, namesOfAdding, orderOf } from "./queue-order.ts";
 
 /** A group of up to this many calls sends each alone if another call follows it, which then need not wait for answers. */
 const UNSHARED_CALLS_MAX = 32;
 
 class Group {
-  readonly turn: Turn;
+  readonly place: Turn;
   readonly keys = new Set<string>();
   /** Jobs that need a plan (see `jobs/replace.ts`) wait in the map, and plain jobs in the round. */
-  readonly waiting: Map<NewJob, PromiseWithResolvers<AddedJob>> | Round;
+  readonly waiting: Map<NewJob, PromiseWithResolvers<AddedJob>> | TransactionBatch;
   /** A count that is under way could mistake a later job with a delay for an earlier one, so such a job waits for it. */
   mayOverlap: boolean;
 
-  constructor(turn: Turn, isPlanned: boolean) {
-    this.turn = turn;
-    this.waiting = isPlanned ? new Map() : new Round();
+  constructor(place: Turn, isPlanned: boolean) {
+    this.place = place;
+    this.waiting = isPlanned ? new Map() : new TransactionBatch();
     this.mayOverlap = !isPlanned;
   }
 }
@@ -37,7 +37,7 @@ export async function addOne(job: NewJob, signal: AbortSignal | undefined): Prom
   const { queue } = job;
   const group = join(queue, [job], needsPlan(job) ? "planned" : "either", signal);
   try {
-    if (!(group.waiting instanceof Round)) return await addPlanned(group.waiting, job, signal);
+    if (!(group.waiting instanceof TransactionBatch)) return await addPlanned(group.waiting, job, signal);
     const command = transaction(job.steps);
     const call = signal === undefined ? {} : { signal };
     for (let written = group.waiting.add(command, signal); ; written = queue.context.store.write(command, call)) {
@@ -45,18 +45,21 @@ export async function addOne(job: NewJob, signal: AbortSignal | undefined): Prom
       if (added.isAdded || !(await (await loadOnDemand(signal)).deadLetterIfLost(queue, added.id, call))) return added;
     }
   } finally {
-    group.turn.release();
+    group.place.release();
   }
 }
 
 /** Adds jobs that need no plan, and that fit into one transaction. */
 export async function addTogether(queue: AnyQueue, jobs: readonly NewJob[], signal: AbortSignal): Promise<AddedJob[]> {
-  const { turn, waiting } = join(queue, jobs, "plain", signal);
+  const { place, waiting } = join(queue, jobs, "plain", signal);
   try {
-    const { results } = await (waiting as Round).add(transaction(jobs.flatMap(({ steps }) => steps)), signal);
+    const { results } = await (waiting as TransactionBatch).add(
+      transaction(jobs.flatMap(({ steps }) => steps)),
+      signal,
+    );
     return jobs.map(({ id }, position) => addedJob(id, results[position]));
   } finally {
-    turn.release();
+    place.release();
   }
 }
 
@@ -73,13 +76,13 @@ function join(
   const keys = namesOfAdding(jobs).map((name) => keyOf(queue, name));
   const last = context.state.get(OpenGroups).byQueue.get(queue.keys.prefix);
   const fits =
-    last?.turn.isEnded === false &&
-    kind !== (last.waiting instanceof Round ? "planned" : "plain") &&
-    !keys.some((key) => last.turn.isFollowed(key));
-  if (fits) last.turn.retain();
+    last?.place.isEnded === false &&
+    kind !== (last.waiting instanceof TransactionBatch ? "planned" : "plain") &&
+    !keys.some((key) => last.place.isFollowed(key));
+  if (fits) last.place.retain();
   const group = fits ? last : open(queue, kind === "planned");
   for (const key of keys) {
-    if (!group.keys.has(key)) group.turn.extend(key);
+    if (!group.keys.has(key)) group.place.extend(key);
     group.keys.add(key);
   }
   if (jobs.some(({ stored }) => (stored.header.delayMs ?? 0) > 0)) group.mayOverlap = false;
@@ -90,22 +93,22 @@ function open(queue: AnyQueue, isPlanned: boolean): Group {
   const { context, keys } = queue;
   const groups = context.state.get(OpenGroups).byQueue;
   const group = new Group(enter(queue, { access: "write", names: [] }), isPlanned);
-  const { turn, waiting } = group;
-  const refuseJoins = (): void => void (groups.get(keys.prefix) === group && groups.delete(keys.prefix));
+  const { place, waiting } = group;
+  const closeGroup = (): void => void (groups.get(keys.prefix) === group && groups.delete(keys.prefix));
   const tick = (): Promise<void> => new Promise((resolve) => context.retryClock.defer(resolve));
   const run = async (): Promise<void> => {
     try {
       // The batch waits before it is sent, so that callers that have just got their results can add their next calls.
       await (isPlanned ? loadOnDemand() : tick());
-      await orderOf(queue).run(turn, group, () => {
-        refuseJoins();
+      await orderOf(queue).run(place, group, () => {
+        closeGroup();
         // From now on the jobs may be added even if their calls are aborted, so the turn lasts until `run` releases it.
-        turn.retain();
-        return waiting instanceof Round ? sendPlain(queue, turn, waiting) : sendPlanned(waiting);
+        place.retain();
+        return waiting instanceof TransactionBatch ? sendPlain(queue, place, waiting) : sendPlanned(waiting);
       });
     } catch (error) {
-      refuseJoins();
-      for (const each of waiting instanceof Round ? [waiting] : waiting.values()) each.reject(error);
+      closeGroup();
+      for (const each of waiting instanceof TransactionBatch ? [waiting] : waiting.values()) each.reject(error);
     }
   };
   groups.set(keys.prefix, group);
@@ -114,13 +117,13 @@ function open(queue: AnyQueue, isPlanned: boolean): Group {
 }
 
 /** @throws AspenError if the cluster could not be reached */
-async function sendPlain(queue: AnyQueue, turn: Turn, round: Round): Promise<void> {
+async function sendPlain(queue: AnyQueue, place: Turn, batch: TransactionBatch): Promise<void> {
   const { store, keyspace } = queue.context;
   const sendsEach =
     keyspace.pipeline.keepsOrder &&
-    (round.callCount === 1 || (round.callCount <= UNSHARED_CALLS_MAX && turn.isFollowed(keyOf(queue, LINE))));
-  const sending = sendsEach ? round.sendEach(store, unbounded()) : round.send(store, unbounded());
-  if (sendsEach) turn.noteSent();
+    (batch.callCount === 1 || (batch.callCount <= UNSHARED_CALLS_MAX && place.isFollowed(keyOf(queue, WAIT_QUEUE))));
+  const sending = sendsEach ? batch.sendEach(store, unbounded()) : batch.send(store, unbounded());
+  if (sendsEach) place.noteSent();
   const outage = await sending;
   if (outage !== undefined) throw outage;
 }

@@ -10,7 +10,7 @@ import type { AnyQueue, NewJob } from "../queue-parts.ts";
 
 /**
  * What a call concerns, as names below the queue's prefix. A name that ends with `*` stands for all that begin with it.
- * All additions concern `line`. A call that changes an existing job concerns `changed/ID` too, so that a listing of ended
+ * All additions concern `waitQueue`. A call that changes an existing job concerns `changed/ID` too, so that a listing of ended
  * jobs need not hold additions back.
  */
 export interface Concern {
@@ -18,7 +18,7 @@ export interface Concern {
   readonly names: readonly string[];
 }
 
-export const LINE = "line";
+export const WAIT_QUEUE = "waitQueue";
 
 /** The end marks keep an id that ends with `*` from standing for others. A wrong id is refused later, by its call. */
 const named = (kind: string, id: unknown): string => `${kind}/${typeof id === "string" ? id : ""}/`;
@@ -28,7 +28,7 @@ export const CONCERNS = {
   changeSchedule: (id: string) => ({ access: "write", names: [named("schedule", id)] }),
   changeAll: () => ({ access: "write", names: ["*"] }),
   readJob: (id: string) => ({ access: "readEntries", names: [named("job", id)] }),
-  readState: (state: unknown) => ({ access: "readEntries", names: [isInLine(state) ? "*" : "changed/*"] }),
+  readState: (state: unknown) => ({ access: "readEntries", names: [isInWaitQueue(state) ? "*" : "changed/*"] }),
   readSchedules: () => ({ access: "readEntries", names: ["schedule/*"] }),
   readPause: () => ({ access: "readEntries", names: ["pause"] }),
   readWorkers: () => ({ access: "readEntries", names: [] }),
@@ -37,12 +37,12 @@ export const CONCERNS = {
   awaitAll: () => ({ access: "wait", names: ["*"] }),
 } as const satisfies Record<string, (id: string) => Concern>;
 
-export function isInLine(state: unknown): state is "waiting" | "delayed" {
+export function isInWaitQueue(state: unknown): state is "waiting" | "delayed" {
   return state === "waiting" || state === "delayed";
 }
 
 export function namesOfAdding(jobs: readonly NewJob[]): string[] {
-  const names = [LINE];
+  const names = [WAIT_QUEUE];
   for (const { id, replace } of jobs) {
     if (id !== undefined) names.push(named("job", id));
     if (replace !== undefined) names.push(named("changed", id));

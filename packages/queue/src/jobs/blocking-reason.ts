@@ -19,14 +19,14 @@ const SEARCHED_IDS_MAX = 2_000;
  * Returns why a job that has not ended does not run, or `undefined` if it runs. A paused queue comes first, and a
  * missing worker comes before the reasons that pass by themselves, apart from the job's own delay.
  */
-export async function hindranceOf(
+export async function blockingReasonOf(
   queue: Subject,
   found: Found,
   options?: WaitOptions,
 ): Promise<JobHindrance | undefined> {
   const { context, keys } = queue;
-  const { entry, header, rest } = found;
-  if (entry.key.startsWith(keys.active) && rest === undefined) {
+  const { entry, header, suspensionRecord } = found;
+  if (entry.key.startsWith(keys.active) && suspensionRecord === undefined) {
     // A job from repeated crashes is rewritten when its trial run begins, which resets the version of its key. So a
     // high version means that it still waits for that run.
     return entry.version > 2 && (header.crashes ?? 0) > 0 ? { kind: "trial" } : undefined;
@@ -38,7 +38,7 @@ export async function hindranceOf(
   if (paused !== undefined) return { kind: "paused" };
   const untilMs = header.at + (header.delayMs ?? 0);
   const isDelayed = (header.delayMs ?? 0) > 0 && entry.version === 1 && untilMs > context.clock.wallMs();
-  if (isDelayed || rest !== undefined) return delayOf(header);
+  if (isDelayed || suspensionRecord !== undefined) return delayOf(header);
   if (workers.length === 0) return { kind: "noWorker" };
   if (entry.key.startsWith(keys.blocked)) return { kind: "group", id: await jobBefore(queue, found, options) };
   const buckets = workers.map(({ value }) => (jsonOrNothing(value) as { rate?: Bucket } | undefined)?.rate);

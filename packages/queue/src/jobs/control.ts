@@ -34,7 +34,7 @@ import {
   takeOutOfGroup,
 } from "./job-steps.ts";
 import { deadLetterIfLost } from "./lost-jobs.ts";
-import { readRests, restKeyOf, withRest } from "./suspensions.ts";
+import { readSuspensions, suspensionKeyOf, withSuspension } from "./suspensions.ts";
 import { clearKeptUntil, keepAfterEnd, retentionOf, trimKept } from "./retention.ts";
 import { QueueSettings } from "./settings.ts";
 import { searchSuccessor } from "./successors.ts";
@@ -48,17 +48,18 @@ type Steps = readonly TransactionOperation[];
  */
 export async function guarded(
   { context, keys }: AnyQueue,
-  { id, entry, rest }: Found,
+  { id, entry, suspensionRecord }: Found,
   steps: Steps,
   options?: WaitOptions,
 ): Promise<TransactionCommand> {
   const isAsRead = isUnchanged(entry.key, entry.modRevision);
-  if (rest !== undefined) return transaction(steps, [isAsRead, isUnchanged(rest.key, rest.modRevision)]);
+  if (suspensionRecord !== undefined)
+    return transaction(steps, [isAsRead, isUnchanged(suspensionRecord.key, suspensionRecord.modRevision)]);
   const worker = workerOf(keys, entry.key);
   if (worker === undefined) return transaction(steps, [isAsRead]);
   const key = keys.workers + worker;
   // The job may begin to sleep in its worker meanwhile. Only its key under `rests/` shows that, so it is checked too.
-  const stillRuns = [isAsRead, isAbsent(restKeyOf(keys, entry.key))];
+  const stillRuns = [isAsRead, isAbsent(suspensionKeyOf(keys, entry.key))];
   const { entry: alive } = await context.store.get({ key }, options);
   if (alive === undefined) return transaction(steps, [...stillRuns, isAbsent(key)]);
   assertNoticesChanges(alive.value, id);
@@ -102,7 +103,7 @@ export function removalOf(
   const { key, version } = entry;
   if (key.startsWith(successorsPrefix(keys))) return dropSuccessor(keys, id);
   const notes = version === 1 ? [] : [keys.returns(key), ...keys.wakesOf(key)];
-  if (key.startsWith(keys.active)) notes.push(restKeyOf(keys, key));
+  if (key.startsWith(keys.active)) notes.push(suspensionKeyOf(keys, key));
   return [
     ...(key.startsWith(keys.blocked) ? takeOut(keys, key, header) : takeOutOfGroup(keys, key, header)),
     ...dropData(keys, originOf(entry, header)),
@@ -116,7 +117,7 @@ export async function removeJob(queue: AnyQueue, id: string, options?: WaitOptio
   for (;;) {
     let active: Found | undefined;
     const isRemoved = await change(queue, id, options, (found) => {
-      active = found.entry.key.startsWith(keys.active) && found.rest === undefined ? found : undefined;
+      active = found.entry.key.startsWith(keys.active) && found.suspensionRecord === undefined ? found : undefined;
       return active === undefined && removalOf(queue, found);
     });
     if (active === undefined) return isRemoved ?? false;
@@ -182,13 +183,13 @@ export async function clearJobs(
     }
     const spans = await spansOf(queue, state, call, logTimeMs);
     const { active } = queue.keys;
-    const rests = state === "active" || state === "delayed" ? await readRests(queue, active, call) : undefined;
-    if (state === "delayed" && rests?.size !== 0) spans.unshift(spanOf(active));
+    const records = state === "active" || state === "delayed" ? await readSuspensions(queue, active, call) : undefined;
+    if (state === "delayed" && records?.size !== 0) spans.unshift(spanOf(active));
     // Successors go first, because deleting the job before one moves it to a key that this call has already passed.
     const isOfSuccessors = ({ start }: Span): number => Number(start === successorsPrefix(queue.keys));
     for (const span of spans.toSorted((left, right) => isOfSuccessors(right) - isOfSuccessors(left))) {
       count += await changeAll(queue, span, call, (stored) => {
-        const found = withRest(stored, rests?.get(stored.entry.key));
+        const found = withSuspension(stored, records?.get(stored.entry.key));
         if (span.start === active && stateOf(queue, found) !== state) return undefined;
         if (found.header.at > newestMs) return undefined;
         if (state === "dead") return deadRemoval(queue, found);

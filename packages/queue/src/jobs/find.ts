@@ -26,19 +26,19 @@ import type { QueueParts } from "../queue-parts.ts";
 import { isLost, jobOf, waitEndOf } from "../read-job.ts";
 import type { JobHeader, StoredJob } from "../stored-job.ts";
 import { successorsPrefix } from "./job-steps.ts";
-import { readRest } from "./suspensions.ts";
+import { readSuspension } from "./suspensions.ts";
 
 /**
  * How many rounds a search for a job makes. A round misses a job only if that is moved back to the queue meanwhile,
  * because its worker has closed or crashed.
  */
-const ROUNDS_MAX = 5;
+const PASSES_MAX = 5;
 
 export interface Found extends StoredJob {
   readonly id: string;
   readonly entry: KeyValueEntry;
   /** The record of a job that rests in its worker. The header then comes from it. */
-  readonly rest?: KeyValueEntry;
+  readonly suspensionRecord?: KeyValueEntry;
 }
 
 export async function readJob(
@@ -134,7 +134,7 @@ export async function searchJob(queue: Subject, id: string, options?: WaitOption
   const { context, keys } = queue;
   let missing: Search["missing"];
   let lastRevision = -1;
-  for (let round = 0; ; round += 1) {
+  for (let pass = 0; ; pass += 1) {
     const {
       entries: [idEntry],
       revision,
@@ -142,14 +142,14 @@ export async function searchJob(queue: Subject, id: string, options?: WaitOption
     if (idEntry === undefined && (missing !== undefined || !GENERATED_ID.test(id))) return {};
     if (
       idEntry === undefined &&
-      round > 0 &&
+      pass > 0 &&
       (await lastUnder(queue, keys.endedId(id), options))?.key === keys.endedId(id)
     ) {
       return {};
     }
     // If a retry has given the job a new key, the count of rounds starts again.
-    if (idEntry?.key !== missing?.idEntry.key) round = 0;
-    if (revision === lastRevision || round === ROUNDS_MAX) return missing === undefined ? {} : { missing };
+    if (idEntry?.key !== missing?.idEntry.key) pass = 0;
+    if (revision === lastRevision || pass === PASSES_MAX) return missing === undefined ? {} : { missing };
     lastRevision = revision;
     const { priority, group }: Partial<JobHeader> =
       idEntry === undefined ? {} : (await readJob(queue, idEntry, options)).header;
@@ -179,8 +179,9 @@ export async function searchJob(queue: Subject, id: string, options?: WaitOption
 
 export async function findLive(queue: Subject, id: string, options?: WaitOptions): Promise<Found | undefined> {
   const { entry } = await searchJob(queue, id, options);
-  const found = entry && (await readRest(queue, await foundAt(queue, entry, options), options));
-  if (found === undefined || found.rest !== undefined || !found.entry.key.startsWith(queue.keys.active)) return found;
+  const found = entry && (await readSuspension(queue, await foundAt(queue, entry, options), options));
+  if (found === undefined || found.suspensionRecord !== undefined || !found.entry.key.startsWith(queue.keys.active))
+    return found;
   // The job's key and its record under `rests/` were read separately. If a worker has put the job back into the queue
   // in between, the missing record would make it look active. Its old key is gone in that case, so the search is
   // repeated.
@@ -235,9 +236,9 @@ export function hasStarted(keys: QueueKeys, { entry: { key, version }, header }:
 /** Returns the state of a job that has not ended. Whether it is delayed is estimated from wall clocks. */
 export function stateOf(
   { context, keys }: Subject,
-  { entry: { key, version }, header: { at, delayMs = 0 }, rest }: Found,
+  { entry: { key, version }, header: { at, delayMs = 0 }, suspensionRecord }: Found,
 ): "active" | "waiting" | "delayed" {
-  if (key.startsWith(keys.active)) return rest === undefined ? "active" : "delayed";
+  if (key.startsWith(keys.active)) return suspensionRecord === undefined ? "active" : "delayed";
   return delayMs > 0 && version === 1 && at + delayMs > context.clock.wallMs() && key.startsWith(keys.waiting)
     ? "delayed"
     : "waiting";
@@ -249,9 +250,9 @@ export function stateOf(
  */
 export function attemptsOf(
   keys: QueueKeys,
-  { entry: { key, version }, header: { used = 0, attempts = Infinity }, rest }: Found,
+  { entry: { key, version }, header: { used = 0, attempts = Infinity }, suspensionRecord }: Found,
 ): number {
-  if (rest !== undefined) return used;
+  if (suspensionRecord !== undefined) return used;
   // For kept, blocked and unsorted jobs, a higher version of the key does not mean a crash. For example, a kept job is
   // rewritten when its age limit changes.
   const isKept = !key.startsWith(keys.jobs) && !key.startsWith(keys.dead);
@@ -268,7 +269,7 @@ export function infoOf<Job, Result>(
   { header, payload }: StoredJob,
 ): JobInfo<Job, Result> {
   const { at, addedAt = at, priority = 0, group, used = 0, progress } = header;
-  const isInLine = state === "waiting" || state === "delayed";
+  const isInWaitQueue = state === "waiting" || state === "delayed";
   let job: Job | undefined;
   let error = errorOf(header);
   try {
@@ -284,9 +285,9 @@ export function infoOf<Job, Result>(
     group,
     attempts: used,
     addedAtMs: addedAt,
-    dueAtMs: isInLine ? waitEndOf(header) : undefined,
+    dueAtMs: isInWaitQueue ? waitEndOf(header) : undefined,
     startedAtMs: header.startedAt,
-    endedAtMs: isInLine || state === "active" ? undefined : at,
+    endedAtMs: isInWaitQueue || state === "active" ? undefined : at,
     progress,
     error,
     result: header.result as Result | undefined,

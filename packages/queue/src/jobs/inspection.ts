@@ -27,11 +27,11 @@ import {
   stateOf,
   workerOf,
 } from "./find.ts";
-import { delayOf, hindranceOf, stepsOf } from "./blocking-reason.ts";
+import { delayOf, blockingReasonOf, stepsOf } from "./blocking-reason.ts";
 import { dataPrefix } from "./job-steps.ts";
 import { followJobs } from "./job-waits.ts";
-import { jobKeyOf, readRests, restsPrefix, withRest } from "./suspensions.ts";
-import { sleepsInLine, sleepsInWorker } from "./sleeps.ts";
+import { jobKeyOf, readSuspensions, suspensionsPrefix, withSuspension } from "./suspensions.ts";
+import { sleepsInWaitQueue, sleepsInWorker } from "./sleeps.ts";
 import { findSuccessor, isSuccessorId } from "./successors.ts";
 
 export const LIST_LIMIT_DEFAULT = 100;
@@ -47,7 +47,7 @@ export async function getJob<Job, Result>(
   if (found === undefined) return (await isBack(queue, id, options)) ? getJob(queue, id, options) : undefined;
   const [info, waitsFor, steps, next] = await Promise.all([
     describe<Job, Result>(queue, found, found.state, options),
-    live && hindranceOf(queue, live, options),
+    live && blockingReasonOf(queue, live, options),
     live !== undefined || found.state === "dead" ? stepsOf(queue, found, options) : [],
     live?.header.id === undefined ? undefined : findSuccessor(queue, id, options),
   ]);
@@ -68,7 +68,7 @@ export async function currentHeader(
 ): Promise<JobHeader> {
   const { key } = found.entry;
   const header = { ...found.header, used: attemptsOf(keys, found) };
-  if (!key.startsWith(keys.active) || found.rest !== undefined) return header;
+  if (!key.startsWith(keys.active) || found.suspensionRecord !== undefined) return header;
   const { entry } = await context.store.get(
     { key: `${dataPrefix(keys, header.origin ?? stampIn(key))}status` },
     options,
@@ -84,7 +84,7 @@ async function describe<Job, Result>(
 ): Promise<JobInfo<Job, Result>> {
   const { keys } = queue;
   const { id, entry, payload } = found;
-  const readSleeps = state === "delayed" ? sleepsInLine : state === "active" ? sleepsInWorker : undefined;
+  const readSleeps = state === "delayed" ? sleepsInWaitQueue : state === "active" ? sleepsInWorker : undefined;
   const [header, sleeps = []] = await Promise.all([
     currentHeader(queue, found, options),
     readSleeps?.(queue, found, options),
@@ -113,8 +113,11 @@ export async function listState<Job, Result>(
   const reverse = state === "completed" || state === "cancelled";
   const entries: KeyValueEntry[] = [];
   // A job that rests in its worker is listed by its record, and is skipped among the active ones.
-  const spans = [...(await spansOf(queue, state, call)), ...(state === "delayed" ? [spanOf(restsPrefix(keys))] : [])];
-  const skipped = state === "active" ? await readRests(queue, keys.active, call) : new Map();
+  const spans = [
+    ...(await spansOf(queue, state, call)),
+    ...(state === "delayed" ? [spanOf(suspensionsPrefix(keys))] : []),
+  ];
+  const skipped = state === "active" ? await readSuspensions(queue, keys.active, call) : new Map();
   for (let { start, end } of spans) {
     if (after !== undefined && reverse && compareKeys(after, end) < 0) end = after;
     if (after !== undefined && !reverse && compareKeys(after, start) >= 0) start = `${after}\u0000`;
@@ -130,10 +133,11 @@ export async function listState<Job, Result>(
   }
   const jobs: JobInfo<Job, Result>[] = [];
   for (const entry of entries.slice(0, limit)) {
-    const rest = entry.key.startsWith(restsPrefix(keys)) ? entry : undefined;
-    const own = rest === undefined ? entry : await lastUnder(queue, jobKeyOf(keys, rest.key), call);
+    const suspensionRecord = entry.key.startsWith(suspensionsPrefix(keys)) ? entry : undefined;
+    const own =
+      suspensionRecord === undefined ? entry : await lastUnder(queue, jobKeyOf(keys, suspensionRecord.key), call);
     if (own !== undefined) {
-      jobs.push(await describe(queue, withRest(await foundAt(queue, own, call), rest), state, call));
+      jobs.push(await describe(queue, withSuspension(await foundAt(queue, own, call), suspensionRecord), state, call));
     }
   }
   return { jobs, next: entries.length > limit ? entries[limit - 1]?.key : undefined };

@@ -23,7 +23,7 @@ function waitsOf({ keyspace: { environment } }: Context): JobWaits {
   return waits;
 }
 
-/** Like `follow`, for a call that waits until jobs have ended. `refuseJobWaits` makes it reject. */
+/** Like `follow`, for a call that waits until jobs have ended. `rejectJobWaits` makes it reject. */
 export async function followJobs(context: Context, signal: AbortSignal | undefined, follower: Follower): Promise<void> {
   const { pending, refusals } = waitsOf(context);
   const any = new AnySignal(signal);
@@ -47,7 +47,7 @@ export async function followJobs(context: Context, signal: AbortSignal | undefin
  * job handlers that have not been aborted.
  * @returns a function that allows new waits again
  */
-export function refuseJobWaits(queue: Queue, reason: AspenError): () => void {
+export function rejectJobWaits(queue: Queue, reason: AspenError): () => void {
   const context = QueueHandle.partsOf(queue)?.context;
   // A test may have replaced the client with a mock, which has no waits.
   if (context === undefined) return () => undefined;

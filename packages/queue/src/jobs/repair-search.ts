@@ -62,9 +62,9 @@ export async function continuePass(
 ): Promise<boolean> {
   const { context, keys } = queue;
   const folder = `${keys.prefix}search/`;
-  const [position, rest] = [`${folder}position`, `${folder}rest`];
+  const [position, pause] = [`${folder}position`, `${folder}rest`];
   const { entries } = await context.store.scan({ range: prefixRange(folder) }, options);
-  if (entries.some(({ key }) => key === rest)) return true;
+  if (entries.some(({ key }) => key === pause)) return true;
   const stored = entries.find(({ key }) => key === position);
   // The position is stored without the queue's prefix, which differs between clients with different namespaces.
   const start = stored === undefined ? first : keys.prefix + text().decode(stored.value);
@@ -74,8 +74,8 @@ export async function continuePass(
     emptyMove(keys),
   ];
   const take = transaction(
-    [{ kind: "set", key: rest, value: NO_BYTES, ttlMs: PAGE_INTERVAL_MS }, ...moveTo(start)],
-    [isAbsent(rest), isUnchanged(position, stored?.modRevision)],
+    [{ kind: "set", key: pause, value: NO_BYTES, ttlMs: PAGE_INTERVAL_MS }, ...moveTo(start)],
+    [isAbsent(pause), isUnchanged(position, stored?.modRevision)],
   );
   const { succeeded, revision } = await context.store.write(take, options);
   if (!succeeded) return true;

@@ -15,7 +15,7 @@ type Sleeps = NonNullable<JobInfo["sleeps"]>;
  * Returns the sleeps for which a job was put in the line. The list is empty if it waits only for the retry of a step, and
  * `undefined` if it is there for another reason.
  */
-export async function sleepsInLine(
+export async function sleepsInWaitQueue(
   queue: Subject,
   { header }: Found,
   options?: WaitOptions,

@@ -22,7 +22,7 @@ const SPARE_ITEMS = 50;
 type Steps = readonly TransactionOperation[];
 
 /** Whether the conditions and changes of a handler's `tx` leave too little room for the rest of its commit. */
-export function isCrowded(steps: Steps, compareCount: number): boolean {
+export function isNearlyTooLarge(steps: Steps, compareCount: number): boolean {
   return transactionShape(transaction(steps)).itemCount + compareCount > limits.transactionItemsMax - SPARE_ITEMS;
 }
 

@@ -9,7 +9,7 @@ import type { QueueKeys } from "../queue-keys.ts";
 import type { JobHeader } from "../stored-job.ts";
 
 /** The value of a record, as JSON. It is stored, so a field never changes its meaning. */
-export interface Rest {
+export interface StoredSuspension {
   /** The job's metadata as a delayed job. Listings show it, and another worker queues the job with it after a crash. */
   readonly header: JobHeader;
   /** The cluster's time at which the job is due after a crash. It is missing if the handler may be doing other work. */
@@ -24,23 +24,23 @@ interface Subject {
 interface Job {
   readonly entry: KeyValueEntry;
   readonly header: JobHeader;
-  readonly rest?: KeyValueEntry;
+  readonly suspensionRecord?: KeyValueEntry;
 }
 
-export function restsPrefix({ prefix }: QueueKeys): string {
+export function suspensionsPrefix({ prefix }: QueueKeys): string {
   return `${prefix}rests/`;
 }
 
 /** Returns the key of the record of an active job, or the prefix of the records for a prefix of such jobs. */
-export function restKeyOf(keys: QueueKeys, jobKey: string): string {
-  return restsPrefix(keys) + jobKey.slice(keys.active.length);
+export function suspensionKeyOf(keys: QueueKeys, jobKey: string): string {
+  return suspensionsPrefix(keys) + jobKey.slice(keys.active.length);
 }
 
-export function jobKeyOf(keys: QueueKeys, restKey: string): string {
-  return keys.active + restKey.slice(restsPrefix(keys).length);
+export function jobKeyOf(keys: QueueKeys, suspensionKey: string): string {
+  return keys.active + suspensionKey.slice(suspensionsPrefix(keys).length);
 }
 
-export function restOf({ value }: KeyValueEntry): Partial<Rest> {
+export function suspensionOf({ value }: KeyValueEntry): Partial<StoredSuspension> {
   return { ...(jsonOrNothing(value) as object) };
 }
 
@@ -48,26 +48,33 @@ export function restOf({ value }: KeyValueEntry): Partial<Rest> {
  * Returns the job with the header from its record, if it has one. The job's own `id` field is kept, because callers
  * learn from it whether the job has a key under `job-ids/`.
  */
-export function withRest<Found extends Job>(found: Found, rest: KeyValueEntry | undefined): Found {
-  if (rest === undefined) return found;
-  return { ...found, rest, header: { ...(restOf(rest).header ?? found.header), id: found.header.id } };
+export function withSuspension<Found extends Job>(found: Found, suspensionRecord: KeyValueEntry | undefined): Found {
+  if (suspensionRecord === undefined) return found;
+  return {
+    ...found,
+    suspensionRecord,
+    header: { ...(suspensionOf(suspensionRecord).header ?? found.header), id: found.header.id },
+  };
 }
 
-export async function readRest<Found extends Job>(
+export async function readSuspension<Found extends Job>(
   { context, keys }: Subject,
   found: Found,
   options?: WaitOptions,
 ): Promise<Found> {
   if (!found.entry.key.startsWith(keys.active)) return found;
-  return withRest(found, (await context.store.get({ key: restKeyOf(keys, found.entry.key) }, options)).entry);
+  return withSuspension(
+    found,
+    (await context.store.get({ key: suspensionKeyOf(keys, found.entry.key) }, options)).entry,
+  );
 }
 
 /** Returns the records of the active jobs under a prefix, by the keys of those jobs. */
-export async function readRests(
+export async function readSuspensions(
   { context, keys }: Subject,
   prefix: string,
   options?: WaitOptions,
 ): Promise<Map<string, KeyValueEntry>> {
-  const entries = await entriesUnder(context.store, restKeyOf(keys, prefix), options);
+  const entries = await entriesUnder(context.store, suspensionKeyOf(keys, prefix), options);
   return new Map(entries.map((entry) => [jobKeyOf(keys, entry.key), entry]));
 }

@@ -21,7 +21,7 @@ import { storedValue } from "../stored-job.ts";
 import { change } from "./control.ts";
 import type { Found } from "./find.ts";
 import { emptyMove, takeOut, wokenKey } from "./job-steps.ts";
-import { sleepsInLine } from "./sleeps.ts";
+import { sleepsInWaitQueue } from "./sleeps.ts";
 
 /** How many waits one transaction marks. */
 const MARKS_MAX = 300;
@@ -49,7 +49,7 @@ export async function wakeJob(
     const { key, version } = found.entry;
     const isInGroup = key.startsWith(keys.blocked) || key.startsWith(keys.waiting + UNSORTED_LANE);
     // A key that was moved belongs to a job that runs, or that a slow worker may take back.
-    return version > 1 && !isInGroup ? wakeInWorker(wake, found) : wakeInLine(wake, found, isInGroup);
+    return version > 1 && !isInGroup ? wakeInWorker(wake, found) : wakeInWaitQueue(wake, found, isInGroup);
   });
   return isWoken ?? false;
 }
@@ -58,16 +58,19 @@ async function wakeInWorker(wake: Wake, found: Found): Promise<Steps | boolean> 
   const { keys } = wake.queue;
   const waits = await chosenWaits(wake, found);
   const [ofSnooze, ofWaits] = keys.wakesOf(found.entry.key);
-  const { rest } = found;
-  const endsOnlyWaits = typeof wake.sleep === "string" || (rest !== undefined && waits.length > 0);
+  const { suspensionRecord } = found;
+  const endsOnlyWaits = typeof wake.sleep === "string" || (suspensionRecord !== undefined && waits.length > 0);
   const notices = [...(endsOnlyWaits ? [] : [ofSnooze]), ...(waits.length === 0 ? [] : [ofWaits])];
   const sets = notices.map((key) => ({ kind: "set", key, value: NO_BYTES, ttlMs: WAKE_TTL_MS }) as const);
   // Writing the record of a resting job raises its version, which tells the worker to read the notices (QW7).
-  const touch = rest === undefined ? [] : [{ kind: "set", key: rest.key, value: rest.value } as const];
+  const touch =
+    suspensionRecord === undefined
+      ? []
+      : [{ kind: "set", key: suspensionRecord.key, value: suspensionRecord.value } as const];
   return notices.length > 0 && [...sets, ...touch, ...(await markingSteps(wake, waits))];
 }
 
-async function wakeInLine(wake: Wake, found: Found, isInGroup: boolean): Promise<Steps | boolean> {
+async function wakeInWaitQueue(wake: Wake, found: Found, isInGroup: boolean): Promise<Steps | boolean> {
   const { queue, sleep, logTimeMs } = wake;
   const { context, keys } = queue;
   const { id, entry, header } = found;
@@ -78,9 +81,9 @@ async function wakeInLine(wake: Wake, found: Found, isInGroup: boolean): Promise
     const job = changedJob(found, context.clock.wallMs(), { id, identity, delayMs: 0, runAt: undefined, asleep });
     return isInGroup
       ? [{ kind: "set", key: entry.key, value: storedValue(job) }]
-      : [...takeOut(keys, entry.key, header), ...keys.putInLine(job)];
+      : [...takeOut(keys, entry.key, header), ...keys.putInWaitQueue(job)];
   };
-  const sleeps = isDelayed ? await sleepsInLine(queue, found, wake.call) : undefined;
+  const sleeps = isDelayed ? await sleepsInWaitQueue(queue, found, wake.call) : undefined;
   // The job waits for a delay, a backoff or a snooze. Sleeps that it has begun beside that go on.
   if (isDelayed && sleeps === undefined && !isNamed) return makeDue(header.asleep);
   const waits = await chosenWaits(wake, found);

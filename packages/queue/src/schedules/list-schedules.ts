@@ -4,7 +4,7 @@ import { scanPages, type WaitOptions } from "@aspenjs/store-kit";
 import { assertWaitOptions, unescapeName, wholeEntry } from "@aspenjs/store-kit/internal/primitives";
 import { lastRunOf } from "../compat/schedules.ts";
 import { findLive, lastUnder, stateOf } from "../jobs/find.ts";
-import { hindranceOf } from "../jobs/blocking-reason.ts";
+import { blockingReasonOf } from "../jobs/blocking-reason.ts";
 import type { Subject } from "../queue-counts.ts";
 import { prefixRange } from "../queue-keys.ts";
 import type { Schedule } from "../queue.ts";
@@ -67,7 +67,7 @@ async function describe(
   const lastRun = lastRunOf(header, live);
   let heldUp = whyHeldUp(header, state);
   if (heldUp === undefined && live !== undefined) {
-    const waitsFor = await hindranceOf(queue, live, options);
+    const waitsFor = await blockingReasonOf(queue, live, options);
     heldUp = { kind: "overlap", jobId: live.id, state: stateOf(queue, live), ...(waitsFor && { waitsFor }) };
   }
   return {

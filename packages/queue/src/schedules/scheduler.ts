@@ -36,7 +36,7 @@ import { Timetable } from "./timetable.ts";
 const TIMER_MS_MAX = 600_000;
 /** How often a scheduler without a watch looks for schedules that other processes have defined. */
 const POLL_MS = 60_000;
-const REST_MS = 10;
+const IN_MEMORY_MS = 10;
 /**
  * How many schedules are read and advanced together. Many are due at the same moment, such as midnight, and
  * only this many of their jobs are in memory at a time.
@@ -220,7 +220,7 @@ class Scheduler {
       let { nextMs } = this.#known;
       if (this.isPolling) nextMs = Math.min(nextMs, nowMs() + this.#pollAtMs - clock.nowMs());
       // Even a schedule that is always due leaves a moment without a call, in which the process can end.
-      if (this.#changed.size > 0) nextMs = Math.min(nextMs, nowMs() + REST_MS);
+      if (this.#changed.size > 0) nextMs = Math.min(nextMs, nowMs() + IN_MEMORY_MS);
       if (nextMs === Infinity) await new Promise<void>((resolve) => void onAbort(sleeping.signal, resolve));
       else await sleep(timers, Math.min(sleepMsMax, Math.max(0, nextMs - nowMs())), sleeping.signal);
       sleeping.detach();

@@ -5,7 +5,7 @@
  *
  * Invariants
  * QT8  A transaction waits in one line, and holds no other meanwhile. Once it runs, it holds up the next for at most
- *      `PATIENCE_MS`, so a function that is slow, or awaits another transaction, cannot stop a line.
+ *      `FRONT_TIMEOUT_MS`, so a function that is slow, or awaits another transaction, cannot stop a line.
  */
 import type { Clock } from "@aspenjs/runtime";
 import { onAbort } from "@aspenjs/runtime/internal";
@@ -13,9 +13,9 @@ import { isOutage } from "@aspenjs/store-kit/internal";
 import type { Context } from "@aspenjs/store-kit/internal/primitives";
 
 /** This is also how long `update` waits for a callback. */
-const PATIENCE_MS = 1_000;
+const FRONT_TIMEOUT_MS = 1_000;
 
-interface Line {
+interface WaitQueue {
   readonly name: string;
   /** Resolves when the transaction at the front lets the next one run. */
   passed: Promise<void>;
@@ -23,17 +23,17 @@ interface Line {
   readonly waiting: Set<(isAtFront: boolean) => void>;
 }
 
-export class ConflictLines {
+export class ConflictQueues {
   readonly #clock: Clock;
   /** A line exists only while a transaction is at its front. */
-  readonly #lines = new Map<string, Line>();
+  readonly #waitQueues = new Map<string, WaitQueue>();
 
   constructor(context: Context) {
     this.#clock = context.retryClock;
   }
 
   get isEmpty(): boolean {
-    return this.#lines.size === 0;
+    return this.#waitQueues.size === 0;
   }
 
   /** Returns a promise for each of these lines that exists, which resolves when the line next moves. */
@@ -63,35 +63,35 @@ export class ConflictLines {
   }
 
   /** Holds the line that was reached, and a new one for each name without a line. Returns a function that passes them on. */
-  #hold(names: readonly string[], reached: Line | undefined): () => void {
+  #hold(names: readonly string[], reached: WaitQueue | undefined): () => void {
     const { promise: passed, resolve } = Promise.withResolvers<void>();
-    const held: Line[] = reached === undefined ? [] : [Object.assign(reached, { passed })];
+    const held: WaitQueue[] = reached === undefined ? [] : [Object.assign(reached, { passed })];
     for (const name of names) {
-      if (this.#lines.has(name)) continue;
-      const line: Line = { name, passed, waiting: new Set() };
-      this.#lines.set(name, line);
-      held.push(line);
+      if (this.#waitQueues.has(name)) continue;
+      const waitQueue: WaitQueue = { name, passed, waiting: new Set() };
+      this.#waitQueues.set(name, waitQueue);
+      held.push(waitQueue);
     }
     const pass = (): void => {
       cancelTimer();
       resolve();
       for (const { name, waiting } of held.splice(0)) {
         const [next] = waiting;
-        if (next === undefined) this.#lines.delete(name);
+        if (next === undefined) this.#waitQueues.delete(name);
         else next(true);
       }
     };
-    const cancelTimer = this.#clock.setTimer(PATIENCE_MS, pass);
+    const cancelTimer = this.#clock.setTimer(FRONT_TIMEOUT_MS, pass);
     return pass;
   }
 
-  #find(names: readonly string[]): Line[] {
-    return names.flatMap((name) => this.#lines.get(name) ?? []);
+  #find(names: readonly string[]): WaitQueue[] {
+    return names.flatMap((name) => this.#waitQueues.get(name) ?? []);
   }
 }
 
 /** Waits in the line. Resolves with `false` if the wait ends before the front is reached. */
-function reachFront({ waiting }: Line, signal: AbortSignal): Promise<boolean> {
+function reachFront({ waiting }: WaitQueue, signal: AbortSignal): Promise<boolean> {
   if (signal.aborted) return Promise.resolve(false);
   return new Promise((resolve) => {
     const resume = (isAtFront: boolean): void => {

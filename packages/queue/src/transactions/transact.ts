@@ -23,7 +23,7 @@ import {
 } from "@aspenjs/store-kit/internal/primitives";
 import { untilAddable } from "../calls/queue-order.ts";
 import { nameOf } from "../queue-parts.ts";
-import { ConflictLines } from "./conflict-queues.ts";
+import { ConflictQueues } from "./conflict-queues.ts";
 import { Draft } from "./draft.ts";
 import { hasStaleReads, readsStillHold } from "./stale-reads.ts";
 import { TransactionDeadline } from "./transaction-deadline.ts";
@@ -36,7 +36,7 @@ const NOT_APPLIED = { details: { outcome: "not_applied" }, retryable: false };
 interface Terms {
   readonly guard: Compare | undefined;
   readonly deadline: TransactionDeadline;
-  readonly lines: ConflictLines;
+  readonly waitQueues: ConflictQueues;
   /** Aborts with the caller's signal, or when the client closes. */
   readonly signal: AbortSignal;
 }
@@ -57,8 +57,8 @@ export async function transact<Value>(
   const any = new AnySignal(options.signal, context.closing);
   const { signal } = any;
   const deadline = new TransactionDeadline(context.retryClock, deadlineMs, signal);
-  const lines = context.root.state.get(ConflictLines);
-  const terms = { guard, deadline, lines, signal };
+  const waitQueues = context.root.state.get(ConflictQueues);
+  const terms = { guard, deadline, waitQueues, signal };
   const newDraft = (): Draft => new Draft(context, () => deadline.forRead());
   try {
     throwIfAborted(signal);
@@ -69,7 +69,7 @@ export async function transact<Value>(
       if (rerunCount > 0) await backOff(context, rerunCount - 1, waiting);
       const names = wholeNames(context, draft.contested());
       draft = newDraft();
-      outcome = await lines.run(names, waiting, () => {
+      outcome = await waitQueues.run(names, waiting, () => {
         throwIfAborted(signal);
         if (!waiting.aborted) return runOnce(draft, run, terms, "repeated");
         const message = `other writers kept changing what the transaction read or replaced, for ${deadline.durationMs} ms`;
@@ -99,7 +99,7 @@ async function runOnce<Value>(
   terms: Terms,
   kind: "first" | "repeated",
 ): Promise<{ readonly value: Value } | undefined> {
-  const { deadline, lines, signal } = terms;
+  const { deadline, waitQueues, signal } = terms;
   let value: Value;
   try {
     value = await unlessAborted(Promise.resolve(run(viewOf(draft))), signal);
@@ -109,9 +109,9 @@ async function runOnce<Value>(
     throw error;
   }
   const steps = draft.end();
-  if (kind === "first" && !lines.isEmpty) {
+  if (kind === "first" && !waitQueues.isEmpty) {
     // Without this wait, a loop of new transactions could win against those in the line every time.
-    const rivals = lines.running(wholeNames(draft.context, draft.contested()));
+    const rivals = waitQueues.running(wholeNames(draft.context, draft.contested()));
     if (rivals.length > 0) await Promise.allSettled([unlessAborted(Promise.all(rivals), deadline.forWait())]);
   }
   const isCommitted = await commit(draft, steps, terms).catch((error: unknown) => {
@@ -121,7 +121,7 @@ async function runOnce<Value>(
 }
 
 async function commit(draft: Draft, steps: readonly TransactionOperation[], terms: Terms): Promise<boolean> {
-  const { guard, deadline, lines, signal } = terms;
+  const { guard, deadline, waitQueues, signal } = terms;
   // The commit waits for this client's earlier calls on the same queues, so that jobs arrive in the order of the calls
   // (QO2).
   const earlier = untilAddable(draft.jobs, () => deadline.forRead());
@@ -137,7 +137,7 @@ async function commit(draft: Draft, steps: readonly TransactionOperation[], term
   if (verdict !== "stalePlan") return verdict === "committed";
   const names = draft.jobs.flatMap((job) => (job.replace === undefined ? [] : (nameOf(job) ?? [])));
   const waiting = deadline.forWait();
-  return lines.run(wholeNames(draft.context, names), waiting, async () => {
+  return waitQueues.run(wholeNames(draft.context, names), waiting, async () => {
     while (verdict === "stalePlan" && !deadline.forWait().aborted) {
       verdict = await writePlanned(draft, steps, terms);
     }

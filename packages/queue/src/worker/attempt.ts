@@ -15,7 +15,7 @@ import { hasStaleReads } from "../transactions/stale-reads.ts";
 import { infoOf, workerOf } from "../jobs/find.ts";
 import { retentionOf } from "../jobs/retention.ts";
 import type { QueueSettings } from "../jobs/settings.ts";
-import { isCrowded } from "../jobs/staged-ids.ts";
+import { isNearlyTooLarge } from "../jobs/staged-ids.ts";
 import { exists, NO_BYTES } from "../queue-keys.ts";
 import { ClaimedJob } from "./claimed-job.ts";
 import type { WorkerCore } from "./core/worker-core.ts";
@@ -27,7 +27,7 @@ import { type Claim, committed, completed, failed, movedBack, type Outcome, retu
 import { Pauses, type PausesHost } from "./pauses.ts";
 import { plannedOutcome } from "./planned-outcome.ts";
 import { observerOf, type RunObserver } from "./run-observer.ts";
-import type { Stalls } from "./deadlock-detector.ts";
+import type { DeadlockDetector } from "./deadlock-detector.ts";
 import type { WorkerParts, WorkerSignals } from "./worker-parts.ts";
 import type { WorkerPool } from "./worker-pool.ts";
 
@@ -41,9 +41,9 @@ const OVERLAP_DELAY_MS = 1_000;
 export interface AttemptHost<Job> extends PausesHost<Job, Attempt<Job>> {
   readonly signals: WorkerSignals;
   readonly pool: WorkerPool;
-  readonly core: Pick<WorkerCore<Attempt<Job>>, "stateOf" | "hasRoomToRest">;
-  readonly stalls: Stalls<Attempt<Job>>;
-  readonly turns: {
+  readonly core: Pick<WorkerCore<Attempt<Job>>, "stateOf" | "hasRoomToSuspend">;
+  readonly deadlocks: DeadlockDetector<Attempt<Job>>;
+  readonly transactions: {
     readonly prefix: string;
     readonly logTimeMs: number;
     readonly logTimeMsMax: number;
@@ -58,7 +58,7 @@ export interface AttemptHost<Job> extends PausesHost<Job, Attempt<Job>> {
    */
   untilOwnershipConfirmed(): Promise<void> | undefined;
   /** The attempts whose jobs are being taken back, by the mark in the job's header. */
-  readonly stirred: Map<string | undefined, Attempt<Job>>;
+  readonly selfWoken: Map<string | undefined, Attempt<Job>>;
   readonly fail: (error: unknown) => void;
 }
 
@@ -88,7 +88,7 @@ export class Attempt<Job> implements RunHost {
 
   constructor(host: AttemptHost<Job>, entry: KeyValueEntry, logTimeMs: number | undefined) {
     this.#host = host;
-    this.claimed = new ClaimedJob(host.parts.queue, host.turns.prefix, entry);
+    this.claimed = new ClaimedJob(host.parts.queue, host.transactions.prefix, entry);
     this.#claimedAtLogMs = logTimeMs;
   }
 
@@ -117,16 +117,16 @@ export class Attempt<Job> implements RunHost {
     return this.#data !== undefined || this.claimed.origin !== undefined;
   }
 
-  get stalls(): Stalls<Attempt<Job>> {
-    return this.#host.stalls;
+  get deadlocks(): DeadlockDetector<Attempt<Job>> {
+    return this.#host.deadlocks;
   }
 
   get logTimeMs(): number {
-    return this.#host.turns.logTimeMs;
+    return this.#host.transactions.logTimeMs;
   }
 
   get logTimeMsMax(): number {
-    return this.#host.turns.logTimeMsMax;
+    return this.#host.transactions.logTimeMsMax;
   }
 
   prepare(): void {
@@ -134,14 +134,14 @@ export class Attempt<Job> implements RunHost {
     else this.#examine();
   }
 
-  awaitTrial(): void {
-    this.#crashes.awaitTrial();
+  awaitIsolatedRun(): void {
+    this.#crashes.awaitIsolatedRun();
   }
 
   start(): void {
-    if (this.handler?.isSuspended === true) this.pauses.resume(() => this.#startInTurn());
-    else if (this.claimed.past === "clean" || this.#run !== undefined) this.#startInTurn();
-    else this.continueAfter(this.#crashes.record(), () => this.#startInTurn());
+    if (this.handler?.isSuspended === true) this.pauses.resume(() => this.#scheduleStart());
+    else if (this.claimed.past === "clean" || this.#run !== undefined) this.#scheduleStart();
+    else this.continueAfter(this.#crashes.record(), () => this.#scheduleStart());
   }
 
   /**
@@ -174,13 +174,13 @@ export class Attempt<Job> implements RunHost {
   }
 
   /** Fails the attempt because the cluster has refused the handler's transaction or result. */
-  refuse(error: unknown): void {
+  failRejected(error: unknown): void {
     this.#fail(this.handler?.draft?.explain(error) ?? error);
   }
 
   release(isCutShort: boolean): void {
-    this.#crashRecords?.leaveTrials();
-    if (this.handler?.isSuspended === true) this.#host.stalls.noteHandlerLeft();
+    this.#crashRecords?.leaveIsolatedRuns();
+    if (this.handler?.isSuspended === true) this.#host.deadlocks.noteHandlerLeft();
     this.#pauses?.noteReleased();
     if (!isCutShort) return;
     this.#clearTimers();
@@ -197,10 +197,13 @@ export class Attempt<Job> implements RunHost {
     this.#noteHandlerEnded();
     if (this.isOver) host.pool.noteHandlerEnded();
     else if (end.kind !== "done") this.#endUnfinished(end, draft).catch(host.fail);
-    else if (draft?.jobs[0] !== undefined && (draft.needsPlan || isCrowded(end.changes, draft.compares.length))) {
+    else if (
+      draft?.jobs[0] !== undefined &&
+      (draft.needsPlan || isNearlyTooLarge(end.changes, draft.compares.length))
+    ) {
       this.#completePlanned(end.result, draft).catch(host.fail);
     } else {
-      const outcome = completed(this.parts, this.claim, end.result, host.turns);
+      const outcome = completed(this.parts, this.claim, end.result, host.transactions);
       const changes = { removals: [], steps: end.changes, compares: [] };
       this.end(draft === undefined ? outcome : committed(outcome, changes, draft.compares));
       host.pool.noteHandlerEnded();
@@ -216,8 +219,8 @@ export class Attempt<Job> implements RunHost {
     this.#host.tell({ kind: "suspended", job: this, keepsSlot: suspension.keepsSlot });
   }
 
-  onStirred(): void {
-    this.pauses.noteStirred();
+  onSelfWoken(): void {
+    this.pauses.noteSelfWoken();
   }
 
   abortLosers(): void {
@@ -249,11 +252,11 @@ export class Attempt<Job> implements RunHost {
 
   #examine(): void {
     const { claimed } = this;
-    const earlier = this.#host.stirred.get(claimed.job.header.mark);
+    const earlier = this.#host.selfWoken.get(claimed.job.header.mark);
     if (earlier !== undefined && this.#claimedAtLogMs === undefined) {
       // The job was suspended while its handler still ran (see `take-back.ts`). This attempt continues that handler, and
       // reuses its abort controller, because the handler already holds the signal.
-      this.#host.stirred.delete(claimed.job.header.mark);
+      this.#host.selfWoken.delete(claimed.job.header.mark);
       this.handler = earlier.handler;
       this.observer = earlier.observer;
       this.#controller = earlier.#controller;
@@ -301,12 +304,12 @@ export class Attempt<Job> implements RunHost {
     return (this.#crashRecords ??= new CrashRecords<Attempt<Job>>(this.#host, this));
   }
 
-  #startInTurn(): void {
+  #scheduleStart(): void {
     const host = this.#host;
-    host.pool.inTurn(() => {
+    host.pool.scheduleStart(() => {
       if (this.isOver) return;
       const wait = host.untilOwnershipConfirmed();
-      if (wait !== undefined) void wait.then(() => this.#startInTurn());
+      if (wait !== undefined) void wait.then(() => this.#scheduleStart());
       // A worker never runs two handlers for one id (QA2), so the job is postponed while an earlier one still runs.
       else if (host.runningIds.has(this.claimed.id)) {
         this.end(snoozed(host.parts.queue, this.claim, { delayMs: OVERLAP_DELAY_MS }));
@@ -334,7 +337,7 @@ export class Attempt<Job> implements RunHost {
   /** Ends the time limit and the trial of a job that will rest in the worker. Both begin anew when it goes on. */
   #leaveRun(): void {
     this.#clearTimers();
-    this.#crashRecords?.leaveTrials();
+    this.#crashRecords?.leaveIsolatedRuns();
     this.#lastStartedAt = this.startedAt ?? this.#lastStartedAt;
     this.#run = undefined;
   }
@@ -355,10 +358,10 @@ export class Attempt<Job> implements RunHost {
   }
 
   async #completePlanned(result: unknown, draft: Draft): Promise<void> {
-    const { parts, turns } = this.#host;
+    const { parts, transactions } = this.#host;
     // The handler has returned in time, so its time limit does not apply to the plan.
     this.#clearTimers();
-    const done = completed(this.parts, this.claim, result, turns);
+    const done = completed(this.parts, this.claim, result, transactions);
     const failedWith = (error: unknown) => failed(parts.queue, this.claim, error, this.claimed.isLast);
     const parent = { queue: parts.queue, key: this.claimed.key };
     const completion = { parent, draft, changes: draft.keySteps(), done, failedWith };
@@ -428,7 +431,7 @@ export class Attempt<Job> implements RunHost {
   }
 
   get #isKept(): boolean {
-    return retentionOf(this.#host.turns.settings, this.claimed.job.header, "completed") !== undefined;
+    return retentionOf(this.#host.transactions.settings, this.claimed.job.header, "completed") !== undefined;
   }
 
   get isOver(): boolean {

@@ -20,7 +20,7 @@ const CLAIMED_VERSION = 2;
  * After this many crashes a job is suspected of causing them. One is not enough, because most crashes are no job's
  * fault.
  */
-const SUSPECT_CRASHES_MIN = 2;
+const POISON_CRASHES_MIN = 2;
 
 export class ClaimedJob {
   readonly entry: KeyValueEntry;
@@ -82,7 +82,7 @@ export class ClaimedJob {
 
   get past(): CrashHistory {
     if (this.#unrecorded.crashes === 0) return "clean";
-    return this.crashCount >= SUSPECT_CRASHES_MIN ? "suspect" : "crashed";
+    return this.crashCount >= POISON_CRASHES_MIN ? "possiblePoison" : "crashed";
   }
 
   /**

@@ -10,7 +10,7 @@ import type { JobHeader } from "../stored-job.ts";
 import type { ClaimedJob } from "./claimed-job.ts";
 import type { WorkerEvent } from "./core/messages.ts";
 import { type Claim, returned } from "./outcomes.ts";
-import type { CrashedJob, Trials } from "./isolated-runs.ts";
+import type { CrashedJob, IsolatedRuns } from "./isolated-runs.ts";
 
 interface CrashedAttempt {
   readonly claimed: ClaimedJob;
@@ -22,7 +22,7 @@ interface CrashedAttempt {
 
 interface Host<Attempt> {
   readonly parts: { readonly queue: AnyQueue; readonly ttlMs: number };
-  readonly pool: { readonly trials: Trials };
+  readonly pool: { readonly isolatedRuns: IsolatedRuns };
   readonly fail: (error: unknown) => void;
   tell(event: WorkerEvent<Attempt>): void;
 }
@@ -37,8 +37,8 @@ export class CrashRecords<Attempt extends CrashedAttempt> {
     this.#attempt = attempt;
   }
 
-  awaitTrial(): void {
-    this.#host.pool.trials.lineUp(this.#asCrashedJob());
+  awaitIsolatedRun(): void {
+    this.#host.pool.isolatedRuns.enqueue(this.#asCrashedJob());
   }
 
   /**
@@ -46,8 +46,8 @@ export class CrashRecords<Attempt extends CrashedAttempt> {
    * run is isolated from other such jobs, because only a crash in an isolated run can make a job dead (QA1).
    */
   async record(): Promise<void> {
-    const isSuspect = this.#attempt.claimed.past === "suspect";
-    const { isIsolated, ready } = this.#host.pool.trials.begin(this.#asCrashedJob(), isSuspect);
+    const isPossiblePoison = this.#attempt.claimed.past === "possiblePoison";
+    const { isIsolated, ready } = this.#host.pool.isolatedRuns.begin(this.#asCrashedJob(), isPossiblePoison);
     await Promise.all([ready, this.#rewrite(isIsolated)]);
   }
 
@@ -56,8 +56,8 @@ export class CrashRecords<Attempt extends CrashedAttempt> {
     this.#rewrite(false, { crashes: undefined }).catch(this.#host.fail);
   }
 
-  leaveTrials(): void {
-    if (this.#crashedJob !== undefined) this.#host.pool.trials.leave(this.#crashedJob);
+  leaveIsolatedRuns(): void {
+    if (this.#crashedJob !== undefined) this.#host.pool.isolatedRuns.leave(this.#crashedJob);
     this.#crashedJob = undefined;
   }
 
@@ -81,7 +81,7 @@ export class CrashRecords<Attempt extends CrashedAttempt> {
       crashCount: claimed.crashCount,
       lastStartedAt: claimed.job.header.startedAt ?? 0,
       ttlMs: this.#host.parts.ttlMs,
-      onTurn: () => this.#host.tell({ kind: "rested", job: this.#attempt }),
+      onReady: () => this.#host.tell({ kind: "waitEnded", job: this.#attempt }),
       endIsolation: () => this.#rewrite(false).catch(this.#host.fail),
     });
   }

@@ -7,7 +7,7 @@ import type { Suspension } from "@aspenjs/steps/internal";
 import type { WorkerCore } from "./core/worker-core.ts";
 import type { WorkerParts } from "./worker-parts.ts";
 
-const STALL_MS = 60_000;
+const NO_PROGRESS_MS = 60_000;
 
 const PROBLEMS = {
   parents:
@@ -19,7 +19,7 @@ const PROBLEMS = {
     "still hold it, so use limiters only inside steps; if they are only slow, put their work into steps, or call progress",
 };
 
-interface StalledJob {
+interface WatchedJob {
   readonly pauses: { readonly suspension: Suspension | undefined };
   readonly handler: { readonly activity: "step" | "children" | "unknown" } | undefined;
 }
@@ -33,10 +33,10 @@ interface Host<Job> {
 }
 
 type State =
-  /** `unwatched` lasts from a report to the next progress. `stalled` means that the minute has passed without a report. */
-  { readonly kind: "unwatched" | "stalled" | "closed" } | { readonly kind: "timing"; readonly cancel: CancelTimer };
+  /** `unwatched` lasts from a report to the next progress. `timedOut` means that the minute has passed without a report. */
+  { readonly kind: "unwatched" | "timedOut" | "closed" } | { readonly kind: "timing"; readonly cancel: CancelTimer };
 
-export class Stalls<Job extends StalledJob> {
+export class DeadlockDetector<Job extends WatchedJob> {
   readonly #host: Host<Job>;
   #state: State = { kind: "unwatched" };
   #progressAtMs = 0;
@@ -48,7 +48,7 @@ export class Stalls<Job extends StalledJob> {
   /** Call it when a handler starts, ends, or stores a step or its progress. */
   noteProgress(): void {
     this.#progressAtMs = this.#host.parts.queue.context.clock.nowMs();
-    if (this.#state.kind === "unwatched" || this.#state.kind === "stalled") this.#awaitStall();
+    if (this.#state.kind === "unwatched" || this.#state.kind === "timedOut") this.#awaitTimeout();
   }
 
   /** Call it when code of a handler will never go on, and so never frees what it holds. */
@@ -58,7 +58,7 @@ export class Stalls<Job extends StalledJob> {
 
   /** Call it when the state of the worker has changed. */
   check(): void {
-    const problem = this.#state.kind === "stalled" ? this.#findProblem() : undefined;
+    const problem = this.#state.kind === "timedOut" ? this.#findProblem() : undefined;
     if (problem === undefined) return;
     this.#state = { kind: "unwatched" };
     this.#host.parts.report(new AspenError("resource_exhausted", PROBLEMS[problem]));
@@ -69,11 +69,13 @@ export class Stalls<Job extends StalledJob> {
     this.#state = { kind: "closed" };
   }
 
-  #awaitStall(): void {
+  #awaitTimeout(): void {
     const { clock } = this.#host.parts.queue.context;
-    const leftMs = Math.ceil(this.#progressAtMs + STALL_MS - clock.nowMs());
+    const leftMs = Math.ceil(this.#progressAtMs + NO_PROGRESS_MS - clock.nowMs());
     this.#state =
-      leftMs > 0 ? { kind: "timing", cancel: clock.setTimer(leftMs, () => this.#awaitStall()) } : { kind: "stalled" };
+      leftMs > 0
+        ? { kind: "timing", cancel: clock.setTimer(leftMs, () => this.#awaitTimeout()) }
+        : { kind: "timedOut" };
     this.check();
   }
 

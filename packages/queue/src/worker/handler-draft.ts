@@ -5,7 +5,7 @@
  *      a read is therefore refused. While steps run in parallel, it is not known whose read it is. Those steps store
  *      the names of these reads, and a run that skips them may commit only if it has made the same reads itself.
  */
-import type { DurableRun, Ending } from "@aspenjs/steps/internal";
+import type { DurableRun, JournalEntry } from "@aspenjs/steps/internal";
 import type { Context } from "@aspenjs/store-kit/internal/primitives";
 import type { AddOptions } from "../job-options.ts";
 import { childHash, type Parent } from "../jobs/derived-ids.ts";
@@ -28,7 +28,7 @@ export class StepGuard {
   }
 
   /** Calls the function of a step. */
-  async during(name: string, run: () => unknown): Promise<Ending> {
+  async during(name: string, run: () => unknown): Promise<JournalEntry> {
     const readCount = this.#reads.length;
     const step = (this.#latest = { name, hasYielded: false as boolean });
     const running = new Promise((resolve) => resolve(run()));

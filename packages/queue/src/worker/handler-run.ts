@@ -7,7 +7,7 @@ import {
   currentStep,
   type DurableHost,
   DurableRun,
-  type Ending,
+  type JournalEntry,
   type Journal,
   type StepWork,
   type Suspension,
@@ -15,7 +15,7 @@ import {
 import type { JobTrace } from "@aspenjs/store-kit/internal";
 import {
   HANDLER_SCOPE,
-  type HandlerHold,
+  type HandlerLock,
   type HandlerScope,
   type ResultRequest,
 } from "@aspenjs/store-kit/internal/primitives";
@@ -42,8 +42,8 @@ export interface RunHost {
   untilOwnershipConfirmed(): Promise<void>;
   onHandlerEnded(end: RunEnd): void;
   onSuspended(suspension: Suspension): void;
-  onStirred(): void;
-  readonly stalls: { check(): void; noteHandlerLeft(): void };
+  onSelfWoken(): void;
+  readonly deadlocks: { check(): void; noteHandlerLeft(): void };
   /** Aborts the handler's signal, and gives a later run of this attempt a new one. */
   abortLosers(): void;
 }
@@ -219,13 +219,13 @@ export class HandlerRun<Job> implements DurableHost {
     const count = Number(request.name.startsWith(this.#parts.queue.keys.prefix));
     const wait = (signal?: AbortSignal): Promise<unknown> => {
       this.#awaitedChildren += count;
-      this.#host.stalls.check();
+      this.#host.deadlocks.check();
       return request.wait(signal).finally(() => (this.#awaitedChildren -= count));
     };
     return this.#parts.takesOnlyJob ? wait() : this.#steps.result({ ...request, wait });
   }
 
-  noteHold(acquiring: Promise<HandlerHold | undefined>): void {
+  noteHold(acquiring: Promise<HandlerLock | undefined>): void {
     this.#steps.noteHold(acquiring);
   }
 
@@ -278,10 +278,10 @@ export class HandlerRun<Job> implements DurableHost {
   }
 
   onLeftWaiting(): void {
-    this.#host.stalls.noteHandlerLeft();
+    this.#host.deadlocks.noteHandlerLeft();
   }
 
-  onStepEnded(name: string, { reads }: Ending): void {
+  onStepEnded(name: string, { reads }: JournalEntry): void {
     if (reads !== undefined) this.#stepGuard.noteNeeded(name, reads);
   }
 
@@ -292,8 +292,8 @@ export class HandlerRun<Job> implements DurableHost {
     this.#host.onSuspended(this.#decision === undefined ? suspension : { ...suspension, kind: "pinned" });
   }
 
-  onStirred(): void {
-    this.#host.onStirred();
+  onSelfWoken(): void {
+    this.#host.onSelfWoken();
   }
 
   onStranded(): void {
@@ -315,7 +315,7 @@ export class HandlerRun<Job> implements DurableHost {
     // A run that makes no call at all has left out whatever earlier runs have finished (QW8).
     const hasPast = this.#host.mayHaveJournal && !this.#parts.takesOnlyJob;
     const durable = hasPast ? this.#steps : this.#durable;
-    if (durable !== undefined) await durable.untilRunning("plainWork");
+    if (durable !== undefined) await durable.untilRunning("untrackedWork");
     if (durable?.core.phase === "dropped") return;
     const changes = this.#end();
     if (durable !== undefined && (await durable.finish((this.#decision ?? thrown) === undefined, hasPast))) {

@@ -20,9 +20,9 @@ import { TIMER_MS_MAX } from "@aspenjs/runtime/internal";
  * one crash reach their workers at slightly different times, and all are needed to choose which runs first.
  */
 const GATHER_TTLS = 1 / 100;
-const PATIENCE_TTLS_MIN = 1 / 10;
-const PATIENCE_TTLS_MAX = 60;
-const PATIENCE_GROWTH = 8;
+const ISOLATION_TTLS_MIN = 1 / 10;
+const ISOLATION_TTLS_MAX = 60;
+const ISOLATION_GROWTH = 8;
 
 /** A job that has come back from a crash. */
 export interface CrashedJob {
@@ -31,7 +31,7 @@ export interface CrashedJob {
   readonly lastStartedAt: number;
   readonly ttlMs: number;
   /** Is called when the job, which has waited because it was in repeated crashes, may start. */
-  onTurn(): void;
+  onReady(): void;
   /**
    * Removes the stored mark that this job runs with no other job from a crash beside it. Resolves when the mark is
    * gone, or no longer matters.
@@ -39,10 +39,10 @@ export interface CrashedJob {
   endIsolation(): Promise<void>;
 }
 
-export class Trials {
+export class IsolatedRuns {
   readonly #clock: Clock;
   /** The jobs from repeated crashes that wait for their turn to run. The last element starts next. */
-  readonly #line: CrashedJob[] = [];
+  readonly #waiting: CrashedJob[] = [];
   /** The jobs from a crash whose handlers run or are about to start, with their start times. */
   readonly #running = new Map<CrashedJob, number>();
   #isolated: CrashedJob | undefined;
@@ -53,10 +53,10 @@ export class Trials {
     this.#clock = clock;
   }
 
-  lineUp(suspect: CrashedJob): void {
-    if (this.#line.length === 0) this.#gatheredAtMs = this.#clock.nowMs() + GATHER_TTLS * suspect.ttlMs;
-    const before = this.#line.findLastIndex((other) => other.lastStartedAt < suspect.lastStartedAt);
-    this.#line.splice(before + 1, 0, suspect);
+  enqueue(crashedJob: CrashedJob): void {
+    if (this.#waiting.length === 0) this.#gatheredAtMs = this.#clock.nowMs() + GATHER_TTLS * crashedJob.ttlMs;
+    const before = this.#waiting.findLastIndex((other) => other.lastStartedAt < crashedJob.lastStartedAt);
+    this.#waiting.splice(before + 1, 0, crashedJob);
     this.#plan();
   }
 
@@ -67,12 +67,12 @@ export class Trials {
    */
   begin(
     crashedJob: CrashedJob,
-    isSuspect: boolean,
+    isPossiblePoison: boolean,
   ): { readonly isIsolated: boolean; readonly ready: Promise<void> | undefined } {
     this.#running.delete(crashedJob);
     this.#running.set(crashedJob, this.#clock.nowMs());
     const ready = this.#isolated?.endIsolation();
-    const isIsolated = isSuspect && this.#running.size === 1;
+    const isIsolated = isPossiblePoison && this.#running.size === 1;
     this.#isolated = isIsolated ? crashedJob : undefined;
     this.#plan();
     return { isIsolated, ready };
@@ -80,8 +80,8 @@ export class Trials {
 
   /** Forgets a job whose attempt is over or will never start, so that the next waiting job can run. */
   leave(crashedJob: CrashedJob): void {
-    const place = this.#line.lastIndexOf(crashedJob);
-    if (place >= 0) this.#line.splice(place, 1);
+    const place = this.#waiting.lastIndexOf(crashedJob);
+    if (place >= 0) this.#waiting.splice(place, 1);
     if (this.#isolated === crashedJob) this.#isolated = undefined;
     this.#running.delete(crashedJob);
     this.#plan();
@@ -89,16 +89,16 @@ export class Trials {
 
   #plan(): void {
     this.#cancelTimer?.();
-    const next = this.#line.at(-1);
+    const next = this.#waiting.at(-1);
     if (next === undefined) return;
-    const ttls = Math.min(PATIENCE_TTLS_MAX, PATIENCE_TTLS_MIN * PATIENCE_GROWTH ** (next.crashCount - 2));
+    const ttls = Math.min(ISOLATION_TTLS_MAX, ISOLATION_TTLS_MIN * ISOLATION_GROWTH ** (next.crashCount - 2));
     const newestMs = [...this.#running.values()].at(-1) ?? -Infinity;
     const delayMs = Math.max(this.#gatheredAtMs, newestMs + ttls * next.ttlMs) - this.#clock.nowMs();
     this.#cancelTimer = this.#clock.setTimer(Math.min(TIMER_MS_MAX, Math.max(0, Math.ceil(delayMs))), () => {
-      this.#line.pop();
+      this.#waiting.pop();
       this.#running.set(next, this.#clock.nowMs());
       this.#plan();
-      next.onTurn();
+      next.onReady();
     });
   }
 }

@@ -35,7 +35,7 @@ export interface Outcome {
    * Whether this outcome must be the last in its transaction. It may replace other jobs of this worker, whose outcomes
    * must not be recorded before the worker has seen that change (QO1).
    */
-  readonly endsTurn?: boolean;
+  readonly endsTransaction?: boolean;
   /**
    * Is set if the steps depend on jobs that `tx` replaces, or on the record of a rest. It reads those again, and returns
    * the outcome to send.
@@ -110,7 +110,7 @@ export function committed(done: Outcome, changes: JobsPlan, reads: TransactionCo
     kind: "committed",
     steps: commit(done.steps),
     fallbacks: done.fallbacks?.map(commit),
-    endsTurn: removals.length > 0,
+    endsTransaction: removals.length > 0,
   };
 }
 
@@ -145,7 +145,7 @@ export function snoozed(
   const { id, key, header, number } = claim;
   const identity = identityOf(key, header);
   const job = changedJob(claim, wallMs, { id, identity, used: number - 1, runAt: undefined, ...change });
-  const steps = [...takeOut(keys, key, header), ...keys.putInLine(job), ...(claim.unstored ?? [])];
+  const steps = [...takeOut(keys, key, header), ...keys.putInWaitQueue(job), ...(claim.unstored ?? [])];
   if (header.origin !== undefined) steps.push({ kind: "delete", key: `${dataPrefix(keys, header.origin)}status` });
   return { kind: "snoozed", steps, job };
 }

@@ -6,14 +6,14 @@
  */
 import type { Compare, TransactionOperation } from "@aspenjs/kv";
 import type { CancelTimer } from "@aspenjs/runtime";
-import { isSleep, REST_MS_MAX, type Suspension, TIMER_MS_MAX } from "@aspenjs/steps/internal";
+import { isSleep, IN_MEMORY_MS_MAX, type Suspension, TIMER_MS_MAX } from "@aspenjs/steps/internal";
 import { retryInOutage } from "@aspenjs/store-kit/internal/primitives";
 import { isPaused } from "../jobs/inspection.ts";
 import { moveOne } from "../queue-keys.ts";
 import type { WorkerEvent } from "./core/messages.ts";
 import type { RunHost } from "./handler-run.ts";
 import { type Claim, type Outcome, returned, snoozed, suspended, suspendedHeader } from "./outcomes.ts";
-import type { RestRecord, RestRecords } from "./suspension-records.ts";
+import type { SuspensionRecord, SuspensionRecords } from "./suspension-records.ts";
 import type { WorkerParts } from "./worker-parts.ts";
 
 /**
@@ -27,11 +27,11 @@ type State =
   /** A full store has refused the job's retry or snooze. */
   | { readonly kind: "parked"; readonly cancelTimer: CancelTimer }
   /** `isOverdue` means that the wait has ended, perhaps by a wake, and that only a paused queue holds the job. */
-  | { readonly kind: "resting"; readonly suspension: Suspension; readonly isOverdue?: true; cancelTimer?: CancelTimer }
-  /** The rest is over, and the job needs a slot. `isStirred` means that the handler has gone on by itself. */
-  | { readonly kind: "due"; readonly suspension: Suspension; readonly isStirred: boolean }
+  | { readonly kind: "inMemory"; readonly suspension: Suspension; readonly isOverdue?: true; cancelTimer?: CancelTimer }
+  /** The rest is over, and the job needs a slot. `isSelfWoken` means that the handler has gone on by itself. */
+  | { readonly kind: "due"; readonly suspension: Suspension; readonly isSelfWoken: boolean }
   /** The suspension is on its way into the line. */
-  | { readonly kind: "leaving"; readonly suspension: Suspension; readonly mark: string; readonly isStirred: boolean }
+  | { readonly kind: "leaving"; readonly suspension: Suspension; readonly mark: string; readonly isSelfWoken: boolean }
   | { readonly kind: "left"; readonly mark: string };
 
 /** What a pause needs of its attempt. */
@@ -46,9 +46,9 @@ interface PausedAttempt extends Pick<RunHost, "claimed" | "data" | "signal" | "l
 /** What a pause needs of its worker. */
 export interface PausesHost<Job, Attempt> {
   readonly parts: WorkerParts<Job>;
-  readonly core: { readonly hasRoomToRest: boolean };
-  readonly turns: { untilResumed(): Promise<void> };
-  readonly rests: RestRecords;
+  readonly core: { readonly hasRoomToSuspend: boolean };
+  readonly transactions: { untilResumed(): Promise<void> };
+  readonly suspensions: SuspensionRecords;
   tell(event: WorkerEvent<Attempt>): void;
   /** Gets a suspended job back from the line, because its handler has gone on. */
   takeBack(attempt: Attempt, mark: string): void;
@@ -64,7 +64,7 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
   readonly #snoozeWakes = { latest: 0, used: 0 };
   readonly #waitWakes = { latest: 0, used: 0 };
   #state: State = { kind: "none" };
-  #record: RestRecord | undefined;
+  #record: SuspensionRecord | undefined;
 
   constructor(host: PausesHost<Job, Attempt>, attempt: Attempt) {
     this.#host = host;
@@ -88,51 +88,54 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
 
   /** @returns whether the job rests in the worker. Otherwise its attempt has ended. */
   suspend(suspension: Suspension): boolean {
-    const { core, rests } = this.#host;
+    const { core, suspensions } = this.#host;
     const { claimed, data, logTimeMsMax } = this.#attempt;
     const byteLength = claimed.job.payload.byteLength + data.byteLength;
-    const isShort = suspension.keepsSlot || suspension.dueMs - logTimeMsMax <= REST_MS_MAX;
-    const hasRoom = suspension.keepsSlot || (core.hasRoomToRest && rests.hasRoomFor(byteLength));
-    if (suspension.kind === "pinned" || data.unstored.length > 0) this.#restToTheEnd({ ...suspension, kind: "pinned" });
-    else if (hasRoom && (isShort || suspension.kind === "doubtful")) {
-      const state: State = (this.#state = { kind: "resting", suspension });
+    const isShort = suspension.keepsSlot || suspension.dueMs - logTimeMsMax <= IN_MEMORY_MS_MAX;
+    const hasRoom = suspension.keepsSlot || (core.hasRoomToSuspend && suspensions.hasRoomFor(byteLength));
+    if (suspension.kind === "pinned" || data.unstored.length > 0) this.#stayUntilDue({ ...suspension, kind: "pinned" });
+    else if (hasRoom && (isShort || suspension.kind === "possiblyBusy")) {
+      const state: State = (this.#state = { kind: "inMemory", suspension });
       this.#attempt.continueAfter(this.#storeRecord(suspension, byteLength), () => {
         if (this.#state !== state) return;
-        if (isShort) this.#restToTheEnd(suspension);
-        else state.cancelTimer = this.#setTimer(REST_MS_MAX, () => this.#leave(suspension));
+        if (isShort) this.#stayUntilDue(suspension);
+        else state.cancelTimer = this.#setTimer(IN_MEMORY_MS_MAX, () => this.#leave(suspension));
       });
     } else this.#leave(suspension);
-    return this.#state.kind === "resting";
+    return this.#state.kind === "inMemory";
   }
 
   /** Ends the rest of a job that has got a slot, and calls `goOn`. In a paused queue, the job rests until `resume`. */
   resume(goOn: () => void): void {
     const state = this.#state;
     if (state.kind !== "due") return goOn();
-    const { suspension, isStirred } = state;
-    this.#attempt.continueAfter(this.#record?.end(!isStirred) ?? this.#checkPause(isStirred), (answer) => {
-      if (answer === "ended") {
+    const { suspension, isSelfWoken } = state;
+    this.#attempt.continueAfter(this.#record?.end(!isSelfWoken) ?? this.#checkPause(isSelfWoken), (result) => {
+      if (result === "ended") {
         this.#forgetRecord();
         this.#state = { kind: "none" };
         return goOn();
       }
-      const resting: State = (this.#state = { kind: "resting", suspension, isOverdue: true });
+      const inMemory: State = (this.#state = { kind: "inMemory", suspension, isOverdue: true });
       this.#host.tell({ kind: "suspended", job: this.#attempt, keepsSlot: suspension.keepsSlot });
-      this.#attempt.continueAfter(this.#host.turns.untilResumed(), () => this.#state === resting && this.#endRest());
+      this.#attempt.continueAfter(
+        this.#host.transactions.untilResumed(),
+        () => this.#state === inMemory && this.#endWait(),
+      );
     });
   }
 
   /** Returns the outcome for a resting job of a worker that closes, or `undefined` if it is returned like a running one. */
   closingOutcome(): Outcome | undefined {
     const state = this.#state;
-    if (state.kind !== "resting" || this.#record === undefined) return undefined;
+    if (state.kind !== "inMemory" || this.#record === undefined) return undefined;
     const { queue, ttlMs } = this.#host.parts;
     const asleepMsMax = state.isOverdue ? 0 : Infinity;
     // The handler may be working instead of sleeping. Its job then becomes due after `ttlMs`, which gives that work
     // time to stop, and does not make the job wait for a sleep that has lost a race.
     const outcome = this.#leaving(
       state.suspension,
-      state.suspension.kind === "asleep" ? asleepMsMax : Math.min(ttlMs, REST_MS_MAX),
+      state.suspension.kind === "asleep" ? asleepMsMax : Math.min(ttlMs, IN_MEMORY_MS_MAX),
     );
     const { steps, fallbacks = [] } = returned(queue, this.#attempt.claim);
     return { ...outcome, fallbacks: [steps, ...fallbacks] };
@@ -141,23 +144,23 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
   /** Lets the job wait in the worker, because a full store has refused this outcome. */
   park({ job }: Outcome): void {
     const state = this.#state;
-    if (state.kind === "leaving") return this.#restToTheEnd(state.suspension, state.isStirred || this.#hasWokenWaits);
+    if (state.kind === "leaving") return this.#stayUntilDue(state.suspension, state.isSelfWoken || this.#hasWokenWaits);
     const delayMs = this.isWoken ? 0 : (job?.header.delayMs ?? 0);
-    this.#state = { kind: "parked", cancelTimer: this.#setTimer(delayMs, () => this.#endRest()) };
+    this.#state = { kind: "parked", cancelTimer: this.#setTimer(delayMs, () => this.#endWait()) };
   }
 
   /** The suspended handler has something to do, because its other work has ended or a result has come. */
-  noteStirred(): void {
+  noteSelfWoken(): void {
     const state = this.#state;
-    if (state.kind === "resting") this.#endRest(true);
-    else if ("isStirred" in state) this.#state = { ...state, isStirred: true };
+    if (state.kind === "inMemory") this.#endWait(true);
+    else if ("isSelfWoken" in state) this.#state = { ...state, isSelfWoken: true };
     else if (state.kind === "left") this.#host.takeBack(this.#attempt, state.mark);
   }
 
   /** The attempt ends with this outcome. @returns the outcome to send */
   noteEnded(outcome: Outcome): Outcome {
     const record = this.#record;
-    this.#cancelRest();
+    this.#cancelWait();
     if (record === undefined) return outcome;
     const replan = async (): Promise<Outcome> => {
       if (!(await record.read()).isLost) return { ...outcome, replan };
@@ -174,21 +177,21 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
   noteReleased(): void {
     const state = this.#state;
     this.#forgetRecord();
-    if (state.kind !== "leaving") return this.#cancelRest();
+    if (state.kind !== "leaving") return this.#cancelWait();
     this.#state = { kind: "left", mark: state.mark };
-    if (state.isStirred) this.noteStirred();
+    if (state.isSelfWoken) this.noteSelfWoken();
   }
 
   /** Receives the revisions of the job's two keys below `wakes/`. */
   noteWoken(ofSnooze: number, ofWaits: number): void {
     this.#snoozeWakes.latest = Math.max(this.#snoozeWakes.latest, ofSnooze);
-    if (this.#state.kind === "parked" && this.isWoken) this.#endRest();
+    if (this.#state.kind === "parked" && this.isWoken) this.#endWait();
     if (ofWaits <= this.#waitWakes.latest) return;
     this.#waitWakes.latest = ofWaits;
     this.#attempt.continueAfter(this.#attempt.data.readWakes(), () => {
       this.#waitWakes.used = Math.max(this.#waitWakes.used, ofWaits);
       this.#attempt.handler?.noteWoken();
-      if (this.#state.kind === "resting") this.#endRest();
+      if (this.#state.kind === "inMemory") this.#endWait();
     });
   }
 
@@ -215,9 +218,9 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
     const attempt = this.#attempt;
     const { claim } = attempt;
     const { earlyReturns } = claim.header;
-    const isEarly = suspension.kind === "doubtful" && (earlyReturns ?? 0) < EARLY_RETURNS_MAX;
+    const isEarly = suspension.kind === "possiblyBusy" && (earlyReturns ?? 0) < EARLY_RETURNS_MAX;
     const header = suspendedHeader(this.#host.parts.queue, claim, suspension, this.#delayMsOf(suspension));
-    this.#record = this.#host.rests.add({
+    this.#record = this.#host.suspensions.add({
       key: claim.key,
       byteLength,
       write: (steps, compares) => attempt.write(steps, compares),
@@ -228,14 +231,14 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
   }
 
   #forgetRecord(): void {
-    if (this.#record !== undefined) this.#host.rests.delete(this.#record);
+    if (this.#record !== undefined) this.#host.suspensions.delete(this.#record);
     this.#record = undefined;
   }
 
-  async #checkPause(isStirred: boolean): Promise<"ended" | "paused"> {
+  async #checkPause(isSelfWoken: boolean): Promise<"ended" | "paused"> {
     const { queue } = this.#host.parts;
     const { signal } = this.#attempt;
-    return !isStirred && (await retryInOutage(queue.context, signal, () => isPaused(queue, { signal })))
+    return !isSelfWoken && (await retryInOutage(queue.context, signal, () => isPaused(queue, { signal })))
       ? "paused"
       : "ended";
   }
@@ -250,8 +253,8 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
     const mark = queue.context.uniqueId();
     const delayMs = this.#delayMsOf(suspension);
     const early = delayMs > delayMsMax && { delayMs: delayMsMax, asleep: undefined };
-    this.#cancelRest();
-    this.#state = { kind: "leaving", suspension, mark, isStirred: false };
+    this.#cancelWait();
+    this.#state = { kind: "leaving", suspension, mark, isSelfWoken: false };
     return suspended(queue, this.#attempt.claim, suspension, { delayMs, mark, ...early });
   }
 
@@ -259,26 +262,26 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
     return Math.max(0, Math.ceil(dueMs - this.#attempt.logTimeMs));
   }
 
-  #restToTheEnd(suspension: Suspension, isDue = false): void {
+  #stayUntilDue(suspension: Suspension, isDue = false): void {
     const delayMs = isDue ? 0 : Math.min(this.#delayMsOf(suspension), TIMER_MS_MAX);
-    this.#state = { kind: "resting", suspension, cancelTimer: this.#setTimer(delayMs, () => this.#endRest()) };
+    this.#state = { kind: "inMemory", suspension, cancelTimer: this.#setTimer(delayMs, () => this.#endWait()) };
   }
 
   #setTimer(delayMs: number, onDue: () => void): CancelTimer {
     return this.#host.parts.queue.context.clock.setTimer(delayMs, onDue);
   }
 
-  #cancelRest(): void {
-    if (this.#state.kind !== "parked" && this.#state.kind !== "resting") return;
+  #cancelWait(): void {
+    if (this.#state.kind !== "parked" && this.#state.kind !== "inMemory") return;
     this.#state.cancelTimer?.();
     this.#state = { kind: "none" };
   }
 
-  #endRest(isStirred = false): void {
+  #endWait(isSelfWoken = false): void {
     const { suspension } = this;
-    this.#cancelRest();
+    this.#cancelWait();
     if (suspension === undefined) this.#snoozeWakes.used = this.#snoozeWakes.latest;
-    else this.#state = { kind: "due", suspension, isStirred };
-    this.#host.tell({ kind: "rested", job: this.#attempt });
+    else this.#state = { kind: "due", suspension, isSelfWoken };
+    this.#host.tell({ kind: "waitEnded", job: this.#attempt });
   }
 }

@@ -3,7 +3,7 @@ import { retryInOutage } from "@aspenjs/store-kit/internal/primitives";
 import { retryUntilStored } from "../full-store.ts";
 import type { Draft } from "../transactions/draft.ts";
 import { type JobsPlan, planJobs } from "../jobs/replace.ts";
-import { isCrowded, withStagedIds } from "../jobs/staged-ids.ts";
+import { isNearlyTooLarge, withStagedIds } from "../jobs/staged-ids.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import { committed, type Outcome } from "./outcomes.ts";
 
@@ -45,6 +45,6 @@ export async function plannedOutcome(
 async function planOf({ parent, draft, changes }: Completion, signal: AbortSignal): Promise<JobsPlan> {
   const plan = await planJobs(draft.jobs, { signal }, draft.ending);
   const compareCount = draft.compares.length + plan.compares.length;
-  if (!isCrowded([...changes, ...plan.removals, ...plan.steps], compareCount)) return plan;
+  if (!isNearlyTooLarge([...changes, ...plan.removals, ...plan.steps], compareCount)) return plan;
   return withStagedIds(parent, draft.jobs, plan, { signal });
 }

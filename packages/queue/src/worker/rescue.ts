@@ -11,11 +11,11 @@ import { changedKey } from "@aspenjs/kv/internal";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
 import { backOff, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { follow } from "../follow.ts";
-import { restKeyOf, restsPrefix } from "../jobs/suspensions.ts";
+import { suspensionKeyOf, suspensionsPrefix } from "../jobs/suspensions.ts";
 import { countKeys, firstEntries } from "../queue-counts.ts";
 import { isAbsent, isEmpty, prefixRange } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
-import { rescueRests } from "./rescue-suspended.ts";
+import { rescueSuspended } from "./rescue-suspended.ts";
 import type { WorkerKeys } from "./worker-keys.ts";
 import { poolOf } from "./worker-pool.ts";
 
@@ -27,7 +27,7 @@ export function rescueJobs(queue: AnyQueue, own: WorkerKeys, signal: AbortSignal
   const { context, keys } = queue;
   const { store } = context;
   const filter = prefixRange(keys.workers);
-  const folders = [keys.active, restsPrefix(keys)];
+  const folders = [keys.active, suspensionsPrefix(keys)];
   return follow(context, signal, {
     read: async () => {
       // One page of workers is enough. A live worker beyond it is taken for dead, but the transaction that would move
@@ -68,10 +68,10 @@ async function rescue(queue: AnyQueue, worker: string, revision: number, signal:
     throwIfAborted(signal);
     await backOff(context, count, signal);
   }
-  await rescueRests(queue, worker, signal);
+  await rescueSuspended(queue, worker, signal);
   const from = `${keys.active}${worker}/`;
   const move = { kind: "move", from, to: keys.waiting, limit: 1_000, keysOnly: true } as const;
-  const conditions = [isAbsent(keys.workers + worker), isEmpty(restKeyOf(keys, from))];
+  const conditions = [isAbsent(keys.workers + worker), isEmpty(suspensionKeyOf(keys, from))];
   for (;;) {
     const [result] = (await context.store.write(transaction([move], conditions), { signal })).results;
     if (result?.kind !== "move" || !result.isTruncated) return;

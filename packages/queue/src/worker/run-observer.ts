@@ -5,9 +5,9 @@ import type { JobHeader } from "../stored-job.ts";
 import type { Outcome } from "./outcomes.ts";
 import type { WorkerParts } from "./worker-parts.ts";
 
-type Ending = Parameters<NonNullable<WorkOptions["onEnd"]>>[1];
+type JournalEntry = Parameters<NonNullable<WorkOptions["onEnd"]>>[1];
 
-const ENDINGS: Readonly<Record<Outcome["kind"], Ending>> = {
+const ENDINGS: Readonly<Record<Outcome["kind"], JournalEntry>> = {
   done: "completed",
   committed: "completed",
   retried: "failed",
@@ -52,7 +52,7 @@ export class RunObserver<Job> {
     this.end(ENDINGS[kind], kind === "retried" || kind === "dead" ? { error } : undefined);
   }
 
-  end(ending: Ending, failure?: { readonly error: unknown }): void {
+  end(ending: JournalEntry, failure?: { readonly error: unknown }): void {
     if (this.#running === undefined) return;
     const { info } = this.#running;
     this.#running = undefined;

@@ -10,22 +10,22 @@ import { changedKey } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { heapBytesMax } from "@aspenjs/runtime/internal";
 import { retryInOutage, transaction } from "@aspenjs/store-kit/internal/primitives";
-import { dropOrphanedRests } from "../compat/orphaned-suspensions.ts";
+import { dropOrphanedSuspensions } from "../compat/orphaned-suspensions.ts";
 import { follow } from "../follow.ts";
 import { isFull } from "../full-store.ts";
 import { lastUnder } from "../jobs/find.ts";
 import { emptyMove } from "../jobs/job-steps.ts";
-import { jobKeyOf, readRests, type Rest, restKeyOf } from "../jobs/suspensions.ts";
+import { jobKeyOf, readSuspensions, type StoredSuspension, suspensionKeyOf } from "../jobs/suspensions.ts";
 import { exists, isAbsent, prefixRange } from "../queue-keys.ts";
 import { type AnyQueue, JSON_CODEC } from "../queue-parts.ts";
 
 /** The jobs that rest in the workers of one client take at most this share of the heap, and this many bytes (QW11). */
 const HEAP_SHARE = 1 / 8;
-const RESTING_BYTES_MAX = 256 * 2 ** 20;
+const SUSPENDED_BYTES_MAX = 256 * 2 ** 20;
 /** The measured memory of a resting job, without its payload and its journal. */
 const OVERHEAD_BYTES = 12 * 1_024;
 
-interface RestingJob {
+interface SuspendedJob {
   readonly key: string;
   readonly byteLength: number;
   /** Sends steps with the worker's next transaction. @returns whether the job was there, and the conditions held */
@@ -37,15 +37,15 @@ interface RestingJob {
 
 interface Host {
   readonly parts: { readonly queue: AnyQueue };
-  readonly turns: { readonly prefix: string };
-  readonly pool: { restingBytes: number };
+  readonly transactions: { readonly prefix: string };
+  readonly pool: { suspendedBytes: number };
   readonly leaving: AbortSignal;
   readonly fail: (error: unknown) => void;
 }
 
-export class RestRecords {
+export class SuspensionRecords {
   readonly #host: Host;
-  readonly #records = new Map<string, RestRecord>();
+  readonly #records = new Map<string, SuspensionRecord>();
   #bytesMax: number | undefined;
   #isWatching = false;
 
@@ -54,37 +54,37 @@ export class RestRecords {
   }
 
   hasRoomFor(byteLength: number): boolean {
-    this.#bytesMax ??= Math.min(RESTING_BYTES_MAX, HEAP_SHARE * heapBytesMax());
-    return this.#host.pool.restingBytes + byteLength <= this.#bytesMax;
+    this.#bytesMax ??= Math.min(SUSPENDED_BYTES_MAX, HEAP_SHARE * heapBytesMax());
+    return this.#host.pool.suspendedBytes + byteLength <= this.#bytesMax;
   }
 
   has(jobKey: string): boolean {
     return this.#records.has(jobKey);
   }
 
-  add(job: RestingJob): RestRecord {
-    const record = new RestRecord(this.#host, job);
+  add(job: SuspendedJob): SuspensionRecord {
+    const record = new SuspensionRecord(this.#host, job);
     this.#records.set(job.key, record);
-    this.#host.pool.restingBytes += OVERHEAD_BYTES + job.byteLength;
+    this.#host.pool.suspendedBytes += OVERHEAD_BYTES + job.byteLength;
     if (!this.#isWatching) this.#watch().catch(this.#host.fail);
     this.#isWatching = true;
     return record;
   }
 
-  delete({ job }: RestRecord): void {
-    if (this.#records.delete(job.key)) this.#host.pool.restingBytes -= OVERHEAD_BYTES + job.byteLength;
+  delete({ job }: SuspensionRecord): void {
+    if (this.#records.delete(job.key)) this.#host.pool.suspendedBytes -= OVERHEAD_BYTES + job.byteLength;
   }
 
   #watch(): Promise<void> {
-    const { parts, turns, leaving: signal } = this.#host;
+    const { parts, transactions, leaving: signal } = this.#host;
     const { context, keys } = parts.queue;
-    const key = restKeyOf(keys, turns.prefix);
+    const key = suspensionKeyOf(keys, transactions.prefix);
     const noteVersion = (jobKey: string, version = 0) => this.#records.get(jobKey)?.noteVersion(version);
     return follow(context, signal, {
       read: async () => {
         const { revision } = await context.store.scan({ range: prefixRange(key), limit: 0 }, { signal });
         const known = [...this.#records.keys()];
-        const stored = await readRests(parts.queue, turns.prefix, { signal });
+        const stored = await readSuspensions(parts.queue, transactions.prefix, { signal });
         for (const jobKey of known) await noteVersion(jobKey, stored.get(jobKey)?.version);
         return { key, revision };
       },
@@ -99,24 +99,24 @@ export class RestRecords {
 }
 
 /** The record of one rest of one job. */
-export class RestRecord {
-  readonly job: RestingJob;
+export class SuspensionRecord {
+  readonly job: SuspendedJob;
   readonly #host: Host;
   readonly #key: string;
   #version = 1;
   /** Whether the worker itself is deleting the record, so that the watch need not look into that. */
   #isEnding = false;
 
-  constructor(host: Host, job: RestingJob) {
+  constructor(host: Host, job: SuspendedJob) {
     this.job = job;
     this.#host = host;
-    this.#key = restKeyOf(host.parts.queue.keys, job.key);
+    this.#key = suspensionKeyOf(host.parts.queue.keys, job.key);
   }
 
-  async store(rest: Rest): Promise<void> {
+  async store(stored: StoredSuspension): Promise<void> {
     const key = this.#key;
     await this.job
-      .write([{ kind: "set", key, value: JSON_CODEC.encode(rest) }], [isAbsent(key)])
+      .write([{ kind: "set", key, value: JSON_CODEC.encode(stored) }], [isAbsent(key)])
       .catch((error: unknown) => {
         if (!isFull(error)) throw error;
         // In a full store the job rests without a record, and so counts as active.
@@ -163,7 +163,7 @@ export class RestRecord {
     const [record, paused, ofSnooze, ofWaits] = entries;
     if (job !== undefined) this.job.onWakes(ofSnooze?.modRevision ?? 0, ofWaits?.modRevision ?? 0);
     else if (record !== undefined) {
-      await retryInOutage(context, signal, () => dropOrphanedRests(parts.queue, [this.job.key], signal));
+      await retryInOutage(context, signal, () => dropOrphanedSuspensions(parts.queue, [this.job.key], signal));
     }
     this.#version = record?.version ?? 0;
     return { isLost: job === undefined, isPaused: paused !== undefined };

@@ -101,7 +101,7 @@ export class Sweeper {
     const wasInPass = this.#isInPass;
     this.#searchedAtMs = this.#queue.context.clock.nowMs();
     // The timer is set first, so that a search that fails is tried again.
-    this.#lookAgain("search", PAGE_INTERVAL_MS);
+    this.#readAgain("search", PAGE_INTERVAL_MS);
     try {
       this.#isInPass = await (wasInPass ? continuePass : searchQueue)(this.#queue, this.#report, options);
     } catch (error) {
@@ -110,10 +110,10 @@ export class Sweeper {
       throw error;
     }
     // Another search follows a pass even if no job ends, because a job may have been lost behind the pass's position.
-    if (!this.#isInPass) this.#lookAgain("search", wasInPass ? SEARCH_INTERVAL_MS : Infinity);
+    if (!this.#isInPass) this.#readAgain("search", wasInPass ? SEARCH_INTERVAL_MS : Infinity);
   }
 
-  #lookAgain(task: Task, delayMs: number): void {
+  #readAgain(task: Task, delayMs: number): void {
     this.#timers[task]?.();
     if (delayMs === Infinity) return;
     this.#timers[task] = this.#queue.context.clock.setTimer(Math.min(TIMER_MS_MAX, delayMs), () => {
@@ -132,7 +132,7 @@ export class Sweeper {
       if (count !== undefined) await trimKept(this.#queue, { state, count, revision }, options);
       nextMs = Math.min(nextMs, await applyAge(this.#queue, state, ageMs, options));
     }
-    this.#lookAgain("completed", Math.max(nextMs, IDLE_MS_MIN));
+    this.#readAgain("completed", Math.max(nextMs, IDLE_MS_MIN));
   }
 
   async #trimDead({ ageMs = Infinity, count = Infinity }: Retention, options: WaitOptions): Promise<void> {
@@ -144,7 +144,7 @@ export class Sweeper {
       if (excess <= 0 && ageMs === Infinity) return;
       // There is no dead job now, but this looks again later, because another worker may add one and then close.
       if ((await store.scan({ range, limit: 1, keysOnly: true }, options)).count === 0) {
-        return this.#lookAgain("dead", Math.max(ageMs, IDLE_MS_MIN));
+        return this.#readAgain("dead", Math.max(ageMs, IDLE_MS_MIN));
       }
       const logTimeMs = ageMs === Infinity ? 0 : await readLogTime(queue, options);
       const leftMsOf = (key: string): number => (stampOf(key)?.dueMs ?? 0) + ageMs - logTimeMs;
@@ -156,7 +156,7 @@ export class Sweeper {
       }
       const oldest = this.#dead.slice(-DEAD_BATCH_MAX).reverse();
       const old = oldest.filter(isOld);
-      if (old.length === 0) return this.#lookAgain("dead", Math.min(...oldest.map(leftMsOf)));
+      if (old.length === 0) return this.#readAgain("dead", Math.min(...oldest.map(leftMsOf)));
       const commands: TransactionCommand[] = [];
       for (const entry of await Promise.all(old.map((key) => lastUnder(queue, key, options)))) {
         if (entry !== undefined) commands.push(deadRemoval(queue, await foundAt(queue, entry, options)));

@@ -30,7 +30,7 @@ export async function takeBack(
     const { entry, header } = found;
     const woken = wokenKey(keys, header.origin ?? "");
     const [wake, alive] = (await context.store.getMulti({ keys: worker ? [woken, worker.key] : [woken] })).entries;
-    const [append, ...reserveId] = keys.putInLine(
+    const [append, ...reserveId] = keys.putInWaitQueue(
       changedJob(found, context.clock.wallMs(), { delayMs: 0, asleep: undefined }),
     );
     assert(append?.kind === "append", "a job without a date is appended");

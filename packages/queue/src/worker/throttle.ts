@@ -65,7 +65,7 @@ export class Throttle {
    * @param results the results of the steps from `stepsFor`
    * @returns how many permits were granted, counted from the first
    */
-  noteAnswers(results: readonly OperationResult[]): number {
+  noteResults(results: readonly OperationResult[]): number {
     const answers = results.filter((result) => result.kind === "add");
     const levelUs = answers.at(-1)?.number;
     if (levelUs === undefined) return 0;

@@ -56,7 +56,7 @@ export async function readWorkerJobs(
       0,
       countFitting(steps, (step) => [step], 3),
     );
-    await context.store.write(transaction([...fitting, own.turnStep], own.guard), options);
+    await context.store.write(transaction([...fitting, own.sequenceStep], own.guard), options);
     await own.refresh(signal);
   }
 }

@@ -23,7 +23,7 @@ type Parts = Pick<WorkerParts<unknown>, "ttlMs" | "concurrency" | "rate"> & { re
 export class WorkerKeys {
   readonly id: string;
   readonly key: string;
-  turn = 0;
+  sequence = 0;
   readonly #parts: Parts;
   readonly #context: Context;
   readonly #keys: QueueKeys;
@@ -59,15 +59,15 @@ export class WorkerKeys {
    * yet (QS1).
    */
   get guard(): Compare[] {
-    return [isUnchanged(this.key, this.revision), exists(this.#turnKey(0))];
+    return [isUnchanged(this.key, this.revision), exists(this.#sequenceKey(0))];
   }
 
   /**
    * The step that advances the sequence number of the worker's transactions. It is a move, because a full store accepts
    * that.
    */
-  get turnStep(): TransactionOperation {
-    return moveOne(this.#turnKey(0), this.#turnKey(1));
+  get sequenceStep(): TransactionOperation {
+    return moveOne(this.#sequenceKey(0), this.#sequenceKey(1));
   }
 
   /** Whether `guard` is known to fail, because the worker's key has changed or its lease has ended. */
@@ -92,7 +92,7 @@ export class WorkerKeys {
     const { store, owner } = this.#context;
     for (;;) {
       const { entries, revision } = await store.getMulti(
-        { keys: [this.key, this.#turnKey(0), this.#turnKey(1)] },
+        { keys: [this.key, this.#sequenceKey(0), this.#sequenceKey(1)] },
         { signal },
       );
       const [own, current, next] = entries;
@@ -100,7 +100,7 @@ export class WorkerKeys {
         this.revision = own.modRevision;
         this.#leaseId = own.leaseId;
         if (this.#changedRevision <= revision) this.#changedRevision = 0;
-        if (next !== undefined) this.turn += 1;
+        if (next !== undefined) this.sequence += 1;
         return next !== undefined;
       }
       const leaseId = await unlessAborted(this.#lease.current(), signal);
@@ -111,8 +111,8 @@ export class WorkerKeys {
         level: WORKER_LEVEL,
         ...(rate && { rate: bucketOf(rate) }),
       });
-      this.turn += 2;
-      const steps = [this.key, this.#turnKey(0)].map((key) => ({ kind: "set", key, value, leaseId }) as const);
+      this.sequence += 2;
+      const steps = [this.key, this.#sequenceKey(0)].map((key) => ({ kind: "set", key, value, leaseId }) as const);
       await store
         .write(transaction(steps, [isUnchanged(this.key, own?.modRevision)]), { signal })
         .catch((error: unknown) => {
@@ -132,7 +132,7 @@ export class WorkerKeys {
     const command = transaction([
       { kind: "delete", key: this.key },
       { kind: "delete", key: this.#keys.totals + this.id },
-      { kind: "deleteRange", range: prefixRange(`${this.#keys.turns}${this.id}/`) },
+      { kind: "deleteRange", range: prefixRange(`${this.#keys.sequences}${this.id}/`) },
     ]);
     try {
       if (this.#lease.users.size === 0) {
@@ -168,7 +168,7 @@ export class WorkerKeys {
     });
   }
 
-  #turnKey(offset: number): string {
-    return `${this.#keys.turns}${this.id}/${this.turn + offset}/`;
+  #sequenceKey(offset: number): string {
+    return `${this.#keys.sequences}${this.id}/${this.sequence + offset}/`;
   }
 }

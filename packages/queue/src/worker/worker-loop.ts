@@ -14,11 +14,11 @@ import type { WorkerEffect, WorkerEvent } from "./core/messages.ts";
 import { WorkerCore } from "./core/worker-core.ts";
 import type { Outcome } from "./outcomes.ts";
 import { rescueJobs } from "./rescue.ts";
-import { RestRecords } from "./suspension-records.ts";
-import { Stalls } from "./deadlock-detector.ts";
+import { SuspensionRecords } from "./suspension-records.ts";
+import { DeadlockDetector } from "./deadlock-detector.ts";
 import { Sweeper } from "./sweeper.ts";
 import { takeBack } from "./take-back.ts";
-import { Turns, type TurnsHost } from "./worker-transactions.ts";
+import { WorkerTransactions, type TransactionsHost } from "./worker-transactions.ts";
 import type { WorkerParts, WorkerSignals } from "./worker-parts.ts";
 import { poolOf, type WorkerPool } from "./worker-pool.ts";
 
@@ -30,17 +30,17 @@ const FULL_REPORT_INTERVAL_MS = 60_000;
 const GATHER_MS = 25;
 const WORKER_CLOSED = new AspenError("shutting_down", "the worker was closed", { retryable: false });
 
-export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
+export class WorkerLoop<Job> implements AttemptHost<Job>, TransactionsHost<Job> {
   readonly parts: WorkerParts<Job>;
   readonly signals: WorkerSignals;
   readonly core: WorkerCore<Attempt<Job>>;
-  readonly turns: Turns<Job>;
+  readonly transactions: WorkerTransactions<Job>;
   readonly pool: WorkerPool;
-  readonly rests: RestRecords = new RestRecords(this);
-  readonly stalls: Stalls<Attempt<Job>> = new Stalls(this);
+  readonly suspensions: SuspensionRecords = new SuspensionRecords(this);
+  readonly deadlocks: DeadlockDetector<Attempt<Job>> = new DeadlockDetector(this);
   readonly attempts: Map<string, Attempt<Job>> = new Map();
   readonly runningIds: Set<string> = new Set();
-  readonly stirred: Map<string | undefined, Attempt<Job>> = new Map();
+  readonly selfWoken: Map<string | undefined, Attempt<Job>> = new Map();
   /** Aborts all of the worker's calls to the store. */
   readonly #ending: AnySignal;
   readonly #leaving = new AnySignal();
@@ -58,8 +58,8 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
     this.core = new WorkerCore(parts.concurrency, parts.rate !== undefined);
     this.pool = poolOf(parts.queue.context);
     this.#ending = new AnySignal(signals.ending);
-    this.turns = new Turns(this);
-    this.#sweeper = new Sweeper(parts.queue, this.turns.settings, parts.report);
+    this.transactions = new WorkerTransactions(this);
+    this.#sweeper = new Sweeper(parts.queue, this.transactions.settings, parts.report);
   }
 
   get leaving(): AbortSignal {
@@ -70,13 +70,13 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
   async run(): Promise<void> {
     const { stopping, abandoning } = this.signals;
     const { signal } = this.#ending;
-    const { turns } = this;
+    const { transactions } = this;
     onAbort(stopping, () => this.tell({ kind: "stop" }));
     for (const each of [abandoning, signal]) onAbort(each, () => this.tell({ kind: "abandon" }));
     let sweeping: Promise<void> | undefined;
     try {
-      await turns.catchUp(stopping);
-      rescueJobs(this.parts.queue, turns.own, this.leaving).catch(this.fail);
+      await transactions.catchUp(stopping);
+      rescueJobs(this.parts.queue, transactions.own, this.leaving).catch(this.fail);
       sweeping = this.#sweeper.run(this.leaving, signal).catch(this.fail);
       await this.#work(signal);
     } catch (error) {
@@ -86,11 +86,11 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
       throw error;
     } finally {
       this.#leaving.abort();
-      turns.close();
-      this.stalls.close();
+      transactions.close();
+      this.deadlocks.close();
       this.tell({ kind: "exit" });
       await sweeping;
-      await turns.own.deregister(signal).finally(() => {
+      await transactions.own.deregister(signal).finally(() => {
         this.#ending.abort();
         for (const cancel of Object.values(this.#timers)) cancel();
       });
@@ -100,8 +100,8 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
   tell(event: WorkerEvent<Attempt<Job>>): void {
     for (const effect of this.core.step(event)) this.#perform(effect);
     const { kind } = event;
-    if (kind === "handlerStarted" || kind === "handlerEnded" || kind === "write") this.stalls.noteProgress();
-    else this.stalls.check();
+    if (kind === "handlerStarted" || kind === "handlerEnded" || kind === "write") this.deadlocks.noteProgress();
+    else this.deadlocks.check();
     this.#limitClosing();
     this.wake();
   }
@@ -115,18 +115,18 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
   takeBack(attempt: Attempt<Job>, mark: string): void {
     const { queue, report } = attempt.parts;
     const { closing } = queue.context;
-    const worker = () => (this.signals.stopping.aborted || attempt.pauses.isWoken ? undefined : this.turns.own);
-    this.stirred.set(mark, attempt);
+    const worker = () => (this.signals.stopping.aborted || attempt.pauses.isWoken ? undefined : this.transactions.own);
+    this.selfWoken.set(mark, attempt);
     void retryInOutage(queue.context, closing, () => takeBack(queue, attempt.claimed.id, mark, worker()))
       .then(() => this.untilOwnershipConfirmed())
       .catch((error: unknown) => closing.aborted || report(error))
       // By now the worker has read its jobs. If no new attempt has taken the handler over, the job has gone elsewhere.
-      .finally(() => this.stirred.delete(mark) && attempt.handler?.noteOver());
+      .finally(() => this.selfWoken.delete(mark) && attempt.handler?.noteOver());
   }
 
   untilOwnershipConfirmed(): Promise<void> | undefined {
     const { leaving } = this;
-    const isConfirmed = (): boolean => leaving.aborted || (!this.core.isBehind && this.turns.own.checkFresh());
+    const isConfirmed = (): boolean => leaving.aborted || (!this.core.isBehind && this.transactions.own.checkFresh());
     if (this.#ownershipCheck !== undefined || isConfirmed()) return this.#ownershipCheck;
     return (this.#ownershipCheck = (async () => {
       for (let count = 0; count === 0 || !isConfirmed(); count += 1) {
@@ -160,11 +160,11 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
       while (this.pool.isStarting && retryClock.nowMs() < untilMs);
       throwIfAborted(signal);
       if (this.#failure !== undefined) throw this.#failure.error;
-      const plan = this.core.plan(this.turns.queueStatus);
+      const plan = this.core.plan(this.transactions.queueStatus);
       if (plan.kind === "exit") return;
-      if (plan.kind === "send") await this.turns.send(plan.turn, signal);
-      else if (plan.kind === "replan") await this.turns.replan(plan.job, signal);
-      else if (plan.kind === "catchUp") await this.turns.catchUp(signal);
+      if (plan.kind === "send") await this.transactions.send(plan.transaction, signal);
+      else if (plan.kind === "replan") await this.transactions.replan(plan.job, signal);
+      else if (plan.kind === "catchUp") await this.transactions.catchUp(signal);
       else {
         const { promise, resolve } = Promise.withResolvers<void>();
         this.#wait = { until: promise, wake: resolve };
@@ -177,7 +177,7 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
   #perform(effect: WorkerEffect<Attempt<Job>>): void {
     switch (effect.kind) {
       case "prepare":
-      case "awaitTrial":
+      case "awaitIsolatedRun":
       case "start":
       case "pause":
         return effect.job[effect.kind]();
@@ -186,7 +186,7 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
       case "park":
         return effect.job.park(effect.outcome);
       case "fail":
-        return effect.job.refuse(effect.error);
+        return effect.job.failRejected(effect.error);
       case "release":
         this.attempts.delete(effect.job.claimed.key);
         if (!effect.isRecorded) effect.job.observer?.end("lost");
@@ -197,7 +197,7 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
         return effect.write.resolve(effect.isApplied);
       case "writeDropped":
         return effect.write.reject(attemptOver());
-      case "writeRefused":
+      case "writeRejected":
         return effect.write.reject(effect.error);
       case "report":
         return effect.job.parts.report(effect.error);
@@ -208,7 +208,7 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
         return;
       case "awaitSpace":
         return void this.#awaitSpace();
-      case "holdTurns":
+      case "holdTransactions":
         this.#wait = { until: waitForSpace(this.parts.queue.context, this.signals.stopping) };
         return;
       case "stuck":
@@ -229,7 +229,7 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
   #announce({ claimed, observer, parts }: Attempt<Job>, outcome: Outcome, revision: number): void {
     const { kind, job = claimed.job, error } = outcome;
     const { queue, hooks, report } = parts;
-    const { own } = this.turns;
+    const { own } = this.transactions;
     if (kind === "done" || kind === "committed") {
       own.count("completed");
       hooks.onComplete?.(infoOf(queue, claimed.id, "completed", job));

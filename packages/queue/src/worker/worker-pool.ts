@@ -1,6 +1,6 @@
 import { outsideContext } from "@aspenjs/runtime/internal";
 import type { Context } from "@aspenjs/store-kit/internal/primitives";
-import { Trials } from "./isolated-runs.ts";
+import { IsolatedRuns } from "./isolated-runs.ts";
 import type { WorkerLease } from "./worker-lease.ts";
 
 /**
@@ -18,9 +18,9 @@ export class WorkerPool {
   readonly workers: Map<string, { readonly isStale: boolean; noteChange(revision: number): void }> = new Map();
   /** The leases of the workers, by their time to live. Workers with the same `ttlMs` share one. */
   readonly leases: Map<number, WorkerLease> = new Map();
-  readonly trials: Trials;
+  readonly isolatedRuns: IsolatedRuns;
   /** An estimate of the memory of the jobs that sleep in these workers. */
-  restingBytes = 0;
+  suspendedBytes = 0;
   /** The prefixes of the queues with a handler that was left in a wait, and so never frees what it holds. */
   readonly withLeftHandlers: Set<string> = new Set();
   readonly #context: Context;
@@ -32,7 +32,7 @@ export class WorkerPool {
 
   constructor(context: Context) {
     this.#context = context;
-    this.trials = new Trials(context.retryClock);
+    this.isolatedRuns = new IsolatedRuns(context.retryClock);
   }
 
   get isStarting(): boolean {
@@ -43,7 +43,7 @@ export class WorkerPool {
    * Queues the start of a handler. Handlers start in separate turns of the event loop, so that leases can be renewed
    * between handlers that compute for long.
    */
-  inTurn(start: () => void): void {
+  scheduleStart(start: () => void): void {
     this.#starts.push(start);
     if (this.#turnStartMs === undefined) outsideContext(this.#nextTurn);
   }

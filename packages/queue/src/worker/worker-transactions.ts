@@ -6,7 +6,7 @@ import type { KeyValueEntry, OperationResult, TransactionOperation, TransactionR
 import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
 import { type Wait, WAITS } from "@aspenjs/steps/internal";
 import { countFitting, jsonOrNothing, retryInOutage, transaction } from "@aspenjs/store-kit/internal/primitives";
-import { dropOrphanedRests } from "../compat/orphaned-suspensions.ts";
+import { dropOrphanedSuspensions } from "../compat/orphaned-suspensions.ts";
 import { isFull, retryUntilStored } from "../full-store.ts";
 import { follow } from "../follow.ts";
 import { dataPrefix, emptyMove } from "../jobs/job-steps.ts";
@@ -14,7 +14,7 @@ import { QueueSettings } from "../jobs/settings.ts";
 import { readLogTime } from "../queue-counts.ts";
 import { exists, isAbsent, stampIn, WOKEN_WAITS } from "../queue-keys.ts";
 import type { Attempt } from "./attempt.ts";
-import type { Item, QueueStatus, Turn, Verdict, WorkerEvent, Write } from "./core/messages.ts";
+import type { Item, QueueStatus, WorkerTransaction, Verdict, WorkerEvent, Write } from "./core/messages.ts";
 import type { WorkerCore } from "./core/worker-core.ts";
 import { JobNotifier } from "./job-notifier.ts";
 import { Throttle } from "./throttle.ts";
@@ -25,12 +25,12 @@ import type { WorkerParts } from "./worker-parts.ts";
 /** The compares and steps that every transaction of a worker needs, besides those for outcomes, writes and permits. */
 const OWN_ITEMS = 6;
 
-export interface TurnsHost<Job> {
+export interface TransactionsHost<Job> {
   readonly parts: WorkerParts<Job>;
   readonly core: WorkerCore<Attempt<Job>>;
   /** The claimed jobs, by their keys. */
   readonly attempts: ReadonlyMap<string, Attempt<Job>>;
-  readonly rests: { has(jobKey: string): boolean };
+  readonly suspensions: { has(jobKey: string): boolean };
   /** Aborts when the worker's loop has ended, and stops its background work. */
   readonly leaving: AbortSignal;
   tell(event: WorkerEvent<Attempt<Job>>): void;
@@ -45,16 +45,16 @@ export interface TurnsHost<Job> {
   readonly reportFull: (error: unknown) => void;
 }
 
-export class Turns<Job> {
+export class WorkerTransactions<Job> {
   readonly own: WorkerKeys;
   readonly settings: QueueSettings;
   /** The prefix of the keys of this worker's active jobs. */
   readonly prefix: string;
-  readonly #host: TurnsHost<Job>;
+  readonly #host: TransactionsHost<Job>;
   readonly #notifier: JobNotifier;
   readonly #throttle: Throttle | undefined;
   /** The writes that may have taken effect without an answer, and so will be repeated. */
-  readonly #unanswered = new Map<Write, Attempt<Job>>();
+  readonly #unacknowledged = new Map<Write, Attempt<Job>>();
   /** Those of them that must not be repeated, because that would undo a wake. */
   readonly #overtaken = new WeakSet<Write>();
   /** Is set while the queue is known to be paused. */
@@ -62,7 +62,7 @@ export class Turns<Job> {
   #logOffsetMs = -Infinity;
   #logOffsetMsMax = Infinity;
 
-  constructor(host: TurnsHost<Job>) {
+  constructor(host: TransactionsHost<Job>) {
     const { parts, wake, fail } = host;
     const { context, keys } = parts.queue;
     this.#host = host;
@@ -84,11 +84,11 @@ export class Turns<Job> {
   }
 
   get queueStatus(): QueueStatus<Attempt<Job>> {
-    const { turn, isStale } = this.own;
+    const { sequence, isStale } = this.own;
     const { hasWork } = this.#notifier;
     const permitCount = this.#throttle?.permitCount ?? Infinity;
     return {
-      turn,
+      sequence,
       isStale,
       isPaused: this.#resumed !== undefined,
       hasWork,
@@ -101,14 +101,14 @@ export class Turns<Job> {
    * Sends one transaction, and tells the core the result. The transaction requires the worker's key to be unchanged and
    * advances its sequence number, so it takes effect at most once, and never after the lease has ended (QS1).
    */
-  async send({ items, permits, claimLimit }: Turn<Attempt<Job>>, signal: AbortSignal): Promise<void> {
+  async send({ items, permits, claimLimit }: WorkerTransaction<Attempt<Job>>, signal: AbortSignal): Promise<void> {
     const host = this.#host;
     const { context, keys } = host.parts.queue;
     const steps = items.map(this.#stepsOf);
     const asking = this.#throttle?.stepsFor(permits.length) ?? [];
     const claim = { kind: "move", from: keys.waiting, to: this.prefix, limit: claimLimit, isDueOnly: true } as const;
     const command = transaction(
-      [...steps.flat(), ...asking, this.own.turnStep, ...(claimLimit > 0 ? [claim] : [])],
+      [...steps.flat(), ...asking, this.own.sequenceStep, ...(claimLimit > 0 ? [claim] : [])],
       [...this.own.guard, this.settings.guard, ...(claimLimit > 0 ? [isAbsent(keys.paused)] : [])],
     );
     if (claimLimit > 0) this.#notifier.noteClaimSent();
@@ -119,18 +119,18 @@ export class Turns<Job> {
     } catch (error) {
       throwIfAborted(signal);
       this.#notifier.notify();
-      return host.tell({ kind: "refused", error, isFull: isFull(error) });
+      return host.tell({ kind: "rejected", error, isFull: isFull(error) });
     }
     const { results, revision, succeeded } = result;
     for (const { job, write } of items) {
       if (write === undefined) continue;
-      if (succeeded) this.#unanswered.delete(write);
-      else this.#unanswered.set(write, job);
+      if (succeeded) this.#unacknowledged.delete(write);
+      else this.#unacknowledged.set(write, job);
     }
     if (!succeeded) return host.tell({ kind: "guardFailed" });
     const last = results.at(-1);
     assert(last?.kind === "move", "a turn ends with a move");
-    this.own.turn += 1;
+    this.own.sequence += 1;
     this.#noteLogTime(last.logTimeMs, sentMs);
     let position = 0;
     const verdicts = items.map((item, index) => {
@@ -138,8 +138,8 @@ export class Turns<Job> {
       position += steps[index]?.length ?? 0;
       return this.#verdictOf(item, first);
     });
-    const grantedCount = this.#throttle?.noteAnswers(results.slice(position, position + asking.length)) ?? 0;
-    host.tell({ kind: "answered", revision, verdicts, grantedCount });
+    const grantedCount = this.#throttle?.noteResults(results.slice(position, position + asking.length)) ?? 0;
+    host.tell({ kind: "responded", revision, verdicts, grantedCount });
     if (claimLimit === 0) return;
     this.#notifier.noteClaim(last, revision);
     for (const entry of last.entries) host.onClaimed(entry, last.logTimeMs);
@@ -155,9 +155,9 @@ export class Turns<Job> {
     const { queue } = host.parts;
     const withRetries = <Value>(call: () => Promise<Value>) =>
       retryUntilStored(queue.context, signal, host.reportFull, call);
-    const { turn, revision } = own;
+    const { sequence, revision } = own;
     await withRetries(() => this.settings.define({ signal }));
-    const sent = new Set((await withRetries(() => own.refresh(signal))) ? host.core.outcomesSentIn(turn) : []);
+    const sent = new Set((await withRetries(() => own.refresh(signal))) ? host.core.outcomesSentIn(sequence) : []);
     const wanted = [...host.attempts.values()].flatMap((attempt) => (sent.has(attempt) ? [] : attempt.claimed));
     const { active, woken, isPaused } = await withRetries(() => readWorkerJobs(queue, own, wanted, signal));
     if (active.size > 0 && this.#logOffsetMs === -Infinity) {
@@ -166,8 +166,8 @@ export class Turns<Job> {
     }
     const readOwn = () => queue.context.store.get({ key: own.key }, { signal });
     const isTouched = sent.size > 0 && (await withRetries(readOwn)).entry?.modRevision !== revision;
-    const orphans = wanted.map(({ key }) => key).filter((key) => !active.has(key) && host.rests.has(key));
-    await withRetries(() => dropOrphanedRests(queue, orphans, signal));
+    const orphans = wanted.map(({ key }) => key).filter((key) => !active.has(key) && host.suspensions.has(key));
+    await withRetries(() => dropOrphanedSuspensions(queue, orphans, signal));
     await withRetries(() => this.#findOvertaken(woken, signal));
     const present = new Set<Attempt<Job>>();
     for (const [key, attempt] of host.attempts) {
@@ -176,7 +176,7 @@ export class Turns<Job> {
       attempt.claimed.version = entry.version;
       present.add(attempt);
     }
-    for (const [write, job] of this.#unanswered) if (!present.has(job)) this.#unanswered.delete(write);
+    for (const [write, job] of this.#unacknowledged) if (!present.has(job)) this.#unacknowledged.delete(write);
     host.tell({ kind: "caughtUp", present, sent, isTouched });
     if (isPaused) this.untilResumed().catch(host.fail);
     this.#notifier.notify();
@@ -220,11 +220,11 @@ export class Turns<Job> {
   }
 
   readonly #stepsOf = ({ job, write }: Item<Attempt<Job>>): readonly TransactionOperation[] => {
-    const { core, parts, rests } = this.#host;
+    const { core, parts, suspensions } = this.#host;
     if (write === undefined) return job.stepsOf(core.outcomeOf(job));
     if (this.#overtaken.has(write)) return [transaction([emptyMove(parts.queue.keys)])];
     const { key } = job.claimed;
-    if (!this.#unanswered.has(write) || !rests.has(key)) return write.steps;
+    if (!this.#unacknowledged.has(write) || !suspensions.has(key)) return write.steps;
     // The write may be older than the job's rest, during which the job can be removed without failing the guard (QW7).
     return write.steps.map((step) =>
       step.kind === "transaction" ? { ...step, compares: [...step.compares, exists(key)] } : step,
@@ -237,7 +237,7 @@ export class Turns<Job> {
    */
   async #findOvertaken(woken: ReadonlyMap<string, number>, signal: AbortSignal): Promise<void> {
     const { context, keys } = this.#host.parts.queue;
-    for (const [write, job] of this.#unanswered) {
+    for (const [write, job] of this.#unacknowledged) {
       if (!woken.has(stampIn(job.claimed.key) + WOKEN_WAITS)) continue;
       const [step] = write.steps.flatMap((each) => (each.kind === "transaction" ? each.success : []));
       if (step?.kind !== "set" || !step.key.startsWith(dataPrefix(keys, job.data.origin) + WAITS)) continue;
@@ -250,7 +250,9 @@ export class Turns<Job> {
   readonly #countFitting = (items: readonly Item<Attempt<Job>>[]): number => {
     const count = countFitting(items, this.#stepsOf, OWN_ITEMS + (this.#throttle?.permitCount ?? 0));
     const { core } = this.#host;
-    const last = items.slice(0, count).findIndex(({ job, write }) => !write && core.outcomeOf(job).endsTurn === true);
+    const last = items
+      .slice(0, count)
+      .findIndex(({ job, write }) => !write && core.outcomeOf(job).endsTransaction === true);
     return last < 0 ? count : last + 1;
   };
 

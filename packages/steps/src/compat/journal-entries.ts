@@ -6,13 +6,13 @@
  *   as a crash can do in any release.
  * - Release 0.6.0 stores no `isKept`, and no `parent` of a parallel call.
  */
-import type { Ending, Note, Wait } from "../records.ts";
+import type { JournalEntry, Note, Wait } from "../records.ts";
 
 /**
  * Whether a replay must return this result even if the journal also has a failure of the same step. Release 0.5.0, whose
  * results have no `order`, ignores a stored failure and runs the step again. The job has then continued with the result.
  */
-export function overrulesFailure(result: Ending | undefined): boolean {
+export function overrulesFailure(result: JournalEntry | undefined): boolean {
   return result !== undefined && result.order === undefined;
 }
 

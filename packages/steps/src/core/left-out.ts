@@ -1,6 +1,6 @@
 /** Finds the finished steps and sleeps of earlier runs that this run has not reached (QW8). */
 import { AspenError } from "@aspenjs/runtime";
-import type { Ending } from "../records.ts";
+import type { JournalEntry } from "../records.ts";
 
 const NAMES_MAX = 20;
 
@@ -9,13 +9,13 @@ const NAMES_MAX = 20;
  * @param step the step whose function is checked. Without it, the calls outside of all steps are checked.
  */
 export function leftOutOf(
-  finished: readonly (readonly [name: string, record: Ending])[],
+  finished: readonly (readonly [name: string, record: JournalEntry])[],
   hasBegun: (name: string) => boolean,
   step?: string,
 ): string[] {
   // A parallel call whose `parent` is unknown may lie inside any parallel step that has ended
   // later, and whose function a replay does not call.
-  const mayBeNested = ({ isParallel, parent }: Ending): boolean => isParallel === true && parent === undefined;
+  const mayBeNested = ({ isParallel, parent }: JournalEntry): boolean => isParallel === true && parent === undefined;
   const outer = finished.filter(([name, record]) => hasBegun(name) && record.isParallel && !record.isSleep);
   const outerOrder = Math.max(0, ...outer.map(([, { order = 0 }]) => order));
   return finished

@@ -3,7 +3,7 @@
  * and "the code" below means either. A note is the stored failure of a step, or a stored result of `queue.result`.
  */
 import { wasActedOn } from "../compat/journal-entries.ts";
-import type { Ending, Note } from "../records.ts";
+import type { JournalEntry, Note } from "../records.ts";
 import type { Call } from "./open-calls.ts";
 import { rejectedTogether, rivalsOf } from "./waiters.ts";
 
@@ -23,7 +23,7 @@ export interface Past {
   /** The notes of the journal that belong to that code. */
   readonly notes: readonly Note[];
   /** The finished steps and sleeps of the journal. */
-  readonly steps: ReadonlyMap<string, Ending>;
+  readonly steps: ReadonlyMap<string, JournalEntry>;
 }
 
 export interface NextRun {
@@ -40,7 +40,7 @@ export function planNextRun(past: Past, setback: Setback, scope: "handler" | "st
   const { calls, notes, steps } = past;
   const causes =
     setback.kind === "snooze"
-      ? answeredBySnooze(past, setback.step)
+      ? causeOfSnooze(past, setback.step)
       : calls.filter(({ failure }) => failure !== undefined && setback.errors.includes(failure.error));
   // A handler that calls a failed step again, as p-retry does, gets all those tries again.
   const repeated = new Set(causes.map(({ name }) => name));
@@ -91,7 +91,7 @@ function endedDuring({ endedAs = 0 }: Call, step: Call): boolean {
  * Returns the failed call that has probably led to a snooze, which is the last one. It returns none if both a sleep and
  * a step have ended since, because the code has then moved on.
  */
-function answeredBySnooze({ calls, steps }: Past, step: Call | undefined): Call[] {
+function causeOfSnooze({ calls, steps }: Past, step: Call | undefined): Call[] {
   const ended = calls
     .filter(({ endedAs, parent }) => endedAs !== undefined && parent === step)
     .sort((left, right) => Number(right.endedAs) - Number(left.endedAs));

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { WatchedPromise } from "../watched-promise.ts";
 import { RunCore } from "./run-core.ts";
 
-const STATUS = { nowMs: 0, hasStaged: false, hasHolds: false, isInterrupted: false, waitOf: () => ({ dueMs: 5 }) };
+const STATUS = { nowMs: 0, hasStaged: false, hasLocks: false, isInterrupted: false, waitOf: () => ({ dueMs: 5 }) };
 const STATES = { sleep: "waiting", step: "running", result: "outside" };
 const turn = () => new Promise((resolve) => setImmediate(resolve));
 
@@ -47,12 +47,12 @@ test.for([
   [
     "all of a sleep and a chain on a step",
     ({ sleep, step, plain }) => Promise.all([sleep(), step().then(plain)]),
-    "doubtful",
+    "possiblyBusy",
   ],
-  ["a race with plain work", ({ sleep, plain }) => Promise.race([sleep(), plain()]), "doubtful"],
-  ["a race of sleeps", ({ sleep }) => Promise.race([sleep(), sleep()]), "doubtful"],
-  ["a race through a function", ({ sleep, step }) => Promise.race([awaiting(sleep()), step()]), "doubtful"],
-  ["plain work beside a chain", ({ sleep, plain }) => plain(sleep().then(Number)), "doubtful"],
+  ["a race with plain work", ({ sleep, plain }) => Promise.race([sleep(), plain()]), "possiblyBusy"],
+  ["a race of sleeps", ({ sleep }) => Promise.race([sleep(), sleep()]), "possiblyBusy"],
+  ["a race through a function", ({ sleep, step }) => Promise.race([awaiting(sleep()), step()]), "possiblyBusy"],
+  ["plain work beside a chain", ({ sleep, plain }) => plain(sleep().then(Number)), "possiblyBusy"],
   ["a sleep and a result", ({ sleep, result }) => Promise.race([sleep(), result()]), "pinned"],
   ["a result after a race", ({ sleep, step, result }) => Promise.race([sleep(), step()]).then(result), "pinned"],
   [
@@ -63,12 +63,12 @@ test.for([
   [
     "a sleep that also races plain work",
     ({ sleep, plain }, nap = sleep()) => Promise.race([awaiting(nap), nap, plain()]),
-    "doubtful",
+    "possiblyBusy",
   ],
   [
     "all of a sleep and a step that leads to plain work",
     ({ sleep, step, plain }, work = step()) => Promise.all([sleep(), work, awaiting(work).then(plain)]),
-    "doubtful",
+    "possiblyBusy",
   ],
   ["a result beside an unawaited sleep", ({ sleep, result }) => result(sleep())],
   ["only a result", ({ result }) => result()],
@@ -85,8 +85,8 @@ test.for([
 
 test.for([
   [{ hasStaged: true }, ["flush"]],
-  [{ hasHolds: true }, []],
-  [{ isInterrupted: true, hasHolds: true }, ["strand"]],
+  [{ hasLocks: true }, []],
+  [{ isInterrupted: true, hasLocks: true }, ["strand"]],
   [{ nowMs: 4 }, ["asleep"]],
   [{ nowMs: 5 }, []],
 ])("a handler that awaits a sleep, with %j, leads to %j", ([status, expected]) => {
@@ -95,15 +95,15 @@ test.for([
   expect(quiet(status)).toEqual(expected);
 });
 
-const EVENTS = { call: { kind: "stirred", by: "call" }, plainWork: { kind: "stirred", by: "plainWork" } };
+const EVENTS = { call: { kind: "selfWoken", by: "call" }, untrackedWork: { kind: "selfWoken", by: "untrackedWork" } };
 
 test.for([
-  ["call call", "askForSlot", "stirred"],
-  ["plainWork plainWork", "reportPlainWork askForSlot", "stirred"],
-  ["call plainWork", "askForSlot reportPlainWork", "stirred"],
-  ["resumed plainWork", "", "running"],
-  ["dropped call plainWork", "releaseHolds reportPlainWork", "dropped"],
-  ["resumed handlerEnded plainWork", "close", "closed"],
+  ["call call", "askForSlot", "selfWoken"],
+  ["untrackedWork untrackedWork", "reportUntrackedWork askForSlot", "selfWoken"],
+  ["call untrackedWork", "askForSlot reportUntrackedWork", "selfWoken"],
+  ["resumed untrackedWork", "", "running"],
+  ["dropped call untrackedWork", "releaseLocks reportUntrackedWork", "dropped"],
+  ["resumed handlerEnded untrackedWork", "close", "closed"],
 ])("QW4: a suspended run answers the events %j with %j, and is then %s", ([events, effects, phase]) => {
   const { core, calls, quiet, tell } = setUp();
   void awaiting(calls.sleep());
@@ -147,15 +147,15 @@ test.for([
 test.for([
   ["nothing", () => undefined, []],
   ["the loser of a race", ({ sleep, step }) => Promise.race([sleep(), step()]), []],
-  ["a sleep", ({ sleep, step }) => Promise.race([sleep(), step()]).then(sleep), ["releaseHolds"]],
+  ["a sleep", ({ sleep, step }) => Promise.race([sleep(), step()]).then(sleep), ["releaseLocks"]],
 ])("QW2: the locks of an ended handler whose branch awaits %s", async ([, handle, expected]) => {
   const { calls, tell, quiet, end } = setUp();
   void awaiting(handle(calls));
   await end();
   tell({ kind: "handlerEnded", isDone: true });
-  expect([quiet({ hasStaged: true }), quiet({ hasHolds: true })]).toEqual([[], expected]);
+  expect([quiet({ hasStaged: true }), quiet({ hasLocks: true })]).toEqual([[], expected]);
   tell({ kind: "branchStopped" });
-  expect(quiet({ hasHolds: true })).toEqual(["releaseHolds"]);
+  expect(quiet({ hasLocks: true })).toEqual(["releaseLocks"]);
 });
 
 test("a dropped run is closed, is never suspended, and learns of no further ending", async () => {

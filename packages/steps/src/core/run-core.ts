@@ -6,17 +6,17 @@
 import { unreachable } from "@aspenjs/runtime/internal";
 import { endMsOf, type Wait } from "../records.ts";
 import { type Call, OpenCalls } from "./open-calls.ts";
-import { deafWaiters, isAwaited, isWorking, mayWinRace, onlySleeps } from "./waiters.ts";
+import { abandonedWaiters, isAwaited, isWorking, mayWinRace, onlySleeps } from "./waiters.ts";
 
 /** A handler stays in memory during a sleep of up to this length, and also keeps its slot during such a backoff. */
-export const REST_MS_MAX = 60_000;
+export const IN_MEMORY_MS_MAX = 60_000;
 
 /**
- * What a suspended handler waits for. An `asleep` handler only awaits sleeps and backoffs. A `doubtful` one may also do
+ * What a suspended handler waits for. An `asleep` handler only awaits sleeps and backoffs. A `possiblyBusy` one may also do
  * work that the worker cannot see. A `pinned` one must stay in memory, for example because it sleeps inside a step.
  */
 export interface Suspension {
-  readonly kind: "asleep" | "doubtful" | "pinned";
+  readonly kind: "asleep" | "possiblyBusy" | "pinned";
   /** Its sleeps and the backoffs of its steps, the earliest first. */
   readonly waits: readonly (Wait & { readonly name: string })[];
   /** The cluster's time at which the first of them ends. */
@@ -31,7 +31,7 @@ export interface RunStatus {
   /** Whether the journal has changes that are not written yet. */
   readonly hasStaged: boolean;
   /** Whether the handler has a lock or a permit. */
-  readonly hasHolds: boolean;
+  readonly hasLocks: boolean;
   /** Whether the attempt is over, or the handler has called `snooze` or misused a step. Its sleeps then never end. */
   readonly isInterrupted: boolean;
   waitOf(name: string): Wait | undefined;
@@ -45,7 +45,7 @@ export type RunEvent =
   | { readonly kind: "withdrawn"; readonly calls: readonly Call[] }
   | { readonly kind: "quiet"; readonly status: RunStatus }
   /** Something other than a deadline needs the run to go on: the handler's plain work, or an open call. */
-  | { readonly kind: "stirred"; readonly by: "plainWork" | "call" }
+  | { readonly kind: "selfWoken"; readonly by: "untrackedWork" | "call" }
   | { readonly kind: "handlerEnded"; readonly isDone: boolean }
   /** `branchStopped` means that code which outlives the handler has reached a step or a sleep. */
   | { readonly kind: "resumed" | "dropped" | "branchStopped" };
@@ -58,13 +58,13 @@ export type RunEffect =
    * `strand` gives up a run whose handler awaits a sleep that can no longer end. `close` says that the handler has
    * ended, and that all steps whose results must be stored have ended too.
    */
-  | { readonly kind: "flush" | "strand" | "close" | "releaseHolds" | "askForSlot" | "reportPlainWork" };
+  | { readonly kind: "flush" | "strand" | "close" | "releaseLocks" | "askForSlot" | "reportUntrackedWork" };
 
 type Phase =
   /** The handler of a `dropped` run never goes on. */
   | { readonly kind: "running" | "closed" | "dropped" }
-  /** A `stirred` run is suspended, and has asked the worker to let it go on. */
-  | { readonly kind: "suspended" | "stirred"; readonly keepsSlot: boolean }
+  /** A `selfWoken` run is suspended, and has asked the worker to let it go on. */
+  | { readonly kind: "suspended" | "selfWoken"; readonly keepsSlot: boolean }
   /** The handler has ended, and the run waits for the steps that are still under way. */
   | { readonly kind: "finishing"; readonly needed: readonly Call[] };
 
@@ -86,14 +86,14 @@ export class RunCore {
   readonly #newWaits = new Set<Call>();
   #phase: Phase = { kind: "running" };
   #hasStoppedBranch = false;
-  #hasReportedPlainWork = false;
+  #hasReportedUntrackedWork = false;
 
   get phase(): Phase["kind"] {
     return this.#phase.kind;
   }
 
   get isSuspended(): boolean {
-    return this.phase === "suspended" || this.phase === "stirred";
+    return this.phase === "suspended" || this.phase === "selfWoken";
   }
 
   get isClosed(): boolean {
@@ -110,13 +110,13 @@ export class RunCore {
         return this.#onCalled(event.call);
       case "quiet":
         return this.#onQuiet(event.status);
-      case "stirred":
-        return this.#onStirred(event.by);
+      case "selfWoken":
+        return this.#onSelfWoken(event.by);
       case "handlerEnded":
         return this.#onHandlerEnded(event.isDone);
       case "dropped":
         this.#phase = { kind: "dropped" };
-        return [{ kind: "releaseHolds" }];
+        return [{ kind: "releaseLocks" }];
       case "callEnded":
         this.#onCallEnded(event.call);
         return [];
@@ -150,7 +150,7 @@ export class RunCore {
     this.open.end(call, call.kind === "sleep" && mayWinRace(call));
     if (this.phase === "running") this.learnedCount = this.open.endedCount;
     // `Promise.all` discards every failure after the first, so the handler cannot have acted on those.
-    if (call.failure !== undefined) for (const waiter of deafWaiters(call)) call.waiters.delete(waiter);
+    if (call.failure !== undefined) for (const waiter of abandonedWaiters(call)) call.waiters.delete(waiter);
     const isAside = call.kind === "sleep" && call.isParallel === true;
     this.hasSleptAside ||= isAside;
     if (call.note !== undefined || isAside) this.#unkept.add(call);
@@ -162,16 +162,16 @@ export class RunCore {
     this.#unkept.delete(call);
   }
 
-  #onStirred(by: "plainWork" | "call"): RunEffect[] {
+  #onSelfWoken(by: "untrackedWork" | "call"): RunEffect[] {
     const effects: RunEffect[] = [];
     const phase = this.#phase;
     const isWithoutSlot = "keepsSlot" in phase ? !phase.keepsSlot : phase.kind === "dropped";
-    if (by === "plainWork" && isWithoutSlot && !this.#hasReportedPlainWork) {
-      this.#hasReportedPlainWork = true;
-      effects.push({ kind: "reportPlainWork" });
+    if (by === "untrackedWork" && isWithoutSlot && !this.#hasReportedUntrackedWork) {
+      this.#hasReportedUntrackedWork = true;
+      effects.push({ kind: "reportUntrackedWork" });
     }
     if (phase.kind !== "suspended") return effects;
-    this.#phase = { ...phase, kind: "stirred" };
+    this.#phase = { ...phase, kind: "selfWoken" };
     return [...effects, { kind: "askForSlot" }];
   }
 
@@ -203,11 +203,11 @@ export class RunCore {
     // A sleep that has lost a race still sets the deadline, because a chain such as `.then(remind)` may follow it.
     const waiting = this.open.all.filter(({ state, waiters }) => state === "waiting" && waiters.size > 0);
     if (phase.kind === "closed") {
-      return status.hasHolds && (this.#hasStoppedBranch || waiting.some(isAwaited)) ? [{ kind: "releaseHolds" }] : [];
+      return status.hasLocks && (this.#hasStoppedBranch || waiting.some(isAwaited)) ? [{ kind: "releaseLocks" }] : [];
     }
     if (phase.kind !== "running" || waiting.length === 0 || !this.open.some(isAwaited)) return [];
     if (status.isInterrupted) return [{ kind: "strand" }];
-    return status.hasHolds ? [] : this.#suspendUnlessDue(waiting, status);
+    return status.hasLocks ? [] : this.#suspendUnlessDue(waiting, status);
   }
 
   #suspendUnlessDue(waiting: readonly Call[], status: RunStatus): RunEffect[] {
@@ -223,7 +223,7 @@ export class RunCore {
     const keepsSlot = waiting.some((call) => call.keepsSlot === true);
     this.#phase = { kind: "suspended", keepsSlot };
     const isPinned = this.open.some(({ state }) => state !== "waiting");
-    const kind = isPinned ? "pinned" : onlySleeps(this.open, waiting) ? "asleep" : "doubtful";
+    const kind = isPinned ? "pinned" : onlySleeps(this.open, waiting) ? "asleep" : "possiblyBusy";
     const dueMs = Math.min(...waits.map(({ endMs }) => endMs));
     return [{ kind: "suspend", suspension: { kind, waits, dueMs, keepsSlot } }];
   }

@@ -27,7 +27,7 @@ function isInAll(waiter: Waiter): boolean {
 }
 
 /** Returns the waiters through which the handler can no longer learn how the call ends. */
-export function deafWaiters({ waiters }: Call): Waiter[] {
+export function abandonedWaiters({ waiters }: Call): Waiter[] {
   return [...waiters].filter((waiter) => isSettled(waiter) && !waiter.isChained);
 }
 

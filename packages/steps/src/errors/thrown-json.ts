@@ -18,7 +18,7 @@ const PAYLOAD = ["body", "json", "form"];
 
 const STATUS = ["status", "statusCode", "statusText", "statusMessage", "ok"];
 const HEAD = [...STATUS, "headers", "header"];
-const ANSWER = [...HEAD, "data", "_data", "body", "text"];
+const RESPONSE = [...HEAD, "data", "_data", "body", "text"];
 
 /**
  * Returns the JSON text of a value, or `undefined` if it has none that is short enough. Responses are cut down until it
@@ -26,7 +26,7 @@ const ANSWER = [...HEAD, "data", "_data", "body", "text"];
  * @param name the name of the field that holds the value
  */
 export function thrownJson(value: unknown, lengthMax = Infinity, name = ""): string | undefined {
-  for (const responseKeys of [undefined, ANSWER, HEAD, STATUS]) {
+  for (const responseKeys of [undefined, RESPONSE, HEAD, STATUS]) {
     try {
       const text = JSON.stringify(value, function (this: Fields, key, json: unknown) {
         return keptOf(key || name, this[key], json, responseKeys);
@@ -55,7 +55,7 @@ function keptOf(key: string, original: unknown, json: unknown, responseKeys: str
     return hasStatus(response) ? { ...json, response } : json;
   }
   if (hasStatus(original)) {
-    const keys = responseKeys ?? (isConnected(original) ? ANSWER : undefined);
+    const keys = responseKeys ?? (isConnected(original) ? RESPONSE : undefined);
     return keys === undefined ? json : Object.fromEntries(keys.map((each) => [each, original[each]]));
   }
   // An object remains, so that a handler that logs `error.config.url` does not throw. Even a path can be a secret, as

@@ -149,8 +149,8 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
     name: "queue-suspects-after-one-crash",
     why: "a single crash makes all its jobs wait in one line",
     file: `${SOURCES}/worker/claimed-job.ts`,
-    find: "SUSPECT_CRASHES_MIN = 2",
-    replace: "SUSPECT_CRASHES_MIN = 1",
+    find: "POISON_CRASHES_MIN = 2",
+    replace: "POISON_CRASHES_MIN = 1",
   },
   {
     name: "queue-replaces-a-started-job",

@@ -6,7 +6,7 @@ import { assert } from "@aspenjs/runtime/internal";
 import type { Outcome } from "../outcomes.ts";
 
 /** The most jobs that a worker holds beyond its concurrency (QW11). */
-export const RESTING_MAX = 10_000;
+export const SUSPENDED_MAX = 10_000;
 
 export type HeldState =
   /** The worker reads the job, and finds out whether it may run. */
@@ -15,7 +15,7 @@ export type HeldState =
    * The job waits without a slot: for its turn to run after repeated crashes, for the end of a sleep, or for a retry
    * that a full store could not record.
    */
-  | { readonly kind: "resting" }
+  | { readonly kind: "suspended" }
   /** The job waits in its slot for the end of a step's short backoff (QW13). */
   | { readonly kind: "backingOff" }
   /** The job's wait is over, and it needs a free slot. */
@@ -36,16 +36,16 @@ export type HeldState =
 type Kind = HeldState["kind"];
 
 const NEXT_KINDS: Readonly<Record<Kind, readonly Kind[]>> = {
-  preparing: ["resting", "needsPermit", "starting", "ended"],
-  resting: ["due", "ended"],
+  preparing: ["suspended", "needsPermit", "starting", "ended"],
+  suspended: ["due", "ended"],
   backingOff: ["needsPermit", "starting", "ended"],
   due: ["needsPermit", "starting", "ended"],
   needsPermit: ["starting", "ended"],
-  starting: ["running", "resting", "backingOff", "ended"],
-  running: ["repeating", "resting", "backingOff", "ended"],
+  starting: ["running", "suspended", "backingOff", "ended"],
+  running: ["repeating", "suspended", "backingOff", "ended"],
   repeating: ["needsPermit", "running", "ended"],
   // A job can leave `ended` again, because the store may refuse its outcome or find a conflict in it.
-  ended: ["ended", "repeating", "resting"],
+  ended: ["ended", "repeating", "suspended"],
 };
 
 export class HeldJobs<Job> {
@@ -92,7 +92,7 @@ export class HeldJobs<Job> {
 
   /** How many more jobs the worker may hold. */
   get room(): number {
-    return this.#concurrency + RESTING_MAX - this.#states.size;
+    return this.#concurrency + SUSPENDED_MAX - this.#states.size;
   }
 
   entries(): [Job, HeldState][] {
@@ -123,7 +123,7 @@ export class HeldJobs<Job> {
     assert(from !== undefined && NEXT_KINDS[from].includes(next.kind), "a job follows the drawing of its states");
     this.#leave(job, from);
     this.#states.set(job, next);
-    if (next.kind === "resting" || next.kind === "due") this.#slots.delete(job);
+    if (next.kind === "suspended" || next.kind === "due") this.#slots.delete(job);
     else if (next.kind !== "ended") this.#slots.add(job);
     if (next.kind === "due") this.due.add(job);
     if (next.kind === "needsPermit") this.needingPermits.add(job);

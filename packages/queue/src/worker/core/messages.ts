@@ -19,14 +19,14 @@ export interface Item<Job> {
   readonly write?: Write;
   /** Marks an outcome whose plan for the jobs of `tx` was stale. It is planned again when it is the next to be sent. */
   readonly isStale?: boolean;
-  sentInTurn?: number;
+  sentWithSequence?: number;
 }
 
 /**
  * The contents of one transaction of a worker, which is called a turn: things to store, permits to ask for, jobs to
  * claim.
  */
-export interface Turn<Job> {
+export interface WorkerTransaction<Job> {
   readonly items: readonly Item<Job>[];
   /** The jobs that are about to start, for each of which the transaction asks the rate limit for a permit. */
   readonly permits: readonly Job[];
@@ -36,7 +36,7 @@ export interface Turn<Job> {
 /** What the worker's loop knows about the queue when it asks the core for the next action. */
 export interface QueueStatus<Job> {
   /** The sequence number of the worker's next transaction. */
-  readonly turn: number;
+  readonly sequence: number;
   /** Whether that transaction is known to fail, because the worker's key has changed or its lease has ended. */
   readonly isStale: boolean;
   readonly isPaused: boolean;
@@ -51,20 +51,20 @@ export interface QueueStatus<Job> {
 export type Plan<Job> =
   | { readonly kind: "exit" | "catchUp" | "wait" }
   | { readonly kind: "replan"; readonly job: Job }
-  | { readonly kind: "send"; readonly turn: Turn<Job> };
+  | { readonly kind: "send"; readonly transaction: WorkerTransaction<Job> };
 
 /**
- * How often a job has come back from a crashed worker: `clean` for not this time, `crashed` for once, `suspect` for
+ * How often a job has come back from a crashed worker: `clean` for not this time, `crashed` for once, `possiblePoison` for
  * more.
  */
-export type CrashHistory = "clean" | "crashed" | "suspect";
+export type CrashHistory = "clean" | "crashed" | "possiblePoison";
 
 /** `conflict` means that what a handler has read has changed, and `stalePlan` that only a job that it replaces has. */
 export type Verdict = "stored" | "conflict" | "stalePlan";
 
 export type JobEvent<Job> =
-  | { readonly kind: "claimed" | "rested" | "handlerStarted" | "handlerEnded"; readonly job: Job }
-  /** The handler waits for a sleep or a backoff, and stays in memory until the job has `rested`. */
+  | { readonly kind: "claimed" | "waitEnded" | "handlerStarted" | "handlerEnded"; readonly job: Job }
+  /** The handler waits for a sleep or a backoff, and stays in memory until the job has `waitEnded`. */
   | { readonly kind: "suspended"; readonly job: Job; readonly keepsSlot: boolean }
   /** A call has removed a resting job. */
   | { readonly kind: "lost"; readonly job: Job }
@@ -82,13 +82,13 @@ export type WorkerEvent<Job> =
    */
   | { readonly kind: "stop" | "abandon" | "exit" | "spaceAwaited" | "guardFailed" }
   | {
-      readonly kind: "answered";
+      readonly kind: "responded";
       readonly revision: number;
       /** What has become of each item of the answered transaction. */
       readonly verdicts: readonly Verdict[];
       readonly grantedCount: number;
     }
-  | { readonly kind: "refused"; readonly error: unknown; readonly isFull: boolean }
+  | { readonly kind: "rejected"; readonly error: unknown; readonly isFull: boolean }
   | {
       readonly kind: "caughtUp";
       /** The jobs whose keys the worker still has. */
@@ -103,7 +103,7 @@ export type WorkerEffect<Job> =
   /**
    * The loop answers each of these effects with an event for the job. `giveBack` ends the attempt without counting it.
    */
-  | { readonly kind: "prepare" | "awaitTrial" | "start" | "pause" | "giveBack"; readonly job: Job }
+  | { readonly kind: "prepare" | "awaitIsolatedRun" | "start" | "pause" | "giveBack"; readonly job: Job }
   /**
    * A full store could not record the job's retry or snooze, so the job waits out its delay in this worker's memory.
    */
@@ -118,15 +118,15 @@ export type WorkerEffect<Job> =
   | { readonly kind: "announce"; readonly job: Job; readonly outcome: Outcome; readonly revision: number }
   | { readonly kind: "writeDone"; readonly write: Write; readonly isApplied: boolean }
   | { readonly kind: "writeDropped"; readonly write: Write }
-  | { readonly kind: "writeRefused"; readonly write: Write; readonly error: unknown }
+  | { readonly kind: "writeRejected"; readonly write: Write; readonly error: unknown }
   /** `report` passes an error on to the program, `reportFull` does so for a full store, and `crash` ends the worker. */
   | { readonly kind: "report"; readonly job: Job; readonly error: unknown }
   | { readonly kind: "reportFull" | "crash"; readonly error: unknown }
   /**
    * Both wait a moment because the store is full. After `awaitSpace` the loop sends the event `spaceAwaited`. During
-   * `holdTurns` it sends no transaction.
+   * `holdTransactions` it sends no transaction.
    */
-  | { readonly kind: "awaitSpace" | "holdTurns" }
+  | { readonly kind: "awaitSpace" | "holdTransactions" }
   /**
    * `stuck` means that all slots are taken by handlers that still run although their attempts are over. `unstuck` ends
    * that.

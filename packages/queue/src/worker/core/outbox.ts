@@ -37,9 +37,9 @@ export class Outbox<Job> {
     this.#items[0] = item;
   }
 
-  noteSent(items: readonly Item<Job>[], turn: number): void {
+  noteSent(items: readonly Item<Job>[], sequence: number): void {
     if (this.#singleCount > 0) this.#singleCount -= 1;
-    for (const item of items) item.sentInTurn = turn;
+    for (const item of items) item.sentWithSequence = sequence;
   }
 
   sendSingly(partCount: number): void {
@@ -66,8 +66,8 @@ export class Outbox<Job> {
    * Returns the jobs whose outcomes were sent in a transaction with this sequence number. Several may have been sent
    * with it, and any one of them may have taken effect.
    */
-  outcomesSentIn(turn: number): Job[] {
-    const sent = [...this.#items, ...this.#postponed].filter(({ sentInTurn }) => sentInTurn === turn);
+  outcomesSentIn(sequence: number): Job[] {
+    const sent = [...this.#items, ...this.#postponed].filter(({ sentWithSequence }) => sentWithSequence === sequence);
     return sent.flatMap(({ job, write }) => (write === undefined ? [job] : []));
   }
 

@@ -1,19 +1,19 @@
 import { expect, test } from "vitest";
 import { WorkerCore } from "./worker-core.ts";
 
-const AROUND = { turn: 1, isStale: false, isPaused: false, hasWork: true, permitCount: Infinity };
+const AROUND = { sequence: 1, isStale: false, isPaused: false, hasWork: true, permitCount: Infinity };
 const DONE = { kind: "done", steps: [] };
-const FULL = { kind: "refused", error: "no room", isFull: true };
+const FULL = { kind: "rejected", error: "no room", isFull: true };
 
 /** A core whose jobs are strings. `tell` returns the effects as words. */
 function setUp(concurrency, { hasRateLimit = false, jobs = [] } = {}) {
   const core = new WorkerCore(concurrency, hasRateLimit);
   const tell = (event) => core.step(event).map(({ kind, job }) => (job === undefined ? kind : `${kind} ${job}`));
   const plan = (status = {}) => {
-    const { kind, turn } = core.plan({ ...AROUND, countFitting: ({ length }) => length, ...status });
-    return turn === undefined ? kind : { ...turn, items: turn.items.map(({ job }) => job) };
+    const { kind, transaction } = core.plan({ ...AROUND, countFitting: ({ length }) => length, ...status });
+    return transaction === undefined ? kind : { ...transaction, items: transaction.items.map(({ job }) => job) };
   };
-  const answer = (change = {}) => tell({ kind: "answered", revision: 1, verdicts: [], grantedCount: 0, ...change });
+  const answer = (change = {}) => tell({ kind: "responded", revision: 1, verdicts: [], grantedCount: 0, ...change });
   const claim = (job, past = "clean") => [...tell({ kind: "claimed", job }), ...tell({ kind: "prepared", job, past })];
   const end = (job, outcome = DONE) => [
     ...tell({ kind: "handlerEnded", job }),
@@ -54,19 +54,19 @@ test("QS3: a handler that outlasts its attempt keeps its slot, and a suspect tha
   expect(plan()).toMatchObject({ claimLimit: 0 });
   expect(answer()).toContain("stuck");
   expect(tell({ kind: "handlerEnded", job: "late" })).toEqual(["unstuck"]);
-  expect(claim("suspect", "suspect")).toEqual(["prepare suspect", "awaitTrial suspect"]);
+  expect(claim("poison", "possiblePoison")).toEqual(["prepare poison", "awaitIsolatedRun poison"]);
   expect(claim("other")).toEqual(["prepare other", "start other"]);
-  expect(tell({ kind: "rested", job: "suspect" })).toEqual([]);
+  expect(tell({ kind: "waitEnded", job: "poison" })).toEqual([]);
   tell({ kind: "ended", job: "other", outcome: DONE });
   expect(plan()).toMatchObject({ claimLimit: 0 });
-  expect(answer()).toContain("start suspect");
+  expect(answer()).toContain("start poison");
 });
 
 test("QS3: a claimed job waits if a suspect has taken its slot during the claim", () => {
   const { tell, plan, answer, claim } = setUp(1);
-  claim("suspect", "suspect");
+  claim("poison", "possiblePoison");
   expect(plan()).toMatchObject({ claimLimit: 1 });
-  expect(tell({ kind: "rested", job: "suspect" })).toEqual(["start suspect"]);
+  expect(tell({ kind: "waitEnded", job: "poison" })).toEqual(["start poison"]);
   expect([...answer(), ...claim("other")]).toEqual(["prepare other"]);
 });
 
@@ -107,5 +107,5 @@ test("QW11: with 10,000 retries that a full store has refused, the worker claims
     plan({ isPaused: true });
     expect(tell(FULL)).toContain(`park ${job}`);
   }
-  expect([plan(), tell({ kind: "rested", job: 7 })]).toEqual(["wait", ["start 7"]]);
+  expect([plan(), tell({ kind: "waitEnded", job: 7 })]).toEqual(["wait", ["start 7"]]);
 });

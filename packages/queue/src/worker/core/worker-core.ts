@@ -9,8 +9,17 @@
  */
 import { assert, unreachable } from "@aspenjs/runtime/internal";
 import { mayConflict, type Outcome } from "../outcomes.ts";
-import { HeldJobs, RESTING_MAX, type HeldState } from "./held-jobs.ts";
-import type { Item, JobEvent, CrashHistory, Plan, QueueStatus, Turn, WorkerEffect, WorkerEvent } from "./messages.ts";
+import { HeldJobs, SUSPENDED_MAX, type HeldState } from "./held-jobs.ts";
+import type {
+  Item,
+  JobEvent,
+  CrashHistory,
+  Plan,
+  QueueStatus,
+  WorkerTransaction,
+  WorkerEffect,
+  WorkerEvent,
+} from "./messages.ts";
 import { Outbox } from "./outbox.ts";
 
 const CLAIM_MAX = 1_000;
@@ -24,7 +33,9 @@ export type Mode = "working" | "stopping" | "abandoning";
  * Whether a transaction is under way. `behind` means that the worker does not know which jobs it has, and must read
  * that from the store before its next transaction (QS2).
  */
-type TurnState<Job> = { readonly kind: "behind" | "idle" } | { readonly kind: "sending"; readonly turn: Turn<Job> };
+type SendState<Job> =
+  | { readonly kind: "behind" | "idle" }
+  | { readonly kind: "sending"; readonly transaction: WorkerTransaction<Job> };
 
 type EventOf<Job, Kind> = Extract<WorkerEvent<Job>, { readonly kind: Kind }>;
 
@@ -38,7 +49,7 @@ export class WorkerCore<Job> {
   #newcomer: Job | undefined;
   #dueInARow = 0;
   #mode: Mode = "working";
-  #turnState: TurnState<Job> = { kind: "behind" };
+  #sendState: SendState<Job> = { kind: "behind" };
   #effects: WorkerEffect<Job>[] = [];
 
   constructor(concurrency: number, hasRateLimit: boolean) {
@@ -47,7 +58,7 @@ export class WorkerCore<Job> {
   }
 
   get isBehind(): boolean {
-    return this.#turnState.kind === "behind";
+    return this.#sendState.kind === "behind";
   }
 
   /** Whether all attempts have ended, so that the worker only has their outcomes left to store. */
@@ -60,8 +71,8 @@ export class WorkerCore<Job> {
     return this.#mode === "working" && (this.#jobs.freeSlots <= 0 || this.#jobs.room <= 0);
   }
 
-  get hasRoomToRest(): boolean {
-    return this.#jobs.countWithoutSlot < RESTING_MAX;
+  get hasRoomToSuspend(): boolean {
+    return this.#jobs.countWithoutSlot < SUSPENDED_MAX;
   }
 
   get slotHolders(): Job[] {
@@ -86,8 +97,8 @@ export class WorkerCore<Job> {
     return state.outcome;
   }
 
-  outcomesSentIn(turn: number): Job[] {
-    return this.#outbox.outcomesSentIn(turn);
+  outcomesSentIn(sequence: number): Job[] {
+    return this.#outbox.outcomesSentIn(sequence);
   }
 
   step(event: WorkerEvent<Job>): readonly WorkerEffect<Job>[] {
@@ -102,19 +113,19 @@ export class WorkerCore<Job> {
 
   /** Chooses the next action. The caller must report the result of each but `wait` before it calls this again. */
   plan(status: QueueStatus<Job>): Plan<Job> {
-    assert(this.#turnState.kind !== "sending", "QS1: one turn is under way at a time");
+    assert(this.#sendState.kind !== "sending", "QS1: one turn is under way at a time");
     if (this.#mode !== "working" && this.#jobs.size === 0 && !this.isBehind) return { kind: "exit" };
-    if (status.isStale) this.#turnState = { kind: "behind" };
+    if (status.isStale) this.#sendState = { kind: "behind" };
     if (this.isBehind) return { kind: "catchUp" };
     // Stale outcomes are planned one at a time, just before their turns, so that they do not outdate each other again.
     const [first] = this.#outbox.items;
     if (first?.isStale === true) return { kind: "replan", job: first.job };
-    const turn = this.#nextTurn(status);
-    if (partCount(turn) === 0) return { kind: "wait" };
-    if (turn.claimLimit > 0) this.#dueInARow = 0;
-    this.#outbox.noteSent(turn.items, status.turn);
-    this.#turnState = { kind: "sending", turn };
-    return { kind: "send", turn };
+    const transaction = this.#nextTransaction(status);
+    if (partCount(transaction) === 0) return { kind: "wait" };
+    if (transaction.claimLimit > 0) this.#dueInARow = 0;
+    this.#outbox.noteSent(transaction.items, status.sequence);
+    this.#sendState = { kind: "sending", transaction };
+    return { kind: "send", transaction };
   }
 
   #admitDue(): void {
@@ -140,7 +151,7 @@ export class WorkerCore<Job> {
 
   /** The jobs for which the turn that is under way asks the rate limit. */
   get #askedPermits(): readonly Job[] {
-    return this.#turnState.kind === "sending" ? this.#turnState.turn.permits : [];
+    return this.#sendState.kind === "sending" ? this.#sendState.transaction.permits : [];
   }
 
   /** Whether the job's handler may still start or go on. While the worker stops, only one that retries a step may. */
@@ -148,7 +159,7 @@ export class WorkerCore<Job> {
     return this.#mode === "working" || (this.#mode === "stopping" && this.#retrying.has(job));
   }
 
-  #nextTurn(status: QueueStatus<Job>): Turn<Job> {
+  #nextTransaction(status: QueueStatus<Job>): WorkerTransaction<Job> {
     const { isSingle, items: waiting } = this.#outbox;
     const { needingPermits, freeSlots, due, room } = this.#jobs;
     const items = waiting.slice(0, isSingle ? 1 : status.countFitting(waiting));
@@ -161,8 +172,8 @@ export class WorkerCore<Job> {
     const mayClaim = this.#mode === "working" && !status.isPaused && (status.hasWork || freedCount > 0);
     if (!mayClaim || (isSingle && permits.length > 0)) return { items, permits, claimLimit: 0 };
     const startsMax = status.permitCount - needingPermits.size;
-    const isNewJobsTurn = due.size > 0 && this.#dueInARow >= DUE_IN_A_ROW_MAX && this.#newcomer === undefined;
-    const wanted = Math.max(Number(isNewJobsTurn), freeSlots - due.size + freedCount);
+    const isNewJobNext = due.size > 0 && this.#dueInARow >= DUE_IN_A_ROW_MAX && this.#newcomer === undefined;
+    const wanted = Math.max(Number(isNewJobNext), freeSlots - due.size + freedCount);
     return { items, permits, claimLimit: Math.max(0, Math.min(CLAIM_MAX, wanted, startsMax, room + freedCount)) };
   }
 
@@ -185,9 +196,9 @@ export class WorkerCore<Job> {
         return this.#emit({ kind: this.#mode === "working" ? "prepare" : "giveBack", job });
       case "prepared":
         return kind === "preparing" ? this.#onPrepared(job, event.past) : undefined;
-      case "rested":
+      case "waitEnded":
         if (kind === "backingOff") return this.#admit(job, false);
-        return kind === "resting" ? jobs.move(job, { kind: "due" }) : undefined;
+        return kind === "suspended" ? jobs.move(job, { kind: "due" }) : undefined;
       case "lost":
         return isLive ? this.#release(job) : undefined;
       case "handlerStarted":
@@ -230,12 +241,12 @@ export class WorkerCore<Job> {
       case "spaceAwaited":
         return this.#outbox.resumePostponed();
       case "guardFailed":
-        this.#turnState = { kind: "behind" };
+        this.#sendState = { kind: "behind" };
         return this.#giveBackIdle();
-      case "answered":
-        return this.#onAnswered(event);
-      case "refused":
-        return this.#onRefused(event);
+      case "responded":
+        return this.#onResponse(event);
+      case "rejected":
+        return this.#onRejected(event);
       case "caughtUp":
         return this.#onCaughtUp(event);
       default:
@@ -246,9 +257,9 @@ export class WorkerCore<Job> {
   #onPrepared(job: Job, past: CrashHistory): void {
     // Only a job that was in no crash may go back to the queue if it gets no permit, because the return would erase the
     // crash.
-    if (past !== "suspect" && this.#jobs.freeSlots >= 0) return this.#admit(job, past === "clean");
-    this.#jobs.move(job, { kind: "resting" });
-    if (past === "suspect") return this.#emit({ kind: "awaitTrial", job });
+    if (past !== "possiblePoison" && this.#jobs.freeSlots >= 0) return this.#admit(job, past === "clean");
+    this.#jobs.move(job, { kind: "suspended" });
+    if (past === "possiblePoison") return this.#emit({ kind: "awaitIsolatedRun", job });
     // No slot is free, because a waiting job has taken it during the claim. So this job waits for the next one (QS3).
     this.#jobs.move(job, { kind: "due" });
     this.#newcomer ??= job;
@@ -269,7 +280,7 @@ export class WorkerCore<Job> {
   }
 
   #onSuspended(job: Job, keepsSlot: boolean): void {
-    this.#jobs.move(job, { kind: keepsSlot ? "backingOff" : "resting" });
+    this.#jobs.move(job, { kind: keepsSlot ? "backingOff" : "suspended" });
     if (keepsSlot) this.#retrying.add(job);
     if (!this.#mayStart(job)) this.#emit({ kind: "giveBack", job });
   }
@@ -293,15 +304,15 @@ export class WorkerCore<Job> {
     }
   }
 
-  #endTurn(): Turn<Job> {
-    assert(this.#turnState.kind === "sending", "an answer belongs to a turn");
-    const { turn } = this.#turnState;
-    this.#turnState = { kind: "idle" };
-    return turn;
+  #endTransaction(): WorkerTransaction<Job> {
+    assert(this.#sendState.kind === "sending", "an answer belongs to a turn");
+    const { transaction } = this.#sendState;
+    this.#sendState = { kind: "idle" };
+    return transaction;
   }
 
-  #onAnswered({ revision, verdicts, grantedCount }: EventOf<Job, "answered">): void {
-    const { items, permits } = this.#endTurn();
+  #onResponse({ revision, verdicts, grantedCount }: EventOf<Job, "responded">): void {
+    const { items, permits } = this.#endTransaction();
     this.#outbox.removeFirst(items.length);
     for (const [position, { job, write }] of items.entries()) {
       if (write !== undefined) this.#emit({ kind: "writeDone", write, isApplied: verdicts[position] !== "conflict" });
@@ -322,19 +333,19 @@ export class WorkerCore<Job> {
     }
   }
 
-  #onRefused({ error, isFull }: EventOf<Job, "refused">): void {
-    const turn = this.#endTurn();
-    const [item] = turn.items;
-    if (turn.permits.length > 0) this.#giveBackIdle();
-    if (partCount(turn) > 1) return this.#outbox.sendSingly(partCount(turn));
-    this.#outbox.removeFirst(turn.items.length);
-    if (item?.write !== undefined) return this.#emit({ kind: "writeRefused", write: item.write, error });
+  #onRejected({ error, isFull }: EventOf<Job, "rejected">): void {
+    const transaction = this.#endTransaction();
+    const [item] = transaction.items;
+    if (transaction.permits.length > 0) this.#giveBackIdle();
+    if (partCount(transaction) > 1) return this.#outbox.sendSingly(partCount(transaction));
+    this.#outbox.removeFirst(transaction.items.length);
+    if (item?.write !== undefined) return this.#emit({ kind: "writeRejected", write: item.write, error });
     if (isFull) this.#emit({ kind: "reportFull", error });
-    if (item !== undefined) return this.#onOutcomeRefused(item, error, isFull);
-    this.#emit(isFull ? { kind: "holdTurns" } : { kind: "crash", error });
+    if (item !== undefined) return this.#onOutcomeRejected(item, error, isFull);
+    this.#emit(isFull ? { kind: "holdTransactions" } : { kind: "crash", error });
   }
 
-  #onOutcomeRefused(item: Item<Job>, error: unknown, isFull: boolean): void {
+  #onOutcomeRejected(item: Item<Job>, error: unknown, isFull: boolean): void {
     const { job } = item;
     const outcome = this.outcomeOf(job);
     const { kind, fallbacks: [steps, ...fallbacks] = [] } = outcome;
@@ -356,7 +367,7 @@ export class WorkerCore<Job> {
     const { job } = item;
     const runsAgain = outcome.kind === "retried" || outcome.kind === "snoozed";
     if (runsAgain && !this.#jobs.hasHandler(job)) {
-      this.#jobs.move(job, { kind: "resting" });
+      this.#jobs.move(job, { kind: "suspended" });
       this.#emit({ kind: "announce", job, outcome, revision: Infinity });
       this.#emit({ kind: "park", job, outcome });
       if (this.#mode !== "working") this.#emit({ kind: "giveBack", job });
@@ -376,7 +387,7 @@ export class WorkerCore<Job> {
       else this.#release(job);
     }
     this.#dropItems();
-    this.#turnState = { kind: "idle" };
+    this.#sendState = { kind: "idle" };
   }
 
   #noteRecorded(job: Job, revision: number): void {
@@ -405,6 +416,6 @@ export class WorkerCore<Job> {
   }
 }
 
-function partCount({ items, permits, claimLimit }: Turn<unknown>): number {
+function partCount({ items, permits, claimLimit }: WorkerTransaction<unknown>): number {
   return items.length + Math.sign(permits.length) + Math.sign(claimLimit);
 }
