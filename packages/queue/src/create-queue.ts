@@ -84,7 +84,8 @@ export function createQueue<Job, Result>(
       return (currentHandler()?.result(request()) ?? result(id, options)) as Promise<AsJson<Result>>;
     },
     list: onDemand((code) => code.listState<Job, Result>, CONCERNS.readState),
-    // Behind an addition, `counts` is the cheaper way, because later additions need not wait for its answer.
+    // If an `add` is pending, `counts` is cheaper than `countOne`, because later calls of `add` need not wait for its
+    // response.
     count: async (state, options) =>
       isInWaitQueue(state) && !isFree(parts, CONCERNS.count())
         ? (await counts(parts, options))[state]

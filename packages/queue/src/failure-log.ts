@@ -5,7 +5,10 @@ import { reasonOf, warnOf } from "./problems.ts";
 import type { AnyQueue } from "./queue-parts.ts";
 import type { JobFailure } from "./queue.ts";
 
-/** Writes a failed attempt to the client's logger. @returns whether the program's logger has taken the line */
+/**
+ * Writes a failed attempt to the client's logger.
+ * @returns whether the application's logger has accepted the log line
+ */
 export function logFailure(queue: AnyQueue, thrown: unknown, failure: JobFailure, trace?: JobTrace): boolean {
   if (queue.context.keyspace.environment.hasLogger !== true) return false;
   const { isDead, ...fields } = failure;

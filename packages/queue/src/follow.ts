@@ -16,7 +16,7 @@ export interface Follower {
 /**
  * Reads the store and then watches it from that revision. After an outage or missed changes, it starts again with a
  * read.
- * @throws AspenError if the signal aborts, or if the store refuses a call
+ * @throws AspenError if the signal aborts, or if the store rejects a call
  */
 export async function follow(context: Context, signal: AbortSignal | undefined, follower: Follower): Promise<void> {
   const { onChanges } = follower;

@@ -5,12 +5,12 @@ import { retryInOutage, type Timing } from "@aspenjs/store-kit/internal/primitiv
 
 const SPACE_WAIT_MS = 1_000;
 
-/** Whether the cluster has refused a write because it is full. It accepts the write again once data is deleted. */
+/** Whether the cluster has rejected a write because it is full. It accepts the write again once data is deleted. */
 export function isFull(error: unknown): boolean {
   return AspenError.isCode(error, "resource_exhausted") && !error.retryable && "limit" in error.details;
 }
 
-/** Waits before a write that a full cluster has refused is sent again, or until the signal aborts. */
+/** Waits for a moment before a write that a full cluster has rejected is sent again. The signal ends the wait early. */
 export function waitForSpace({ retryClock }: Timing, signal: AbortSignal): Promise<void> {
   return sleep(retryClock, SPACE_WAIT_MS, signal);
 }

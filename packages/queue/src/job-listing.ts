@@ -24,9 +24,9 @@ export interface JobListing {
 }
 
 /**
- * The jobs that run, those that wait for their group, those in line by priority and due time, and then those that wait
- * for their id. Pages are read when they are needed, so a job that changes its state meanwhile may be missed or listed
- * twice.
+ * Lists the running jobs, then the jobs that wait for their group, then the wait queue by priority and due time, and
+ * then the jobs that wait for their id. Pages are read when they are needed, so a job that changes its state meanwhile
+ * may be missed or listed twice.
  */
 export async function* listJobs(
   store: KeyValueStore,

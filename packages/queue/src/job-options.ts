@@ -16,7 +16,8 @@ export interface JobOptions extends RetryOptions, WaitOptions {
   /** While a job with this id waits or runs, no other is added. At most 256 bytes. Default: a new id. */
   readonly id?: string;
   /**
-   * With an `id`, this also refuses the job while an earlier one with this id is kept as completed, cancelled or dead.
+   * With an `id`, the job is not added either while an earlier job with this id is kept as completed, cancelled or
+   * dead.
    */
   readonly once?: boolean;
   /** The job does not start before this much of the cluster's time has passed. A negative number means now. */

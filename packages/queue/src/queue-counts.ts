@@ -153,7 +153,7 @@ export function spansBetween(prefix: string, spans: readonly Span[]): Span[] {
 
 /**
  * Returns the key ranges that hold the jobs of a state, in key order. Without `logTimeMs`, the cluster's current time,
- * wall clocks tell which jobs are delayed. Jobs that rest in a worker lie among the active ones.
+ * wall clocks tell which jobs are delayed. Jobs that are suspended in memory lie among the active jobs.
  */
 export async function spansOf(
   subject: Subject,

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 const FORM = '{ name: "welcome", data }, options)';
 
 test.each([[{ to: "ada" }], [{ id: 7 }], ["ada"], [null], [{ to: "ada" }, { delay: 5 }], [undefined, { delay: 5 }]])(
-  "the refusal of a name before the data %j shows the right form",
+  "add with a BullMQ-style name before the data %j is rejected with an example of the right form",
   async (...rest) => {
     const world = new World();
     const { co } = world.client();
@@ -16,7 +16,7 @@ test.each([[{ to: "ada" }], [{ id: 7 }], ["ada"], [null], [{ to: "ada" }, { dela
   },
 );
 
-test("a text is still a job, and other refusals do not mention names", async () => {
+test("a string is accepted as a job, and other errors do not mention job names", async () => {
   const world = new World();
   const { co } = world.client();
   const queue = co.queue("mail");

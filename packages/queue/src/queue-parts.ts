@@ -76,7 +76,7 @@ export function nameOf({ queue, id }: NewJob): string | undefined {
 }
 
 /**
- * Turns the store's answer into the result of `add`.
+ * Converts the store's response into the result of `add`.
  * @param result the result of the transaction step that adds the job
  * @param step that step, if it comes from a plan, which may have chosen the key itself
  */
@@ -141,7 +141,10 @@ export class QueueParts<Job> {
     return { ...this.storeJob(settings, payload), replace };
   }
 
-  /** In BullMQ's form `add("welcome", data)`, the data arrives as the options, so their refusal shows Aspen's form. */
+  /**
+   * Validates the options of a job. If a caller uses BullMQ's form `add("welcome", data)`, the data arrives as the
+   * options and is rejected. The error then also shows how Aspen takes the name of a job.
+   */
   #settingsOfJob(job: Job, options: AddOptions | undefined): JobSettings {
     try {
       return this.settingsOf(options);
@@ -205,7 +208,7 @@ export class QueueParts<Job> {
 /** A queue of any job type, for code that does not encode or decode jobs. */
 export type AnyQueue = Pick<QueueParts<unknown>, "context" | "name" | "keys" | "defaults" | "storeJob">;
 
-/** The object that a program gets as a queue. Its parts are private, but `tx.enqueue(queue, job)` needs them. */
+/** The object that an application gets as a queue. Its parts are private, but `tx.enqueue(queue, job)` needs them. */
 export class QueueHandle {
   readonly #parts: unknown;
 

@@ -121,7 +121,10 @@ export interface WorkOptions<Job = unknown, Result = unknown> extends Pick<WaitO
 
 /** Runs the jobs of a queue until it is closed. It continues by itself after an outage or a lost lease. */
 export interface Worker extends AsyncDisposable {
-  /** Resolves when the worker has been closed. Rejects if the cluster refuses it for good, such as for its ticket. */
+  /**
+   * Resolves when the worker has been closed. Rejects if the cluster permanently rejects the worker, for example
+   * because its ticket was revoked.
+   */
   readonly closed: Promise<void>;
   /**
    * Takes no more jobs, and waits for those that run. After `timeoutMs` it aborts them, and returns them to the queue

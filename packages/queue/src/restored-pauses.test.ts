@@ -8,7 +8,7 @@ test.each([
   [["queue/a/dead/coordination/queue/b/dead/x"], ["queue/a/dead/coordination/queue/b/paused"]],
   [["coordination/queue/mail-queue/job-ids/dead/x"], ["coordination/queue/mail-queue/paused"]],
   [["queue/a/b", "shop/queue/a/jobs/1", "coordination/lock/queue/a"], []],
-])("the keys %j need the pauses %j", (keys, expected) => {
+])("a backup with the keys %j needs the pause entries %j", (keys, expected) => {
   const pauses = new RestoredPauses();
   for (const key of keys) {
     pauses.note([{ key, value: new Uint8Array(), createRevision: 1, modRevision: 1, version: 1 }]);

@@ -30,7 +30,7 @@ export interface JobHeader extends RetryOptions {
    * estimate for listings.
    */
   readonly runAt?: number | undefined;
-  /** The end of the key that the job has in the line while `runAt` applies. See `jobs/dated-jobs.ts`. */
+  /** The end of the key that the job has in the wait queue while `runAt` applies. See `jobs/dated-jobs.ts`. */
   readonly stamp?: string;
   /** A unique value of a job that was stored as a successor, which tells it from the job before it with the same id. */
   readonly successorMark?: string;
@@ -70,8 +70,8 @@ export interface JobHeader extends RetryOptions {
    */
   readonly asleep?: string | undefined;
   /**
-   * Is set if the job is in the line because its handler waits for sleeps, or for the retry of a step. It applies only
-   * while its `at` equals the header's `at` (see `compat/sleeps.ts`).
+   * Is set if the job is in the wait queue because its handler waits for sleeps, or for the retry of a step. It applies
+   * only while its `at` equals the header's `at` (see `compat/sleeps.ts`).
    */
   readonly suspension?: { readonly at: number; readonly sleeps: NonNullable<JobInfo["sleeps"]> } | undefined;
   /**

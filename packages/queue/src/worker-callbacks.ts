@@ -1,4 +1,7 @@
-/** How a worker calls the program's hooks and logger: in the right asynchronous context, and without failing if they throw. */
+/**
+ * How a worker calls the application's hooks and logger: in the right asynchronous context, and without failing if they
+ * throw.
+ */
 import { bindToContext } from "@aspenjs/runtime/internal";
 import type { JobTrace } from "@aspenjs/store-kit/internal";
 import { assertFunction } from "@aspenjs/store-kit/internal/primitives";

@@ -18,7 +18,7 @@ function setUpRemote() {
 }
 
 describe("QT8: transactions that have conflicted", () => {
-  test("pop from a list with two runs each", async () => {
+  test("need only two runs each when all pop from one list", async () => {
     const { world, co } = setUpRemote();
     await world.settle(co.transact((tx) => times(100, (number) => tx.put(`list/${number}`, ""))));
     let runCount = 0;
@@ -33,7 +33,7 @@ describe("QT8: transactions that have conflicted", () => {
     await world.expectClean();
   });
 
-  test("hold up neither readers nor other keys, even if all read one key", async () => {
+  test("delay neither readers nor other keys, even if all read one key", async () => {
     const { world, co, durationOf } = setUpRemote();
     const change = (key) => co.transact((tx) => tx.get("settings").then(() => increment(tx, key)));
     const hot = Promise.all(times(50, () => change("hot")));
@@ -46,17 +46,17 @@ describe("QT8: transactions that have conflicted", () => {
   test.for([
     ["never ends", () => new Promise(() => {})],
     ["awaits transactions on the same key", (co) => Promise.all(times(2, () => co.transact(increment)))],
-  ])("wait a second for one that %s", async ([name, stall]) => {
+  ])("wait at most a second for a transaction that %s", async ([name, block]) => {
     const { world, co, durationOf } = setUpRemote();
     let runCount = 0;
     const first = co.transact(increment);
-    const slow = track(co.transact((tx) => increment(tx).then(() => ++runCount === 2 && stall(co))));
+    const slow = track(co.transact((tx) => increment(tx).then(() => ++runCount === 2 && block(co))));
     expect(await durationOf(Promise.all([first, ...times(5, () => co.transact(increment))]))).toBeLessThan(1_500);
     await world.advance(1_000);
     expect(slow.state).toBe(name === "never ends" ? "pending" : "resolved");
   });
 
-  test("are not starved by a loop of new ones", async () => {
+  test("are not starved by a loop of new transactions", async () => {
     const { world, co } = setUpRemote();
     const order = [];
     const loop = async (number) => {
@@ -66,7 +66,7 @@ describe("QT8: transactions that have conflicted", () => {
     expect(new Set(order.slice(0, 10)).size).toBe(5);
   });
 
-  test("leave the line at their signal or deadline, and the others go on", async () => {
+  test("leave the wait queue when their signal aborts or their deadline passes, and the others continue", async () => {
     const { world, co } = setUpRemote();
     const stop = new AbortController();
     const options = { 20: { signal: stop.signal }, 21: { deadlineMs: 100 } };
@@ -80,7 +80,7 @@ describe("QT8: transactions that have conflicted", () => {
     await world.expectClean();
   });
 
-  test("do not fail one by one in an outage", async () => {
+  test("fail together in an outage, instead of timing out one by one", async () => {
     const { world, client, co, durationOf } = setUpRemote();
     const calls = Promise.allSettled(times(100, () => co.transact(increment)));
     await world.advance(50);

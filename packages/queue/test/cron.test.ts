@@ -65,7 +65,7 @@ test.each([
   ["0 0 1,,2 * *", "UTC", /the day of the month "1,,2" .*is empty/],
   ["0 0 * * *", "Berlin", '"Berlin" is not the name of a time zone'],
   ["2030-01-01T00:00:00", "UTC", "a schedule needs options such as"],
-])("the refusal of %s in %s says what is wrong", (cron, timeZone, text) => {
+])("the error for the invalid cron expression %s in %s says what is wrong", (cron, timeZone, text) => {
   const message = typeof text === "string" ? expect.stringContaining(text) : expect.stringMatching(text);
   expect(() => occurrencesOf({ cron, timeZone })).toThrow(
     expect.objectContaining({ code: "invalid_request", message }),

@@ -5,7 +5,9 @@ import { KEEP, withJob } from "./sleep-world.ts";
 
 const REPEAT = { repeatFailedSteps: true };
 
-/** A job whose `carrier` refuses every parcel until the job is dead. `retry` returns the state in which the job ends. */
+/**
+ * A job whose `carrier` rejects every parcel until the job is dead. `retry` returns the state in which the job ends.
+ */
 async function withDeadJob(handlerOf, queueOptions = {}) {
   const job = await withJob({ attempts: 1, ...queueOptions });
   const { world, queue } = job;
@@ -80,7 +82,7 @@ test("QW6: dead.retry repeats a step that has called fail, if the handler has be
   expect([await retry(), effects]).toEqual(["completed", ["ship"]]);
 });
 
-test("QW6: a refund answers all failures of a Promise.all, also if a later step makes the job dead", async () => {
+test("QW6: no failed member of a Promise.all is repeated after a refund, even if a later step makes the job dead", async () => {
   const { retry, effects } = await withDeadJob(({ carrier, refund }) => async (context) => {
     const { step } = context;
     await Promise.all(["x", "y"].map((name) => step(name, carrier(name, reject)))).catch(() => refund(context));

@@ -85,7 +85,7 @@ describe("slow work outside of steps (QW12)", () => {
   });
 });
 
-describe("a limiter that jams is reported once, after a minute (QW12)", () => {
+describe("a deadlock on a limiter is reported once, after a minute (QW12)", () => {
   const JAMS = {
     "a short sleep": (context, limit) => limit(() => WAITS.sleep(context, 50)),
     "a long sleep": (context, limit) => limit(() => WAITS.sleep(context, LONG_MS)),

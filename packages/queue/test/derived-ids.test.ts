@@ -26,7 +26,7 @@ async function beforeAndAfterRestore(backup, goOn) {
   return results;
 }
 
-/** Returns the ids of the jobs in line, by their data. */
+/** Returns the ids of the jobs in the wait queue, by their data. */
 async function idsOf(world, queue) {
   const pages = await world.settle(
     Promise.all(["waiting", "delayed"].map((state) => queue.list(state, { limit: 1_000 }))),

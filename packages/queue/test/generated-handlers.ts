@@ -5,7 +5,7 @@ export const DURATION_MS_MAX = 20_000;
 /** A worker keeps a handler in memory during a short wait, so only waits of many minutes force replays. */
 export const LONG_WAIT_MS_MAX = 1_200_000;
 
-/** Returns a program as a tree, the names of its sleeps, and the times at which its child jobs end. */
+/** Returns a random handler as a tree, the names of its sleeps, and the times at which its child jobs end. */
 export function generate(random, hasLongWaits) {
   const [sleeps, children] = [[], []];
   let count = 0;
@@ -38,7 +38,7 @@ export function generate(random, hasLongWaits) {
 
 /**
  * Stands for the services that steps call. Like a service with idempotency keys, it treats a call as the same one if it
- * is repeated before the first was answered, as happens after a crash. Every other call is a new effect.
+ * is repeated before the first got its response, as happens after a crash. Every other call is a new effect.
  */
 export class Services {
   #effects = [];
@@ -108,7 +108,9 @@ async function evaluateLeaf(node, name, { step, sleep, result, call }) {
   return value;
 }
 
-/** Runs a program in a process that never stops. `hasTie` means that two things ended in the same millisecond. */
+/**
+ * Runs a generated handler in a process that never stops. `hasTie` means that two things ended in the same millisecond.
+ */
 export async function runOnPlainTimers({ program, children }, wakes) {
   const clock = createVirtualClock();
   const services = new Services();

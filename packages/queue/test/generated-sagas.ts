@@ -9,7 +9,7 @@ import { DURATION_MS_MAX, LONG_WAIT_MS_MAX, wait } from "./generated-handlers.ts
 
 /** These decide by nothing but the outcomes of steps and sleeps, and let no error out. */
 const STEADY = {
-  leaves: ["step", "sleep", "sleep", "plainAwait", "retriedStep", "retryInside", "retryAround", "sharedLimit"],
+  leaves: ["step", "sleep", "sleep", "untrackedAwait", "retriedStep", "retryInside", "retryAround", "sharedLimit"],
   trees: ["sequence", "all", "limit", "fallback", "raceWithSleep", "timeoutInside"],
 };
 /** These make the whole job run again. */
@@ -34,10 +34,10 @@ const FAMILIES = {
 };
 
 /**
- * Returns a program as a tree. A `steady` one is deterministic and never throws. A `retried` one also throws, but only
- * between its parts, where nothing catches the error. An `unsteady` one throws anywhere, and also decides by the clock.
- * A `branching` one also has slow work outside of steps, and branches that it awaits later. A `limited` one does one
- * thing at a time, so that its run outlasts each retried step that it puts into the shared limiter.
+ * Returns a random handler as a tree. A `steady` one is deterministic and never throws. A `retried` one also throws,
+ * but only between its parts, where nothing catches the error. An `unsteady` one throws anywhere, and also decides by
+ * the clock. A `branching` one also has slow work outside of steps, and branches that it awaits later. A `limited` one
+ * does one thing at a time, so that its run outlasts each retried step that it puts into the shared limiter.
  */
 export function generateSaga(random, family, prefix = "") {
   const { leaves, trees } = FAMILIES[family];
@@ -60,9 +60,9 @@ export function generateSaga(random, family, prefix = "") {
 }
 
 /**
- * Runs a program. Besides the job's context, `tools` has the `clock` and the `sharedLimit` of the process, and
- * `countCall`, which returns how often all processes together have called a service. `onUnhandled` gets the error of
- * a branch that has rejected before it is awaited.
+ * Runs a generated handler. Besides the job's context, `tools` has the `clock` and the `sharedLimit` of the process,
+ * and `countCall`, which returns how often all processes together have called a service. `onUnhandled` gets the error
+ * of a branch that has rejected before it is awaited.
  */
 export async function runSaga(node, tools) {
   const { step, sleep, snooze, signal, clock, sharedLimit, countCall, onUnhandled } = tools;
@@ -88,7 +88,7 @@ export async function runSaga(node, tools) {
   const kinds = {
     step: () => step(name, work),
     sleep: () => sleep(name, waitMs),
-    plainAwait: work,
+    untrackedAwait: work,
     retriedStep: () => retriedStep(waitMs),
     retryInside: () => step(name, () => retry(failingWork)),
     retryAround: () => retry((attempt) => step(variant === 0 ? name : `${name} try ${attempt}`, failingWork)),

@@ -61,7 +61,7 @@ describe.for(CLIENTS)("%s", ([, { post, read }]) => {
   test.for([
     ["pay", "declined"],
     ["long", undefined],
-  ])("the answer to /%s is there after a sleep", async ([path, reason]) => {
+  ])("the error still has the HTTP response of /%s after a sleep", async ([path, reason]) => {
     const real = await failureOf(urlOf(path));
     const { work, result } = await withJob();
     const caught = [];
@@ -76,7 +76,7 @@ describe.for(CLIENTS)("%s", ([, { post, read }]) => {
     expect(JSON.stringify(caught[1])).toContain(real.name);
   });
 
-  test("the answer is there in a process that does not know the class", async () => {
+  test("the error has its HTTP response in a process that does not know the error's class", async () => {
     const script = `
       import { lacksItsClass, rebuiltError } from "${new URL("../src/steps/stored-error.ts", import.meta.url).href}";
       const error = rebuiltError(${JSON.stringify(storedErrorOf(await failureOf(urlOf("pay"))))});

@@ -45,7 +45,7 @@ test("a step is not retried while a step inside it still runs", async () => {
   expect(events).toEqual(["charge at 0"]);
 });
 
-test("a job is not harmed by running in the asynchronous context of another job's step", async () => {
+test("a job is not affected by starting in the asynchronous context of another job's step", async () => {
   const { world, queue, work, result, errors } = await withJob();
   await world.settle(queue.add("slow", { priority: 1 }));
   let inSlowStep;
@@ -82,7 +82,7 @@ test("QW10: a sleep that began before fail leads to no further step", async () =
   expect(events).toEqual([]);
 });
 
-test("QW8: a run on another path is reported even if it is cancelled", async () => {
+test("QW8: a run that leaves out a finished step is reported even if it is cancelled", async () => {
   const { world, queue, work, errors } = await withJob();
   work(({ step, sleep, attempt }) =>
     step(`path ${attempt}`, () => 1).then(() => (attempt > 1 ? sleep("s", 30_000) : refuse())),

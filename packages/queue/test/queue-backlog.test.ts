@@ -110,7 +110,7 @@ test("successors that were left behind are all queued, but not all at a worker's
   expect(workers.done).toHaveLength(1_200);
 });
 
-test("dead jobs within their count are not read, and beyond it the oldest go, wherever their ids sort", async () => {
+test("dead jobs are not read while within their count limit, and beyond it the oldest are deleted, whatever their ids", async () => {
   const { world, queue } = setUp();
   const idOf = (number) => String((number * 7_919) % 21_000);
   const value = storedValue(stored({}));
@@ -156,7 +156,7 @@ describe("schedules that are due at once", () => {
     expect(await other.count("waiting")).toBe(count);
   });
 
-  test("go on although the store refuses one of them", async () => {
+  test("add their jobs although the store rejects one of them", async () => {
     const { world, client, queue } = setUp();
     const [done, errors] = [[], []];
     queue.work((job) => done.push(job), { onError: ({ code }) => errors.push(code) });
@@ -168,7 +168,7 @@ describe("schedules that are due at once", () => {
     expect({ done, errors }).toEqual({ done: ["a", "c"], errors: ["invalid_request"] });
   });
 
-  test("are not walked again for each one that moves on", () => {
+  test("are not all scanned again each time that one schedule advances", () => {
     let looks = 0;
     const counted = (times) => new Proxy(times, { get: (_, name) => ((looks += 1), times[name]) });
     const table = new Timetable();

@@ -50,7 +50,7 @@ describe("crashes (QA1)", () => {
     expect(started).toEqual([1, 2, 3, 4]);
   });
 
-  test("suspects that wait for their trial hold up no other job, and say why they wait", async () => {
+  test("possible poison jobs that wait for an isolated run delay no other job, and report why they wait", async () => {
     const { world, queue } = setUp();
     await world.settle(queue.addMany(["a", "b", "c"], (id) => ({ id })));
     for (const _ of [1, 2]) await crash(world);
@@ -65,26 +65,29 @@ describe("crashes (QA1)", () => {
     expect(reasons.toSorted()).toEqual(["none", "trial", "trial"]);
   });
 
-  test.for([0, 50, 400])("a job that kills its process after %i ms dies alone", async (afterMs) => {
-    const { world, queue } = setUp({ attempts: 1 });
-    await world.settle(queue.addMany([1, 2, "guilty", 3, 4]));
-    const done = [];
-    for (let round = 0; round < 12 && (await queue.count("dead")) === 0; round += 1) {
-      const client = world.client();
-      const handle = async (job) => {
-        await sleep(world, job === "guilty" ? afterMs : 600);
-        if (job === "guilty") client.pause();
-      };
-      client.co
-        .queue("q")
-        .work(handle, { ...QUIET, concurrency: 5, ttlMs: 1_000, onComplete: ({ job }) => done.push(job) });
-      await world.advance(30_000);
-    }
-    expect([(await queue.dead.list()).map(({ job }) => job), done.toSorted((a, b) => a - b)]).toEqual([
-      ["guilty"],
-      [1, 2, 3, 4],
-    ]);
-  });
+  test.for([0, 50, 400])(
+    "a job that kills its process after %i ms is the only job that becomes dead",
+    async (afterMs) => {
+      const { world, queue } = setUp({ attempts: 1 });
+      await world.settle(queue.addMany([1, 2, "guilty", 3, 4]));
+      const done = [];
+      for (let round = 0; round < 12 && (await queue.count("dead")) === 0; round += 1) {
+        const client = world.client();
+        const handle = async (job) => {
+          await sleep(world, job === "guilty" ? afterMs : 600);
+          if (job === "guilty") client.pause();
+        };
+        client.co
+          .queue("q")
+          .work(handle, { ...QUIET, concurrency: 5, ttlMs: 1_000, onComplete: ({ job }) => done.push(job) });
+        await world.advance(30_000);
+      }
+      expect([(await queue.dead.list()).map(({ job }) => job), done.toSorted((a, b) => a - b)]).toEqual([
+        ["guilty"],
+        [1, 2, 3, 4],
+      ]);
+    },
+  );
 
   test("a snoozed job with steps that is cancelled while its worker is dead leaves nothing behind", async () => {
     const { world, queue, drain } = setUp();
@@ -148,7 +151,7 @@ describe("replace", () => {
     await world.expectClean(/dead/);
   });
 
-  test("a cancelled job takes its successor along", async () => {
+  test("cancelling a job also deletes its successor", async () => {
     const { world, queue } = setUp();
     const worker = queue.work((_, { snooze }) => snooze(HOUR_MS));
     for (const job of [1, 2]) {
@@ -172,7 +175,7 @@ describe("replace", () => {
     await world.expectClean();
   });
 
-  test("QO2: calls keep their order when the program does not await them", async () => {
+  test("QO2: calls keep their order when the application does not await them", async () => {
     const { world, client, queue, drain } = setUp();
     const calls = [
       queue.add(0),
@@ -212,7 +215,7 @@ describe("steps (QT6)", () => {
     expect(dead[0].error).toContain('what tx reads during the step "read"');
   });
 
-  test("a sleep takes no slot and no attempt, outlasts a deploy, and is passed by later runs", async () => {
+  test("a sleep uses no slot and no attempt, survives a deploy, and is skipped by later runs", async () => {
     const { world, queue, drain } = setUp({ attempts: 2 });
     await world.settle(queue.addMany(["sleeps", "other"]));
     const events = [];
@@ -251,7 +254,7 @@ describe("the rate limit (QS4)", () => {
 });
 
 describe("stored settings (QT5)", () => {
-  test("a new age reaches jobs that have ended earlier, whether it is shorter or longer", async () => {
+  test("a changed age limit also applies to jobs that have already ended, whether it is shorter or longer", async () => {
     const { world, queue, drain } = setUp({ keep: { completed: { count: 100 } } });
     const deploy = async (ageMs) => {
       const { co } = world.client();
@@ -338,7 +341,7 @@ test("get says why a job does not run", async () => {
   expect(await why("limited")).toEqual({ kind: "paused" });
 });
 
-test("a transaction with too many jobs says that they are what counts", async () => {
+test("the error of a transaction that is too large names its number of jobs", async () => {
   const { world, client, queue } = setUp();
   const addAll = (tx) => {
     for (let customer = 0; customer < 400; customer += 1) tx.enqueue(queue, 1, { group: `g${customer}` });

@@ -9,13 +9,16 @@ const DAY_MS = 86_400_000;
 const reject = () => Promise.reject(new Error("no"));
 
 describe("a job", () => {
-  test.each([{}, { codec: json() }])("arrives with its members in order, and takes computed times", async (options) => {
-    const { world, queue, drain } = setUp({ ...options, backoff: { delayMs: 0.5 } });
-    const job = { z: 1, a: { y: 2, b: 3 } };
-    for (const delayMs of [-3, 1.5]) await world.settle(queue.add(job, { delayMs }));
-    expect(JSON.stringify(await drain(undefined, { timeoutMs: 100 / 3 }))).toBe(JSON.stringify([job, job]));
-    await expect(queue.add(job, { delayMs: Number.NaN })).rejects.toMatchObject({ code: "invalid_request" });
-  });
+  test.each([{}, { codec: json() }])(
+    "keeps the order of its JSON members, and accepts computed times in its options",
+    async (options) => {
+      const { world, queue, drain } = setUp({ ...options, backoff: { delayMs: 0.5 } });
+      const job = { z: 1, a: { y: 2, b: 3 } };
+      for (const delayMs of [-3, 1.5]) await world.settle(queue.add(job, { delayMs }));
+      expect(JSON.stringify(await drain(undefined, { timeoutMs: 100 / 3 }))).toBe(JSON.stringify([job, job]));
+      await expect(queue.add(job, { delayMs: Number.NaN })).rejects.toMatchObject({ code: "invalid_request" });
+    },
+  );
 
   test.each([{}, { id: "a/é", group: "g", priority: 2 }])("is found in each state, with %o", async (options) => {
     const { world, queue } = setUp({ ...KEEP, attempts: 2 });
@@ -163,7 +166,7 @@ describe("a step", () => {
   test.each([
     ["changes of tx", (tx) => tx.add("sum", 1)],
     ['step "charge" cannot be stored', () => 1n],
-  ])("that a retry could not repair kills its job at once: %s", async (message, mistake) => {
+  ])("that a retry could not repair makes its job dead at once: %s", async (message, mistake) => {
     const { world, queue, drain } = setUp();
     await world.settle(queue.add(1));
     await drain((_, { step, tx }) => step("charge", () => sleep(world, 1).then(() => mistake(tx))));
@@ -301,7 +304,7 @@ describe("control", () => {
   });
 });
 
-test("close and release refuse options that they would ignore, and still serve as listeners", async () => {
+test("close and release reject options that they would ignore, and still serve as listeners", async () => {
   const { world, client, queue } = setUp();
   const hold = await world.settle(client.co.lock("a"));
   const instance = await world.settle(client.co.service("s").register("a", 1));

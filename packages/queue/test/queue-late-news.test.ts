@@ -6,7 +6,7 @@ import { QUIET, setUp, sleep } from "./queue-world.ts";
 const LONG_MS = 1_000_000;
 const fail = () => Promise.reject(new Error("it fails"));
 
-test("a stored step does not run again in a worker that has not heard of the cancellation", async () => {
+test("a stored step does not run again in a worker that has not noticed the cancellation", async () => {
   const { world, client, queue } = setUp({ backoff: { delayMs: 1 } });
   const { watch } = client.store;
   client.store.watch = (...given) => sleep(world, 500).then(() => watch(...given));
@@ -49,7 +49,7 @@ test("a job whose transaction had a conflict, and which was cancelled then, is n
       await apply();
       client.intercept = undefined;
       seen.push(await world.client().co.queue("q").cancel("a"));
-      throw new AspenError("timeout", "the answer is lost");
+      throw new AspenError("timeout", "the response is lost");
     };
   };
   queue.work(handle, { onComplete: () => seen.push("completed") });
@@ -85,7 +85,7 @@ test("a snooze lasts its time although the worker had to take the job back", asy
     snooze(LONG_MS);
   });
   await world.advance(5);
-  // It returns the first job to the line, and has no slot for it.
+  // It returns the first job to the wait queue, and has no slot for it.
   const busy = world.client().co.queue("q");
   busy.work(() => sleep(world, LONG_MS));
   client.pause();
@@ -105,7 +105,7 @@ test("a cancellation succeeds although its trimming meets an outage", async () =
   expect(await world.settle(queue.cancel("a"))).toBe(true);
 });
 
-test("a dead job expires although the worker that buried it has closed", async () => {
+test("a dead job expires although the worker that made it dead has closed", async () => {
   const options = { attempts: 1, keep: { dead: { ageMs: 5_000 } } };
   const { world, queue } = setUp(options);
   await world.settle(queue.add(1));
@@ -118,7 +118,7 @@ test("a dead job expires although the worker that buried it has closed", async (
   expect(await world.settle(queue.count("dead"))).toBe(0);
 });
 
-test("a claim that only puts the next job of a group in line does not count towards the rate limit", async () => {
+test("a claim that only moves the next job of a group to its place in the wait queue does not count towards the rate limit", async () => {
   const { world, queue } = setUp();
   let runCount = 0;
   await world.settle(
@@ -132,8 +132,8 @@ test("a claim that only puts the next job of a group in line does not count towa
   expect(runCount).toBe(20);
 });
 
-test.each(["answered", "unanswered"])(
-  "a job runs once although the lease ends again just after an %s take-back",
+test.each(["acknowledged", "unacknowledged"])(
+  "a job runs once although the lease ends again just after the worker's %s write that takes the job back",
   async (how) => {
     const { world, client, queue } = setUp();
     const attempts = [];
@@ -151,7 +151,7 @@ test.each(["answered", "unanswered"])(
       const { entry } = await world.store.get({ key: command.compares[0].key });
       await world.store.write({ kind: "leaseRevoke", leaseId: entry.leaseId });
       await sleep(world, 100);
-      if (how === "unanswered") throw new AspenError("timeout", "the answer is lost");
+      if (how === "unacknowledged") throw new AspenError("timeout", "the response is lost");
       return result;
     };
     client.resume();

@@ -109,7 +109,7 @@ describe("while the cluster has no space", () => {
           if (command === undefined) return apply();
           client.intercept = refuse;
           await apply();
-          throw new AspenError("timeout", "no answer", { details: { outcome: "unknown" } });
+          throw new AspenError("timeout", "no response", { details: { outcome: "unknown" } });
         };
       },
       { ...QUIET, concurrency: 2 },

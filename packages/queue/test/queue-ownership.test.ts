@@ -7,7 +7,7 @@ import { QUIET, setUp, sleep } from "./queue-world.ts";
 
 const hang = () => new Promise(() => undefined);
 
-describe("an outcome counts until another worker has taken the job (QS2)", () => {
+describe("a worker's outcome is recorded unless another worker has taken the job (QS2)", () => {
   test.each([
     ["pause", "resume"],
     ["cutOff", "reconnect"],
@@ -27,7 +27,7 @@ describe("an outcome counts until another worker has taken the job (QS2)", () =>
     await world.expectClean();
   });
 
-  test("after a busy worker has returned it to the line", async () => {
+  test("after a busy worker has returned it to the wait queue", async () => {
     const { world, client, queue } = setUp();
     await world.settle(queue.addMany([5_000, 60_000]));
     const runs = [];
@@ -43,7 +43,7 @@ describe("an outcome counts until another worker has taken the job (QS2)", () =>
     expect(runs).toEqual([5_000, 60_000]);
   });
 
-  describe.each(["arrives", "is lost"])("if the answer to taking it back %s", (answer) => {
+  describe.each(["arrives", "is lost"])("if the response to taking it back %s", (response) => {
     test.each([
       ["the same worker", [{ attempt: 1, isAborted: false }]],
       [
@@ -53,7 +53,7 @@ describe("an outcome counts until another worker has taken the job (QS2)", () =>
           { attempt: 2, isAborted: false },
         ],
       ],
-    ])("and the job is in line again after %s has claimed it", async (claimant, expected) => {
+    ])("and the job is in the wait queue again after %s has claimed it", async (claimant, expected) => {
       const { world, client, queue } = setUp();
       const [waiting, active] = ["waiting", "active"].map((state) => `coordination/queue/q/jobs/${state}/`);
       const move = (from, to) =>
@@ -82,7 +82,7 @@ describe("an outcome counts until another worker has taken the job (QS2)", () =>
         if (holder !== own) await move(waiting, holder);
         const result = await apply();
         await move(holder, waiting);
-        if (answer === "is lost") throw new AspenError("timeout", "the answer is lost");
+        if (response === "is lost") throw new AspenError("timeout", "the response is lost");
         return result;
       };
       client.resume();
@@ -122,7 +122,7 @@ test.each([false, true])("a worker closes cleanly before it has started, cut off
   await world.expectClean();
 });
 
-test("handlers start in separate turns, also those of different queues", async () => {
+test("handlers start in separate turns of the event loop, also handlers of different queues", async () => {
   const { world, client } = setUp();
   const events = [];
   for (const queue of ["a", "b"].map((name) => client.co.queue(name))) await world.settle(queue.addMany([1, 2]));
@@ -139,32 +139,35 @@ describe("after a crash", () => {
     [3, 0],
     [3, 20],
     [3, 30_000],
-  ])("only guilty jobs die, with %i attempts and a crash after %i ms (QA1)", async (attempts, crashMs) => {
-    const { world, client } = setUp();
-    const [a, b] = ["a", "b"].map((name) => client.co.queue(name, { attempts }));
-    await world.settle(Promise.all([a.addMany([1, "bad", 2, 3, 4, "bad", 5]), b.addMany([6, 7])]));
-    const empty = track(Promise.all([a.untilEmpty(), b.untilEmpty()]));
-    let isDown = true;
-    for (let round = 0; round < 200 && empty.state === "pending"; round += 1) {
-      if (isDown) {
-        const process = world.client();
-        const crash = () => process.clock.setTimer(crashMs, () => ((isDown = true), process.pause()));
-        const handle = (job) => (job === "bad" ? (crash(), hang()) : sleep(world, 2 * crashMs + 50));
-        for (const name of ["a", "b"]) {
-          process.co.queue(name).work(handle, { ...QUIET, concurrency: crashMs > 20 ? 7 : 4 });
+  ])(
+    "only the jobs that cause crashes become dead, with %i attempts and a crash after %i ms (QA1)",
+    async (attempts, crashMs) => {
+      const { world, client } = setUp();
+      const [a, b] = ["a", "b"].map((name) => client.co.queue(name, { attempts }));
+      await world.settle(Promise.all([a.addMany([1, "bad", 2, 3, 4, "bad", 5]), b.addMany([6, 7])]));
+      const empty = track(Promise.all([a.untilEmpty(), b.untilEmpty()]));
+      let isDown = true;
+      for (let round = 0; round < 200 && empty.state === "pending"; round += 1) {
+        if (isDown) {
+          const process = world.client();
+          const crash = () => process.clock.setTimer(crashMs, () => ((isDown = true), process.pause()));
+          const handle = (job) => (job === "bad" ? (crash(), hang()) : sleep(world, 2 * crashMs + 50));
+          for (const name of ["a", "b"]) {
+            process.co.queue(name).work(handle, { ...QUIET, concurrency: crashMs > 20 ? 7 : 4 });
+          }
         }
+        isDown = false;
+        await world.advance(11_000);
       }
-      isDown = false;
-      await world.advance(11_000);
-    }
-    expect([empty.state, ...(await a.dead.list()), ...(await b.dead.list())]).toMatchObject([
-      "resolved",
-      { job: "bad", attempts },
-      { job: "bad", attempts },
-    ]);
-  });
+      expect([empty.state, ...(await a.dead.list()), ...(await b.dead.list())]).toMatchObject([
+        "resolved",
+        { job: "bad", attempts },
+        { job: "bad", attempts },
+      ]);
+    },
+  );
 
-  test("a suspect that runs for ever holds the next one back for a tenth of a lease", async () => {
+  test("a possible poison job that runs for ever delays the next such job by a tenth of a lease", async () => {
     const { world, queue } = setUp();
     await world.settle(queue.addMany([1, 2]));
     for (const _ of [1, 2]) {
@@ -231,7 +234,7 @@ test.each([
   await world.expectClean();
 });
 
-test("failing jobs do not stall a queue whose cluster has no room at all", async () => {
+test("failing jobs do not block a queue whose cluster has no room at all", async () => {
   const { world, client, queue } = setUp({ keep: { completed: { count: 5 } } });
   await world.settle(queue.addMany(["dies", "once", "good"], { delayMs: 100 }));
   const runs = [];

@@ -7,7 +7,7 @@ import { QUIET, setUp, sleep } from "./queue-world.ts";
 const hang = () => new Promise(() => undefined);
 const isClaim = ({ command }) => command?.success?.at(-1)?.isDueOnly === true;
 
-/** Runs `action` between the next matching call's effect and its answer. */
+/** Runs `action` between the next matching call's effect and its response. */
 function afterNext(client, matches, action) {
   client.intercept = async (call, apply) => {
     if (!matches(call)) return apply();
@@ -18,7 +18,7 @@ function afterNext(client, matches, action) {
   };
 }
 
-describe("while the answer to a claim is on its way", () => {
+describe("while the response to a claim is in flight", () => {
   test.each([0, 5_000])("a job that is added with a delay of %i ms is not missed", async (delayMs) => {
     const { world, client, queue } = setUp();
     const producer = world.client().co.queue("q");
@@ -62,7 +62,7 @@ describe("while the answer to a claim is on its way", () => {
 });
 
 describe("a worker", () => {
-  test("does not start a running job again after it has lost an answer (QS2)", async () => {
+  test("does not start a running job again after it has lost a response (QS2)", async () => {
     const { world, client, queue, drain } = setUp();
     await world.settle(queue.addMany([1_000, 10, 20]));
     const seen = [];
@@ -89,7 +89,7 @@ describe("a worker", () => {
     expect(most).toBe(2);
   });
 
-  test("gets all jobs of a killed one, and needs two writes for each suspect", async () => {
+  test("takes over all jobs of a killed worker, and needs two writes for each possible poison job", async () => {
     const { world, client, queue, drain } = setUp();
     await world.settle(queue.addMany(Array(1_001).fill(0)));
     const killed = world.client();
@@ -100,7 +100,7 @@ describe("a worker", () => {
     expect(client.calls.filter(({ command }) => command !== undefined).length).toBeLessThan(2 * 1_001 + 20);
   });
 
-  test("leaves the jobs of one that has started since it listed the workers (QR1)", async () => {
+  test("does not rescue the jobs of a worker that has started since it listed the workers (QR1)", async () => {
     const { world, client, queue } = setUp();
     await world.settle(queue.add(1));
     const seen = [];
@@ -237,7 +237,7 @@ describe("a producer", () => {
     expect([await queue.remove(id.replace("-", "/")), await queue.remove(id)]).toEqual([false, true]);
   });
 
-  test("refuses a job or an id beyond its limit", async () => {
+  test("rejects a job or an id beyond its size limit", async () => {
     const { world, queue } = setUp({ codec: bytes() });
     await expect(queue.add(new Uint8Array(64 * 1_048_576 + 1))).rejects.toThrow("store its data under a key");
     await expect(world.settle(queue.add(Uint8Array.of(1), { id: "é".repeat(129) }))).rejects.toMatchObject({

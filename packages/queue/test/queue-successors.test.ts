@@ -47,11 +47,11 @@ describe("QJ1: a successor", () => {
     ["clear", (queue) => queue.clear(), 1, "not_found"],
     ["clear of all", (queue) => queue.clear({ states: ["active", "waiting"] }), 2, "not_found"],
     ["cancel", (queue) => queue.cancel(id), true, "conflict"],
-  ])("is ended by %s", async ([, end, answer, code]) => {
+  ])("is ended by %s", async ([, end, response, code]) => {
     const { world, queue, finish } = await setUpSuccessor();
     const result = track(queue.result(id));
     await world.advance();
-    expect(await world.settle(end(queue))).toBe(answer);
+    expect(await world.settle(end(queue))).toBe(response);
     expect([await finish(), result.error?.code]).toEqual([["first"], code]);
     expect(await world.keys("coordination/queue/q/successors/")).toEqual([]);
   });
@@ -84,7 +84,7 @@ describe("QJ1: a successor", () => {
     expect(await world.settle(result)).toBe("second");
   });
 
-  test("gives the result of the job that replaces it, but not of the one after that", async () => {
+  test("returns the result of the job that replaces it, but not the result of a later job with its id", async () => {
     let runCount = 0;
     const { world, queue } = await setUpSuccessor(() => (runCount += 1));
     const result = queue.result(id);
@@ -105,7 +105,7 @@ describe("QJ2: a handler that adds its own id", () => {
     expect(await finish()).toEqual(["first", "second", "again"]);
   });
 
-  test("in every run stays one chain after a successor has come between", async () => {
+  test("in every run still has only one pending job after another call has added a successor", async () => {
     let count = 0;
     const { finish } = await setUpSuccessor((_, { context, worked }) => {
       if (count < 4) context.tx.enqueue(worked, (count += 1), NEXT);

@@ -216,7 +216,7 @@ describe("failures", () => {
     await world.expectClean(/dead/);
   });
 
-  test("a transaction that the cluster refuses fails its own job only", async () => {
+  test("a transaction that the cluster rejects fails only its own job", async () => {
     const { world, client, queue, drain } = setUp({ attempts: 1 });
     await client.co.transact((tx) => tx.put("text", "no number"));
     await world.settle(queue.addMany(["sum", "text", "sum"]));
@@ -225,7 +225,7 @@ describe("failures", () => {
     expect(await queue.dead.list()).toMatchObject([{ job: "text", error: expect.stringContaining("integer") }]);
   });
 
-  test("a worker that the cluster refuses stops and says why", async () => {
+  test("a worker that the cluster rejects stops and reports the error", async () => {
     const { world, client, queue } = setUp();
     const errors = [];
     const closed = track(queue.work(() => undefined, { onError: (error) => errors.push(error.code) }).closed);
@@ -315,7 +315,7 @@ describe("a worker", () => {
   });
 });
 
-test("wrong arguments are refused before anything is written", async () => {
+test("wrong arguments are rejected before anything is written", async () => {
   const { world, client, queue } = setUp();
   const calls = [
     () => queue.add(undefined),

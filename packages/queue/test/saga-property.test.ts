@@ -39,7 +39,7 @@ test.for([
   ["cancelled jobs and branches that are awaited later", "branching"],
   ["a limiter around retried steps", "limited"],
 ])(
-  "QW12, QW13: with slow plain work and %s, all jobs end, none exceeds the concurrency, and no rejection is unhandled",
+  "QW12, QW13: with slow untracked work and %s, all jobs end, none exceeds the concurrency, and no rejection is unhandled",
   { timeout: 600_000 },
   async ([, family]) => {
     const property = fc.asyncProperty(fc.noShrink(fc.noBias(fc.nat())), async (seed) => {

@@ -20,7 +20,7 @@ async function withServices(options) {
   return { ...job, effects, calls, service, retry: () => job.world.settle(job.queue.dead.retry("a")) };
 }
 
-describe("a failure on which the handler has acted (QW6)", () => {
+describe("a failure is not retried once the handler has acted on it (QW6)", () => {
   test.for([[{ attempts: 1 }], []])("stays when a later step fails, with the options %j", async (options) => {
     const { work, result, service, effects, errors } = await withServices();
     work(async ({ step }) => {
@@ -70,7 +70,7 @@ describe("a failure on which the handler has acted (QW6)", () => {
     expect(effects).toEqual(["second", "ask"]);
   });
 
-  test("is not one that Promise.all has hidden from it", async () => {
+  test("does not include a second failure that Promise.all has hidden from the handler", async () => {
     const { work, result, service, effects } = await withServices({ attempts: 2 });
     work(({ step }) =>
       Promise.all(["a", "b", "c"].map((name) => step(name, service(name, 1)))).catch(async (error) => {
@@ -134,8 +134,8 @@ describe("a step that still runs when its handler throws", () => {
   });
 });
 
-describe("another path (QW8)", () => {
-  test("is not reported while plain work still leads to the step", async () => {
+describe("a finished step that a later run leaves out (QW8)", () => {
+  test("is not reported while untracked work still leads to the step", async () => {
     const { world, work, result, errors } = await withJob();
     work(({ step, sleep, attempt }) => {
       const other = async () =>
@@ -168,7 +168,7 @@ describe("another path (QW8)", () => {
     "gives up at once": [({ fail }) => fail("no"), ['"charge", "trial"']],
   };
 
-  test.for(Object.keys(DEPLOYS))("after a deploy that %s", async (deploy) => {
+  test.for(Object.keys(DEPLOYS))("is reported after a deploy that %s", async (deploy) => {
     const { world, work, pass, errors } = await withJob();
     const old = work(before);
     await pass(1);
@@ -244,7 +244,7 @@ describe("a time limit", () => {
     ["inside", "fails", 2],
     ["wrapped", "hangs", 2],
     ["wrapped", "fails", 3],
-  ])("by a race (%s) starts anew after a call that %s (QW9)", async ([race, first, callCount]) => {
+  ])("made with Promise.race (%s) restarts when a step that %s is retried (QW9)", async ([race, first, callCount]) => {
     const { world, work, result } = await withJob({ backoff: { delayMs: LONG_MS } });
     let calls = 0;
     const call = () => (++calls > 1 ? wait(world, 300) : first === "hangs" ? never() : tooSlow());
@@ -253,7 +253,7 @@ describe("a time limit", () => {
     expect(calls).toBe(callCount);
   });
 
-  test("by a race starts anew although the job was in the line for that sleep (QW9)", async () => {
+  test("made with Promise.race restarts even if the job was in the wait queue for that sleep (QW9)", async () => {
     const { world, work, result } = await withJob();
     let calls = 0;
     const retry = { backoff: { delayMs: 1.5 * LONG_MS, delayMsMax: 1.5 * LONG_MS } };
@@ -264,7 +264,7 @@ describe("a time limit", () => {
     expect(world.clock.nowMs()).toBe(1.5 * LONG_MS);
   });
 
-  test("by a race stays over once a fallback has begun (QW9)", async () => {
+  test("made with Promise.race does not restart once a fallback step has begun (QW9)", async () => {
     const { work, result, service, effects } = await withServices();
     work(async (context) => {
       const call = () => context.attempt > 1 || never();
@@ -308,7 +308,7 @@ describe("after fail (QW10)", () => {
   });
 });
 
-test("a result without a JSON form is refused, and neither its step nor a fallback pays again (QW10)", async () => {
+test("a result without a JSON form is rejected, and neither its step nor a fallback step runs again (QW10)", async () => {
   const { work, result, service, effects, errors, retry } = await withServices();
   work(({ step }) =>
     step("post", () => (effects.push("post"), 1n), { attempts: 3 }).catch(() => step("other", service("other"))),

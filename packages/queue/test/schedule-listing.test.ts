@@ -42,7 +42,7 @@ test.each([{}, { group: "g" }, { overlap: false }])("a schedule with %o names it
   expect((await read()).lastRun).toEqual(runs[2]);
 });
 
-test("an occurrence that overlap: false leaves out is no run, and the job in its way is named", async () => {
+test("an occurrence that overlap: false skips is not listed as a run, and the job that blocks it is named", async () => {
   const { world, queue, read, reach, firstMs } = await scheduled({ overlap: false, backoff: { delayMs: 3_600_000 } });
   queue.work(() => sleep(world, 12_000).then(() => Promise.reject(new Error("no"))), QUIET);
   await reach(11_000);

@@ -11,7 +11,9 @@ const OPTIONS = { attempts: 1_000, keep: { completed: { count: 1_000 } } };
 const FOUND_SEEDS = [[950_188_900, false]];
 const WORKER = { ttlMs: TTL_MS, onError: () => undefined };
 
-/** Runs a program as a job. A stopped process is replaced at once, so the times must be those of plain timers. */
+/**
+ * Runs a generated handler as a job. A stopped process is replaced at once, so the times must be those of plain timers.
+ */
 async function runAsJob({ program, children }, wakes, stopTimes, random) {
   const world = new World();
   const services = new Services();

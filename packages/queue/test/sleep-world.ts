@@ -1,7 +1,7 @@
 import { setUp } from "./queue-world.ts";
 
 export const MINUTE_MS = 60_000;
-/** A wait of this length sends its job into the line, so the handler is called again. */
+/** A wait of this length sends its job into the wait queue, so the handler is called again. */
 export const LONG_MS = 3 * MINUTE_MS;
 export const KEEP = { keep: { completed: { count: 100 } } };
 

@@ -7,7 +7,7 @@ import { KEEP, MINUTE_MS, withJob } from "./sleep-world.ts";
 const never = () => new Promise(() => undefined);
 
 describe("a suspension (QW2)", () => {
-  test("reaches neither catch, finally nor the signal, and takes no slot and no time of the attempt", async () => {
+  test("triggers neither catch, finally nor the signal, and takes no slot and no time of the attempt", async () => {
     const { queue, work, note, events, pass, result, world } = await withJob();
     await world.settle(queue.add("other"));
     const handle = async ({ step, sleep, signal }, job) => {
@@ -48,7 +48,7 @@ describe("a suspension (QW2)", () => {
     expect(held.deref()).toBeUndefined();
   });
 
-  test("does not follow from an unawaited sleep, and a wrong one is only reported", async () => {
+  test("is not caused by an unawaited sleep, and an invalid unawaited sleep is only reported", async () => {
     const { world, work, result, errors } = await withJob();
     let runs = 0;
     const worker = work(async ({ sleep }) => {
@@ -82,7 +82,7 @@ describe("a suspension (QW2)", () => {
 });
 
 describe("deadlines (QW1)", () => {
-  test("a sleep is not shorter because the worker has read the answer to its first claim late", async () => {
+  test("a sleep is not shorter because the worker has read the response to its first claim late", async () => {
     const { world, client, work, result } = await withJob();
     let reachedMs;
     client.intercept = (_, apply) => apply().finally(() => reachedMs ?? wait(world, 300));
@@ -159,7 +159,7 @@ describe("a race (QW3)", () => {
   });
 });
 
-describe("other work beside a sleep (QW4)", () => {
+describe("untracked work beside a sleep (QW4)", () => {
   test.for([0, 500])("that takes %i ms after a race is done once, and at once", async (workMs) => {
     const { world, work, note, events, result, errors } = await withJob();
     const worker = work(async ({ sleep, step, tx }) => {
@@ -280,7 +280,7 @@ describe("a wake (QW5)", () => {
   });
 });
 
-describe("a job that rests in its worker (QW7)", () => {
+describe("a job that is suspended in memory (QW7)", () => {
   const loop =
     (rounds, counts) =>
     async ({ step, sleep }) => {
@@ -291,7 +291,7 @@ describe("a job that rests in its worker (QW7)", () => {
       }
     };
 
-  test("makes a loop of 1,000 steps and sleeps cost in proportion", async () => {
+  test("runs a loop of 1,000 steps and sleeps at a cost that is linear in their number", async () => {
     const { world, work, result } = await withJob();
     const counts = { calls: 0, effects: 0 };
     for (const _ of [1, 2, 3]) work(loop(1_000, counts), { timeoutMs: 500 });

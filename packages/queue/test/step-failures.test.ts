@@ -48,7 +48,7 @@ describe("a step with its own attempts", () => {
     expect(await result()).toBe(8);
   });
 
-  test("is hurried by a wake that spares the sleep beside it", async () => {
+  test("has its backoff ended by a wake, which does not end the sleep beside it", async () => {
     const { work, wake, note, events, pass, result } = await withJob({ backoff: { delayMs: 9 * MINUTE_MS } });
     work(async ({ step, sleep }) => {
       await Promise.all([sleep("s", 5 * MINUTE_MS), step("t", () => (note("try"), events.length === 1 && fail()), {})]);
@@ -62,22 +62,25 @@ describe("a step with its own attempts", () => {
 });
 
 describe("a caught failure (QW6)", () => {
-  test.for(["one name", "ten names"])("is not repeated at a wake: ten tries under %s make ten calls", async (names) => {
-    const { work, result } = await withJob();
-    let calls = 0;
-    work(async ({ step, sleep }) => {
-      for (let round = 0; ; round += 1) {
-        try {
-          const charge = () => (++calls < 10 ? Promise.reject(new Declined("no", { cause: 7 })) : round);
-          return await step(names === "one name" ? "try" : `try ${round}`, charge);
-        } catch (error) {
-          if (!(error instanceof Declined && error.status === 402 && error.cause === 7)) return "another error";
-          await sleep(`wait ${round}`, LONG_MS);
+  test.for(["one name", "ten names"])(
+    "is not repeated after a sleep: ten tries under %s make ten calls",
+    async (names) => {
+      const { work, result } = await withJob();
+      let calls = 0;
+      work(async ({ step, sleep }) => {
+        for (let round = 0; ; round += 1) {
+          try {
+            const charge = () => (++calls < 10 ? Promise.reject(new Declined("no", { cause: 7 })) : round);
+            return await step(names === "one name" ? "try" : `try ${round}`, charge);
+          } catch (error) {
+            if (!(error instanceof Declined && error.status === 402 && error.cause === 7)) return "another error";
+            await sleep(`wait ${round}`, LONG_MS);
+          }
         }
-      }
-    });
-    expect([await result(), calls]).toEqual([9, 10]);
-  });
+      });
+      expect([await result(), calls]).toEqual([9, 10]);
+    },
+  );
 
   test("stays when a later step fails the attempt", async () => {
     const { work, note, events, result } = await withJob();

@@ -10,7 +10,8 @@ export const TTL_MS = 86_400_000;
  */
 export function workWithStops({ world, random, stopTimes, work, onStop = () => undefined }) {
   let current;
-  // After two crashes without an outcome between them, a job waits for its trial, which plain timers would not do.
+  // After two crashes without an outcome between them, a job waits for an isolated run, which plain timers would not
+  // do.
   let mayKill = true;
   const kill = async () => {
     const killed = current;
@@ -31,13 +32,13 @@ export function workWithStops({ world, random, stopTimes, work, onStop = () => u
     const own = (current = { client, worker: work(client) });
     client.intercept = async ({ command }, apply) => {
       const isFatal = own === current && command?.kind === "transaction" && random.below(12) === 0 && mayKill;
-      const answer = isFatal && random.below(2) === 0 ? undefined : await apply();
-      if (command?.kind === "leaseGrant") own.leaseId = answer.leaseId;
+      const response = isFatal && random.below(2) === 0 ? undefined : await apply();
+      if (command?.kind === "leaseGrant") own.leaseId = response.leaseId;
       if (isFatal) await kill();
-      else if (own === current && answer.succeeded && command.success.some(({ kind }) => kind === "append")) {
+      else if (own === current && response.succeeded && command.success.some(({ kind }) => kind === "append")) {
         mayKill = true;
       }
-      return answer;
+      return response;
     };
   };
   start();

@@ -1,4 +1,4 @@
-/** When endings and waits reach the store, and what a handler may do until then (QW3). */
+/** When journal entries and waits reach the store, and what a handler may do until then (QW3). */
 import { expect, test } from "vitest";
 import { sleep as delay } from "./queue-world.ts";
 import { withJob } from "./sleep-world.ts";
@@ -19,7 +19,7 @@ test.for([
   ["a step", "steps", ({ step }) => step("winner", () => 1)],
   ["a failure", "notes", ({ step }) => step("winner", fail)],
   ["a result", "notes", (_, children) => children.result("child")],
-])("%s that wins a race is stored before the handler learns of it", async ([, folder, win]) => {
+])("%s that wins a race is stored before the handler receives it", async ([, folder, win]) => {
   const { world, client, work, events } = await withJob();
   const children = client.co.queue("children", { keep: { completed: { count: 1 } } });
   await world.settle(children.add("job", { id: "child" }));
@@ -37,7 +37,7 @@ test.for([
   expect(events).toEqual(["learned"]);
 });
 
-test("a failure outside of a race is learned at once, and stored before the next step starts", async () => {
+test("a failure outside of a race is delivered at once, and stored before the next step starts", async () => {
   const { world, client, work, events } = await withJob();
   const release = holdWrites(client, "notes");
   work(async ({ step }) => {

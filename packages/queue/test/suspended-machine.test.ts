@@ -22,7 +22,7 @@ test.each([
         "job",
       ),
   ],
-])("a job that %s made due during a suspend runs soon after it", async (_, add) => {
+])("a job that %s made due while the machine was suspended runs soon after the machine resumes", async (_, add) => {
   const { world, queue, suspend } = setUp();
   await world.settle(add(queue, world.clock.wallMs()));
   const runs = [];
@@ -34,7 +34,7 @@ test.each([
   expect(runs).toEqual(["job"]);
 });
 
-test("a worker that has claimed just before a suspend does not take the next job for a delayed one", async () => {
+test("a worker that claimed just before the machine was suspended does not mistake the next job for a delayed job", async () => {
   const { world, queue, suspend } = setUp();
   const runs = [];
   queue.work((job) => void runs.push(job), OPTIONS);

@@ -24,8 +24,8 @@ test("QW11: a small heap keeps only as many handlers as fit into an eighth of it
 
 test("QW11: a large heap keeps handlers of up to 256 MiB", () => {
   limitHeap(2 ** 40);
-  const rests = new SuspensionRecords({ pool: { suspendedBytes: 255 * 2 ** 20 } });
-  expect([rests.hasRoomFor(2 ** 20), rests.hasRoomFor(2 ** 20 + 1)]).toEqual([true, false]);
+  const records = new SuspensionRecords({ pool: { suspendedBytes: 255 * 2 ** 20 } });
+  expect([records.hasRoomFor(2 ** 20), records.hasRoomFor(2 ** 20 + 1)]).toEqual([true, false]);
 });
 
 test("QW13: a step's short backoff keeps its handler even if the heap has no room for sleeping ones", async () => {

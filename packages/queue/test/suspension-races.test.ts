@@ -1,4 +1,4 @@
-/** Calls, rescues and lost answers that overlap with the start or the end of a rest (QW7). */
+/** Calls, rescues and lost responses that overlap with the start or the end of a suspension in memory (QW7). */
 import { describe, expect, test } from "vitest";
 import { sleep as delay } from "./queue-world.ts";
 import { withJob } from "./sleep-world.ts";
@@ -30,10 +30,10 @@ function holdNext(client, when, matches) {
 }
 
 /**
- * Lets a turn take effect, and answers it like a second try, which fails at the worker's guard.
- * @returns a function that lets through the turn with which the worker repeats it after reading its jobs
+ * Lets a worker's transaction take effect, but responds as if it were a second try, which fails at the worker's guard.
+ * @returns a function that lets through the transaction with which the worker repeats it after reading its jobs
  */
-function loseAnswer(client, matches) {
+function loseResponse(client, matches) {
   let count = 0;
   client.intercept = (call, apply) => (matches(call) && (count += 1) === 1 ? apply().then(apply) : apply());
   return holdNext(client, "before", (call) => count === 1 && matches(call));
@@ -54,7 +54,7 @@ async function withNap() {
   return { ...scene, attempts, nap, join };
 }
 
-describe("a call that has read a job before its rest began", () => {
+describe("a call that has read a job before the job was suspended in memory", () => {
   test("does not clear it as an active job", async () => {
     const { world, client, queue, nap, join } = await withNap();
     const caller = join();
@@ -71,7 +71,7 @@ describe("a call that has read a job before its rest began", () => {
   });
 });
 
-describe("a call that has found a resting job just before it went into the line", () => {
+describe("a call that has found a suspended job just before it moved to the wait queue", () => {
   test("removes it, also under a generated id", async () => {
     const { world, queue, nap, join } = await withNap();
     const { id } = await world.settle(queue.add("other"));
@@ -87,11 +87,11 @@ describe("a call that has found a resting job just before it went into the line"
   });
 });
 
-describe("a turn that is repeated after a lost answer", () => {
-  test("stores nothing for a resting job that was cancelled meanwhile", async () => {
+describe("a worker's transaction that is repeated after a lost response", () => {
+  test("stores nothing for a suspended job that was cancelled meanwhile", async () => {
     const { world, client, queue, join } = await withNap();
-    const repeat = loseAnswer(client, writes("set", "rests"));
-    // The answer for the second progress is lost too, so that it is sent again in one turn with the record.
+    const repeat = loseResponse(client, writes("set", "rests"));
+    // The response for the second progress is lost too, so that it is sent again in one transaction with the record.
     const others = client.intercept;
     const isProgress = (call) =>
       writes("set", "job-data")(call) && !["waits", "rests"].some((folder) => writes("set", folder)(call));
@@ -115,11 +115,11 @@ describe("a turn that is repeated after a lost answer", () => {
 
   test("does not undo the wake of a sleep that it has stored", async () => {
     const { world, client, queue, nap, attempts, join } = await withNap();
-    const repeat = loseAnswer(client, writes("set", "waits"));
+    const repeat = loseResponse(client, writes("set", "waits"));
     queue.work(nap);
     await world.advance(2_000);
     expect(await world.settle(join().queue.wake("a", { sleep: "nap" }))).toBe(true);
-    // The worker stops for good as soon as its next turn has taken effect.
+    // The worker stops for good as soon as its next transaction has taken effect.
     client.intercept = (_, apply) => apply().then((result) => (result.succeeded && client.pause(), result));
     repeat();
     await world.advance(2_000);
@@ -147,29 +147,29 @@ describe("a worker that loses its lease", () => {
     await world.advance(100);
     await world.settle(rescuer.close());
     expect(await world.keys(`${PREFIX}jobs/active/`)).toEqual([]);
-    const answerRead = holdNext(client, "after", ({ method }) => method === "getMulti");
+    const finishRead = holdNext(client, "after", ({ method }) => method === "getMulti");
     startWatch();
     await world.advance(100);
     storeRecord();
     await world.advance(1_000);
-    answerRead();
+    finishRead();
     await world.settle(queue.resume());
     await world.advance(NAP_MS);
     expect(attempts).toEqual([1]);
   });
 
-  test("twice during one rescue costs its resting job no attempt", async () => {
+  test("twice during one rescue costs its suspended job no attempt", async () => {
     const { world, client, queue, nap, attempts, join } = await withNap();
     queue.work(nap);
     await world.advance(100);
     client.pause();
     await world.revokeLeases();
     const rescuer = join();
-    const [send, answer] = [Promise.withResolvers(), Promise.withResolvers()];
+    const [send, response] = [Promise.withResolvers(), Promise.withResolvers()];
     rescuer.client.intercept = async (call, apply) => {
       if (!writes("append", "jobs")(call)) return apply();
       const result = await send.promise.then(apply);
-      await answer.promise;
+      await response.promise;
       return result;
     };
     rescuer.queue.work(nap);
@@ -180,7 +180,7 @@ describe("a worker that loses its lease", () => {
     await world.advance(100);
     client.pause();
     await world.revokeLeases();
-    answer.resolve();
+    response.resolve();
     await world.advance(NAP_MS);
     expect(attempts).toEqual([1]);
   });

@@ -10,7 +10,7 @@ const nap = ({ sleep, attempt }) => sleep("s", 30_000).then(() => attempt);
 const numbers = (length) => Array.from({ length }, (_, number) => number);
 
 describe("a job in a short sleep (QW7)", () => {
-  test("is delayed for every read, and its handler is called once among three workers", async () => {
+  test("is reported as delayed by every read, and its handler is called once among three workers", async () => {
     const { world, queue, workApart, result, note, events } = await withJob();
     for (const _ of numbers(3)) workApart((context) => (note("run"), nap(context).finally(() => note("end"))));
     await world.advance(1_000);
@@ -152,7 +152,7 @@ describe("a job in a short sleep (QW7)", () => {
   });
 });
 
-describe("a handler that may do plain work beside a sleep (QW4)", () => {
+describe("a handler that may do untracked work beside a sleep (QW4)", () => {
   const SHAPES = {
     "in a race": ({ sleep }, upload) => Promise.race([upload(), sleep("limit", HOUR_MS)]),
     "after a wrapped race": ({ step, sleep }, upload) =>
@@ -207,7 +207,7 @@ describe("a handler that may do plain work beside a sleep (QW4)", () => {
     expect((await queue.get("a")).state).toBe(state);
   });
 
-  test("and crashes every worker waits for its deadline after the fourth", async () => {
+  test("and crashes every worker waits for its deadline after the fourth crash", async () => {
     const { workApart, world, pass, note, events } = await withJob();
     for (const _ of numbers(6)) {
       const { kill } = workApart((context) =>

@@ -50,18 +50,21 @@ describe("transact", () => {
     expect(runCount).toBe(runs);
   });
 
-  test.each(["returns", "throws"])("a function that %s after reads of two moments runs again (QT4)", async (end) => {
-    const { co, put } = setUp();
-    await put({ a: "1", b: "1" });
-    const sum = await co.transact(async (tx) => {
-      const a = await tx.get("a");
-      if (a === "1") await put({ a: "2", b: "2" });
-      const b = await tx.get("b");
-      if (a !== b && end === "throws") throw new Error("impossible");
-      return a + b;
-    });
-    expect(sum).toBe("22");
-  });
+  test.each(["returns", "throws"])(
+    "a function that %s after reading keys at two different revisions runs again (QT4)",
+    async (end) => {
+      const { co, put } = setUp();
+      await put({ a: "1", b: "1" });
+      const sum = await co.transact(async (tx) => {
+        const a = await tx.get("a");
+        if (a === "1") await put({ a: "2", b: "2" });
+        const b = await tx.get("b");
+        if (a !== b && end === "throws") throw new Error("impossible");
+        return a + b;
+      });
+      expect(sum).toBe("22");
+    },
+  );
 
   test("contended increments all count", async () => {
     const { world } = setUp();
@@ -98,7 +101,7 @@ describe("transact", () => {
   test.each([
     ["other", 1],
     ["a", 2],
-  ])("a client that may only read gets keys of one moment when %s changes (QT4)", async (changed, runCount) => {
+  ])("a client that may only read sees a consistent snapshot when %s changes (QT4)", async (changed, runCount) => {
     const { world, put } = setUp();
     const reader = world.client();
     reader.intercept = ({ method }, apply) =>

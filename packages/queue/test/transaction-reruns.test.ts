@@ -138,7 +138,7 @@ describe("a plan that is stale again and again", () => {
     expect([runs.length, await total(world, client)]).toEqual([1, undefined]);
   });
 
-  test("holds up no other job, and outlasts the handler's time limit and a close", async () => {
+  test("delays no other job, and outlasts the handler's time limit and a close", async () => {
     const { world, client, queue, run, runs } = setUpRival(10);
     const completed = [];
     await world.settle(queue.addMany(["stale", "a", "b"]));

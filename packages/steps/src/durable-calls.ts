@@ -1,7 +1,7 @@
 /**
- * Carries out one call of `step`, `sleep` or `queue.result`. If the job's journal has the call's ending (its value or
- * error), the call replays it. Otherwise the call does its work and records the ending. Either way, the sequencer
- * decides when the handler receives the ending.
+ * Carries out one call of `step`, `sleep` or `queue.result`. If the job's journal has an entry for the call, which
+ * holds its value or error, the call replays that entry. Otherwise the call does its work and records an entry. Either
+ * way, the sequencer decides when the call's promise settles.
  */
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
@@ -63,11 +63,11 @@ export async function runStep(
   // called again at once, and the step would otherwise run in each of those calls.
   if (call.isParallel && run.journal.hasFailureBefore(run.host.attempt)) {
     await run.sequencer.inOrder(run.journal.nextOrder(), true);
-    // As for any step after the handler's end, a rejection could end the process if the branch is not awaited (QW2).
+    // Leave the call pending. The handler has ended, so a rejection could be unhandled and end the process (QW2).
     if (run.core.isGivingUp && run.core.hasSleptAside) return run.leaveWaiting(call);
     if (run.core.isGivingUp) throw noLongerAwaited();
   }
-  // For a backoff that an earlier run has begun, only the time that is left counts.
+  // If an earlier run has begun a backoff for this step, only its remaining time counts.
   let delayMs = (run.journal.waitOf(name)?.dueMs ?? 0) - run.host.nowMsMax();
   for (;;) {
     const backoff = run.journal.waitOf(name);
@@ -192,8 +192,9 @@ async function untilStepMayStart({ core, journal, host }: Run): Promise<void> {
 }
 
 /**
- * Stores what the function of a step has returned. If that has no JSON form, the step is stored both as refused and as
- * finished. The refusal makes the job dead, and is forgotten then, so that `dead.retry` goes on behind the step.
+ * Stores what the function of a step has returned. If the value has no JSON form, such as a circular object, the step
+ * is stored both as a failure and as finished. The failure makes the job dead and is then deleted, so that `dead.retry`
+ * continues after the step.
  */
 async function finishStep(run: Run, call: Call, returned: JournalEntry): Promise<JournalEntry> {
   const { journal, path, host } = run;
@@ -261,7 +262,9 @@ function stageNote(
   run.journal.stageNote(call.note);
 }
 
-/** Waits until the handler may receive an ending. An ending that could decide a race is written to the store first. */
+/**
+ * Waits until the call's promise may settle. A journal entry that could decide a race is written to the store first.
+ */
 async function deliver(run: Run, call: Call, order: number): Promise<void> {
   if (!call.isParallel) return;
   const flushed = run.journal.flush();
@@ -284,8 +287,9 @@ async function beginWait(run: Run, call: Call, delayMs: number, facts?: Partial<
 }
 
 /**
- * Waits until the deadline passes or `wake` ends the wait. It never rejects, and stays pending if the run has ended (QW2).
- * @returns the sequence number of this ending
+ * Waits until the deadline passes or `wake` ends the wait. It never rejects, and stays pending if the run has ended
+ * (QW2).
+ * @returns the sequence number of the wait's journal entry
  */
 async function waitOut(run: Run, call: Call, wait: Wait): Promise<number> {
   call.state = "waiting";
@@ -300,7 +304,10 @@ function isInterruption(run: Run, error: unknown): boolean {
   return run.isEnding || AspenError.isCode(error, "shutting_down");
 }
 
-/** Ends a step that has outlasted its run, as the loser of a race may. */
+/**
+ * Returns or throws the result of a step that has outlasted its run, as the loser of a race may. The result is not
+ * stored.
+ */
 function unstoredEnd({ host, path }: Run, { name }: Call, settled: Settled): JournalEntry {
   if (settled.status === "fulfilled" && path.hasSequel) {
     const problem = `the step "${name}" has succeeded after its handler had given up, so a retry runs it again`;

@@ -61,7 +61,10 @@ export class DurableRun implements Watcher {
     return this.core.open;
   }
 
-  /** The journal changes when a suspended run goes on in another attempt, so a call must not keep it across a wait. */
+  /**
+   * The job's journal. It is replaced when a suspended run resumes in another attempt, so a call must not keep it
+   * across a wait.
+   */
   get journal(): Journal {
     assert(this.#journal !== undefined, "a call reads the journal first");
     return this.#journal;
@@ -95,8 +98,8 @@ export class DurableRun implements Watcher {
     // A result that is awaited inside a step needs no record, because the step's own result is stored.
     if (this.isEnding || currentStep(this.host.link) !== undefined) return request.wait();
     const resumed = this.untilRunning("call");
-    // The call must settle even if the run is dropped, because its caller may outlive the run. An example is a listener
-    // on a socket that the handler has opened.
+    // Wait until the run resumes or is dropped. The call must settle in both cases, because its caller may outlive the
+    // run, as a listener on a socket that the handler has opened does.
     if (resumed !== undefined) {
       return Promise.allSettled([unlessAborted(resumed, this.dropped)]).then(() => this.result(request));
     }
@@ -109,7 +112,7 @@ export class DurableRun implements Watcher {
     void this.untilRunning("call");
   }
 
-  /** Goes on with a suspended run, in the same attempt or in a new one. */
+  /** Resumes a suspended run, in the same attempt or in a new attempt. */
   async resume(): Promise<void> {
     const journal = await this.host.readJournal();
     if (!this.core.isSuspended) return;
@@ -121,7 +124,7 @@ export class DurableRun implements Watcher {
     this.#resumed = undefined;
   }
 
-  /** Gives up a run whose handler waits, and releases its locks and permits. */
+  /** Abandons a run whose handler waits, and releases its locks and permits. */
   drop(): void {
     if (this.core.isClosed) return;
     this.tell({ kind: "dropped" });
@@ -195,7 +198,7 @@ export class DurableRun implements Watcher {
     return this.core.isSuspended ? (this.#resumed ??= Promise.withResolvers()).promise : undefined;
   }
 
-  /** Runs a check of the handler's call, whose error is a misuse. */
+  /** Runs a check of the handler's arguments. If the check throws, the error is reported as a misuse and rethrown. */
   checked<Value>(check: () => Value): Value {
     try {
       return check();
@@ -205,7 +208,10 @@ export class DurableRun implements Watcher {
     }
   }
 
-  /** Reports a misuse (QW14). A run that has failed refuses all further steps, which is no fault of its handler. */
+  /**
+   * Reports a misuse (QW14), unless the run has failed. Such a run rejects all further steps, which is not the
+   * handler's fault.
+   */
   noteMisuse(error: unknown): void {
     if (this.core.isGivingUp || this.host.isInterrupted) return;
     (this.#misuses ??= new Set()).add(error);
@@ -218,7 +224,10 @@ export class DurableRun implements Watcher {
     for (const [name, { isUnplaced }] of this.#lastCalls) if (isUnplaced) this.#lastCalls.delete(name);
   }
 
-  /** If a step fails with the error of a step inside it, this waits for the others, so that a retry finds them stored. */
+  /**
+   * If a step has failed with the error of a step nested in it, waits for its other nested steps, so that a retry finds
+   * their results stored.
+   */
   untilSiblingsEnd({ children }: Call, error: unknown): Promise<unknown> {
     const isFromChild = children.some(
       ({ failure }) => failure !== undefined && causesOf(error).includes(failure.error),
@@ -285,8 +294,9 @@ export class DurableRun implements Watcher {
   }
 
   /**
-   * Keeps a run in memory for a while if it has not reached a step that an earlier run has finished. Work outside of
-   * steps may still lead there, so a report of a left-out step could be wrong.
+   * Marks a long suspension as possibly busy if the run has not reached a step that an earlier run finished. The job
+   * then stays in memory for a while. Untracked work may still lead to that step, so reporting the step as left out
+   * could be wrong.
    */
   #possiblyBusyIfStepsAreLeft(suspension: Suspension): Suspension {
     const wouldLeave = suspension.kind === "asleep" && suspension.dueMs > this.nowMs() + IN_MEMORY_MS_MAX;

@@ -9,9 +9,9 @@ const RESULT = { kind: "result", name: "a", repeat: 0, order: 1, result: 7 };
 const turn = () => new Promise((resolve) => setImmediate(resolve));
 
 /** Opens a journal with these records. `flushed` returns all writes so far by their paths, with `null` for a deletion. */
-function open(records = {}, answer = () => Promise.resolve()) {
+function open(records = {}, respond = () => Promise.resolve()) {
   const [writes, errors] = [[], []];
-  const store = (path, value) => (writes.push([path, value ? RECORD_CODEC.decode(value) : null]), answer(path));
+  const store = (path, value) => (writes.push([path, value ? RECORD_CODEC.decode(value) : null]), respond(path));
   const journal = new Journal(
     { store, onError: (error) => errors.push(error) },
     Object.entries(records).map(([path, record]) => [path, RECORD_CODEC.encode(record)]),
@@ -25,7 +25,7 @@ describe("reading", () => {
     [{ "steps/a": {}, "waits/b": WAIT }, 1],
     [{ "steps/a": { order: 5 }, "steps/b": { order: 2 } }, 6],
     [{ "notes/1": FAILURE, status: { order: 9 } }, 2],
-  ])("after %j, the numbers go on with %i", ([records, next]) => {
+  ])("after the records %j, the next sequence number is %i", ([records, next]) => {
     const { journal } = open(records);
     expect([journal.nextOrder(), journal.nextOrder()]).toEqual([next, next + 1]);
   });
@@ -118,7 +118,7 @@ describe("writing", () => {
     expect(flushes.map(({ state }) => state)).toEqual(["resolved", "resolved", "resolved"]);
   });
 
-  test("reports a staged change that is refused, and rejects for a step", async () => {
+  test("reports a staged change that is rejected, and throws if the result of a step is rejected", async () => {
     const error = new Error("refused");
     const { journal, errors } = open({}, () => Promise.reject(error));
     journal.stageWait("a", WAIT);
@@ -167,7 +167,7 @@ test.for([
   [{ isParallel: true }, false],
   [{ attempt: 1 }, false],
   [{ isParallel: true, attempt: 1, kind: "result" }, false],
-])("the second attempt takes a note with %j for a parallel failure that it has not tried: %s", ([facts, expected]) => {
+])("the second attempt treats a note with %j as a parallel failure that it has not tried: %s", ([facts, expected]) => {
   const { journal } = open({ "notes/1": { ...FAILURE, ...facts }, "notes/2": { ...RESULT, name: "b", order: 2 } });
   expect(journal.hasFailureBefore(2)).toBe(expected);
 });

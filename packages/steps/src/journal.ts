@@ -135,7 +135,10 @@ export class Journal {
     this.#names.add(name);
   }
 
-  /** Stores the result of a step. @throws AspenError if the store refuses it */
+  /**
+   * Stores the result of a step.
+   * @throws AspenError if the store rejects the write
+   */
   async saveStep(name: string, entry: JournalEntry): Promise<void> {
     void this.flush();
     await this.#store.store(pathOf(STEPS, name), RECORD_CODEC.encode(entry));

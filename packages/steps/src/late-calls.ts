@@ -1,9 +1,10 @@
 /**
- * Keeps the order of a replay when a handler does other asynchronous work beside a sleep (QW3).
+ * Keeps the order of a replay when a handler does untracked work beside a sleep (QW3).
  *
- * After `Promise.race([work, sleep])`, the sleep goes on, and its end is stored at some time. A later run repeats the
- * work, and would learn of the sleep's end first. So the first call after such work is noted as late, and a replay
- * hands over nothing that came after it until the handler has made that call again.
+ * Suppose that `fetch` wins `Promise.race([fetch(url), sleep("limit", 5_000)])`, and the handler then calls a step. The
+ * sleep continues, and its end is stored at some time. A later run repeats the `fetch`, and would receive the stored
+ * end of the sleep first. To prevent that, the first call after untracked work is recorded as a late call. A replay
+ * delivers no later journal entry until the handler has made that call again.
  */
 import { AspenError } from "@aspenjs/runtime";
 import { type Context, settledWithin } from "@aspenjs/store-kit/internal/primitives";

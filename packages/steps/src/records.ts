@@ -16,18 +16,21 @@ export const STEPS = "steps/";
 export const WAITS = "waits/";
 export const NOTES = "notes/";
 
-/** How a call of `step`, `sleep` or `queue.result` has ended. */
+/** The result of one call of `step`, `sleep` or `queue.result`: its value or its error. */
 export interface JournalEntry {
-  /** The position among the endings of the job, from 1. */
+  /** The sequence number of this entry in the job's journal, from 1. */
   readonly order?: number;
-  /** Whether other calls were under way at the same time. Only then does the order matter to a later run. */
+  /** Whether other calls were pending at the same time. Only then does the order matter to a later run. */
   readonly isParallel?: true | undefined;
   readonly result?: unknown;
   readonly error?: StoredError;
   /** What the handler has read through `tx` while this and other steps ran. */
   readonly reads?: readonly string[] | undefined;
   readonly isSleep?: true;
-  /** The step in whose function a parallel call was made, or `null` if there is none. It is missing if that is unknown. */
+  /**
+   * For a parallel call: the step in whose function it was made, or `null` if it was made outside of steps. The field
+   * is missing if that is unknown.
+   */
   readonly parent?: string | null | undefined;
   /** Whether the handler has acted on this note or sleep (QW6). */
   readonly isKept?: boolean;
@@ -46,7 +49,9 @@ export interface Note extends JournalEntry {
   readonly isStale?: true;
   /** The attempt of the job in which the call has ended. */
   readonly attempt?: number;
-  /** Is set if the failure makes the job dead, because the step has called `fail` or its result was refused (QW10). */
+  /**
+   * Is set if the failure makes the job dead, because the step has called `fail` or its result has no JSON form (QW10).
+   */
   readonly fatal?: "failed" | "refused" | undefined;
 }
 
@@ -76,7 +81,10 @@ export function endMsOf({ dueMs, wokenMs }: Deadline, nowMs: number): number {
   return wokenMs === undefined ? dueMs : Math.min(dueMs, wokenMs, nowMs);
 }
 
-/** Whether a step has failed beside other calls in another attempt, and so has not been tried in this one. */
+/**
+ * Whether the note is the failure of a parallel step in an earlier attempt, so that the current attempt has not tried
+ * the step.
+ */
 export function isEarlierFailure({ kind, isParallel, attempt }: Note, current: number): boolean {
   return kind === "failure" && isParallel === true && (attempt ?? current) !== current;
 }

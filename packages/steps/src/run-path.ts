@@ -13,7 +13,9 @@ import { causesOf, lacksItsClass } from "./errors/stored-error.ts";
 /** The most stored failures that are deleted in the transaction that makes a job dead, whose size is limited. */
 const LAST_NOTES_MAX = 500;
 
-/** How a run has ended without success. `errors` has what the handler has thrown, and the refusals of steps. */
+/**
+ * How a run has ended without success. `errors` contains what the handler has thrown, and the errors for misused steps.
+ */
 export type Unfinished =
   | Extract<Setback, { readonly kind: "snooze" }>
   | { readonly kind: "thrown"; readonly error: unknown }
@@ -116,7 +118,10 @@ export class RunPath {
     return { kind: isUntried || (isReplayed && hasLeftOut && isMisjudged) ? "repeat" : "retry" };
   }
 
-  /** Says why the retries of a job may get nowhere: its handler throws an error of its own after a replayed failure. */
+  /**
+   * Reports that retrying the job may be useless: its handler has thrown an error of its own after a replayed failure,
+   * and that failed step is never repeated.
+   */
   #reportKeptFailure(): void {
     const step = [...this.#core.calls].findLast(({ failure, note }) => failure?.isReplayed && note?.isKept)?.name;
     if (step === undefined) return;

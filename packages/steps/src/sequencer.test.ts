@@ -2,7 +2,7 @@ import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { describe, expect, test } from "vitest";
 import { Sequencer, TIMER_MS_MAX } from "./sequencer.ts";
 
-/** `seen` gets the number of each ending that is handed over, and the name, number and time of each alarm that rings. */
+/** `seen` gets the number of each delivered journal entry, and the name, number and time of each alarm that rings. */
 function setUp(onQuiet = () => undefined) {
   const clock = createVirtualClock();
   const seen = [];
@@ -17,14 +17,17 @@ function setUp(onQuiet = () => undefined) {
   return { clock, sequencer, end, alarm, seenAfter };
 }
 
-describe("endings (QW3)", () => {
-  test.for([[[1, 2, 7]], [[7, 2, 1]], [[2, 7, 1]], [[1, 7, 2]]])("that come as %j are sorted", async ([orders]) => {
-    const { end, seenAfter } = setUp();
-    for (const order of orders) end(order);
-    expect(await seenAfter(0)).toEqual([1, 2, 7]);
-  });
+describe("journal entries (QW3)", () => {
+  test.for([[[1, 2, 7]], [[7, 2, 1]], [[2, 7, 1]], [[1, 7, 2]]])(
+    "that arrive as %j are delivered in the order of their numbers",
+    async ([orders]) => {
+      const { end, seenAfter } = setUp();
+      for (const order of orders) end(order);
+      expect(await seenAfter(0)).toEqual([1, 2, 7]);
+    },
+  );
 
-  test("wait for a long chain of promises that leads to an earlier one", async () => {
+  test("wait for a long chain of promises that leads to an earlier entry", async () => {
     const { sequencer, end, seenAfter } = setUp();
     end(3);
     void sequencer.inOrder(1, true).then(async () => {
@@ -34,7 +37,7 @@ describe("endings (QW3)", () => {
     expect(await seenAfter(0)).toEqual([2, 3]);
   });
 
-  test.for(["resolve", "reject"])("wait for the condition of an earlier one to %s", async (settle) => {
+  test.for(["resolve", "reject"])("wait for the condition of an earlier entry to %s", async (settle) => {
     const { sequencer, end, seenAfter } = setUp();
     const condition = Promise.withResolvers();
     let calls = 0;
@@ -59,7 +62,7 @@ describe("endings (QW3)", () => {
     expect(await seenAfter(0)).toEqual([1]);
   });
 
-  test("leave the handler quiet only after a turn without one", async () => {
+  test("leave the handler quiet only after a turn of the event loop without a delivery", async () => {
     const { clock, sequencer } = setUp();
     const states = [sequencer.isQuiet];
     void sequencer.inOrder(1, false).then(() => states.push(sequencer.isQuiet));
@@ -90,7 +93,7 @@ describe("alarms", () => {
   test.for([
     [true, [], [9, "a1 at 0"]],
     [false, ["a1 at 0"], [9]],
-  ])("wait for an ending only if it is replayed: %s", async ([isReplayed, before, after]) => {
+  ])("wait for a journal entry only if it is replayed: %s", async ([isReplayed, before, after]) => {
     const { end, alarm, seenAfter } = setUp();
     const { promise, resolve } = Promise.withResolvers();
     alarm("a", { dueMs: 0 });
@@ -120,7 +123,7 @@ describe("alarms", () => {
     expect(await seenAfter(10)).toEqual([]);
   });
 
-  test("do not ring in the turn in which the run is suspended", async () => {
+  test("do not ring in the turn of the event loop in which the run is suspended", async () => {
     const { sequencer, alarm, seenAfter } = setUp(() => sequencer.pause());
     alarm("a", { dueMs: 0 });
     expect(await seenAfter(10)).toEqual([]);

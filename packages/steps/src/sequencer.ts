@@ -1,15 +1,15 @@
 /**
- * Decides in which order a handler learns that its calls have ended, so that a race has the same winner in every run
+ * Decides in which order the promises of a handler's calls settle, so that a race has the same winner in every run
  * (QW3).
  *
- * An ending is the value or the error of one call. Each has a number, which is stored with it.
- * The sequencer hands over one ending in each turn of the event loop,
- * the lowest number first. By the next turn the handler has reacted in full, however long its chains of promises are,
- * and has made the calls that follow from that ending. So the lowest number among the calls that are open is also the
- * next one of the earlier run, and a step that a deploy has removed is never waited for.
+ * A journal entry holds the value or the error of one call, and a sequence number. The sequencer delivers one entry to
+ * the handler in each turn of the event loop, the lowest number first. By the next turn the handler has reacted in
+ * full, however long its chains of promises are, and has made the calls that follow from that entry. So the pending
+ * call with the lowest number is also the call that settled next in the earlier run, and the sequencer never waits for
+ * a step that a deploy has removed.
  *
- * An alarm is an ending that lies in the future. Alarms get their numbers in the order of their deadlines, and only
- * after the stored endings have been handed over.
+ * An alarm is a journal entry that lies in the future, such as the end of a sleep. Alarms get their numbers in the
+ * order of their deadlines, and only after the stored entries have been delivered.
  */
 import type { CancelTimer } from "@aspenjs/runtime";
 import type { Context } from "@aspenjs/store-kit/internal/primitives";
@@ -21,7 +21,7 @@ export interface SequencerHost {
   /** An estimate of the cluster's time. */
   nowMs(): number;
   nextOrder(): number;
-  /** Is called when the handler has reacted to every ending so far. It may pause the sequencer. */
+  /** Is called when the handler has reacted to every delivered entry. It may pause the sequencer. */
   onQuiet(): void;
 }
 
@@ -29,8 +29,8 @@ interface Delivery {
   readonly order: number;
   readonly isReplayed: boolean;
   /**
-   * The work to wait for before the ending is handed over, such as storing it. The function is called when this ending
-   * is the next one, and `awaited` stands in its place until its promise has settled.
+   * The work to wait for before the entry is delivered, such as storing it. The function is called when this entry is
+   * the next one. Until its promise settles, the field holds `awaited`.
    */
   condition: (() => Promise<unknown>) | "awaited" | undefined;
   readonly resolve: () => void;
@@ -43,7 +43,7 @@ interface Alarm {
 
 export class Sequencer {
   /**
-   * Whether the handler has received no ending for a whole turn of the event loop. If it makes a call now, other
+   * Whether the handler has received no entry for a whole turn of the event loop. If it makes a call now, other
    * asynchronous work must have led to that call.
    */
   isQuiet = false;
@@ -51,7 +51,7 @@ export class Sequencer {
   readonly #host: SequencerHost;
   readonly #deliveries: Delivery[] = [];
   #alarms: Alarm[] = [];
-  /** When the alarms must be looked at next. No alarm is due earlier. */
+  /** When the alarms must be checked next. No alarm is due earlier. */
   #nextAlarmMs = Infinity;
   #pauseCount = 0;
   #isPlanned = false;
@@ -63,7 +63,7 @@ export class Sequencer {
     this.#host = host;
   }
 
-  /** Resolves when this ending is the next one, and the promise of `condition` has settled. */
+  /** Resolves when the entry with this sequence number is the next one, and the promise of `condition` has settled. */
   inOrder(order: number, isReplayed: boolean, condition?: () => Promise<unknown>): Promise<void> {
     return new Promise((resolve) => {
       const position = this.#deliveries.findLastIndex((other) => other.order < order) + 1;
@@ -85,7 +85,7 @@ export class Sequencer {
     this.check();
   }
 
-  /** Hands nothing over until `resume`. A paused sequencer has no timer, so nothing keeps it in memory. */
+  /** Delivers no entry until `resume`. A paused sequencer has no timer, so nothing keeps it in memory. */
   pause(): void {
     this.#pauseCount += 1;
     this.#cancelTimer?.();
@@ -97,7 +97,7 @@ export class Sequencer {
     this.check();
   }
 
-  /** Hands nothing over during a short read, so that the order does not depend on how long the read takes. */
+  /** Delivers no entry during a short read, so that the order does not depend on how long the read takes. */
   pausedDuring<Value>(read: Promise<Value>): Promise<Value> {
     this.pause();
     return read.finally(() => this.resume());
@@ -109,7 +109,7 @@ export class Sequencer {
     this.#cancelTimer?.();
   }
 
-  /** Schedules a check for deliverable endings and due alarms in the next turn of the event loop. */
+  /** Schedules a check for deliverable entries and due alarms in the next turn of the event loop. */
   check(): void {
     if (this.#isPlanned) return;
     this.#isPlanned = true;

@@ -1,9 +1,10 @@
 /**
  * The promise of a step, a sleep or an awaited result. It records how the handler waits for it (see `core/waiters.ts`).
  *
- * The language reads `constructor` of a promise before it awaits it or adds it to a combinator. If that is `Promise`,
- * `await` does nothing else that can be seen, and a combinator at once calls `then` with two nameless functions. An async
- * function that returns the promise calls `then` with such functions too, but does not read `constructor`.
+ * JavaScript reads a promise's `constructor` before it awaits the promise or adds it to a combinator such as
+ * `Promise.race`. If the constructor is `Promise`, `await` does nothing else that can be observed, whereas a combinator
+ * at once calls `then` with two nameless native functions. An async function that returns the promise calls `then` with
+ * such functions too, but does not read `constructor`.
  */
 import type { Call, Callback, OpenCalls, Waiter } from "./core/open-calls.ts";
 

@@ -33,7 +33,7 @@ describe("a step", () => {
     expect([failed.state, stored.get("notes/1").fatal]).toEqual(["rejected", "failed"]);
   });
 
-  test("whose result is refused keeps that refusal until the job is dead (QW10)", async () => {
+  test("whose result has no JSON form keeps that failure until the job is dead (QW10)", async () => {
     const { run, step, stored } = loneRun();
     const error = await step("s", () => 1n).catch((reason) => reason);
     expect(await run.prepareNextRun({ kind: "thrown", error })).toEqual({ kind: "dead", paths: ["notes/1"] });
@@ -46,7 +46,7 @@ describe("a step", () => {
     await expect(clock.settle(race)).rejects.toThrow(/^no$/);
   });
 
-  test("keeps its name when a second call with that name is refused", async () => {
+  test("keeps its name when a second call with that name is rejected", async () => {
     const { step } = loneRun();
     await step("s");
     await expect(step("s")).rejects.toThrow("has run already");
@@ -152,7 +152,7 @@ test("QW10: a step that has called fail throws the same error when it is called 
   await expect(step("s")).rejects.toBe(error);
 });
 
-test("QW3: a step wins its race even if the loser's write is answered first", async () => {
+test("QW3: a step wins its race even if the loser's write completes first", async () => {
   const { clock, step, delay } = loneRun({}, { "steps/first": 50 });
   expect(await clock.settle(Promise.race([step("first"), step("second", () => delay(5))]))).toBe("first");
 });

@@ -17,14 +17,14 @@ describe("a suspension", () => {
     expect(told.suspensions).toEqual([kind]);
   });
 
-  test("inside a step is pinned, even on another path", async () => {
+  test("inside a step is pinned, even if the run has left out a finished step", async () => {
     const { clock, step, sleep, told } = loneRun({ "steps/old": {} });
     void awaiting(step("outer", () => sleep("nap", 90_000)));
     await clock.advance(0);
     expect(told.suspensions).toEqual(["pinned"]);
   });
 
-  test("begins when a sleep is awaited, and is stirred only when another one is", async () => {
+  test("begins when a sleep is awaited, and asks for a slot only when another sleep is awaited", async () => {
     const { clock, step, sleep, told } = loneRun();
     const [done, long, short] = [step("s"), sleep("long", 90), sleep("short", 50)];
     const seen = [];
@@ -53,7 +53,7 @@ describe("a suspension", () => {
 
 describe("a dropped run (QW2)", () => {
   test.for([
-    ["goes into the line", undefined],
+    ["goes into the wait queue", undefined],
     ["has a worker that closes", new AspenError("shutting_down", "closed")],
     ["is lost", new Error("lost")],
   ])("whose job %s settles none of its calls", async ([, reason]) => {

@@ -15,7 +15,7 @@ describe("a late call (QW3)", () => {
     ["a sleep", ({ sleep }) => sleep("nap", 50), ["first"]],
     ["a sleep and a running step", ({ sleep, step, delay }) => [sleep("nap", 50), step("s", () => delay(50))], []],
     ["a result", ({ result, delay }) => result("child", () => delay(50)), []],
-  ])("is the first call after plain work beside only sleeps: %s", async ([, begin, expected]) => {
+  ])("is the first call after untracked work beside only sleeps: %s", async ([, begin, expected]) => {
     const scene = loneRun();
     void begin(scene);
     await scene.clock.advance(5);
@@ -23,14 +23,14 @@ describe("a late call (QW3)", () => {
     expect(scene.run.journal.lateCalls.map(({ name }) => name)).toEqual(expected);
   });
 
-  test("that is never made holds up the replay for 10 s, once", async () => {
+  test("that is never made delays the replay for 10 s, once", async () => {
     const { clock, run, sleep, told } = loneRun(RECORDS);
     void sleep("other", 50_000);
     await clock.settle(sleep("nap", 5), 20_000);
     expect([clock.nowMs(), told.reports.length, run.journal.lateCalls]).toEqual([10_000, 1, []]);
   });
 
-  test("that is made before the sleep holds up nothing", async () => {
+  test("that is made before the sleep delays nothing", async () => {
     const { clock, step, sleep } = loneRun(RECORDS);
     await clock.settle(Promise.all([step("late"), sleep("nap", 5)]));
     expect(clock.nowMs()).toBe(0);

@@ -1,6 +1,8 @@
 /**
- * Lets concurrent calls that add jobs to one queue share their requests. They form a group with one turn, which further
- * calls join until it begins, or until another call must come between.
+ * Lets concurrent calls that add jobs to one queue share their requests. The calls form a group, which takes one place
+ * in the client's order of calls. Further calls join the group until it is sent, or until another call must come
+ * between them. For example, 100 calls of `add` in one tick become one transaction, unless a `clear` is called among
+ * them.
  */
 import { loadOnDemand } from "#platform/on-demand";
 import { abandonedError, onAbort, outsideContext, throwIfAborted } from "@aspenjs/runtime/internal";
@@ -10,15 +12,21 @@ import type { AddedJob } from "../job-options.ts";
 import { addedJob, type AnyQueue, needsPlan, type NewJob } from "../queue-parts.ts";
 import { enter, keyOf, WAIT_QUEUE, namesOfAdding, orderOf } from "./queue-order.ts";
 
-/** A group of up to this many calls sends each alone if another call follows it, which then need not wait for answers. */
+/**
+ * If a group has at most this many calls and another call follows the group, each of its calls is sent as a request of
+ * its own. The following call can then be sent without waiting for the group's responses.
+ */
 const UNSHARED_CALLS_MAX = 32;
 
 class Group {
   readonly place: Turn;
   readonly keys = new Set<string>();
-  /** Jobs that need a plan (see `jobs/replace.ts`) wait in the map, and plain jobs in the round. */
+  /** The group's jobs: a map for jobs that need a plan (see `jobs/replace.ts`), or else a batch. */
   readonly waiting: Map<NewJob, PromiseWithResolvers<AddedJob>> | TransactionBatch;
-  /** A count that is under way could mistake a later job with a delay for an earlier one, so such a job waits for it. */
+  /**
+   * Whether the group may be sent while an earlier call is in flight. A job with a delay must wait, because a pending
+   * count could mistake it for an earlier job.
+   */
   mayOverlap: boolean;
 
   constructor(place: Turn, isPlanned: boolean) {
@@ -63,7 +71,10 @@ export async function addTogether(queue: AnyQueue, jobs: readonly NewJob[], sign
   }
 }
 
-/** The caller must release the group's turn. So a group whose calls have all been aborted holds no other call back. */
+/**
+ * Adds the jobs to the open group of their queue, or opens a new group. The caller must release the group's place, so
+ * that a group whose calls have all been aborted delays no other call.
+ */
 function join(
   queue: AnyQueue,
   jobs: readonly NewJob[],
@@ -102,7 +113,8 @@ function open(queue: AnyQueue, isPlanned: boolean): Group {
       await (isPlanned ? loadOnDemand() : tick());
       await orderOf(queue).run(place, group, () => {
         closeGroup();
-        // From now on the jobs may be added even if their calls are aborted, so the turn lasts until `run` releases it.
+        // From now on the jobs may be added even if their calls are aborted, so the group keeps its place until `run`
+        // ends.
         place.retain();
         return waiting instanceof TransactionBatch ? sendPlain(queue, place, waiting) : sendPlanned(waiting);
       });
@@ -140,7 +152,7 @@ function addPlanned(
   return call.promise.finally(onAbort(signal, () => call.reject(abandonedError(signal, { outcome: outcome() }))));
 }
 
-/** @throws the error of the last job, which tells the order of an outage */
+/** @throws the error of the last job, from which the client's order of calls learns of an outage */
 async function sendPlanned(waiting: Map<NewJob, PromiseWithResolvers<AddedJob>>): Promise<void> {
   const { addEach } = await loadOnDemand();
   const [jobs, calls] = [[...waiting.keys()], [...waiting.values()]];

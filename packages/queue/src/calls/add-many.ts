@@ -60,7 +60,8 @@ export async function addMany<Job>(
     });
   } catch (error) {
     if (added.length === 0 || !(error instanceof AspenError)) throw error;
-    // Earlier writes have added some jobs, so the error must not say `not_applied`, even if the last write was refused.
+    // Earlier writes have added some jobs, so the error must not say `not_applied`, even if the last write was
+    // rejected.
     const details = { ...error.details, outcome: "unknown", addedCount: added.length };
     throw new AspenError(error.code, error.message, { details, retryable: false, cause: error });
   } finally {

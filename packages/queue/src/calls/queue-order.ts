@@ -9,9 +9,10 @@ import { type Access, LocalOrder, type Reach, type Turn } from "@aspenjs/store-k
 import type { AnyQueue, NewJob } from "../queue-parts.ts";
 
 /**
- * What a call concerns, as names below the queue's prefix. A name that ends with `*` stands for all that begin with it.
- * All additions concern `waitQueue`. A call that changes an existing job concerns `changed/ID` too, so that a listing of ended
- * jobs need not hold additions back.
+ * The parts of a queue that a call reads or changes, as names below the queue's prefix. Calls that share a name keep
+ * their order. A name that ends with `*` is a prefix. Every call that adds jobs has the name `WAIT_QUEUE`. A call that
+ * changes an existing job has `changed/ID` too, so that a listing of ended jobs need not delay calls that only add
+ * jobs.
  */
 export interface Concern {
   readonly access: Access;
@@ -20,7 +21,10 @@ export interface Concern {
 
 export const WAIT_QUEUE = "waitQueue";
 
-/** The end marks keep an id that ends with `*` from standing for others. A wrong id is refused later, by its call. */
+/**
+ * Returns the name of a job or schedule in the order of calls. The final slash keeps an id such as `a*` from being read
+ * as a prefix. An id that is not a string is rejected later, by the call itself.
+ */
 const named = (kind: string, id: unknown): string => `${kind}/${typeof id === "string" ? id : ""}/`;
 
 export const CONCERNS = {

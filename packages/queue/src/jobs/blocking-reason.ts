@@ -27,8 +27,8 @@ export async function blockingReasonOf(
   const { context, keys } = queue;
   const { entry, header, suspensionRecord } = found;
   if (entry.key.startsWith(keys.active) && suspensionRecord === undefined) {
-    // A job from repeated crashes is rewritten when its trial run begins, which resets the version of its key. So a
-    // high version means that it still waits for that run.
+    // A possible poison job is rewritten when its isolated run begins, which resets the version of its key. So a high
+    // version means that the job still waits for that run.
     return entry.version > 2 && (header.crashes ?? 0) > 0 ? { kind: "trial" } : undefined;
   }
   const [paused, workers] = await Promise.all([

@@ -43,8 +43,8 @@ type Steps = readonly TransactionOperation[];
 
 /**
  * Wraps the steps in a transaction that requires the job to be unchanged. For an active job, it also rewrites the key
- * of the job's worker, or requires that key to be gone, so that the worker notices the change (QO1).
- * The steps for a resting job must change its record instead (QW7).
+ * of the job's worker, or requires that key to be gone, so that the worker notices the change (QO1). For a job that is
+ * suspended in memory, the steps must change its suspension record instead (QW7).
  */
 export async function guarded(
   { context, keys }: AnyQueue,
@@ -58,7 +58,8 @@ export async function guarded(
   const worker = workerOf(keys, entry.key);
   if (worker === undefined) return transaction(steps, [isAsRead]);
   const key = keys.workers + worker;
-  // The job may begin to sleep in its worker meanwhile. Only its key under `rests/` shows that, so it is checked too.
+  // The worker may suspend the job in memory meanwhile. Only the job's suspension record shows that, so the transaction
+  // checks it too.
   const stillRuns = [isAsRead, isAbsent(suspensionKeyOf(keys, entry.key))];
   const { entry: alive } = await context.store.get({ key }, options);
   if (alive === undefined) return transaction(steps, [...stillRuns, isAbsent(key)]);
@@ -124,8 +125,8 @@ export async function removeJob(queue: AnyQueue, id: string, options?: WaitOptio
     // An active job stays, but its successor waits, and so can be removed (QJ1).
     const entry = active.header.id === undefined ? undefined : (await searchSuccessor(queue, id, options)).entry;
     if (entry === undefined) {
-      // If the active job has ended meanwhile, its successor may be in the line by now. So may the job itself, if it
-      // only seemed active because it left its rest before the record was read.
+      // If the active job has ended meanwhile, its successor may be in the wait queue by now. So may the job itself: a
+      // suspended job seems active if it moved to the wait queue just before its suspension record was read.
       if ((await lastUnder(queue, active.entry.key, options)) === undefined) continue;
       return false;
     }

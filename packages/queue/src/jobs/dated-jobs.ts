@@ -1,11 +1,12 @@
 /**
- * Gives the jobs that have a `runAt` their places in the line, so that those of one date keep their order (QJ3).
+ * Gives the jobs that have a `runAt` their places in the wait queue, so that jobs with the same date keep their order
+ * (QJ3).
  *
- * The line sorts by stamps, which consist of a due time, a revision and a position. The due time is in log time, the
- * cluster's clock for delays. An `append` would get it from a duration, so it would differ by how long each write was
- * under way. Instead, the queue stores one offset between dates and log time, with which all clients compute the same
- * due time for a date. The revision is that of a small write before the jobs' own. No other job can have that
- * revision, and each later call gets a higher one.
+ * The wait queue is sorted by stamps, which consist of a due time, a revision and a position. The due time is in log
+ * time, the cluster's clock for delays. An `append` computes the due time from a duration, so two jobs for 09:00 would
+ * get different due times, depending on how long each write was in flight. Instead, the queue stores one offset between
+ * dates and log time, from which all clients compute the same due time for a date. The revision comes from a small
+ * write before the write of the jobs. No other job can have that revision, and each later call gets a higher revision.
  */
 import { type KeyValueEntry, limits, type Revision } from "@aspenjs/kv";
 import { formatStamp, stampOf } from "@aspenjs/kv/internal";
@@ -22,7 +23,10 @@ import { type AnyQueue, JSON_CODEC, type NewJob } from "../queue-parts.ts";
  * their date. Raising it keeps the order, so it is raised whenever it would make a job early.
  */
 const LATE_MS_MAX = 500;
-/** The duration of a probe adds to the offset. So a slower probe than this is repeated before its offset is stored. */
+/**
+ * A probe that takes longer than this is repeated before its offset is stored, because its duration is an error in the
+ * offset.
+ */
 const PROBE_MS_MAX = 25;
 const PROBES_MAX = 3;
 
@@ -33,7 +37,7 @@ interface StoredOffset {
   readonly untilMs: number;
 }
 
-/** What one small write has found out. */
+/** The result of a probe, which is a small write that measures the log time. */
 interface Probe {
   readonly revision: Revision;
   readonly logTimeMs: number;
@@ -60,7 +64,8 @@ async function stampsOf(jobs: readonly NewJob[], options: WaitOptions): Promise<
   const [{ queue }] = jobs as [NewJob];
   const lastDateMs = jobs.reduce((lastMs, { stored }) => Math.max(lastMs, stored.header.runAt ?? 0), 0);
   const agreed = await agreeOnOffset(queue, lastDateMs, options).catch((error: unknown) => {
-    // A full store may still take the jobs, if their transaction frees as much. They then get their stamps from it.
+    // A full store may still accept the jobs, if their transaction frees as much space as it uses. The store then
+    // chooses their stamps.
     if (isFull(error)) return undefined;
     throw error;
   });

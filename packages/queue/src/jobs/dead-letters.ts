@@ -87,8 +87,8 @@ async function retryCommand(
   const compares = [exists(entry.key), isEmpty(queue.keys.idPrefix(id))];
   const failures = repeatFailedSteps && origin !== undefined ? await readFailureKeys(queue, origin, call) : [];
   const deletions = failures.map((key): TransactionOperation => ({ kind: "delete", key }));
-  // One transaction cannot delete thousands of keys, so the surplus is deleted first. Those writes also require that the
-  // job is still dead and its id is free, so a retry that is refused deletes nothing.
+  // One transaction cannot delete thousands of keys, so the surplus is deleted first. Those writes also require that
+  // the job is still dead and its id is free, so a retry that is rejected deletes nothing.
   while (deletions.length > DELETIONS_MAX) {
     await queue.context.store.write(transaction(deletions.splice(0, DELETIONS_MAX), compares), call);
   }

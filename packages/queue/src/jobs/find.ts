@@ -29,15 +29,15 @@ import { successorsPrefix } from "./job-steps.ts";
 import { readSuspension } from "./suspensions.ts";
 
 /**
- * How many rounds a search for a job makes. A round misses a job only if that is moved back to the queue meanwhile,
- * because its worker has closed or crashed.
+ * How many passes a search makes over the places where a job can be. A pass misses a job only if the job is moved back
+ * to the wait queue meanwhile, because its worker has closed or crashed.
  */
 const PASSES_MAX = 5;
 
 export interface Found extends StoredJob {
   readonly id: string;
   readonly entry: KeyValueEntry;
-  /** The record of a job that rests in its worker. The header then comes from it. */
+  /** Is set if the job is suspended in its worker's memory. The header then comes from this record. */
   readonly suspensionRecord?: KeyValueEntry;
 }
 
@@ -127,8 +127,8 @@ interface Search {
 }
 
 /**
- * Looks for a job that has not ended. It tries the keys in the order in which a job moves through them: blocked by its
- * group, waiting, and active.
+ * Searches for a job that has not ended. It tries the keys in the order in which a job moves through them: blocked by
+ * its group, waiting, and active.
  */
 export async function searchJob(queue: Subject, id: string, options?: WaitOptions): Promise<Search> {
   const { context, keys } = queue;
@@ -147,7 +147,7 @@ export async function searchJob(queue: Subject, id: string, options?: WaitOption
     ) {
       return {};
     }
-    // If a retry has given the job a new key, the count of rounds starts again.
+    // If a retry has given the job a new key, the count of passes starts again.
     if (idEntry?.key !== missing?.idEntry.key) pass = 0;
     if (revision === lastRevision || pass === PASSES_MAX) return missing === undefined ? {} : { missing };
     lastRevision = revision;

@@ -112,7 +112,7 @@ export async function listState<Job, Result>(
   }
   const reverse = state === "completed" || state === "cancelled";
   const entries: KeyValueEntry[] = [];
-  // A job that rests in its worker is listed by its record, and is skipped among the active ones.
+  // A job that is suspended in memory is listed by its suspension record, and is skipped among the active jobs.
   const spans = [
     ...(await spansOf(queue, state, call)),
     ...(state === "delayed" ? [spanOf(suspensionsPrefix(keys))] : []),

@@ -29,7 +29,7 @@ export async function followJobs(context: Context, signal: AbortSignal | undefin
   const any = new AnySignal(signal);
   const link = HANDLER_SCOPE.getStore()?.link;
   const refuse = (reason: AspenError): void => {
-    // A handler whose job goes on would take the rejection for a failure of the awaited job.
+    // Spare a handler that is still running, because it would mistake the rejection for a failure of the awaited job.
     if (link?.handler?.deref()?.signal.aborted !== false) any.abort(reason);
   };
   pending.add(refuse);

@@ -32,7 +32,7 @@ export async function applyAge(
   if (oldest === undefined) return Infinity;
   const { leaseId } = oldest;
   const life = leaseId === undefined ? undefined : (await store.getLease({ leaseId }, options)).lease;
-  // The oldest job has expired since the scan, so the caller should look again.
+  // The oldest job has expired since the scan, so the caller should call again at once.
   if (leaseId !== undefined && life === undefined) return 0;
   const { ttlMs = Infinity, remainingMs = Infinity } = life ?? {};
   if (ttlMs === ageMs) return remainingMs;

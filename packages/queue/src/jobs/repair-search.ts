@@ -110,7 +110,7 @@ async function searchIfSmall(queue: AnyQueue, report: Report, options: WaitOptio
   return true;
 }
 
-/** Looks for the job of each id on one page. @returns the start of the next page, if there is one */
+/** Checks that each id on one page still has its job. @returns the start of the next page, if there is one */
 async function searchIds(
   queue: AnyQueue,
   start: string,
@@ -129,7 +129,10 @@ async function searchIds(
   return isTruncated ? entries.at(-1)?.key : undefined;
 }
 
-/** Whether the job of an id is where nearly all jobs of a backlog are. That is much cheaper than a full search. */
+/**
+ * Whether the job of an id is in the wait queue or blocked by its group, as nearly all jobs of a backlog are. This
+ * check is much cheaper than a full search.
+ */
 async function isWaiting(queue: AnyQueue, { key, value }: KeyValueEntry, options: WaitOptions): Promise<boolean> {
   const { keys } = queue;
   const { priority, group } = jobOf(value).header;

@@ -71,7 +71,7 @@ async function planOwnJob(job: NewJob, options: WaitOptions): Promise<JobPlan> {
   const { queue, id, stored, steps, isOnce } = job;
   const [step] = steps;
   assert(id !== undefined && step?.kind === "transaction", "a job with an id is added by a nested transaction");
-  // A successor enters the line without any check, so it can neither wait for a group nor be refused by `once`.
+  // A successor enters the wait queue without any check, so it can neither wait for a group nor be rejected by `once`.
   const mayWait = stored.header.group === undefined && !isOnce;
   const plan = { steps: mayWait ? [{ ...step, failure: asSuccessor(job, id, { isSelfAdded: true }) }] : steps };
   const successor = await findSuccessor(queue, id, options);
@@ -100,7 +100,7 @@ async function planJob(job: NewJob, options: WaitOptions): Promise<JobPlan> {
     const { compares, success } = await guarded(queue, found, removalOf(queue, found), options);
     return { compares, removal: success, isBlocked: found.entry.key.startsWith(keys.blocked), steps };
   }
-  // A job that was added without an id has not reserved the generated one, and its end releases no successor.
+  // A job that was added without an id has no key under `job-ids/`, and no successor is queued when it ends.
   const isReserved = found.header.id !== undefined;
   const compares = [isReserved ? ({ ...isFree, operator: ">" } as const) : isFree];
   if (replace === "next") return { compares, steps: isReserved ? [transaction(asSuccessor(job, id))] : steps };
@@ -143,7 +143,7 @@ function firstBatchOf(jobs: readonly NewJob[]): NewJob[] {
 
 type AddResult = AddedJob | { readonly error: unknown };
 
-/** Adds a job again if it was refused only because a lost job had its id. */
+/** Adds a job again if it was rejected only because a lost job had its id. */
 async function afterRepair(job: NewJob, added: AddedJob): Promise<AddResult[]> {
   if (added.isAdded || job.replace !== undefined) return [added];
   return deadLetterIfLost(job.queue, added.id).then(

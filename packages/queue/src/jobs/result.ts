@@ -37,7 +37,7 @@ export async function awaitResult<Result>(queue: AnyQueue, id: string, options?:
   });
 }
 
-/** Follows a job to its end. It watches the job's key, and looks for the job again whenever that key has changed. */
+/** Waits until a job ends. It watches the job's key, and searches for the job again whenever that key changes. */
 class AwaitedJob implements Follower {
   ended: Awaited<ReturnType<typeof findEnded>>;
   /** The revision of the job's key when it was last seen before its end, or 0 if it never was. */
@@ -82,7 +82,10 @@ class AwaitedJob implements Follower {
     return true;
   }
 
-  /** Compares the parts of a job that never change, because its key does with each claim and retry. */
+  /**
+   * Whether this job is the predecessor. It compares the fields that never change, because a job's key changes with
+   * each claim and retry.
+   */
   #isPredecessor(job: StoredJob | undefined): boolean {
     if (job === undefined || this.predecessor === undefined) return false;
     const { header, payload } = this.predecessor;

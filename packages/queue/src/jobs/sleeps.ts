@@ -12,8 +12,8 @@ import type { Found } from "./find.ts";
 type Sleeps = NonNullable<JobInfo["sleeps"]>;
 
 /**
- * Returns the sleeps for which a job was put in the line. The list is empty if it waits only for the retry of a step, and
- * `undefined` if it is there for another reason.
+ * Returns the sleeps for which a job was put into the wait queue. The list is empty if the job waits only for the retry
+ * of a step. It is `undefined` if the job is in the wait queue for another reason, such as a delay.
  */
 export async function sleepsInWaitQueue(
   queue: Subject,

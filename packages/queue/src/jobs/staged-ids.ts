@@ -16,7 +16,10 @@ import { isEmpty, nearStamp, NO_BYTES, prefixRange, type QueueKeys, stampIn } fr
 import type { AnyQueue, NewJob } from "../queue-parts.ts";
 import type { JobsPlan } from "./replace.ts";
 
-/** How many items of a transaction are kept free for the end of the handler's own job, and for the worker's turn. */
+/**
+ * How many items of a transaction are kept free for the end of the handler's own job, and for the worker's own checks
+ * and claims.
+ */
 const SPARE_ITEMS = 50;
 
 type Steps = readonly TransactionOperation[];
@@ -93,7 +96,7 @@ async function begin({ context }: AnyQueue, folder: string, options: WaitOptions
 /**
  * Replaces each `append` of a job, and the next one, which is that of its id, by a `set`. Jobs with ids of their own
  * are included, so that all jobs keep the order of their calls.
- * @param stampFor returns `undefined` for a step that puts no job into a line
+ * @param stampFor returns `undefined` for a step that puts no job into a wait queue
  */
 function withChosenStamps(steps: Steps, stampFor: (step: AppendStep) => string | undefined): Steps {
   let jobStamp: string | undefined;

@@ -1,6 +1,6 @@
 /**
- * Reads successors. A successor is a job that waits outside of the line until its predecessor, the job that has its id,
- * has ended. `job-steps.ts` has the steps that store and release it.
+ * Reads successors. A successor is a job that waits outside of the wait queue until its predecessor, the job that has
+ * its id, has ended. `job-steps.ts` has the steps that store and release it.
  */
 import type { KeyValueEntry, Revision } from "@aspenjs/kv";
 import type { WaitOptions } from "@aspenjs/store-kit";

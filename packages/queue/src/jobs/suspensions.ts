@@ -1,6 +1,7 @@
 /**
- * Reads the records of resting jobs. Such a job sleeps in the memory of its worker, so its key lies among the active
- * ones. Its record under `rests/` makes every call treat it as delayed (QW7). Nothing here writes.
+ * Reads suspension records. A job that is suspended in its worker's memory, as during a sleep of 10 s, keeps its key
+ * among the active jobs. Its suspension record under `rests/` makes every call treat the job as delayed (QW7). Nothing
+ * here writes.
  */
 import type { KeyValueEntry } from "@aspenjs/kv";
 import type { WaitOptions } from "@aspenjs/store-kit";

@@ -62,7 +62,8 @@ async function wakeInWorker(wake: Wake, found: Found): Promise<Steps | boolean> 
   const endsOnlyWaits = typeof wake.sleep === "string" || (suspensionRecord !== undefined && waits.length > 0);
   const notices = [...(endsOnlyWaits ? [] : [ofSnooze]), ...(waits.length === 0 ? [] : [ofWaits])];
   const sets = notices.map((key) => ({ kind: "set", key, value: NO_BYTES, ttlMs: WAKE_TTL_MS }) as const);
-  // Writing the record of a resting job raises its version, which tells the worker to read the notices (QW7).
+  // Rewriting a suspension record raises its version, which tells the worker to read the job's keys under `wakes/`
+  // (QW7).
   const touch =
     suspensionRecord === undefined
       ? []
@@ -90,7 +91,7 @@ async function wakeInWaitQueue(wake: Wake, found: Found, isInGroup: boolean): Pr
   if (sleeps === undefined) return waits.length > 0 ? markingSteps(wake, waits) : !isNamed;
   const ended = sleeps.find(({ name }) => (sleep ?? name) === name);
   if (ended !== undefined || waits.length > 0) return [...(await markingSteps(wake, waits)), ...makeDue(ended?.name)];
-  // The suspended handler may still be at work, and about to snooze. `takeBack` looks for this key.
+  // The suspended handler may still be doing untracked work, and be about to snooze. `takeBack` reads this key.
   return !isNamed && [{ kind: "set", key: wokenKey(keys, header.origin ?? ""), value: NO_BYTES }, emptyMove(keys)];
 }
 

@@ -16,7 +16,7 @@ export type NextOccurrence = (afterMs: number) => number | undefined;
  */
 const SYNTAX = { fixedTimeRule: "no-wildcard", sloppyRanges: true } as const;
 
-/** The name of each field in a refusal, and the values that it takes. */
+/** The name of each field in an error message, and the values that the field accepts. */
 const FIELDS: Readonly<Record<CronField, readonly [name: string, values: string]>> = {
   second: ["second", "0 to 59"],
   minute: ["minute", "0 to 59"],

@@ -1,9 +1,10 @@
 /**
- * Adds the jobs of a queue's schedules when the clocks of the cluster say so. Any number of processes may do it at
+ * Adds the jobs of a queue's schedules when they are due by the cluster's clocks. Any number of processes may do so at
  * once.
  *
- * A scheduler watches the schedules, and so keeps the process alive. A script that only defines schedules with a lazy
- * client must be able to end. So until such a client has a worker, its scheduler polls, on timers that hold nothing.
+ * A scheduler watches the schedules, and a watch keeps the process alive. But a script that only defines schedules with
+ * a lazy client must be able to exit. So until such a client has a worker, its scheduler polls instead, with timers
+ * that do not keep the process alive.
  *
  * Invariants
  * QC1  Jobs are added in the transaction that moves their schedule past their occurrences, and only if the schedule is
@@ -32,9 +33,11 @@ import { AHEAD_MS_MAX, type occurrencesOf, sharedOccurrences } from "./occurrenc
 import { noScheduleError, scheduleOf } from "./stored-schedule.ts";
 import { Timetable } from "./timetable.ts";
 
-/** The longest sleep between two looks at the time. Timers do not notice when the cluster's clocks are set. */
+/**
+ * The longest time between two readings of the clock. A timer alone would not notice when the cluster's clocks are set.
+ */
 const TIMER_MS_MAX = 600_000;
-/** How often a scheduler without a watch looks for schedules that other processes have defined. */
+/** How often a scheduler without a watch polls for schedules that other processes have defined. */
 const POLL_MS = 60_000;
 const IN_MEMORY_MS = 10;
 /**
@@ -106,7 +109,7 @@ class Scheduler {
     const { context } = parts;
     this.users = users;
     this.isPolling = shouldPoll(parts, users);
-    // The client's own background timers would not do, because they rest while an idle client is disconnected.
+    // The client's background timers cannot be used, because they stop while an idle client is disconnected.
     const clock = { ...context.clock, ...BACKGROUND_CLOCK };
     this.#timing = this.isPolling ? { clock, retryClock: clock, random: context.random } : context;
     this.#parts = parts;
@@ -200,7 +203,7 @@ class Scheduler {
     const { store } = this.#parts.context;
     const { clock } = this.#timing;
     const { signal } = this.#stopping;
-    // The wall clock of a test moves only with its timers, so there is no need to look at it in between.
+    // The wall clock of a test moves only with its timers, so there is no need to poll it in between.
     const sleepMsMax = clock.still === undefined ? TIMER_MS_MAX : Infinity;
     const timers = timersAcrossSuspend(clock);
     while (this.isRunning) {
@@ -268,7 +271,8 @@ class Scheduler {
       await this.#write(transaction(sent));
     } catch (error) {
       if (!AspenError.isCode(error, "invalid_request")) throw error;
-      // The schedules are sent again one by one, so that one that the store refuses does not stop the others.
+      // The schedules are sent again one by one, so that a schedule which the store rejects does not stop the other
+      // schedules.
       if (sent.length === 1) this.#report(error);
       else for (const each of sent) await this.#send([each]);
     }

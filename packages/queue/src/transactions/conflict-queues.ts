@@ -1,11 +1,13 @@
 /**
- * Lines up those transactions of one client that have conflicted on a key, a prefix or a job. If all of them tried again
- * at once, only one would succeed in each round, and the number of runs would grow with the square of theirs. The lines
- * only save work: each commit still checks what it has read.
+ * Makes those transactions of one client run one after another that have conflicted on a key, a prefix or a job. Each
+ * contested name has a wait queue. If 100 conflicting transactions all retried at once, only one would succeed each
+ * time, and their functions would run about 5,000 times in all. The wait queues only save work: each commit still
+ * checks what its transaction has read.
  *
  * Invariants
- * QT8  A transaction waits in one line, and holds no other meanwhile. Once it runs, it holds up the next for at most
- *      `FRONT_TIMEOUT_MS`, so a function that is slow, or awaits another transaction, cannot stop a line.
+ * QT8  A transaction waits in one wait queue, and blocks no other meanwhile. Once it runs, it delays the next
+ *      transaction for at most `FRONT_TIMEOUT_MS`. So a function that is slow, or awaits another transaction, cannot
+ *      block a wait queue for ever.
  */
 import type { Clock } from "@aspenjs/runtime";
 import { onAbort } from "@aspenjs/runtime/internal";
@@ -25,7 +27,7 @@ interface WaitQueue {
 
 export class ConflictQueues {
   readonly #clock: Clock;
-  /** A line exists only while a transaction is at its front. */
+  /** The wait queues by name. A wait queue exists only while a transaction is at its front. */
   readonly #waitQueues = new Map<string, WaitQueue>();
 
   constructor(context: Context) {
@@ -36,13 +38,16 @@ export class ConflictQueues {
     return this.#waitQueues.size === 0;
   }
 
-  /** Returns a promise for each of these lines that exists, which resolves when the line next moves. */
+  /**
+   * Returns a promise for each of these names that has a wait queue. It resolves when that wait queue next advances.
+   */
   running(names: readonly string[]): Promise<void>[] {
     return this.#find(names).map(({ passed }) => passed);
   }
 
   /**
-   * Calls `attempt` at the front of the longest of these lines, which is the most likely cause of the conflict.
+   * Waits in the longest wait queue of these names, whose name is the most likely cause of the conflict, and calls
+   * `attempt` at its front.
    * @param signal ends the wait, so that `attempt` is called at once
    */
   async run<Value>(names: readonly string[], signal: AbortSignal, attempt: () => Promise<Value>): Promise<Value> {
@@ -52,7 +57,8 @@ export class ConflictQueues {
     try {
       return await attempt();
     } catch (error) {
-      // In an outage all run at once, because a long line would otherwise take minutes to fail.
+      // In an outage all waiting transactions run at once, because they would otherwise time out one by one, for
+      // minutes.
       if (isOutage(error) && !signal.aborted) {
         for (const { waiting } of this.#find(names)) for (const resume of waiting) resume(false);
       }
@@ -62,7 +68,10 @@ export class ConflictQueues {
     }
   }
 
-  /** Holds the line that was reached, and a new one for each name without a line. Returns a function that passes them on. */
+  /**
+   * Takes the front of the wait queue that was reached, and creates a wait queue for each name that has none.
+   * @returns a function that lets the next transaction in each of these wait queues run
+   */
   #hold(names: readonly string[], reached: WaitQueue | undefined): () => void {
     const { promise: passed, resolve } = Promise.withResolvers<void>();
     const held: WaitQueue[] = reached === undefined ? [] : [Object.assign(reached, { passed })];
@@ -90,7 +99,7 @@ export class ConflictQueues {
   }
 }
 
-/** Waits in the line. Resolves with `false` if the wait ends before the front is reached. */
+/** Joins the wait queue. Resolves with `true` at its front, or with `false` if the wait ends before that. */
 function reachFront({ waiting }: WaitQueue, signal: AbortSignal): Promise<boolean> {
   if (signal.aborted) return Promise.resolve(false);
   return new Promise((resolve) => {

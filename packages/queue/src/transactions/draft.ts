@@ -3,7 +3,7 @@
  *
  * Invariants
  * QT1  `compares` hold only if every read, a scan included, would still return the same entries.
- * QT2  After `end`, the draft refuses every call: a change that came too late must not be lost silently.
+ * QT2  After `end`, the draft rejects every call: a change that came too late must not be lost silently.
  */
 import {
   compareKeys,
@@ -34,9 +34,9 @@ const encoder = new TextEncoder();
 export class Draft {
   readonly context: Context;
   readonly compares: TransactionCommand["compares"][number][] = [];
-  /** Is called before each change, and may refuse it by throwing. */
+  /** Is called before each change, and may reject it by throwing. */
   onChange: (() => void) | undefined;
-  /** Is called before each read, with its key or prefix, and may refuse it by throwing. */
+  /** Is called before each read, with its key or prefix, and may reject it by throwing. */
   onRead: ((name: string) => void) | undefined;
   /** In a handler's transaction, this is the id prefix of the job that ends with the commit. */
   ending: string | undefined;
@@ -88,7 +88,7 @@ export class Draft {
   }
 
   /**
-   * Ends the draft, which then refuses all calls.
+   * Ends the draft, which then rejects all calls.
    * @returns the operations that apply its changes
    */
   end(): TransactionOperation[] {

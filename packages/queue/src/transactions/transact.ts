@@ -83,7 +83,7 @@ export async function transact<Value>(
   }
 }
 
-/** Adds the prefix of the context's namespace, because all namespaces of a client share their lines. */
+/** Adds the prefix of the context's namespace, because all namespaces of a client share their wait queues. */
 function wholeNames(context: Context, names: readonly string[]): string[] {
   const { prefix } = context.keyspace;
   return names.map((name) => prefix + name);
@@ -110,7 +110,7 @@ async function runOnce<Value>(
   }
   const steps = draft.end();
   if (kind === "first" && !waitQueues.isEmpty) {
-    // Without this wait, a loop of new transactions could win against those in the line every time.
+    // Without this wait, a loop of new transactions could win against the transactions in a wait queue every time.
     const rivals = waitQueues.running(wholeNames(draft.context, draft.contested()));
     if (rivals.length > 0) await Promise.allSettled([unlessAborted(Promise.all(rivals), deadline.forWait())]);
   }
@@ -147,7 +147,7 @@ async function commit(draft: Draft, steps: readonly TransactionOperation[], term
 
 /**
  * Plans the draft's jobs, and writes them with its other changes. The conditions of the plan are nested in those of the
- * reads, so that the answer shows which have failed (QT7).
+ * reads, so that the response shows which conditions have failed (QT7).
  */
 async function writePlanned(
   draft: Draft,

@@ -44,7 +44,7 @@ export interface TransactOptions extends WaitOptions {
   readonly guard?: Compare;
   /**
    * After this time, a conflict fails the call with `conflict` instead of running the function again. Default: 60,000.
-   * If it is given, a request that is still unanswered then fails the call with `timeout`. Each request gets at least a
+   * If it is given, a request that has no response yet then fails the call with `timeout`. Each request gets at least a
    * second, or `deadlineMs` if that is less.
    */
   readonly deadlineMs?: number;

@@ -173,7 +173,7 @@ export class Attempt<Job> implements RunHost {
     if (!isAsleep) this.#abort(reason);
   }
 
-  /** Fails the attempt because the cluster has refused the handler's transaction or result. */
+  /** Fails the attempt because the cluster has rejected the handler's transaction or result. */
   failRejected(error: unknown): void {
     this.#fail(this.handler?.draft?.explain(error) ?? error);
   }
@@ -334,7 +334,10 @@ export class Attempt<Job> implements RunHost {
     this.#host.tell({ kind: "handlerEnded", job: this });
   }
 
-  /** Ends the time limit and the trial of a job that will rest in the worker. Both begin anew when it goes on. */
+  /**
+   * Ends the time limit and the isolated run of a job that will wait in the worker's memory. Both restart when the job
+   * continues.
+   */
   #leaveRun(): void {
     this.#clearTimers();
     this.#crashRecords?.leaveIsolatedRuns();

@@ -17,8 +17,8 @@ import type { Claim } from "./outcomes.ts";
  */
 const CLAIMED_VERSION = 2;
 /**
- * After this many crashes a job is suspected of causing them. One is not enough, because most crashes are no job's
- * fault.
+ * After this many crashes a job is a possible poison job, one that crashes its process. A single crash is not enough,
+ * because most crashes are no job's fault.
  */
 const POISON_CRASHES_MIN = 2;
 

@@ -1,6 +1,6 @@
 /**
- * Keeps the count of crashes in the header of a claimed job. After repeated crashes, it schedules a trial, which is a
- * run with no other such job beside it (QA1).
+ * Keeps the count of crashes in the header of a claimed job. After repeated crashes, it schedules an isolated run,
+ * during which the client runs no other job that was in a crash (QA1).
  */
 import type { TransactionOperation } from "@aspenjs/kv";
 import { isFull } from "../full-store.ts";

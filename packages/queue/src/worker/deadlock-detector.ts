@@ -1,6 +1,7 @@
 /**
- * Reports a worker whose handlers have made no progress for a minute (QW12). It only reports, and never changes what
- * runs, because slow work looks the same as handlers that wait for each other.
+ * Reports a possible deadlock: a worker whose handlers have made no progress for a minute (QW12). For example, all
+ * slots may be held by parents that await children in the same queue. It only reports, and never changes what runs,
+ * because slow work cannot be told apart from handlers that wait for each other.
  */
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
 import type { Suspension } from "@aspenjs/steps/internal";
@@ -51,7 +52,7 @@ export class DeadlockDetector<Job extends WatchedJob> {
     if (this.#state.kind === "unwatched" || this.#state.kind === "timedOut") this.#awaitTimeout();
   }
 
-  /** Call it when code of a handler will never go on, and so never frees what it holds. */
+  /** Call it when a handler is abandoned in the middle of a wait, and so never releases a limiter that it may hold. */
   noteHandlerLeft(): void {
     this.#host.pool.withLeftHandlers.add(this.#host.parts.queue.keys.prefix);
   }
@@ -79,7 +80,10 @@ export class DeadlockDetector<Job extends WatchedJob> {
     this.check();
   }
 
-  /** A slow handler alone is no problem. It is reported only if another one, which cannot go on, could hold it up. */
+  /**
+   * Returns the likely cause of the missing progress. A slow handler alone is not reported, but only if another
+   * handler, which cannot continue, could be blocking it.
+   */
   #findProblem(): keyof typeof PROBLEMS | undefined {
     const { core, pool, parts } = this.#host;
     const activities = core.slotHolders.map((job) => (core.hasHandler(job) ? job.handler?.activity : undefined));

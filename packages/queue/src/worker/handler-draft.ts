@@ -2,7 +2,7 @@
  * The `tx` of a handler, which must not be used inside a step.
  *
  * QT6  A later run skips a stored step, and so would commit without checking what that step has read through `tx`. Such
- *      a read is therefore refused. While steps run in parallel, it is not known whose read it is. Those steps store
+ *      a read is therefore rejected. While steps run in parallel, it is not known whose read it is. Those steps store
  *      the names of these reads, and a run that skips them may commit only if it has made the same reads itself.
  */
 import type { DurableRun, JournalEntry } from "@aspenjs/steps/internal";
@@ -70,7 +70,10 @@ export class StepGuard {
   }
 }
 
-/** A draft during whose reads the job is not suspended, and learns of no ending. Its jobs get derived ids (QI2). */
+/**
+ * The draft behind a handler's `tx`. While one of its reads is in flight, the job is not suspended and no step or sleep
+ * settles. The jobs that it adds get derived ids (QI2).
+ */
 export class HandlerDraft extends Draft {
   readonly #guard: StepGuard;
   readonly #parent: Parent;

@@ -81,7 +81,7 @@ export class HandlerRun<Job> implements DurableHost {
   #misuses: unknown[] | undefined;
   /** Whether the handler has called `snooze` or misused a step, so that no further step may run. */
   #isStopped = false;
-  /** The errors that make the job dead: those that `fail` has thrown, and the refusals of steps. */
+  /** The errors that make the job dead: errors that `fail` has thrown, and errors for a misused step. */
   #fatalErrors: Map<unknown, "failed" | "refused"> | undefined;
   /** How many results of jobs in its own queue the handler awaits. */
   #awaitedChildren = 0;
@@ -207,7 +207,7 @@ export class HandlerRun<Job> implements DurableHost {
 
   fail(reason: unknown): never {
     const [error, step] = [asError(reason), currentStep(this.link)];
-    // The job has gone on without a step's attempt that has timed out, so that attempt must not end the job.
+    // If this attempt of the step has timed out, the job has continued without it, so its `fail` must not end the job.
     if (step?.isTimedOut) throw error;
     if (step !== undefined) step.hasFailed = true;
     this.#decision ??= { kind: "fail", error: reason };
@@ -229,7 +229,10 @@ export class HandlerRun<Job> implements DurableHost {
     this.#steps.noteHold(acquiring);
   }
 
-  /** Reports another path now, because the job's next run may be weeks away, or may never come. */
+  /**
+   * Reports now if the run has left out finished steps, because the job's next run may be weeks away, or may never
+   * come.
+   */
   checkPath(): void {
     if (this.#durable?.path.hasAdvanced === true) this.#durable.path.check(this.#durable.journal);
   }
@@ -342,7 +345,8 @@ export class HandlerRun<Job> implements DurableHost {
       !this.#isFromFail(thrown.error) &&
       this.#steps.path.hasFailedWith(thrown.error);
     if (isSecond) this.report(thrown.error);
-    // `dead.retry` goes on behind a refused step. It repeats a step that has called `fail` by the usual rule (QW6).
+    // `dead.retry` continues after a misused step, and does not repeat it. A step that has called `fail` is repeated by
+    // the usual rule (QW6).
     const refusals = [...(this.#fatalErrors ?? [])].flatMap(([error, kind]) => (kind === "refused" ? [error] : []));
     const errors = thrown === undefined ? refusals : [thrown.error, ...refusals];
     const sequel = await this.#steps.prepareNextRun(end.kind === "fail" ? { kind: "fail", errors } : end);
@@ -362,7 +366,7 @@ export class HandlerRun<Job> implements DurableHost {
   }
 
   /**
-   * Makes the handler's context refuse further calls.
+   * Makes the handler's context reject further calls.
    * @returns the operations that apply the changes of `tx`
    */
   #end(): TransactionOperation[] {

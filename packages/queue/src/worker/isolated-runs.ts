@@ -1,16 +1,16 @@
 /**
  * Finds the job that crashes its process, among the jobs of all workers of one client.
  *
- * A crash does not say which job has caused it, and most crashes are no job's fault. Making every job dead whose last
- * attempt was in a crash would lose the innocent ones. So a job that comes back from one crash simply runs again. A job
- * that was in two is a suspect. Suspects start one after the other, and each such run is called a trial. The store
- * marks a trial as isolated while no other job from a crash runs beside it. Only a crash during an isolated trial can
+ * A crash does not show which job caused it, and most crashes are no job's fault. If every job became dead whose last
+ * attempt was in a crash, innocent jobs would be lost. So a job that comes back from one crash simply runs again. A job
+ * that was in two crashes is a possible poison job. Possible poison jobs start one after the other. While no other job
+ * from a crash runs beside such a job, its header marks the run as isolated. Only a crash during an isolated run can
  * make a job dead.
  *
- * A suspect may run for ever, or wait for another one. So the next suspect waits only for a limited time. It then
- * removes the mark of the running trial, and starts beside it. That time grows with each crash, and after a crash the
- * suspect that had started last goes first. So the guilty job eventually has a trial that is first and long enough.
- * Jobs that are not suspects never wait.
+ * A possible poison job may run for ever, or wait for another such job. So the next job waits only until a timeout. It
+ * then removes the mark of the running job, and starts beside that job. The timeout grows with each crash: with a
+ * `ttlMs` of 10 s, it is 1 s after two crashes and 8 s after three. After a crash, the job that had started last goes
+ * first. So the real poison job eventually gets an isolated run that is long enough. Other jobs never wait.
  */
 import type { CancelTimer, Clock } from "@aspenjs/runtime";
 import { TIMER_MS_MAX } from "@aspenjs/runtime/internal";
@@ -41,7 +41,7 @@ export interface CrashedJob {
 
 export class IsolatedRuns {
   readonly #clock: Clock;
-  /** The jobs from repeated crashes that wait for their turn to run. The last element starts next. */
+  /** The possible poison jobs that wait for their isolated runs. The last element starts next. */
   readonly #waiting: CrashedJob[] = [];
   /** The jobs from a crash whose handlers run or are about to start, with their start times. */
   readonly #running = new Map<CrashedJob, number>();
@@ -62,8 +62,8 @@ export class IsolatedRuns {
 
   /**
    * Registers a job from a crash before its handler starts.
-   * @returns `isIsolated` if the job is a suspect and no other job from a crash runs; and `ready`, which the job must
-   * await, because an earlier job must first lose its mark as isolated
+   * @returns `isIsolated` if the job is a possible poison job and no other job from a crash runs; and `ready`, which
+   * the job must await, because the run of an earlier job must first lose its mark as isolated
    */
   begin(
     crashedJob: CrashedJob,

@@ -60,7 +60,7 @@ export class JobData implements JournalStore {
     return this.#journalRead === undefined ? this.#host.claimed.job.header.asleep : this.#journalRead.sleptOut;
   }
 
-  /** Has the job's outcome delete these records of the journal. */
+  /** Makes the transaction that stores the job's outcome also delete these records of the journal. */
   deleteWithOutcome(paths: readonly string[]): void {
     for (const key of paths.map((path) => this.#prefix + path)) this.#unstored.set(key, { kind: "delete", key });
   }

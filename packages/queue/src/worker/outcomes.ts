@@ -37,8 +37,8 @@ export interface Outcome {
    */
   readonly endsTransaction?: boolean;
   /**
-   * Is set if the steps depend on jobs that `tx` replaces, or on the record of a rest. It reads those again, and returns
-   * the outcome to send.
+   * Is set if the steps depend on jobs that `tx` replaces, or on a suspension record. It reads those keys again, and
+   * returns the outcome to send.
    */
   readonly replan?: (signal: AbortSignal) => Promise<Outcome>;
 }
@@ -96,7 +96,8 @@ export function completed<Job>(
 
 /**
  * Combines the end of a job with the changes of its handler's `tx` into one step, which fails if what `tx` has read has
- * changed. The conditions of the plan are nested in that step, so that the answer shows which have failed (QT7).
+ * changed. The conditions of the plan are nested in that step, so that the response shows which conditions have failed
+ * (QT7).
  */
 export function committed(done: Outcome, changes: JobsPlan, reads: TransactionCommand["compares"]): Outcome {
   const { removals, steps, compares } = changes;

@@ -1,8 +1,9 @@
 /**
- * What happens to a claimed job while its handler waits, and how `wake` ends that.
+ * Holds a claimed job while its handler waits, and ends the wait at its deadline or after a `wake`.
  *
- * A suspended job rests in the worker, or goes back into the line. SPEC.md has the table under "Suspension".
- * A job also stays in the worker if a full store has no room for its retry or snooze.
+ * A suspended job either stays in the worker's memory or goes back into the wait queue. For example, it stays for a
+ * sleep of 10 s, and goes back for a sleep of an hour. The specification of `@aspenjs/steps` has the table under
+ * "Suspension". A job also stays in memory if a full store has no room for its retry or snooze.
  */
 import type { Compare, TransactionOperation } from "@aspenjs/kv";
 import type { CancelTimer } from "@aspenjs/runtime";
@@ -24,13 +25,16 @@ const EARLY_RETURNS_MAX = 3;
 
 type State =
   | { readonly kind: "none" }
-  /** A full store has refused the job's retry or snooze. */
+  /** A full store has rejected the job's retry or snooze. */
   | { readonly kind: "parked"; readonly cancelTimer: CancelTimer }
   /** `isOverdue` means that the wait has ended, perhaps by a wake, and that only a paused queue holds the job. */
   | { readonly kind: "inMemory"; readonly suspension: Suspension; readonly isOverdue?: true; cancelTimer?: CancelTimer }
-  /** The rest is over, and the job needs a slot. `isSelfWoken` means that the handler has gone on by itself. */
+  /**
+   * The wait is over, and the job needs a slot. `isSelfWoken` means that the handler has continued before its deadline,
+   * without a `wake`.
+   */
   | { readonly kind: "due"; readonly suspension: Suspension; readonly isSelfWoken: boolean }
-  /** The suspension is on its way into the line. */
+  /** The outcome that puts the job back into the wait queue is not stored yet. */
   | { readonly kind: "leaving"; readonly suspension: Suspension; readonly mark: string; readonly isSelfWoken: boolean }
   | { readonly kind: "left"; readonly mark: string };
 
@@ -50,7 +54,7 @@ export interface PausesHost<Job, Attempt> {
   readonly transactions: { untilResumed(): Promise<void> };
   readonly suspensions: SuspensionRecords;
   tell(event: WorkerEvent<Attempt>): void;
-  /** Gets a suspended job back from the line, because its handler has gone on. */
+  /** Takes a suspended job back from the wait queue, because its handler has continued. */
   takeBack(attempt: Attempt, mark: string): void;
 }
 
@@ -58,8 +62,8 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
   readonly #host: PausesHost<Job, Attempt>;
   readonly #attempt: Attempt;
   /**
-   * The revision of the last `wake` for this job, and of the last one that has had its effect in this worker. One pair is
-   * for snoozes, and one for the waits in the journal.
+   * `latest` is the revision of the last `wake` for this job, and `used` is the revision of the last `wake` that this
+   * worker has applied. Snoozes and the waits in the journal are tracked separately.
    */
   readonly #snoozeWakes = { latest: 0, used: 0 };
   readonly #waitWakes = { latest: 0, used: 0 };
@@ -86,7 +90,7 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
     return "suspension" in this.#state ? this.#state.suspension : undefined;
   }
 
-  /** @returns whether the job rests in the worker. Otherwise its attempt has ended. */
+  /** Suspends the job. @returns whether the job stays in the worker's memory. Otherwise its attempt has ended. */
   suspend(suspension: Suspension): boolean {
     const { core, suspensions } = this.#host;
     const { claimed, data, logTimeMsMax } = this.#attempt;
@@ -105,7 +109,10 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
     return this.#state.kind === "inMemory";
   }
 
-  /** Ends the rest of a job that has got a slot, and calls `goOn`. In a paused queue, the job rests until `resume`. */
+  /**
+   * Ends the suspension of a job that has got a slot, and calls `goOn`. If the queue is paused, the job stays suspended
+   * until `queue.resume`.
+   */
   resume(goOn: () => void): void {
     const state = this.#state;
     if (state.kind !== "due") return goOn();
@@ -125,7 +132,10 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
     });
   }
 
-  /** Returns the outcome for a resting job of a worker that closes, or `undefined` if it is returned like a running one. */
+  /**
+   * Returns the outcome for a job that is suspended in the memory of a closing worker, or `undefined` if the job is
+   * returned like a running job.
+   */
   closingOutcome(): Outcome | undefined {
     const state = this.#state;
     if (state.kind !== "inMemory" || this.#record === undefined) return undefined;
@@ -141,7 +151,7 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
     return { ...outcome, fallbacks: [steps, ...fallbacks] };
   }
 
-  /** Lets the job wait in the worker, because a full store has refused this outcome. */
+  /** Lets the job wait in the worker, because a full store has rejected this outcome. */
   park({ job }: Outcome): void {
     const state = this.#state;
     if (state.kind === "leaving") return this.#stayUntilDue(state.suspension, state.isSelfWoken || this.#hasWokenWaits);
@@ -149,7 +159,10 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
     this.#state = { kind: "parked", cancelTimer: this.#setTimer(delayMs, () => this.#endWait()) };
   }
 
-  /** The suspended handler has something to do, because its other work has ended or a result has come. */
+  /**
+   * Call it when a suspended handler needs a slot before its deadline, because its untracked work has ended or an
+   * awaited result has arrived.
+   */
   noteSelfWoken(): void {
     const state = this.#state;
     if (state.kind === "inMemory") this.#endWait(true);
@@ -166,7 +179,8 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
       if (!(await record.read()).isLost) return { ...outcome, replan };
       this.#forgetRecord();
       this.#state = { kind: "none" };
-      // The move does nothing, unless the job was only rescued and the worker takes it back before its next turn (QS2).
+      // The move does nothing, unless the job was only rescued and the worker takes it back before its next transaction
+      // (QS2).
       const { key, place } = this.#attempt.claimed;
       return { kind: "returned", steps: [moveOne(key, place)] };
     };

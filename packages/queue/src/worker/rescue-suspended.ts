@@ -1,4 +1,4 @@
-/** Clears up the records of resting jobs that their worker cannot clear up itself. See `jobs/suspensions.ts`. */
+/** Rescues the jobs that were suspended in the memory of a dead worker. See `jobs/suspensions.ts`. */
 import { entriesUnder, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { isFull } from "../full-store.ts";
 import { changeAll, writeAll } from "../jobs/bulk.ts";
@@ -8,7 +8,10 @@ import { isAbsent, isUnchanged, NO_BYTES, prefixRange } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import { snoozed } from "./outcomes.ts";
 
-/** Puts the resting jobs of a dead worker into the line, as it would have done itself. That uses no attempt (QW7). */
+/**
+ * Moves the suspended jobs of a dead worker into the wait queue, as that worker would have done. The jobs lose no
+ * attempt (QW7).
+ */
 export async function rescueSuspended(queue: AnyQueue, worker: string, signal: AbortSignal): Promise<void> {
   const { context, keys } = queue;
   const options = { signal };

@@ -62,8 +62,8 @@ export function rescueJobs(queue: AnyQueue, own: WorkerKeys, signal: AbortSignal
 async function rescue(queue: AnyQueue, worker: string, revision: number, signal: AbortSignal): Promise<void> {
   const { context, keys } = queue;
   poolOf(context).workers.get(worker)?.noteChange(revision);
-  // If the worker belongs to this client, it is not dead: the whole process was paused, and the worker is about to
-  // register again. So this waits for that.
+  // Wait if the worker belongs to this client. Such a worker is not dead: the whole process was paused, and the worker
+  // is about to register again.
   for (let count = 0; poolOf(context).workers.get(worker)?.isStale === true; count += 1) {
     throwIfAborted(signal);
     await backOff(context, count, signal);

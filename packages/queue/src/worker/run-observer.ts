@@ -27,7 +27,10 @@ export function observerOf<Job>(
   return (trace ?? hooks.onStart ?? hooks.onEnd) && new RunObserver(parts, trace);
 }
 
-/** Tells the hooks and the tracer when the runs of one job start and end. Each start gets one end, which is the first. */
+/**
+ * Tells the hooks and the tracer when the runs of one job start and end. If a run ends in several ways, only the first
+ * is reported.
+ */
 export class RunObserver<Job> {
   readonly trace: JobTrace | undefined;
   /** The worker's parts, with hooks and reports that run in the job's trace. */

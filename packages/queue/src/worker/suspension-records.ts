@@ -1,9 +1,10 @@
 /**
- * A worker's side of the records that `jobs/suspensions.ts` describes.
+ * Writes and watches the suspension records of one worker, which `jobs/suspensions.ts` describes.
  *
- * A call that wakes or removes a resting job does not change the worker's key, because the worker would then have to
- * read thousands of jobs again. So whatever ends a rest requires that the job is still there, and that its record is as
- * the worker has last read it (QW7). A watch of the records only makes the worker notice such calls sooner.
+ * A call that wakes or removes a job that is suspended in memory does not change the worker's key, because the worker
+ * would then have to read thousands of jobs again. Instead, each transaction that ends a suspension requires that the
+ * job still exists, and that its record is as the worker last read it (QW7). A watch of the records only makes the
+ * worker notice such calls sooner.
  */
 import type { Compare, KeyChange, TransactionOperation } from "@aspenjs/kv";
 import { changedKey } from "@aspenjs/kv/internal";
@@ -19,10 +20,13 @@ import { jobKeyOf, readSuspensions, type StoredSuspension, suspensionKeyOf } fro
 import { exists, isAbsent, prefixRange } from "../queue-keys.ts";
 import { type AnyQueue, JSON_CODEC } from "../queue-parts.ts";
 
-/** The jobs that rest in the workers of one client take at most this share of the heap, and this many bytes (QW11). */
+/**
+ * The jobs that are suspended in the workers of one client take at most this share of the heap, and at most this many
+ * bytes (QW11).
+ */
 const HEAP_SHARE = 1 / 8;
 const SUSPENDED_BYTES_MAX = 256 * 2 ** 20;
-/** The measured memory of a resting job, without its payload and its journal. */
+/** The measured memory of a suspended job, without its payload and its journal. */
 const OVERHEAD_BYTES = 12 * 1_024;
 
 interface SuspendedJob {
@@ -98,13 +102,13 @@ export class SuspensionRecords {
   }
 }
 
-/** The record of one rest of one job. */
+/** The stored record of one suspension of one job. */
 export class SuspensionRecord {
   readonly job: SuspendedJob;
   readonly #host: Host;
   readonly #key: string;
   #version = 1;
-  /** Whether the worker itself is deleting the record, so that the watch need not look into that. */
+  /** Whether the worker itself is deleting the record, so that the watch can ignore the deletion. */
   #isEnding = false;
 
   constructor(host: Host, job: SuspendedJob) {
@@ -119,7 +123,7 @@ export class SuspensionRecord {
       .write([{ kind: "set", key, value: JSON_CODEC.encode(stored) }], [isAbsent(key)])
       .catch((error: unknown) => {
         if (!isFull(error)) throw error;
-        // In a full store the job rests without a record, and so counts as active.
+        // In a full store the job is suspended without a record, and so counts as active.
         this.#version = 0;
       });
   }
@@ -137,7 +141,7 @@ export class SuspensionRecord {
     }
   }
 
-  /** Wraps the steps of an outcome that ends the rest, in the form that `Outcome.replan` needs. */
+  /** Wraps the steps of an outcome that ends the suspension, in the form that `Outcome.replan` needs. */
   endingWith(steps: readonly TransactionOperation[]): TransactionOperation[] {
     this.#isEnding = true;
     const own = transaction([...steps, { kind: "delete", key: this.#key }], [exists(this.job.key), this.#isAsRead]);
@@ -146,7 +150,7 @@ export class SuspensionRecord {
 
   noteVersion(version: number): Promise<unknown> | undefined {
     if (version === this.#version || (this.#isEnding && version === 0)) return undefined;
-    // The watch does not wait for the confirmation, so that one turn can confirm the loss of many jobs.
+    // The watch does not wait for the confirmation, so that one transaction can confirm the loss of many jobs.
     return this.read().then(({ isLost }) => isLost && void this.#confirmLoss().catch(this.#host.fail));
   }
 
@@ -170,8 +174,8 @@ export class SuspensionRecord {
   }
 
   /**
-   * Gives the job up if a turn finds it gone. A read is no proof of that: a job that is rescued while it has no record
-   * is only moved, and the worker takes it back before its next turn (QS2).
+   * Gives the job up if a transaction of the worker finds it gone. A read does not prove the loss: a job that is
+   * rescued while it has no record is only moved, and the worker takes it back before its next transaction (QS2).
    */
   async #confirmLoss(): Promise<boolean> {
     const { job } = this;

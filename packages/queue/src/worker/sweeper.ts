@@ -142,7 +142,7 @@ export class Sweeper {
     for (;;) {
       const excess = count === Infinity ? 0 : (await countKeys(store, range, options)) - count;
       if (excess <= 0 && ageMs === Infinity) return;
-      // There is no dead job now, but this looks again later, because another worker may add one and then close.
+      // There is no dead job now, but this checks again later, because another worker may add one and then close.
       if ((await store.scan({ range, limit: 1, keysOnly: true }, options)).count === 0) {
         return this.#readAgain("dead", Math.max(ageMs, IDLE_MS_MIN));
       }

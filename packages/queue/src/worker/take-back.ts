@@ -1,8 +1,9 @@
 /**
- * Takes a suspended job back from the line, because its handler has gone on (QW4).
+ * Takes a suspended job back from the wait queue, because its handler has continued (QW4).
  *
- * That happens when work outside of steps outlasts the minute for which a doubtful job rests, or shows no sign at all.
- * Calling the handler again would repeat that work, and would end in the same way.
+ * That happens if untracked work, such as a `fetch` outside of any step, outlasts the minute for which a possibly busy
+ * job stays in memory, or if the worker saw no sign of that work. Calling the handler again would repeat the work, and
+ * would end in the same way.
  */
 import { assert } from "@aspenjs/runtime/internal";
 import { transaction } from "@aspenjs/store-kit/internal/primitives";

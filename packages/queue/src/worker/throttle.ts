@@ -61,7 +61,7 @@ export class Throttle {
   }
 
   /**
-   * Updates the view of the bucket from the store's answers.
+   * Updates the view of the bucket from the store's response.
    * @param results the results of the steps from `stepsFor`
    * @returns how many permits were granted, counted from the first
    */

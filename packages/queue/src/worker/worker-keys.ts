@@ -17,8 +17,9 @@ const TOTALS_DELAY_MS = 1_000;
 type Parts = Pick<WorkerParts<unknown>, "ttlMs" | "concurrency" | "rate"> & { readonly queue: AnyQueue };
 
 /**
- * The keys that are bound to a worker's lease. One shows that the worker is alive, one has the sequence number of its
- * next transaction (its turn) in its name, and one has its totals of completed and failed jobs.
+ * The keys that are bound to a worker's lease. The first shows that the worker is alive. The name of the second
+ * contains the sequence number of the worker's next transaction. The third stores the worker's totals of completed and
+ * failed jobs.
  */
 export class WorkerKeys {
   readonly id: string;

@@ -10,11 +10,11 @@ const RENEWAL_INTERVAL_MS_MAX = 10_000;
 
 /**
  * The lease that the workers of a client share. Unlike the lease of a lock, it is never given up because of the local
- * clock. That is safe because the store refuses the outcomes of a worker that has lost its jobs.
+ * clock. That is safe because the store rejects the outcomes of a worker that has lost its jobs.
  */
 export class WorkerLease {
   /**
-   * One callback for each worker. It is called when the lease has ended, or with the error if the cluster refuses a
+   * One callback for each worker. It is called when the lease has ended, or with the error if the cluster rejects a
    * renewal.
    */
   readonly users: Set<(refusal?: unknown) => void> = new Set();
@@ -84,7 +84,7 @@ export class WorkerLease {
     const renew = (): Promise<unknown> => store.keepLeaseAlive(id, options);
     const kept = ownClock.still?.keepLease(id, ownClock, renew);
     const clock = kept?.clock ?? ownClock;
-    // The age of the grant must also leave out the time that a test's clock skips.
+    // The time that a test's clock skips must not count towards the age of the lease's grant either.
     this.#confirmed &&= { ...this.#confirmed, clock };
     try {
       for (let waitMs = intervalMs; this.id === id;) {

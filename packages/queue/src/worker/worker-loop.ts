@@ -66,7 +66,10 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TransactionsHost<Job> 
     return this.#leaving.signal;
   }
 
-  /** Resolves when the worker has stopped. @throws AspenError if the cluster refuses it for good */
+  /**
+   * Resolves when the worker has stopped.
+   * @throws AspenError if the cluster permanently rejects the worker
+   */
   async run(): Promise<void> {
     const { stopping, abandoning } = this.signals;
     const { signal } = this.#ending;
@@ -263,7 +266,7 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TransactionsHost<Job> 
 
   /**
    * Restarts the timer after which a closing worker gives up. If it has only outcomes left to store and the cluster
-   * does not answer within the lease's time to live, the lease has ended anyway.
+   * does not respond within the lease's time to live, the lease has ended anyway.
    */
   #limitClosing(): void {
     if (this.#ending.signal.aborted || !(this.signals.stopping.aborted || this.leaving.aborted)) return;

@@ -1,6 +1,6 @@
 /**
- * A worker's calls to the store. It sends each turn, which is one batch of outcomes, permits and claims, as a
- * transaction. When the transaction's conditions fail, it reads which jobs the worker still has.
+ * Sends a worker's transactions, each of which is one batch of outcomes, permits and claims. If the conditions of a
+ * transaction fail, it reads which jobs the worker still has.
  */
 import type { KeyValueEntry, OperationResult, TransactionOperation, TransactionResult } from "@aspenjs/kv";
 import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
@@ -53,9 +53,9 @@ export class WorkerTransactions<Job> {
   readonly #host: TransactionsHost<Job>;
   readonly #notifier: JobNotifier;
   readonly #throttle: Throttle | undefined;
-  /** The writes that may have taken effect without an answer, and so will be repeated. */
+  /** The writes that may have taken effect without a response, and so will be repeated. */
   readonly #unacknowledged = new Map<Write, Attempt<Job>>();
-  /** Those of them that must not be repeated, because that would undo a wake. */
+  /** The unacknowledged writes that must not be repeated, because that would undo a wake. */
   readonly #overtaken = new WeakSet<Write>();
   /** Is set while the queue is known to be paused. */
   #resumed: Promise<void> | undefined;
@@ -129,7 +129,7 @@ export class WorkerTransactions<Job> {
     }
     if (!succeeded) return host.tell({ kind: "guardFailed" });
     const last = results.at(-1);
-    assert(last?.kind === "move", "a turn ends with a move");
+    assert(last?.kind === "move", "a transaction of a worker ends with a move");
     this.own.sequence += 1;
     this.#noteLogTime(last.logTimeMs, sentMs);
     let position = 0;
@@ -183,7 +183,7 @@ export class WorkerTransactions<Job> {
     const known = new Set(wanted.map(({ key }) => key));
     for (const [key, entry] of active) {
       if (host.attempts.has(key)) continue;
-      // A resting job was removed while the jobs were read. Only another read tells whether it is there now.
+      // A suspended job was removed while the jobs were read. Only another read shows whether the job exists now.
       if (known.has(key)) host.tell({ kind: "guardFailed" });
       else host.onClaimed(entry, undefined);
     }
@@ -225,15 +225,17 @@ export class WorkerTransactions<Job> {
     if (this.#overtaken.has(write)) return [transaction([emptyMove(parts.queue.keys)])];
     const { key } = job.claimed;
     if (!this.#unacknowledged.has(write) || !suspensions.has(key)) return write.steps;
-    // The write may be older than the job's rest, during which the job can be removed without failing the guard (QW7).
+    // The write may be older than the job's suspension, during which a call can remove the job without failing the
+    // worker's guard (QW7). So the repeated write checks that the job exists.
     return write.steps.map((step) =>
       step.kind === "transaction" ? { ...step, compares: [...step.compares, exists(key)] } : step,
     );
   };
 
   /**
-   * Finds the unanswered writes of waits that were stored after all, and that a wake has marked since (QW5). A later
-   * wake fails the guard and leads here again, because a job does not rest before its waits are known to be stored.
+   * Finds writes of waits that got no response but were stored, and whose wait a `wake` has marked since (QW5).
+   * Repeating such a write would undo the wake. A later wake fails the worker's guard and leads here again, because a
+   * job is not suspended before its waits are known to be stored.
    */
   async #findOvertaken(woken: ReadonlyMap<string, number>, signal: AbortSignal): Promise<void> {
     const { context, keys } = this.#host.parts.queue;
@@ -258,7 +260,7 @@ export class WorkerTransactions<Job> {
 
   /**
    * Updates the estimated offset between the local clock and the cluster's time. The old estimate stays if it fits some
-   * moment between the sending and the answer, so that an answer that is read late does not set it back.
+   * moment between the request and the response, so that a response which is read late does not set the estimate back.
    */
   #noteLogTime(logTimeMs: number, sentMs: number): void {
     const leastMs = logTimeMs - this.#host.parts.queue.context.clock.nowMs();

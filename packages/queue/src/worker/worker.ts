@@ -103,8 +103,8 @@ class QueueWorker<Job> implements Worker {
     this.closed = this.#ended.then(() => {
       if (this.#failure !== undefined) throw this.#failure.error;
     });
-    // The rejection is marked as handled, because the failure has already been reported and a program need not await
-    // `closed`.
+    // The rejection is marked as handled, because the failure has already been reported and an application need not
+    // await `closed`.
     this.closed.catch(() => undefined);
   }
 

@@ -36,7 +36,7 @@ test("taskforcesh/bullmq#4163: a worker closes although its jobs snooze again an
   expect(await queue.counts()).toMatchObject({ active: 0, waiting: 3 });
 });
 
-test("taskforcesh/bullmq#3151, #3427: the last trigger always leads to a run, whenever it comes", async () => {
+test("taskforcesh/bullmq#3151, #3427: the last add of an id always leads to a run, whenever it comes", async () => {
   for (let gapMs = 0; gapMs <= 30; gapMs += 1) {
     const { world, queue } = setUp();
     const seen = [];
@@ -49,7 +49,7 @@ test("taskforcesh/bullmq#3151, #3427: the last trigger always leads to a run, wh
   }
 });
 
-test("taskforcesh/bullmq#3789, #1353: lower bounds apply although no further job ends", async () => {
+test("taskforcesh/bullmq#3789, #1353: lowered retention limits apply although no further job ends", async () => {
   const { world, queue, drain } = setUp({ attempts: 1, keep: { completed: { count: 50 } } });
   await world.settle(queue.addMany(Array.from({ length: 20 }, (_, job) => job)));
   await drain((job) => job % 2 === 0 || Promise.reject(new Error("no")));

@@ -13,8 +13,8 @@ export function leftOutOf(
   hasBegun: (name: string) => boolean,
   step?: string,
 ): string[] {
-  // A parallel call whose `parent` is unknown may lie inside any parallel step that has ended
-  // later, and whose function a replay does not call.
+  // A parallel call whose `parent` is unknown may be nested in any parallel step that finished later. A replay does not
+  // call that step's function, so the nested call must not count as left out.
   const mayBeNested = ({ isParallel, parent }: JournalEntry): boolean => isParallel === true && parent === undefined;
   const outer = finished.filter(([name, record]) => hasBegun(name) && record.isParallel && !record.isSleep);
   const outerOrder = Math.max(0, ...outer.map(([, { order = 0 }]) => order));

@@ -7,8 +7,9 @@ const namesOf = (list) => list.map(({ name }) => name).join(" ");
 const thrown = (...errors) => ({ kind: "thrown", errors });
 
 /**
- * Builds the past of a run from a script. `a(` begins a call, and `a|b` begins a race. `a.` lets a call succeed, and `a!`
- * lets it fail with its name; both begin it if it is not open. `a*` keeps its ending. The names in `KINDS` are no steps.
+ * Builds the past of a run from a script. `a(` begins a call, and `a|b` begins a race. `a.` lets a call succeed, and
+ * `a!` lets it fail with its name; both begin it if it is not open. `a*` keeps its journal entry. The names in `KINDS`
+ * are no steps.
  */
 function pastOf(script) {
   const open = new OpenCalls();
@@ -76,14 +77,14 @@ test.for([
   ["a! b. nap.", ""],
   ["nap( b( a!", "a"],
   ["a! b! b.", "a"],
-])("QW6: a snooze after %j answers the failure of %j", ([script, expected]) => {
+])("QW6: a snooze after %j repeats the failed step %j", ([script, expected]) => {
   expect(namesOf(planNextRun(pastOf(script), { kind: "snooze" }, "handler").causes)).toBe(expected);
 });
 
 test.for([
   ["outer( a! inner!", undefined, "a"],
   ["outer( inner! a!", "outer", "inner"],
-])("QW6: after %j, a snooze inside the step %j answers %j", ([script, snoozing, expected]) => {
+])("QW6: after %j, a snooze inside the step %j repeats %j", ([script, snoozing, expected]) => {
   const past = pastOf(script);
   const callOf = (name) => past.calls.find((call) => call.name === name);
   callOf("inner").parent = callOf("outer");

@@ -42,7 +42,7 @@ export function planNextRun(past: Past, setback: Setback, scope: "handler" | "st
     setback.kind === "snooze"
       ? causeOfSnooze(past, setback.step)
       : calls.filter(({ failure }) => failure !== undefined && setback.errors.includes(failure.error));
-  // A handler that calls a failed step again, as p-retry does, gets all those tries again.
+  // If the handler has called a failed step several times, as p-retry does, the next run repeats all of those calls.
   const repeated = new Set(causes.map(({ name }) => name));
   const lastOrder = Math.max(0, ...Array.from(steps.values(), ({ order = 0 }) => order));
   const stays = (note: Note): boolean =>
@@ -68,9 +68,9 @@ export function planNextRun(past: Past, setback: Setback, scope: "handler" | "st
 }
 
 /**
- * Returns the other failed steps that a kept failure stands for: the members of the `Promise.all` that it has rejected,
- * and all steps that had begun before a `fail`. A refund answers all parcels of an order, although its `catch` gets
- * only the first error.
+ * Returns the other failed steps that are kept together with a kept failure: the members of the `Promise.all` that it
+ * has rejected, and all steps that had begun before a `fail`. For example, if three parcels of an order fail, the
+ * `catch` gets only the first error, but its refund covers all three parcels.
  * @param keptOrders the sequence numbers of the notes that stay
  */
 function failuresBeside(calls: readonly Call[], keptOrders: ReadonlySet<number>): Call[] {

@@ -21,7 +21,7 @@ function setUp() {
     sleep: begin("sleep"),
     step: begin("step"),
     result: begin("result"),
-    plain: () => new Promise(() => undefined),
+    untracked: () => new Promise(() => undefined),
   };
   const quiet = (status) => tell({ kind: "quiet", status: { ...STATUS, ...status } });
   return { core, tell, quiet, calls, end: () => turn().then(ends.shift()).then(turn) };
@@ -46,13 +46,13 @@ test.for([
   ],
   [
     "all of a sleep and a chain on a step",
-    ({ sleep, step, plain }) => Promise.all([sleep(), step().then(plain)]),
+    ({ sleep, step, untracked }) => Promise.all([sleep(), step().then(untracked)]),
     "possiblyBusy",
   ],
-  ["a race with plain work", ({ sleep, plain }) => Promise.race([sleep(), plain()]), "possiblyBusy"],
+  ["a race with untracked work", ({ sleep, untracked }) => Promise.race([sleep(), untracked()]), "possiblyBusy"],
   ["a race of sleeps", ({ sleep }) => Promise.race([sleep(), sleep()]), "possiblyBusy"],
   ["a race through a function", ({ sleep, step }) => Promise.race([awaiting(sleep()), step()]), "possiblyBusy"],
-  ["plain work beside a chain", ({ sleep, plain }) => plain(sleep().then(Number)), "possiblyBusy"],
+  ["untracked work beside a chain", ({ sleep, untracked }) => untracked(sleep().then(Number)), "possiblyBusy"],
   ["a sleep and a result", ({ sleep, result }) => Promise.race([sleep(), result()]), "pinned"],
   ["a result after a race", ({ sleep, step, result }) => Promise.race([sleep(), step()]).then(result), "pinned"],
   [
@@ -61,20 +61,20 @@ test.for([
     "asleep",
   ],
   [
-    "a sleep that also races plain work",
-    ({ sleep, plain }, nap = sleep()) => Promise.race([awaiting(nap), nap, plain()]),
+    "a sleep that also races untracked work",
+    ({ sleep, untracked }, nap = sleep()) => Promise.race([awaiting(nap), nap, untracked()]),
     "possiblyBusy",
   ],
   [
-    "all of a sleep and a step that leads to plain work",
-    ({ sleep, step, plain }, work = step()) => Promise.all([sleep(), work, awaiting(work).then(plain)]),
+    "all of a sleep and a step that leads to untracked work",
+    ({ sleep, step, untracked }, work = step()) => Promise.all([sleep(), work, awaiting(work).then(untracked)]),
     "possiblyBusy",
   ],
   ["a result beside an unawaited sleep", ({ sleep, result }) => result(sleep())],
   ["only a result", ({ result }) => result()],
-  ["plain work after a race", ({ sleep, step }) => Promise.race([sleep().then(Number), step()])],
-  ["plain work after Promise.any", ({ sleep, step }) => Promise.any([sleep(), step()])],
-  ["plain work beside an unawaited sleep", ({ sleep, plain }) => plain(sleep())],
+  ["untracked work after a race", ({ sleep, step }) => Promise.race([sleep().then(Number), step()])],
+  ["untracked work after Promise.any", ({ sleep, step }) => Promise.any([sleep(), step()])],
+  ["untracked work beside an unawaited sleep", ({ sleep, untracked }) => untracked(sleep())],
   ["a sleep and a step that still runs", ({ sleep, step }) => Promise.all([sleep(), step(), step()])],
 ])("the suspension of a handler that awaits %s", async ([, handle, ...expected]) => {
   const { calls, quiet, end } = setUp();
@@ -104,7 +104,7 @@ test.for([
   ["resumed untrackedWork", "", "running"],
   ["dropped call untrackedWork", "releaseLocks reportUntrackedWork", "dropped"],
   ["resumed handlerEnded untrackedWork", "close", "closed"],
-])("QW4: a suspended run answers the events %j with %j, and is then %s", ([events, effects, phase]) => {
+])("QW4: a suspended run responds to the events %j with %j, and is then %s", ([events, effects, phase]) => {
   const { core, calls, quiet, tell } = setUp();
   void awaiting(calls.sleep());
   quiet();
@@ -158,7 +158,7 @@ test.for([
   expect(quiet({ hasLocks: true })).toEqual(["releaseLocks"]);
 });
 
-test("a dropped run is closed, is never suspended, and learns of no further ending", async () => {
+test("a dropped run is closed, is never suspended, and counts no further call as settled", async () => {
   const { core, calls, tell, quiet, end } = setUp();
   void Promise.all([calls.sleep(), calls.step()]);
   tell({ kind: "dropped" });

@@ -1,7 +1,7 @@
 /**
- * Decides what happens to one run of a handler: when it is suspended, when it is over, and which endings it has acted
- * on. It is a state machine with no clock, no store and no promises. `DurableRun` passes it events, and carries out the
- * effects that it returns. "Steps and sleeps" in SPEC.md defines run, ending, wait, suspension and plain work.
+ * Decides what happens to one run of a handler: when it is suspended, when it is over, and which journal entries it has
+ * acted on. It is a state machine with no clock, no store and no promises. `DurableRun` passes it events, and carries
+ * out the effects that it returns. SPEC.md defines run, journal entry, wait, suspension and untracked work.
  */
 import { unreachable } from "@aspenjs/runtime/internal";
 import { endMsOf, type Wait } from "../records.ts";
@@ -12,8 +12,9 @@ import { abandonedWaiters, isAwaited, isWorking, mayWinRace, onlySleeps } from "
 export const IN_MEMORY_MS_MAX = 60_000;
 
 /**
- * What a suspended handler waits for. An `asleep` handler only awaits sleeps and backoffs. A `possiblyBusy` one may also do
- * work that the worker cannot see. A `pinned` one must stay in memory, for example because it sleeps inside a step.
+ * What a suspended handler waits for. An `asleep` handler only awaits sleeps and backoffs. A `possiblyBusy` handler may
+ * also be doing untracked work, which the worker cannot see. A `pinned` handler must stay in memory, for example
+ * because it sleeps inside a step.
  */
 export interface Suspension {
   readonly kind: "asleep" | "possiblyBusy" | "pinned";
@@ -25,7 +26,7 @@ export interface Suspension {
   readonly keepsSlot: boolean;
 }
 
-/** What the core must know when the handler has reacted to every ending so far. */
+/** What the core must know once the handler has reacted to every call that has settled so far. */
 export interface RunStatus {
   readonly nowMs: number;
   /** Whether the journal has changes that are not written yet. */
@@ -44,14 +45,14 @@ export type RunEvent =
    */
   | { readonly kind: "withdrawn"; readonly calls: readonly Call[] }
   | { readonly kind: "quiet"; readonly status: RunStatus }
-  /** Something other than a deadline needs the run to go on: the handler's plain work, or an open call. */
+  /** Something other than a deadline needs the run to continue: the handler's untracked work, or a pending call. */
   | { readonly kind: "selfWoken"; readonly by: "untrackedWork" | "call" }
   | { readonly kind: "handlerEnded"; readonly isDone: boolean }
   /** `branchStopped` means that code which outlives the handler has reached a step or a sleep. */
   | { readonly kind: "resumed" | "dropped" | "branchStopped" };
 
 export type RunEffect =
-  /** The handler has acted on the ending of this call, so a retry must not forget it (QW6). */
+  /** The handler has acted on the value or error of this call, so a retry must not forget it (QW6). */
   | { readonly kind: "keep"; readonly call: Call }
   | { readonly kind: "suspend"; readonly suspension: Suspension }
   /**
@@ -80,7 +81,7 @@ export class RunCore {
   hasSleptAside = false;
   /** Whether the handler has ended without success. */
   isGivingUp = false;
-  /** The ended calls that a retry could still make again. */
+  /** The settled calls that the handler has not acted on yet, and that a retry would therefore make again. */
   readonly #unkept = new Set<Call>();
   /** The waits that have begun since the run was started or resumed. */
   readonly #newWaits = new Set<Call>();
@@ -176,8 +177,9 @@ export class RunCore {
   }
 
   /**
-   * The run waits for the steps that are still under way, so that their results are stored. It skips a step that may
-   * have lost a race against a sleep. If the handler has succeeded, it skips one that may have lost against any call.
+   * Makes the run wait for its pending steps, so that their results are stored. It does not wait for a step that may
+   * have lost a race against a sleep. If the handler has succeeded, it does not wait for a step that may have lost
+   * against any call.
    */
   #onHandlerEnded(isDone: boolean): RunEffect[] {
     const { open } = this;
@@ -200,7 +202,8 @@ export class RunCore {
     if (phase.kind === "finishing") return this.#closeAfter(phase.needed);
     if (phase.kind === "running" && status.hasStaged) return [{ kind: "flush" }];
     if (this.hasWorkingCall) return [];
-    // A sleep that has lost a race still sets the deadline, because a chain such as `.then(remind)` may follow it.
+    // A sleep that has lost a race still counts for the deadline, because a callback such as `.then(remind)` may be
+    // attached to it.
     const waiting = this.open.all.filter(({ state, waiters }) => state === "waiting" && waiters.size > 0);
     if (phase.kind === "closed") {
       return status.hasLocks && (this.#hasStoppedBranch || waiting.some(isAwaited)) ? [{ kind: "releaseLocks" }] : [];

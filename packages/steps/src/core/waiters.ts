@@ -1,10 +1,11 @@
 /**
- * What the way in which a handler waits for its calls says about that handler.
+ * Infers what a handler is doing from how it awaits its steps and sleeps.
  *
- * A combinator shows itself by the functions that it passes to `then` of its members. `Promise.race` gives all members
- * the same two functions, `Promise.all` the same one for a failure, and `Promise.any` the same one for a value. Once such
- * a function has been called, the combinator is settled, and waits for no other member. A member that is wrapped in an
- * async function shows only an `await`, and plain work, which is any work outside of steps, shows nothing.
+ * A combinator is recognized by the callbacks that it passes to `then` of its members. `Promise.race` gives all members
+ * the same two callbacks. `Promise.all` shares only the callback for a failure, and `Promise.any` only the callback for
+ * a value. Once a shared callback has been called, the combinator is settled, and waits for no other member. A member
+ * that is wrapped in an async function appears only as an `await`. Untracked work, which is any work outside of steps,
+ * does not appear at all.
  */
 import type { Call, Callback, OpenCalls, Waiter } from "./open-calls.ts";
 
@@ -17,7 +18,10 @@ export function isAwaited({ waiters }: Call): boolean {
   return ![...waiters].every(isSettled);
 }
 
-/** Whether the end of this call may let the handler go on without its other calls. */
+/**
+ * Whether the handler may continue when this call settles, without waiting for its other calls. That is not so inside
+ * `Promise.all`.
+ */
 export function mayWinRace({ waiters }: Call): boolean {
   return [...waiters].some((waiter) => !isSettled(waiter) && (waiter.isChained || !isInAll(waiter)));
 }
@@ -26,7 +30,10 @@ function isInAll(waiter: Waiter): boolean {
   return waiter.kind === "member" && waiter.onFailed.calls.size > waiter.onDone.calls.size;
 }
 
-/** Returns the waiters through which the handler can no longer learn how the call ends. */
+/**
+ * Returns the waiters whose combinator has already settled, so that the call's result no longer reaches the handler
+ * through them.
+ */
 export function abandonedWaiters({ waiters }: Call): Waiter[] {
   return [...waiters].filter((waiter) => isSettled(waiter) && !waiter.isChained);
 }
@@ -52,9 +59,9 @@ export function isWorking(open: OpenCalls, { state, children }: Call): boolean {
 }
 
 /**
- * Whether the handler seems to wait for nothing but these sleeps and backoffs. It must await each directly or through
- * `Promise.all`. If another call has ended meanwhile, that call may have won a race, and the handler may be working.
- * The only exception is another member of the same `Promise.all`.
+ * Whether the handler seems to wait for nothing but these sleeps and backoffs. It must await each of them directly or
+ * through `Promise.all`. If another call has settled meanwhile, that call may have won a race, and the handler may be
+ * doing untracked work. The only exception is another member of the same `Promise.all`.
  */
 export function onlySleeps(open: OpenCalls, waits: readonly Call[]): boolean {
   const checked = new Set<Callback>();

@@ -44,7 +44,7 @@ test.for([
   "max-key: 3",
 ])("%j stays as it is", (text) => expect(withoutCredentials(text)).toBe(text));
 
-test.for(["a", "x-", "://a:", "?key", "cookie:"])("a long repetition of %j does not stall the worker", (part) => {
+test.for(["a", "x-", "://a:", "?key", "cookie:"])("a long repetition of %j does not block the worker", (part) => {
   const text = part.repeat(50_000);
   expect(withoutCredentials(text)).toHaveLength(text.length);
 });

@@ -1,9 +1,9 @@
 /**
- * The JSON form of a thrown value, which keeps what a server has answered and leaves out what was sent to it. Everyone
+ * The JSON form of a thrown value, which keeps what a server has responded and leaves out what was sent to it. Everyone
  * who can read a queue or its backups can read its errors, and the errors of HTTP clients hold the whole request.
  *
- * Requests and responses are recognized by their shape, at any depth. Names would not do: each client has its own, and
- * a program's `config` or `request` may have nothing to do with HTTP.
+ * Requests and responses are recognized by their shape, at any depth. Field names are not enough: each client has its
+ * own, and an application's `config` or `request` may have nothing to do with HTTP.
  */
 import { isError } from "@aspenjs/runtime/internal";
 import { isCredentialName, withoutCredentials } from "./credentials.ts";
@@ -45,12 +45,13 @@ export function thrownJson(value: unknown, lengthMax = Infinity, name = ""): str
  */
 function keptOf(key: string, original: unknown, json: unknown, responseKeys: string[] | undefined): unknown {
   if (DROPPED_KEY.test(key)) return undefined;
-  // The key is part of the text, so that a header is also found in an object that is not called `headers`.
+  // The field's name is put before the text, so that a credential header is also found in an object that is not called
+  // `headers`.
   if (typeof json === "string") return keptText(`${key}: `, json);
   if (!isObject(original) || !isObject(json)) return json;
   if (HEADERS_KEY.test(key)) return keptHeaders(json);
   if (isError(original)) {
-    // The JSON forms of the errors of axios and got lack the response.
+    // Add the response, which `toJSON` of axios and got leaves out.
     const { response } = original;
     return hasStatus(response) ? { ...json, response } : json;
   }
@@ -58,8 +59,8 @@ function keptOf(key: string, original: unknown, json: unknown, responseKeys: str
     const keys = responseKeys ?? (isConnected(original) ? RESPONSE : undefined);
     return keys === undefined ? json : Object.fromEntries(keys.map((each) => [each, original[each]]));
   }
-  // An object remains, so that a handler that logs `error.config.url` does not throw. Even a path can be a secret, as
-  // that of a webhook is.
+  // The request is replaced by an object with only its method, so that a handler which logs `error.config.url` does not
+  // throw. The URL is dropped, because even a path can be a secret, as in a webhook.
   if (isConnected(original) || isRequest(json)) return { method: json["method"] };
   return json;
 }
@@ -85,7 +86,8 @@ function isRequest(value: Fields): boolean {
   if (has("code") || has("message")) return false;
   const { method, headers } = value;
   const hasMethod = typeof method === "string" && METHOD.test(method);
-  // Without a method, a list of headers is more likely that of a table.
+  // A `headers` array may be the column names of a table, so it marks an HTTP request only together with an HTTP
+  // method.
   if (Array.isArray(headers)) return hasMethod;
   if (isObject(headers) || has("auth")) return hasMethod || TARGET.some(has);
   return hasMethod && (PAYLOAD.some(has) || (has("data") && TARGET.some(has)));

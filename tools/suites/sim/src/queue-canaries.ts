@@ -146,8 +146,8 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
     replace: "if (true) end();",
   },
   {
-    name: "queue-suspects-after-one-crash",
-    why: "a single crash makes all its jobs wait in one line",
+    name: "queue-isolates-after-one-crash",
+    why: "a single crash makes all its jobs wait for isolated runs",
     file: `${SOURCES}/worker/claimed-job.ts`,
     find: "POISON_CRASHES_MIN = 2",
     replace: "POISON_CRASHES_MIN = 1",
@@ -188,14 +188,14 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
     replace: "; ; isLastTry = false)",
   },
   {
-    name: "queue-ends-a-rest-unchecked",
-    why: "a handler goes on although its resting job was removed, or its queue is paused",
+    name: "queue-ends-a-suspension-unchecked",
+    why: "a handler goes on although its suspended job was removed, or its queue is paused",
     file: `${SOURCES}/worker/suspension-records.ts`,
     find: '...unlessPaused])) return "ended";',
     replace: '...unlessPaused]) || true) return "ended";',
   },
   {
-    name: "queue-rescue-of-a-rest-uses-an-attempt",
+    name: "queue-rescue-of-a-suspended-job-uses-an-attempt",
     why: "a crash counts against a job that only slept",
     file: `${SOURCES}/worker/rescue-suspended.ts`,
     find: "number: used + 1",

@@ -12,8 +12,8 @@ export type HeldState =
   /** The worker reads the job, and finds out whether it may run. */
   | { readonly kind: "preparing" }
   /**
-   * The job waits without a slot: for its turn to run after repeated crashes, for the end of a sleep, or for a retry
-   * that a full store could not record.
+   * The job waits in memory without a slot: for its isolated run after repeated crashes, for the end of a sleep, or for
+   * a retry that a full store could not record.
    */
   | { readonly kind: "suspended" }
   /** The job waits in its slot for the end of a step's short backoff (QW13). */
@@ -21,8 +21,8 @@ export type HeldState =
   /** The job's wait is over, and it needs a free slot. */
   | { readonly kind: "due" }
   /**
-   * The job needs the rate limit's permit. If that is refused, it goes back to the queue with `mayReturn`, or else
-   * waits here.
+   * The job needs a permit of the rate limit. If the permit is denied, the job goes back to the queue if `mayReturn` is
+   * set, and otherwise waits in this state.
    */
   | { readonly kind: "needsPermit"; readonly mayReturn: boolean }
   /** The job's handler will be called in one of the next turns of the event loop. */
@@ -44,7 +44,7 @@ const NEXT_KINDS: Readonly<Record<Kind, readonly Kind[]>> = {
   starting: ["running", "suspended", "backingOff", "ended"],
   running: ["repeating", "suspended", "backingOff", "ended"],
   repeating: ["needsPermit", "running", "ended"],
-  // A job can leave `ended` again, because the store may refuse its outcome or find a conflict in it.
+  // A job can leave `ended` again, because the store may reject its outcome or find a conflict in it.
   ended: ["ended", "repeating", "suspended"],
 };
 

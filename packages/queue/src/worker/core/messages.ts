@@ -23,8 +23,7 @@ export interface Item<Job> {
 }
 
 /**
- * The contents of one transaction of a worker, which is called a turn: things to store, permits to ask for, jobs to
- * claim.
+ * The contents of one transaction of a worker: the items to store, the permits to request, and how many jobs to claim.
  */
 export interface WorkerTransaction<Job> {
   readonly items: readonly Item<Job>[];
@@ -54,19 +53,22 @@ export type Plan<Job> =
   | { readonly kind: "send"; readonly transaction: WorkerTransaction<Job> };
 
 /**
- * How often a job has come back from a crashed worker: `clean` for not this time, `crashed` for once, `possiblePoison` for
- * more.
+ * Whether a claimed job comes from a crashed worker: `clean` if it does not, `crashed` after one crash, and
+ * `possiblePoison` after several.
  */
 export type CrashHistory = "clean" | "crashed" | "possiblePoison";
 
-/** `conflict` means that what a handler has read has changed, and `stalePlan` that only a job that it replaces has. */
+/**
+ * The result of one item. `conflict` means that a key which the handler has read has changed. `stalePlan` means that
+ * only a job which the handler replaces has changed.
+ */
 export type Verdict = "stored" | "conflict" | "stalePlan";
 
 export type JobEvent<Job> =
   | { readonly kind: "claimed" | "waitEnded" | "handlerStarted" | "handlerEnded"; readonly job: Job }
-  /** The handler waits for a sleep or a backoff, and stays in memory until the job has `waitEnded`. */
+  /** The handler waits for a sleep or a backoff, and stays in memory until the event `waitEnded`. */
   | { readonly kind: "suspended"; readonly job: Job; readonly keepsSlot: boolean }
-  /** A call has removed a resting job. */
+  /** A call such as `remove` has deleted a job that was suspended in memory. */
   | { readonly kind: "lost"; readonly job: Job }
   /** The handler's transaction had a conflict, or the pause after that is over. */
   | { readonly kind: "conflicted" | "paused"; readonly job: Job }
@@ -84,7 +86,7 @@ export type WorkerEvent<Job> =
   | {
       readonly kind: "responded";
       readonly revision: number;
-      /** What has become of each item of the answered transaction. */
+      /** The result of each item of the transaction, in the order of the items. */
       readonly verdicts: readonly Verdict[];
       readonly grantedCount: number;
     }
@@ -101,14 +103,15 @@ export type WorkerEvent<Job> =
 
 export type WorkerEffect<Job> =
   /**
-   * The loop answers each of these effects with an event for the job. `giveBack` ends the attempt without counting it.
+   * The loop responds to each of these effects with an event for the job. `giveBack` ends the attempt without counting
+   * it.
    */
   | { readonly kind: "prepare" | "awaitIsolatedRun" | "start" | "pause" | "giveBack"; readonly job: Job }
   /**
    * A full store could not record the job's retry or snooze, so the job waits out its delay in this worker's memory.
    */
   | { readonly kind: "park"; readonly job: Job; readonly outcome: Outcome }
-  /** The store has refused the handler's transaction or result, so the attempt fails. */
+  /** The store has rejected the handler's transaction or result, so the attempt fails. */
   | { readonly kind: "fail"; readonly job: Job; readonly error: unknown }
   /**
    * The worker no longer has the job. `isCutShort` means that the attempt had no outcome yet, so its handler is
@@ -119,7 +122,9 @@ export type WorkerEffect<Job> =
   | { readonly kind: "writeDone"; readonly write: Write; readonly isApplied: boolean }
   | { readonly kind: "writeDropped"; readonly write: Write }
   | { readonly kind: "writeRejected"; readonly write: Write; readonly error: unknown }
-  /** `report` passes an error on to the program, `reportFull` does so for a full store, and `crash` ends the worker. */
+  /**
+   * `report` passes an error on to the application, `reportFull` does so for a full store, and `crash` ends the worker.
+   */
   | { readonly kind: "report"; readonly job: Job; readonly error: unknown }
   | { readonly kind: "reportFull" | "crash"; readonly error: unknown }
   /**

@@ -1,9 +1,9 @@
 /**
- * What a worker has to write, in order. An item stays here until it is known to be stored or refused.
+ * What a worker has to write, in order. An item stays here until it is known to be stored or rejected.
  *
- * The store refuses a transaction as a whole. To find the part that has caused a refusal, the worker sends the parts of
- * that transaction one by one. An outcome for which a full store has no room is then postponed, so that the others can
- * free space.
+ * The store rejects a transaction as a whole. To find the item, the permits or the claim that caused a rejection, the
+ * worker sends the parts of that transaction one by one. If a full store has no room for an outcome, that outcome is
+ * postponed, so that the other outcomes can free space.
  */
 import type { Item } from "./messages.ts";
 
@@ -16,9 +16,7 @@ export class Outbox<Job> {
     return this.#items;
   }
 
-  /**
-   * Whether the next transaction must have only one part, so that a refusal shows which part the store does not accept.
-   */
+  /** Whether the next transaction must have only one part, so that a rejection identifies the part that caused it. */
   get isSingle(): boolean {
     return this.#singleCount > 0;
   }
@@ -27,7 +25,7 @@ export class Outbox<Job> {
     this.#items.push(item);
   }
 
-  /** Puts a refused item back, to be sent alone at once. */
+  /** Puts a rejected item back, to be sent alone at once. */
   repeat(item: Item<Job>): void {
     this.#items.unshift(item);
     this.#singleCount += 1;

@@ -13,7 +13,7 @@ function setUp(concurrency, { hasRateLimit = false, jobs = [] } = {}) {
     const { kind, transaction } = core.plan({ ...AROUND, countFitting: ({ length }) => length, ...status });
     return transaction === undefined ? kind : { ...transaction, items: transaction.items.map(({ job }) => job) };
   };
-  const answer = (change = {}) => tell({ kind: "responded", revision: 1, verdicts: [], grantedCount: 0, ...change });
+  const respond = (change = {}) => tell({ kind: "responded", revision: 1, verdicts: [], grantedCount: 0, ...change });
   const claim = (job, past = "clean") => [...tell({ kind: "claimed", job }), ...tell({ kind: "prepared", job, past })];
   const end = (job, outcome = DONE) => [
     ...tell({ kind: "handlerEnded", job }),
@@ -24,15 +24,15 @@ function setUp(concurrency, { hasRateLimit = false, jobs = [] } = {}) {
     claim(job);
     if (!hasRateLimit) tell({ kind: "handlerStarted", job });
   }
-  return { tell, plan, answer, claim, end };
+  return { tell, plan, respond, claim, end };
 }
 
-test("QS1: one turn records outcomes and claims for their slots, and no second turn starts before its answer", () => {
-  const { plan, answer, end } = setUp(3, { jobs: ["a", "b"] });
+test("QS1: one transaction records outcomes and claims jobs for their slots, and the next waits for its response", () => {
+  const { plan, respond, end } = setUp(3, { jobs: ["a", "b"] });
   end("a");
   expect(plan()).toEqual({ items: ["a"], permits: [], claimLimit: 2 });
-  expect(plan).toThrow("one turn");
-  expect(answer()).toEqual(["release a", "announce a"]);
+  expect(plan).toThrow("one transaction");
+  expect(respond()).toEqual(["release a", "announce a"]);
   expect(plan({ hasWork: false })).toBe("wait");
 });
 
@@ -48,34 +48,34 @@ test("QS2: after a failed guard, the worker keeps the jobs that it still has, an
   expect(plan()).toMatchObject({ items: ["kept"], claimLimit: 3 });
 });
 
-test("QS3: a handler that outlasts its attempt keeps its slot, and a suspect that waits has none", () => {
-  const { tell, plan, answer, claim } = setUp(1, { jobs: ["late"] });
+test("QS3: a handler that outlasts its attempt keeps its slot, and a waiting possible poison job takes none", () => {
+  const { tell, plan, respond, claim } = setUp(1, { jobs: ["late"] });
   tell({ kind: "ended", job: "late", outcome: { kind: "retried", steps: [] } });
   expect(plan()).toMatchObject({ claimLimit: 0 });
-  expect(answer()).toContain("stuck");
+  expect(respond()).toContain("stuck");
   expect(tell({ kind: "handlerEnded", job: "late" })).toEqual(["unstuck"]);
   expect(claim("poison", "possiblePoison")).toEqual(["prepare poison", "awaitIsolatedRun poison"]);
   expect(claim("other")).toEqual(["prepare other", "start other"]);
   expect(tell({ kind: "waitEnded", job: "poison" })).toEqual([]);
   tell({ kind: "ended", job: "other", outcome: DONE });
   expect(plan()).toMatchObject({ claimLimit: 0 });
-  expect(answer()).toContain("start poison");
+  expect(respond()).toContain("start poison");
 });
 
-test("QS3: a claimed job waits if a suspect has taken its slot during the claim", () => {
-  const { tell, plan, answer, claim } = setUp(1);
+test("QS3: a claimed job waits if a possible poison job has taken its slot during the claim", () => {
+  const { tell, plan, respond, claim } = setUp(1);
   claim("poison", "possiblePoison");
   expect(plan()).toMatchObject({ claimLimit: 1 });
   expect(tell({ kind: "waitEnded", job: "poison" })).toEqual(["start poison"]);
-  expect([...answer(), ...claim("other")]).toEqual(["prepare other"]);
+  expect([...respond(), ...claim("other")]).toEqual(["prepare other"]);
 });
 
-test("QS4: permits are asked only for claimed jobs, and a job without one goes back in line", () => {
-  const { plan, answer, claim } = setUp(5, { hasRateLimit: true });
+test("QS4: permits are requested only for claimed jobs, and a job without one goes back to the wait queue", () => {
+  const { plan, respond, claim } = setUp(5, { hasRateLimit: true });
   expect(plan({ permitCount: 5, isPaused: true })).toBe("wait");
   expect([...claim("a"), ...claim("b")]).toEqual(["prepare a", "prepare b"]);
   expect(plan({ permitCount: 2 })).toEqual({ items: [], permits: ["a", "b"], claimLimit: 0 });
-  expect(answer({ grantedCount: 1 })).toEqual(["start a", "giveBack b"]);
+  expect(respond({ grantedCount: 1 })).toEqual(["start a", "giveBack b"]);
 });
 
 test("QA3: a worker that stops returns the jobs that have not started, and later those that run", () => {
@@ -86,19 +86,19 @@ test("QA3: a worker that stops returns the jobs that have not started, and later
   expect(tell({ kind: "abandon" })).toContain("giveBack running");
 });
 
-test("an outcome for which a full store has no room steps aside for the others", () => {
-  const { tell, plan, answer, end } = setUp(2, { jobs: ["large", "small"] });
+test("an outcome for which a full store has no room is postponed, so that other outcomes are stored", () => {
+  const { tell, plan, respond, end } = setUp(2, { jobs: ["large", "small"] });
   end("large", { kind: "committed", steps: [] });
   end("small");
   const next = () => plan({ hasWork: false, isPaused: true }).items;
   expect([next(), tell(FULL)]).toEqual([["large", "small"], []]);
   expect([next(), tell(FULL)]).toEqual([["large"], ["reportFull", "awaitSpace"]]);
-  expect([next(), answer()]).toEqual([["small"], ["release small", "announce small"]]);
+  expect([next(), respond()]).toEqual([["small"], ["release small", "announce small"]]);
   tell({ kind: "spaceAwaited" });
   expect(next()).toEqual(["large"]);
 });
 
-test("QW11: with 10,000 retries that a full store has refused, the worker claims no more, and still runs those", () => {
+test("QW11: with 10,000 retries that a full store has rejected, the worker claims no more, and still runs those retries", () => {
   const { tell, plan, claim, end } = setUp(2);
   for (let job = 0; job < 10_002; job += 1) {
     claim(job);

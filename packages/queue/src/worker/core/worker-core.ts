@@ -1,8 +1,8 @@
 /**
  * Decides what a worker does. It is a state machine with no clock, no store and no promises, so that any order of
  * events can be tested. `WorkerLoop` passes it events, and carries out the effects that it returns. In between, the
- * loop asks for a plan, which is usually one transaction, called a turn. A turn records the outcomes of attempts, asks
- * the rate limit for the jobs that are about to start, and claims jobs for all free slots, so a busy worker needs no
+ * loop asks for a plan, which is usually one transaction. That transaction records the outcomes of attempts, asks the
+ * rate limit for the jobs that are about to start, and claims jobs for all free slots, so a busy worker needs no
  * separate write for each job.
  *
  * SPEC.md has the states and the invariants QS1 to QS4.
@@ -113,11 +113,12 @@ export class WorkerCore<Job> {
 
   /** Chooses the next action. The caller must report the result of each but `wait` before it calls this again. */
   plan(status: QueueStatus<Job>): Plan<Job> {
-    assert(this.#sendState.kind !== "sending", "QS1: one turn is under way at a time");
+    assert(this.#sendState.kind !== "sending", "QS1: one transaction is in flight at a time");
     if (this.#mode !== "working" && this.#jobs.size === 0 && !this.isBehind) return { kind: "exit" };
     if (status.isStale) this.#sendState = { kind: "behind" };
     if (this.isBehind) return { kind: "catchUp" };
-    // Stale outcomes are planned one at a time, just before their turns, so that they do not outdate each other again.
+    // Stale outcomes are planned again one at a time, each just before it is sent, so that their plans do not
+    // invalidate each other again.
     const [first] = this.#outbox.items;
     if (first?.isStale === true) return { kind: "replan", job: first.job };
     const transaction = this.#nextTransaction(status);
@@ -140,8 +141,8 @@ export class WorkerCore<Job> {
   }
 
   /**
-   * A worker that stops does not wait for a backoff. But it goes on with such jobs while another handler runs, because
-   * that one may wait for a limiter around their steps (QW13).
+   * Returns the jobs that are in a step's backoff to the queue, because a stopping worker does not wait for a backoff.
+   * It keeps them while another handler runs, because that handler may wait for a limiter which these jobs hold (QW13).
    */
   #giveBackRetrying(): void {
     if (this.#retrying.size === 0 || this.#askedPermits.length > 0 || this.#jobs.isAnyRunning) return;
@@ -149,7 +150,7 @@ export class WorkerCore<Job> {
     this.#retrying.clear();
   }
 
-  /** The jobs for which the turn that is under way asks the rate limit. */
+  /** The jobs for which the transaction in flight requests permits of the rate limit. */
   get #askedPermits(): readonly Job[] {
     return this.#sendState.kind === "sending" ? this.#sendState.transaction.permits : [];
   }
@@ -255,8 +256,8 @@ export class WorkerCore<Job> {
   }
 
   #onPrepared(job: Job, past: CrashHistory): void {
-    // Only a job that was in no crash may go back to the queue if it gets no permit, because the return would erase the
-    // crash.
+    // If the rate limit denies a permit, only a job that was in no crash may go back to the queue, because returning a
+    // job erases the evidence of its crash.
     if (past !== "possiblePoison" && this.#jobs.freeSlots >= 0) return this.#admit(job, past === "clean");
     this.#jobs.move(job, { kind: "suspended" });
     if (past === "possiblePoison") return this.#emit({ kind: "awaitIsolatedRun", job });
@@ -305,7 +306,7 @@ export class WorkerCore<Job> {
   }
 
   #endTransaction(): WorkerTransaction<Job> {
-    assert(this.#sendState.kind === "sending", "an answer belongs to a turn");
+    assert(this.#sendState.kind === "sending", "a response belongs to a transaction");
     const { transaction } = this.#sendState;
     this.#sendState = { kind: "idle" };
     return transaction;
