@@ -6,7 +6,7 @@
  */
 import { loadOnDemand } from "#platform/on-demand";
 import { abandonedError, onAbort, outsideContext, throwIfAborted } from "@aspenjs/runtime/internal";
-import type { Turn } from "@aspenjs/store-kit/internal";
+import type { QueuePlace } from "@aspenjs/store-kit/internal";
 import { TransactionBatch, transaction, unbounded } from "@aspenjs/store-kit/internal/primitives";
 import type { AddedJob } from "../job-options.ts";
 import { addedJob, type AnyQueue, needsPlan, type NewJob } from "../queue-parts.ts";
@@ -19,7 +19,7 @@ import { enter, keyOf, WAIT_QUEUE, namesOfAdding, orderOf } from "./queue-order.
 const UNSHARED_CALLS_MAX = 32;
 
 class Group {
-  readonly place: Turn;
+  readonly place: QueuePlace;
   readonly keys = new Set<string>();
   /** The group's jobs: a map for jobs that need a plan (see `jobs/replace.ts`), or else a batch. */
   readonly waiting: Map<NewJob, PromiseWithResolvers<AddedJob>> | TransactionBatch;
@@ -29,7 +29,7 @@ class Group {
    */
   mayOverlap: boolean;
 
-  constructor(place: Turn, isPlanned: boolean) {
+  constructor(place: QueuePlace, isPlanned: boolean) {
     this.place = place;
     this.waiting = isPlanned ? new Map() : new TransactionBatch();
     this.mayOverlap = !isPlanned;
@@ -129,7 +129,7 @@ function open(queue: AnyQueue, isPlanned: boolean): Group {
 }
 
 /** @throws AspenError if the cluster could not be reached */
-async function sendPlain(queue: AnyQueue, place: Turn, batch: TransactionBatch): Promise<void> {
+async function sendPlain(queue: AnyQueue, place: QueuePlace, batch: TransactionBatch): Promise<void> {
   const { store, keyspace } = queue.context;
   const sendsEach =
     keyspace.pipeline.keepsOrder &&

@@ -5,7 +5,7 @@
  * QO2  Jobs arrive in the order of the calls that add them. A change or a read sees the earlier calls that concern it, and
  *      no later ones. A read that waits, such as `untilEmpty`, holds no later call back.
  */
-import { type Access, LocalOrder, type Reach, type Turn } from "@aspenjs/store-kit/internal";
+import { type Access, LocalOrder, type KeySet, type QueuePlace } from "@aspenjs/store-kit/internal";
 import type { AnyQueue, NewJob } from "../queue-parts.ts";
 
 /**
@@ -63,7 +63,7 @@ export function keyOf({ context, keys }: AnyQueue, name: string): string {
   return context.keyspace.prefix + keys.prefix + name;
 }
 
-function reachOf(queue: AnyQueue, names: readonly string[]): Reach {
+function keySetOf(queue: AnyQueue, names: readonly string[]): KeySet {
   const all = names.map((name) => keyOf(queue, name));
   return {
     keys: all.filter((key) => !key.endsWith("*")),
@@ -72,11 +72,11 @@ function reachOf(queue: AnyQueue, names: readonly string[]): Reach {
 }
 
 export function isFree(queue: AnyQueue, { access, names }: Concern): boolean {
-  return orderOf(queue).isFree(reachOf(queue, names), access);
+  return orderOf(queue).isFree(keySetOf(queue, names), access);
 }
 
-export function enter(queue: AnyQueue, { access, names }: Concern): Turn {
-  return orderOf(queue).enter(reachOf(queue, names), access);
+export function enter(queue: AnyQueue, { access, names }: Concern): QueuePlace {
+  return orderOf(queue).enter(keySetOf(queue, names), access);
 }
 
 /** Runs the work after the earlier calls that concern it. `close` finishes it, unless it is a read that waits. */
