@@ -53,8 +53,9 @@ export async function guarded(
   options?: WaitOptions,
 ): Promise<TransactionCommand> {
   const isAsRead = isUnchanged(entry.key, entry.modRevision);
-  if (suspensionRecord !== undefined)
+  if (suspensionRecord !== undefined) {
     return transaction(steps, [isAsRead, isUnchanged(suspensionRecord.key, suspensionRecord.modRevision)]);
+  }
   const worker = workerOf(keys, entry.key);
   if (worker === undefined) return transaction(steps, [isAsRead]);
   const key = keys.workers + worker;

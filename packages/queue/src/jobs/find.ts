@@ -180,8 +180,9 @@ export async function searchJob(queue: Subject, id: string, options?: WaitOption
 export async function findLive(queue: Subject, id: string, options?: WaitOptions): Promise<Found | undefined> {
   const { entry } = await searchJob(queue, id, options);
   const found = entry && (await readSuspension(queue, await foundAt(queue, entry, options), options));
-  if (found === undefined || found.suspensionRecord !== undefined || !found.entry.key.startsWith(queue.keys.active))
+  if (found === undefined || found.suspensionRecord !== undefined || !found.entry.key.startsWith(queue.keys.active)) {
     return found;
+  }
   // The job's key and its record under `rests/` were read separately. If a worker has put the job back into the queue
   // in between, the missing record would make it look active. Its old key is gone in that case, so the search is
   // repeated.
