@@ -1,9 +1,9 @@
 /**
- * Holds the calls of adapters back while their client is busy with earlier ones.
+ * Limits the calls of adapters that are in flight on one client, and queues the further calls.
  *
- * A client refuses calls beyond its limits, and counts the wait for a slot towards their deadlines. But libraries that
- * were written for Redis start any number of calls at once, and expect them to queue. Each namespace has its own line and
- * its share of the running calls, so a burst on a cache delays no session.
+ * A client rejects calls beyond its limits, and counts the wait for a slot towards their deadlines. But libraries that
+ * were written for Redis start any number of calls at once, and expect them to queue. Each namespace gets its own wait
+ * queue and an equal share of the running calls. For example, a burst of 20,000 writes to a cache delays no session.
  */
 import { AspenError } from "@aspenjs/runtime";
 import { bindToContext } from "@aspenjs/runtime/internal";
@@ -13,8 +13,8 @@ import { isUnreachable, keyspaceOf, notApplied, type Keyspace } from "@aspenjs/s
 /** The number of calls that run at once. It equals the client's, so that the client's own queue stays free. */
 const RUNNING_MAX = 1_000;
 /**
- * Up to this many further calls run while as many wait in the client for their turn or for a leader. A call may make two
- * requests at once, and all must stay within the client's bound.
+ * Calls that are blocked in the client, behind an earlier call on their key or for lack of a leader, raise the limit by
+ * up to this number. A call may make two requests at once, and all requests must stay within the client's bound.
  */
 const HELD_MAX = 4_000;
 const WAITING_MAX = 1_000_000;
@@ -42,7 +42,7 @@ export function enqueueCall<Result>(keys: Namespace, call: () => Result | Promis
 }
 
 class CallQueue {
-  /** The lines that have calls, by the prefix of their namespace. */
+  /** The wait queues of the namespaces that have pending calls, by the prefix of the namespace. */
   readonly #queues = new Map<string, WaitQueue>();
   #runningCount = 0;
   #waitingCount = 0;

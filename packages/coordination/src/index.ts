@@ -1,5 +1,5 @@
 /**
- * Locks, elections, queues and other primitives with which programs coordinate through any `KeyValueStore`. This entry
+ * Locks, elections, queues and other primitives with which applications coordinate through any `KeyValueStore`. This entry
  * loads no module of Node.js.
  * @packageDocumentation
  */

@@ -11,7 +11,7 @@ export interface BackgroundOptions {
   readonly onError?: (error: unknown) => void;
 }
 
-/** Passes an error of work in the background on to the program. */
+/** Passes an error of background work to the application's `onError`, or else prints a warning. */
 export function report(what: string, onError: ((error: unknown) => unknown) | undefined, error: unknown): void {
   const warn = (shown: unknown): void => globalThis.console.warn(`aspen: ${what}:`, shown);
   if (onError === undefined) warn(error);

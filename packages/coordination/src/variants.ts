@@ -1,7 +1,7 @@
 /**
- * All users of a semaphore, a barrier or a set of partitions must agree on one number. Their keys start with
- * `PREFIX/NUMBER/`, so a transaction can require that no other number is in use, and nothing remains when all have
- * left.
+ * All users of a semaphore, a barrier or a set of partitions must agree on one number, such as the limit. Their keys
+ * start with `PREFIX/NUMBER/`, for example `coordination/semaphore/uploads/5/`. Each number that is in use is a
+ * variant. A transaction can require that no other variant has keys, and no key remains when all users have left.
  */
 import type { KeyRange, OperationResult, RangeCompare, TransactionOperation } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";

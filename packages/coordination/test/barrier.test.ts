@@ -11,7 +11,7 @@ test.each([1, 2, 50])("a barrier of %i lets parties pass in rounds, in the order
   await world.expectClean();
 });
 
-test("a party that aborts or loses its lease does not count, and another number is a conflict", async () => {
+test("a party that aborts or loses its lease does not count, and another number of parties is a conflict", async () => {
   const world = new World();
   const arrive = (signal?: AbortSignal) =>
     track(
@@ -38,7 +38,7 @@ test("a party that aborts or loses its lease does not count, and another number 
   await world.expectClean();
 });
 
-test("a party that has missed its round, and the next one, learns its own", async () => {
+test("a party whose watch misses two rounds still returns the number of its own round", async () => {
   const world = new World();
   const slow = world.client();
   const barrier = world.client().co.barrier("b", { parties: 2 });

@@ -44,7 +44,7 @@ test("concurrent calls for the same locks get them in order, each with a higher 
   await world.expectClean();
 });
 
-test("a busy lock does not change the answers of the calls that share its write", async () => {
+test("a busy lock does not change the results of the calls that share its write", async () => {
   const { world, client } = await clientWithLease();
   const other = await world.client().co.lock("name-2");
   const holds = await world.settle(Promise.all(namesOf(5).map((name) => client.co.tryLock(name))));
@@ -53,7 +53,7 @@ test("a busy lock does not change the answers of the calls that share its write"
   await world.expectClean();
 });
 
-test("a lock that the store refuses fails alone (COT3)", async () => {
+test("a lock that the store rejects does not fail the calls that share its write (QB2)", async () => {
   const { world, client } = await clientWithLease();
   client.intercept = ({ command }, apply) =>
     JSON.stringify(command ?? "").includes("name-2") ? Promise.reject(new AspenError("forbidden", "no")) : apply();
@@ -87,7 +87,7 @@ test("a release does not wait behind a burst of calls whose writes hang (COT2)",
   expect([released.state, await world.keys()]).toEqual(["resolved", []]);
 });
 
-test("a call that is aborted before its turn sends nothing", async () => {
+test("a call that is aborted while it waits to be sent writes nothing", async () => {
   const { world, client } = await clientWithLease();
   const answer = Promise.withResolvers<void>();
   client.intercept = (_, apply) => answer.promise.then(apply);
@@ -103,7 +103,7 @@ test("a call that is aborted before its turn sends nothing", async () => {
   await world.expectClean();
 });
 
-test("the calls of refused writes are sent again a limited number at a time (COT3)", async () => {
+test("the calls of rejected shared writes are sent again within the limit of writes in flight (QB2)", async () => {
   const { world, client } = await clientWithLease();
   let singleCount = 0;
   client.intercept = async ({ command }) => {

@@ -108,7 +108,7 @@ test("a deadline also counts for ttl, instances, a loop over subscribe, and one 
   for (const { error } of calls) expect(error).toMatchObject({ code: "timeout" });
 });
 
-test("the error tells whether the write was sent, and calls that share the write go on", async () => {
+test("a timeout reports whether the write was sent, and does not fail the calls that share the write", async () => {
   const world = new World();
   const client = world.client();
   const counter = client.co.counter("a");
@@ -139,7 +139,7 @@ test("a wait may be longer than the client's default, and leaves no key, timer o
   await world.expectClean();
 });
 
-test("what has started outlasts its deadline, and still ends with its signal", async () => {
+test("background work continues past its deadline once it has started, and stops when its signal aborts", async () => {
   const world = new World();
   const { co } = world.client();
   const controller = new AbortController();
@@ -160,7 +160,7 @@ test("what has started outlasts its deadline, and still ends with its signal", a
   expect([leading.state, message.state, await world.keys()]).toEqual(["resolved", "resolved", []]);
 });
 
-test("a handler catches the deadline of a result", async () => {
+test("a job handler can catch the timeout of queue.result", async () => {
   const world = new World();
   const { co } = world.client();
   const keep = { completed: { count: 1 } };
@@ -170,7 +170,7 @@ test("a handler catches the deadline of a result", async () => {
   expect(await world.settle(parents.result("parent"))).toBe(TIMEOUT.message);
 });
 
-test("calls that do not wait refuse a deadline", async () => {
+test("calls that do not wait reject the option deadlineMs", async () => {
   const { co } = new World().client();
   const options: object = DEADLINE;
   expect(() => co.queue("a").work(nothing, options)).toThrow("deadlineMs");

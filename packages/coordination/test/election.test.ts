@@ -9,7 +9,7 @@ function work({ signal }: Hold): Promise<never> {
   });
 }
 
-test("observe reports each leader, and the time without one", async () => {
+test("observe reports each leader, and undefined while there is no leader", async () => {
   const world = new World();
   const [a, b, c] = [world.client({ label: "a" }), world.client(), world.client()];
   const seen: unknown[] = [];
@@ -41,7 +41,7 @@ test("lead resigns when its callback ends, and passes on its error", async () =>
   await world.expectClean();
 });
 
-test("a leader whose key is deleted stops, and joins again behind the others", async () => {
+test("a leader whose key is deleted stops, and joins again behind the other candidates", async () => {
   const world = new World();
   const terms: [string, Hold][] = [];
   const stops = { a: new AbortController(), b: new AbortController() };
@@ -95,7 +95,7 @@ test("a leader whose own call fails in an outage leads again afterwards", async 
   expect([tracked.state, runCount]).toEqual(["resolved", 2]);
 });
 
-test.each(["guard", "lock"])("a leader that learns of its loss from a %s joins again", async (source) => {
+test.each(["guard", "lock"])("a leader joins the election again when a failed %s reveals its loss", async (source) => {
   const world = new World();
   const { co } = world.client();
   await world.client().co.lock("busy");

@@ -59,7 +59,7 @@ test.each(["before", "after"] as const)(
   },
 );
 
-test("a holder that asks again shares a write with the next release", async () => {
+test("a former holder's new lock call shares one write with the next holder's release", async () => {
   const { world, client, holder, third, fourth } = await lineOfOneClient();
   await holder.release();
   client.calls.length = 0;
@@ -75,7 +75,7 @@ test("a holder that asks again shares a write with the next release", async () =
   await world.expectClean();
 });
 
-test("a holder that asks again gets its place in the line although the next one does not release", async () => {
+test("a former holder's new lock call joins the wait queue even if the next holder does not release", async () => {
   const { world, client, holder } = await lineOfOneClient();
   await holder.release();
   track(client.co.lock("a"));

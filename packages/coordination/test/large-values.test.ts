@@ -1,4 +1,4 @@
-/** A program's own store in front of a client has only the calls of the contract, and its scans only name large values. */
+/** An application's wrapper of a store has only the methods of `KeyValueStore`, so its scans return only references to large values. */
 import { listJobs } from "@aspenjs/queue/internal";
 import { World } from "@aspenjs/test-world";
 import { expect, test } from "vitest";

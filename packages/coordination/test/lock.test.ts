@@ -125,7 +125,7 @@ test("a reader does not miss a writer that is many readers ahead", async () => {
   await world.expectClean();
 });
 
-test("every one of 2,000 holds learns that its key was deleted, by a few watches", async () => {
+test("2,000 lock handles notice the deletion of their keys through a few watches", async () => {
   const world = new World();
   const client = world.client();
   const holds = await Promise.all(Array.from({ length: 2_000 }, (_, index) => client.co.lock(`row ${index}`)));
@@ -168,7 +168,7 @@ test("a waiter that has missed the release, or whose reads are behind, gets the 
   await world.expectClean();
 });
 
-test("waiters of one client whose answers arrive in the wrong order do not block each other", async () => {
+test("waiters of one client whose responses arrive in the wrong order do not block each other", async () => {
   const world = new World();
   const client = world.client();
   const hold = await client.co.lock("a");
@@ -233,7 +233,7 @@ test("calls that fail together share the search for their claims", async () => {
   await world.expectClean();
 });
 
-test("a hold is lost after a suspend, which only the wall clock shows; the next call gets a new lease", async () => {
+test("a lock is lost after a suspend that only the wall clock shows, and the next call gets a new lease", async () => {
   const world = new World();
   const client = world.client();
   const hold = await client.co.lock("a");
@@ -282,7 +282,7 @@ test("close rejects waiters, and keeps the lock until the callback has ended", a
   await world.expectClean();
 });
 
-test("close ends by its deadline when the cluster does not answer", async () => {
+test("close ends by its deadline when the cluster does not respond", async () => {
   const world = new World();
   const client = world.client();
   await client.co.lock("a");
@@ -300,7 +300,7 @@ test("locks work in a namespace and under another prefix", async () => {
   expect(await writeGuarded({ store }, hold)).toBe(true);
 });
 
-test("wrong arguments are refused before anything is written", async () => {
+test("wrong arguments are rejected before anything is written", async () => {
   const world = new World();
   const { co, calls, store } = world.client();
   const loose = co as unknown as Record<string, (...args: unknown[]) => Promise<unknown>>;

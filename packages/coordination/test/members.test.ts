@@ -28,7 +28,7 @@ test("instances are listed by id while they are registered", async () => {
   await world.expectClean();
 });
 
-test("closing an instance leaves its successor with the same id alone", async () => {
+test("closing an instance does not remove a newer instance with the same id", async () => {
   const world = new World();
   const old = await world.client().co.service("api").register("1", "old");
   const successor = await world.client().co.service("api").register("1", "new");
@@ -134,7 +134,7 @@ test("a member that is cut off stops before the others take over, and gets a sha
   await team.end(members);
 });
 
-test("a claim of unknown outcome is found again, and a deleted key ends the hold", async () => {
+test("a member gets its partitions after a write of unknown outcome, and loses a partition whose key is deleted", async () => {
   const team = new Team(3);
   const client = team.world.client();
   client.failNext("after", ({ command }) => command?.kind === "transaction" && command.success.length === 3);
@@ -175,12 +175,12 @@ test("a handler that fails is called again, and one that returns keeps its parti
   await world.expectClean();
 });
 
-test("an id that the list of instances would hide is refused", async () => {
+test("an id that the list of instances would hide is rejected", async () => {
   const { co } = new World().client();
   await expect(co.service("api").register("\0a", 1)).rejects.toMatchObject({ code: "invalid_request" });
 });
 
-test("an update that was under way when the lease was lost does not arrive after a later one", async () => {
+test("an update that was in flight when the lease was lost does not arrive after a later update", async () => {
   const world = new World();
   const client = world.client();
   const registration = await client.co.service("a").register("one", 0);

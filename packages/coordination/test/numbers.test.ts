@@ -8,7 +8,7 @@ function setUp() {
 }
 
 describe("numbers", () => {
-  test("concurrent additions share a write, and one that is refused fails alone (QB2)", async () => {
+  test("concurrent additions share a write, and a rejected addition fails no other (QB2)", async () => {
     const { world, client, co } = setUp();
     const counter = co.counter("visits");
     const values = await world.settle(Promise.all(Array.from({ length: 100 }, () => counter.add())));
@@ -42,14 +42,14 @@ describe("numbers", () => {
     );
   });
 
-  test("a burst of calls takes all its blocks at once", async () => {
+  test("a burst of calls on a sequence reserves all its blocks in one write", async () => {
     const { world, client, co } = setUp();
     const sequence = co.sequence("ids", { block: 10 });
     const numbers = await world.settle(Promise.all(Array.from({ length: 995 }, () => sequence.next())));
     expect([new Set(numbers).size, await sequence.next(), client.calls.length]).toEqual([995, 996, 2]);
   });
 
-  test("a rate limit with a shorter period does not wait for the old one, and takes the empty key", async () => {
+  test("a rate limit with a shorter period ignores the calls counted for the old period, and accepts an empty key", async () => {
     const { world, co } = setUp();
     const take = (limit, perMs) => world.settle(co.rateLimit("api", { limit, perMs }).take(""));
     expect((await take(1, 86_400_000)).ok).toBe(true);
@@ -57,7 +57,7 @@ describe("numbers", () => {
     expect((await take(1, 86_400_000)).ok).toBe(false);
   });
 
-  test("a rate limit tells what remains and how long to wait, and a refusal costs nothing", async () => {
+  test("a rate limit returns the remaining calls and the time to wait, and does not count a rejected call", async () => {
     const { world, co } = setUp();
     const limit = co.rateLimit("api", { limit: 2, perMs: 1_000, burst: 3 });
     const take = (...given) => world.settle(limit.take(...given));

@@ -27,7 +27,7 @@ test("permits are granted in order, whichever holder releases", async () => {
   await world.expectClean();
 });
 
-test("another limit is a conflict while the semaphore is in use, and too many permits are refused", async () => {
+test("another limit is a conflict while the semaphore is in use, and too many permits are rejected", async () => {
   const world = new World();
   const { co } = world.client();
   const hold = await co.semaphore("pool", { limit: 2 }).acquire();
@@ -42,7 +42,7 @@ test("another limit is a conflict while the semaphore is in use, and too many pe
   await world.expectClean();
 });
 
-test("setLimit applies to those who wait, and to programs that give an earlier limit", async () => {
+test("setLimit applies to waiters, and to applications that give an earlier limit", async () => {
   const world = new World();
   const poolOf = (limit: number) => world.client().co.semaphore("pool", { limit });
   const first = await poolOf(1).acquire();

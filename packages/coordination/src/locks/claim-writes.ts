@@ -1,11 +1,13 @@
 /**
- * Sends the writes that create and remove claims. A claim is the key that stands for one call in the waiting line of a
- * lock, a semaphore, an election or a barrier. Concurrent calls share a transaction, which costs the cluster far less
- * than one for each.
+ * Batches the writes that create and remove claims (see `claims.ts`). Concurrent calls share a transaction, which costs
+ * the cluster far less than one transaction for each call. For example, 50 calls for 50 different locks can share one
+ * write, but 50 calls for the same lock take 50 writes.
  *
- * COT1  A transaction creates at most one claim in a line, because a claim's revision is its fencing token.
- * COT2  Claims are first sent in the order of their calls. Removals come before them, and never wait for other writes.
- * COT3  A call fails for its own steps only: after a refusal, the calls of a transaction are sent one by one.
+ * Unlike a `TransactionBatch`, it keeps many transactions in flight, so that a release never waits for a slow write.
+ *
+ * COT1  A transaction creates at most one claim in each wait queue, because a claim's revision is its fencing token.
+ * COT2  New claims are first sent in the order of their calls. Removals are sent before new claims, and never wait for
+ *       other writes.
  */
 import type { KeyValueStore, TransactionCommand, TransactionResult } from "@aspenjs/kv";
 import type { CancelTimer, Clock } from "@aspenjs/runtime";
@@ -19,17 +21,18 @@ import { type BatchedCall, type Context, sendTogether } from "@aspenjs/store-kit
  */
 const WRITES_AT_A_TIME_MAX = 128;
 /**
- * How many calls share one transaction. Each has at most seven compares and steps and reads at most 65 entries, so this
- * many stay within the limits of a transaction.
+ * The most calls in one transaction. Each call contains at most seven compares and steps and reads at most 65 entries,
+ * so this many calls stay within the limits of a transaction.
  */
 const CALLS_PER_WRITE_MAX = 64;
 /**
- * How long a new claim waits for an expected release of the lock, to share its write. It is shorter than a write takes,
- * so other clients can hardly get ahead meanwhile.
+ * How long a new claim waits for an expected release of the lock, so that both share one write. The wait is shorter
+ * than a write takes, so other clients can hardly get ahead meanwhile.
  */
 const RELEASE_WAIT_MS_MAX = 2;
 
 export interface ClaimWrite {
+  /** The key prefix of the claim's wait queue. */
   readonly waitQueue: string;
   readonly command: TransactionCommand;
   /**
@@ -84,8 +87,8 @@ class ClaimWriter {
     const isOnlyCall = this.#removals.size + this.#joins.size === 1;
     const mayWait = call.waitsForHolder === true && call.waitQueue === this.expectedReleaseQueue && isOnlyCall;
     if (call.waitQueue === this.expectedReleaseQueue) this.expectedReleaseQueue = undefined;
-    // A transaction takes only one new claim for each line. So waiting for the other calls of this turn of the event
-    // loop pays off only while several lines are in use.
+    // A transaction takes only one new claim for each wait queue. So waiting for the other calls of this tick of the
+    // event loop pays off only while several wait queues are in use.
     const isAlone = this.#writeCount === 0 || call.waitQueue === this.#lastWaitQueue;
     this.#lastWaitQueue = call.waitQueue;
     if (mayWait) {
@@ -114,7 +117,7 @@ class ClaimWriter {
 
   /**
    * Takes the calls for the next transaction: first removals, then new claims in the order of their calls (COT2), and
-   * at most one new claim for each line (COT1).
+   * at most one new claim for each wait queue (COT1).
    */
   #take(): Call[] {
     const calls: Call[] = [];
@@ -143,9 +146,9 @@ class ClaimWriter {
 
   async #send(calls: readonly Call[]): Promise<void> {
     this.#writeCount += 1;
-    if ((await sendTogether(this.#store, calls)) === "refused") {
-      // The store has refused the shared transaction, so each call is sent again alone and fails only for itself
-      // (COT3).
+    if ((await sendTogether(this.#store, calls)) === "rejected") {
+      // Send each call again alone (QB2). New claims are queued for that, so that they stay within
+      // `WRITES_AT_A_TIME_MAX`.
       for (const call of calls) {
         if (call.assertWanted === undefined) void outsideContext(() => this.#send([call]));
         else this.#rejectedJoins.add(call);

@@ -17,9 +17,9 @@ export interface Claimant {
   readonly permits?: number;
   /** The value that the candidate has given. Only an election has it. */
   readonly value?: unknown;
-  /** When the caller joined the waiting line, in milliseconds since 1970 by its own clock. */
+  /** When the caller joined the wait queue, in milliseconds since 1970 by its own clock. */
   readonly joinedAtMs: number;
-  /** The key that stands for the caller. Deleting it takes away the caller's hold or its place in the waiting line. */
+  /** The key that stands for the caller. Deleting it takes away the caller's lock or its place in the wait queue. */
   readonly key: string;
   readonly leaseId: number | undefined;
 }
@@ -46,7 +46,7 @@ export function claimantOf(entry: KeyValueEntry): Claimant {
 }
 
 /**
- * Splits a waiting line into the holders, which fit into the limit, and the waiters behind them.
+ * Splits a wait queue into the holders, which fit into the limit, and the waiters behind them.
  * @param entries the entries of all callers, in the order of arrival
  */
 export function claimantsOf(entries: readonly KeyValueEntry[], limit: number): Claimants {

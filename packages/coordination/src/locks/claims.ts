@@ -1,4 +1,8 @@
-/** A claim is the key that stands for one call in a waiting line or at a barrier. It is bound to the caller's lease. */
+/**
+ * Creates and removes claims. Each call that holds or waits for a lock, a semaphore, an election or a barrier stores
+ * one key, such as `coordination/lock/invoices/STAMP`. That key is the call's claim, and `Claimant` is its public
+ * description. A claim is bound to the caller's lease, so it expires when the caller's process dies.
+ */
 import type { Compare, KeyValueEntry, KeyValueStore, TransactionCommand, TransactionResult } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
@@ -15,7 +19,7 @@ import {
 } from "@aspenjs/store-kit/internal/primitives";
 import { type ClaimWrite, writeClaims } from "./claim-writes.ts";
 
-/** How long a call that has failed waits for the removal of its claim. The removal goes on after that. */
+/** How long a failed call waits for the removal of its claim. After that, the removal continues in the background. */
 export const REMOVAL_WAIT_MS = 250;
 
 const CODEC = json();
@@ -52,7 +56,7 @@ export function claimOf({ value }: KeyValueEntry): Claim {
 
 export interface ClaimRequest extends Pick<ClaimWrite, "waitsForHolder"> {
   readonly demand: Demand;
-  /** The prefix of every key that the claim can have, also after it was moved. */
+  /** The prefix of every key that the claim can have, even after a barrier has moved the claim. */
   readonly prefix: string;
   /** Builds the transaction that creates the claim. The first step of its `success` must append the claim. */
   readonly command: (claim: { readonly value: Uint8Array; readonly leaseId: number }) => TransactionCommand;
@@ -79,7 +83,8 @@ export async function withClaim<Value>(
   const claim = { ...request.demand, id, ...context.owner, joinedAtMs: Math.floor(context.clock.wallMs()) };
   const value = CODEC.encode(claim as JsonValue);
   let removal: Promise<void> | undefined;
-  // The caller's signal does not abort the write, because only the write's answer tells which key must be removed.
+  // The caller's signal does not abort the write, because only the write's response contains the key that must be
+  // removed.
   const join = async (lease: Lease): Promise<Joined> => {
     let isSent = false;
     const assertWanted = (): void => {
@@ -118,9 +123,9 @@ export async function withClaim<Value>(
 }
 
 /**
- * Deletes keys that are bound to the lease, and resolves after one attempt. If that meets an outage, more attempts
+ * Deletes keys that are bound to the lease, and resolves after one attempt. If that attempt fails in an outage, retries
  * follow in the background for as long as the lease lives. If the lease is lost or about to be revoked, nothing is
- * sent, because the keys end with it.
+ * sent, because the keys expire with the lease.
  * @param guard the condition of the deletion, which is needed for a key that another process may create again
  * @returns how many keys the first attempt has deleted, if that is known
  */
@@ -155,8 +160,8 @@ export async function removeWith(
   } catch (error) {
     if (!lease.isAlive || AspenError.isCode(error, "shutting_down")) return undefined;
     if (!isOutage(error)) throw error;
-    // If the retries fail for good, the lease is given up, so that the keys do not block others while this process
-    // lives.
+    // If the retries fail permanently, revoke the lease. Otherwise the keys would block other callers for as long as
+    // this process lives.
     retryInOutage(context, lease.signal, attempt).catch(() => lease[Symbol.asyncDispose]());
     return undefined;
   }
@@ -169,7 +174,7 @@ interface Search {
 
 /**
  * The latest search for claims, for each lease and prefix. An outage fails many calls at once, and all calls that fail
- * during one search share the next one.
+ * during one search share the next search.
  */
 class Searches {
   readonly byName = new Map<string, Search>();
@@ -200,8 +205,8 @@ async function findClaims(
   lease: Lease,
   prefix: string,
 ): Promise<ReadonlyMap<string | undefined, string>> {
-  // A plain read could overtake the write whose outcome is unknown. So an empty write goes first: once a later write of
-  // the same client is answered, the earlier one has been applied or never will be.
+  // Send an empty write first, because a plain read could overtake the write whose outcome is unknown. Once a later
+  // write of the same client completes, the earlier write has been applied or never will be.
   await store.write({ kind: "transaction", compares: [], success: [{ kind: "get", key: prefix }], failure: [] });
   const own = (await entriesUnder(store, prefix)).filter(({ leaseId }) => leaseId === lease.id);
   return new Map(own.map((entry) => [claimOf(entry).id, entry.key]));

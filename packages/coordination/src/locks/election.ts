@@ -28,7 +28,7 @@ const CODEC = json<unknown>();
 /** The candidate that leads. */
 export interface Leader<Value> {
   readonly value: Value;
-  /** The leader's fencing token, which is higher than that of every earlier leader. */
+  /** The leader's fencing token, which is higher than every earlier leader's token. */
   readonly token: number;
   /** The option `label` of the leader's `Coordination`, or else a random id of that `Coordination`. */
   readonly label: string;
@@ -65,8 +65,9 @@ export function election<Value>(context: Context, name: string): Election<Value>
   return {
     lead(value, work, options) {
       const leading: Promise<void> = lead(contest, value, work, options).catch((error: unknown) => {
-        // Programs often do not await `lead`. If it is stopped on purpose, its rejection is marked as handled, so that
-        // it does not end the process.
+        // If `lead` was stopped on purpose, mark its rejection as handled. Applications often do not await `lead`, and
+        // the rejection would end the process. A wrong argument is a bug of the application, so that error stays
+        // unhandled.
         if (context.closing.aborted || options?.signal?.aborted === true) {
           if (error instanceof AspenError && error.code !== "invalid_request") leading.catch(() => undefined);
         }
@@ -102,7 +103,7 @@ function checked(value: unknown): unknown {
 
 async function campaign({ context, what, prefix }: Contest, value: unknown, signal?: AbortSignal): Promise<LockHandle> {
   const outcome = await joinWaitQueue(context, { what, prefix, demand: { value }, mayWait: true, signal });
-  assert(outcome.kind === "held", "a call without conditions that may wait ends with a hold");
+  assert(outcome.kind === "held", "a call without conditions that may wait ends with a lock handle");
   return outcome.handle;
 }
 
@@ -166,7 +167,7 @@ async function serve(handle: LockHandle, work: (handle: Hold) => unknown, stop: 
       return handle.loss === undefined;
     });
   } catch (error) {
-    // This check comes after the release, because a failed guard may reveal the loss of the leadership before the watch
+    // Check for a loss only after the release. A failed guard may reveal the loss of the leadership before the watch
     // does, and the release then aborts the signal.
     if (isCausedBy(handle.signal, error) || (handle.signal.aborted && mayFollowFromLoss(error))) return false;
     throw error;

@@ -1,6 +1,6 @@
 /**
  * Passes a lock from its holder to the next waiter if both belong to the same context. The transaction that releases
- * the lock also reads the front of the waiting line, which saves the waiter a read and a watch.
+ * the lock also reads the front of the wait queue, which saves the waiter a read and a watch.
  */
 import type { Revision } from "@aspenjs/kv";
 import { assert, unlessAborted } from "@aspenjs/runtime/internal";
@@ -10,7 +10,7 @@ import { expectRelease, writeClaims } from "./claim-writes.ts";
 import { removeWith } from "./claims.ts";
 
 /**
- * How long a waiter relies on the holder's release. After that it reads and watches the waiting line by itself, so that
+ * How long a waiter relies on the holder's release. After that it reads and watches the wait queue by itself, so that
  * it notices when another process deletes a key in it.
  */
 const WAIT_MS_MAX = 10;
@@ -30,8 +30,8 @@ export class HandOver {
 
   /**
    * The waiter calls this to wait for the holder's release.
-   * @returns a revision at which the waiter's key existed and was first in line (COL2), or `undefined` if the release
-   * has shown none in time
+   * @returns a revision at which the waiter's key existed and was first in the wait queue (COL2), or `undefined` if the
+   * release did not report such a revision in time
    */
   async untilFirst(signal: AbortSignal): Promise<Revision | undefined> {
     const cancel = this.#context.retryClock.setTimer(WAIT_MS_MAX, () => {
@@ -46,8 +46,8 @@ export class HandOver {
   }
 
   /**
-   * The holder calls this to delete its key, and to tell the waiter whether that is now first in line.
-   * @returns `undefined` if the waiter no longer relies on this, and the holder must call `removeKeys` instead
+   * The holder calls this to delete its key, and to tell the waiter whether the waiter is now first.
+   * @returns `undefined` if the waiter no longer awaits the hand-over, and the holder must call `removeKeys` instead
    */
   release(lease: Lease, key: string): Promise<number | undefined> | undefined {
     if (this.#state !== "waiting") return undefined;

@@ -14,32 +14,32 @@ import { removeKeys } from "./claims.ts";
 import type { HandOver } from "./hand-over.ts";
 
 /**
- * How long after the grant a hold starts to watch its key, so that a short hold needs no watch. The watch still reports
- * every change since the grant.
+ * How long after the grant a handle starts to watch its key, so that a briefly held lock needs no watch. The watch
+ * still reports every change since the grant.
  */
 const WATCH_DELAY_MS = 10;
 
 /**
- * A lock, permits of a semaphore, a leadership or a partition. A process that is paused may learn of its loss only
- * after another has taken over, so only `guard` and `token` protect data.
+ * The handle of a lock, of permits of a semaphore, of a leadership or of a partition. A paused process may notice that
+ * it has lost the lock only after another process has acquired it, so only `guard` and `token` protect data.
  */
 export interface Hold extends AsyncDisposable {
   /**
-   * The fencing token, which is higher than that of every earlier holder. Send it to other systems, so that they can
-   * refuse an earlier holder.
+   * The fencing token, which is higher than every earlier holder's token. Send it to other systems, so that they can
+   * reject an earlier holder.
    */
   readonly token: number;
-  /** A condition for transactions on the same store or namespace. It is true until the hold is released or lost. */
+  /** A condition for transactions on the same store or namespace. It is true until the lock is released or lost. */
   readonly guard: Compare;
-  /** Aborts when the hold is lost or its client closes, with an `AspenError`. A release does not abort it. */
+  /** Aborts with an `AspenError` when the lock is lost or its client closes. A release does not abort it. */
   readonly signal: AbortSignal;
   /**
-   * Whether the hold is still valid. Each access reads the clocks, so it is `false` after a long pause of the process
+   * Whether the lock is still held. Each access reads the clocks, so it is `false` after a long pause of the process
    * even before any timer has run.
    */
   readonly isHeld: boolean;
   /**
-   * Gives the hold up, and may be called again. During an outage it resolves after one attempt, and keeps trying in the
+   * Releases the lock, and may be called again. During an outage it resolves after one attempt, and keeps trying in the
    * background until the lease ends.
    */
   release(): Promise<void>;
@@ -52,9 +52,9 @@ export interface Grant {
   readonly token: Revision;
   readonly lease: Lease;
   /**
-   * A revision at which the key existed, from which the hold watches for its deletion. It is `undefined` for the key of
-   * a partition, which others may create again. The hold then does not watch, and its creator calls `lose` when the key
-   * is deleted.
+   * A revision at which the key existed. The handle watches for the deletion of the key from this revision on. It is
+   * `undefined` for the key of a partition, which other members may create again. The handle then does not watch, and
+   * its creator calls `lose` when the key is deleted.
    */
   readonly seenAt: Revision | undefined;
   readonly handOver?: HandOver | undefined;
@@ -67,14 +67,14 @@ export class LockHandle implements Hold {
 
   readonly token: number;
   readonly guard: Compare;
-  /** Tells the job handler that has taken this hold of its release. */
+  /** Is called after the release, if a job handler has acquired the lock. */
   onReleased: (() => void) | undefined;
   readonly #context: Context;
   readonly #grant: Grant;
   readonly #lost = new AbortController();
   /**
-   * Aborts the hold's signal in the asynchronous context of the call that took the hold, so that its listeners run
-   * there.
+   * Aborts the handle's signal in the asynchronous context of the call that acquired the lock, so that the signal's
+   * listeners run there.
    */
   readonly #abort = bindToContext((reason: AspenError) => this.#lost.abort(reason));
   readonly #detach: (() => void)[] = [];
@@ -112,20 +112,20 @@ export class LockHandle implements Hold {
     return isHeld;
   }
 
-  /** Why the hold has ended other than by its release, as far as that is known. */
+  /** Why the lock was lost, or `undefined` if no loss is known. A release is not a loss. */
   get loss(): AspenError | undefined {
     void this.#grant.lease.isAlive;
     return this.#lost.signal.reason as AspenError | undefined;
   }
 
-  /** Marks the hold as lost and aborts its signal, which tells the holder to stop. The key stays until the release. */
+  /** Marks the lock as lost and aborts the signal, which tells the holder to stop. The key stays until the release. */
   lose(reason: AspenError): void {
     this.#stopWatching();
     this.#abort(reason);
     this.#onEnded?.();
   }
 
-  /** Resolves when the hold is lost or released. Only one caller may wait at a time. */
+  /** Resolves when the lock is lost or released. Only one caller may wait at a time. */
   untilEnded(): Promise<void> {
     return this.isHeld ? new Promise((resolve) => (this.#onEnded = resolve)) : Promise.resolve();
   }
@@ -192,7 +192,7 @@ export class LockHandle implements Hold {
   }
 }
 
-/** Runs the work, and then releases the hold. An error of the work takes precedence over one of the release. */
+/** Runs the work, and then releases the lock. If both fail, the error of the work is thrown. */
 export async function runHolding<Value>(handle: Hold, work: (handle: Hold) => Value): Promise<Awaited<Value>> {
   let value: Awaited<Value>;
   try {
@@ -205,7 +205,7 @@ export async function runHolding<Value>(handle: Hold, work: (handle: Hold) => Va
   return value;
 }
 
-/** Whether work has failed only because it obeyed the signal, as `fetch` and the timers of Node.js do. */
+/** Whether work has failed only because the signal aborted it, as happens to `fetch` and the timers of Node.js. */
 export function isCausedBy(signal: AbortSignal, error: unknown): boolean {
   if (!signal.aborted) return false;
   return error === signal.reason || (isError(error) && (error.cause === signal.reason || error.name === "AbortError"));

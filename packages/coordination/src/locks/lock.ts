@@ -21,7 +21,7 @@ export interface LockOptions extends WaitOptions {
 
 export async function lock(context: Context, name: string, options?: LockOptions): Promise<LockHandle> {
   const handle = await trackInHandler(enter(context, name, options, true));
-  assert(handle !== undefined, "a call that may wait ends with a hold");
+  assert(handle !== undefined, "a call that may wait ends with a lock handle");
   return handle;
 }
 
@@ -47,8 +47,8 @@ export async function withLock<Value>(
     const handle = await lock(context, name, isShort ? undefined : optionsOrWork);
     const value = await runHolding(handle, work);
     const { loss } = handle;
-    // A closing client aborts the hold's signal but keeps the lock until the callback ends, so that is not reported as
-    // a loss.
+    // Do not report a closing client as a loss. It aborts the handle's signal, but keeps the lock until the callback
+    // ends.
     if (loss !== undefined && loss.code !== "shutting_down") throw loss;
     return value;
   }, currentHandler()?.dropped);

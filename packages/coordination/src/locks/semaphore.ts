@@ -42,7 +42,7 @@ export interface Semaphore {
   tryAcquire(options?: AcquireOptions): Promise<Hold | undefined>;
   /**
    * Changes the limit for everybody. Holders keep their permits when it is lowered. The new limit is stored in a key
-   * that stays, and it also applies to programs that still give an earlier limit.
+   * that stays, and it also applies to applications that still give an earlier limit.
    */
   setLimit(limit: number, options?: WaitOptions): Promise<void>;
   /** Lists the holders and the waiters. After the limit was lowered, holders beyond it are listed as waiters. */
@@ -50,9 +50,9 @@ export interface Semaphore {
 }
 
 interface StoredLimit {
-  /** The limit before the first `setLimit`. It remains part of the key prefix of the waiting line. */
+  /** The limit before the first `setLimit`, which stays in the key prefix of the wait queue. The name is stored. */
   readonly line: number;
-  /** The current limit, then the earlier ones. */
+  /** The current limit, then the earlier limits. */
   readonly limits: readonly number[];
 }
 
@@ -64,7 +64,7 @@ export function semaphore(context: Context, name: string, options: SemaphoreOpti
   return {
     async acquire(how) {
       const handle = await trackInHandler(state.enter(how, true));
-      assert(handle !== undefined, "a call that may wait ends with a hold");
+      assert(handle !== undefined, "a call that may wait ends with a lock handle");
       return handle;
     },
     tryAcquire: (how) => trackInHandler(state.enter(how, false)),

@@ -1,16 +1,20 @@
 /**
- * The waiting line of locks, semaphores and elections. Each call appends one key, its claim, under a common prefix, so
- * the keys are in the order of arrival. A claim has a weight: its permits, 1 for a shared lock, or the whole limit for
- * an exclusive one. No process grants anything: each waiter works out from the claims ahead of it whether it holds. If
- * all waiters watched the whole line, each release would wake them all, which COL3 and COL4 avoid.
+ * The wait queue of locks, semaphores and elections.
  *
- * COL1  A claim holds when its weight and the weights of all claims ahead fit into the limit. Claims ahead only
- *       disappear, so holds are granted in order, and an old view of the line can delay a grant but never cause a wrong
- *       one.
- * COL2  A grant rests on one revision at which the claim itself existed, and on a lease that is alive.
- * COL3  A waiter watches only the nearest claims that suffice to block it, and itself.
- * COL4  Of the waiters of one context in one line, only the first reads and watches. It need not while a `HandOver`
- *       lasts.
+ * Each call appends one key under a common prefix, so the keys are in the order of arrival. That key is the call's
+ * claim (see `claims.ts`). A claim has a weight: the number of its permits, 1 for a shared lock, or `EXCLUSIVE_WEIGHT`.
+ * No process grants the lock: each waiter computes from the claims ahead whether its own claim is granted. For example,
+ * with a limit of 3 and claims of the weights 2, 2 and 1, only the first claim is granted.
+ *
+ * If all waiters watched the whole wait queue, each release would wake all of them. COL3 and COL4 avoid that.
+ *
+ * COL1  A claim is granted when its weight and the weights of all claims ahead fit into the limit. Claims ahead only
+ *       disappear, so claims are granted in order, and a stale view of the wait queue can delay a grant but never cause
+ *       a wrong grant.
+ * COL2  A grant is based on one revision at which the claim itself existed, and on a lease that is alive.
+ * COL3  A waiter watches only its own claim, and the nearest claims that suffice to block it.
+ * COL4  Of the waiters of one context in one wait queue, only the first reads and watches. Even that waiter does not
+ *       while it awaits a `HandOver`.
  */
 import {
   type Compare,
@@ -39,7 +43,7 @@ import { LockHandle, lossOfKey, lossOfLease } from "./lock-handle.ts";
  */
 export const EXCLUSIVE_WEIGHT = 2 ** 40;
 const FIRST_PAGE_MAX = 64;
-/** A key suffix that sorts after every stamp that the store appends, and so marks the end of a waiting line. */
+/** A key suffix that sorts after every stamp that the store appends, and so marks the end of a wait queue. */
 export const WAIT_QUEUE_END = "~";
 
 export function weightOf({ isShared, permits }: Demand): number {
@@ -53,11 +57,11 @@ export interface WaitRequest {
   readonly prefix: string;
   readonly demand: Demand;
   /**
-   * Only a semaphore has this: its limit at the time of joining, the key that stores a changed limit, and a function
-   * that reads the limit from that key's entry.
+   * Only a semaphore sets this: its limit at the time of joining, the key that stores a changed limit, and a function
+   * that reads the limit from the entry of that key.
    */
   readonly limit?: { readonly initial: number; readonly key: string; of(entry: KeyValueEntry | undefined): number };
-  /** The conditions for joining the line, and what to read if they do not hold. */
+  /** The conditions for joining the wait queue, and what to read if they fail. */
   readonly compares?: readonly (Compare | RangeCompare)[];
   readonly failure?: readonly TransactionOperation[];
   readonly mayWait: boolean;
@@ -73,19 +77,19 @@ export type Outcome =
 interface View {
   readonly revision: Revision;
   readonly ahead: readonly { readonly key: string; readonly weight: number }[];
-  /** Whether `ahead` reaches the front of the line. */
+  /** Whether `ahead` extends to the front of the wait queue. */
   readonly isComplete: boolean;
   readonly limit: number;
 }
 
-/** The waiters of one context, by the prefix of their line and in the order of their keys. */
+/** The waiters of one context, by the prefix of their wait queue and in the order of their keys. */
 class Waiters {
   readonly byPrefix = new Map<string, Waiter[]>();
 }
 
 /**
- * Joins the waiting line. Resolves when the caller holds, when it would have to wait but may not, or when the request's
- * compares fail.
+ * Joins the wait queue. Resolves when the claim is granted, when the caller would have to wait but may not, or when the
+ * request's compares fail.
  */
 export async function joinWaitQueue(context: Context, request: WaitRequest): Promise<Outcome> {
   const { prefix, demand, compares = [], failure = [] } = request;
@@ -148,7 +152,7 @@ async function waitForGrant(context: Context, request: WaitRequest, joined: Join
   }
 }
 
-/** Throws if the call was aborted or the lease has ended, because a hold is granted only on a live lease (COL2). */
+/** Throws if the call was aborted or the lease has ended, because a grant requires a live lease (COL2). */
 function assertStillWanted(what: string, lease: Lease, signal: AbortSignal): void {
   throwIfAborted(signal);
   if (!lease.isAlive) throw lossOfLease(what, lease);
@@ -161,13 +165,13 @@ function isExclusive({ demand }: WaitRequest): boolean {
   return weightOf(demand) === EXCLUSIVE_WEIGHT;
 }
 
-/** How many keys to read first: the caller's own claim, and as many ahead as usually decide whether it has to wait. */
+/** How many keys to read first: the caller's own claim, and as many ahead as usually show whether it must wait. */
 function firstPageSize({ demand, limit }: WaitRequest): number {
   return 1 + Math.min(FIRST_PAGE_MAX, (limit?.initial ?? EXCLUSIVE_WEIGHT) - weightOf(demand) + 1);
 }
 
 class Waiter {
-  /** Once this waiter holds, its release passes the lock to the context's next waiter through this object. */
+  /** Once this waiter holds the lock, its release passes the lock to the context's next waiter through this object. */
   handOver: HandOver | undefined;
   readonly #context: Context;
   readonly #request: WaitRequest;
@@ -177,13 +181,15 @@ class Waiter {
   readonly #weight: number;
   /** Called when the waiter has become the first of its context. */
   #wake: (() => void) | undefined;
-  /** A revision at which this claim holds, if an earlier waiter of the same context has already found that out. */
+  /**
+   * A revision at which this claim was granted, if an earlier waiter of the same context has already determined that.
+   */
   #heldAt: Revision | undefined;
-  /** The key of the claim that was directly ahead when this one joined the line. */
+  /** The key of the claim that was directly ahead when this waiter joined the wait queue. */
   #keyAhead: string | undefined;
   /** The hand-over that the holder of `#keyAhead` has offered to this waiter. */
   #awaited: HandOver | undefined;
-  /** The newest revision at which this waiter knows the line. A read of an earlier revision would tell nothing new. */
+  /** The newest revision at which this waiter has seen the wait queue. A read of an earlier revision is useless. */
   #knownRevision: Revision;
 
   constructor(context: Context, request: WaitRequest, own: { key: string; token: Revision; signal: AbortSignal }) {
@@ -197,8 +203,8 @@ class Waiter {
   }
 
   /**
-   * Waits until the claim holds.
-   * @returns a revision at which it held, or `undefined` if it would have to wait and may not
+   * Waits until the claim is granted.
+   * @returns a revision at which the claim was granted, or `undefined` if the caller would have to wait and may not
    */
   async untilHeld(atArrival: View): Promise<Revision | undefined> {
     const { prefix, mayWait } = this.#request;
@@ -211,11 +217,12 @@ class Waiter {
     const own = byPrefix.get(prefix) ?? [];
     byPrefix.set(prefix, own);
     this.#keyAhead = atArrival.ahead[0]?.key;
-    // Answers may arrive in another order than the claims were created.
+    // Insert the waiter by its key, because responses may arrive in another order than the claims were created.
     own.splice(own.findLastIndex((other) => other.#key < this.#key) + 1, 0, this);
     try {
       const isFirst = own[0] === this;
-      // Only the context's first waiter in a line reads and watches (COL4). The others sleep until they are first.
+      // Only the context's first waiter in a wait queue reads and watches (COL4). Later waiters sleep until they are
+      // first.
       if (!isFirst) await unlessAborted(new Promise<void>((resolve) => (this.#wake = resolve)), this.#signal);
       if (this.#heldAt !== undefined) return this.#heldAt;
       const known = isFirst && this.#decides(atArrival) ? atArrival : await this.#untilHandedOver();
@@ -232,7 +239,7 @@ class Waiter {
   }
 
   /**
-   * Turns a scan, which runs from this waiter's own claim towards the front of the line, into a view.
+   * Converts a scan, which runs from this waiter's own claim towards the front of the wait queue, into a view.
    * @throws AspenError if the claim is gone, or if the limit is now below its weight
    */
   viewOf({ entries, isTruncated }: ScanPage, revision: Revision, limit: number): View {
@@ -247,8 +254,8 @@ class Waiter {
   }
 
   /**
-   * Offers to pass the lock directly to the next waiter at the release. That waiter must be right behind this one and
-   * unable to hold together with it. Semaphores are left out, because their limit can change.
+   * Offers to pass the lock directly to the next waiter at the release. The next waiter must be right behind this
+   * waiter, and unable to share the lock with it. Semaphores are left out, because their limit can change.
    */
   #offerTo(next: Waiter | undefined): void {
     if (next === undefined || next.#keyAhead !== this.#key || next.#wake === undefined) return;
@@ -276,7 +283,7 @@ class Waiter {
     });
   }
 
-  /** Whether this claim holds: its weight and the weights of all claims ahead fit into the limit (COL1). */
+  /** Whether this claim is granted: its weight and the weights of all claims ahead fit into the limit (COL1). */
   #fits(view: View): boolean {
     return view.isComplete && this.#blockerCount(view) === undefined;
   }
@@ -297,16 +304,16 @@ class Waiter {
 
   /**
    * Reads the claims ahead in a single scan, so that they and this claim are seen at one revision (COL2). It repeats
-   * the scan with a larger limit until that decides whether the claim holds. If the largest scan does not, the claim
-   * waits.
+   * the scan with a larger page until the page shows whether the claim is granted. If even the largest page does not
+   * show that, the claim waits.
    */
   async #readView(): Promise<View> {
     const { prefix, limit: stored } = this.#request;
     const range = { kind: "range", start: prefix, end: `${this.#key}\u0000` } as const;
     for (let size = firstPageSize(this.#request); ; size = Math.min(size * 16, limits.scanLimitMax)) {
       const page = await this.#scan({ range, reverse: true, limit: size, keysOnly: isExclusive(this.#request) });
-      // The limit is read after the line, so that permits that were released after it was lowered count against the new
-      // limit.
+      // Read the limit after the wait queue. Permits that were released after the limit was lowered then count against
+      // the new limit.
       const limit = stored?.of((await this.#context.store.get({ key: stored.key }, { signal: this.#signal })).entry);
       const view = this.viewOf(page, page.revision, limit ?? EXCLUSIVE_WEIGHT);
       if (this.#decides(view) || size === limits.scanLimitMax) return view;
@@ -314,8 +321,8 @@ class Waiter {
   }
 
   /**
-   * Scans the line, first with a stale read, which needs no quorum. That is safe because an old view can only delay a
-   * grant (COL1). If the node is behind what this waiter already knows, a linearizable read follows.
+   * Scans the wait queue, first with a stale read, which needs no quorum. That is safe because a stale view can only
+   * delay a grant (COL1). If the node is behind `#knownRevision`, a linearizable read follows.
    */
   async #scan(request: ScanRequest): Promise<ScanResult> {
     const { store } = this.#context;
@@ -329,9 +336,9 @@ class Waiter {
   }
 
   /**
-   * Watches this claim and the nearest claims that block it (COL3), until enough of those are gone or the limit
-   * changes.
-   * @returns the new view if the changes alone determine it, or `undefined` if the line must be read again
+   * Watches this claim and the nearest claims that block it (COL3), until enough of the blocking claims are deleted or
+   * the limit changes.
+   * @returns the new view if the changes alone determine it, or `undefined` if the wait queue must be read again
    */
   async #untilUnblocked(view: View): Promise<View | undefined> {
     const { what, limit: stored } = this.#request;
@@ -363,8 +370,8 @@ class Waiter {
   }
 
   /**
-   * Finds, with one read, the later waiters of this context that also fit into the limit, and marks them as holding.
-   * Otherwise each of them would read all holders for itself.
+   * Finds, with one read, the later waiters of this context that also fit into the limit, and marks them as granted.
+   * Otherwise each of 100 waiting readers, for example, would scan all holders after a writer has released the lock.
    */
   async #admitLaterWaiters(own: readonly Waiter[], view: View): Promise<void> {
     let room = view.limit - this.#weight - sum(view.ahead.map(({ weight }) => weight));

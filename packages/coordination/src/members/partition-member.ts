@@ -1,10 +1,10 @@
 /**
- * One member of a group that shares partitions of work. Each member has a key, and so has each partition that is owned.
- * Both kinds of keys are bound to leases, and every member keeps a live copy of them all, its mirror. There is no
- * coordinator: from these keys each member computes its share, claims free partitions, and gives up those it has too
- * many.
+ * One member of a group that shares partitions of work. Each member stores one key for itself, and one key for each
+ * partition that it owns. Both kinds of keys are bound to leases, and every member keeps a live copy of all keys, its
+ * mirror. There is no coordinator: from these keys each member computes its quota, claims free partitions, and releases
+ * the partitions beyond its quota.
  *
- * COP1  A handler runs only after its member has created the partition's key, which needs that key to be absent.
+ * COP1  A handler runs only after its member has created the partition's key, which requires that key to be absent.
  * COP2  A member deletes the key of a partition only after the handler has ended.
  */
 import type { KeyValueEntry, OperationResult, TransactionCommand, TransactionResult } from "@aspenjs/kv";
@@ -105,7 +105,7 @@ class Member implements PartitionMember {
   readonly #setup: Setup;
   readonly #membership: Membership;
   readonly #keys: readonly string[];
-  /** The partitions that this member has taken. Each stays until its handler has ended, even if its hold was lost. */
+  /** The partitions that this member has claimed. Each stays here until its handler has ended, even if it was lost. */
   readonly #owned = new Map<number, Owned>();
   readonly #ended: Promise<void>;
   #isChanged = true;
@@ -163,10 +163,7 @@ class Member implements PartitionMember {
     await Promise.all([following, presence.close(), ...Array.from(this.#owned.values(), ({ ended }) => ended)]);
   }
 
-  /**
-   * Follows the changes of the keys, so that the member notices a lost partition at once, even while it is claiming
-   * others.
-   */
+  /** Watches the mirror, so that the member notices a lost partition at once, even while it claims other partitions. */
   async #follow(): Promise<void> {
     const { mirror } = this.#membership;
     let seenRevision = 0;
@@ -185,7 +182,7 @@ class Member implements PartitionMember {
   }
 
   /**
-   * Waits for the next turn of the event loop. Checking all partitions is costly, so the changes of one turn share one
+   * Waits for the next tick of the event loop. Checking all partitions is costly, so the changes of one tick share one
    * check.
    */
   #nextTick(): Promise<void> {

@@ -24,7 +24,10 @@ export interface PresenceRequest {
   };
 }
 
-/** A key that is bound to the shared lease, and is written again with its latest value whenever it has gone. */
+/**
+ * Keeps one key present while this process lives, such as the registration of an instance. The key is bound to the
+ * shared lease, and is written again with its latest value whenever it is deleted or expires.
+ */
 export class Presence {
   readonly #firstContext: Context;
   readonly #request: PresenceRequest;
@@ -59,7 +62,10 @@ export class Presence {
     this.#stop = new AnySignal(request.signal, context.finalClosing);
   }
 
-  /** A replaced cluster is one more way to lose the lease, after which the key is written in the new cluster. */
+  /**
+   * The context of the client's current cluster. If the cluster is replaced, the key is written again in the new
+   * cluster.
+   */
   get #context(): Context {
     return this.#firstContext.current;
   }

@@ -8,10 +8,11 @@ export interface Share {
 }
 
 /**
- * Quotas differ by at most one, and older members get the larger ones. So a join only lowers the quotas of the others
- * and a departure only raises them, and no partition moves between members that stay.
+ * Computes the quota of a member, and the free partitions that it should claim. Quotas differ by at most 1, and older
+ * members get the larger quotas: three members share 10 partitions as 4, 3 and 3. So a join only lowers the quotas of
+ * the other members, a departure only raises them, and no partition moves between members that stay.
  * @param members in the order in which they joined
- * @param owners by partition; `undefined` for a free one
+ * @param owners the owner of each partition, or `undefined` for a free partition
  */
 export function shareOf(member: string, members: readonly string[], owners: readonly (string | undefined)[]): Share {
   const counts = new Map<string, number>();

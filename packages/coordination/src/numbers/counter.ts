@@ -103,7 +103,10 @@ export async function resetNumber(context: Context, key: string, options: WaitOp
   await writeInOrder(context, key, [{ kind: "deleteRange", range }], options?.signal);
 }
 
-/** A read between additions joins their transaction, so that a busy counter does not take turns at reading and adding. */
+/**
+ * Reads the counter's entry after the client's earlier calls on it. If additions are pending, the read joins their
+ * batch. Otherwise reads and additions of a busy counter would alternate, and wait for each other.
+ */
 async function readInOrder(
   context: Context,
   key: string,

@@ -1,7 +1,7 @@
 /**
  * Tells how long a counter with a lifetime still lasts. No write reports when a lease ends, so a client asks once for
  * each lease, and then counts down by its own clock. A counter that begins again has a new lease, so a remembered
- * answer never belongs to an earlier period of the counter.
+ * reading never belongs to an earlier period of the counter.
  */
 import type { LeaseId } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";

@@ -27,7 +27,7 @@ export interface RateLimitResult {
  * A token bucket for each key, on the cluster's time. A key that is not used takes no space once its bucket is full.
  */
 export interface RateLimit {
-  /** Counts a call for the key, such as a user; without one, all calls count together. A refused call costs nothing. */
+  /** Counts a call for the key, such as a user; without one, all calls count together. A rejected call costs nothing. */
   take(key?: string, options?: TakeOptions | number): Promise<RateLimitResult>;
   /** Whether `take` would allow the call now. It counts nothing. */
   peek(key?: string, options?: TakeOptions | number): Promise<RateLimitResult>;
@@ -47,7 +47,7 @@ export function createRateLimit(context: Context, name: string, rate: RateLimitO
       const { cost = 1, signal } = options;
       assertInteger("the cost", cost, 1, burst);
       const amount = timeUsOf(cost);
-      // `peek` sends an addition with `max: 0`, which is always refused. Unlike a read, its answer tells how far the
+      // `peek` sends an addition with `max: 0`, which is always rejected. Unlike a read, its response shows how far the
       // bucket has drained by the cluster's time.
       const step = { key: bucketOf(key), amount, max: isTaken ? max : 0, isDraining: true };
       const { isAdded, number } = await addTo(context, step, signal);

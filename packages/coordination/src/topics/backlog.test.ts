@@ -3,7 +3,7 @@ import { Backlog } from "./backlog.ts";
 
 const MEBIBYTE = { value: new Uint8Array(1_048_576) };
 
-test("the largest backlogs give way when a client holds too much, and all memory returns", async () => {
+test("the largest backlogs drop batches at the client's memory limit, and closing frees all memory", async () => {
   const budget = { bytes: 0, backlogs: new Set() };
   const load = async () => ({ messages: ["kept"], bytes: 0 });
   const topics = [1, ...Array(10).fill(30)].map((count) => {

@@ -132,7 +132,7 @@ export class Backlog {
 
   /**
    * Drops batches until this topic and the whole client are within their memory limits. For the client's limit, the
-   * largest backlog loses them, so that a stalled subscriber of a busy topic does not affect other topics.
+   * largest backlog loses them, so that a slow subscriber of a busy topic does not affect other topics.
    */
   #makeRoom(): void {
     while (this.#bytes > TOPIC_BYTES_MAX) this.#dropSlowest();

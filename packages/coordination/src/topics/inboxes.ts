@@ -1,7 +1,7 @@
 /**
  * Receives the messages for all subscribers of one client. Each topic has one inbox, which one watch fills. A client
  * has at most 1,000 watches, and queues and locks need some. So only the first topics get a watch of their own. Later
- * ones share a watch of all topics in their namespace. When there are too many namespaces as well, they share a watch
+ * topics share a watch of all topics in their namespace. When there are too many namespaces as well, they share a watch
  * of all keys that the client may read.
  */
 import type { KeyValueEntry, KeyValueStore, Revision, Watch } from "@aspenjs/kv";
@@ -46,9 +46,9 @@ class Inboxes {
   }
 
   /**
-   * Limits the messages that are delivered in one turn of the event loop. A burst for thousands of subscribers would
+   * Limits the messages that are delivered in one tick of the event loop. A burst for thousands of subscribers would
    * otherwise run promise callbacks for seconds, during which no lease is renewed.
-   * @returns a promise if the next message has to wait for another turn
+   * @returns a promise if the next message has to wait for another tick
    */
   pace(): Promise<void> | undefined {
     this.#messageCount += 1;

@@ -1,7 +1,7 @@
 /**
- * The messages that a client has yet to write to one topic. One write is under way at a time, which keeps their order,
- * and messages that arrive meanwhile share the next writes. When a write fails, all later waiting messages fail too, so
- * that subscribers never see a burst with a gap in it.
+ * Batches the messages that a client publishes to one topic. One write of a topic is in flight at a time, which keeps
+ * the order of the messages. Messages that arrive meanwhile share the next write. When a write fails, all later waiting
+ * messages fail too, so that subscribers never see a burst with a gap in it.
  */
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
@@ -14,8 +14,8 @@ const BATCH_BYTES_MAX = 256 * 1_024;
 const WAITING_BYTES_MAX = 64 * 1_048_576;
 const WAITING_MESSAGES_MAX = 100_000;
 /**
- * The most concurrent writes for all topics of a client. Publishing to thousands of topics must leave room for its
- * other calls.
+ * The most writes in flight for all topics of a client. Publishing to thousands of topics must leave room for the
+ * client's other calls.
  */
 const WRITES_AT_A_TIME = 500;
 const HELD_WRITES_MAX = 5_000;
@@ -37,7 +37,7 @@ interface Outbox {
   count: number;
 }
 
-/** The outboxes of one context, by the topic's key. A topic has one only while it has messages to write. */
+/** The outboxes of one context, by the topic's key. A topic has an outbox only while it has messages to write. */
 class Outboxes {
   readonly byKey = new Map<string, Outbox>();
 }
@@ -80,7 +80,7 @@ export function post(context: Context, key: string, message: Uint8Array): Promis
 }
 
 async function writeNext({ store, keyspace, retryClock }: Context, key: string, outbox: Outbox): Promise<void> {
-  // Waiting for the next turn of the event loop lets the other messages of this turn join the batch.
+  // Wait one tick of the event loop, so that the other messages of this tick join the batch.
   await new Promise<void>((resolve) => retryClock.defer(resolve));
   const batch = outbox.batches.shift() as Batch;
   try {
@@ -99,7 +99,8 @@ async function writeNext({ store, keyspace, retryClock }: Context, key: string, 
 
 async function withRoom({ root, pipeline }: Keyspace, write: () => Promise<unknown>): Promise<void> {
   const writes = root.state.get(Writes);
-  // Writes that wait in the client, as behind the deletion of a namespace, leave their room to other topics.
+  // Writes that are blocked in the client, for example behind the deletion of their namespace, do not count towards the
+  // limit, so that other topics continue.
   if (writes.count < WRITES_AT_A_TIME + Math.min(pipeline.heldCount, HELD_WRITES_MAX)) writes.count += 1;
   else {
     const room = Promise.withResolvers<void>();

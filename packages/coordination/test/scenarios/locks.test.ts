@@ -19,7 +19,7 @@ test.each([0, 1])("etcd-io/etcd#11456: a waiter whose lease has ended fails (%i 
   const waiter = track(client.co.lock("a"));
   await world.advance();
   const { waiters } = await holder.co.inspectLock("a");
-  // The waiter learns of both changes at once, and its own clock gives it no reason for doubt.
+  // The waiter learns of both changes at once, and by its own clock its lease is still alive.
   client.pause();
   await world.store.write({ kind: "leaseRevoke", leaseId: waiters[0]?.leaseId ?? 0 });
   await hold.release();

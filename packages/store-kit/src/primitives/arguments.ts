@@ -16,7 +16,7 @@ export function assertFunction(what: string, value: unknown): void {
 }
 
 /**
- * Refuses options with unknown names, because a caller without type checks may misspell one, which would be ignored.
+ * Rejects options with unknown names. A misspelled option, such as `deadlineMS`, would otherwise be ignored.
  * @throws AspenError `invalid_request`
  */
 export function assertOptions(options: unknown, names: readonly string[]): void {
@@ -29,8 +29,8 @@ export function assertWaitOptions(options: unknown, names: readonly string[] = [
 }
 
 /**
- * Rounds a duration up to whole milliseconds and checks its range. A duration that a program has computed may have a
- * fraction, or be negative because the moment has passed, which counts as 0.
+ * Rounds a duration up to whole milliseconds and checks its range. A computed duration may have a fraction, or be
+ * negative because the moment has passed, which counts as 0.
  * @throws AspenError `invalid_request`
  */
 export function wholeMs(what: string, value: unknown, min = 0, max: number = limits.leaseTtlMsMax): number {
@@ -52,7 +52,7 @@ export function assertOneOf(what: string, value: unknown, allowed: readonly unkn
 
 /**
  * Returns a rejected promise if `close` or `release` was called with options, which they do not take. Other arguments
- * are allowed, because programs use these methods as listeners, which get an event or the name of a process signal.
+ * are allowed, because these methods also serve as listeners, as in `process.on("SIGTERM", close)`.
  */
 export function refusalOfOptions(name: string, given: ArrayLike<unknown>): Promise<never> | undefined {
   // The constructor's name identifies an object literal even if it comes from another realm, such as a `vm` context.

@@ -3,8 +3,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { assertInteger, assertOptions } from "./arguments.ts";
 
 /**
- * A rate above what a cluster can answer. A higher limit must be meant for calls with a `cost`, such as a number of
- * bytes.
+ * More calls than a cluster can serve. A higher limit must be meant for calls with a `cost`, such as a number of bytes.
  */
 const CALLS_PER_MS_MAX = 100;
 
@@ -27,7 +26,8 @@ export interface Buckets {
 
 /**
  * Converts a rate into the sizes of its buckets. A bucket stores microseconds: each call adds its share of the period,
- * the passing of time drains it, and a call is refused if the sum would exceed `max`.
+ * the passing of time drains the bucket, and a call is rejected if the sum would exceed `max`. For example, at 10 calls
+ * a second, each call adds 100,000 and `max` is 1,000,000.
  * @throws AspenError `invalid_request`
  */
 export function bucketsOf(prefix: string, rate: RateLimitOptions): Buckets {
@@ -47,7 +47,7 @@ export function bucketsOf(prefix: string, rate: RateLimitOptions): Buckets {
     throw new AspenError("invalid_request", "a burst must refill within ten years");
   }
   // The time that a whole burst needs to refill is part of the key. Otherwise, after a change to a shorter period, the
-  // time that is still stored for the old period would refuse all calls.
+  // time that is still stored for the old period would reject all calls.
   const buckets = `${prefix}${Math.round((burst * perMs) / limit)}/`;
   return { buckets, burst, max, timeUsOf, callsIn: (us) => Math.floor((us * periodCalls) / periodUs) };
 }

@@ -18,7 +18,8 @@ import type { Context } from "./context.ts";
 import { AnySignal } from "./signals.ts";
 
 /**
- * How many waits on one store get a watch of their own. Queues get more, because their shared watch carries every job.
+ * How many waits on one store get a watch of their own. Queues get more watches, because a watch of all queues receives
+ * every change of every job.
  */
 const NARROW_WATCHES_MAX = { queues: 384, others: 32 };
 /**

@@ -1,6 +1,7 @@
 /**
- * Lets a call of the client find the job handler that has made it. A job may leave its worker only while it waits for
- * nothing but sleeps, so the worker must know of the results that a handler awaits, and of the locks that it holds.
+ * Lets a call of the client find the job handler that has made the call. A sleeping job may leave its worker only if
+ * its handler waits for nothing but sleeps and holds no lock. So the worker must track the results that a handler
+ * awaits, and the locks that the handler holds.
  */
 import type { AspenError } from "@aspenjs/runtime";
 import { createContextVariable, type ContextVariable } from "@aspenjs/runtime/internal";
@@ -15,10 +16,10 @@ export interface ResultRequest {
   endedAtMs(): Promise<number | undefined>;
 }
 
-/** A lock, or permits of a semaphore. */
+/** The handle of a lock, or of permits of a semaphore, that a job handler has acquired. */
 export interface HandlerLock {
   onReleased: (() => void) | undefined;
-  /** Aborts the signal of the hold. */
+  /** Marks the lock as lost, and aborts the signal of its handle. */
   lose(reason: AspenError): void;
   release(): Promise<void>;
 }
@@ -27,16 +28,19 @@ export interface RunningHandler {
   /** Aborts when the attempt is over. */
   readonly signal: AbortSignal;
   result(request: ResultRequest): Promise<unknown>;
-  /** Keeps the job in its worker until the hold is released. A later run would otherwise wait for its own lock. */
+  /**
+   * Keeps the job in its worker until the lock is released. A later run of the job would otherwise wait for its own
+   * lock.
+   */
   noteHold(acquiring: Promise<HandlerLock | undefined>): void;
-  /** Aborts if the attempt ends during a sleep. The handler then never goes on, and its holds are released for it. */
+  /** Aborts if the attempt ends during a sleep. The handler then never continues, and the worker releases its locks. */
   readonly dropped: AbortSignal;
 }
 
 export interface HandlerScope {
   /**
-   * Leads to the handler until it has ended. Sockets and timers that a handler creates keep its scope for life, so the
-   * link is weak while the handler is suspended.
+   * Refers to the handler until the handler has ended. Sockets and timers that a handler creates keep its scope alive,
+   * so the reference is weak while the handler is suspended.
    */
   readonly link: { handler: { deref(): RunningHandler | undefined } | undefined };
   /** The step whose function is running, if there is one. */
@@ -49,7 +53,7 @@ export function currentHandler(): RunningHandler | undefined {
   return HANDLER_SCOPE.getStore()?.link.handler?.deref();
 }
 
-/** Tells the current job handler, if there is one, that it is about to get a hold. */
+/** Registers a lock that is being acquired with the current job handler, if there is one. */
 export function trackInHandler<Held extends HandlerLock | undefined>(acquiring: Promise<Held>): Promise<Held> {
   currentHandler()?.noteHold(acquiring);
   return acquiring;

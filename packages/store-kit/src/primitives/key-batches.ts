@@ -1,10 +1,15 @@
 /**
- * Sends the steps of concurrent calls on single keys, such as additions to counters, in shared transactions.
+ * Chooses the `TransactionBatch` for each call on a single key, such as an addition to a counter, and sends each batch
+ * at its place in the order of the client's calls.
  *
- * QB3  A round that has to wait has one key, so a key that is held up delays no other.
+ * A call joins the latest batch of its key if no other call on that key has been made since. Keys without any pending
+ * call share one batch. For example, 100 concurrent additions to 10 idle counters take one transaction.
  *
- * A round must be answered before a later call on its keys is sent, because a refused round is sent again call by call. So
- * steps that alternate with other calls on their key are ordinary writes, which share their round trips.
+ * A later call on a batch's key must wait for the batch's response, because a rejected batch is sent again call by
+ * call. Batching would therefore slow down additions that alternate with other calls on their key. Such additions are
+ * sent as separate writes, which the client pipelines.
+ *
+ * QB3  A batch that has to wait for an earlier call contains only one key, so a blocked key delays no other key.
  */
 import type { OperationResult, TransactionCommand, TransactionOperation, TransactionResult } from "@aspenjs/kv";
 import { outsideContext, throwIfAborted } from "@aspenjs/runtime/internal";
@@ -13,29 +18,32 @@ import type { Context } from "./context.ts";
 import { TransactionBatch, unbounded } from "./transaction-batch.ts";
 import { transaction } from "./transactions.ts";
 
-/** A round of several keys takes this many calls, which fit into one transaction. */
+/** The most calls in a batch of several keys. This many calls fit into one transaction. */
 const SHARED_CALLS_MAX = 256;
-/** After this many ordinary writes in a row on a key, with no other call between them, rounds pay off again. */
+/** After this many separate writes of a key in a row, with no other call between them, batching resumes. */
 const STREAK_MAX = 16;
 
 interface KeyBatch {
   readonly batch: TransactionBatch;
   readonly turn: Turn;
-  /** The round's keys, with the prefix of their namespace. The value is `true` if the round changes that key. */
+  /** The batch's keys, with the prefix of their namespace. The value is `true` if the batch changes that key. */
   readonly keys: Map<string, boolean>;
   readonly callsMax: number;
 }
 
-/** Counts the unanswered calls on one key that were sent as separate writes instead of in a shared transaction. */
+/** Counts the pending calls on one key that were sent as separate writes instead of in a batch. */
 interface Singles {
   count: number;
   changeCount: number;
-  /** `streak` counts the latest writes with no other call between them. `position` is the client's number for the last. */
+  /**
+   * `streak` counts the latest writes with no other call between them. `position` is the place of the last write in the
+   * order of the client's calls.
+   */
   streak: number;
   position: number | undefined;
 }
 
-/** Applies steps on one key together, in their place among all calls of the client on that key. */
+/** Applies the steps atomically, after the client's earlier calls on the key and before its later calls on the key. */
 export async function writeInOrder(
   context: Context,
   key: string,
@@ -47,17 +55,17 @@ export async function writeInOrder(
   return (await context.state.get(KeyBatches).write(key, transaction(steps), signal)).results;
 }
 
-/** Whether `writeInOrder` is about to change the key. */
+/** Whether a pending call of `writeInOrder` changes the key. */
 export function isChanging(context: Context, key: string): boolean {
   return context.state.get(KeyBatches).isChanging(key);
 }
 
 class KeyBatches {
   readonly #context: Context;
-  /** The latest unfinished round of each key. */
+  /** The latest pending batch of each key. */
   readonly #latest = new Map<string, KeyBatch>();
   readonly #singles = new Map<string, Singles>();
-  /** The round that collects the keys on which no other call is unfinished. */
+  /** The batch that collects the calls on keys without any other pending call. */
   #shared: KeyBatch | undefined;
 
   constructor(context: Context) {
@@ -123,7 +131,8 @@ class KeyBatches {
     const { turn, part, reached } = keyspace.pipeline.openTurn();
     const opened: KeyBatch = { batch: new TransactionBatch(), turn, keys: new Map(), callsMax };
     const send = async (): Promise<void> => {
-      // The batch waits before it is sent, so that callers that have just got their results can add their next calls.
+      // Wait one tick of the event loop, so that callers that have just received their results can add their next
+      // calls.
       const tick = (): Promise<void> => new Promise((resolve) => retryClock.defer(resolve));
       await tick();
       try {

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { escapeName, unescapeName } from "./names.ts";
 
 test.for(["a/b", "100%", "%2F", "a\u0000b", "größe"])(
-  "the name %j is one part of a key, and comes back whole",
+  "the name %j is escaped to one segment of a key, and unescaped unchanged",
   (name) => {
     const escaped = escapeName("the name", name);
     expect([/[/\u0000]/.test(escaped), unescapeName(escaped)]).toEqual([false, name]);

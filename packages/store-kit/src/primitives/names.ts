@@ -10,7 +10,8 @@ const NAME_BYTES_MAX = 700;
 const ESCAPES: Readonly<Record<string, string>> = { "%": "%25", "/": "%2F", "\u0000": "%00" };
 
 /**
- * The name as one part of a key. It has no "/", so the keys of `a` never include those of `a/1`.
+ * Escapes a name for use as one segment of a key: `a/1` becomes `a%2F1`. The result contains no "/", so the prefix of
+ * the lock `a` never matches the keys of the lock `a/1`.
  * @param what names the argument in an error, such as "the name of a lock"
  * @throws AspenError `invalid_request`, `key_too_large`
  */

@@ -60,8 +60,9 @@ export function retryLoading<Code>(
 }
 
 /**
- * Runs long-lived work again while a lazy client fails to start, and reports each failure. The cause may pass, as when
- * the previous process still has the directory, and no caller is there to try again.
+ * Runs long-lived work, and retries it while a lazy client fails to start. It reports each failure. The cause may be
+ * temporary, for example when the previous process still locks the directory, and background work has no caller that
+ * could retry.
  */
 export async function retryFailedStarts(
   timing: Timing,

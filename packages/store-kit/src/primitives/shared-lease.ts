@@ -46,7 +46,7 @@ export class SharedLease {
   }
 
   /**
-   * Runs a write that binds keys to the lease. If the store refuses it because the lease has ended, which the next
+   * Runs a write that binds keys to the lease. If the store rejects it because the lease has ended, which the next
    * renewal would find out only later, the write runs once more with a new lease.
    */
   async withLease<Value>(options: WaitOptions, write: (lease: Lease) => Promise<Value>): Promise<Value> {

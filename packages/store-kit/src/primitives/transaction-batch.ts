@@ -1,9 +1,8 @@
 /**
- * Sends the steps of concurrent calls in one transaction, which costs the cluster far less than one for each.
+ * Collects the steps of concurrent calls and sends them in one transaction, which costs the cluster far less than one
+ * transaction for each call. Counters, rate limits and additions of jobs use it.
  *
- * Invariants
- * QB1  Steps take effect in the order of their calls, because one transaction of a round is under way at a time.
- * QB2  A call fails for its own steps only: after a refusal, the calls of a transaction are sent one by one.
+ * QB1  Steps take effect in the order of their calls. A batch that needs several transactions sends one at a time.
  */
 import type { CallOptions, KeyValueStore, TransactionCommand, TransactionResult } from "@aspenjs/kv";
 import type { AspenError } from "@aspenjs/runtime";
@@ -14,21 +13,24 @@ import { type BatchedCall, countFitting, sendTogether } from "./transactions.ts"
 
 interface Call extends BatchedCall {
   state: "waiting" | "sent" | "aborted";
-  /** The first call of a round may stay alone, so it has `sendTogether` bound to its caller's asynchronous context. */
+  /**
+   * Sends this call when it is alone in its transaction. For the first call of a batch, it runs in the caller's
+   * asynchronous context, so that the write appears in the caller's trace.
+   */
   readonly sendAlone: typeof sendTogether;
 }
 
 /**
- * Returns options that exempt a write from the client's limit on waiting calls. Calls in a round do not count towards
- * that limit, so one that is sent alone must not be refused either.
+ * Returns options that exempt a write from the client's limit on waiting calls. Calls in a batch do not count towards
+ * that limit, so the limit must not reject a call that happens to be sent alone.
  */
 export function unbounded(signal?: AbortSignal): CallOptions {
   return withDetails(signal && { signal }, { parent: {} });
 }
 
-/** The calls that are sent together, as far as they fit into a transaction. They must not set or delete keys directly. */
+/** A batch of calls, sent in as few transactions as they fit into. Their steps must not set or delete keys directly. */
 export class TransactionBatch {
-  /** The collected calls, or `undefined` once the round has been sent or rejected. */
+  /** The collected calls, or `undefined` once the batch has been sent or rejected. */
   #calls: Call[] | undefined = [];
 
   get isOpen(): boolean {
@@ -40,7 +42,7 @@ export class TransactionBatch {
   }
 
   add(command: TransactionCommand, signal: AbortSignal | undefined): Promise<TransactionResult> {
-    assert(this.#calls !== undefined, "only an open round is given calls");
+    assert(this.#calls !== undefined, "only an open batch accepts calls");
     const { promise, resolve, reject } = Promise.withResolvers<TransactionResult>();
     const sendAlone = this.#calls.length === 0 ? bindToContext(sendTogether) : sendTogether;
     const call: Call = { command, resolve, reject, state: "waiting", sendAlone };
@@ -54,7 +56,10 @@ export class TransactionBatch {
     );
   }
 
-  /** Settles all calls. @returns the error if the cluster could not be reached */
+  /**
+   * Sends the batch, and settles all its calls.
+   * @returns the error if the cluster could not be reached
+   */
   async send(store: KeyValueStore, options: CallOptions | undefined): Promise<AspenError | undefined> {
     const calls = this.#close();
     while (calls.length > 0) {
@@ -69,12 +74,12 @@ export class TransactionBatch {
     return undefined;
   }
 
-  /** As `send`, but each call is a write of its own, and all have been made when this returns. */
+  /** Like `send`, but sends each call as a separate write. All writes are handed to the store synchronously. */
   async sendEach(store: KeyValueStore, options: CallOptions | undefined): Promise<AspenError | undefined> {
     return (await Promise.all(this.#close().map((call) => sendTransaction(store, [call], options)))).find(Boolean);
   }
 
-  /** Fails the calls, unless the round has been sent. */
+  /** Rejects the calls with the error, unless the batch has been sent. */
   reject(error: unknown): void {
     for (const call of this.#close()) call.reject(error);
   }
@@ -96,7 +101,7 @@ async function sendTransaction(
   if (first === undefined) return undefined;
   for (const call of calls) call.state = "sent";
   const outcome = await (calls.length === 1 ? first.sendAlone : sendTogether)(store, calls, options);
-  if (outcome !== "refused") return outcome;
+  if (outcome !== "rejected") return outcome;
   let outage: AspenError | undefined;
   for (const call of calls) outage = await sendTransaction(store, [call], options);
   return outage;

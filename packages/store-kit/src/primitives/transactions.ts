@@ -1,4 +1,9 @@
-/** Joins the steps of several calls into one transaction, and splits its result. */
+/**
+ * Joins the steps of several calls into one transaction, and splits its result.
+ *
+ * QB2  A call fails only for its own steps. If the store rejects a shared transaction, each call is sent again alone.
+ *      For example, an addition to a key that contains no integer does not fail the additions to other counters.
+ */
 import {
   type CallOptions,
   type KeyValueStore,
@@ -33,7 +38,7 @@ export function transaction(
   return { kind: "transaction", compares, success, failure };
 }
 
-/** How many of the first items fit into one transaction; at least one. */
+/** Returns how many of the first items fit into one transaction, but at least 1. */
 export function countFitting<Item>(
   items: readonly Item[],
   stepsOf: (item: Item) => readonly TransactionOperation[],
@@ -57,14 +62,14 @@ export function countFitting<Item>(
 
 /**
  * Sends the commands as one transaction, and settles each call with its part of the result.
- * @returns the error of an outage; or `refused` if the store has refused the batch. No call is settled then, and each
- * must be sent alone, so that it fails only for its own steps (QB2, COT3).
+ * @returns the error of an outage; or `rejected` if the store has rejected a transaction of several calls. No call is
+ * settled then, and the caller must send each call again alone (QB2).
  */
 export async function sendTogether(
   store: KeyValueStore,
   calls: readonly BatchedCall[],
   options?: CallOptions,
-): Promise<AspenError | "refused" | undefined> {
+): Promise<AspenError | "rejected" | undefined> {
   try {
     const [first] = calls;
     if (first !== undefined && calls.length === 1) {
@@ -83,7 +88,7 @@ export async function sendTogether(
     }
     return undefined;
   } catch (error) {
-    if (calls.length > 1 && !isOutage(error) && !mayHaveApplied(error)) return "refused";
+    if (calls.length > 1 && !isOutage(error) && !mayHaveApplied(error)) return "rejected";
     for (const call of calls) call.reject(error);
     return error instanceof AspenError && isOutage(error) ? error : undefined;
   }

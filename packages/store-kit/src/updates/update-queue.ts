@@ -1,13 +1,13 @@
 /**
- * Combines the concurrent updates of one key by one client, because as separate compare-and-swaps they would keep
- * conflicting with each other. A round reads the key, passes the value through the callbacks of the waiting calls in
- * their order, and writes the last result if the key has not changed.
+ * Batches the concurrent updates of one key by one client, because as separate compare-and-swaps they would keep
+ * conflicting with each other. A batch reads the key, passes the value through the callbacks of the waiting calls in
+ * their order, and writes the last result if the key has not changed. For example, 500 concurrent increments take one
+ * read and one write. One batch of a key is in flight at a time.
  *
- * AU1  A change is tried again only after a write that is known to have had no effect. An unknown outcome ends the
- *      call.
+ * AU1  A change is retried only after a write that is known to have had no effect. An unknown outcome fails the call.
  * AU2  A call gets its result, or the error of its callback, only when the value that the callback saw is confirmed: by
  *      the write, or without a write by a read that started after the call.
- * AU3  The change of a call that has ended is never sent.
+ * AU3  The change of a call that has ended, for example at its deadline, is never sent.
  */
 import type { CallOptions, CompareAndSwapCommand, KeyValueEntry } from "@aspenjs/kv";
 import { blobReaderOf, withWholeValues } from "@aspenjs/kv/internal";
@@ -19,9 +19,9 @@ import { keepLifetimeOf } from "./compat/keep-lifetime.ts";
 import type { State, Outcome, UpdateCall } from "./update-call.ts";
 
 const BATCH_CALLS_MAX = 1_000;
-/** A round starts no more callbacks after this time, because a long round is likely to conflict with another writer. */
+/** A batch starts no more callbacks after this time, because a slow batch is likely to conflict with another writer. */
 const BATCH_CALLBACKS_MS = 50;
-/** How long a round waits for an asynchronous callback before it goes on with the other calls. */
+/** How long a batch waits for an asynchronous callback before it continues with the other calls. */
 const CALLBACK_TIMEOUT_MS = 1_000;
 /** A call without a deadline fails after this many conflicts with other writers. */
 const CONFLICTS_MAX = 100;
@@ -41,8 +41,8 @@ export class UpdateQueue {
     this.#environment = environment;
     this.#add = add;
     this.#onIdle = onIdle;
-    // The microtask lets calls from the same tick share the first round. The loop serves all callers, so it runs
-    // outside the async context of any of them.
+    // The microtask lets calls from the same tick share the first batch. The loop serves all callers, so it runs
+    // outside the async context of any caller.
     outsideContext(() => queueMicrotask(() => void this.#run()));
   }
 
@@ -63,7 +63,7 @@ export class UpdateQueue {
       this.#waiting = [...batch].filter((call) => !call.isEnded).concat(this.#waiting);
       this.#conflictsInARow = isConflict ? this.#conflictsInARow + 1 : 0;
       if (!isConflict) continue;
-      // The back-off is a multiple of the round's own duration. That suits any network, and is zero when a test's clock
+      // The back-off is a multiple of the batch's own duration. That suits any network, and is zero when a test's clock
       // stands still.
       const windowMs = Math.min(BACKOFF_MS_MAX, (clock.nowMs() - startMs) * 2 ** Math.min(this.#conflictsInARow, 20));
       const delayMs = random.below(Math.floor(windowMs) + 1);
@@ -86,8 +86,8 @@ export class UpdateQueue {
   }
 
   /**
-   * Reads the key, runs the callbacks, and writes the result. Returns whether another writer changed the key first. The
-   * caller queues the calls again that remain in `batch` and have not ended.
+   * Reads the key, runs the callbacks, and writes the result. Returns whether another writer changed the key first.
+   * Pending calls that remain in `batch` are queued again by the caller.
    */
   async #runBatch(first: UpdateCall, batch: Set<UpdateCall>): Promise<boolean> {
     const { store, key } = first.options;
@@ -97,7 +97,7 @@ export class UpdateQueue {
     });
     const { outcomes, bytes } = await this.#applyAll(batch, entry?.value);
     const writers = [...outcomes].flatMap(([call, outcome]) => (outcome.kind === "changed" ? [call] : []));
-    // The change of a call that has ended meanwhile must not be sent, so the round starts again without it (AU3).
+    // The change of a call that has ended meanwhile must not be sent, so the batch starts again without it (AU3).
     if (writers.some((call) => call.isEnded)) return false;
     if (bytes !== undefined) {
       const written = await this.#write(writers, swapOf(first, entry, bytes), first);
@@ -109,8 +109,8 @@ export class UpdateQueue {
   }
 
   /**
-   * Runs the callbacks in order, each on the result of the one before. `bytes` is the final value, if any callback
-   * changed it.
+   * Runs the callbacks in order, each on the result of the previous callback. `bytes` is the final value, if any
+   * callback changed the value.
    */
   async #applyAll(batch: Set<UpdateCall>, read: State): Promise<{ outcomes: Outcomes; bytes: State }> {
     const { retryClock: clock } = this.#environment;

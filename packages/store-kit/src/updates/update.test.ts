@@ -39,7 +39,7 @@ test("500 updates through different views take one write, and each gets its own 
   expect(outcomes).toEqual(["ok"]);
 });
 
-test("the same key in two namespaces is two keys", async () => {
+test("updates of the same key in two namespaces do not affect each other", async () => {
   const { client } = setUp();
   const views = ["a", "b"].map((name) => createNamespace(client, name).json<number>());
   expect(await Promise.all(views.map((view) => view.update("n", increment)))).toEqual([1, 1]);
@@ -56,7 +56,7 @@ test("no update of several clients is lost", async () => {
   expect(clients.flatMap(({ outcomes }) => outcomes).length).toBeLessThanOrEqual(15);
 });
 
-test("a callback that fails ends its own call only, and leaves no trace in the value", async () => {
+test("a callback that throws fails only its own call, and does not change the value", async () => {
   const view = withCodec(setUp().client, bytes());
   const failure = new Error("no");
   const settled = await Promise.allSettled([
@@ -78,7 +78,7 @@ test("a callback that fails ends its own call only, and leaves no trace in the v
   ]);
 });
 
-test("AU2: an error that a callback has thrown for a value that never was stored does not count", async () => {
+test("AU2: a callback that throws for a value that was never stored runs again", async () => {
   let isFirst = true;
   const { numbers, other } = setUp(async (write) => {
     if (isFirst) await other.put("n", 10);
@@ -98,7 +98,7 @@ test("a key that is deleted meanwhile is absent in the next attempt", async () =
   expect(await numbers.update("n", async (count) => (await other.delete("n"), increment(count)))).toBe(1);
 });
 
-test("undefined leaves an absent key absent, and is refused for a key that exists", async () => {
+test("undefined leaves an absent key absent, and is rejected for a key that exists", async () => {
   const { numbers, outcomes } = setUp();
   expect(await numbers.update("n", () => undefined)).toBeUndefined();
   await numbers.put("n", 1);
@@ -109,7 +109,7 @@ test("undefined leaves an absent key absent, and is refused for a key that exist
 test("AU1: a write with an unknown outcome is not repeated", async () => {
   const { numbers, other } = setUp(async (write) => {
     await write();
-    throw new AspenError("timeout", "no answer", { details: { outcome: "unknown" } });
+    throw new AspenError("timeout", "no response", { details: { outcome: "unknown" } });
   });
   const settled = await Promise.allSettled([numbers.update("n", increment), numbers.update("n", increment)]);
   expect(settled).toMatchObject(settled.map(() => ({ reason: { details: { outcome: "unknown" } } })));
@@ -126,7 +126,7 @@ test("AU3: a call that is aborted after its callback ran is not written", async 
   expect(settled).toMatchObject([{ reason: { details: { outcome: "not_applied" } } }, { value: 1 }]);
 });
 
-test("a call that is aborted during its write has an unknown outcome, and the others end well", async () => {
+test("a call that is aborted during its write has an unknown outcome, and the other calls of its batch succeed", async () => {
   const controller = new AbortController();
   const { numbers } = setUp((write) => (controller.abort(), write()));
   const { signal } = controller;
@@ -137,7 +137,7 @@ test("a call that is aborted during its write has an unknown outcome, and the ot
   expect(settled).toMatchObject([{ reason: { details: { outcome: "unknown" } } }, { value: 2 }]);
 });
 
-test("a callback that hangs ends at its deadline, and holds the others up for a second at most", async () => {
+test("a callback that hangs ends at its deadline, and delays the other calls for a second at most", async () => {
   const { numbers, clock } = setUp();
   const hanging = numbers.update("n", never, { deadlineMs: 5_000 }).catch((error: unknown) => error);
   const next = numbers.update("n", increment);
@@ -148,9 +148,9 @@ test("a callback that hangs ends at its deadline, and holds the others up for a 
 });
 
 test.each([
-  ["once if the key is as it was", 0, [undefined]],
-  ["again if the key has changed", 1, [undefined, 1]],
-])("a slow callback runs %s", async (_name, otherCount, seen) => {
+  ["a slow callback runs once if the key has not changed", 0, [undefined]],
+  ["a slow callback runs again if the key has changed", 1, [undefined, 1]],
+])("%s", async (_name, otherCount, seen) => {
   const { numbers, clock } = setUp();
   const gate = Promise.withResolvers<void>();
   const given: (number | undefined)[] = [];

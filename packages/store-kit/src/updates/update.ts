@@ -12,8 +12,8 @@ import { UpdateQueue } from "./update-queue.ts";
 export type ValueChange<Value> = (current: Value | undefined) => Value | undefined | PromiseLike<Value | undefined>;
 
 /**
- * The longest deadline, as for every client call. It is checked early, because one call with a longer deadline would
- * make the store refuse the request that it shares with others.
+ * The longest deadline, as for every client call. It is checked before a call joins a batch, because the store would
+ * reject the request of the whole batch for one deadline that is too long.
  */
 const DEADLINE_MS_MAX = 3_600_000;
 
@@ -23,7 +23,7 @@ class UpdateQueues {
 }
 
 /**
- * @param part the options for its requests, if the update is a part of another call
+ * @param part the options for its requests, if the update is a sub-request of another call
  * @throws AspenError `invalid_request`, `key_too_large`
  */
 export function update<Value>(
@@ -70,7 +70,8 @@ export function update<Value>(
 function enqueue(call: UpdateCall): void {
   if (call.isEnded) return;
   const { root, prefix, environment } = keyspaceOf(call.options.store);
-  // Parts of `touch` have a queue of their own, because the requests of other updates wait for the end of that call.
+  // An update that `touch` makes as a sub-request gets a separate queue. The requests of other updates wait until
+  // `touch` completes, so sharing their queue would deadlock.
   const key = (call.options.part === undefined ? "" : "\u0000") + prefix + call.options.key;
   const queues = root.state.get(UpdateQueues).byKey;
   const queue = queues.get(key) ?? new UpdateQueue(environment, enqueue, () => queues.delete(key));
