@@ -4,7 +4,7 @@ export type Callback<Result = void> = (error: unknown, result?: Result) => void;
  * Passes the outcome to a Node.js-style callback, in the asynchronous context of the caller. Without a callback, the
  * caller gets the outcome as a promise.
  */
-export async function answer<Result>(
+export async function passToCallback<Result>(
   outcome: Promise<Result>,
   callback: Callback<Result> | undefined,
 ): Promise<Result | undefined> {

@@ -25,7 +25,10 @@ export interface AdapterOptions {
   readonly namespace?: string;
 }
 
-/** Returns the option `consistency` of a cache, checked when the program starts. @throws AspenError `invalid_request` */
+/**
+ * Returns the option `consistency` of a cache, checked when the application starts.
+ * @throws AspenError `invalid_request`
+ */
 export function consistencyOf({
   consistency,
 }: {
@@ -49,7 +52,7 @@ export function lazyNamespaceOf(
   assertKnownOptions(options, ["namespace", ...otherOptions], `(aspen, { namespace: "${byDefault}" })`);
   const name = options.namespace ?? byDefault;
   if (isClient(source)) return Lazy.of(source.namespace(name));
-  // This call only validates the name, so that a wrong name fails when the program starts, not at its first request.
+  // This call only validates the name, so that a wrong name fails when the application starts, not at its first request.
   namespacePrefix(name);
   return client.map((opened) => opened.namespace(name));
 }

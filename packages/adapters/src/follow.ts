@@ -15,7 +15,7 @@ export async function follow<Item>(
   onError: (error: unknown) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  // A program may wait for the first opening before it listens. Until then, the pauses must keep its process alive.
+  // An application may wait for the first opening before it listens. Until then, the pauses must keep its process alive.
   let clock: Parameters<typeof sleep>[0] = PLATFORM_CLOCK;
   for (;;) {
     try {

@@ -52,7 +52,7 @@ function hasFixedExpiry({ cookie }: Session): boolean {
   return Boolean(cookie?.expires) && !cookie?.originalMaxAge;
 }
 
-/** Adds the slack to an expiry that follows from `maxAge`. A date that the program has chosen stays as it is. */
+/** Adds the slack to an expiry that follows from `maxAge`. A date that the application has chosen stays as it is. */
 function withSlack(session: Session, slackMs: number): Session {
   const { cookie } = session;
   if (!cookie?.expires || Math.abs(msUntil(cookie.expires) - (cookie.originalMaxAge ?? 0)) > slackMs) return session;
@@ -114,7 +114,7 @@ export class Sessions {
     const saved = sessionOf(pair);
     const { ttlMs, slackMs } = this.#lifetimeOf(saved);
     const found = await this.read(id);
-    // Fastify touches a session by saving it with a later expiry. It also refuses a session whose stored expiry has
+    // Fastify touches a session by saving it with a later expiry. It also rejects a session whose stored expiry has
     // passed, so that date needs the same slack as the lease.
     if (found !== undefined && withoutExpiry(found.session) === withoutExpiry(saved)) {
       check(found.session);

@@ -20,7 +20,7 @@ test("20,000 calls at once queue, and keep their order", { timeout: 60_000 }, as
   );
 });
 
-test("many adapters together leave room for the program's own calls", { timeout: 60_000 }, async () => {
+test("many adapters together leave room for the application's own calls", { timeout: 60_000 }, async () => {
   await using aspen = await openMemory();
   const writers = CALLS.slice(0, 8).flatMap((at) => {
     const keys = aspen.namespace(`${at}`);

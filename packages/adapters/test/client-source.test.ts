@@ -97,7 +97,7 @@ describe.each(Object.entries(ADAPTERS))("%s", (_name, setUp) => {
     await expect(write()).rejects.toBe(error);
   });
 
-  test("refuses wrong options at once, and anything but a client when it arrives", async () => {
+  test("rejects wrong options at once, and anything but a client when it arrives", async () => {
     expect(() => setUp(openMemory, { rejectIfRedisNotReady: true })).toThrow("rejectIfRedisNotReady");
     expect(() => setUp(openMemory, { namespace: "" })).toThrow(expect.objectContaining({ code: "invalid_request" }));
     expect(() => setUp(undefined)).toThrow("the client itself");

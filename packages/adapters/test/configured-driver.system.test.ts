@@ -35,7 +35,7 @@ test("with a ticket, it connects", async () => {
   expect(await aspen.count("unstorage/")).toBe(1);
 });
 
-test("it refuses an option of another driver, and a client", async () => {
+test("it rejects an option of another driver, and a client", async () => {
   const driver = configuredDriver({ directory: await missingDirectory(), url: "redis://localhost" });
   await expect(driver.getItem("a")).rejects.toMatchObject({
     code: "invalid_request",

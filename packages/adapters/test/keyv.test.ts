@@ -63,7 +63,7 @@ test("cache-manager shares what it has computed", async () => {
   expect([await one.wrap(URL, () => 1), await two.wrap(URL, () => 2)]).toEqual([1, 1]);
 });
 
-test("arguments for Redis are refused", async () => {
+test("arguments for Redis are rejected", async () => {
   await using aspen = await openMemory();
   expect(() => new KeyvAspen({ client: aspen })).toThrow("the client itself");
   expect(() => new KeyvAspen(aspen, { prefix: "a:" })).toThrow("the fields are namespace");

@@ -30,7 +30,7 @@ test.each([
   expect(await hit()).toMatchObject({ isBlocked: false });
 });
 
-test("a limit and a window of 0 refuse the request", async () => {
+test("a limit and a window of 0 reject the request", async () => {
   await using aspen = await openMemory();
   expect(await new AspenThrottlerStorage(aspen).increment("a", 0, 0, 0, "default")).toMatchObject({ isBlocked: true });
 });

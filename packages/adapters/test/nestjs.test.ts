@@ -273,7 +273,7 @@ test.each([
     /listen for "failed"/,
     () => startProcessor({ name: "mails", scope: Scope.REQUEST }, idle, { events: { error: idle } }),
   ],
-])("a mistake is refused with %s", async (message, call) => {
+])("a mistake is rejected with %s", async (message, call) => {
   await expect(async () => call()).rejects.toMatchObject({
     code: "invalid_request",
     message: expect.stringMatching(message),

@@ -250,7 +250,7 @@ test("an emitter reaches rooms, namespaces and servers in order, and is no serve
   expect(await two.io.fetchSockets()).toMatchObject([{ id: two.socket.id }]);
 });
 
-test("an emitter sends what it was given before its client closed, and refuses what cannot work", async () => {
+test("an emitter sends what it was given before its client closed, and rejects what cannot work", async () => {
   await using aspen = await openMemory();
   const { seen } = await (await startServer(aspen)).connectUser();
   const client = await aspen.connect();

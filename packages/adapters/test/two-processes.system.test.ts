@@ -108,7 +108,7 @@ test("Auth.js signs in by a link that the other process has sent, and signs out"
   expect((await call(one, { path: "session", cookie })).body).toBeNull();
 });
 
-test("NestJS's cache answers with what the other process has computed", async () => {
+test("NestJS's cache responds with what the other process has computed", async () => {
   const [one, other] = await twoServers("NestJS's cache");
   const ask = async (url) => {
     const response = await fetch(url);

@@ -4,7 +4,7 @@ const MIB = 1_048_576;
 
 /** Every limit of this package. Beyond a limit the caller gets a typed error; no value is clamped. */
 export const limits = {
-  /** The size limit of a blob: 16 TiB. Larger sizes that a peer claims are refused before anything is allocated. */
+  /** The size limit of a blob: 16 TiB. Larger sizes that a peer claims are rejected before anything is allocated. */
   blobBytesMax: 2 ** 44,
   /**
    * Content up to this size is stored in the catalog itself. It is one leaf of a hash tree, so it needs no tree file.
@@ -38,7 +38,7 @@ export const limits = {
    * process must fetch again to 1 MiB.
    */
   windowsPerProviderMax: 3,
-  /** How many groups of 16 KiB one frame of an answer has. With their hashes they fit one fragment of the transport. */
+  /** How many groups of 16 KiB one frame of a response has. With their hashes they fit one fragment of the transport. */
   frameGroups: 3,
   /** How much received content can wait to be written to the disk. */
   writingBytesMax: 262_144,

@@ -38,7 +38,7 @@ test("WS4, WS5: a received blob is not complete when a sync in the background ha
   await store.endReceiving(again);
 }, 60_000);
 
-test("WS1: small blobs share a sync, all of them fail with it, and a refused tag fails only its own blob", async () => {
+test("WS1: small blobs share a sync, all of them fail with it, and a rejected tag fails only its own blob", async () => {
   const store = createMemoryBlobStore();
   const sync = Promise.withResolvers<void>();
   const flush = vi.spyOn(store.catalog, "flush").mockReturnValueOnce(sync.promise);

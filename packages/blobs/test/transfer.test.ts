@@ -210,7 +210,7 @@ describe("refusals", () => {
     await refused(receiver.exchange.fetch(hash, { providers: [] }), "unavailable");
   });
 
-  test("WX2: ranges that overlap, are too many or lie after the end are refused", async () => {
+  test("WX2: ranges that overlap, are too many or lie after the end are rejected", async () => {
     const providers = [network.addressOf(source)];
     const many = Array.from({ length: 10_000 }, (_, index) => ({ start: 2 * index, end: 2 * index + 1 }));
     const wrong = [
@@ -235,7 +235,7 @@ describe("refusals", () => {
     expect(receiver.store.list()).toEqual([]);
   });
 
-  test("a push is refused by default, and is a fetch where it is allowed", async () => {
+  test("a push is rejected by default, and is a fetch where it is allowed", async () => {
     const open = await network.peer("open", { mayPush: (peerId) => peerId === "source" });
     for (const { name } of [open, receiver]) {
       await network.clock.settle(

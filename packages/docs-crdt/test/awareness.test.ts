@@ -225,7 +225,7 @@ test.each([
   expect(Math.min(askedCount, 2)).toBe(isAskedAgain ? 2 : 1);
 });
 
-test("DW4: a peer that does not answer delays no other, and 1,000 moves in a second take 40 messages", async () => {
+test("DW4: a peer that does not respond delays no other, and 1,000 moves in a second take 40 messages", async () => {
   const [a, b] = [await join("a"), await join("b")];
   const stalled = await rawPeer(newReplica());
   await clock.settle(stalled.send());

@@ -249,7 +249,7 @@ test.each([1, 2, 3])(
     const report = await reconcile(new RemoteProgress(old.replica, "owner"), [""], async (message) => {
       count += 1;
       if (count === number) await compact(owner);
-      return (await owner.replica.commit(() => reconciler.answer(message))).reply;
+      return (await owner.replica.commit(() => reconciler.respond(message))).reply;
     });
     expect([count >= number, report.heldBack]).toEqual([true, undefined]);
   },

@@ -92,8 +92,8 @@ async function meetOverBadNetwork(
   const exchange = async (message: SyncMessage): Promise<SyncMessage> => {
     if (random.chance(FAULT)) throw new LostMessage();
     seen.push(message);
-    if (random.chance(FAULT)) other.answer(random.pick(seen));
-    const { reply } = other.answer(message);
+    if (random.chance(FAULT)) other.respond(random.pick(seen));
+    const { reply } = other.respond(message);
     await right.replica.flush();
     if (random.chance(FAULT)) throw new LostMessage();
     return reply;

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setImmediate as turn } from "node:timers/promises";
+import { setImmediate as nextTick } from "node:timers/promises";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { Doc } from "yjs";
@@ -132,7 +132,7 @@ test("DM6: an editor that shows text which a revocation has removed is told so, 
   await synchronize(other, owner);
   const editor = await edit(owner);
   await owner.revoke(other.author, { keepUntilMs: 0 });
-  await turn();
+  await nextTick();
   expect(editor.errors).toMatchObject([{ code: "conflict" }]);
   await expect(editor.type("next")).rejects.toMatchObject({ code: "conflict" });
   await editor.provider.destroy();

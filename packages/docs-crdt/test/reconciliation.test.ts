@@ -109,7 +109,7 @@ test("DX4: a copy of a part has the keys below its prefixes, and what deletes th
   expect(full.list().map(({ key }) => key)).toEqual(["b/1", "b/2", "c"]);
   const outside = { kind: "wanted", range: ALL_IDS, hashes: new Uint8Array(SHORT_HASH_BYTES) } as const;
   const reconciler = new Reconciler(full.replica, ["a/"], new RemoteProgress(full.replica, part.author));
-  expect(() => reconciler.answer({ entries: [], parts: [outside] })).toThrow("may not read");
+  expect(() => reconciler.respond({ entries: [], parts: [outside] })).toThrow("may not read");
 });
 
 test("DX1, DX2: equal sets have equal fingerprints in every range, however they came about", () => {

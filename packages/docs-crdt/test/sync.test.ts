@@ -56,7 +56,7 @@ describe("DY3: copies of connected peers become equal", () => {
     expect([...readers, c.sync.refusedCount, await copy.readText("after")]).toEqual(["b", 0, "2"]);
   });
 
-  test("a new reader that needs seconds for each answer gets each entry once", async () => {
+  test("a new reader that needs seconds for each response gets each entry once", async () => {
     const readers = new Set<string>();
     const a = await createPeer("a", { mayAsk: (peerId) => readers.has(peerId), onReader: (id) => readers.add(id) });
     const b = await createPeer("b");

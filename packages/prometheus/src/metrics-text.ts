@@ -24,7 +24,7 @@ const SCRAPERS = new WeakMap<MetricsClient, Map<string, Scraper>>();
 
 /**
  * Returns the metrics of the client's node, and of the queues and locks, in the text format of Prometheus. An outage does not
- * fail the call, so the program's other metrics still arrive: `aspen_node_up` or `aspen_coordination_up` is then 0.
+ * fail the call, so the application's other metrics still arrive: `aspen_node_up` or `aspen_coordination_up` is then 0.
  * @param options `prefix` is where the keys of queues and locks are; the default is `coordination/`
  * @throws AspenError `invalid_request` for wrong arguments
  * @example
@@ -48,7 +48,7 @@ export async function metricsText(
 class Scraper {
   readonly #client: MetricsClient;
   readonly #coordination: CoordinationReader;
-  /** The node that answered last, which is reported as down while none answers. */
+  /** The node that responded last, which is reported as down while none responds. */
   #nodeId: NodeId | undefined;
   #running: Promise<string> | undefined;
 
@@ -90,7 +90,7 @@ class Scraper {
     const options = { deadlineMs: SCRAPE_WAIT_MS, [ASK_NEAREST]: true };
     const [metrics, observed, checked] = await Promise.all([
       client.cluster.getMetrics(options).catch(this.#leaveOut("warn")),
-      // A healthy node refuses these two if its release or the client's ticket does not allow them.
+      // A healthy node rejects these two if its release or the client's ticket does not allow them.
       client.observe(options).catch(this.#leaveOut("debug")),
       client.checkState({ ...options, withDetails: true }).catch(this.#leaveOut("debug")),
     ]);

@@ -6,10 +6,10 @@ import type { BlobRepairs, NodeObservation, PeerObservation, StateDetails } from
 import { NODE_ROLES, type LatencySummary, type NodeId, type NodeMetrics } from "@aspenjs/ports";
 import type { MetricFamily, MetricSample, MetricType } from "./exposition.ts";
 
-/** The answers of one node. */
+/** The responses of one node. */
 export interface NodeReading {
   readonly nodeId: NodeId;
-  /** The node's metrics, or `undefined` if it did not answer. */
+  /** The node's metrics, or `undefined` if it did not respond. */
   readonly metrics: NodeMetrics | undefined;
   /** What the node observes of its peers and its disk, if it does. */
   readonly observation?: NodeObservation | undefined;

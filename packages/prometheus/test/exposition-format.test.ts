@@ -93,7 +93,7 @@ describe("the exposition text", () => {
     );
   });
 
-  test("has only the sample aspen_node_up 0 for a node that does not answer", () => {
+  test("has only the sample aspen_node_up 0 for a node that does not respond", () => {
     expect(expositionText(nodeFamilies([{ nodeId: 7, metrics: undefined }]))).toBe(
       '# HELP aspen_node_up 1 if the node answered, 0 if not.\n# TYPE aspen_node_up gauge\naspen_node_up{node="7"} 0\n',
     );
@@ -112,7 +112,7 @@ test.each([
   ["milliseconds", "# HELP aspen_x_ms y\n# TYPE aspen_x_ms gauge\naspen_x_ms 1\n"],
   ["an open quote", '# HELP aspen_x y\n# TYPE aspen_x gauge\naspen_x{a="b} 1\n'],
   ["a value that is not a number", "# HELP aspen_x y\n# TYPE aspen_x gauge\naspen_x one\n"],
-])("the rules refuse %s", (_title, text) => {
+])("the rules reject %s", (_title, text) => {
   expect(expositionProblems(text)).not.toEqual([]);
 });
 

@@ -15,7 +15,7 @@ import type {
 import { lazyClientOf, type ClientSource } from "../client.ts";
 import { mapInSteps } from "../items.ts";
 import { Lazy } from "../lazy.ts";
-import { boardJob, JOB_STATUSES, refuse, sleepToEnd, statesOf } from "./board-job.ts";
+import { boardJob, JOB_STATUSES, rejectUnsupported, sleepToEnd, statesOf } from "./board-job.ts";
 
 const PAGE_JOBS_MAX = 1_000;
 
@@ -95,7 +95,7 @@ export class AspenAdapter<Job = unknown, Result = unknown> extends BaseAdapter {
     options: QueueJobOptions & { jobId?: string; group?: { id: string } } = {},
   ): Promise<QueueJob> {
     const { delay = 0, jobId, group, ...others } = options;
-    // Unknown options are passed on, so that `queue.add` refuses them and they are not silently ignored.
+    // Unknown options are passed on, so that `queue.add` rejects them and they are not silently ignored.
     const addOptions = { ...others, delayMs: delay, ...(jobId && { id: jobId }), ...(group && { group: group.id }) };
     const { id } = await this.#queue.use((queue) => queue.add(job, addOptions));
     // A worker may already have finished and removed the job. In that case the board gets this stand-in.
@@ -155,12 +155,13 @@ export class AspenAdapter<Job = unknown, Result = unknown> extends BaseAdapter {
   readonly getJobLogs = async (): Promise<string[]> => [];
   readonly getRedisInfo = async (): Promise<null> => null;
   readonly getGlobalConcurrency = async (): Promise<null> => null;
-  readonly getMetrics = (): Promise<never> => refuse("show a history of metrics");
-  readonly obliterate = (): Promise<never> => refuse("obliterate a queue here; call queue.clear({ states })");
-  readonly updateJobScheduler = (): Promise<never> => refuse("change a schedule here; call queue.schedule");
-  readonly runJobSchedulerNow = (): Promise<never> => refuse("run a schedule early; add a job instead");
+  readonly getMetrics = (): Promise<never> => rejectUnsupported("show a history of metrics");
+  readonly obliterate = (): Promise<never> =>
+    rejectUnsupported("obliterate a queue here; call queue.clear({ states })");
+  readonly updateJobScheduler = (): Promise<never> => rejectUnsupported("change a schedule here; call queue.schedule");
+  readonly runJobSchedulerNow = (): Promise<never> => rejectUnsupported("run a schedule early; add a job instead");
   readonly setGlobalConcurrency = (): Promise<never> =>
-    refuse("limit the concurrency of all workers; set that of each");
+    rejectUnsupported("limit the concurrency of all workers; set that of each");
 
   #boardJob(info: JobInfo<unknown, unknown>): Promise<QueueJob> {
     return this.#queue.use((queue) => boardJob(queue, info));

@@ -25,8 +25,8 @@ export function statesOf(status: string): JobState[] {
   return (Object.keys(STATUSES) as JobState[]).filter((state) => STATUSES[state] === status);
 }
 
-/** Rejects an action that Aspen does not support. bull-board answers with `statusCode`, and shows the message. */
-export function refuse(action: string): Promise<never> {
+/** Rejects an action that Aspen does not support. bull-board responds with `statusCode`, and shows the message. */
+export function rejectUnsupported(action: string): Promise<never> {
   return Promise.reject(Object.assign(new AspenError("unsupported", `Aspen cannot ${action}`), { statusCode: 405 }));
 }
 
@@ -64,15 +64,15 @@ export function boardJob(queue: Queue<unknown>, info: JobInfo<unknown, unknown>)
     retry: () =>
       state === "dead"
         ? expectDone(queue.dead.retry(id, { failedAtMs }))
-        : refuse(`retry a ${state} job; duplicate it instead`),
+        : rejectUnsupported(`retry a ${state} job; duplicate it instead`),
     remove: () => {
       if (state === "completed" || state === "cancelled") {
-        return refuse(`remove a single ${state} job; clean all instead`);
+        return rejectUnsupported(`remove a single ${state} job; clean all instead`);
       }
       return expectDone(state === "dead" ? queue.dead.remove(id) : queue.remove(id));
     },
-    // Changing a job's data is refused explicitly, because bull-board reports success if this method is missing.
-    updateData: () => refuse("change the data of a job; duplicate it instead"),
+    // Changing a job's data is rejected explicitly, because bull-board reports success if this method is missing.
+    updateData: () => rejectUnsupported("change the data of a job; duplicate it instead"),
     toJSON: () => ({
       id,
       name: titleOf(queue.name, info),

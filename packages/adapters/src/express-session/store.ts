@@ -1,6 +1,6 @@
 import type { LeaseId } from "@aspenjs/kv";
 import { Store, type Session, type SessionData } from "express-session";
-import { answer, type Callback } from "../callback.ts";
+import { passToCallback, type Callback } from "../callback.ts";
 import type { ClientSource } from "../client.ts";
 import type { Lazy } from "../lazy.ts";
 import { sessionsOf, type Sessions, type SessionStoreOptions } from "../sessions.ts";
@@ -28,7 +28,7 @@ export class AspenStore extends Store {
         this.#origins.set(found.session, { id, leaseId: found.leaseId });
         return found.session as SessionData;
       });
-    return answer(reading, callback);
+    return passToCallback(reading, callback);
   }
 
   override createSession(request: Parameters<Store["createSession"]>[0], data: SessionData): Session & SessionData {
@@ -41,32 +41,32 @@ export class AspenStore extends Store {
   /** A session that has ended since it was read is not saved, so a slow request cannot undo a sign-out. */
   set(id: string, session: SessionData, callback?: Callback): Promise<void> {
     if (this.#origins.get(session)?.id !== id) {
-      return this.#answer(callback, (sessions) => sessions.write(id, session));
+      return this.#runWithCallback(callback, (sessions) => sessions.write(id, session));
     }
-    return this.#answer(callback, (sessions) => sessions.replace(id, session));
+    return this.#runWithCallback(callback, (sessions) => sessions.replace(id, session));
   }
 
   override touch(id: string, session: SessionData, callback?: Callback): Promise<void> {
     const origin = this.#origins.get(session);
-    return this.#answer(callback, (sessions) =>
+    return this.#runWithCallback(callback, (sessions) =>
       sessions.touch(id, session, origin?.id === id ? origin.leaseId : undefined),
     );
   }
 
   destroy(id: string, callback?: Callback): Promise<void> {
-    return this.#answer(callback, (sessions) => sessions.destroy(id));
+    return this.#runWithCallback(callback, (sessions) => sessions.destroy(id));
   }
 
   override clear(callback?: Callback): Promise<void> {
-    return this.#answer(callback, (sessions) => sessions.items.clear());
+    return this.#runWithCallback(callback, (sessions) => sessions.items.clear());
   }
 
   override length(callback?: Callback<number>): Promise<number | undefined> {
-    return this.#answer(callback, (sessions) => sessions.keys.count());
+    return this.#runWithCallback(callback, (sessions) => sessions.keys.count());
   }
 
   ids(callback?: Callback<string[]>): Promise<string[] | undefined> {
-    return this.#answer(callback, (sessions) => sessions.items.names());
+    return this.#runWithCallback(callback, (sessions) => sessions.items.names());
   }
 
   override all(
@@ -79,13 +79,13 @@ export class AspenStore extends Store {
       }
       return all;
     };
-    return this.#answer(callback, read);
+    return this.#runWithCallback(callback, read);
   }
 
-  #answer<Result>(
+  #runWithCallback<Result>(
     callback: Callback<Result> | undefined,
     call: (sessions: Sessions) => Promise<Result>,
   ): Promise<Result | undefined> {
-    return answer(this.#sessions.use(call), callback);
+    return passToCallback(this.#sessions.use(call), callback);
   }
 }

@@ -1,5 +1,5 @@
 import type { ClientNamespace } from "@aspenjs/coordination";
-import { answer, type Callback } from "../callback.ts";
+import { passToCallback, type Callback } from "../callback.ts";
 import { queuedNamespaceOf, type AdapterOptions, type ClientSource } from "../client.ts";
 import type { Lazy } from "../lazy.ts";
 import { lifetimeOf, readWindow, windowKeyOf, windowOf } from "../windows.ts";
@@ -65,7 +65,7 @@ class WindowStore implements RateLimitStore {
   }
 
   incr(key: string, callback: CountCallback, windowMs: number, max: number): void {
-    this.#answer(key, callback, async (keys, name) => {
+    this.#runWithCallback(key, callback, async (keys, name) => {
       const { value: current, ttlMs } = await windowOf(keys, name, lifetimeOf(windowMs)).addWithTtl();
       const { continueExceeding, exponentialBackoff } = this.#settings;
       if (current <= max || !(continueExceeding || exponentialBackoff)) return { current, ttl: ttlMs };
@@ -76,20 +76,24 @@ class WindowStore implements RateLimitStore {
   }
 
   read(key: string, callback: CountCallback): void {
-    this.#answer(key, callback, countOf);
+    this.#runWithCallback(key, callback, countOf);
   }
 
   decr(key: string, callback: CountCallback): void {
-    this.#answer(key, callback, async (keys, name) => {
+    this.#runWithCallback(key, callback, async (keys, name) => {
       await windowOf(keys, name).add(-1, { min: 0 });
       return countOf(keys, name);
     });
   }
 
-  #answer(key: string, callback: CountCallback, call: (keys: ClientNamespace, name: string) => Promise<Count>): void {
+  #runWithCallback(
+    key: string,
+    callback: CountCallback,
+    call: (keys: ClientNamespace, name: string) => Promise<Count>,
+  ): void {
     // The name begins with the length of the route, so that no request key can collide with a key of another route.
     const name = `${this.#route.length}:${this.#route}:${key}`;
-    void answer(
+    void passToCallback(
       this.#keys.use((keys) => call(keys, name)),
       callback as Callback<Count>,
     );

@@ -1,4 +1,4 @@
-import { answer, type Callback } from "../callback.ts";
+import { passToCallback, type Callback } from "../callback.ts";
 import type { ClientSource } from "../client.ts";
 import type { Lazy } from "../lazy.ts";
 import { sessionsOf, type Sessions, type SessionStoreOptions } from "../sessions.ts";
@@ -20,11 +20,11 @@ export class AspenStore {
   }
 
   get<Session>(id: string, callback: Callback<Session | null>): void {
-    this.#answer(callback, async (sessions) => ((await sessions.read(id))?.session ?? null) as Session | null);
+    this.#runWithCallback(callback, async (sessions) => ((await sessions.read(id))?.session ?? null) as Session | null);
   }
 
   set(id: string, session: object, callback: Callback): void {
-    this.#answer(callback, (sessions) => sessions.write(id, session));
+    this.#runWithCallback(callback, (sessions) => sessions.write(id, session));
   }
 
   /** Saves the session if it still has this generation. Fails with `ENOENT` if it was destroyed or regenerated. */
@@ -33,14 +33,14 @@ export class AspenStore {
       if (stored !== undefined && (stored["__fastifySessionMetadata"]?.generation ?? id) === generation) return;
       throw Object.assign(new Error("the session has ended or was regenerated"), { code: "ENOENT" });
     };
-    this.#answer(callback, (sessions) => sessions.replaceChecked(id, session, check));
+    this.#runWithCallback(callback, (sessions) => sessions.replaceChecked(id, session, check));
   }
 
   destroy(id: string, callback: Callback): void {
-    this.#answer(callback, (sessions) => sessions.destroy(id));
+    this.#runWithCallback(callback, (sessions) => sessions.destroy(id));
   }
 
-  #answer<Result>(callback: Callback<Result>, call: (sessions: Sessions) => Promise<Result>): void {
-    void answer(this.#sessions.use(call), callback);
+  #runWithCallback<Result>(callback: Callback<Result>, call: (sessions: Sessions) => Promise<Result>): void {
+    void passToCallback(this.#sessions.use(call), callback);
   }
 }

@@ -52,7 +52,7 @@ export class AspenPubSub<Events extends object = Record<string, unknown>> {
   readonly #topic: Lazy<Topic<string>>;
   readonly #serialize: (payload: unknown) => string;
   readonly #deserialize: (text: string) => unknown;
-  /** Whether a `Buffer` arrives as one. A program with a serializer or deserializer decides that by itself. */
+  /** Whether a `Buffer` arrives as one. An application with a serializer or deserializer decides that by itself. */
   readonly #keepsBuffers: boolean;
   readonly #onError: (error: unknown) => void;
   readonly #listeners = new Listeners();

@@ -46,7 +46,7 @@ export class KeyvAspen {
   }
 
   set namespace(name: string | undefined) {
-    // Refuses a store that two Keyv 6 caches share. Keyv 5 may share one, because it puts its namespace into each key.
+    // Rejects a store that two Keyv 6 caches share. Keyv 5 may share one, because it puts its namespace into each key.
     if (this.#isKeyv6 && this.#hasNewOwner && this.#namespace !== undefined && name !== this.#namespace) {
       throw new AspenError(
         "invalid_request",

@@ -34,8 +34,8 @@ const ENDS = [AspenFirstModule, AspenLastModule];
 type Timeout =
   | { readonly kind: "unstarted" }
   | { readonly kind: "running"; readonly cancel: () => void }
-  /** `refusing` resolves with the function that allows waits for jobs again. */
-  | { readonly kind: "passed"; readonly refusing: Promise<(() => void) | void> };
+  /** `rejecting` resolves with the function that allows waits for jobs again. */
+  | { readonly kind: "passed"; readonly rejecting: Promise<(() => void) | void> };
 
 export class Lifecycle {
   readonly #options: AspenModuleOptions;
@@ -77,19 +77,19 @@ export class Lifecycle {
   #startTimeout(timeoutMs: number): void {
     if (this.#timeout.kind !== "unstarted") return;
     const cancel = createSystemClock().setTimer(timeoutMs, () => {
-      const refusing = this.#refuseWaits(timeoutMs).catch((error: unknown) =>
+      const rejecting = this.#rejectWaits(timeoutMs).catch((error: unknown) =>
         nestLogger().log("error", "the shutdown cannot end the waits for jobs", { error }),
       );
-      this.#timeout = { kind: "passed", refusing };
+      this.#timeout = { kind: "passed", rejecting };
     });
     this.#timeout = { kind: "running", cancel };
   }
 
-  async #refuseWaits(timeoutMs: number): Promise<() => void> {
+  async #rejectWaits(timeoutMs: number): Promise<() => void> {
     // The queue only leads to its client. Creating it stores nothing.
     const queue = this.#client.queue("shutdown");
     // Jobs are aborted first, so that what a handler does with the rejection is not stored. A client that stays open may have
-    // workers that belong to other parts of the program, so those go on.
+    // workers that belong to other parts of the application, so those go on.
     await Promise.all([this.#workers.close(timeoutMs), this.#moduleClient.isOwned && stopWorkers(queue)]);
     const message =
       `the application is shutting down, and waits for jobs no longer, because its shutdownTimeoutMs of ${timeoutMs} has ` +
@@ -101,7 +101,7 @@ export class Lifecycle {
   async #endTimeout(): Promise<void> {
     const timeout = this.#timeout;
     if (timeout.kind === "running") timeout.cancel();
-    if (timeout.kind === "passed") (await timeout.refusing)?.();
+    if (timeout.kind === "passed") (await timeout.rejecting)?.();
   }
 }
 

@@ -55,7 +55,7 @@ let moduleCount = 0;
  * imports: [AspenModule.forRoot({ open: { directory: "data" } }), AspenModule.registerQueue({ name: "mails" })]
  */
 export class AspenModule {
-  /** Provides the client to all modules. Import it once. The application starts when the cluster has answered. */
+  /** Provides the client to all modules. Import it once. The application starts when the cluster has responded. */
   static forRoot(options: AspenModuleOptions): DynamicModule {
     return rootModule({ useFactory: () => options });
   }

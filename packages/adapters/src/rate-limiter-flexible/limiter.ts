@@ -14,7 +14,7 @@ import { lifetimeOf, readWindow, windowKeyOf, windowOf } from "../windows.ts";
 /** The base class of the library's stores. It is taken from a subclass, because the library does not export it. */
 const StoreLimiter = Object.getPrototypeOf(RateLimiterRedis) as typeof RateLimiterStoreAbstract;
 
-/** Options that work only with Redis. They are refused, because ignoring them would silently change the behaviour. */
+/** Options that work only with Redis. They are rejected, because ignoring them would silently change the behaviour. */
 const REDIS_OPTIONS = ["rejectIfRedisNotReady", "customIncrTtlLuaScript"];
 
 /** The options of the library's limiters. The default namespace is `rate-limiter`. */
@@ -95,10 +95,10 @@ export class RateLimiterAspen extends StoreLimiter {
     kind: "add" | "write" | "read",
     call: (keys: ClientNamespace) => Promise<Result>,
   ): Promise<Result> {
-    const turn = this.#order.enter({ keys: [name] }, "write");
-    const [result] = await this.#order.run(turn, { mayOverlap: kind !== "write" }, async () => {
+    const place = this.#order.enter({ keys: [name] }, "write");
+    const [result] = await this.#order.run(place, { mayOverlap: kind !== "write" }, async () => {
       const started = this.#keys.use(call);
-      turn.noteSent();
+      place.noteSent();
       return [kind === "add" ? await started : started] as const;
     });
     return result;

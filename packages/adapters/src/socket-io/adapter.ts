@@ -117,21 +117,21 @@ class TopicAdapter extends ClusterAdapter implements Receiver {
         ack(data?.["packet"]);
       }
     };
-    const answered = Promise.withResolvers<void>();
-    if (options.flags?.local === true) answered.resolve();
+    const responded = Promise.withResolvers<void>();
+    if (options.flags?.local === true) responded.resolve();
     else {
       const content = { type: MessageType.BROADCAST, data: { packet, opts: plainOptions(options) } };
       this.#link.ask(this.#name, content, {
         timeoutMs: options.flags?.timeout ?? TIMEOUT_MS_DEFAULT,
         onResponse,
         isComplete: () => counts.remoteAcks >= counts.remote,
-        onAnswered: answered.resolve,
+        onAllResponded: responded.resolve,
         // Socket.IO has a timer of its own, which tells the caller.
         onFailed: () => {},
       });
     }
     super.broadcastWithAck(packet, localOptions(options), (count) => (counts.local = count), ack);
-    void answered.promise.then(() => {
+    void responded.promise.then(() => {
       onClientCount(counts.local + counts.remote);
       for (let server = 1; server < serverCount; server += 1) onClientCount(0);
     });
@@ -139,19 +139,19 @@ class TopicAdapter extends ClusterAdapter implements Receiver {
 
   override async fetchSockets(options: BroadcastOptions): Promise<unknown[]> {
     const remote: unknown[][] = [];
-    const answered = Promise.withResolvers<void>();
-    if (options.flags?.local === true) answered.resolve();
+    const responded = Promise.withResolvers<void>();
+    if (options.flags?.local === true) responded.resolve();
     else {
       const request = {
         timeoutMs: options.flags?.timeout || TIMEOUT_MS_DEFAULT,
         onResponse: ({ data }: Message) => void remote.push(data?.["sockets"] as unknown[]),
-        onAnswered: answered.resolve,
-        onFailed: answered.reject,
+        onAllResponded: responded.resolve,
+        onFailed: responded.reject,
       };
       const content = { type: MessageType.FETCH_SOCKETS, data: { opts: plainOptions(options) } };
       this.#link.askUnlessAlone(this.#name, content, request);
     }
-    const [local] = await Promise.all([super.fetchSockets(localOptions(options)), answered.promise]);
+    const [local] = await Promise.all([super.fetchSockets(localOptions(options)), responded.promise]);
     return [local as unknown[], ...remote].flat();
   }
 
@@ -160,15 +160,15 @@ class TopicAdapter extends ClusterAdapter implements Receiver {
     const last = packet.at(-1);
     if (typeof last !== "function") return this.#link.send(this.#name, { type, data: { packet } });
     const responses: unknown[] = [];
-    const answered = Promise.withResolvers<unknown>();
+    const responded = Promise.withResolvers<unknown>();
     const content = { type, data: { packet: packet.slice(0, -1) } };
     this.#link.ask(this.#name, content, {
       timeoutMs: TIMEOUT_MS_DEFAULT,
       onResponse: ({ data }) => void responses.push(data?.["packet"]),
-      onAnswered: () => answered.resolve(null),
-      onFailed: answered.resolve,
+      onAllResponded: () => responded.resolve(null),
+      onFailed: responded.resolve,
     });
-    Reflect.apply(last, undefined, [await answered.promise, responses]);
+    Reflect.apply(last, undefined, [await responded.promise, responses]);
   }
 
   protected async doPublish(message: ClusterMessage | ClusterResponse): Promise<string> {

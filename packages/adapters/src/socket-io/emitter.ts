@@ -99,7 +99,7 @@ function emitterOf<Events>(keys: Lazy<ClientNamespace>, nsp: string, opts: Selec
 }
 
 /**
- * Refuses an event with a callback, and one whose name is reserved or is neither text nor a number. A Socket.IO client
+ * Rejects an event with a callback, and one whose name is reserved or is neither text nor a number. A Socket.IO client
  * would close its connection on receiving such a name.
  */
 function checked(event: readonly unknown[]): readonly unknown[] {

@@ -11,7 +11,7 @@ import { keyOf } from "../items.ts";
  * The sender id of emitters. `socket.io-adapter` does not count the sender of a message with this `uid` as a server.
  */
 export const EMITTER_UID = "emitter";
-/** The answer of a server that does not have the namespace of a request. */
+/** The response of a server that does not have the namespace of a request. */
 export const NO_NAMESPACE = "noNamespace";
 
 export interface Content {

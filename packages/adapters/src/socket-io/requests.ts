@@ -1,5 +1,5 @@
 /**
- * Requests that wait for an answer from every other server, although servers come and go. A server reads messages and
+ * Requests that wait for a response from every other server, although servers come and go. A server reads messages and
  * registrations from one watch, in the order of the cluster's revisions. When it reads its own request there, it knows
  * exactly which servers were registered at that revision. Each of those was listening already, because a server listens
  * before it registers. So the request waits for exactly those servers.
@@ -13,20 +13,20 @@ export interface Request {
   readonly timeoutMs: number;
   readonly onResponse: (response: Message) => void;
   /**
-   * Whether the caller has all that it needs. It is asked once all servers have answered, and after each later
+   * Whether the caller has all that it needs. It is asked once all servers have responded, and after each later
    * response.
    */
   readonly isComplete?: () => boolean;
-  /** Is called when every server has answered or is gone. */
-  readonly onAnswered: () => void;
-  /** Is called if the request fails or times out before every server has answered. */
+  /** Is called when every server has responded or is gone. */
+  readonly onAllResponded: () => void;
+  /** Is called if the request fails or times out before every server has responded. */
   readonly onFailed: (error: unknown) => void;
 }
 
 type Phase =
   | { readonly kind: "sending" }
   | { readonly kind: "waiting"; readonly missing: Set<string> }
-  | { readonly kind: "answered" };
+  | { readonly kind: "responded" };
 
 interface Pending {
   readonly request: Request;
@@ -35,9 +35,9 @@ interface Pending {
 }
 
 /**
- * The message types of which each server sends one in answer to a request. Acknowledgements of its clients may follow.
+ * The message types of which each server sends one in response to a request. Acknowledgements of its clients may follow.
  */
-const ANSWERS: ReadonlySet<Message["type"]> = new Set([
+const RESPONSE_TYPES: ReadonlySet<Message["type"]> = new Set([
   MessageType.FETCH_SOCKETS_RESPONSE,
   MessageType.SERVER_SIDE_EMIT_RESPONSE,
   MessageType.BROADCAST_CLIENT_COUNT,
@@ -45,7 +45,7 @@ const ANSWERS: ReadonlySet<Message["type"]> = new Set([
 ]);
 
 export function isResponse({ type }: Message): boolean {
-  return ANSWERS.has(type) || type === MessageType.BROADCAST_ACK;
+  return RESPONSE_TYPES.has(type) || type === MessageType.BROADCAST_ACK;
 }
 
 export class Requests {
@@ -66,7 +66,7 @@ export class Requests {
     return this.#byId.has(id);
   }
 
-  /** Notes that the request has been published, and that it must wait for answers from these servers. */
+  /** Notes that the request has been published, and that it must wait for responses from these servers. */
   expect(id: string, servers: Set<string>): void {
     const pending = this.#byId.get(id);
     if (pending?.phase.kind !== "sending") return;
@@ -78,7 +78,7 @@ export class Requests {
     const pending = this.#byId.get(id);
     if (pending === undefined) return;
     if (response.type !== NO_NAMESPACE) pending.request.onResponse(response);
-    if (pending.phase.kind === "waiting" && ANSWERS.has(response.type)) {
+    if (pending.phase.kind === "waiting" && RESPONSE_TYPES.has(response.type)) {
       pending.phase.missing.delete(senderOf(response));
     }
     this.#settle(id, pending);
@@ -94,23 +94,23 @@ export class Requests {
     const pending = this.#byId.get(id);
     if (pending === undefined) return;
     this.#remove(id, pending);
-    if (pending.phase.kind !== "answered") pending.request.onFailed(error);
+    if (pending.phase.kind !== "responded") pending.request.onFailed(error);
   }
 
-  /** Ends all pending requests as answered, so that their callers get the responses that have arrived so far. */
+  /** Completes all pending requests, so that their callers get the responses that have arrived so far. */
   close(): void {
     for (const [id, pending] of this.#byId) {
       this.#remove(id, pending);
-      if (pending.phase.kind !== "answered") pending.request.onAnswered();
+      if (pending.phase.kind !== "responded") pending.request.onAllResponded();
     }
   }
 
   #settle(id: string, pending: Pending): void {
     const { phase, request } = pending;
     if (phase.kind === "sending" || (phase.kind === "waiting" && phase.missing.size > 0)) return;
-    pending.phase = { kind: "answered" };
+    pending.phase = { kind: "responded" };
     if (request.isComplete?.() !== false) this.#remove(id, pending);
-    if (phase.kind === "waiting") request.onAnswered();
+    if (phase.kind === "waiting") request.onAllResponded();
   }
 
   #remove(id: string, { cancelTimer }: Pending): void {

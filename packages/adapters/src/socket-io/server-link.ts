@@ -1,7 +1,7 @@
 /**
  * Connects all namespaces of one Socket.IO server to the other servers. It has one watch of all topics and one
  * registration, so a namespace costs the cluster nothing, and a new one hears the other servers at once. It also
- * answers requests in namespaces that its server does not have.
+ * responds to requests in namespaces that its server does not have.
  */
 import { coordinate, type ClientNamespace, type Coordination } from "@aspenjs/coordination";
 import { decodeMessageBatch, PREFIX_DEFAULT } from "@aspenjs/coordination/internal";
@@ -118,19 +118,20 @@ export class ServerLink {
   }
 
   #ask(name: string, { type, data }: Content, request: Request, deliver: Deliver): void {
-    if (this.isClosed) return request.onAnswered();
+    if (this.isClosed) return request.onAllResponded();
     this.#requestCount += 1;
     const requestId = `${this.#id}/${this.#requestCount}`;
     const send = async (): Promise<void> => {
       const text = this.#textOf(name, { type, data: { ...data, requestId } });
-      // The request waits until this server listens, because it would otherwise miss the answers.
+      // The request waits until this server listens, because it would otherwise miss the responses.
       if (this.#coordination === undefined) await this.started;
       if (this.#requests.has(requestId)) await deliver(text, requestId);
     };
     this.#requests.add(requestId, request);
     send().catch((error: unknown) => {
       this.#report(error);
-      // If the client is closing, the request does not fail: the link closes next, and ends it with the answers so far.
+      // If the client is closing, the request does not fail: the link closes next, and ends it with the responses so
+      // far.
       if (!AspenError.isCode(error, "shutting_down")) this.#requests.fail(requestId, error);
     });
   }

@@ -106,7 +106,7 @@ class NameReader {
       if (byte === undefined) throw damaged("it ends inside a number");
       this.#offset += 1;
       value += (byte % 0x80) * 0x80 ** index;
-      // A final zero byte after other bytes is refused, because it would be a second encoding of the same number.
+      // A final zero byte after other bytes is rejected, because it would be a second encoding of the same number.
       if (byte < 0x80 && (byte > 0 || index === 0)) return value;
       if (byte < 0x80) break;
     }

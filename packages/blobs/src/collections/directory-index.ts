@@ -4,7 +4,7 @@
  *
  * Invariants
  * IS1  Equal files give equal bytes: names are sorted, and there are no times and owners.
- * IS2  Names that lead out of the directory are refused before anything is written.
+ * IS2  Names that lead out of the directory are rejected before anything is written.
  */
 import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";

@@ -24,7 +24,7 @@ export interface AddPathOptions extends AddOptions {
 export interface AddDirectoryOptions extends AddPathOptions {
   /**
    * Called for each entry that is left out: a symbolic link, a special file, or a name that a collection cannot have.
-   * Without it, such a name is refused, so that no file is lost unnoticed.
+   * Without it, such a name is rejected, so that no file is lost unnoticed.
    */
   readonly onOmitted?: (file: OmittedFile) => void;
 }
@@ -82,7 +82,7 @@ export async function exportFile(store: BlobStore, hash: BlobHash, path: string)
 /**
  * Writes the children of a collection as files below a directory, and replaces files of the same names. The files
  * appear only when all are complete. Names that lead out of the directory, or that its file system does not tell apart,
- * are refused. A symbolic link in the directory is not followed.
+ * are rejected. A symbolic link in the directory is not followed.
  */
 export async function exportCollection(store: BlobStore, hash: BlobHash, directory: string): Promise<void> {
   const children = await readCollection(store, hash);

@@ -32,7 +32,7 @@ export interface BlobStoreParts {
 export interface BlobStoreOptions {
   /** New content survives garbage collections for this long without any protection. */
   readonly graceMs: number;
-  /** Lists the blobs that the program needs besides tags and holds. It is called once in each garbage collection. */
+  /** Lists the blobs that the application needs besides tags and holds. It is called once in each garbage collection. */
   readonly references?: () => AsyncIterable<BlobReference> | Iterable<BlobReference>;
 }
 
@@ -162,7 +162,7 @@ export class BlobStore {
     const { byteLength, place, content } = finished;
     const hash = hashText(finished.hash);
     const addition = { record: { hash, byteLength, place, addedMs: this.#parts.wallMs() }, options, content };
-    // Small additions share a transaction, unless they set a tag: a refused tag must not fail other callers.
+    // Small additions share a transaction, unless they set a tag: a rejected tag must not fail other callers.
     const isGrouped = place.kind === "inline" && options.tag === undefined;
     await (isGrouped ? this.#inlineAdditions.add(addition) : this.#commit([addition]));
     return { hash, format: options.format ?? "raw", byteLength };

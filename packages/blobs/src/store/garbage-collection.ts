@@ -23,7 +23,7 @@ export interface GarbageSources {
   readonly catalog: BlobCatalog;
   /** The blobs that holds currently protect. */
   readonly holds: Iterable<BlobReference>;
-  /** Lists further blobs that the program needs, such as the large values of keys. */
+  /** Lists further blobs that the application needs, such as the large values of keys. */
   readonly references: () => AsyncIterable<BlobReference> | Iterable<BlobReference>;
   /** Returns the hashes that a sequence lists, or none if the store does not have all of the sequence. */
   readonly childrenOf: (hash: BlobHash) => Promise<readonly BlobHash[]>;

@@ -110,8 +110,8 @@ export class IncomingBlob {
   }
 
   /**
-   * Writes a verified frame. It does nothing after `close`, because a slow answer may arrive after another provider has
-   * completed the blob.
+   * Writes a verified frame. It does nothing after `close`, because a slow response may arrive after another provider
+   * has completed the blob.
    */
   async write(frame: ReceivedFrame): Promise<void> {
     if (this.#isClosed) return;

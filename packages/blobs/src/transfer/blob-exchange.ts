@@ -31,7 +31,7 @@ export class BlobExchange {
   readonly #server: BlobServer;
   readonly #queue = new FetchQueue();
   readonly #running = new Map<BlobHash, Promise<void>>();
-  /** The pairs of peer and hash with a `push` under way. That peer may read the blob even if `mayRead` refuses. */
+  /** The pairs of peer and hash with a `push` under way. That peer may read the blob even if `mayRead` denies it. */
   readonly #pushed = new Set<string>();
 
   constructor(given: BlobExchangeDeps) {
@@ -107,10 +107,10 @@ export class BlobExchange {
   /** Asks a connected peer whether it has each of these blobs completely, partly or not at all. */
   async ask(peerId: PeerId, hashes: readonly BlobHash[]): Promise<readonly BlobStatus[]> {
     const question = encodeQuestion({ kind: "status", hashes: hashes.map(parseBlobHash) });
-    const answer = await this.#deps.transport.request(peerId, BLOBS_PROTOCOL, question, {
+    const response = await this.#deps.transport.request(peerId, BLOBS_PROTOCOL, question, {
       deadlineMs: limits.openTimeoutMs,
     });
-    return decodeStatuses(answer, hashes.length);
+    return decodeStatuses(response, hashes.length);
   }
 
   /** Makes a connected peer fetch a blob from here. Resolves when the peer has it. The peer must allow it. */

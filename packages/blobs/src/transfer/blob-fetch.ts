@@ -228,7 +228,7 @@ export class BlobFetch {
       }
     };
     const pulls = Promise.all(Array.from({ length: limits.windowsPerProviderMax }, pullWindows));
-    // Stop waiting when the blob is complete, even if this provider still owes answers that others have delivered.
+    // Stop waiting when the blob is complete, even if this provider still owes responses that others have delivered.
     const over = plan.over.then(() => "over" as const);
     if ((await Promise.race([pulls, over])) !== "over") return;
     provider.isSlow ||= owedWindows > 0;

@@ -17,15 +17,15 @@ import {
   type SliceRequest,
 } from "./wire.ts";
 
-/** The buffer size for the answer to a usual request: its content, the hashes that prove it, and the frame headers. */
+/** The buffer size for the response to a usual request: its content, the hashes that prove it, and the frame headers. */
 const WINDOW_BYTES = limits.windowGroups * (GROUP_BYTES + 2 * PAIR_BYTES + SLICE_HEAD_BYTES);
 
 /** Decides whether a peer may read or push a blob. It is called for every request. */
 export type BlobGate = (peerId: PeerId, hash: BlobHash) => boolean | Promise<boolean>;
 
 /**
- * Sends blobs to peers, and answers the requests of each stream in order. It sends only what the gate allows (WX1 of
- * SPEC.md), refuses malformed requests and too many streams (WX2), and also serves the verified parts of a partial blob
+ * Sends blobs to peers, and responds to the requests of each stream in order. It sends only what the gate allows (WX1 of
+ * SPEC.md), rejects malformed requests and too many streams (WX2), and also serves the verified parts of a partial blob
  * (WX6).
  */
 export class BlobServer {
@@ -50,12 +50,12 @@ export class BlobServer {
     const contents = new RequestedContents(this.#store);
     try {
       const requests = stream[Symbol.asyncIterator]();
-      // The next answer is read from the disk while this one is sent.
-      for (let answer = await this.#readNext(peerId, requests, contents); answer !== undefined;) {
+      // The next response is read from the disk while this one is sent.
+      for (let response = await this.#readNext(peerId, requests, contents); response !== undefined;) {
         const next = this.#readNext(peerId, requests, contents);
         next.catch(() => {});
-        await sendAnswer(stream, answer);
-        answer = await next;
+        await sendResponse(stream, response);
+        response = await next;
       }
     } finally {
       this.#streamCount -= 1;
@@ -70,7 +70,7 @@ export class BlobServer {
     peerId: PeerId,
     requests: AsyncIterator<Uint8Array>,
     contents: RequestedContents,
-  ): Promise<Answer | undefined> {
+  ): Promise<SliceResponse | undefined> {
     const next = await requests.next();
     if (next.done === true) return undefined;
     const request = decodeRequest(next.value);
@@ -94,7 +94,7 @@ export class BlobServer {
   }
 }
 
-type Answer =
+type SliceResponse =
   | { readonly kind: "refusal"; readonly error: AspenError }
   | {
       readonly kind: "slice";
@@ -105,12 +105,12 @@ type Answer =
       readonly frames: AsyncGenerator<Uint8Array, undefined>;
     };
 
-async function sendAnswer(stream: TransportStream, answer: Answer): Promise<void> {
-  if (answer.kind === "refusal") return await stream.write(encodeRefusal(answer.error));
+async function sendResponse(stream: TransportStream, response: SliceResponse): Promise<void> {
+  if (response.kind === "refusal") return await stream.write(encodeRefusal(response.error));
   try {
-    if (answer.head !== undefined) await stream.write(answer.head);
-    for (let frame = answer.first; frame.done !== true; frame = await answer.frames.next()) {
-      writeSliceHead(frame.value, answer.byteLength);
+    if (response.head !== undefined) await stream.write(response.head);
+    for (let frame = response.first; frame.done !== true; frame = await response.frames.next()) {
+      writeSliceHead(frame.value, response.byteLength);
       // Once the write resolves, the transport has copied the frame, and its memory can be reused.
       await stream.write(frame.value);
     }
@@ -136,7 +136,7 @@ function decodeRequest(bytes: Uint8Array): SliceRequest {
 }
 
 /**
- * Keeps the blobs of one stream's requests open. One answer is read while the previous one is sent, so at most two
+ * Keeps the blobs of one stream's requests open. One response is read while the previous one is sent, so at most two
  * blobs are open. Most requests are for the same blob.
  */
 class RequestedContents {
@@ -152,7 +152,7 @@ class RequestedContents {
   async open(hash: BlobHash): Promise<SharedContent> {
     const last = this.#open.at(-1);
     if (last?.hash === hash && !last.shared.isReplaced()) {
-      // The previous answer is for the same blob, so any blob that was opened before it is no longer in use.
+      // The previous response is for the same blob, so any blob that was opened before it is no longer in use.
       await this.#closeAllBut(1);
       return last.shared;
     }
@@ -162,7 +162,7 @@ class RequestedContents {
     return shared;
   }
 
-  /** Alternates between two buffers, so that reading an answer does not overwrite the one that is being sent. */
+  /** Alternates between two buffers, so that reading a response does not overwrite the one that is being sent. */
   nextFrameOptions(): FrameOptions {
     const [buffer = new Uint8Array(0), other = buffer] = this.#buffers.splice(0);
     this.#buffers.push(other, buffer);

@@ -12,7 +12,7 @@ export class FetchQueue {
   #runningCount = 0;
 
   async run<Result>(priority: number, signal: AbortSignal | undefined, fetch: () => Promise<Result>): Promise<Result> {
-    await this.#turn(priority, signal);
+    await this.#waitForSlot(priority, signal);
     try {
       return await fetch();
     } finally {
@@ -21,7 +21,7 @@ export class FetchQueue {
     }
   }
 
-  async #turn(priority: number, signal: AbortSignal | undefined): Promise<void> {
+  async #waitForSlot(priority: number, signal: AbortSignal | undefined): Promise<void> {
     if (this.#waiting.length >= limits.waitingFetchesMax) {
       throw new AspenError("resource_exhausted", `${limits.waitingFetchesMax} fetches wait already`);
     }

@@ -3,8 +3,8 @@ import type { AddedBlob } from "../store/blob-store.ts";
 
 /**
  * How a provider did in a fetch. `used`: it delivered content. `unused`: the others were enough. `slow`: others
- * delivered what it was asked for. `lying`: it sent wrong content, or claimed a wrong size. `failed`: it refused, or
- * could not be reached.
+ * delivered what it was asked for. `lying`: it sent wrong content, or claimed a wrong size. `failed`: it rejected the
+ * request, or could not be reached.
  */
 export type ProviderOutcome = "used" | "unused" | "slow" | "lying" | "failed";
 

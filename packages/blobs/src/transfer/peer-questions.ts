@@ -1,4 +1,4 @@
-/** Encodes the requests of `/aspen/blobs/1` that have a single short answer instead of a stream of content. */
+/** Encodes the requests of `/aspen/blobs/1` that have a single short response instead of a stream of content. */
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import { mustDecode } from "@aspenjs/codec/internal";
 import { HASH_BYTES } from "../blake3/blake3.ts";
@@ -69,7 +69,7 @@ function decoded<Value>(bytes: Uint8Array, read: (row: RowReader) => Value): Val
   return mustDecode(decode, bytes, "invalid_request", (reason) => `a malformed message about blobs: ${reason}`);
 }
 
-/** Reads a row with `read`, and refuses it if cells are left over, which would belong to another version. */
+/** Reads a row with `read`, and rejects it if cells are left over, which would belong to another version. */
 function readWhole<Value>(row: RowReader, read: (row: RowReader) => Value): Value {
   const value = read(row);
   row.end();

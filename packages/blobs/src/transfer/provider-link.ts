@@ -8,27 +8,27 @@ import { limits } from "../limits.ts";
 import type { ReceivedFrame } from "../store/frame-writer.ts";
 import type { GroupRanges } from "../tree/group-ranges.ts";
 import { SliceVerifier } from "../tree/slice-verifier.ts";
-import { decodeAnswer, encodeSliceRequest, selectedGroups, type SliceRequest } from "./wire.ts";
+import { decodeResponse, encodeSliceRequest, selectedGroups, type SliceRequest } from "./wire.ts";
 
-/** Receives the frames of one answer, in order. The next frame is not read before the returned promise has settled. */
+/** Receives the frames of one response, in order. The next frame is not read before the returned promise has settled. */
 export type FrameTaker = (frame: ReceivedFrame, byteLength: number) => Promise<void>;
 
 interface WaitingRequest {
   readonly request: SliceRequest;
   readonly take: FrameTaker;
   readonly settled: PromiseWithResolvers<GroupRanges | undefined>;
-  /** The state of the answer, or `undefined` until its first frame arrives. */
-  answer: ExpectedAnswer | undefined;
+  /** The state of the response, or `undefined` until its first frame arrives. */
+  response: ExpectedResponse | undefined;
 }
 
-interface ExpectedAnswer {
+interface ExpectedResponse {
   readonly byteLength: number;
   readonly verifier: SliceVerifier;
   /** The groups (16 KiB blocks) that the provider has, or `undefined` if it has the whole blob. */
   readonly parts: GroupRanges | undefined;
 }
 
-/** One stream to a provider, with several requests under way. Answers are verified as they arrive (WX3 of SPEC.md). */
+/** One stream to a provider, with several requests under way. Responses are verified as they arrive (WX3 of SPEC.md). */
 export class ProviderLink {
   readonly #stream: TransportStream;
   readonly #blake3: Blake3;
@@ -55,13 +55,13 @@ export class ProviderLink {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     const settled = Promise.withResolvers<GroupRanges | undefined>();
     if (this.#waiting.length === 0) this.#heardAtMs = this.#clock.nowMs();
-    this.#waiting.push({ request, take, settled, answer: undefined });
+    this.#waiting.push({ request, take, settled, response: undefined });
     if (this.#cancelTimer === undefined) this.#expectBytes(limits.silenceMaxMs);
     this.#stream.write(encodeSliceRequest(request)).catch((error: unknown) => this.close(error));
     return settled.promise;
   }
 
-  /** Ends the stream at once. Requests that wait for their answer reject with the reason. */
+  /** Ends the stream at once. Requests that wait for their response reject with the reason. */
   close(reason: unknown): void {
     if (this.#failure !== undefined) return;
     const failure = isError(reason) ? reason : new AspenError("internal", String(reason));
@@ -90,7 +90,7 @@ export class ProviderLink {
       this.close(new AspenError("unavailable", "the provider has ended the stream"));
     } catch (error) {
       this.close(
-        error instanceof DecodeError ? new AspenError("corrupt", `a malformed answer: ${error.message}`) : error,
+        error instanceof DecodeError ? new AspenError("corrupt", `a malformed response: ${error.message}`) : error,
       );
     }
   }
@@ -98,40 +98,40 @@ export class ProviderLink {
   async #onFrame(frame: Uint8Array): Promise<void> {
     const waiting = this.#waiting[0];
     if (waiting === undefined) throw new DecodeError("an answer without a request");
-    const answer = decodeAnswer(frame);
-    if (answer.kind === "refusal") {
+    const response = decodeResponse(frame);
+    if (response.kind === "refusal") {
       this.#waiting.shift();
-      waiting.settled.reject(answer.error);
+      waiting.settled.reject(response.error);
       return;
     }
-    const { byteLength } = answer;
-    if (answer.kind === "parts") {
-      if (waiting.answer !== undefined) throw new DecodeError("the parts of a blob come first");
-      waiting.answer = this.#expectedAnswer(waiting.request, byteLength, answer.parts);
-      return this.#settleIfComplete(waiting, waiting.answer);
+    const { byteLength } = response;
+    if (response.kind === "parts") {
+      if (waiting.response !== undefined) throw new DecodeError("the parts of a blob come first");
+      waiting.response = this.#expectedResponse(waiting.request, byteLength, response.parts);
+      return this.#settleIfComplete(waiting, waiting.response);
     }
-    waiting.answer ??= this.#expectedAnswer(waiting.request, byteLength, undefined);
-    if (waiting.answer.byteLength !== byteLength) throw new DecodeError("a blob changes its size");
-    const verified = waiting.answer.verifier.accept(answer.slice);
+    waiting.response ??= this.#expectedResponse(waiting.request, byteLength, undefined);
+    if (waiting.response.byteLength !== byteLength) throw new DecodeError("a blob changes its size");
+    const verified = waiting.response.verifier.accept(response.slice);
     if (verified === undefined) throw new DecodeError("a frame does not end with a whole group");
     await waiting.take({ ...verified, chunk: frame }, byteLength);
-    this.#settleIfComplete(waiting, waiting.answer);
+    this.#settleIfComplete(waiting, waiting.response);
   }
 
-  #settleIfComplete({ settled }: WaitingRequest, { verifier, parts }: ExpectedAnswer): void {
+  #settleIfComplete({ settled }: WaitingRequest, { verifier, parts }: ExpectedResponse): void {
     if (!verifier.isComplete) return;
     this.#waiting.shift();
     settled.resolve(parts);
   }
 
-  #expectedAnswer(request: SliceRequest, byteLength: number, parts: GroupRanges | undefined): ExpectedAnswer {
+  #expectedResponse(request: SliceRequest, byteLength: number, parts: GroupRanges | undefined): ExpectedResponse {
     const requested = selectedGroups(byteLength, request);
     const selected = parts === undefined ? requested : requested.common(parts);
     const verifier = new SliceVerifier(this.#blake3, hashBytes(request.hash), byteLength, selected);
     return { byteLength, verifier, parts };
   }
 
-  /** Sets a timer that closes the link if the provider owes an answer and sends nothing for `silenceMaxMs`. */
+  /** Sets a timer that closes the link if the provider owes a response and sends nothing for `silenceMaxMs`. */
   #expectBytes(delayMs: number): void {
     this.#cancelTimer = this.#clock.setTimer(delayMs, () => {
       this.#cancelTimer = undefined;

@@ -164,7 +164,7 @@ export class WindowPlan {
   }
 
   /**
-   * Whether it is time to ask a provider with a partial blob again, and if so restarts the interval. Its answer says
+   * Whether it is time to ask a provider with a partial blob again, and if so restarts the interval. Its response says
    * which groups it has by now.
    */
   #mayAskAgain(parts: KnownParts): boolean {

@@ -28,7 +28,7 @@ export interface SliceRequest {
   readonly withLast: boolean;
 }
 
-export type AnswerFrame =
+export type ResponseFrame =
   | { readonly kind: "refusal"; readonly error: AspenError }
   /** Says that the provider has only these groups of the blob. The content that follows is limited to them. */
   | { readonly kind: "parts"; readonly byteLength: number; readonly parts: GroupRanges }
@@ -75,7 +75,7 @@ function withKind(kind: number, row: Uint8Array): Uint8Array {
 }
 
 /** @throws DecodeError */
-export function decodeAnswer(frame: Uint8Array): AnswerFrame {
+export function decodeResponse(frame: Uint8Array): ResponseFrame {
   if (frame[0] === REFUSAL) {
     const row = decodeRow(frame.subarray(1), 2 * MESSAGE_BYTES_MAX);
     const code = row.word("code", ERROR_CODES);

@@ -24,7 +24,7 @@ export function readRanges(row: RowReader): GroupRanges {
   const ranges = new GroupRanges();
   let position = 0;
   while (row.remaining > 0) {
-    // A gap of 0 after the first range is refused, because ranges that touch would be a second encoding of one.
+    // A gap of 0 after the first range is rejected, because ranges that touch would be a second encoding of one.
     const start = position + row.integer("gap", ranges.rangeCount === 0 ? 0 : 1, GROUPS_MAX - position);
     position = start + row.integer("length", 1, GROUPS_MAX - start);
     ranges.add({ start, end: position });

@@ -255,7 +255,7 @@ export class Replica {
   }
 
   /**
-   * Runs work that may change the replica. With a store that browser tabs share, the work waits for this tab's turn, in
+   * Runs work that may change the replica. With a store that browser tabs share, the work waits for the store's lock, in
    * which it holds the lock and has read the changes of the others (DI1). It may then run more than once, if its
    * changes are rolled back. With any other store, it runs at once.
    */
@@ -331,7 +331,7 @@ export class Replica {
   async close(): Promise<void> {
     const sharing = sharingOf(this.#store);
     if (sharing === undefined) this.#savePositions();
-    // This turn queues behind the pending changes, so they finish first. They report their own failures.
+    // This call queues behind the pending changes, so they finish first. They report their own failures.
     else await sharing.inTurn(() => this.#savePositions()).catch(() => {});
     this.news.end();
     this.arrivals.end();
@@ -369,10 +369,10 @@ export class Replica {
 
   /**
    * Runs a change that may safely be lost, because it is repeated when it is still needed. If tabs share the store and
-   * this tab does not have its turn, the change is queued and its failure is ignored.
+   * this tab does not hold the lock, the change is queued and its failure is ignored.
    */
   #soon(work: () => void): void {
-    if (sharingOf(this.#store)?.isInTurn === false) this.inTurn(work).catch(() => {});
+    if (sharingOf(this.#store)?.holdsLock === false) this.inTurn(work).catch(() => {});
     else work();
   }
 

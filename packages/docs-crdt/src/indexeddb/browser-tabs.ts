@@ -1,6 +1,6 @@
 /// <reference lib="dom" />
 /**
- * Coordinates the tabs that share a replica: they take turns to write through a Web Lock, and announce their writes on
+ * Coordinates the tabs that share a replica: they write one at a time under a Web Lock, and announce their writes on
  * a BroadcastChannel. A tab steals the lock from a holder that shows no progress, so that a frozen tab blocks no other
  * (DI5 of SPEC.md).
  */
@@ -32,7 +32,7 @@ export class BrowserTabs implements Tabs {
     this.#channel.addEventListener("message", ({ data }) => this.#receive(data));
   }
 
-  async takeTurn(): Promise<() => void> {
+  async acquireLock(): Promise<() => void> {
     const granted = Promise.withResolvers<void>();
     const ended = Promise.withResolvers<void>();
     const hold = (): Promise<void> => {

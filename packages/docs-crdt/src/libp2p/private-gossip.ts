@@ -23,7 +23,7 @@ export class PrivateDocumentGossip implements EntryGossip {
   readonly #mayTakePart: (peerId: PeerId) => boolean;
   #running: DocumentGossip | undefined;
 
-  /** @param mayTakePart whether a peer may read all documents. A change of the answer takes effect within seconds. */
+  /** @param mayTakePart whether a peer may read all documents. A change of its result takes effect within seconds. */
   constructor(mayTakePart: (peerId: PeerId) => boolean) {
     this.#mayTakePart = mayTakePart;
   }

@@ -1,5 +1,5 @@
 /**
- * Documents in memory, for tests, simulations and short-lived programs.
+ * Documents in memory, for tests, simulations and short-lived applications.
  * @packageDocumentation
  */
 export { createMemoryDocument } from "./create-memory-document.ts";

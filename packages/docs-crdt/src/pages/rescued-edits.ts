@@ -60,7 +60,7 @@ export class RescuedEdits {
   }
 
   /**
-   * Rescues a new edit if the page is closing or hidden, since no further event may come. The program can still edit
+   * Rescues a new edit if the page is closing or hidden, since no further event may come. The application can still edit
    * then, for example in its own `pagehide` listener.
    */
   noteEdit(): void {

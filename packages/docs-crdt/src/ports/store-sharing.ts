@@ -8,7 +8,7 @@ export type ChangedRows = readonly Uint8Array[] | "all";
  * Is notified when a store that tabs share changes, so that it can refresh what it has cached. It is never called while
  * the work of `inTurn` runs.
  */
-export interface StoreFollower {
+export interface StoreListener {
   /** Is called when another tab has committed changes to these rows. This tab has no uncommitted changes then. */
   onChange(rows: ChangedRows): void;
   /** Is called when this tab's changes to these rows could not be committed, and were rolled back. */
@@ -16,9 +16,9 @@ export interface StoreFollower {
   onFailure(error: AspenError): void;
 }
 
-/** Lets several users, such as the tabs of a browser, change one store in turns. */
+/** Lets several users, such as the tabs of a browser, change one store under a lock. */
 export interface StoreSharing {
-  readonly isInTurn: boolean;
+  readonly holdsLock: boolean;
   /**
    * Runs the work under the store's lock, on the newest rows. The promise gets the work's result or error once its
    * transactions are durable. If they cannot be committed, they are rolled back, and the work runs again or the call
@@ -32,10 +32,10 @@ export interface StoreSharing {
    */
   preload(from: Uint8Array, to: Uint8Array): Promise<void>;
   /** Sets the listener for changes and rollbacks. It replaces the previous one. */
-  follow(follower: StoreFollower): void;
+  follow(listener: StoreListener): void;
 }
 
-/** Returns the interface for taking turns if several tabs share the store, and otherwise `undefined`. */
+/** Returns the interface for locking the store if several tabs share the store, and otherwise `undefined`. */
 export function sharingOf(store: SortedStore & { readonly sharing?: StoreSharing }): StoreSharing | undefined {
   return store.sharing;
 }

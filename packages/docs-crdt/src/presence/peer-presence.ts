@@ -21,7 +21,7 @@ export class PeerPresence {
 
   constructor(deps: PeerPresenceDeps) {
     this.#deps = deps;
-    deps.transport.handle(PRESENCE_PROTOCOL, { onRequest: async (request) => this.#answer(request) });
+    deps.transport.handle(PRESENCE_PROTOCOL, { onRequest: async (request) => this.#respond(request) });
   }
 
   /**
@@ -63,7 +63,7 @@ export class PeerPresence {
     return link;
   }
 
-  #answer({ peerId, body }: IncomingRequest): Uint8Array {
+  #respond({ peerId, body }: IncomingRequest): Uint8Array {
     const explain = (why: string): string => `the message is malformed: ${why}`;
     const { document: id, proof, ...batch } = mustDecode(decodePresenceMessage, body, "invalid_request", explain);
     const document = this.#deps.documents.get(id);

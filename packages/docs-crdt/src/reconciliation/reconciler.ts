@@ -3,7 +3,7 @@
  *
  * Sending the hashes of all entries would cost as much for one difference as for a million. Instead, the two sides
  * compare the fingerprints of ranges of ids. A range with equal fingerprints is done, so equal replicas need one round
- * trip (DX3). Any other range is divided until it is short enough to list the hashes of its entries. Both sides answer
+ * trip (DX3). Any other range is divided until it is short enough to list the hashes of its entries. Both sides respond
  * each message by the same rules, and need nothing from earlier messages. Replicas that were equal before first send
  * the entries that were added since, the "news" (DX6).
  *
@@ -34,7 +34,7 @@ const COMPARED_ENTRIES_MAX = 256;
 const PART_BYTES = 8;
 const EMPTY = EMPTY_FINGERPRINT.subarray(0, SHORT_HASH_BYTES);
 
-export interface Answer {
+export interface ReconcilerStep {
   /** How many of the received entries were new to this replica. */
   readonly accepted: number;
   /** The message to send back. It is empty if the reconciliation is finished. */
@@ -75,7 +75,7 @@ export class Reconciler {
   /** The parts of the first message: the fingerprints of all ranges that both replicas may have. */
   get opening(): readonly RangePart[] {
     if (!this.#isSendOnly) return this.#scope.map((range) => this.#fingerprintOf(range));
-    // The ranges start at the first local entry, because the other side would answer fingerprints of the whole scope
+    // The ranges start at the first local entry, because the other side would respond to fingerprints of the whole scope
     // with its new entries, for which there is no room.
     return this.#scope.flatMap((range) => {
       const [first] = this.#replica.set.headsIn(range);
@@ -85,10 +85,10 @@ export class Reconciler {
 
   /**
    * Stores the entries of a message, and computes the reply.
-   * @param isFirst whether the message is the answer to this side's `opening`
+   * @param isFirst whether the message is the response to this side's `opening`
    * @throws AspenError `forbidden` for a range outside of the shared prefixes
    */
-  answer({ entries, parts }: SyncMessage, isFirst = false): Answer {
+  respond({ entries, parts }: SyncMessage, isFirst = false): ReconcilerStep {
     for (const { range } of parts) this.#assertInScope(range);
     if (this.#isSendOnly) return { accepted: 0, isEqual: false, reply: this.#compare(parts) };
     this.#replica.admitDue();
@@ -108,7 +108,7 @@ export class Reconciler {
       }
       const hasNothing = parts.every(({ hashes }) => isSame(hashes, EMPTY));
       const news = hasNothing ? [] : this.#other.takeNews(this.#prefixes, lastPosition);
-      // If the other side has just sent new entries, it may have more, so answer with all fingerprints again.
+      // If the other side has just sent new entries, it may have more, so respond with all fingerprints again.
       const isTelling = news.length > 0 || (isOpening && accepted > 0);
       if (isTelling) return { accepted, isEqual: false, reply: { entries: news, parts: opening } };
     }
@@ -133,13 +133,13 @@ export class Reconciler {
         for (const range of this.#coveringRanges(parts.slice(index))) reply.addPart(this.#fingerprintOf(range));
         break;
       }
-      this.#answerPart(part, reply);
+      this.#respondToPart(part, reply);
     }
     reply.replaced.removeFrom(this.#replica);
     return reply;
   }
 
-  #answerPart({ kind, range, hashes }: RangePart, reply: Reply): void {
+  #respondToPart({ kind, range, hashes }: RangePart, reply: Reply): void {
     if (kind === "fingerprint") {
       const { count, fingerprint } = this.#summaryOf(range);
       if (isSame(hashes, fingerprint.subarray(0, SHORT_HASH_BYTES))) return undefined;

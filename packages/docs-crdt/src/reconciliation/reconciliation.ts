@@ -22,7 +22,7 @@ export interface ReconciliationReport {
   readonly redatedEntries?: number;
 }
 
-/** Sends a message to the other replica and returns its answer. */
+/** Sends a message to the other replica and returns its response. */
 export type Exchange = (message: SyncMessage) => Promise<SyncMessage>;
 
 /** Runs work that needs the local replica, and keeps that replica open while it runs. */
@@ -112,15 +112,15 @@ async function compare(
   let idleRoundTrips = 0;
   let isConfirmed = false;
   for (let message: SyncMessage = first; !isEmpty(message);) {
-    const answer = await exchange(message);
+    const response = await exchange(message);
     const isFirst = message === first;
     const leftoverCount = other.leftovers?.count ?? 0;
     const { accepted, reply, isEqual, entryCount } = await borrow(async () => {
       const { replica } = other;
-      const answered = await replica.commit(() => reconciler().answer(answer, isFirst));
-      return { ...answered, entryCount: replica.set.fingerprints.summary(ALL_IDS).count };
+      const step = await replica.commit(() => reconciler().respond(response, isFirst));
+      return { ...step, entryCount: replica.set.fingerprints.summary(ALL_IDS).count };
     });
-    isConfirmed = isEqual || (isEmpty(answer) && reconciler().isOpening(message.parts));
+    isConfirmed = isEqual || (isEmpty(response) && reconciler().isOpening(message.parts));
     totals.roundTrips += 1;
     totals.sentEntries += message.entries.length;
     totals.receivedEntries += accepted;
@@ -176,7 +176,7 @@ export async function synchronizeAs(
   const lastPosition = isShared ? durablePosition : set.lastPosition;
   const exchange = async (message: SyncMessage): Promise<SyncMessage> => {
     const request = sent(message);
-    const { reply } = await right.replica.commit(() => reconciler.answer(request));
+    const { reply } = await right.replica.commit(() => reconciler.respond(request));
     return sent(reply);
   };
   const report = await reconcile(new RemoteProgress(left.replica, names.right, left.room), prefixes, exchange, {

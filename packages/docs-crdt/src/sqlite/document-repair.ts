@@ -7,7 +7,7 @@
  */
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
-import { setImmediate as turn } from "node:timers/promises";
+import { setImmediate as nextTick } from "node:timers/promises";
 import { AspenError } from "@aspenjs/runtime";
 import { compareBytes, textToBytes } from "@aspenjs/runtime/internal";
 import { CheckedTable, renameOver, rm, syncDirectory } from "@aspenjs/runtime/internal/fs";
@@ -30,7 +30,7 @@ export interface RepairDocumentOptions extends SqliteDocumentOptions {
   readonly fetch: (copy: SharedDocument) => Promise<void>;
 }
 
-const ENTRIES_PER_TURN = 128;
+const ENTRIES_PER_TICK = 128;
 
 /**
  * Repairs the file of a document that is not open. If it fails, the file keeps its content.
@@ -114,14 +114,14 @@ async function salvage(path: string, rebuilt: SharedDocument): Promise<readonly 
     // Subscribers remember positions of the old file. The new one continues above them, so that they miss no change.
     rebuilt.replica.set.skipTo(lastPosition);
     const lost: FoundHead[] = [];
-    for (let from = 0; from < heads.length; from += ENTRIES_PER_TURN) {
-      const intact = heads.slice(from, from + ENTRIES_PER_TURN).flatMap((found) => {
+    for (let from = 0; from < heads.length; from += ENTRIES_PER_TICK) {
+      const intact = heads.slice(from, from + ENTRIES_PER_TICK).flatMap((found) => {
         const bytes = unlessDamaged(() => entries.get(numberBytes(found.head.position)));
         return bytes === undefined ? [] : [bytes];
       });
       rebuilt.replica.accept(intact);
-      lost.push(...heads.slice(from, from + ENTRIES_PER_TURN).filter((found) => !hasEntry(rebuilt, found)));
-      await turn();
+      lost.push(...heads.slice(from, from + ENTRIES_PER_TICK).filter((found) => !hasEntry(rebuilt, found)));
+      await nextTick();
     }
     rebuilt.replica.change(() => rebuilt.replica.own.copyFrom(store));
     return lost;
@@ -135,7 +135,7 @@ async function readHeads(entries: Table, stored: Table): Promise<{ heads: FoundH
   const collect = async (table: Table, read: (key: Uint8Array, value: Uint8Array) => FoundHead) => {
     const found: FoundHead[] = [];
     for (const { key, value } of table.rows()) {
-      if (found.push(read(key, value)) % ENTRIES_PER_TURN === 0) await turn();
+      if (found.push(read(key, value)) % ENTRIES_PER_TICK === 0) await nextTick();
     }
     return found;
   };

@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setImmediate as turn } from "node:timers/promises";
+import { setImmediate as nextTick } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { SqliteStore } from "./sqlite-store.ts";
 
@@ -14,7 +14,7 @@ test("stores that open or close together let the event loop turn between them", 
   );
   const closed = Promise.all(opening).then((stores) => Promise.all(stores.map((store) => store.close())));
   const counts = [0];
-  while ((await Promise.race([closed, turn()])) === undefined) {
+  while ((await Promise.race([closed, nextTick()])) === undefined) {
     if (openCount() !== counts.at(-1)) counts.push(openCount());
   }
   counts.push(openCount());

@@ -6,7 +6,7 @@
  */
 import { stat, type FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
-import { setImmediate as turn } from "node:timers/promises";
+import { setImmediate as nextTick } from "node:timers/promises";
 import { AspenError } from "@aspenjs/runtime";
 import { SerialQueue } from "@aspenjs/runtime/internal";
 import {
@@ -142,7 +142,7 @@ export class SqliteStore implements SortedStore {
    */
   async verify(): Promise<void> {
     const pages = this.#table.pages(LAST);
-    while (this.#onDisk(() => pages.next()).done !== true) await turn();
+    while (this.#onDisk(() => pages.next()).done !== true) await nextTick();
   }
 
   /**
@@ -251,7 +251,7 @@ async function verifyCopy(path: string): Promise<void> {
   try {
     // In exclusive mode, SQLite does not need to create and map a shared-memory file.
     database.pragma("locking_mode = EXCLUSIVE");
-    for (const _ of new CheckedTable(database, damagedError).pages(LAST)) await turn();
+    for (const _ of new CheckedTable(database, damagedError).pages(LAST)) await nextTick();
   } finally {
     database.close();
   }

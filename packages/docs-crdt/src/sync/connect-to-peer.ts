@@ -3,7 +3,7 @@ import { dialInTurn } from "@aspenjs/ports/internal";
 import { AspenError } from "@aspenjs/runtime";
 
 /**
- * Connects to the peer at the first of its addresses where it answers.
+ * Connects to the peer at the first of its addresses where it responds.
  * @throws AspenError the failure of the last address, if none works
  */
 export async function connectToPeer(

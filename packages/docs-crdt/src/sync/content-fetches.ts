@@ -18,7 +18,7 @@ export interface ContentFetchesDeps {
   readonly providers: () => readonly PeerAddress[];
 }
 
-/** The error codes whose cause is local, so that neither another peer nor a retry helps until the program acts. */
+/** The error codes whose cause is local, so that neither another peer nor a retry helps until the application acts. */
 const LASTING: ReadonlySet<string> = new Set(["disk_full", "corrupt", "value_too_large", "unsupported", "internal"]);
 
 export class ContentFetches {

@@ -1,6 +1,6 @@
 /**
- * Answers the reconciliation messages of peers. It keeps no session between two messages, and limits how many it
- * answers at a time (DY2 of SPEC.md).
+ * Responds to the reconciliation messages of peers. It keeps no session between two messages, and limits how many it
+ * serves at a time (DY2 of SPEC.md).
  */
 import { mustDecode } from "@aspenjs/codec/internal";
 import type { IncomingRequest, PeerId } from "@aspenjs/ports";
@@ -38,7 +38,7 @@ export interface ServerDeps {
   /** Is called when a message shows that the peer has exactly the same entries as this replica. */
   readonly onEqual: (peerId: PeerId, document: SharedDocument) => void;
   /**
-   * Is called when an answer carries entries and cannot show that the replicas are equal. The peer will send another
+   * Is called when a response carries entries and cannot show that the replicas are equal. The peer will send another
    * message after it has stored them.
    */
   readonly onUnfinished?: (peerId: PeerId, document: SharedDocument) => void;
@@ -46,15 +46,15 @@ export interface ServerDeps {
 
 export class DocumentServer {
   readonly #deps: ServerDeps;
-  /** The pairs of document and peer with a message being answered. Each pair may have only one at a time. */
-  readonly #answering = new Set<string>();
+  /** The pairs of document and peer with a message being served. Each pair may have only one at a time. */
+  readonly #responding = new Set<string>();
   refusedCount = 0;
 
   constructor(deps: ServerDeps) {
     this.#deps = deps;
   }
 
-  async answer({ peerId, body }: IncomingRequest): Promise<Uint8Array> {
+  async respond({ peerId, body }: IncomingRequest): Promise<Uint8Array> {
     try {
       const request = mustDecode(
         decodePeerMessage,
@@ -63,15 +63,15 @@ export class DocumentServer {
         (why) => `the message is malformed: ${why}`,
       );
       const name = `${request.document} ${peerId}`;
-      if (this.#answering.has(name) || this.#answering.size >= limits.servedMessagesMax) {
+      if (this.#responding.has(name) || this.#responding.size >= limits.servedMessagesMax) {
         throw new AspenError("resource_exhausted", "this peer is at its limit of concurrent messages. Try again later");
       }
-      this.#answering.add(name);
+      this.#responding.add(name);
       try {
-        const answer = () => this.#answer(peerId, request);
+        const answer = () => this.#respond(peerId, request);
         return await (this.#deps.withDocument?.(peerId, request, answer) ?? answer());
       } finally {
-        this.#answering.delete(name);
+        this.#responding.delete(name);
       }
     } catch (error) {
       this.refusedCount += 1;
@@ -79,7 +79,7 @@ export class DocumentServer {
     }
   }
 
-  async #answer(peerId: PeerId, request: PeerMessage): Promise<Uint8Array> {
+  async #respond(peerId: PeerId, request: PeerMessage): Promise<Uint8Array> {
     const { localPeerId, documentFor, clock, onProof, remoteProgress, onEqual, onUnfinished } = this.#deps;
     const document = documentFor(peerId, request.document);
     if (document === undefined) throw documentNotFound();
@@ -93,7 +93,7 @@ export class DocumentServer {
     if (!isAgreed) return encodePeerMessage({ ...envelope, message: NOTHING });
     const reconciler = new Reconciler(replica, prefixes, remoteProgress(peerId, document));
     await checkAhead(replica, request.message.entries, clock);
-    const { reply, isEqual } = await replica.commit(() => reconciler.answer(request.message));
+    const { reply, isEqual } = await replica.commit(() => reconciler.respond(request.message));
     if (isEqual) onEqual(peerId, document);
     if (reply.entries.length > 0 && !reconciler.isOpening(reply.parts)) onUnfinished?.(peerId, document);
     return encodePeerMessage({ ...envelope, message: reply });

@@ -1,5 +1,5 @@
 /**
- * Keeps the documents of this node equal to those of its peers. It answers their messages (DY2 of SPEC.md), compares
+ * Keeps the documents of this node equal to those of its peers. It responds to their messages (DY2 of SPEC.md), compares
  * replicas on connecting, after changes and about every minute (DY3), and fetches missing large values (DY4).
  */
 import type { PeerAddress, PeerId, Transport } from "@aspenjs/ports";
@@ -86,7 +86,7 @@ export class DocumentSync {
     const replicaDeps: PeerReplicaDeps = {
       transport,
       clock,
-      onAnswer: (...answer) => this.#presence.noteProof(...answer),
+      onResponse: (...response) => this.#presence.noteProof(...response),
     };
     this.#queue = new ReplicaQueue({ ...deps, ...replicaDeps, logger, onMet: (document) => this.#onMet(document) });
     this.#server = new DocumentServer({
@@ -104,7 +104,7 @@ export class DocumentSync {
       // Wait long before starting a comparison from this side, which would send a slow peer the same entries again.
       onUnfinished: (peerId, document) => this.#askAfterQuiet(peerId, document, limits.answerTimeoutMs),
     });
-    transport.handle(DOCUMENTS_PROTOCOL, { onRequest: (request) => this.#server.answer(request) });
+    transport.handle(DOCUMENTS_PROTOCOL, { onRequest: (request) => this.#server.respond(request) });
     this.#stopListening = transport.onPeerEvent(({ kind, peerId }) => {
       if (kind === "connected") this.#onConnected(peerId);
       else this.#onDisconnected(peerId);
@@ -112,7 +112,7 @@ export class DocumentSync {
     this.#cancelRound = this.#startRound();
   }
 
-  /** How many messages of peers were answered with an error. */
+  /** How many messages of peers got an error as their response. */
   get refusedCount(): number {
     return this.#server.refusedCount;
   }
@@ -230,7 +230,7 @@ export class DocumentSync {
     this.#presence.noteProof(peerId, document, proof);
     this.#deps.onReader?.(peerId, document.id, proof);
     if (isNew) this.#fetches.get(document)?.retry();
-    // The last answer may make the replicas equal, which only the peer would know. So check once it falls silent.
+    // The last response may make the replicas equal, which only the peer would know. So check once it falls silent.
     this.#askAfterQuiet(peerId, document, limits.retryMsMin);
   }
 
@@ -243,7 +243,7 @@ export class DocumentSync {
 
   /**
    * Returns the state for this peer and document, or `undefined` if the peer has disconnected or the document was
-   * removed. A message may be answered after that, and must not leave state behind.
+   * removed. A message may be served after that, and must not leave state behind.
    */
   #connectedReplica(peerId: PeerId, document: SharedDocument): PeerReplica | undefined {
     const isConnected = this.#deps.transport.connectedPeers.includes(peerId);

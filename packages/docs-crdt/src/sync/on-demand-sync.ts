@@ -21,7 +21,7 @@ export interface OnDemandSyncDeps {
 
 /**
  * Synchronizes a document whose file other processes use too. It has the document open only while it handles a message.
- * It answers peers by itself, and asks them when `synchronize` is called.
+ * It responds to peers by itself, and asks them when `synchronize` is called.
  */
 export class OnDemandSync {
   readonly #deps: OnDemandSyncDeps;
@@ -43,7 +43,7 @@ export class OnDemandSync {
         this.#replicaOf(peerId, document)?.other ?? new RemoteProgress(document.replica, peerId, document.room),
       onEqual: (peerId) => this.#peerReplicas.get(peerId)?.noteEqual(),
     });
-    transport.handle(DOCUMENTS_PROTOCOL, { onRequest: (request) => this.#answer(request) });
+    transport.handle(DOCUMENTS_PROTOCOL, { onRequest: (request) => this.#respond(request) });
     transport.onPeerEvent(({ kind, peerId }) => {
       if (kind !== "connected") this.#peerReplicas.delete(peerId);
     });
@@ -80,9 +80,9 @@ export class OnDemandSync {
     return await this.#withDocument(() => Promise.resolve(this.#peerReplicas.get(peerId)?.mayRead(hash) === true));
   }
 
-  async #answer(request: IncomingRequest): Promise<Uint8Array> {
+  async #respond(request: IncomingRequest): Promise<Uint8Array> {
     try {
-      return await this.#withDocument(() => this.#server.answer(request));
+      return await this.#withDocument(() => this.#server.respond(request));
     } catch (error) {
       throw refusalFor(error);
     }

@@ -10,7 +10,7 @@ import type { PeerProof } from "./peer-proof.ts";
 export interface PeerMessage {
   readonly document: KeyId;
   readonly proof: PeerProof;
-  /** The key prefixes that the message is about. A receiver that shares different ones answers only with those. */
+  /** The key prefixes that the message is about. A receiver that shares different ones responds only with those. */
   readonly prefixes: readonly string[];
   readonly message: SyncMessage;
 }

@@ -21,8 +21,8 @@ export const DOCUMENTS_PROTOCOL = "/aspen/documents/1";
 export interface PeerReplicaDeps {
   readonly transport: Transport;
   readonly clock: Clock;
-  /** Is called with the proof of grants in each answer of the peer, before that proof is verified. */
-  readonly onAnswer?: (peerId: PeerId, document: SharedDocument, proof: PeerProof) => void;
+  /** Is called with the proof of grants in each response of the peer, before that proof is verified. */
+  readonly onResponse?: (peerId: PeerId, document: SharedDocument, proof: PeerProof) => void;
 }
 
 export class PeerReplica {
@@ -141,7 +141,7 @@ export class PeerReplica {
     const { peerId, document } = this;
     const proof = provePeer(document.replica, transport.localPeerId, peerId);
     const request = encodePeerMessage({ document: document.id, proof, prefixes, message });
-    const answer = decodedAnswer(
+    const response = decodedResponse(
       await transport
         .request(peerId, DOCUMENTS_PROTOCOL, request, { deadlineMs: limits.answerTimeoutMs })
         .catch((error: unknown) => {
@@ -149,11 +149,11 @@ export class PeerReplica {
         }),
     );
     const isKnown = this.#proof !== undefined;
-    this.#proof = answer.proof;
-    this.#deps.onAnswer?.(peerId, document, answer.proof);
+    this.#proof = response.proof;
+    this.#deps.onResponse?.(peerId, document, response.proof);
     if (this.prefixes?.join("\0") === prefixes.join("\0")) {
-      await checkAhead(document.replica, answer.message.entries, this.#deps.clock);
-      return answer.message;
+      await checkAhead(document.replica, response.message.entries, this.#deps.clock);
+      return response.message;
     }
     if (isKnown) throw new AspenError("conflict", "the peer has changed what it may read");
     throw new OtherPrefixes();
@@ -171,9 +171,14 @@ export class PeerReplica {
   }
 }
 
-/** Restarts a reconciliation when the peer's first answer shows that it shares other prefixes than was assumed. */
+/** Restarts a reconciliation when the peer's first response shows that it shares other prefixes than was assumed. */
 class OtherPrefixes extends Error {}
 
-function decodedAnswer(bytes: Uint8Array): ReturnType<typeof decodePeerMessage> {
-  return mustDecode(decodePeerMessage, bytes, "corrupt", (reason) => `the answer of the peer is malformed: ${reason}`);
+function decodedResponse(bytes: Uint8Array): ReturnType<typeof decodePeerMessage> {
+  return mustDecode(
+    decodePeerMessage,
+    bytes,
+    "corrupt",
+    (reason) => `the response of the peer is malformed: ${reason}`,
+  );
 }

@@ -101,7 +101,7 @@ export class AwarenessBridge {
       try {
         awareness.emit(name, [changes, origin]);
       } catch (error) {
-        // A listener of the program has thrown, perhaps because it did not expect the state that a peer has sent.
+        // A listener of the application has thrown, perhaps because it did not expect the state that a peer has sent.
         onError(error);
       }
     }

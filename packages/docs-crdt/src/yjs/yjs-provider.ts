@@ -226,7 +226,7 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
       onSaved,
     });
     const isEmpty = this.#doc.store.clients.size === 0;
-    // Listen before applying the stored updates, because an observer of the program may react to them with edits.
+    // Listen before applying the stored updates, because an observer of the application may react to them with edits.
     this.#doc.on("update", this.#onUpdate);
     this.#doc.on("destroy", this.#onDestroy);
     const stored = this.#applyAll(this.#entries.load());
@@ -324,7 +324,7 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
     try {
       transact(this.#doc, apply, this, false);
     } catch (error) {
-      // The error comes from an observer of the program, which Yjs calls at the end of the transaction.
+      // The error comes from an observer of the application, which Yjs calls at the end of the transaction.
       this.#onError(error);
     }
     return accepted;

@@ -12,8 +12,8 @@ export const TINY_LIMITS: LogLimits = {
   loadedSegmentBytesMax: 200,
   cacheBytesMax: 1_000,
   readBlocksMax: 3,
-  turnChangesMax: 3,
-  turnAttemptsMax: 10,
+  batchChangesMax: 3,
+  commitAttemptsMax: 10,
 };
 
 export interface SimulatedTab {
@@ -29,7 +29,7 @@ interface Life {
 export class SimulatedBrowser {
   readonly records = new Map<number, Uint8Array>();
   readonly segments = new Map<string, Span & { index: Uint8Array; bytes: Uint8Array }>();
-  /** One in this many steps fails, freezes, takes a turn away or loses a message. */
+  /** One in this many steps fails, freezes, steals the lock or loses a message. */
   faultOdds = Number.POSITIVE_INFINITY;
   isFull = false;
   /** This many of the next reads fail. */
@@ -164,7 +164,7 @@ export class SimulatedBrowser {
       }
     };
     return {
-      takeTurn: async () => {
+      acquireLock: async () => {
         do await this.step(life);
         while (this.#holder?.isOver === false && !this.#isFaulty());
         this.#holder = life;

@@ -81,7 +81,7 @@ class RowModel {
   }
 }
 
-/** Keeps a copy of the rows from what the store tells its follower. */
+/** Keeps a copy of the rows from what the store tells its listener. */
 function mirrorOf(store: LogStore): Map<string, string> {
   const mirror = new Map<string, string>();
   const reload = (changed: ChangedRows): void => {
@@ -102,7 +102,7 @@ async function openAnyhow(browser: SimulatedBrowser, limits = TINY_LIMITS): Prom
   return (await browser.open(limits).catch(ignorePassing)) ?? (await openAnyhow(browser, limits));
 }
 
-/** @returns how often a tab was overtaken in its turn */
+/** @returns how often a tab was overtaken while it held the lock */
 export async function runRowHistory(seed: number): Promise<number> {
   const random = new SeededRandom(seed);
   const browser = new SimulatedBrowser(random);

@@ -143,14 +143,14 @@ test("a peer is not taken to have the entries that got the positions of its undo
 
 test("writes that wait share commits, and a close lets them finish", async () => {
   const browser = newBrowser();
-  const { store } = await browser.open({ ...DOCUMENT_LIMITS, logBytesTarget: 1e6, turnChangesMax: 100 });
+  const { store } = await browser.open({ ...DOCUMENT_LIMITS, logBytesTarget: 1e6, batchChangesMax: 100 });
   const document = await startDocument(store, {});
   await Promise.all([...Array.from({ length: 50 }, (_, number) => document.put(`${number}`, "x")), document.close()]);
   expect(browser.records.size).toBe(2);
   expect((await openTab(browser)).entryCount).toBe(50);
 });
 
-test("a change outside of a turn that another tab overtakes fails the store", async () => {
+test("the store fails if another tab overtakes a change that was made without the lock", async () => {
   const browser = newBrowser();
   const [{ store: first }, { store: second }] = await Promise.all([browser.open(), browser.open()]);
   first.transaction(() => first.put(Uint8Array.of(1), Uint8Array.of(1)));

@@ -44,7 +44,7 @@ test("an AspenError gives status 503 and its message, any other error status 500
   expect([unexpected.status, await unexpected.text()]).toEqual([500, "internal error\n"]);
 });
 
-test("other paths are answered with status 404, methods other than GET and HEAD with 405", async () => {
+test("other paths get status 404, and methods other than GET and HEAD get 405", async () => {
   const url = await served(async () => "");
   expect((await fetch(new URL("/", url))).status).toBe(404);
   expect((await fetch(url, { method: "POST", body: "x" })).status).toBe(405);

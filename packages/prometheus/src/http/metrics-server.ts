@@ -14,7 +14,7 @@ export interface MetricsServerOptions {
   /** The port to listen on. 0 chooses a free one. */
   readonly port: number;
   /**
-   * Reads the metrics. Scrapes that arrive during a call share its result. An `AspenError` is answered with status 503.
+   * Reads the metrics. Scrapes that arrive during a call share its result. An `AspenError` gives status 503.
    */
   readonly read: () => Promise<string>;
 }
@@ -37,7 +37,7 @@ const PLAIN_TEXT = "text/plain; charset=utf-8";
  */
 export async function serveMetrics({ port, read }: MetricsServerOptions): Promise<MetricsServer> {
   const readShared = shared(read);
-  const server = createServer((request, response) => void answer(request, response, readShared));
+  const server = createServer((request, response) => void respond(request, response, readShared));
   server.maxConnections = limits.connectionsMax;
   server.listen(port, HOST);
   try {
@@ -58,7 +58,7 @@ export async function serveMetrics({ port, read }: MetricsServerOptions): Promis
   };
 }
 
-async function answer(request: IncomingMessage, response: ServerResponse, read: () => Promise<string>): Promise<void> {
+async function respond(request: IncomingMessage, response: ServerResponse, read: () => Promise<string>): Promise<void> {
   const [path] = (request.url ?? "").split("?");
   if (path !== PATH) return end(response, 404, PLAIN_TEXT, `metrics are at ${PATH}\n`);
   if (request.method !== "GET" && request.method !== "HEAD") return end(response, 405, PLAIN_TEXT, "only GET\n");

@@ -7,7 +7,9 @@ import type { VerifiedFrame } from "../../tree/slice-verifier.ts";
 import { onDisk } from "../storage-error.ts";
 import { readFully, writeFully } from "./file-access.ts";
 
-/** How many written hash pairs are remembered. It is enough for those near the root, which arrive with every answer. */
+/**
+ * How many written hash pairs are remembered. It is enough for those near the root, which arrive with every response.
+ */
 const KNOWN_PAIRS_MAX = 4_096;
 
 /**

@@ -1,4 +1,4 @@
-/** The entry point of a blob store's worker threads. It answers each task with one outcome, in order. */
+/** The entry point of a blob store's worker threads. It responds to each task with one outcome, in order. */
 import { parentPort } from "node:worker_threads";
 import { assert, isError } from "@aspenjs/runtime/internal";
 import { systemErrorCode } from "@aspenjs/runtime/internal/fs";

@@ -13,9 +13,9 @@ export interface LogLimits {
   /** Scans and merges read up to this many blocks at a time. */
   readonly readBlocksMax: number;
   /** The maximum number of queued changes that a tab commits together while it holds the lock once. */
-  readonly turnChangesMax: number;
+  readonly batchChangesMax: number;
   /** How often a change is attempted when other tabs keep stealing the lock and committing first. */
-  readonly turnAttemptsMax: number;
+  readonly commitAttemptsMax: number;
 }
 
 export const LOG_LIMITS: LogLimits = {
@@ -24,6 +24,6 @@ export const LOG_LIMITS: LogLimits = {
   loadedSegmentBytesMax: 2 * MIB,
   cacheBytesMax: 128 * MIB,
   readBlocksMax: 8,
-  turnChangesMax: 100,
-  turnAttemptsMax: 10,
+  batchChangesMax: 100,
+  commitAttemptsMax: 10,
 };

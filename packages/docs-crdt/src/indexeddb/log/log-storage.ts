@@ -63,7 +63,7 @@ export interface LogStorage {
  */
 export interface Tabs {
   /** Waits for the lock, and resolves with a function that releases it. */
-  takeTurn(): Promise<() => void>;
+  acquireLock(): Promise<() => void>;
   /** Runs a write to the storage and tells the other tabs of it. They notice it even if this tab closes midway. */
   announce<Result>(write: () => Promise<Result>): Promise<Result>;
   onWrite(listener: () => void): void;

@@ -1,16 +1,16 @@
 /**
  * A synchronous `SortedStore` on an asynchronous storage that several browser tabs share.
  *
- * IndexedDB is asynchronous, and a frozen tab that keeps a transaction open blocks all others. So each tab reads from
- * its own view of the rows, and each commit is one record of a log, which is later compacted into segments. To write, a
- * tab takes a "turn": it gets the lock, reads the records of the others, makes its changes in memory and appends them
- * as one record (DI1). The lock can be stolen from a frozen tab, so safety rests on the append, which fails if its
+ * IndexedDB is asynchronous, and a frozen tab that keeps a transaction open blocks all other tabs. So each tab reads
+ * from its own view of the rows, and each commit is one record of a log, which is later compacted into segments. To
+ * write, a tab acquires the lock, reads the records of the other tabs, makes a batch of changes in memory and appends
+ * them as one record (DI1). The lock can be stolen from a frozen tab, so safety rests on the append, which fails if its
  * sequence number is taken (DI2). The changes are then rolled back and made again (DI5). Reads see all earlier changes
  * in key order (DS1), and a transaction is atomic (DS2). The ids refer to SPEC.md.
  */
 import { AspenError } from "@aspenjs/runtime";
 import type { RowRange, SortedRow, SortedStore } from "../../ports/sorted-store.ts";
-import type { StoreFollower, StoreSharing } from "../../ports/store-sharing.ts";
+import type { StoreListener, StoreSharing } from "../../ports/store-sharing.ts";
 import { storageError } from "../storage-errors.ts";
 import { prepareCheckpoint } from "./checkpoint.ts";
 import { LOG_LIMITS, type LogLimits } from "./log-limits.ts";
@@ -32,13 +32,13 @@ export class LogStore implements SortedStore, StoreSharing {
   readonly #limits: LogLimits;
   readonly #rows: LogRows;
   readonly #waiting: Waiting[] = [];
-  #follower: StoreFollower | undefined;
+  #listener: StoreListener | undefined;
   /** The one running task that commits this tab's changes and reads those of other tabs, one step at a time. */
   #working: Promise<void> | undefined;
   #checkpointing: Promise<void> | undefined;
   #isCheckpointDue = false;
   #isBehind = false;
-  #isInTurn = false;
+  #holdsLock = false;
   #closing: Promise<void> | undefined;
   #fault: AspenError | undefined;
   #damage: AspenError | undefined;
@@ -74,8 +74,8 @@ export class LogStore implements SortedStore, StoreSharing {
     return this.#rows.byteLength;
   }
 
-  get isInTurn(): boolean {
-    return this.#isInTurn;
+  get holdsLock(): boolean {
+    return this.#holdsLock;
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
@@ -114,8 +114,8 @@ export class LogStore implements SortedStore, StoreSharing {
     return this.inTurn(() => {});
   }
 
-  follow(follower: StoreFollower): void {
-    this.#follower = follower;
+  follow(listener: StoreListener): void {
+    this.#listener = listener;
   }
 
   preload(from: Uint8Array, to: Uint8Array): Promise<void> {
@@ -180,28 +180,28 @@ export class LogStore implements SortedStore, StoreSharing {
 
   async #work(): Promise<void> {
     do {
-      if (this.#waiting.length > 0) await this.#takeTurn();
+      if (this.#waiting.length > 0) await this.#commitBatch();
       else await this.#catchUp().catch((error: unknown) => this.#noteFailure(error));
     } while (this.#fault === undefined && (this.#waiting.length > 0 || this.#isBehind));
     this.#working = undefined;
   }
 
-  async #takeTurn(): Promise<void> {
-    let endTurn: (() => void) | undefined;
-    let turn: readonly Waiting[] | undefined;
+  async #commitBatch(): Promise<void> {
+    let releaseLock: (() => void) | undefined;
+    let batch: readonly Waiting[] | undefined;
     try {
       await this.#waiting.find(({ prepare }) => prepare !== undefined)?.prepare?.();
-      endTurn = await this.#tabs.takeTurn();
+      releaseLock = await this.#tabs.acquireLock();
       await this.#catchUp();
-      turn = this.#waiting.splice(0, this.#limits.turnChangesMax);
-      const outcomes = await this.#commit(turn);
-      if (outcomes === undefined) this.#repeat(turn);
+      batch = this.#waiting.splice(0, this.#limits.batchChangesMax);
+      const outcomes = await this.#commit(batch);
+      if (outcomes === undefined) this.#repeat(batch);
       else for (const settle of outcomes) settle();
     } catch (error) {
       const failure = this.#noteFailure(error);
-      for (const { reject } of turn ?? this.#waiting.splice(0)) reject(failure);
+      for (const { reject } of batch ?? this.#waiting.splice(0)) reject(failure);
     } finally {
-      endTurn?.();
+      releaseLock?.();
     }
   }
 
@@ -210,19 +210,19 @@ export class LogStore implements SortedStore, StoreSharing {
    * @returns the functions that settle the callers' promises, or `undefined` if another tab has appended first and the
    * changes were rolled back
    */
-  async #commit(turn: readonly Waiting[]): Promise<readonly (() => void)[] | undefined> {
+  async #commit(batch: readonly Waiting[]): Promise<readonly (() => void)[] | undefined> {
     const rows = this.#rows;
     const hadChanges = rows.uncommittedCount > 0;
-    this.#isInTurn = true;
-    const outcomes = turn.map(({ run }) => run());
-    this.#isInTurn = false;
+    this.#holdsLock = true;
+    const outcomes = batch.map(({ run }) => run());
+    this.#holdsLock = false;
     const changeCount = rows.uncommittedCount;
     if (changeCount === 0) return outcomes;
     const undo = (cause: AspenError): void => {
       if (hadChanges || rows.uncommittedCount > changeCount) this.#fail(cause);
       const keys = rows.undo(0);
       if (this.#fault !== undefined) throw this.#fault;
-      this.#follower?.onUndo(keys);
+      this.#listener?.onUndo(keys);
     };
     try {
       if (await this.#append()) return outcomes;
@@ -247,10 +247,10 @@ export class LogStore implements SortedStore, StoreSharing {
     return true;
   }
 
-  #repeat(turn: readonly Waiting[]): void {
-    for (const waiting of turn.toReversed()) {
+  #repeat(batch: readonly Waiting[]): void {
+    for (const waiting of batch.toReversed()) {
       waiting.attempts += 1;
-      if (waiting.attempts < this.#limits.turnAttemptsMax) this.#waiting.unshift(waiting);
+      if (waiting.attempts < this.#limits.commitAttemptsMax) this.#waiting.unshift(waiting);
       else {
         waiting.reject(new AspenError("timeout", "other tabs kept interrupting this change. Make it in smaller parts"));
       }
@@ -269,7 +269,7 @@ export class LogStore implements SortedStore, StoreSharing {
     if (hasNews && rows.uncommittedCount > 0) this.#fail(overtakenError());
     if (this.#fault !== undefined) throw this.#fault;
     const changed = rows.applyUpdate(update);
-    if (hasNews) this.#follower?.onChange(changed);
+    if (hasNews) this.#listener?.onChange(changed);
   }
 
   #requestCheckpoint(): void {
@@ -316,7 +316,7 @@ export class LogStore implements SortedStore, StoreSharing {
     if (this.#fault !== undefined) return;
     this.#fault = error;
     for (const { reject } of this.#waiting.splice(0)) reject(error);
-    this.#follower?.onFailure(error);
+    this.#listener?.onFailure(error);
   }
 }
 

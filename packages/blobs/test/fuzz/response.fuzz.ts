@@ -4,12 +4,12 @@ import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../../src/limits.ts";
 import { GroupRanges } from "../../src/tree/group-ranges.ts";
 import {
-  decodeAnswer,
+  decodeResponse,
   encodeParts,
   encodeRefusal,
   SLICE_HEAD_BYTES,
   writeSliceHead,
-  type AnswerFrame,
+  type ResponseFrame,
 } from "../../src/transfer/wire.ts";
 
 function sliceOf(byteLength: number, contentBytes: number): Uint8Array {
@@ -18,10 +18,10 @@ function sliceOf(byteLength: number, contentBytes: number): Uint8Array {
   return frame;
 }
 
-export const target = defineTarget<AnswerFrame>({
-  name: "blobs/answer",
-  decodes: "a frame of the answer to a request for groups",
-  covers: ["decodeAnswer"],
+export const target = defineTarget<ResponseFrame>({
+  name: "blobs/response",
+  decodes: "a frame of the response to a request for groups",
+  covers: ["decodeResponse"],
   frameBytesMax: 65_536,
   amplification: { times: 40, reason: "a refusal becomes an error with a stack" },
   seeds: () => [
@@ -29,11 +29,11 @@ export const target = defineTarget<AnswerFrame>({
     encodeRefusal(new AspenError("not_found", "no such blob")),
     encodeParts(999_999, GroupRanges.of({ start: 3, end: 9 }, { start: 60, end: 62 })),
   ],
-  decode: throwing(decodeAnswer, DecodeError),
-  check: (answer) => {
-    if (answer.kind === "refusal") return;
-    if (answer.byteLength > limits.blobBytesMax) throw new Error("a blob larger than any");
-    if (answer.kind === "parts" && answer.parts.rangeCount > limits.rangesMax) throw new Error("too many parts");
+  decode: throwing(decodeResponse, DecodeError),
+  check: (response) => {
+    if (response.kind === "refusal") return;
+    if (response.byteLength > limits.blobBytesMax) throw new Error("a blob larger than any");
+    if (response.kind === "parts" && response.parts.rangeCount > limits.rangesMax) throw new Error("too many parts");
   },
   canaries: [
     {
