@@ -14,7 +14,7 @@ const BROKEN = new AspenError("corrupt", "the log is damaged", {
 });
 
 /** Brings a client without work into this state. A stop begins because the process is out of work. */
-async function keySet(state) {
+async function reach(state) {
   const clock = createVirtualClock();
   const host = createManualHost(clock);
   const [starts, stops, events] = [[], [], []];
@@ -50,7 +50,7 @@ test.each([
 ])(
   "CY1, CY3: work alone starts nothing, and holds the process only while it lasts: %s",
   async (state, startCount, isOpen, attachments) => {
-    const { clock, host, starts, lifecycle } = await keySet(state);
+    const { clock, host, starts, lifecycle } = await reach(state);
     lifecycle.beginWork();
     lifecycle.beginWork();
     lifecycle.endWork();
@@ -63,7 +63,7 @@ test.each([
 );
 
 test.each([true, false])("CY3: a start holds the process exactly if a caller has work: %s", async (hasWork) => {
-  const { host, lifecycle, wait } = await keySet("new");
+  const { host, lifecycle, wait } = await reach("new");
   if (hasWork) lifecycle.beginWork();
   wait();
   expect(host.isKeptAlive).toBe(hasWork);
@@ -79,7 +79,7 @@ test.each([
 ])(
   "close in the state %s ends the waiters at once, resolves after %j, and nothing starts again",
   async (state, steps, reasons) => {
-    const scene = await keySet(state);
+    const scene = await reach(state);
     const { clock, host, starts, events, lifecycle } = scene;
     const isWaiting = state === "starting" || state === "stopping";
     if (isWaiting) scene.wait();
@@ -128,7 +128,7 @@ test.each([
 ])(
   "a start that fails with %s fails all calls and then the waiters, and the next call tries again",
   async (cause, error) => {
-    const { host, starts, events, lifecycle, wait, failStart, endStart } = await keySet("starting");
+    const { host, starts, events, lifecycle, wait, failStart, endStart } = await reach("starting");
     wait();
     await failStart(cause);
     expect([events.splice(0), starts.length, host.attached.size]).toMatchObject([
@@ -143,7 +143,7 @@ test.each([
 );
 
 test("CY1: a connection that fails ends all calls, and is stopped before the next one starts", async () => {
-  const { clock, starts, events, failure, lifecycle, wait, reasons, endStop, endStart } = await keySet("ready");
+  const { clock, starts, events, failure, lifecycle, wait, reasons, endStop, endStart } = await reach("ready");
   failure.abort(BROKEN);
   wait();
   await clock.advance(0);
@@ -159,7 +159,7 @@ test("CY1: a connection that fails ends all calls, and is stopped before the nex
 });
 
 test("a connection that has failed during its start is never offered to a caller", async () => {
-  const { events, failure, wait, endStart } = await keySet("starting");
+  const { events, failure, wait, endStart } = await reach("starting");
   wait();
   failure.abort(BROKEN);
   await endStart();
@@ -167,7 +167,7 @@ test("a connection that has failed during its start is never offered to a caller
 });
 
 test("the failure of an earlier connection does not touch the current one", async () => {
-  const { events, failure, lifecycle, wait, endStart } = await keySet("stopped");
+  const { events, failure, lifecycle, wait, endStart } = await reach("stopped");
   wait();
   await endStart();
   failure.abort(BROKEN);
@@ -175,7 +175,7 @@ test("the failure of an earlier connection does not touch the current one", asyn
 });
 
 test("a process that is out of work gives up a start, and lets its closed streams end", async () => {
-  const { host, starts, events, lifecycle, wait, endStart, endStop, reasons } = await keySet("starting");
+  const { host, starts, events, lifecycle, wait, endStart, endStop, reasons } = await reach("starting");
   wait();
   await host.runOutOfWork();
   expect([starts[0].signal.aborted, events]).toEqual([true, ["resumed"]]);
@@ -185,7 +185,7 @@ test("a process that is out of work gives up a start, and lets its closed stream
 });
 
 test("a last call in the program's own exit listener keeps the client running", async () => {
-  const { host, lifecycle, reasons } = await keySet("ready");
+  const { host, lifecycle, reasons } = await reach("ready");
   const exiting = host.runOutOfWork();
   lifecycle.beginWork();
   await exiting;
@@ -198,7 +198,7 @@ test.each([
   ["ready", 1],
   ["stopping", 0],
 ])("a connection that holds the process in the state %s needs %i timers, and close ends them", async (state, count) => {
-  const { clock, lifecycle } = await keySet(state);
+  const { clock, lifecycle } = await reach(state);
   lifecycle.noteKeptAlive();
   lifecycle.noteKeptAlive();
   expect(clock.pendingTimers).toBe(count);
@@ -207,7 +207,7 @@ test.each([
 });
 
 test("a connection that holds the process stops a second after its last work, and the next one need not", async () => {
-  const { clock, lifecycle, wait, endStart, endStop, reasons } = await keySet("ready");
+  const { clock, lifecycle, wait, endStart, endStop, reasons } = await reach("ready");
   lifecycle.beginWork();
   lifecycle.noteKeptAlive();
   expect(clock.pendingTimers).toBe(0);
@@ -225,7 +225,7 @@ test("a connection that holds the process stops a second after its last work, an
 });
 
 test("calls that interrupt other stops than those at the exit do not cost the orderly stop", async () => {
-  const { clock, host, lifecycle, wait, endStart, endStop, reasons } = await keySet("ready");
+  const { clock, host, lifecycle, wait, endStart, endStop, reasons } = await reach("ready");
   for (let round = 0; round < INTERRUPTED_STOPS_MAX; round += 1) {
     lifecycle.noteKeptAlive();
     await clock.advance(LINGER_MS);
@@ -238,7 +238,7 @@ test("calls that interrupt other stops than those at the exit do not cost the or
 });
 
 test("CY3: a timer counts as work once, whether it runs, is cancelled, or both", async () => {
-  const { clock, host, lifecycle } = await keySet("ready");
+  const { clock, host, lifecycle } = await reach("ready");
   const callback = mockFunction();
   const timers = lifecycle.workClock(clock);
   const cancels = [10, 20].map((delayMs) => timers.setTimer(delayMs, callback));
@@ -257,7 +257,7 @@ test.each([
 ])(
   "CY4: a background timer in the state %s, cancelled when due (%s), has run %j times before and after new work",
   async (state, isCancelled, counts) => {
-    const { clock, lifecycle } = await keySet(state);
+    const { clock, lifecycle } = await reach(state);
     const { background } = lifecycle.workClock(clock);
     const callback = mockFunction();
     const cancel = background.setTimer(10, callback);
@@ -272,7 +272,7 @@ test.each([
 );
 
 test("CY1: a start that calls the client again causes no second start", async () => {
-  const { clock, start, wait } = await keySet("new");
+  const { clock, start, wait } = await reach("new");
   start.mockImplementationOnce(() => (wait(), new Promise(() => {})));
   wait();
   await clock.advance(0);
@@ -280,7 +280,7 @@ test("CY1: a start that calls the client again causes no second start", async ()
 });
 
 test("CY5: a start does not run in the context of the call that causes it", async () => {
-  const { clock, start, wait } = await keySet("new");
+  const { clock, start, wait } = await reach("new");
   const storage = new AsyncLocalStorage();
   const seen = [];
   start.mockImplementation(() => (seen.push(storage.getStore()), new Promise(() => {})));
@@ -290,7 +290,7 @@ test("CY5: a start does not run in the context of the call that causes it", asyn
 });
 
 test("a process that runs out of work again during a stop does not resume the calls that wait for the next start", async () => {
-  const { host, events, wait } = await keySet("stopping");
+  const { host, events, wait } = await reach("stopping");
   wait();
   await host.runOutOfWork();
   expect(events).toEqual([]);
@@ -300,14 +300,14 @@ test.each([
   ["a start that fails", "starting", ({ failStart }) => failStart(BROKEN)],
   ["a stop", "ready", ({ host }) => host.runOutOfWork()],
 ])("%s ends the timer of a connection that held the process", async (_name, state, end) => {
-  const scene = await keySet(state);
+  const scene = await reach(state);
   scene.lifecycle.noteKeptAlive();
   await end(scene);
   expect(scene.clock.pendingTimers).toBe(0);
 });
 
 test("starts that keep failing are paused for up to a second, until one succeeds", async () => {
-  const { clock, host, start, lifecycle, wait } = await keySet("new");
+  const { clock, host, start, lifecycle, wait } = await reach("new");
   const startsMs = [];
   start.mockImplementation(async () => {
     if (startsMs.push(clock.nowMs()) !== 8) throw BROKEN;
