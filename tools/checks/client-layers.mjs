@@ -1,5 +1,6 @@
 /** The folders of `packages/client/src`, from the bottom up. The files beside them are `.`. */
 const clientLayers = [
+  ["compat"],
   ["arguments", "connections", "tracing"],
   ["calls"],
   ["sending"],

@@ -54,18 +54,18 @@ export interface AspenClient extends Primitives, TextView, AsyncDisposable {
   /**
    * All current and former members: their addresses, release and status, and when they were last seen. Any node
    * answers, from the state that it has applied.
-   * @throws AspenError `invalid_request` if the node has an older release, which keeps no registry
+   * @throws AspenError `invalid_request` if the node does not support this call, and so keeps no registry
    */
   listNodes(options?: CallOptions): Promise<readonly RegisteredNode[]>;
   /**
    * What the answering node has done since its start: requests with their latencies, open watches, changes of leader.
-   * @throws AspenError `invalid_request` if the node has an older release, which does not count them
+   * @throws AspenError `invalid_request` if the node does not support this call, and so does not count them
    */
   activity(options?: CallOptions): Promise<NodeActivity>;
   /**
    * Whether the answering node has found its replica of the state damaged. With `withDetails` the answer also has the
-   * results of its comparisons with other members and the lost large values, unless its release has none.
-   * @throws AspenError `invalid_request` if the node has an older release
+   * results of its comparisons with other members and the lost large values, if the node supports them.
+   * @throws AspenError `invalid_request` if the node does not support this call
    */
   checkState(options?: CallOptions & { readonly withDetails?: boolean }): Promise<StateCheck>;
   /**
@@ -89,7 +89,7 @@ export interface AspenClient extends Primitives, TextView, AsyncDisposable {
    * The bytes of a backup of the whole cluster, as of one moment after this call: keys with their revisions, leases and the
    * content of large values. They are the file that `aspen-node restore` reads. What arrives is checked, and the last piece
    * comes only if all of it is complete. Needs a ticket with access `admin` to all keys.
-   * @throws AspenError `unsupported` if no node has a release that makes backups
+   * @throws AspenError `unsupported` if no node supports backups
    */
   backup(options?: BackupOptions): AsyncGenerator<Uint8Array, void>;
   /**

@@ -52,7 +52,7 @@ export const limits = {
    */
   earlyArrivalsMax: 4,
   /**
-   * After a cluster with an older node could not order writes, each write waits for the answers to earlier writes to
+   * After a cluster below write level 3 could not order writes, each write waits for the answers to earlier writes to
    * its keys for this long.
    */
   unorderedClusterMs: 10_000,

@@ -50,6 +50,7 @@ import type { CallDriver } from "./sending/call-driver.ts";
 import type { RemoteLog } from "./streams/remote-log.ts";
 import type { WatchMultiplexer } from "./streams/watch-multiplexer.ts";
 import type { WriteSession } from "./writes/write-session.ts";
+import { ifUnknownRequest, isUnknownRequest } from "@aspenjs/protocol/internal";
 
 export interface RemoteClientParts {
   readonly driver: CallDriver;
@@ -172,8 +173,7 @@ class RemoteClient extends TextCalls {
   async observe(options?: CallOptions): Promise<NodeObservation> {
     CLIENT_SIGNATURES.observe(options);
     return this.#driver.call({ kind: "observeLinks" }, options).catch((error: unknown) => {
-      // A node of an earlier release does not know `observeLinks`, so the client falls back to `observe`.
-      if (!AspenError.isCode(error, "invalid_request")) throw error;
+      if (!isUnknownRequest(error)) throw error;
       return this.#driver.call({ kind: "observe" }, options);
     });
   }
@@ -192,10 +192,8 @@ class RemoteClient extends TextCalls {
     CLIENT_SIGNATURES.checkState(options);
     const check = await this.#driver.call({ kind: "checkState" }, options);
     if (options?.withDetails !== true) return check;
-    // A node of an earlier release refuses the requests that it does not know, and the result then lacks their part.
-    const ifKnown = (error: unknown): undefined => {
-      if (!AspenError.isCode(error, "invalid_request")) throw error;
-    };
+    // The result omits the details whose request the node does not know.
+    const ifKnown = ifUnknownRequest(undefined);
     const [state, backups] = await Promise.all([
       this.#driver.call({ kind: "checkStateDetails" }, options).catch(ifKnown),
       this.#driver.call({ kind: "checkBackups" }, options).catch(ifKnown),

@@ -107,7 +107,7 @@ async function replaceValues(
 
 /**
  * Whether the key's current value is stored inline, not as a blob. A comparison must use the same form as the stored
- * value (CZ3), and other settings or an earlier release may have stored a value of up to 1 MiB in either form.
+ * value (CZ3), and a value of up to 1 MiB can be stored in either form, depending on the limit at the time of its write.
  */
 async function isInline(value: Uint8Array, key: string, find: LargeValueCalls["find"]): Promise<boolean> {
   if (value.byteLength > limits.valueBytesMax || decodeValueBlob(value) !== undefined) return false;

@@ -34,15 +34,10 @@ import { readBlob, resolveRange } from "./read-blob.ts";
 import type { ValueReferences } from "./value-references.ts";
 import type { ValueStreams } from "./value-streams.ts";
 import { writeBlob } from "./write-blob.ts";
+import { isKeyOfOneTicket, SHARE_ID_BYTES } from "../compat/blob-tickets.ts";
 
 /** A tag is stored as a key with this prefix. */
 const TAG_PREFIX = "blob-tags/";
-const SHARE_ID_BYTES = 16;
-/**
- * Matches a key that keeps a blob alive for one ticket alone. In release 0.2.0 all tickets for a blob share one key,
- * which ends with the hash and does not match.
- */
-const OWN_SHARE_KEY = new RegExp(`^${BLOB_SHARE_PREFIX}[0-9a-f]{64}/[0-9a-f]{${2 * SHARE_ID_BYTES}}$`);
 
 /**
  * Returns the key that keeps a blob alive for this ticket alone, or `undefined` if the text is not such a blob ticket.
@@ -50,7 +45,7 @@ const OWN_SHARE_KEY = new RegExp(`^${BLOB_SHARE_PREFIX}[0-9a-f]{64}/[0-9a-f]{${2
 export function shareKeyOf(ticket: string): string | undefined {
   const outcome = decodeClientTicket(ticket.trim());
   const [key = "", ...others] = outcome.kind === "accepted" ? outcome.ticket.keyPrefixes : [];
-  return others.length === 0 && OWN_SHARE_KEY.test(key) ? key : undefined;
+  return others.length === 0 && isKeyOfOneTicket(key) ? key : undefined;
 }
 
 export interface RemoteBlobsParts {

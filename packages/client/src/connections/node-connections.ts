@@ -6,7 +6,6 @@
  *      address in the ticket, and to the node that such an address names as its relay.
  * CC3  A node of another cluster gets no further request.
  */
-import { DecodeError } from "@aspenjs/codec";
 import { mustDecode } from "@aspenjs/codec/internal";
 import { limits as apiLimits } from "@aspenjs/kv";
 import { COMMAND_LEVEL_MAX, writeLevelFeatures, writeLevelOfFeatures } from "@aspenjs/kv/internal";
@@ -21,22 +20,20 @@ import { isUndialable, type ClientTransport } from "./client-transport.ts";
 import type { Endpoint, EndpointSelector } from "./endpoint-selector.ts";
 import { ReplacedClusterDetector } from "./replaced-cluster-detector.ts";
 import { MANY_CLIENTS, StandbyConnections } from "./standby-connections.ts";
+import { meansNoFeatures, sendsFeaturesWithHello } from "../compat/connections.ts";
 
 export interface NodeConnection {
   readonly kind: "open";
   readonly peerId: PeerId;
   readonly nodeId: NodeId;
   /**
-   * Resolves with the protocol features that the node supports beyond release 0.1.0.
+   * Resolves with the optional protocol features that the node supports.
    * @throws AspenError if the node does not answer in time
    */
   readonly features: () => Promise<readonly string[]>;
   /** Whether the node has said that it takes several writes in one request. */
   hasBatches?: boolean;
-  /**
-   * The highest write level that the node has said it supports. Its cluster may be at a lower one. Releases 0.3.0 to
-   * 0.6.0 say 1, and refuse a whole batch if one of its commands needs more.
-   */
+  /** The highest write level that the node has announced. Its cluster may be at a lower level. */
   writeLevel?: number | undefined;
 }
 
@@ -273,9 +270,8 @@ export class NodeConnections {
     const deadlineMs = limits.helloTimeoutMs;
     const body = encodeClientCall({ deadlineMs, request: { kind: "hello", ticket: ticket() } });
     const greeted = transport.request(peerId, PROTOCOL_IDS.client, body, { deadlineMs });
-    // A node of release 0.5.0 or earlier forgets the features of all its local callers at the hello of one, so the
-    // features leave in the same write. A failure is handled by `#learnFeatures`, unless the hello has failed too.
-    const announced = transport.isLocal === true ? this.#announceFeatures(peerId) : undefined;
+    // `#learnFeatures` handles a failure of this request, unless the hello has failed too.
+    const announced = sendsFeaturesWithHello(transport) ? this.#announceFeatures(peerId) : undefined;
     announced?.catch(() => {});
     const hello = readHello(await greeted);
     if (hello.clusterId !== undefined && hello.clusterId !== clusterId()) {
@@ -312,10 +308,7 @@ export class NodeConnections {
     return this.#options.transport.request(peerId, PROTOCOL_IDS.client, body, { deadlineMs });
   }
 
-  /**
-   * Tells the node the client's features, and returns the node's. A node of release 0.1.0 refuses the request, and has
-   * none.
-   */
+  /** Sends the client's features to the node, and returns the node's features. */
   async #exchangeFeatures(peerId: PeerId, announced?: Promise<Uint8Array>): Promise<readonly string[]> {
     this.#askedFeaturesMs = this.#options.clock.nowMs();
     try {
@@ -331,8 +324,7 @@ export class NodeConnections {
       this.#planStandby();
       return features;
     } catch (error) {
-      const isRefusal = error instanceof AspenError && !error.retryable;
-      if (!isRefusal && !(error instanceof DecodeError)) throw error;
+      if (!meansNoFeatures(error)) throw error;
       this.#askedFeaturesMs = Number.POSITIVE_INFINITY;
       return [];
     }

@@ -11,7 +11,7 @@ import {
 } from "@aspenjs/kv";
 import { assertDocumentName, assertUserKey } from "@aspenjs/kv/internal";
 import { protocolLimits } from "@aspenjs/protocol";
-import type { DocumentPosition } from "@aspenjs/protocol/internal";
+import { ifUnknownRequest, isUnknownRequest, type DocumentPosition } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
@@ -26,6 +26,7 @@ import type {
   ShareOptions,
 } from "./document-client.ts";
 import { DocumentOrder } from "./document-order.ts";
+import { ensureByCreating, noRevocationError, pageOfAllDocuments } from "../compat/documents.ts";
 
 export class RemoteDocuments implements DocumentClient {
   readonly #driver: CallDriver;
@@ -47,9 +48,7 @@ export class RemoteDocuments implements DocumentClient {
       await this.#driver.call({ kind: "ensureDocument", name }, options);
     } catch (error) {
       if (!isUnknownRequest(error)) throw error;
-      await this.create(name, options).catch((refusal: unknown) => {
-        if (!AspenError.isCode(refusal, "conflict")) throw refusal;
-      });
+      await ensureByCreating(this.create(name, options));
     }
     return document;
   }
@@ -80,7 +79,7 @@ export class RemoteDocuments implements DocumentClient {
     } catch (error) {
       if (!isUnknownRequest(error)) throw error;
       const all = await this.#driver.call({ kind: "listDocuments" }, options);
-      documents = all.filter(({ name }) => name.startsWith(prefix) && name > after).slice(0, limit);
+      documents = pageOfAllDocuments(all, { prefix, after, limit });
     }
     if (documents.length === 0) return documents;
     const heldBack = await heldBackByName(this.#driver, options);
@@ -108,10 +107,7 @@ export class RemoteDocuments implements DocumentClient {
     try {
       await this.#driver.call(request, options);
     } catch (error) {
-      if (!isUnknownRequest(error)) throw error;
-      const message =
-        "the leader has an earlier release, which cannot revoke the tickets of documents; upgrade it first";
-      throw new AspenError("unsupported", message, { cause: error });
+      throw isUnknownRequest(error) ? noRevocationError(error) : error;
     }
   }
 
@@ -206,25 +202,12 @@ class RemoteDocument implements ClusterDocument {
   }
 }
 
-/** Whether the node does not know the request, because it runs an earlier release. */
-function isUnknownRequest(error: unknown): boolean {
-  if (!AspenError.isCode(error, "invalid_request")) return false;
-  // Nodes up to release 0.4.0 send no `reason`, so the message is the only way to recognise their refusal.
-  return error.details["reason"] === "unknownRequest" || error.message.includes("not a request of this protocol");
-}
-
 async function heldBackByName(
   driver: CallDriver,
   options: CallOptions | undefined,
 ): Promise<ReadonlyMap<string, { readonly heldBack: readonly string[] }>> {
-  try {
-    const documents = await driver.call({ kind: "listHeldBack" }, options);
-    return new Map(documents.map(({ name, reasons }) => [name, { heldBack: reasons }]));
-  } catch (error) {
-    // A node of an earlier release does not know this request, so nothing is reported as held back.
-    if (AspenError.isCode(error, "invalid_request")) return new Map();
-    throw error;
-  }
+  const documents = await driver.call({ kind: "listHeldBack" }, options).catch(ifUnknownRequest([]));
+  return new Map(documents.map(({ name, reasons }) => [name, { heldBack: reasons }]));
 }
 
 function assertChanges(changes: readonly DocumentWrite[]): void {

@@ -12,7 +12,7 @@ import {
   type WriteResult,
 } from "@aspenjs/kv";
 import type { AnswerOf } from "@aspenjs/protocol";
-import { AspenError, type Clock } from "@aspenjs/runtime";
+import type { Clock } from "@aspenjs/runtime";
 import { unlessAborted } from "@aspenjs/runtime/internal";
 import {
   CallOrder,
@@ -40,6 +40,7 @@ import type { WriteSession } from "../writes/write-session.ts";
 import { responseOf, stepsOf } from "./reads-through-log.ts";
 import { KeySets, keySetOfRead, keySetOfRenewal } from "./key-sets.ts";
 import { WaitingCalls, type Ready } from "./waiting-calls.ts";
+import { ifUnknownRequest } from "@aspenjs/protocol/internal";
 
 export interface CallPipelineParts {
   readonly driver: CallDriver;
@@ -213,11 +214,7 @@ export class CallPipeline implements Pipeline {
   }
 
   setLifetime(change: LifetimeChange, options: CallOptions | undefined): Promise<boolean> {
-    return this.#driver.call({ kind: "setLifetime", ...change }, options).catch((error: unknown) => {
-      // A node of an earlier release does not know this request.
-      if (AspenError.isCode(error, "invalid_request")) return false;
-      throw error;
-    });
+    return this.#driver.call({ kind: "setLifetime", ...change }, options).catch(ifUnknownRequest(false));
   }
 
   /**

@@ -28,13 +28,13 @@ import { pacedBackOffMs, pacedTimeoutMs } from "../connections/many-clients-paci
 import type { DialFailure, NodeConnection, NodeConnections } from "../connections/node-connections.ts";
 import { limits } from "../limits.ts";
 import type { EncodedRequest, FailedAttempt, Route, SentOutcome } from "./attempt.ts";
-import { explainRefusal } from "./earlier-node.ts";
 import { GetBatches } from "./get-batches.ts";
 import { MemberRefresh } from "./member-refresh.ts";
 import { decodeResponse } from "./decode-response.ts";
 import { ReadPacing } from "./read-pacing.ts";
 import { MinimumRevision } from "./minimum-revision.ts";
 import { SharedBackOffs } from "./shared-back-offs.ts";
+import { explainInvalidWrite } from "../compat/writes.ts";
 
 /** Calls that their callers abort show that a node is unresponsive only once it has been silent for this long. */
 const ABORTED_SILENCE_MS_MIN = 200;
@@ -326,7 +326,7 @@ export class CallDriver extends CallTable {
       this.#noteError(call, connection, endpoint, error, sentMs);
       await this.#learnFrom(call, connection, error);
       const explained =
-        error.code === "invalid_request" ? await explainRefusal(error, request.command, connection) : error;
+        error.code === "invalid_request" ? await explainInvalidWrite(error, request.command, connection) : error;
       return { kind: "failed", error: explained, mayAskAnother: routing.failsOverOn.includes(error.code) };
     } finally {
       this.#countBytes(connection.peerId, -body.byteLength);

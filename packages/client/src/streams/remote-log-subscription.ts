@@ -5,7 +5,7 @@
  *      next node continues after the last progress.
  * CL2  The queue of the reader is bounded. Beyond the bound the client does not read the stream, and the node waits.
  * CL3  Nodes keep different parts of the log. An entry is not available only if all nodes say so.
- * CL4  The node knows the client's features first. Otherwise it would leave out the commands that earlier clients lack.
+ * CL4  The node knows the client's features first. Otherwise it would leave out the commands that need a write level.
  */
 import type { LogBatch, LogRecord, LogSubscription, LogSubscriptionRequest } from "@aspenjs/kv";
 import type { LogIndex } from "@aspenjs/ports";

@@ -20,6 +20,7 @@ import {
   type Failure,
   type Guard,
 } from "./spans.ts";
+import { ownAttributes } from "../compat/span-attributes.ts";
 
 const JOB = Symbol("the spans of the running job");
 
@@ -149,11 +150,6 @@ export class JobSpans implements JobTrace {
     this.#open.delete(span);
     this.#guard(() => open?.end(span, failure));
   }
-}
-
-/** The conventions want the attributes of a messaging system under `messaging.aspen`. Release 0.7.0 has them under `aspen`. */
-function ownAttributes(name: string, value: string | number): Record<string, string | number> {
-  return { [`aspen.${name}`]: value, [`messaging.aspen.${name}`]: value };
 }
 
 /**

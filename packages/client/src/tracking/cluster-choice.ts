@@ -13,7 +13,7 @@ const REMEMBERED_MAX = 64;
 
 export interface ClusterIdentity {
   readonly clusterId: string;
-  /** Tells clusters with one id apart. Nodes up to 0.6.0 do not send it, and a cluster without instances has none. */
+  /** Tells clusters with one id apart. It is missing if the node does not know `identify`, or its cluster has no instances. */
   readonly foundingId: string | undefined;
   /** The cluster's members. The list is empty for a node that belongs to no cluster yet. */
   readonly peerIds: readonly PeerId[];

@@ -16,13 +16,18 @@ const secret = "ab".repeat(32);
 const peers = ["127.0.0.1:1"];
 
 /** Meets a node that answers as release 0.6.0 does. */
-function meetEarlierNode({ nodeSecret = secret, responderPeerId = "node", isRestored = false }) {
+function meetEarlierNode({
+  nodeSecret = secret,
+  responderPeerId = "node",
+  isRestored = false,
+  identifyError = "not an admission message",
+}) {
   const sent: string[] = [];
   const random = createSystemRandom();
   const request = async (_peerId, protocol, body) => {
     const asked = protocol === PROTOCOL_IDS.admission ? decodeAdmissionRequest(body) : { kind: "hello" };
     sent.push(asked.kind);
-    if (asked.kind === "identify") throw new AspenError("invalid_request", "not an admission message");
+    if (asked.kind === "identify") throw new AspenError("invalid_request", identifyError);
     if (asked.kind === "hello" && isRestored) throw ticketError("otherCluster");
     if (asked.kind === "hello") return encodeClientAnswer("hello", { nodeId: 1, nodes: [] });
     const transcript = { dialerPeerId: "client", responderPeerId, dialerNonce: asked.nonce };
@@ -44,6 +49,12 @@ test.each([{ nodeSecret: "cd".repeat(32) }, { responderPeerId: "other" }])(
 test("a node of release 0.6.0 is usable if its cluster id follows from the secret", async () => {
   expect(await meetEarlierNode({}).met).toMatchObject({ clusterId: clusterIdOf(secretOf(secret)) });
   await expect(meetEarlierNode({ isRestored: true }).met).rejects.toMatchObject({ code: "unsupported" });
+});
+
+test("a node that knows identify and rejects it is not taken for release 0.6.0", async () => {
+  const { sent, met } = meetEarlierNode({ identifyError: "the proof is too short" });
+  await expect(met).rejects.toThrow("the proof is too short");
+  expect(sent).toEqual(["challenge", "identify"]);
 });
 
 test.each([

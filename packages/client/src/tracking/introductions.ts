@@ -16,6 +16,7 @@ import {
   admissionProof,
   decodeAdmissionAnswer,
   encodeAdmissionRequest,
+  ifUnknownRequest,
   isAdmissionProof,
   isOfOtherCluster,
   type AdmissionAnswer,
@@ -27,6 +28,7 @@ import { getKeyRequest } from "../arguments/request-validation.ts";
 import { limits } from "../limits.ts";
 import { decodeResponse } from "../sending/decode-response.ts";
 import type { ClusterIdentity } from "./cluster-choice.ts";
+import { unidentifiedClusterError } from "../compat/connections.ts";
 
 export interface Introduction extends ClusterIdentity {
   readonly members: readonly NodeRecord[];
@@ -73,19 +75,14 @@ export class Introductions {
 
   async #meet(peerId: PeerId): Promise<Introduction> {
     const proof = await this.#challenge(peerId);
-    const told = await this.#ask(peerId, { kind: "identify", proof }).catch((error: unknown) => {
-      // A node up to release 0.6.0 does not know this request. Its cluster usually has the id that the secret gives.
-      if (AspenError.isCode(error, "invalid_request")) return undefined;
-      throw error;
-    });
+    const told = await this.#ask(peerId, { kind: "identify", proof }).catch(ifUnknownRequest(undefined));
     const clusterId = told?.clusterId ?? clusterIdOf(this.#secret);
     const ticket = clientTicketBytes(this.ticket(clusterId, []));
     assert(ticket.kind === "bytes", "the client can read its own ticket");
     const { nodes } = await this.#call(peerId, { kind: "hello", ticket: ticket.bytes }).catch((cause: unknown) => {
       if (!(cause instanceof AspenError) || !isOfOtherCluster(cause)) throw cause;
       if (told !== undefined) throw new AspenError("unavailable", "the node is joining a cluster", { cause });
-      const problem = "the node runs release 0.6.0 or earlier, and its cluster was restored or has changed its secret";
-      throw new AspenError("unsupported", `${problem}; upgrade the nodes, or connect with a ticket`, { cause });
+      throw unidentifiedClusterError(cause);
     });
     return { clusterId, foundingId: told?.foundingId, members: nodes, peerIds: nodes.map((node) => node.peerId) };
   }

@@ -1,8 +1,9 @@
 import type { WriteCommand } from "@aspenjs/kv";
 import { withDurations } from "@aspenjs/kv/internal";
-import { AspenError, type Clock } from "@aspenjs/runtime";
+import type { Clock } from "@aspenjs/runtime";
 import type { PendingCall } from "../calls/pending-call.ts";
 import type { CallDriver } from "../sending/call-driver.ts";
+import { ifUnknownRequest } from "@aspenjs/protocol/internal";
 
 /** How long a reading of the cluster's time is reused before the client asks again. */
 const READING_AGE_MS_MAX = 1_000;
@@ -59,13 +60,7 @@ export class ClusterClock {
 
   async #ask(call: PendingCall): Promise<void> {
     const request = { kind: "getTime" } as const;
-    const wallMs = await this.#driver
-      .request(call, request.kind, () => request)
-      .catch((error: unknown) => {
-        // A node of an earlier release does not know `getTime`, and the time then stays unknown.
-        if (!AspenError.isCode(error, "invalid_request")) throw error;
-        return undefined;
-      });
+    const wallMs = await this.#driver.request(call, request.kind, () => request).catch(ifUnknownRequest(undefined));
     this.#reading = { wallMs, atMs: this.#clock.nowMs(), ownMs: this.#clock.wallMs() };
   }
 }

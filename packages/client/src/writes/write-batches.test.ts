@@ -58,8 +58,8 @@ function setUp(hasBatches = true, isLocal = false) {
 
 test("CWB1: a batch ends with its turn, also with a single write", async () => {
   const { clock, add, keysSent } = setUp();
-  for (const place of ["ab", "c"]) {
-    for (const key of place) add(key);
+  for (const tick of ["ab", "c"]) {
+    for (const key of tick) add(key);
     await clock.advance(0);
   }
   expect(keysSent()).toEqual(["ab", "c"]);
@@ -118,8 +118,8 @@ test("a write that has ended does not lend its deadline to the batch", async () 
 test("a single write travels with its own deadline and signal, and no caller can abort a batch", async () => {
   const { clock, attempts, add } = setUp();
   const { signal } = new AbortController();
-  for (const place of ["a", "bc"]) {
-    for (const key of place) add(key, undefined, { signal, deadlineMs: 70 });
+  for (const tick of ["a", "bc"]) {
+    for (const key of tick) add(key, undefined, { signal, deadlineMs: 70 });
     await clock.advance(0);
   }
   expect(attempts).toMatchObject([70, 70].map((deadlineMs) => ({ deadlineMs, endpoint: "first" })));

@@ -245,13 +245,16 @@ test("CO1: a write never names a number of an earlier session, which another wri
   expect(sent().slice(2)).toEqual(["x 8:1", "y 8:2", "a 8:3 after 3"]);
 });
 
-test.each(["invalid_request", "unsupported"])(
-  "CO2: when an ordered write is refused as %s, the client orders writes itself for a while",
-  async (code) => {
+test.each([
+  ["invalid_request", "not a request of this protocol: session: too many cells"],
+  ["unsupported", "the cluster is below the write level"],
+])(
+  "CO2: when a node rejects an ordered write as %s (%s), the client orders writes itself for a while",
+  async (code, message) => {
     const { clock, write, writes, sent } = await open();
     write("a");
     const second = write("a");
-    await writes[1].answer(new AspenError(code, "no"), 0);
+    await writes[1].answer(new AspenError(code, message), 0);
     await writes[0].answer(WRITTEN, limits.unorderedClusterMs - 1);
     write("b");
     write("b");
@@ -262,13 +265,18 @@ test.each(["invalid_request", "unsupported"])(
   },
 );
 
-test("an ordered write that is refused for another reason fails", async () => {
-  const { write, writes } = await open();
-  write("a");
-  const second = write("a");
-  await writes[1].answer(new AspenError("forbidden", "no"));
-  expect(second.outcome).toMatchObject({ code: "forbidden" });
-});
+test.each(["forbidden", "invalid_request"])(
+  "an ordered write that a handler rejects as %s fails, and the next write is still ordered",
+  async (code) => {
+    const { write, writes, sent } = await open();
+    write("a");
+    const second = write("a");
+    await writes[1].answer(new AspenError(code, "no"), 0);
+    expect(second.outcome).toMatchObject({ code });
+    write("a");
+    expect(sent().at(-1)).toBe("a 7:4 after 2");
+  },
+);
 
 test.each([
   ["is in doubt is followed until its number is acknowledged", undefined, "a 7:4 after 3"],

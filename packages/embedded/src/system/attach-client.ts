@@ -20,6 +20,7 @@ import { KnownDirectory } from "./known-directory.ts";
 import type { NodeEvents } from "./thread-handle.ts";
 import type { ThreadStart } from "./thread-messages.ts";
 import { Upgrades } from "./upgrades.ts";
+import { splitSharedConfig } from "../compat/shared-directory.ts";
 
 export { KnownDirectory };
 
@@ -191,10 +192,8 @@ function reportedSilence({ logger }: CheckedOptions): OwnerSilence {
 
 function threadStartOf(options: CheckedOptions, directory: string): ThreadStart {
   const { listen, peers, announce, allowedOrigins, secret, voters = options.config?.voters } = options;
-  // `handOverMs` and `voter` are kept out of `config`, which a process of an earlier release adopts when it shares the
-  // directory, and refuses if it has an unknown field.
-  const { handOverMs: configuredMs, voter: configuredVoter, ...config } = { ...options.config, voters };
-  const { handOverMs = configuredMs, voter = configuredVoter } = options;
+  const [config, configured] = splitSharedConfig({ ...options.config, voters });
+  const { handOverMs = configured.handOverMs, voter = configured.voter } = options;
   for (const [name, value] of Object.entries({ ...config, handOverMs, voter })) {
     // Objects and functions are refused here, because they may not survive being sent to the thread, which checks
     // everything else.

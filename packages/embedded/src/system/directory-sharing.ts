@@ -16,6 +16,7 @@ import { assertSameLogStore } from "../backend-options.ts";
 import type { KnownDirectory } from "./known-directory.ts";
 import { ThreadHandle, type NodeEvents } from "./thread-handle.ts";
 import { asAspenError, type Progress, type Ready, type ThreadStart } from "./thread-messages.ts";
+import { NOT_SHARED_REASON } from "../compat/shared-directory.ts";
 
 const POLL_MS = 20;
 const RETRY_MS = 500;
@@ -89,9 +90,7 @@ export class DirectorySharing {
         conflictMs = Math.min(conflictMs, this.#clock.nowMs());
         if (!isShared) throw new AspenError("conflict", `${error.message}. ${SHARING}`, { details: error.details });
         if (!isTakeover && this.#clock.nowMs() - conflictMs > UNRESPONSIVE_MS_MAX) {
-          const reason =
-            "That process does not share it: it is aspen-node, an earlier release, suspended, or has another /tmp";
-          throw new AspenError("conflict", `${error.message}. ${reason}`, { details: error.details });
+          throw new AspenError("conflict", `${error.message}. ${NOT_SHARED_REASON}`, { details: error.details });
         }
       }
       const winner = await this.#joinRunningNode();

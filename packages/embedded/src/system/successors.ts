@@ -17,10 +17,7 @@ const RESPONSE_TIMEOUT_MS = 500;
 export class Successors {
   readonly #callers = new Map<Duplex, "unasked" | "asked" | "promised">();
 
-  /**
-   * Registers a caller that can be asked to run the node next. Callers of release 0.5.0 and earlier do not know
-   * that request, and must not be added.
-   */
+  /** Registers a caller that can be asked to run the node next. The caller must have sent `canTakeOver`. */
   add(stream: Duplex): void {
     this.#callers.set(stream, "unasked");
     stream.once("close", () => this.#callers.delete(stream)).resume();

@@ -47,10 +47,7 @@ type Cause = Pick<Error, "name" | "message"> & {
   readonly cause: Cause | undefined;
 };
 
-/**
- * The address that marks a local socket as a forwarded WebSocket, in the socket's first line. Earlier releases refuse
- * it as undialable.
- */
+/** The address that marks a local socket as a forwarded WebSocket, in the socket's first line. */
 export const UPGRADE_ADDRESS = "/upgrade";
 export interface UpgradeResponse {
   readonly isAccepted?: boolean;

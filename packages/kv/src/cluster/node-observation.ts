@@ -24,10 +24,7 @@ export interface PeerObservation {
   readonly contactAgeMs: number;
   /** The comparison of the peer's clock with this node's, or `undefined` before the first one. */
   readonly clock: PeerClock | undefined;
-  /**
-   * Whether the connection passes through a relay. It is absent without a connection, and on nodes before release
-   * 0.4.0.
-   */
+  /** Whether the connection passes through a relay. It is absent without a connection, or if the node does not report links. */
   readonly link?: "direct" | "relayed";
 }
 

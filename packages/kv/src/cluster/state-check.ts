@@ -58,8 +58,8 @@ export interface BackupStatus {
    */
   readonly ageMs: number | undefined;
   /**
-   * The state of the changes that follow the full backups. Left out by a node of release 0.7.0, and by a cluster that
-   * stores none on purpose, such as a drill.
+   * The state of the changes that follow the full backups. Left out by a node that cannot back up changes, and by a cluster
+   * that stores none on purpose, such as a drill.
    */
   readonly changes?: {
     /**

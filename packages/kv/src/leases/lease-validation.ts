@@ -35,7 +35,7 @@ export function computedLifetime(given: number): Pick<LeaseBinding, "ttlMs" | "k
 
 /** @throws AspenError `invalid_request` */
 export function assertLeaseBinding({ leaseId, ttlMs, expiresAt, keepLifetime }: LeaseBinding): void {
-  // `null` counts as omitted, because earlier releases ignored it.
+  // An `expiresAt` of `null` counts as omitted.
   if (expiresAt !== undefined && expiresAt !== null) {
     epochMsOf("expiresAt", expiresAt);
     if (leaseId !== undefined || ttlMs !== undefined || keepLifetime === true) {

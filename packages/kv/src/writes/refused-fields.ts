@@ -29,7 +29,7 @@ type NoOtherKeys<Name extends string> = Refuse<Name | "prefix" | "limit", "this 
 
 /**
  * For each kind of request, the fields that it must not have. A whole entry may always be used as a request. A set and a swap
- * do take `expiresAt`, which is listed here as it was in release 0.3.0.
+ * do take `expiresAt`, which stays listed here because this type is public.
  */
 export interface RefusedFields {
   readonly set: Misspelled & NoCondition;

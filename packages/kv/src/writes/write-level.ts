@@ -9,7 +9,7 @@ import type { TransactionCommand } from "./transaction.ts";
 import type { WriteCommand } from "./write-command.ts";
 
 export const WRITE_LEVELS = {
-  /** The level of releases 0.1.0 and 0.2.0. */
+  /** Every node supports this level. */
   first: 0,
   /**
    * This level adds swaps with a lifetime, `keepLifetime`, the steps `append`, `move` and `add`, nested transactions,
@@ -26,7 +26,7 @@ export const WRITE_LEVELS = {
   batches: 5,
   /** The step `get` may ask for the time that its key has left. */
   ttlStep: 6,
-  /** No leader gives a vote to an instance with `voter: false`. It came in the same release as `ttlStep`. */
+  /** No leader gives a vote to an instance with `voter: false`. It shares its level with `ttlStep`. */
   permanentLearners: 6,
 } as const;
 
@@ -45,13 +45,13 @@ export function writeLevelIn(table: { get(key: string): KeyValueEntry | undefine
   return table.get(WRITE_LEVEL_KEY)?.value[0] ?? WRITE_LEVELS.first;
 }
 
-type Step = TransactionCommand["success"][number];
+export type Step = TransactionCommand["success"][number];
 type Condition = TransactionCommand["compares"][number];
 
 const { first, coordination, ttlStep } = WRITE_LEVELS;
 
 /** The level that each kind needs. A kind without an entry does not compile. */
-const LEVELS: Readonly<Record<WriteCommand["kind"] | Step["kind"] | Condition["target"], number>> = {
+export const LEVELS: Readonly<Record<WriteCommand["kind"] | Step["kind"] | Condition["target"], number>> = {
   set: first,
   setMulti: first,
   delete: first,
@@ -89,45 +89,13 @@ export function writeLevelOf(item: WriteCommand | Step): number {
   return level;
 }
 
-/**
- * Returns the release that nodes need for a command of this write level (1 or higher), for errors that ask for an
- * upgrade.
- */
-export function releaseOfCommandLevel(level: number): string {
-  return level < ttlStep ? "0.3.0" : "0.7.0";
-}
-
-function levelOfStep(step: Step): number {
+/** The level that a step needs inside a transaction. Nesting one transaction in another needs a level of its own. */
+export function levelOfStep(step: Step): number {
   return Math.max(writeLevelOf(step), step.kind === "transaction" ? coordination : first);
 }
 
 function hasLifetime({ leaseId, ttlMs, keepLifetime }: LeaseBinding): boolean {
   return leaseId !== undefined || ttlMs !== undefined || keepLifetime === true;
-}
-
-/**
- * The part of a command that clients of level 0 can decode.
- * @returns the same object if that is all of it; `undefined` if nothing is left
- */
-export function atFirstLevel(command: WriteCommand): WriteCommand | undefined {
-  if (writeLevelOf(command) === first) return command;
-  if (command.kind === "set") return { ...command, keepLifetime: false };
-  if (command.kind === "compareAndSwap") {
-    return { kind: command.kind, key: command.key, value: command.value, expected: command.expected };
-  }
-  if (command.kind !== "transaction") return undefined;
-  const compares = command.compares.filter(({ target }) => LEVELS[target] === first);
-  const success = stepsAtFirstLevel(command.success);
-  const failure = stepsAtFirstLevel(command.failure);
-  return compares.length + success.length + failure.length === 0
-    ? undefined
-    : { ...command, compares, success, failure };
-}
-
-function stepsAtFirstLevel(steps: readonly Step[]): readonly Step[] {
-  return steps
-    .map((step) => (step.kind === "set" ? { ...step, keepLifetime: false } : step))
-    .filter((step) => levelOfStep(step) === first);
 }
 
 /**

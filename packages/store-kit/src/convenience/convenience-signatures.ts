@@ -1,6 +1,6 @@
 /**
  * Checks the arguments of the calls that take a key instead of a request object. Every unknown option is refused,
- * because no earlier release accepted any.
+ * because these methods have never accepted any.
  */
 import {
   READ_CONSISTENCIES,

@@ -18,7 +18,7 @@ export interface StoreEnvironment {
    */
   readonly retryClock: Clock;
   readonly random: Random;
-  /** The logger of the store's client. A store without a client, or of an earlier release, has none. */
+  /** The logger of the store's client. It may be missing, as for a store without a client. */
   readonly logger?: Logger | undefined;
   /** Whether the program has given the logger, which is otherwise silent. @internal */
   readonly hasLogger?: boolean | undefined;

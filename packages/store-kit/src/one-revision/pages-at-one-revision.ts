@@ -13,7 +13,7 @@ import { EarlierEntries, heldBytes, PREVIOUS_OMITTED, scanOvertaken } from "./ea
 import { readLaterPage } from "./later-page.ts";
 
 /**
- * When only keys outside the range change, the node has to confirm that, which takes earlier releases up to a second.
+ * When only keys outside the range change, the node has to confirm that, which takes up to a second if it does not report progress on request.
  * Pages are read ahead, so that one confirmation serves many of them.
  */
 const READ_AHEAD_BYTES_MAX = 32 * 1_048_576;
