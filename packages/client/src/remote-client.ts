@@ -9,12 +9,11 @@ import type {
   SqlStore,
   StateCheck,
 } from "@aspenjs/kv";
-import { limitArguments } from "@aspenjs/kv/internal";
 import { encodeClientCall, PROTOCOL_IDS, type AnswerOfKind, type SecretRotationStatus } from "@aspenjs/protocol";
 import { AspenError, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { bindCallbacks } from "@aspenjs/runtime/internal";
 import { createNamespace, openLease, type Lease, type LeaseOptions, type Namespace } from "@aspenjs/store-kit";
-import { ClientEnvironment, Keyspace, TextCalls, type Tracer } from "@aspenjs/store-kit/internal";
+import { ClientEnvironment, Keyspace, publicClass, TextCalls, type Tracer } from "@aspenjs/store-kit/internal";
 import {
   issueTicketRequest,
   revokeTicketRequest,
@@ -29,13 +28,14 @@ import { RemoteBlobs, shareKeyOf } from "./blobs/remote-blobs.ts";
 import { ValueReferences } from "./blobs/value-references.ts";
 import type { ValueStreams } from "./blobs/value-streams.ts";
 import {
+  BACKUP_OPTIONS,
   checkedBlobs,
   checkedCluster,
   checkedDocuments,
   checkedLog,
   checkedSql,
-  CLIENT_SIGNATURES,
-} from "./client-signatures.ts";
+  CLIENT_METHODS,
+} from "./client-methods.ts";
 import type { ClientTransport } from "./connections/client-transport.ts";
 import type { NodeConnections } from "./connections/node-connections.ts";
 import type { DocumentClient } from "./documents/document-client.ts";
@@ -76,26 +76,10 @@ export function createRemoteClient(parts: RemoteClientParts, clusterId: string):
   return new RemoteClient(parts, clusterId);
 }
 
-/** The methods that always return a promise. */
-const ARGUMENTS = {
-  issueTicket: 1,
-  revokeTicket: 2,
-  rotateSecret: 2,
-  joinTicket: 1,
-  observe: 1,
-  listNodes: 1,
-  activity: 1,
-  checkState: 1,
-  lease: 1,
-} as const;
-
 class RemoteClient extends TextCalls {
   static {
-    limitArguments(
-      this.prototype as Omit<RemoteClient, keyof TextCalls>,
-      { ...ARGUMENTS, backup: 2, describeBackups: 1, requestBackup: 2, resumeWrites: 1 },
-      { namespace: 1 },
-    );
+    const own = this.prototype as Omit<RemoteClient, keyof TextCalls>;
+    publicClass(CLIENT_METHODS, own, (client: RemoteClient) => client.methodScope);
   }
 
   readonly store: LargeValueStore;
@@ -130,16 +114,14 @@ class RemoteClient extends TextCalls {
     this.sql = checkedSql(new RemoteSqlStore(parts.driver), tracer);
     this.log = checkedLog(parts.log, tracer);
     this.cluster = checkedCluster(new RemoteClusterController(parts.driver), tracer);
-    this.traceCalls(keyspace, ARGUMENTS);
+    this.traceCalls(keyspace);
   }
 
   async issueTicket(options: IssueTicketOptions & CallOptions): Promise<string> {
-    CLIENT_SIGNATURES.issueTicket(options);
     return this.#driver.call(issueTicketRequest(options), options);
   }
 
   async revokeTicket(ticket: string, options?: CallOptions): Promise<number> {
-    CLIENT_SIGNATURES.revokeTicket(ticket, options);
     return this.#parts.pipeline.runSubRequests(options, async (subOptions) => {
       const revokedCount = await this.#driver.call(revokeTicketRequest(ticket), subOptions);
       const key = shareKeyOf(ticket);
@@ -149,7 +131,6 @@ class RemoteClient extends TextCalls {
   }
 
   async rotateSecret(step: RotateSecretOptions, options?: CallOptions): Promise<SecretRotationStatus> {
-    CLIENT_SIGNATURES.rotateSecret(step, options);
     return this.#driver.call(rotateSecretRequest(step), options);
   }
 
@@ -166,12 +147,10 @@ class RemoteClient extends TextCalls {
   }
 
   async joinTicket(options?: CallOptions): Promise<string> {
-    CLIENT_SIGNATURES.joinTicket(options);
     return this.#driver.call({ kind: "joinTicket" }, options);
   }
 
   async observe(options?: CallOptions): Promise<NodeObservation> {
-    CLIENT_SIGNATURES.observe(options);
     return this.#driver.call({ kind: "observeLinks" }, options).catch((error: unknown) => {
       if (!isUnknownRequest(error)) throw error;
       return this.#driver.call({ kind: "observe" }, options);
@@ -179,17 +158,14 @@ class RemoteClient extends TextCalls {
   }
 
   async listNodes(options?: CallOptions): Promise<readonly RegisteredNode[]> {
-    CLIENT_SIGNATURES.listNodes(options);
     return this.#driver.call({ kind: "listNodes" }, options);
   }
 
   async activity(options?: CallOptions): Promise<NodeActivity> {
-    CLIENT_SIGNATURES.activity(options);
     return this.#driver.call({ kind: "activity" }, options);
   }
 
   async checkState(options?: CallOptions & { readonly withDetails?: boolean }): Promise<StateCheck> {
-    CLIENT_SIGNATURES.checkState(options);
     const check = await this.#driver.call({ kind: "checkState" }, options);
     if (options?.withDetails !== true) return check;
     // The result omits the details whose request the node does not know.
@@ -224,7 +200,7 @@ class RemoteClient extends TextCalls {
   }
 
   async #writeBackup(path: string, options: BackupOptions | undefined): Promise<void> {
-    CLIENT_SIGNATURES.backup(options);
+    BACKUP_OPTIONS.check(options);
     const { writeFile } = this.#parts;
     if (writeFile === undefined) {
       throw new AspenError(
@@ -238,7 +214,7 @@ class RemoteClient extends TextCalls {
   }
 
   async *#backupBytes(options: BackupOptions | undefined): AsyncGenerator<Uint8Array, void> {
-    CLIENT_SIGNATURES.backup(options);
+    BACKUP_OPTIONS.check(options);
     yield* readRemoteBackup(this.#parts.streams, options ?? {});
   }
 

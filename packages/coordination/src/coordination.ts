@@ -1,6 +1,6 @@
 import { loadOnDemand } from "#platform/on-demand";
 import type { KeyValueStore } from "@aspenjs/kv";
-import { assertNoSurplus, limitArguments } from "@aspenjs/kv/internal";
+import { assertNoSurplus } from "@aspenjs/kv/internal";
 import type { Queue, QueueOptions, Transaction, TransactOptions } from "@aspenjs/queue";
 import { createQueue, loadQueueCode, transact } from "@aspenjs/queue/client/internal";
 import {
@@ -10,6 +10,7 @@ import {
   type RateLimitOptions,
   type WaitOptions,
 } from "@aspenjs/store-kit";
+import { publicObject, sync } from "@aspenjs/store-kit/internal";
 import { acrossEpochs, Context, refusalOfOptions } from "@aspenjs/store-kit/internal/primitives";
 import { type Barrier, barrier, type BarrierOptions } from "./locks/barrier.ts";
 import type { Claimants } from "./locks/claimants.ts";
@@ -28,6 +29,17 @@ import {
   type SequenceOptions,
 } from "./numbers/counter.ts";
 import { createRateLimit, type RateLimit } from "./numbers/rate-limit.ts";
+import {
+  BARRIER_METHODS,
+  COUNTER_METHODS,
+  ELECTION_METHODS,
+  PARTITIONS_METHODS,
+  PRIMITIVES_METHODS,
+  RATE_LIMIT_METHODS,
+  SEMAPHORE_METHODS,
+  SEQUENCE_METHODS,
+  SERVICE_METHODS,
+} from "./primitive-methods.ts";
 import { createTopic, type Topic, type TopicOptions } from "./topics/topic.ts";
 import { WeakValues } from "./weak-values.ts";
 
@@ -133,22 +145,8 @@ export function clientPrimitives(store: KeyValueStore): Primitives & Pick<Client
     return namespace as ClientNamespace;
   };
   const namespace = (name: string): ClientNamespace => extend(createNamespace(store, name));
-  const all = { ...primitives, namespace };
-  return limitArguments(all as Pick<typeof all, "namespace">, {}, { namespace: 1 }) as typeof all;
+  return Object.assign(publicObject({ namespace: sync(1) }, { namespace }), primitives);
 }
-
-const FACTORY_ARGUMENTS = {
-  semaphore: 2,
-  election: 1,
-  barrier: 2,
-  service: 1,
-  partitions: 2,
-  counter: 2,
-  topic: 2,
-  sequence: 2,
-  rateLimit: 2,
-  queue: 2,
-} as const;
 
 function primitivesOf(context: Context): Primitives {
   const lasting = <Given extends unknown[], Made extends object>(
@@ -162,56 +160,27 @@ function primitivesOf(context: Context): Primitives {
       withLock(context.current, name, options, work),
     inspectLock: (name, options) => inspectLock(context.current, name, options),
     semaphore: (name, options) =>
-      limitArguments(
-        lasting(semaphore, name, options),
-        { acquire: 1, tryAcquire: 1, setLimit: 2, claimants: 1 },
-        {},
-        context.invoker("semaphore"),
-      ),
+      publicObject(SEMAPHORE_METHODS, lasting(semaphore, name, options), context.methodScope("semaphore")),
     election: <Value>(name: string) =>
-      limitArguments(
-        lasting(election<Value>, name),
-        { lead: 3, campaign: 2, leader: 1 },
-        { observe: 1 },
-        context.invoker("election"),
-      ),
+      publicObject(ELECTION_METHODS, lasting(election<Value>, name), context.methodScope("election")),
     barrier: (name, options) =>
-      limitArguments(lasting(barrier, name, options), { arrive: 1 }, {}, context.invoker("barrier")),
+      publicObject(BARRIER_METHODS, lasting(barrier, name, options), context.methodScope("barrier")),
     service: <Value>(name: string) =>
-      limitArguments(lasting(service<Value>, name), { register: 3, instances: 1 }, {}, context.invoker("service")),
+      publicObject(SERVICE_METHODS, lasting(service<Value>, name), context.methodScope("service")),
     partitions: (name, options) =>
-      limitArguments(lasting(partitions, name, options), { run: 2 }, {}, context.invoker("partitions")),
+      publicObject(PARTITIONS_METHODS, lasting(partitions, name, options), context.methodScope("partitions")),
     counter(name: string, options?: CounterOptions | number) {
-      // A number in place of the options is either the index that `Array.map` passes, or a mistake of the caller.
-      if (typeof options === "number") {
-        assertNoSurplus<(name: string) => unknown>("counter without options", 1, arguments, this);
-      }
-      const given = typeof options === "number" ? undefined : (options ?? undefined);
-      const counter = lasting(createCounter, name, given);
-      return limitArguments(
-        counter,
-        { add: 2, addWithTtl: 2, get: 1, ttl: 1, reset: 1 },
-        {},
-        context.invoker("counter"),
-      );
+      // A number in place of the options is the index that `Array.map` passes.
+      const counter = lasting(createCounter, name, typeof options === "number" ? undefined : options);
+      return publicObject(COUNTER_METHODS, counter, context.methodScope("counter"));
     },
     sequence: (name, options) =>
-      limitArguments(lasting(createSequence, name, options), { next: 1 }, {}, context.invoker("sequence")),
+      publicObject(SEQUENCE_METHODS, lasting(createSequence, name, options), context.methodScope("sequence")),
     rateLimit: (name, options) =>
-      limitArguments(
-        lasting(createRateLimit, name, options),
-        { take: 2, peek: 2, reset: 2 },
-        {},
-        context.invoker("rateLimit"),
-      ),
+      publicObject(RATE_LIMIT_METHODS, lasting(createRateLimit, name, options), context.methodScope("rateLimit")),
     topic: (name, options) => lasting(createTopic, name, options),
     queue: <Job, Result>(name: string, options?: QueueOptions<Job>) => lasting(createQueue<Job, Result>, name, options),
     transact: (run, options) => context.keyspace.beforeClose(transact(context.current, run, options)),
   };
-  return limitArguments(
-    primitives,
-    { lock: 2, tryLock: 2, withLock: 3, inspectLock: 2, transact: 2 },
-    FACTORY_ARGUMENTS,
-    context.invoker(),
-  );
+  return publicObject(PRIMITIVES_METHODS, primitives, context.methodScope());
 }

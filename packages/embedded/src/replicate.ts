@@ -1,6 +1,7 @@
-import { assertNoSurplus, limitArguments } from "@aspenjs/kv/internal";
+import { assertNoSurplus } from "@aspenjs/kv/internal";
 import type { Machine, Replicated, ReplicateOptions } from "@aspenjs/replicate";
 import { outsideContext } from "@aspenjs/runtime/internal";
+import { publicClass, sync, untimed } from "@aspenjs/store-kit/internal";
 
 /**
  * Replicates a state machine of your own between the instances of a program. Resolves when this node is up to date and
@@ -15,5 +16,8 @@ export async function replicate<State, Command, Result = undefined>(
 ): Promise<Replicated<State, Command, Result>> {
   assertNoSurplus<typeof replicate>("replicate", 2, arguments);
   const loaded = await outsideContext(() => import("@aspenjs/replicate"));
-  return limitArguments(await loaded.replicate(machine, options), { submit: 2, read: 2 }, { readLocal: 1, changes: 2 });
+  const replicated = await loaded.replicate(machine, options);
+  // The table is applied here and to the instance, so that `@aspenjs/replicate` alone does not depend on `store-kit`.
+  publicClass({ submit: untimed(2), read: untimed(2), readLocal: sync(1), changes: sync(2) }, replicated);
+  return replicated;
 }

@@ -7,13 +7,14 @@ export { assertKnownOptions, COMMON_OPTIONS } from "./arguments/known-options.ts
 export { isFields } from "./arguments/shapes.ts";
 export { CALL_FIELDS, options, signature, wrongCall, type Signature } from "./arguments/signature.ts";
 export {
+  LARGE_VALUE_METHODS,
   READ_FIELDS,
   requestSignature,
   SCAN_FIELDS,
   SCAN_TOPICS,
-  STORE_SIGNATURES,
-} from "./arguments/store-signatures.ts";
-export { assertNoSurplus, limitArguments, STORE_ARGUMENTS, type Invoker } from "./arguments/surplus.ts";
+  STORE_METHODS,
+} from "./arguments/store-methods.ts";
+export { assertNoSurplus, type ParameterCount } from "./arguments/surplus.ts";
 export { BLOB_SHARE_PREFIX, encodeValueBlob, VALUE_BLOB_START, withValueBlob } from "./blobs/blob-reference.ts";
 export { blobReaderOf, withWholeValues, type ReadBlob } from "./blobs/whole-values.ts";
 export { ASK_NEAREST } from "./call-options.ts";

@@ -1,6 +1,7 @@
 import { loadOnDemand } from "#platform/on-demand";
-import { limitArguments } from "@aspenjs/kv/internal";
+import { keepUnproxied } from "@aspenjs/runtime/internal";
 import type { WaitOptions } from "@aspenjs/store-kit";
+import { publicObject } from "@aspenjs/store-kit/internal";
 import {
   AnySignal,
   assertWaitOptions,
@@ -12,33 +13,12 @@ import {
 import { addOne } from "./calls/add-groups.ts";
 import { addMany } from "./calls/add-many.ts";
 import { type Concern, CONCERNS, enter, inOrder, isFree, isInWaitQueue, orderOf } from "./calls/queue-order.ts";
+import { DEAD_METHODS, QUEUE_METHODS } from "./queue-methods.ts";
 import { QueueHandle, QueueParts, type AnyQueue } from "./queue-parts.ts";
 import type { AsJson, Queue, QueueCounts, QueueOptions, WorkOptions } from "./queue.ts";
 import { definitionOf } from "./schedules/definition.ts";
 import { startWorker } from "./worker/worker.ts";
 import type * as OnDemand from "./on-demand.ts";
-
-const QUEUE_ARGUMENTS = {
-  get: 2,
-  result: 2,
-  list: 2,
-  count: 2,
-  counts: 1,
-  workers: 1,
-  isPaused: 1,
-  untilEmpty: 1,
-  add: 2,
-  addMany: 2,
-  remove: 2,
-  cancel: 2,
-  wake: 2,
-  clear: 1,
-  pause: 1,
-  resume: 1,
-  schedule: 3,
-  unschedule: 2,
-  schedules: 1,
-} as const;
 
 /** Makes a page download the code that it would otherwise load at the first call that needs it. */
 export function loadQueueCode(): Promise<unknown> {
@@ -110,9 +90,9 @@ export function createQueue<Job, Result>(
     unschedule: onDemand((code) => code.removeSchedule, CONCERNS.changeSchedule),
     schedules: onDemand((code) => code.listSchedules, CONCERNS.readSchedules),
   };
-  const queue = Object.assign(new QueueHandle(parts), members);
-  limitArguments(queue.dead, { list: 1, retry: 2, retryAll: 1, remove: 2 }, {}, context.invoker("queue.dead", name));
-  return limitArguments(queue, QUEUE_ARGUMENTS, { work: 2 }, context.invoker("queue", name));
+  const dead = publicObject(DEAD_METHODS, members.dead, context.methodScope("queue.dead", name));
+  const methods = publicObject<Queue<Job, Result>>(QUEUE_METHODS, members, context.methodScope("queue", name));
+  return keepUnproxied(Object.assign(new QueueHandle(parts), methods, { dead }));
 }
 
 /** The deadline and the span begin with the wait and not with the call, because a job handler puts it off or replays it. */

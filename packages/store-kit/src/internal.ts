@@ -20,3 +20,12 @@ export { deleteInSteps } from "./convenience/delete-prefix.ts";
 export { frozenMap } from "./subscriptions/frozen-map.ts";
 export { Notifier } from "./subscriptions/notifier.ts";
 export { TextCalls } from "./views/view.ts";
+export {
+  publicClass,
+  publicObject,
+  sync,
+  timed,
+  untimed,
+  type Method,
+  type MethodTable,
+} from "./methods/method-table.ts";

@@ -1,10 +1,10 @@
 import type { LargeValueStore } from "@aspenjs/kv";
-import { limitArguments, STORE_ARGUMENTS, STORE_SIGNATURES } from "@aspenjs/kv/internal";
-import type { Tracer } from "@aspenjs/store-kit/internal";
+import { LARGE_VALUE_METHODS, STORE_METHODS } from "@aspenjs/kv/internal";
+import { publicObject, type Tracer } from "@aspenjs/store-kit/internal";
 
 type Method = (first: unknown, second: unknown) => Promise<unknown>;
 
-const ARGUMENTS = { ...STORE_ARGUMENTS, putStream: 2, getStream: 2, readBlob: 2, clusterTime: 1 } as const;
+const METHODS = { ...STORE_METHODS, ...LARGE_VALUE_METHODS };
 
 /**
  * Returns the store that a program gets, which checks the shape of all arguments, and the one for views and primitives,
@@ -15,8 +15,7 @@ export function createStores(
   requests: LargeValueStore,
   tracer?: Tracer,
 ): Record<"checked" | "unchecked", LargeValueStore> {
-  const checked = checkedStore(requests);
-  tracer?.instrument(checked, [...Object.keys(STORE_ARGUMENTS), "putStream", "getStream"]);
+  const checked = publicObject(METHODS, requests, { tracer });
   const methods = checked as unknown as Record<string, Method>;
   const unchecked = Object.entries(methods).map(([name, original]): [string, Method] => {
     const method = requests[name as keyof LargeValueStore] as Method;
@@ -29,21 +28,4 @@ export function createStores(
     ];
   });
   return { checked, unchecked: Object.fromEntries(unchecked) as unknown as LargeValueStore };
-}
-
-function checkedStore(requests: LargeValueStore): LargeValueStore {
-  const methods: Record<string, Method> = {};
-  for (const [name, check] of Object.entries(STORE_SIGNATURES)) {
-    const method = requests[name as keyof LargeValueStore] as Method;
-    // The function is not `async`, because each extra promise measurably slows a call.
-    methods[name] = (first, second) => {
-      try {
-        check(first, second);
-        return method.call(requests, first, second);
-      } catch (error) {
-        return Promise.reject(error);
-      }
-    };
-  }
-  return limitArguments(methods as unknown as LargeValueStore, ARGUMENTS);
 }

@@ -24,8 +24,6 @@ const NO_SDK =
   "tracing is on, but no spans are made until an OpenTelemetry SDK is registered; call register() of its tracer " +
   "provider, or give enableOpenTelemetrySetup: true to Sentry.init";
 
-type Method = (this: unknown, ...given: unknown[]) => Promise<unknown>;
-
 export class ClientTracer implements Tracer {
   readonly #logger: Logger;
   readonly #clientId: string;
@@ -46,18 +44,6 @@ export class ClientTracer implements Tracer {
     const name = collection === undefined ? operation : `${operation} ${collection}`;
     const span = this.#guard(() => startSpan(sdk, name, { kind: SPAN_KINDS.client, attributes }, parent));
     return span === undefined ? call() : this.#endAfter(span, parent, call);
-  }
-
-  instrument(target: object, methods: readonly string[], where?: { group?: string; prefix?: string }): void {
-    const traced = this.call.bind(this);
-    for (const name of methods) {
-      const method = Reflect.get(target, name) as Method;
-      const what = { operation: where?.group === undefined ? name : `${where.group}.${name}`, prefix: where?.prefix };
-      const value: Method = function (...given) {
-        return traced(what, () => method.apply(this, given));
-      };
-      Object.defineProperty(target, name, { value, writable: true, configurable: true });
-    }
   }
 
   send<Value>(queue: string, batchCount: number | undefined, call: () => Promise<Value>): Promise<Value> {

@@ -2,7 +2,7 @@ import type { Compare, Revision } from "@aspenjs/kv";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
 import { abandonedError, bindToContext, isError, keepUnproxied, onAbort } from "@aspenjs/runtime/internal";
 import type { Lease } from "@aspenjs/store-kit";
-import { isClusterReplaced } from "@aspenjs/store-kit/internal";
+import { isClusterReplaced, type Tracer } from "@aspenjs/store-kit/internal";
 import {
   AnySignal,
   type Context,
@@ -82,6 +82,7 @@ export class LockHandle implements Hold {
   #cancelWatchTimer: CancelTimer | undefined;
   #onEnded: (() => void) | undefined;
   #released: Promise<void> | undefined;
+  #trace: ((release: () => Promise<void>) => Promise<void>) | undefined;
 
   constructor(context: Context, grant: Grant) {
     const { key, token, lease, seenAt } = grant;
@@ -130,7 +131,16 @@ export class LockHandle implements Hold {
     return this.isHeld ? new Promise((resolve) => (this.#onEnded = resolve)) : Promise.resolve();
   }
 
+  /** Gives each later call of `release` a span. @param prefix the namespace of the lock */
+  traceRelease(tracer: Tracer, prefix: string | undefined): void {
+    this.#trace = (release) => tracer.call({ operation: "release", prefix }, release);
+  }
+
   release(...given: unknown[]): Promise<void> {
+    return this.#trace?.(() => this.#releaseOnce(given)) ?? this.#releaseOnce(given);
+  }
+
+  #releaseOnce(given: readonly unknown[]): Promise<void> {
     const refusal = refusalOfOptions("release", given);
     if (refusal !== undefined) return refusal;
     // Reading `isAlive` checks the lease against the clock, so a holder whose process was paused learns of its loss

@@ -1,4 +1,3 @@
-import { limitArguments } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { bindToContext } from "@aspenjs/runtime/internal";
 import {
@@ -9,6 +8,7 @@ import {
   type MirrorOptions,
   type WaitOptions,
 } from "@aspenjs/store-kit";
+import { publicObject, timed } from "@aspenjs/store-kit/internal";
 import { assertWaitOptions, type Context, escapeName, refusalOfOptions } from "@aspenjs/store-kit/internal/primitives";
 import { type BackgroundOptions, report } from "../report.ts";
 import { Presence } from "./presence.ts";
@@ -60,12 +60,8 @@ export function service<Value>(context: Context, name: string): Service<Value> {
         assertWaitOptions(how);
         return presence.update(codec.encode(next), how?.signal);
       };
-      return limitArguments(
-        { id, update, close, [Symbol.asyncDispose]: close },
-        { update: 2 },
-        {},
-        context.invoker("service"),
-      );
+      const registration = { id, update, close, [Symbol.asyncDispose]: close };
+      return publicObject({ update: timed(2) }, registration, context.methodScope("service"));
     },
     instances: async (options) => openMirror(createNamespace(context.store, prefix.slice(0, -1)), codec, "", options),
   };

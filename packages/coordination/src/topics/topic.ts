@@ -3,9 +3,9 @@
  * applies each write once, and a watch reports each revision once and in order, so messages also arrive once and in
  * order.
  */
-import { limitArguments } from "@aspenjs/kv/internal";
 import { abandonedError, onAbort } from "@aspenjs/runtime/internal";
 import { json, type Codec, type IterablePromise, type WaitOptions } from "@aspenjs/store-kit";
+import { publicObject, timed } from "@aspenjs/store-kit/internal";
 import {
   assertCodec,
   assertOptions,
@@ -63,5 +63,6 @@ export function createTopic<Message>(
     },
     subscribe: (options) => subscribe(context, key, codec, options),
   };
-  return limitArguments(topic, { publish: 2, subscribe: 1 }, {}, context.invoker("topic"));
+  const table = { publish: timed(2), subscribe: timed(1, { isLasting: true }) };
+  return publicObject(table, topic, context.methodScope("topic"));
 }

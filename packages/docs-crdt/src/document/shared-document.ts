@@ -1,8 +1,9 @@
-import { assertKnownOptions, limitArguments } from "@aspenjs/kv/internal";
+import { assertKnownOptions } from "@aspenjs/kv/internal";
 import type { PeerAddress } from "@aspenjs/ports";
 import { SigningKey } from "@aspenjs/protocol";
 import { AspenError } from "@aspenjs/runtime";
 import { textByteLength, unlessAborted } from "@aspenjs/runtime/internal";
+import { publicClass, sync, untimed } from "@aspenjs/store-kit/internal";
 import { US_PER_MS, type EntryRefusal } from "../entries/entry-check.ts";
 import { ALL_IDS } from "../entries/entry-id.ts";
 import { signEntry, type Entry, type EntryContent, type SignedEntry } from "../entries/entry.ts";
@@ -81,21 +82,25 @@ type BlobContent = Extract<EntryContent, { readonly kind: "blob" }>;
 /** A replica of a document. It can be changed at any time, and equals the other replicas after synchronizing. */
 export class SharedDocument {
   static {
-    limitArguments(
-      this.prototype as Omit<SharedDocument, "writeAt">,
+    publicClass(
       {
-        put: 2,
-        delete: 1,
-        deletePrefix: 1,
-        write: 1,
-        read: 1,
-        readText: 1,
-        waitForContent: 2,
-        revoke: 2,
-        revokeTicket: 1,
-        copyTo: 1,
+        get: sync(1),
+        list: sync(1),
+        entries: sync(1),
+        changes: sync(1),
+        createTicket: sync(1),
+        put: untimed(2),
+        delete: untimed(1),
+        deletePrefix: untimed(1),
+        write: untimed(1),
+        read: untimed(1),
+        readText: untimed(1),
+        waitForContent: untimed(2),
+        revoke: untimed(2),
+        revokeTicket: untimed(1),
+        copyTo: untimed(1),
       },
-      { get: 1, list: 1, entries: 1, changes: 1, createTicket: 1 },
+      this.prototype as Omit<SharedDocument, "writeAt">,
     );
   }
 

@@ -4,11 +4,11 @@
  */
 import { DocumentSync, type SharedDocument } from "@aspenjs/docs-crdt";
 import { News } from "@aspenjs/docs-crdt/internal";
-import { assertKnownOptions, limitArguments } from "@aspenjs/kv/internal";
+import { assertKnownOptions } from "@aspenjs/kv/internal";
 import type { PeerAddress, PeerEvent, PeerId, Transport } from "@aspenjs/ports";
 import { AspenError, type CancelTimer, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { unlessAborted } from "@aspenjs/runtime/internal";
-import { Notifier } from "@aspenjs/store-kit/internal";
+import { Notifier, publicClass, untimed } from "@aspenjs/store-kit/internal";
 import { limits } from "../limits.ts";
 import { Alarm } from "./alarm.ts";
 import { connectToAny } from "./connect-to-any.ts";
@@ -43,7 +43,7 @@ type ErrorState = Extract<SyncState, { readonly error: AspenError }>;
 
 export class RunningSync implements SyncHandle {
   static {
-    limitArguments(this.prototype, { whenSynced: 1 });
+    publicClass({ whenSynced: untimed(1) }, this.prototype);
   }
 
   readonly subscribe: SyncHandle["subscribe"];

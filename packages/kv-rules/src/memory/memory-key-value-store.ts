@@ -33,17 +33,21 @@ import {
   assertWriteCommand,
   encodeContinuation,
   hasDates,
-  limitArguments,
   scanQuery,
-  STORE_ARGUMENTS,
-  STORE_SIGNATURES,
+  STORE_METHODS,
   withDurations,
   WRITE_LEVEL_MAX,
   writeRefusalError,
 } from "@aspenjs/kv/internal";
 import type { Clock } from "@aspenjs/runtime";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
-import { environmentOf, plainEnvironment, setEnvironment, tellEnvironment } from "@aspenjs/store-kit/internal";
+import {
+  environmentOf,
+  plainEnvironment,
+  publicClass,
+  setEnvironment,
+  tellEnvironment,
+} from "@aspenjs/store-kit/internal";
 import type { ChangeContext } from "../commands/key-changes.ts";
 import { writeLevelEntry } from "../commands/raise-write-level.ts";
 import { applyWrite } from "../commands/write-interpreter.ts";
@@ -81,7 +85,7 @@ export function createMemoryKeyValueStore(options: MemoryKeyValueStoreOptions = 
  */
 class MemoryKeyValueStore implements KeyValueStore {
   static {
-    limitArguments(this.prototype, STORE_ARGUMENTS);
+    publicClass(STORE_METHODS, this.prototype);
   }
 
   readonly #table = new MemoryTable([writeLevelEntry(WRITE_LEVEL_MAX)]);
@@ -99,7 +103,6 @@ class MemoryKeyValueStore implements KeyValueStore {
   }
 
   async write<Command extends WriteCommand>(command: Command, options?: CallOptions): Promise<WriteResultOf<Command>> {
-    STORE_SIGNATURES.write(command, options);
     tellEnvironment(environmentOf(this), command, options);
     throwIfAborted(options?.signal);
     assertWriteCommand(command);
@@ -112,7 +115,6 @@ class MemoryKeyValueStore implements KeyValueStore {
   }
 
   async get(request: GetRequest, options?: CallOptions): Promise<GetResult> {
-    STORE_SIGNATURES.get(request, options);
     throwIfAborted(options?.signal);
     assertReadOptions(request);
     assertUserKey(request.key);
@@ -121,7 +123,6 @@ class MemoryKeyValueStore implements KeyValueStore {
   }
 
   async getMulti(request: GetMultiRequest, options?: CallOptions): Promise<GetMultiResult> {
-    STORE_SIGNATURES.getMulti(request, options);
     throwIfAborted(options?.signal);
     assertReadOptions(request);
     assertReadKeys(request.keys);
@@ -132,7 +133,6 @@ class MemoryKeyValueStore implements KeyValueStore {
   }
 
   async scan(request: ScanRequest, options?: CallOptions): Promise<ScanResult> {
-    STORE_SIGNATURES.scan(request, options);
     throwIfAborted(options?.signal);
     const query = scanQuery(request);
     this.#catchUp();
@@ -144,7 +144,6 @@ class MemoryKeyValueStore implements KeyValueStore {
   }
 
   async keepLeaseAlive(leaseId: LeaseId, options?: CallOptions): Promise<LeaseStatus> {
-    STORE_SIGNATURES.keepLeaseAlive(leaseId, options);
     throwIfAborted(options?.signal);
     assertLeaseId(leaseId);
     this.#catchUp();
@@ -155,7 +154,6 @@ class MemoryKeyValueStore implements KeyValueStore {
   }
 
   async getLease(request: GetLeaseRequest, options?: CallOptions): Promise<GetLeaseResult> {
-    STORE_SIGNATURES.getLease(request, options);
     throwIfAborted(options?.signal);
     const { leaseId, keysLimit = 0 } = request;
     assertReadOptions(request);
@@ -172,7 +170,6 @@ class MemoryKeyValueStore implements KeyValueStore {
   }
 
   async listLeases(request: ListLeasesRequest = {}, options?: CallOptions): Promise<ListLeasesResult> {
-    STORE_SIGNATURES.listLeases(request, options);
     throwIfAborted(options?.signal);
     const { after = 0, limit = limits.scanLimitDefault } = request;
     assertReadOptions(request);
@@ -184,7 +181,6 @@ class MemoryKeyValueStore implements KeyValueStore {
   }
 
   async watch(request: WatchRequest, options?: CallOptions): Promise<Watch> {
-    STORE_SIGNATURES.watch(request, options);
     throwIfAborted(options?.signal);
     assertWatchRequest(request);
     this.#catchUp();

@@ -2,7 +2,7 @@ import type { ReadOptions } from "../reads/read.ts";
 import { CONDITION, HISTORY, NO_LIFETIME, PAGING, request, SELECTION, type FieldShapes } from "./ignored-fields.ts";
 import * as is from "./shapes.ts";
 import { signature } from "./signature.ts";
-import { callOptions, READ_FIELDS, requestSignature, source, TRANSFER_FIELDS } from "./store-signatures.ts";
+import { callOptions, READ_FIELDS, requestSignature, source, TRANSFER_FIELDS } from "./store-methods.ts";
 
 /** The building blocks with which other packages check the argument types of their own methods at run time. */
 export const argumentChecks = {

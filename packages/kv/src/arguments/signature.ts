@@ -1,29 +1,39 @@
 import { AspenError } from "@aspenjs/runtime";
 import * as is from "./shapes.ts";
 
-/** Checks the arguments of one method, which has at most four. @throws AspenError `invalid_request` */
-export type Signature = ((first?: unknown, second?: unknown, third?: unknown, fourth?: unknown) => void) & {
-  readonly parameterCount?: number;
-};
+/** The parameters of one method, which has at most four. It can serve as a row of a table of methods. */
+export interface Signature<Count = number> {
+  readonly parameterCount: Count;
+  /** @throws AspenError `invalid_request` */
+  readonly check: (first?: unknown, second?: unknown, third?: unknown, fourth?: unknown) => void;
+}
+
+/** The number of members of the union `Names`, which the compiler finds by removing one member after the other. */
+type CountOf<Names, Counted extends unknown[] = [], Name = Names> = [Names] extends [never]
+  ? Counted["length"]
+  : Name extends unknown
+    ? CountOf<Exclude<Names, Name>, [...Counted, Name]>
+    : never;
 
 /**
- * Builds the function that checks the arguments of one method.
+ * Describes the parameters of one method.
  * @param example a correct call, which every error message shows; if it is a function, it gets the first argument
  * @param parameters the name and the shape of each parameter, in order
  */
-export function signature(
+export function signature<Name extends string>(
   example: string | ((first: unknown) => string),
-  parameters: Readonly<Record<string, is.Shape>>,
-): Signature {
+  parameters: Readonly<Record<Name, is.Shape>>,
+): Signature<CountOf<Name>> {
   const names = Object.keys(parameters);
-  const [one = is.anything, two = is.anything, three = is.anything, four = is.anything] = Object.values(parameters);
-  const check: Signature = (first, second, third, fourth) => {
+  const shapes = Object.values<is.Shape>(parameters);
+  const [one = is.anything, two = is.anything, three = is.anything, four = is.anything] = shapes;
+  const check: Signature["check"] = (first, second, third, fourth) => {
     const problem = one(first) ?? two(second) ?? three(third) ?? four(fourth);
     if (problem === undefined) return;
     const name = names[[one(first), two(second), three(third), problem].findIndex((found) => found !== undefined)];
     throw wrongCall(`${name}${problem}`, typeof example === "string" ? example : example(first));
   };
-  return Object.assign(check, { parameterCount: names.length });
+  return { parameterCount: names.length as CountOf<Name>, check };
 }
 
 export function wrongCall(problem: string, example: string): AspenError {

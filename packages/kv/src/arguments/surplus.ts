@@ -7,7 +7,6 @@
  * type of the function.
  */
 import { AspenError } from "@aspenjs/runtime";
-import { keepUnproxied } from "@aspenjs/runtime/internal";
 
 /** The parameter lists of up to four overloads. `Parameters` would give only the last one. */
 type ParameterLists<Callable> = Callable extends {
@@ -22,25 +21,7 @@ type ParameterLists<Callable> = Callable extends {
 type Largest<Count> = 4 extends Count ? 4 : 3 extends Count ? 3 : 2 extends Count ? 2 : 1 extends Count ? 1 : Count;
 
 /** The number of parameters of the longest overload, including optional ones. */
-type ParameterCount<Callable> = Largest<Required<ParameterLists<Callable>>["length"]>;
-
-/** Programs pass these methods to other code, which calls them with arguments of its own, so they need no count. */
-type PassedAsCallback = "close" | "subscribe";
-
-/** The names of the methods that need a count: those that take arguments and are not optional. */
-type MethodName<Target> = {
-  [Name in keyof Target & string]: undefined extends Target[Name]
-    ? never
-    : [ParameterCount<Target[Name]>] extends [0]
-      ? never
-      : Exclude<Name, PassedAsCallback>;
-}[keyof Target & string];
-
-type Counts<Target, Names extends keyof Target> = { readonly [Name in Names]: ParameterCount<Target[Name]> };
-type Method = (this: unknown, ...given: unknown[]) => unknown;
-
-/** Calls a method for its caller, perhaps with other arguments. The method gets no `this`. */
-export type Invoker = (method: Method, given: unknown[], name: string, parameterCount: number) => unknown;
+export type ParameterCount<Callable> = Largest<Required<ParameterLists<Callable>>["length"]>;
 
 /**
  * Refuses more arguments than the function `Callable` has parameters. The type argument is required.
@@ -79,51 +60,3 @@ function isCallback(given: ArrayLike<unknown>, receiver: unknown): boolean {
   if (given.length === 2) return receiver === undefined && typeof key === "number";
   return Array.isArray(all) ? all[key as number] === value : (all instanceof Map || all instanceof Set) && all.has(key);
 }
-
-/**
- * Wraps the methods of an object or a prototype so that they refuse surplus arguments, and calls `keepUnproxied` on it.
- * A wrong or missing count does not compile. To skip inherited or internal methods, `Omit` them from the target's type.
- * @param rejecting the parameter counts of the methods that return a promise
- * @param throwing the parameter counts of the other methods
- * @param invoke makes the calls of the methods that return a promise, which saves a second wrapper around each
- */
-export function limitArguments<
-  Target extends object,
-  Rejecting extends keyof Target = never,
-  Throwing extends keyof Target = never,
->(
-  target: Target,
-  rejecting: Counts<Target, Rejecting> & NoInfer<Counts<Target, Exclude<MethodName<Target>, Rejecting | Throwing>>>,
-  throwing?: Counts<Target, Throwing>,
-  invoke?: Invoker,
-): Target;
-export function limitArguments(target: object, rejecting: object, throwing: object = {}, invoke?: Invoker): object {
-  const methods = target as Record<string, Method>;
-  for (const [name, count] of Object.entries<ParameterCount<Method>>({ ...rejecting, ...throwing })) {
-    const method = methods[name] as Method;
-    const value: Method = function (...given) {
-      try {
-        assertNoSurplus<Method>(name, count, given, this);
-      } catch (error) {
-        if (name in throwing) throw error;
-        const refusal = Promise.reject(error);
-        // The refusal is iterable too, because the results of `scan` and `watch` are also used in `for await`.
-        return Object.assign(refusal, { [Symbol.asyncIterator]: () => ({ next: () => refusal }) });
-      }
-      return invoke === undefined || name in throwing ? method.apply(this, given) : invoke(method, given, name, count);
-    };
-    Object.defineProperty(target, name, { value, writable: true, configurable: true });
-  }
-  return keepUnproxied(target);
-}
-
-export const STORE_ARGUMENTS = {
-  write: 2,
-  get: 2,
-  getMulti: 2,
-  scan: 2,
-  watch: 2,
-  keepLeaseAlive: 2,
-  getLease: 2,
-  listLeases: 2,
-} as const;

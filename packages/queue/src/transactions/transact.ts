@@ -9,7 +9,7 @@
  */
 import { loadOnDemand } from "#platform/on-demand";
 import type { Compare, TransactionOperation, TransactionResult } from "@aspenjs/kv";
-import { STORE_SIGNATURES } from "@aspenjs/kv/internal";
+import { STORE_METHODS } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import {
@@ -53,7 +53,7 @@ export async function transact<Value>(
   if (guard !== undefined && typeof guard?.key !== "string") {
     throw new AspenError("invalid_request", "the guard must be that of a lock, as in { guard: hold.guard }");
   }
-  if (guard !== undefined) STORE_SIGNATURES.write(transaction([], [guard]));
+  if (guard !== undefined) STORE_METHODS.write.check(transaction([], [guard]));
   const any = new AnySignal(options.signal, context.closing);
   const { signal } = any;
   const deadline = new TransactionDeadline(context.retryClock, deadlineMs, signal);

@@ -1,6 +1,7 @@
-import { computedLifetime, epochMsOf, limitArguments } from "@aspenjs/kv/internal";
+import { computedLifetime, epochMsOf } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { type Codec, json, namespacePrefix, text } from "@aspenjs/store-kit";
+import { publicClass, sync, untimed } from "@aspenjs/store-kit/internal";
 import {
   assertCodec,
   assertInteger,
@@ -23,10 +24,19 @@ export function viewOf(draft: Draft): Transaction {
 
 class TransactionView<Value> implements Transaction<Value> {
   static {
-    limitArguments(
+    publicClass(
+      {
+        get: untimed(1),
+        scan: untimed(2),
+        put: sync(3),
+        delete: sync(1),
+        add: sync(2),
+        enqueue: sync(3),
+        namespace: sync(1),
+        json: sync(0),
+        withCodec: sync(1),
+      },
       this.prototype,
-      { get: 1, scan: 2 },
-      { put: 3, delete: 1, add: 2, enqueue: 3, namespace: 1, json: 0, withCodec: 1 },
     );
   }
 

@@ -30,7 +30,7 @@ export function json(): Codec<JsonValue>;
 export function json<Value>(): Codec<Value>;
 export function json<Schema extends StandardSchema>(schema: Schema): Codec<StandardSchemaOutput<Schema>>;
 export function json(schema?: StandardSchema): Codec<unknown> {
-  VIEW_SIGNATURES.json(schema);
+  VIEW_SIGNATURES.json.check(schema);
   const codec = codecOf(schema, inOrder);
   SCHEMAS.set(codec, schema);
   return codec;

@@ -4,7 +4,7 @@ import { sameBytes } from "../codecs/codec.ts";
 import { decodeText } from "../codecs/text-codec.ts";
 import { isSameBytes, type ValueCoder } from "../views/value-coder.ts";
 import type { PutOptions } from "./short-forms.ts";
-import { callOptionsOf, lifetimeOf } from "./convenience-signatures.ts";
+import { callOptionsOf, lifetimeOf } from "./call-options.ts";
 
 /** Sets the key if it has the expected value, in whichever form that is stored. */
 export async function compareAndSwap<Value>(

@@ -1,5 +1,4 @@
 import type { CallOptions, ReadConsistency, ReadOptions, Revision } from "@aspenjs/kv";
-import { isFields } from "@aspenjs/kv/internal";
 import { valuesOnly } from "../pipeline/call.ts";
 import { getOptionsFor, scanOptionsFor } from "../codecs/borrowed-values.ts";
 import type { Mirror, MirrorOptions } from "../mirrors/mirror.ts";
@@ -27,7 +26,7 @@ import type {
   UpdateOptions,
   WatchOptions,
 } from "./short-forms.ts";
-import { callOptionsOf, lifetimeOf, CONVENIENCE_SIGNATURES } from "./convenience-signatures.ts";
+import { callOptionsOf, lifetimeOf } from "./call-options.ts";
 
 /**
  * Implements the calls that take a key instead of a request object, on the store and codec that a subclass provides.
@@ -40,34 +39,26 @@ export abstract class ConvenienceMethods<Value> implements ShortForms<Value> {
    * allocate one more promise. That matters when an embedded node's cache answers in a few microseconds.
    */
   get(key: string, options?: GetOptions): Promise<Value | undefined> {
-    try {
-      CONVENIENCE_SIGNATURES.get(key, options);
-      const coder = this.coder();
-      const consistency = options?.consistency ?? coder.consistency;
-      const plain = consistency === undefined ? { key } : { key, consistency };
-      const request = options?.fallback === undefined ? plain : { ...plain, fallback: options.fallback };
-      const call = callOptionsOf(options);
-      return Promise.resolve(coder.store.get(request, getOptionsFor(coder.codec, call))).then(({ entry }) => {
-        if (entry?.blob === undefined) return entry && coder.decode(key, entry.value);
-        return coder.entries([entry], call).then(([whole]) => whole?.value);
-      });
-    } catch (error) {
-      return Promise.reject(error);
-    }
+    const coder = this.coder();
+    const consistency = options?.consistency ?? coder.consistency;
+    const plain = consistency === undefined ? { key } : { key, consistency };
+    const request = options?.fallback === undefined ? plain : { ...plain, fallback: options.fallback };
+    const call = callOptionsOf(options);
+    return Promise.resolve(coder.store.get(request, getOptionsFor(coder.codec, call))).then(({ entry }) => {
+      if (entry?.blob === undefined) return entry && coder.decode(key, entry.value);
+      return coder.entries([entry], call).then(([whole]) => whole?.value);
+    });
   }
 
   async getMany(keys: readonly string[], options?: GetOptions): Promise<(Value | undefined)[]> {
-    CONVENIENCE_SIGNATURES.getMany(keys, options);
     return getMany(this.coder(), [...keys], withDefault(options ?? {}, this.coder().consistency));
   }
 
   async has(key: string, options?: CallOptions): Promise<boolean> {
-    CONVENIENCE_SIGNATURES.has(key, options);
     return (await headOf(this.coder().store, key, valuesOnly(options))) !== undefined;
   }
 
   async put(key: string, value: Value, options?: PutOptions): Promise<{ readonly revision: Revision }> {
-    CONVENIENCE_SIGNATURES.put(key, value, options);
     const coder = this.coder();
     const command = { kind: "set", key, value: coder.encode(key, value), ...lifetimeOf(coder.store, options) } as const;
     const { revision } = await coder.store.write(command, callOptionsOf(options));
@@ -75,23 +66,19 @@ export abstract class ConvenienceMethods<Value> implements ShortForms<Value> {
   }
 
   async ttl(key: string, options?: CallOptions): Promise<number | undefined> {
-    CONVENIENCE_SIGNATURES.ttl(key, options);
     return ttlOf(this.coder().keyspace, key, options);
   }
 
   async touch(key: string, options?: TouchOptions): Promise<boolean> {
-    CONVENIENCE_SIGNATURES.touch(key, options);
     return touch(this.coder().keyspace, key, options);
   }
 
   async count(prefix?: string, options?: CallOptions): Promise<number> {
-    CONVENIENCE_SIGNATURES.count(prefix, options);
     const range = { kind: "prefix", prefix: prefix ?? "" } as const;
     return (await this.coder().store.scan({ range, limit: 0 }, valuesOnly(options))).count;
   }
 
   async delete(key: string, options?: CallOptions): Promise<boolean> {
-    CONVENIENCE_SIGNATURES.delete(key, options);
     return (await this.coder().store.write({ kind: "delete", key }, options)).deletedCount > 0;
   }
 
@@ -100,7 +87,6 @@ export abstract class ConvenienceMethods<Value> implements ShortForms<Value> {
   }
 
   async compareAndSwap(key: string, expected: Value | undefined, value: Value, options?: PutOptions): Promise<boolean> {
-    CONVENIENCE_SIGNATURES.compareAndSwap(key, expected, value, options);
     return compareAndSwap(this.coder(), key, expected, value, options);
   }
 
@@ -137,7 +123,6 @@ export abstract class ConvenienceMethods<Value> implements ShortForms<Value> {
   ): Promise<Value>;
   update(key: string, change: ValueChange<Value>, options?: UpdateOptions): Promise<Value | undefined>;
   async update(key: string, change: ValueChange<Value>, options?: UpdateOptions): Promise<Value | undefined> {
-    CONVENIENCE_SIGNATURES.update(key, change, options);
     return this.coder().keyspace.beforeClose(update(this.coder(), key, change, options));
   }
 
@@ -147,7 +132,6 @@ export abstract class ConvenienceMethods<Value> implements ShortForms<Value> {
   }
 
   async #scan(prefix: string | undefined, options: ScanOptions | undefined): Promise<TypedEntry<Value>[]> {
-    CONVENIENCE_SIGNATURES.scan(prefix, options);
     const coder = this.coder();
     const call = callOptionsOf(options);
     const { limit = Infinity, reverse = false } = options ?? {};
@@ -161,7 +145,6 @@ export abstract class ConvenienceMethods<Value> implements ShortForms<Value> {
   }
 
   async #watch(prefix: string | undefined, options: WatchOptions | undefined): Promise<ChangeWatch<Value>> {
-    CONVENIENCE_SIGNATURES.watch(prefix, options);
     const coder = this.coder();
     const filter = { kind: "prefix", prefix: prefix ?? "" } as const;
     const start = options?.fromRevision === undefined ? {} : { fromRevision: options.fromRevision };
@@ -176,9 +159,4 @@ export abstract class ConvenienceMethods<Value> implements ShortForms<Value> {
 /** Gives a read the default consistency of its view, unless it names its own. */
 export function withDefault<Read extends ReadOptions>(read: Read, consistency: ReadConsistency | undefined): Read {
   return consistency === undefined || read.consistency !== undefined ? read : { ...read, consistency };
-}
-
-/** Whether the first argument of a call is a request object, as opposed to a key or prefix. */
-export function isRequest(first: unknown): first is object {
-  return isFields(first);
 }

@@ -11,14 +11,13 @@ import { wrongCall } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import type { Keyspace } from "../pipeline/keyspace.ts";
 import type { DeletePrefixOptions } from "./short-forms.ts";
-import { callOptionsOf, CONVENIENCE_SIGNATURES } from "./convenience-signatures.ts";
+import { callOptionsOf } from "./call-options.ts";
 
 /** The keys deleted per step. It is far below the limit, because the nodes serve no other request during a step. */
 const STEP_KEYS = 1_000;
 
 /** Returns the number of deleted keys. */
 export async function deletePrefix(keyspace: Keyspace, prefix: string, options?: DeletePrefixOptions): Promise<number> {
-  CONVENIENCE_SIGNATURES.deletePrefix(prefix, options);
   if (prefix === "" && options?.all !== true) {
     throw wrongCall(
       "the empty prefix deletes every key, so it needs the option all",

@@ -3,7 +3,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { valuesOnly } from "../pipeline/call.ts";
 import type { ValueCoder } from "../views/value-coder.ts";
 import type { GetOptions } from "./short-forms.ts";
-import { callOptionsOf, readOptionsOf } from "./convenience-signatures.ts";
+import { callOptionsOf, readOptionsOf } from "./call-options.ts";
 
 /** Reads the keys in as many requests as their number and sizes need. */
 export function getMany<Value>(

@@ -8,7 +8,7 @@ import type { Keyspace } from "../pipeline/keyspace.ts";
 import { update } from "../updates/update.ts";
 import { ValueCoder } from "../views/value-coder.ts";
 import type { TouchOptions } from "./short-forms.ts";
-import { callOptionsOf, lifetimeOf } from "./convenience-signatures.ts";
+import { callOptionsOf, lifetimeOf } from "./call-options.ts";
 
 /** After this many conflicts, `touch` falls back to `update`, which backs off when a key changes all the time. */
 const SETTING_ATTEMPTS_MAX = 3;

@@ -17,8 +17,6 @@ export interface Tracer {
    * new span does not become the active one, so spans that the program's callbacks make are children of the caller's.
    */
   call<Value>(what: TracedCall, call: () => Promise<Value>): Promise<Value>;
-  /** Replaces these methods of one object with ones that use `call`. @param group precedes the names of the methods */
-  instrument(target: object, methods: readonly string[], where?: { group?: string; prefix?: string }): void;
   /** Makes a call that adds jobs in an active span, so that `carrier` names that span. */
   send<Value>(queue: string, batchCount: number | undefined, call: () => Promise<Value>): Promise<Value>;
   /** Returns the active context in the form that is stored with a job. */

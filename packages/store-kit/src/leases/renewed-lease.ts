@@ -9,11 +9,12 @@
  * AVL3  The signal aborts before the revocation is sent.
  */
 import type { CallOptions, KeyValueStore, LeaseId } from "@aspenjs/kv";
-import { assertKnownOptions, limitArguments } from "@aspenjs/kv/internal";
+import { assertKnownOptions } from "@aspenjs/kv/internal";
 import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
 import { abandonedError, bindToContext, onAbort, sleep, waitFor } from "@aspenjs/runtime/internal";
 import type { StoreEnvironment } from "../environment/environment.ts";
 import { isClusterReplaced, isOutage, pauseMs } from "../environment/retries.ts";
+import { publicClass, untimed } from "../methods/method-table.ts";
 import { withDetails } from "../pipeline/call.ts";
 import { environmentOf, pin } from "../pipeline/keyspace.ts";
 import type { Lease } from "./lease.ts";
@@ -56,7 +57,7 @@ export interface Grant {
 
 export class RenewedLease implements Lease {
   static {
-    limitArguments(this.prototype as Omit<RenewedLease, "end">, { revoke: 1 });
+    publicClass({ revoke: untimed(1) }, this.prototype as Omit<RenewedLease, "end">);
   }
 
   readonly id: LeaseId;

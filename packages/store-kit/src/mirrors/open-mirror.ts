@@ -8,7 +8,7 @@
  * AVM2  A mirror that has stopped changes no more.
  */
 import type { CallOptions, KeyValueStore, Revision } from "@aspenjs/kv";
-import { assertKnownOptions, assertNoSurplus, limitArguments, wrongCall } from "@aspenjs/kv/internal";
+import { assertKnownOptions, assertNoSurplus, wrongCall } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import {
   abandonedError,
@@ -23,6 +23,7 @@ import type { Codec } from "../codecs/codec.ts";
 import type { StoreEnvironment } from "../environment/environment.ts";
 import { warn } from "../environment/platform.ts";
 import { isOutage, pauseMs } from "../environment/retries.ts";
+import { publicClass, sync, untimed } from "../methods/method-table.ts";
 import { isHistoryGone } from "../one-revision/change-feed.ts";
 import { environmentOf, pin } from "../pipeline/keyspace.ts";
 import { frozenMap, GuardedMap } from "../subscriptions/frozen-map.ts";
@@ -66,11 +67,8 @@ interface Waiter {
 
 class LiveMap<Value> extends GuardedMap<Value> implements Mirror<Value> {
   static {
-    limitArguments(
-      this.prototype as Omit<LiveMap<unknown>, keyof GuardedMap<unknown>>,
-      { waitFor: 2, sync: 1 },
-      { changes: 1 },
-    );
+    const own = this.prototype as Omit<LiveMap<unknown>, keyof GuardedMap<unknown>>;
+    publicClass({ waitFor: untimed(2), sync: untimed(1), changes: sync(1) }, own);
   }
 
   readonly #source: MirrorSource<Value>;

@@ -42,8 +42,8 @@ export async function* listNamespaces(
   request: ListNamespacesRequest = {},
   options: CallOptions = {},
 ): AsyncGenerator<NamespaceSummary, void, void> {
-  VIEW_SIGNATURES.store(store);
-  VIEW_SIGNATURES.listNamespaces(request, options);
+  VIEW_SIGNATURES.store.check(store);
+  VIEW_SIGNATURES.listNamespaces.check(request, options);
   const { within, counts = false, ...read } = request;
   const place = within === undefined ? store : createNamespace(store, within);
   let start: string | undefined = FIRST;

@@ -14,7 +14,7 @@ export const NAME_SEPARATOR = "/";
  * leaves no room for a key
  */
 export function namespacePrefix(name: string): string {
-  VIEW_SIGNATURES.namespace(name);
+  VIEW_SIGNATURES.namespace.check(name);
   if (name.split(NAME_SEPARATOR).some((part) => part === "")) {
     const problem = `the name of a namespace must not be empty or have an empty part between two "${NAME_SEPARATOR}"`;
     throw invalid(name.endsWith(NAME_SEPARATOR) ? `${problem}; leave out the "/" at its end` : problem);

@@ -1,18 +1,17 @@
 import type { CallOptions, KeyValueStore } from "@aspenjs/kv";
-import { assertLeaseTtl, assertUserKey, blobReaderOf, withDurations, type Invoker } from "@aspenjs/kv/internal";
+import { assertLeaseTtl, assertUserKey, blobReaderOf, withDurations } from "@aspenjs/kv/internal";
 import { onAbort, SYSTEM_RANDOMS, thisProcess, throwIfAborted } from "@aspenjs/runtime/internal";
 import { AspenError, SILENT_LOGGER, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { ClientEnvironment } from "../environment/client-environment.ts";
 import { askingWrite } from "../environment/environment.ts";
 import { PLATFORM_RANDOM } from "../environment/platform.ts";
+import type { MethodScope } from "../methods/method-table.ts";
 import { withDetails } from "../pipeline/call.ts";
 import { keyspaceOf, setEnvironment, type Keyspace } from "../pipeline/keyspace.ts";
 import { LazyState } from "../pipeline/lazy-state.ts";
 import { assertOptions } from "./arguments.ts";
-import { deadlinesOn } from "./deadlines.ts";
 import { escapeName, PREFIX_DEFAULT } from "./names.ts";
 import { SharedLease } from "./shared-lease.ts";
-import { withSpans } from "./traced-calls.ts";
 
 const TTL_MS_DEFAULT = 10_000;
 const LABEL_LENGTH_MAX = 200;
@@ -74,7 +73,6 @@ export class Context {
   readonly state: LazyState<Context> = new LazyState<Context>(this);
   /** Aborts when the client leaves its cluster for one that has replaced it. See `StoreEnvironment.epoch`. */
   readonly epoch: AbortSignal | undefined;
-  readonly #deadlines: Invoker;
   readonly #lineage: Lineage;
   readonly #label: string | undefined;
   readonly #environment: ClientEnvironment;
@@ -99,7 +97,6 @@ export class Context {
     this.root = parent ?? this;
     this.clock = options.clock ?? outer.clock;
     this.retryClock = options.clock ?? outer.retryClock;
-    this.#deadlines = deadlinesOn(this.retryClock);
     this.random = options.random ?? outer.random;
     this.prefix = options.prefix ?? PREFIX_DEFAULT;
     this.#label = options.label;
@@ -156,12 +153,13 @@ export class Context {
   }
 
   /**
-   * Returns the wrapper that primitives pass to `limitArguments`. It turns a call's `deadlineMs` into an abort signal,
-   * and makes the call's span.
+   * Returns the clock and the tracer for the public methods of a primitive.
    * @param group the kind of the primitive, such as `counter`
+   * @param queue the name of a queue. Spans name no other primitive, because those names often contain ids.
    */
-  invoker(group?: string, queue?: string): Invoker {
-    return withSpans(this.#deadlines, this.keyspace, group, queue);
+  methodScope(group?: string, queue?: string): MethodScope {
+    const { environment, prefix } = this.keyspace;
+    return { clock: this.retryClock, tracer: environment.tracer, prefix, group, queue };
   }
 
   /** Returns an id that no other call returns, in any process. It contains no "/", so it can be part of a key. */

@@ -13,7 +13,7 @@ export { bucketsOf, type Buckets } from "./buckets.ts";
 export { folderOf, untilChanged } from "./changes.ts";
 export { assertCodec, decodeWith, encodeWith, jsonOrNothing } from "./codecs.ts";
 export { Context } from "./context.ts";
-export { checkedDeadline, startDeadline, withDeadline } from "./deadlines.ts";
+export { checkedDeadline, startDeadline, withDeadline } from "../methods/deadlines.ts";
 export {
   currentHandler,
   HANDLER_SCOPE,

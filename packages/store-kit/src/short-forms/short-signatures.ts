@@ -1,1 +1,1 @@
-export { callOptionsOf, lifetimeOf } from "../convenience/convenience-signatures.ts";
+export { callOptionsOf, lifetimeOf } from "../convenience/call-options.ts";

@@ -9,12 +9,12 @@ import type {
   SetMultiResult,
   WatchRequest,
 } from "@aspenjs/kv";
-import { limitArguments, STORE_SIGNATURES } from "@aspenjs/kv/internal";
 import type { ErrorDetails } from "@aspenjs/runtime";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
 import { scanOptionsFor } from "../codecs/borrowed-values.ts";
+import { publicClass, type MethodScope } from "../methods/method-table.ts";
 import type { Keyspace } from "../pipeline/keyspace.ts";
-import { isRequest, ConvenienceMethods, withDefault } from "../convenience/convenience-methods.ts";
+import { ConvenienceMethods, withDefault } from "../convenience/convenience-methods.ts";
 import type {
   Change,
   ChangeWatch,
@@ -45,6 +45,7 @@ import type {
   TypedWatchBatch,
 } from "./typed-requests.ts";
 import type { ValueCoder } from "./value-coder.ts";
+import { isRequest, VIEW_METHODS } from "./view-methods.ts";
 import { VIEW_SIGNATURES } from "./view-signatures.ts";
 import { viewOfWatch, type WatchView } from "./watch-view.ts";
 
@@ -53,37 +54,24 @@ type EitherForm<Convenience extends (...given: never[]) => unknown, Request> =
   | Parameters<Convenience>
   | RequestForm<Request>;
 
-const ARGUMENTS = {
-  get: 2,
-  getMany: 2,
-  has: 2,
-  touch: 2,
-  put: 3,
-  ttl: 2,
-  count: 2,
-  delete: 2,
-  deletePrefix: 2,
-  compareAndSwap: 4,
-  scan: 2,
-  watch: 2,
-  update: 3,
-  mirror: 2,
-  getMulti: 2,
-  putMulti: 2,
-  compareAndDelete: 2,
-} as const;
-
 /** Adds the calls that take request objects to the short forms. `Item` is the type of the values in those calls. */
 export abstract class RequestCalls<Value, Item, Batch = TypedWatchBatch<Item>> extends ConvenienceMethods<Value> {
   static {
-    limitArguments(this.prototype, ARGUMENTS, { scanAll: 2 });
+    publicClass(VIEW_METHODS, this.prototype, (view) => view.#scope);
   }
+
+  #scope: MethodScope | undefined;
 
   protected abstract requestCoder(): ValueCoder<Item>;
 
-  /** Gives the calls of this view spans if its client makes any. The methods of all other views stay as they are. */
-  protected traceCalls({ environment, prefix }: Keyspace, ownCalls?: object): void {
-    environment.tracer?.instrument(this, Object.keys({ ...ARGUMENTS, ...ownCalls }), { prefix });
+  /** The scope of this view's methods, for the tables of subclasses. */
+  protected get methodScope(): MethodScope | undefined {
+    return this.#scope;
+  }
+
+  /** Gives the calls of this view spans if its client makes any. */
+  protected traceCalls({ environment: { tracer }, prefix }: Keyspace): void {
+    this.#scope = tracer && { tracer, prefix };
   }
 
   get #coder(): ValueCoder<Item> {
@@ -129,20 +117,17 @@ export abstract class RequestCalls<Value, Item, Batch = TypedWatchBatch<Item>> e
   }
 
   async #get(request: GetRequest, options?: CallOptions): Promise<TypedGetResult<Item>> {
-    STORE_SIGNATURES.get(request, options);
     const result = await this.#coder.store.get(withDefault(request, this.#coder.consistency), options);
     const [entry] = await this.#coder.entries([result.entry], options);
     return { ...result, entry };
   }
 
   async getMulti(request: GetMultiRequest, options?: CallOptions): Promise<TypedGetMultiResult<Item>> {
-    STORE_SIGNATURES.getMulti(request, options);
     const result = await this.#coder.store.getMulti(withDefault(request, this.#coder.consistency), options);
     return { ...result, entries: await this.#coder.entries(result.entries, options) };
   }
 
   async #scan(request: TypedScanRequest, options?: CallOptions): Promise<TypedScanResult<Item>> {
-    STORE_SIGNATURES.scan(request, options);
     this.#coder.assertScan(request);
     const result = await this.#coder.store.scan(
       withDefault(request, this.#coder.consistency),
@@ -152,7 +137,7 @@ export abstract class RequestCalls<Value, Item, Batch = TypedWatchBatch<Item>> e
   }
 
   async *scanAll(request: TypedScanAllRequest, options?: CallOptions): AsyncGenerator<TypedEntry<Item>, void, void> {
-    VIEW_SIGNATURES.scanAll(request, options);
+    VIEW_SIGNATURES.scanAll.check(request, options);
     this.#coder.assertScan(request);
     const coder = this.#coder;
     const read = withDefault(request, coder.consistency);
@@ -165,8 +150,7 @@ export abstract class RequestCalls<Value, Item, Batch = TypedWatchBatch<Item>> e
     }
   }
 
-  async #put(request: TypedPutRequest<Item>, options?: CallOptions, surplus?: unknown): Promise<TypedPutResult<Item>> {
-    VIEW_SIGNATURES.put(request, options, surplus);
+  async #put(request: TypedPutRequest<Item>, options?: CallOptions): Promise<TypedPutResult<Item>> {
     const command = { ...request, kind: "set", value: this.#coder.encode(request.key, request.value) } as const;
     const { previous, ...result } = await this.#coder.store.write(command, options);
     if (previous === undefined) return result;
@@ -175,13 +159,11 @@ export abstract class RequestCalls<Value, Item, Batch = TypedWatchBatch<Item>> e
   }
 
   async putMulti(pairs: readonly TypedPair<Item>[], options?: CallOptions): Promise<SetMultiResult> {
-    VIEW_SIGNATURES.putMulti(pairs, options);
     const encoded = pairs.map(({ key, value }) => ({ key, value: this.#coder.encode(key, value) }));
     return this.#coder.store.write({ kind: "setMulti", pairs: encoded }, options);
   }
 
   async #delete(request: Omit<DeleteCommand, "kind">, options?: CallOptions): Promise<TypedDeleteResult<Item>> {
-    VIEW_SIGNATURES.delete(request, options);
     const { previous, ...result } = await this.#coder.store.write({ ...request, kind: "delete" }, options);
     if (previous === undefined) return result;
     return { ...result, previous: await this.#coder.entries(previous, options, applied(result)) };
@@ -190,9 +172,7 @@ export abstract class RequestCalls<Value, Item, Batch = TypedWatchBatch<Item>> e
   async #compareAndSwap(
     request: TypedCompareAndSwapRequest<Item>,
     options?: CallOptions,
-    surplus?: unknown,
   ): Promise<TypedCompareResult<Item>> {
-    VIEW_SIGNATURES.compareAndSwap(request, options, surplus);
     const { key } = request;
     const expected = this.#expected(key, request.expected);
     const value = this.#coder.encode(key, request.value);
@@ -204,14 +184,12 @@ export abstract class RequestCalls<Value, Item, Batch = TypedWatchBatch<Item>> e
     request: TypedCompareAndDeleteRequest<Item>,
     options?: CallOptions,
   ): Promise<TypedCompareResult<Item>> {
-    VIEW_SIGNATURES.compareAndDelete(request, options);
     const { key, expected } = request;
     const command = { kind: "compareAndDelete", key, expected: this.#expected(key, expected) } as const;
     return this.#compared(await this.#coder.store.write(command, options), options);
   }
 
   async #watch(request: WatchRequest, options?: CallOptions): Promise<TypedWatch<Item>> {
-    STORE_SIGNATURES.watch(request, options);
     return viewOfWatch(await this.#coder.store.watch(request, options), (batch) => this.#coder.batch(batch));
   }
 

@@ -35,8 +35,8 @@ export async function* scanPages(
   request: ScanAllRequest,
   options: CallOptions = {},
 ): AsyncGenerator<ScanResult, void, void> {
-  VIEW_SIGNATURES.store(store);
-  VIEW_SIGNATURES.scanAll(request, options);
+  VIEW_SIGNATURES.store.check(store);
+  VIEW_SIGNATURES.scanAll.check(request, options);
   const { pageEntries: limit = limits.scanLimitDefault, atOneRevision = false, ...scan } = request;
   assertScanLimit(limit);
   if (limit === 0) throw new AspenError("invalid_request", "a page of a scan has at least one entry");

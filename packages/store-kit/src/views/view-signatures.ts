@@ -1,9 +1,7 @@
-/** The arguments of the functions that make views, and of the requests of a typed store. */
-import { READ_CONSISTENCIES } from "@aspenjs/kv";
+/** The arguments of the functions that make views and read from any store. `view-methods.ts` has the methods of views. */
 import {
   is,
   amount,
-  deletion,
   flag,
   READ_FIELDS,
   request,
@@ -12,7 +10,6 @@ import {
   SCAN_TOPICS,
   SELECTION,
   signature,
-  valueShapes,
 } from "@aspenjs/kv/internal";
 
 /** This checks only the methods and not the type, because a codec may be a class with static methods. */
@@ -36,11 +33,8 @@ const schema = is.where("a Standard Schema", (value) => {
   return is.isFields(standard) && typeof standard["validate"] === "function";
 });
 
-const typed = valueShapes(is.anything);
-
 export const VIEW_SIGNATURES = {
   withCodec: signature("withCodec(json())", { store, codec }),
-  withConsistency: signature('withConsistency("stale")', { consistency: is.oneOf(READ_CONSISTENCIES) }),
   json: signature("json<User>() or json(schema)", { schema: is.optional(schema) }),
   store: signature("scanAll(client.store, request)", { store }),
   namespace: signature('namespace("users")', { name: is.string }),
@@ -49,14 +43,5 @@ export const VIEW_SIGNATURES = {
   }),
   listNamespaces: requestSignature('listNamespaces(client.store, { within: "users" })', {
     request: is.optional(request({ ...READ_FIELDS, within: is.optional(is.string), counts: flag }, SELECTION)),
-  }),
-  put: requestSignature('put("a", value) or put({ key: "a", value, ttlMs: 60_000 })', { request: typed.set }),
-  putMulti: requestSignature('putMulti([{ key: "a", value }])', { pairs: is.listOf(typed.pair) }),
-  delete: requestSignature('delete("a") or delete({ key: "a" })', { request: deletion }),
-  compareAndSwap: requestSignature('compareAndSwap({ key: "a", expected: { kind: "absent" }, value })', {
-    request: typed.compareAndSwap,
-  }),
-  compareAndDelete: requestSignature('compareAndDelete({ key: "a", expected: { kind: "value", value } })', {
-    request: typed.compareAndDelete,
   }),
 };

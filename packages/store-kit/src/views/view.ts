@@ -1,23 +1,25 @@
 /** Makes views. They differ only in their data, which is a prefix, a codec and a consistency, so all have the same methods. */
-import type {
-  CallOptions,
-  GetLeaseRequest,
-  GetLeaseResult,
-  KeyValueStore,
-  LeaseId,
-  LeaseStatus,
-  ListLeasesRequest,
-  ListLeasesResult,
-  ReadConsistency,
-  WatchBatch,
-  WriteCommand,
-  WriteResultOf,
+import {
+  READ_CONSISTENCIES,
+  type CallOptions,
+  type GetLeaseRequest,
+  type GetLeaseResult,
+  type KeyValueStore,
+  type LeaseId,
+  type LeaseStatus,
+  type ListLeasesRequest,
+  type ListLeasesResult,
+  type ReadConsistency,
+  type WatchBatch,
+  type WriteCommand,
+  type WriteResultOf,
 } from "@aspenjs/kv";
 import {
   assertNoSurplus,
   blobReaderOf,
-  limitArguments,
-  STORE_SIGNATURES,
+  is,
+  signature,
+  STORE_METHODS,
   wrongCall,
   type ReadBlob,
 } from "@aspenjs/kv/internal";
@@ -25,6 +27,7 @@ import { bytes, type Codec } from "../codecs/codec.ts";
 import { json, type JsonValue } from "../codecs/json-codec.ts";
 import type { StandardSchema, StandardSchemaOutput } from "../codecs/standard-schema.ts";
 import { text } from "../codecs/text-codec.ts";
+import { publicClass, sync } from "../methods/method-table.ts";
 import { assertRoomBehind, namespacePrefix } from "../namespaces/namespace-name.ts";
 import type { Namespace } from "../namespaces/namespace.ts";
 import { keyspaceOf } from "../pipeline/keyspace.ts";
@@ -42,7 +45,7 @@ import { VIEW_SIGNATURES } from "./view-signatures.ts";
  */
 export function withCodec<Value>(store: KeyValueStore, codec: Codec<Value>): TypedStore<Value> {
   assertNoSurplus<typeof withCodec>("withCodec", 2, arguments);
-  VIEW_SIGNATURES.withCodec(store, codec);
+  VIEW_SIGNATURES.withCodec.check(store, codec);
   return new CodecStore(store, codec);
 }
 
@@ -53,7 +56,7 @@ export function withCodec<Value>(store: KeyValueStore, codec: Codec<Value>): Typ
  */
 export function createNamespace(store: KeyValueStore, name: string): Namespace {
   assertNoSurplus<typeof createNamespace>("createNamespace", 2, arguments);
-  VIEW_SIGNATURES.store(store);
+  VIEW_SIGNATURES.store.check(store);
   if (store instanceof KeyNamespace) return store.namespace(name);
   return new KeyNamespace(store, namespacePrefix(name));
 }
@@ -61,7 +64,8 @@ export function createNamespace(store: KeyValueStore, name: string): Namespace {
 abstract class View<Value, Item, Batch = TypedWatchBatch<Item>> extends RequestCalls<Value, Item, Batch> {
   static {
     const own = this.prototype as Omit<View<unknown, unknown>, keyof RequestCalls<unknown, unknown>>;
-    limitArguments(own, {}, { json: 1, withCodec: 1, withConsistency: 1 });
+    const consistency = signature('withConsistency("stale")', { consistency: is.oneOf(READ_CONSISTENCIES) });
+    publicClass({ json: sync(1), withCodec: sync(1), withConsistency: { ...consistency, isSync: true } }, own);
   }
 
   /** The store that the program knows, as opposed to the one that takes the view's requests. */
@@ -84,19 +88,18 @@ abstract class View<Value, Item, Batch = TypedWatchBatch<Item>> extends RequestC
   }
 
   withCodec<Other>(codec: Codec<Other>): TypedStore<Other> {
-    VIEW_SIGNATURES.withCodec(this.keyValueStore(), codec);
+    VIEW_SIGNATURES.withCodec.check(this.keyValueStore(), codec);
     return new CodecStore(this.keyValueStore(), codec, this.coder().consistency);
   }
 
   withConsistency(consistency: ReadConsistency): TypedStore<Value> {
-    VIEW_SIGNATURES.withConsistency(consistency);
     return new CodecStore(this.keyValueStore(), this.coder().codec, consistency);
   }
 }
 
 class CodecStore<Value> extends View<Value, Value> implements TypedStore<Value> {
   static {
-    limitArguments(this.prototype as Pick<CodecStore<unknown>, "namespace">, {}, { namespace: 1 });
+    publicClass({ namespace: sync(1) }, this.prototype as Pick<CodecStore<unknown>, "namespace">);
   }
 
   readonly store: KeyValueStore;
@@ -142,12 +145,12 @@ export abstract class TextCalls extends View<string, Uint8Array, WatchBatch> {
   }
 }
 
-const NAMESPACE_ARGUMENTS = { write: 2, keepLeaseAlive: 2, getLease: 2, listLeases: 2 } as const;
-
 class KeyNamespace extends TextCalls implements Namespace {
   static {
     const own = this.prototype as Omit<KeyNamespace, keyof TextCalls>;
-    limitArguments(own, NAMESPACE_ARGUMENTS, { namespace: 1 });
+    const { write, keepLeaseAlive, getLease, listLeases } = STORE_METHODS;
+    const table = { write, keepLeaseAlive, getLease, listLeases, namespace: sync(1) };
+    publicClass(table, own, (namespace: KeyNamespace) => namespace.methodScope);
   }
 
   readonly name: string;
@@ -167,7 +170,7 @@ class KeyNamespace extends TextCalls implements Namespace {
     this.#outer = outer;
     this.#store = keyspace.store;
     keyspace.attachTo(this);
-    this.traceCalls(keyspace, NAMESPACE_ARGUMENTS);
+    this.traceCalls(keyspace);
   }
 
   protected keyValueStore(): KeyValueStore {
@@ -181,22 +184,18 @@ class KeyNamespace extends TextCalls implements Namespace {
   }
 
   async write<Command extends WriteCommand>(command: Command, options?: CallOptions): Promise<WriteResultOf<Command>> {
-    STORE_SIGNATURES.write(command, options);
     return this.#store.write(command, options);
   }
 
   async keepLeaseAlive(leaseId: LeaseId, options?: CallOptions): Promise<LeaseStatus> {
-    STORE_SIGNATURES.keepLeaseAlive(leaseId, options);
     return this.#store.keepLeaseAlive(leaseId, options);
   }
 
   async getLease(request: GetLeaseRequest, options?: CallOptions): Promise<GetLeaseResult> {
-    STORE_SIGNATURES.getLease(request, options);
     return this.#store.getLease(request, options);
   }
 
   async listLeases(request?: ListLeasesRequest, options?: CallOptions): Promise<ListLeasesResult> {
-    STORE_SIGNATURES.listLeases(request, options);
     return this.#store.listLeases(request, options);
   }
 }

@@ -9,21 +9,39 @@ import type {
   ValueSource,
   ValueStream,
 } from "@aspenjs/kv";
-import { blobReaderOf, limitArguments, STORE_ARGUMENTS, STORE_SIGNATURES } from "@aspenjs/kv/internal";
+import { blobReaderOf, LARGE_VALUE_METHODS } from "@aspenjs/kv/internal";
 import type { ValueBlob } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
 import { concatBytes } from "@aspenjs/runtime/internal";
+import { publicObject, untimed, type MethodTable } from "../methods/method-table.ts";
 import { keyspaceOf } from "../pipeline/keyspace.ts";
 import { VIEW_SIGNATURES } from "./view-signatures.ts";
 
 const NO_BYTES = new Uint8Array();
+
+type Streams = Omit<LargeValueStore, "readBlob">;
+
+/** The inner store checks the arguments of these methods. */
+const FORWARDED = untimed(2);
+const METHODS: MethodTable<Streams> = {
+  write: FORWARDED,
+  get: FORWARDED,
+  getMulti: FORWARDED,
+  scan: FORWARDED,
+  watch: FORWARDED,
+  keepLeaseAlive: FORWARDED,
+  getLease: FORWARDED,
+  listLeases: FORWARDED,
+  putStream: LARGE_VALUE_METHODS.putStream,
+  getStream: LARGE_VALUE_METHODS.getStream,
+};
 
 /**
  * Adds `putStream` and `getStream` to any store, so that programs can be tested without a cluster. Values pass through
  * memory, and the store's own size limit applies.
  */
 export function withStreams(store: KeyValueStore): LargeValueStore {
-  VIEW_SIGNATURES.store(store);
+  VIEW_SIGNATURES.store.check(store);
   const streams: LargeValueStore = {
     write: (command, options) => store.write(command, options),
     get: (request, options) => store.get(request, options),
@@ -38,12 +56,11 @@ export function withStreams(store: KeyValueStore): LargeValueStore {
     putStream: (request, options) => putStream(store, request, options),
     getStream: (request, options) => getStream(store, request, options),
   };
-  limitArguments(streams as Omit<LargeValueStore, "readBlob">, { ...STORE_ARGUMENTS, putStream: 2, getStream: 2 });
-  return keyspaceOf(store).attachTo(streams);
+  return keyspaceOf(store).attachTo(publicObject(METHODS, streams as Streams) as LargeValueStore);
 }
 
 async function readNoBlob(blob: ValueBlob, options?: CallOptions): Promise<never> {
-  STORE_SIGNATURES.readBlob(blob, options);
+  LARGE_VALUE_METHODS.readBlob.check(blob, options);
   throw new AspenError("not_found", `this store has no blob ${blob.hash}`);
 }
 
@@ -52,7 +69,6 @@ async function putStream(
   request: PutStreamRequest,
   options: TransferOptions | undefined,
 ): Promise<PutStreamResult> {
-  STORE_SIGNATURES.putStream(request, options);
   const { source, byteLength: _announced, ...target } = request;
   const value = await collect(source);
   options?.onProgress?.(value.byteLength);
@@ -64,7 +80,6 @@ async function getStream(
   request: GetStreamRequest,
   options: TransferOptions | undefined,
 ): Promise<ValueStream | undefined> {
-  STORE_SIGNATURES.getStream(request, options);
   const { start = 0, end, ...read } = request;
   const { entry, ...label } = await store.get({ ...read, omitLargeValues: false }, options);
   if (entry === undefined) return undefined;

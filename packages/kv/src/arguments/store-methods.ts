@@ -1,7 +1,7 @@
 /**
- * Checks the arguments of the store methods that take request objects. Every store and view runs these checks first.
+ * The tables of the store methods that take request objects. Every store and view checks its arguments with these rows.
  */
-import type { GetStreamRequest, LargeValueStore, PutStreamRequest } from "../blobs/large-value-store.ts";
+import type { GetStreamRequest, PutStreamRequest } from "../blobs/large-value-store.ts";
 import type { GetLeaseRequest, ListLeasesRequest } from "../reads/lease-read.ts";
 import {
   READ_CONSISTENCIES,
@@ -68,22 +68,23 @@ export function requestSignature(
   example: string | ((first: unknown) => string),
   parameter: Readonly<Record<string, is.Shape>>,
   moreOptions: Readonly<Record<string, is.Shape>> = {},
-): Signature {
+): Signature<2> {
   const assertTypes = signature(example, {
     ...parameter,
     options: releasedOptions(is.object({ ...RELEASED_CALL_FIELDS, ...moreOptions })),
-  });
-  return (first, second, third) => {
+  }).check;
+  const check: Signature["check"] = (first, second, third) => {
     assertTypes(first, second);
     const problem = misplacedField((first ?? NOTHING) as is.Fields, (second ?? NOTHING) as is.Fields, third);
     if (problem !== undefined) throw wrongCall(problem, typeof example === "string" ? example : example(first));
   };
+  return { parameterCount: 2, check };
 }
 
 const NOTHING: is.Fields = {};
 
 function misplacedField(given: is.Fields, call: is.Fields, third: unknown): string | undefined {
-  if (third !== undefined) return "a call with a request takes its options as the second argument";
+  if ((third ?? undefined) !== undefined) return "a call with a request takes its options as the second argument";
   if ((given["signal"] ?? given["deadlineMs"]) !== undefined) {
     const name = CALL_NAMES.find((field) => (given[field] ?? undefined) !== undefined && call[field] === undefined);
     if (name !== undefined) return `${name} belongs in the options, which are the second argument`;
@@ -117,13 +118,6 @@ export const source = is.where(
   (value) => typeof value === "object" && value !== null && (Symbol.asyncIterator in value || Symbol.iterator in value),
 );
 
-const assertWrite = requestSignature(exampleOfCommand, { command });
-const assertGet = requestSignature('get({ key: "a" })', {
-  request: request<GetRequest>(GET_FIELDS, SELECTION, HISTORY),
-});
-
-// Most calls are a `set` or `get` without options. These two functions accept those several times faster than the
-// shapes.
 function isBareSet(given: unknown): boolean {
   if (!is.isFields(given)) return false;
   for (const name in given) if (name !== "kind" && name !== "key" && name !== "value") return false;
@@ -136,9 +130,24 @@ function isBareGet(given: unknown): boolean {
   return typeof given["key"] === "string";
 }
 
-export const STORE_SIGNATURES: Readonly<Record<keyof LargeValueStore, Signature>> = {
-  write: (given, call) => (call === undefined && isBareSet(given) ? undefined : assertWrite(given, call)),
-  get: (given, call) => (call === undefined && isBareGet(given) ? undefined : assertGet(given, call)),
+/**
+ * Most calls are a `set` or `get` without options. `isBare` accepts those requests several times faster than the shapes
+ * of the signature do.
+ */
+function skippedIf(isBare: (request: unknown) => boolean, { check }: Signature<2>): Signature<2> {
+  return {
+    parameterCount: 2,
+    check: (given, call) => (call === undefined && isBare(given) ? undefined : check(given, call)),
+  };
+}
+
+/** The methods of every `KeyValueStore`. */
+export const STORE_METHODS = {
+  write: skippedIf(isBareSet, requestSignature(exampleOfCommand, { command })),
+  get: skippedIf(
+    isBareGet,
+    requestSignature('get({ key: "a" })', { request: request<GetRequest>(GET_FIELDS, SELECTION, HISTORY) }),
+  ),
   getMulti: requestSignature('getMulti({ keys: ["a", "b"] })', {
     request: request<GetMultiRequest>(
       { ...READ_FIELDS, keys: is.listOf(is.string), omitLargeValues: nullableFlag },
@@ -157,7 +166,6 @@ export const STORE_SIGNATURES: Readonly<Record<keyof LargeValueStore, Signature>
       PREVIOUS,
     ),
   }),
-  clusterTime: signature("clusterTime()", { options: callOptions() }),
   keepLeaseAlive: signature("keepLeaseAlive(leaseId)", { leaseId: is.number, options: callOptions() }),
   getLease: requestSignature("getLease({ leaseId })", {
     request: request<GetLeaseRequest>({ ...READ_FIELDS, leaseId: is.number, keysLimit: amount }),
@@ -165,6 +173,10 @@ export const STORE_SIGNATURES: Readonly<Record<keyof LargeValueStore, Signature>
   listLeases: requestSignature("listLeases({ limit: 100 })", {
     request: is.optional(request<ListLeasesRequest>({ ...READ_FIELDS, after: amount, limit: amount }, PAGING)),
   }),
+};
+
+/** The further methods of a `LargeValueStore`. */
+export const LARGE_VALUE_METHODS = {
   putStream: requestSignature(
     'putStream({ key: "a", source: createReadStream(path) })',
     {
@@ -188,8 +200,12 @@ export const STORE_SIGNATURES: Readonly<Record<keyof LargeValueStore, Signature>
     },
     TRANSFER_FIELDS,
   ),
-  readBlob: signature("readBlob(entry.blob)", {
-    blob: is.object({ hash: is.string, byteLength: is.count }),
-    options: releasedOptions(is.object(RELEASED_CALL_FIELDS)),
-  }),
+  readBlob: {
+    ...signature("readBlob(entry.blob)", {
+      blob: is.object({ hash: is.string, byteLength: is.count }),
+      options: releasedOptions(is.object(RELEASED_CALL_FIELDS)),
+    }),
+    span: false as const,
+  },
+  clusterTime: { ...signature("clusterTime()", { options: callOptions() }), span: false as const },
 };

@@ -2,21 +2,13 @@
  * Gives the calls of all primitives the option `deadlineMs`. A deadline is turned into a signal before the call begins,
  * so the code of a primitive knows only signals, and cleans up after a deadline as it does after an abort.
  */
-import type { Invoker } from "@aspenjs/kv/internal";
 import { AspenError, type Clock } from "@aspenjs/runtime";
 import { DeadlinePassed, onAbort } from "@aspenjs/runtime/internal";
-import { assertOptions } from "./arguments.ts";
-import type { WaitOptions } from "./signals.ts";
+import { assertOptions } from "../primitives/arguments.ts";
+import type { WaitOptions } from "../primitives/signals.ts";
 
 /** The longest deadline, which is the same as for the calls of a store. */
 const DEADLINE_MS_MAX = 3_600_000;
-
-/** These methods have one more argument after their options. In all others, the options come last. */
-const OPTIONS_BEFORE_LAST = ["withLock", "schedule"];
-/** These methods resolve with something that runs on, and that the caller's signal must still be able to close. */
-const LASTING = ["subscribe", "register", "run"];
-/** These methods get `deadlineMs` unchanged, and keep to it themselves. */
-const SELF_TIMED = ["transact", "lead", "result", "instances", "ttl"];
 
 export interface Deadline {
   /** Aborts when the deadline passes. */
@@ -76,15 +68,4 @@ export function withDeadline<Value>(
     return called?.[Symbol.asyncIterator]?.() ?? { next: () => result };
   };
   return Object.assign(result, { [Symbol.asyncIterator]: iterate });
-}
-
-/** Returns the last argument for `limitArguments`, with which all methods that return a promise take `deadlineMs`. */
-export function deadlinesOn(clock: Clock): Invoker {
-  return (method, given, name, parameterCount) => {
-    const position = parameterCount - (OPTIONS_BEFORE_LAST.includes(name) ? 2 : 1);
-    const options = given[position] as WaitOptions | undefined;
-    if (options?.deadlineMs === undefined || SELF_TIMED.includes(name)) return method(...given);
-    const call = (timed: unknown) => method(...given.with(position, timed)) as Promise<unknown>;
-    return withDeadline(clock, options, call, LASTING.includes(name));
-  };
 }

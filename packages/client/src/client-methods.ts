@@ -1,46 +1,14 @@
-/**
- * Checks at run time the argument types of all calls except those of the key-value store, for callers without
- * TypeScript.
- */
+/** The tables of the client's public methods, apart from those for keys and those of the primitives. */
 import { DOCUMENT_ACCESSES, type ClusterController, type ReplicatedLog, type SqlStore } from "@aspenjs/kv";
-import { argumentChecks, limitArguments } from "@aspenjs/kv/internal";
+import { argumentChecks, type Signature } from "@aspenjs/kv/internal";
 import { TICKET_ACCESSES } from "@aspenjs/protocol";
-import type { Tracer } from "@aspenjs/store-kit/internal";
+import { publicObject, sync, untimed, type MethodTable, type Tracer } from "@aspenjs/store-kit/internal";
 import type { BlobClient, BlobTags } from "./blobs/blob-client.ts";
 import type { ClusterDocument, DocumentClient } from "./documents/document-client.ts";
 
 const { is, signature, request, requestSignature, callOptions, source, topics, READ_FIELDS, TRANSFER_FIELDS } =
   argumentChecks;
 const { CONDITION, HISTORY, NO_LIFETIME, PAGING, SELECTION } = topics;
-
-type Signature = ((...given: unknown[]) => void) & { readonly parameterCount?: number };
-/** Maps each method to the check of its arguments, so that a new method does not compile without a check. */
-type Signatures<Target> = Readonly<Record<keyof Target, Signature>>;
-type AsyncMethod = (...given: unknown[]) => Promise<unknown>;
-
-/** Wraps the methods of the target, so that each rejects when its arguments are wrong. */
-function checked<Target extends object>(
-  target: Target,
-  signatures: Signatures<Target>,
-  group: string,
-  tracer: Tracer | undefined,
-): Target {
-  const methods = Object.entries<Signature>(signatures).map(([name, assertArguments]): [string, AsyncMethod] => [
-    name,
-    async (...given) => {
-      assertArguments(...given);
-      // `null` is passed on as `undefined`, so that default parameters apply.
-      return (target as Record<string, AsyncMethod>)[name]?.(...given.map((argument) => argument ?? undefined));
-    },
-  ]);
-  // A signature without a count takes a request and options.
-  const counts = Object.entries<Signature>(signatures).map(
-    ([name, { parameterCount = 2 }]) => [name, parameterCount] as const,
-  );
-  const calls = limitArguments(Object.fromEntries(methods), Object.fromEntries(counts) as never);
-  tracer?.instrument(calls, Object.keys(signatures), { group });
-  return calls as Target;
-}
 
 const options = callOptions();
 const flag = is.optional(is.boolean);
@@ -56,7 +24,7 @@ const key = is.string;
 const transfer = callOptions(TRANSFER_FIELDS);
 const page = is.optional(request({ prefix: text, after: text, limit: amount }, SELECTION, PAGING));
 
-const onlyOptions = (method: string): Signature => signature(`${method}({ deadlineMs: 5_000 })`, { options });
+const onlyOptions = (method: string): Signature<1> => signature(`${method}({ deadlineMs: 5_000 })`, { options });
 
 /**
  * Unknown options with these names are refused, because ignoring them would give a ticket more rights than its issuer
@@ -74,18 +42,7 @@ const ticketOptions = callOptions(
   ...TICKET_TOPICS,
 );
 
-type ClientMethod =
-  | "issueTicket"
-  | "revokeTicket"
-  | "rotateSecret"
-  | "joinTicket"
-  | "observe"
-  | "listNodes"
-  | "activity"
-  | "checkState"
-  | "backup";
-
-export const CLIENT_SIGNATURES: Readonly<Record<ClientMethod, Signature>> = {
+export const CLIENT_METHODS = {
   issueTicket: signature('issueTicket({ access: "read", keyPrefixes: ["a/"], ttlMs: 60_000 })', {
     options: is.allOf(is.object({}), ticketOptions),
   }),
@@ -99,15 +56,24 @@ export const CLIENT_SIGNATURES: Readonly<Record<ClientMethod, Signature>> = {
   listNodes: onlyOptions("listNodes"),
   activity: onlyOptions("activity"),
   checkState: signature("checkState({ withDetails: true })", { options: callOptions({ withDetails: flag }) }),
-  backup: signature("for await (const bytes of backup()) …", {
-    options: callOptions(
-      { ...TRANSFER_FIELDS, onBegun: handler, onOmitted: handler, onDigest: handler, skipLostValues: flag },
-      SELECTION,
-    ),
-  }),
+  lease: untimed(1),
+  namespace: sync(1),
+  // Without a path, `backup` returns a generator, so it checks its options itself, with `BACKUP_OPTIONS`.
+  backup: sync(2),
+  // Only the command line calls these.
+  describeBackups: { ...untimed(1), span: false as const },
+  requestBackup: { ...untimed(2), span: false as const },
+  resumeWrites: { ...untimed(1), span: false as const },
 };
 
-const TAGS: Signatures<BlobTags> = {
+export const BACKUP_OPTIONS = signature("for await (const bytes of backup()) …", {
+  options: callOptions(
+    { ...TRANSFER_FIELDS, onBegun: handler, onOmitted: handler, onDigest: handler, skipLostValues: flag },
+    SELECTION,
+  ),
+});
+
+const TAGS: MethodTable<BlobTags> = {
   set: signature('blobs.tags.set("name", hash)', { name, hash, options: callOptions({}, NO_EXPIRY) }),
   get: signature('blobs.tags.get("name")', { name, options }),
   list: requestSignature('blobs.tags.list({ prefix: "a" })', {
@@ -116,7 +82,7 @@ const TAGS: Signatures<BlobTags> = {
   delete: signature('blobs.tags.delete("name")', { name, options }),
 };
 
-const BLOBS: Signatures<Omit<BlobClient, "tags">> = {
+const BLOBS: MethodTable<BlobClient> = {
   add: signature('blobs.add(bytes, { tag: "name" })', {
     source,
     options: callOptions(
@@ -149,10 +115,8 @@ const BLOBS: Signatures<Omit<BlobClient, "tags">> = {
 };
 
 export function checkedBlobs(blobs: BlobClient, tracer?: Tracer): BlobClient {
-  return {
-    ...checked<Omit<BlobClient, "tags">>(blobs, BLOBS, "blobs", tracer),
-    tags: checked(blobs.tags, TAGS, "blobs.tags", tracer),
-  };
+  const tags = publicObject(TAGS, blobs.tags, { tracer, group: "blobs.tags" });
+  return { ...publicObject(BLOBS, blobs, { tracer, group: "blobs" }), tags };
 }
 
 const SETTINGS = {
@@ -168,7 +132,7 @@ const NO_SETTINGS = {
   reason: "documents.create takes tickets and settings",
 };
 
-const DOCUMENTS: Signatures<Omit<DocumentClient, "open">> = {
+const DOCUMENTS: MethodTable<Omit<DocumentClient, "open">> = {
   ensure: signature('documents.ensure("name")', { name, options: callOptions({}, NO_EXPIRY, NO_SETTINGS) }),
   list: signature('documents.list({ prefix: "a", limit: 100 })', {
     options: callOptions({ prefix: text, after: text, limit: amount, isWatched: flag }),
@@ -195,7 +159,7 @@ const documentWrite = is.tagged("kind", {
 });
 const grant = request({ access: is.oneOf(DOCUMENT_ACCESSES), prefix: is.string }, NO_EXPIRY);
 
-const DOCUMENT: Signatures<Omit<ClusterDocument, "name" | "changes">> = {
+const DOCUMENT: MethodTable<Omit<ClusterDocument, "changes">> = {
   get: signature('document.get("key")', { key, options }),
   put: signature('document.put("key", "text")', {
     key,
@@ -213,32 +177,26 @@ const DOCUMENT: Signatures<Omit<ClusterDocument, "name" | "changes">> = {
   }),
   synchronize: onlyOptions("document.synchronize"),
 };
-const assertOpen = signature('documents.open("name")', { name });
-const assertChanges = signature("document.changes({ signal })", { options: callOptions({}, SELECTION) });
+const CHANGES = signature("document.changes({ signal })", { options: callOptions({}, SELECTION) });
+const OPEN = { ...signature('documents.open("name")', { name }), isSync: true };
 
 export function checkedDocuments(documents: DocumentClient, tracer?: Tracer): DocumentClient {
   const open = (opened: string): ClusterDocument => {
-    assertOpen(opened);
     const document = documents.open(opened);
-    const calls: ClusterDocument = {
-      ...checked<Omit<ClusterDocument, "name" | "changes">>(document, DOCUMENT, "document", tracer),
-      name: document.name,
-      async *changes(given) {
-        assertChanges(given);
-        yield* document.changes(given ?? {});
-      },
+    // A generator checks its arguments itself, when its iteration begins.
+    const changes: ClusterDocument["changes"] = async function* (given) {
+      CHANGES.check(given);
+      yield* document.changes(given ?? {});
     };
-    return limitArguments(calls as Pick<ClusterDocument, "changes">, {}, { changes: 1 }) as ClusterDocument;
+    const calls = publicObject<Omit<ClusterDocument, "changes">>(DOCUMENT, document, { tracer, group: "document" });
+    return Object.assign(calls, publicObject({ changes: sync(1) }, { changes }));
   };
-  const client: DocumentClient = {
-    ...checked<Omit<DocumentClient, "open">>(documents, DOCUMENTS, "documents", tracer),
-    open,
-  };
-  return limitArguments(client as Pick<DocumentClient, "open">, {}, { open: 1 }) as DocumentClient;
+  const calls = publicObject<Omit<DocumentClient, "open">>(DOCUMENTS, documents, { tracer, group: "documents" });
+  return Object.assign(calls, publicObject({ open: OPEN }, { open }));
 }
 
 const PARAMETERS = { names: /^(?:params|args|values|bindings)$/, reason: "the field is called parameters" };
-const SQL: Signatures<SqlStore> = {
+const SQL: MethodTable<SqlStore> = {
   query: requestSignature('sql.query({ sql: "SELECT value_text FROM kv WHERE key = ?", parameters: ["a"] })', {
     request: request(
       { sql: is.string, parameters: is.optional(is.listOf(is.present)), consistency: READ_FIELDS.consistency },
@@ -248,10 +206,10 @@ const SQL: Signatures<SqlStore> = {
 };
 
 export function checkedSql(sql: SqlStore, tracer?: Tracer): SqlStore {
-  return checked(sql, SQL, "sql", tracer);
+  return publicObject(SQL, sql, { tracer, group: "sql" });
 }
 
-const LOG: Signatures<ReplicatedLog> = {
+const LOG: MethodTable<ReplicatedLog> = {
   subscribe: requestSignature('log.subscribe({ fromIndex: 1, keyPrefixes: ["a/"] })', {
     request: is.optional(
       request({ fromIndex: amount, keyPrefixes: texts, progressEveryMs: amount }, SELECTION, HISTORY),
@@ -260,13 +218,13 @@ const LOG: Signatures<ReplicatedLog> = {
 };
 
 export function checkedLog(log: ReplicatedLog, tracer?: Tracer): ReplicatedLog {
-  return checked(log, LOG, "log", tracer);
+  return publicObject(LOG, log, { tracer, group: "log" });
 }
 
 const nodeId = is.number;
 const node = is.object({ nodeId, peerId: is.string, addresses: is.listOf(is.string) });
 
-const CLUSTER: Signatures<ClusterController> = {
+const CLUSTER: MethodTable<ClusterController> = {
   init: signature("cluster.init([{ nodeId: 1, peerId, addresses }])", { members: is.listOf(node), options }),
   addLearner: signature("cluster.addLearner({ nodeId: 2, peerId, addresses })", {
     node,
@@ -289,5 +247,5 @@ const CLUSTER: Signatures<ClusterController> = {
 };
 
 export function checkedCluster(cluster: ClusterController, tracer?: Tracer): ClusterController {
-  return checked(cluster, CLUSTER, "cluster", tracer);
+  return publicObject(CLUSTER, cluster, { tracer, group: "cluster" });
 }
