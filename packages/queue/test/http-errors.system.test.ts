@@ -78,7 +78,7 @@ describe.for(CLIENTS)("%s", ([, { post, read }]) => {
 
   test("the error has its HTTP response in a process that does not know the error's class", async () => {
     const script = `
-      import { lacksItsClass, rebuiltError } from "${new URL("../src/steps/stored-error.ts", import.meta.url).href}";
+      import { lacksItsClass, rebuiltError } from "${new URL("../../steps/src/errors/stored-error.ts", import.meta.url).href}";
       const error = rebuiltError(${JSON.stringify(storedErrorOf(await failureOf(urlOf("pay"))))});
       console.log(JSON.stringify([lacksItsClass(error), ...(${String(read)})(error)]));`;
     const flags = ["--conditions=@aspenjs/source", "--input-type=module"];
