@@ -13,7 +13,7 @@
  */
 import type { OperationResult, TransactionCommand, TransactionOperation, TransactionResult } from "@aspenjs/kv";
 import { outsideContext, throwIfAborted } from "@aspenjs/runtime/internal";
-import type { Turn } from "../order/turn.ts";
+import type { QueuePlace } from "../order/queue-place.ts";
 import type { Context } from "./context.ts";
 import { TransactionBatch, unbounded } from "./transaction-batch.ts";
 import { transaction } from "./transactions.ts";
@@ -25,7 +25,7 @@ const STREAK_MAX = 16;
 
 interface KeyBatch {
   readonly batch: TransactionBatch;
-  readonly turn: Turn;
+  readonly place: QueuePlace;
   /** The batch's keys, with the prefix of their namespace. The value is `true` if the batch changes that key. */
   readonly keys: Map<string, boolean>;
   readonly callsMax: number;
@@ -83,7 +83,7 @@ class KeyBatches {
     const chosen = this.#batchFor(key);
     if (chosen === undefined) return this.#context.delayClose(() => this.#writeSingle(key, command, isChange, signal));
     if (!chosen.keys.has(key)) {
-      chosen.turn.extend(key);
+      chosen.place.extend(key);
       this.#latest.set(key, chosen);
     }
     chosen.keys.set(key, isChange || chosen.keys.get(key) === true);
@@ -93,7 +93,7 @@ class KeyBatches {
   #batchFor(key: string): KeyBatch | undefined {
     const { pipeline } = this.#context.keyspace;
     const latest = this.#latest.get(key);
-    if (latest?.turn.isFollowed(key) === false) return hasRoom(latest) ? latest : this.#open(Infinity);
+    if (latest?.place.isFollowed(key) === false) return hasRoom(latest) ? latest : this.#open(Infinity);
     const position = pipeline.latestOn(key);
     if (position === undefined) {
       return this.#shared && hasRoom(this.#shared) ? this.#shared : (this.#shared = this.#open(SHARED_CALLS_MAX));
@@ -128,16 +128,16 @@ class KeyBatches {
 
   #open(callsMax: number): KeyBatch {
     const { keyspace, retryClock, store } = this.#context;
-    const { turn, part, reached } = keyspace.pipeline.openTurn();
-    const opened: KeyBatch = { batch: new TransactionBatch(), turn, keys: new Map(), callsMax };
+    const { turn: place, part: subOptions, reached } = keyspace.pipeline.openTurn();
+    const opened: KeyBatch = { batch: new TransactionBatch(), place, keys: new Map(), callsMax };
     const send = async (): Promise<void> => {
       // Wait one tick of the event loop, so that callers that have just received their results can add their next
       // calls.
       const tick = (): Promise<void> => new Promise((resolve) => retryClock.defer(resolve));
       await tick();
       try {
-        if (turn.blocker() !== undefined) await reached().then(tick);
-        await opened.batch.send(store, part);
+        if (place.blocker() !== undefined) await reached().then(tick);
+        await opened.batch.send(store, subOptions);
       } catch (error) {
         opened.batch.reject(error);
       }
@@ -148,7 +148,7 @@ class KeyBatches {
   }
 
   #end(ended: KeyBatch): void {
-    ended.turn.release();
+    ended.place.release();
     for (const key of ended.keys.keys()) if (this.#latest.get(key) === ended) this.#latest.delete(key);
   }
 }

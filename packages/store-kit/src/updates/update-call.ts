@@ -20,7 +20,7 @@ export interface UpdateCallOptions extends CallOptions {
    * `touch` may run an update internally. It passes these options for the update's requests, which would otherwise
    * wait for the end of that same `touch`.
    */
-  readonly part?: CallOptions | undefined;
+  readonly subOptions?: CallOptions | undefined;
   readonly lifetime: LeaseBinding;
   readonly clock: Clock;
   /** Runs the callback. Never throws or rejects. */

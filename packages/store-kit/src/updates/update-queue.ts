@@ -189,8 +189,8 @@ export class UpdateQueue {
     const lastMs = Math.max(...calls.map((call) => call.expiresAtMs ?? Infinity));
     const deadline =
       lastMs === Infinity ? {} : { deadlineMs: Math.max(1, lastMs - this.#environment.retryClock.nowMs()) };
-    const { deadlineMs: _own, ...part } = calls[0]?.options.part ?? {};
-    const start = (): Promise<Result> => send({ ...part, signal: wanted.signal, ...deadline });
+    const { deadlineMs: _own, ...subOptions } = calls[0]?.options.subOptions ?? {};
+    const start = (): Promise<Result> => send({ ...subOptions, signal: wanted.signal, ...deadline });
     const only = calls.length === 1 ? calls[0] : undefined;
     return (only?.options.inContext(start) ?? start()).finally(() => {
       for (const call of calls) call.onEnd = undefined;

@@ -3,8 +3,8 @@ import { assertUserKey, wrongCall } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { bindToContext } from "@aspenjs/runtime/internal";
 import { environmentOf, keyspaceOf, pin } from "../pipeline/keyspace.ts";
-import type { UpdateOptions } from "../short-forms/short-forms.ts";
-import { callOptionsOf, lifetimeOf } from "../short-forms/short-signatures.ts";
+import type { UpdateOptions } from "../convenience/short-forms.ts";
+import { callOptionsOf, lifetimeOf } from "../convenience/convenience-signatures.ts";
 import type { ValueCoder } from "../views/value-coder.ts";
 import { UpdateCall, type State, type Outcome } from "./update-call.ts";
 import { UpdateQueue } from "./update-queue.ts";
@@ -23,7 +23,7 @@ class UpdateQueues {
 }
 
 /**
- * @param part the options for its requests, if the update is a sub-request of another call
+ * @param subOptions the options for its requests, if the update is a sub-request of another call
  * @throws AspenError `invalid_request`, `key_too_large`
  */
 export function update<Value>(
@@ -31,7 +31,7 @@ export function update<Value>(
   key: string,
   change: ValueChange<Value>,
   options: UpdateOptions | undefined,
-  part?: CallOptions,
+  subOptions?: CallOptions,
 ): Promise<Value | undefined> {
   const store = pin(coder.store);
   assertUserKey(key);
@@ -63,7 +63,9 @@ export function update<Value>(
     };
     const { retryClock: clock } = environmentOf(store);
     const inContext = bindToContext(<Result>(run: () => Result) => run());
-    enqueue(new UpdateCall({ ...callOptionsOf(options), store, key, part, lifetime, clock, apply, inContext, reject }));
+    enqueue(
+      new UpdateCall({ ...callOptionsOf(options), store, key, subOptions, lifetime, clock, apply, inContext, reject }),
+    );
   });
 }
 
@@ -72,7 +74,7 @@ function enqueue(call: UpdateCall): void {
   const { root, prefix, environment } = keyspaceOf(call.options.store);
   // An update that `touch` makes as a sub-request gets a separate queue. The requests of other updates wait until
   // `touch` completes, so sharing their queue would deadlock.
-  const key = (call.options.part === undefined ? "" : "\u0000") + prefix + call.options.key;
+  const key = (call.options.subOptions === undefined ? "" : "\u0000") + prefix + call.options.key;
   const queues = root.state.get(UpdateQueues).byKey;
   const queue = queues.get(key) ?? new UpdateQueue(environment, enqueue, () => queues.delete(key));
   queues.set(key, queue);
