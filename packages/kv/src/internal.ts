@@ -1,7 +1,7 @@
 // For the other packages of Aspen. Any release may change or remove these names.
 export { argumentChecks } from "./arguments/argument-checks.ts";
 export { amount, date, deletion, flag, valueShapes } from "./arguments/command-shapes.ts";
-export { request, SELECTION } from "./arguments/ignored-fields.ts";
+export { request, SELECTION } from "./compat/ignored-fields.ts";
 export { invalid } from "./arguments/invalid.ts";
 export { assertKnownOptions, COMMON_OPTIONS } from "./arguments/known-options.ts";
 export { isFields } from "./arguments/shapes.ts";

@@ -1,5 +1,13 @@
 import type { ReadOptions } from "../reads/read.ts";
-import { CONDITION, HISTORY, NO_LIFETIME, PAGING, request, SELECTION, type FieldShapes } from "./ignored-fields.ts";
+import {
+  CONDITION,
+  HISTORY,
+  NO_LIFETIME,
+  PAGING,
+  request,
+  SELECTION,
+  type FieldShapes,
+} from "../compat/ignored-fields.ts";
 import * as is from "./shapes.ts";
 import { signature } from "./signature.ts";
 import { callOptions, READ_FIELDS, requestSignature, source, TRANSFER_FIELDS } from "./store-methods.ts";

@@ -21,7 +21,7 @@ import {
   SELECTION,
   UNUSED_LIFETIME,
   type FieldShapes,
-} from "./ignored-fields.ts";
+} from "../compat/ignored-fields.ts";
 import * as is from "./shapes.ts";
 
 type Commands = ByTag<WriteCommand, "kind">;

@@ -66,7 +66,7 @@ export function optional(shape: Shape): Shape {
   return (value) => (value === undefined ? undefined : shape(value));
 }
 
-/** Also accepts `undefined` and `null`. It is used where an earlier release treated `null` as an omitted value. */
+/** Also accepts `undefined` and `null`. Use it where `null` means that the value is omitted. */
 export function nullable(shape: Shape): Shape {
   return (value) => (value === undefined || value === null ? undefined : shape(value));
 }
@@ -117,7 +117,8 @@ export function object(fields: Readonly<Record<string, Shape>>, extra?: ExtraFie
 }
 
 /**
- * Checks an object and refuses all other fields. Use it only where no earlier release has accepted additional fields.
+ * Checks an object and refuses all other fields. Do not switch a released method to it, because callers may pass
+ * additional fields.
  */
 export function exactObject(fields: Readonly<Record<string, Shape>>): Shape {
   const reason = onlyFields(Object.keys(fields));

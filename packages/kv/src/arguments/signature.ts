@@ -48,8 +48,6 @@ const signal = is.where(
 
 export const CALL_FIELDS = { deadlineMs: is.optional(is.number), signal: is.optional(signal) };
 
-export const RELEASED_CALL_FIELDS = { deadlineMs: is.nullable(is.number), signal: is.nullable(signal) };
-
 /**
  * Refuses an `AbortSignal` that is passed in place of the options. It would otherwise pass as empty options and be
  * ignored.
@@ -60,9 +58,4 @@ export const notASignal: is.Shape = (value) =>
 /** Returns the check for the options argument of a call, which may be omitted. */
 export function options(shape: is.Shape): is.Shape {
   return is.optional(is.allOf(shape, notASignal));
-}
-
-/** Like `options`, but it also accepts `null`, because earlier releases of the call did. */
-export function releasedOptions(shape: is.Shape): is.Shape {
-  return is.nullable(options(shape));
 }

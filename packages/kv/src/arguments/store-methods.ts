@@ -36,11 +36,12 @@ import {
   WAITING,
   type FieldShapes,
   type Topic,
-} from "./ignored-fields.ts";
+} from "../compat/ignored-fields.ts";
+import { NULLABLE_CALL_FIELDS, nullableOptions } from "../compat/null-options.ts";
 import * as is from "./shapes.ts";
-import { RELEASED_CALL_FIELDS, releasedOptions, signature, wrongCall, type Signature } from "./signature.ts";
+import { signature, wrongCall, type Signature } from "./signature.ts";
 
-const ignoredOption = ignoredField(Object.keys(RELEASED_CALL_FIELDS), [
+const ignoredOption = ignoredField(Object.keys(NULLABLE_CALL_FIELDS), [
   NO_LIFETIME,
   CONDITION,
   PREVIOUS,
@@ -49,13 +50,11 @@ const ignoredOption = ignoredField(Object.keys(RELEASED_CALL_FIELDS), [
   SELECTION,
   WAITING,
 ]);
-const CALL_NAMES = Object.keys(RELEASED_CALL_FIELDS);
+const CALL_NAMES = Object.keys(NULLABLE_CALL_FIELDS);
 
-/**
- * Returns the check for the options of a method without a request object. It accepts `null`, as earlier releases did.
- */
+/** Returns the check for the options of a method without a request object. It also accepts `null`. */
 export function callOptions(fields: Readonly<Record<string, is.Shape>> = {}, ...topics: readonly Topic[]): is.Shape {
-  return releasedOptions(request({ ...RELEASED_CALL_FIELDS, ...fields }, ...topics, NO_LIFETIME, CONDITION, WAITING));
+  return nullableOptions(request({ ...NULLABLE_CALL_FIELDS, ...fields }, ...topics, NO_LIFETIME, CONDITION, WAITING));
 }
 
 export const TRANSFER_FIELDS = { onProgress: is.nullable(is.callback) };
@@ -71,7 +70,7 @@ export function requestSignature(
 ): Signature<2> {
   const assertTypes = signature(example, {
     ...parameter,
-    options: releasedOptions(is.object({ ...RELEASED_CALL_FIELDS, ...moreOptions })),
+    options: nullableOptions(is.object({ ...NULLABLE_CALL_FIELDS, ...moreOptions })),
   }).check;
   const check: Signature["check"] = (first, second, third) => {
     assertTypes(first, second);
@@ -203,7 +202,7 @@ export const LARGE_VALUE_METHODS = {
   readBlob: {
     ...signature("readBlob(entry.blob)", {
       blob: is.object({ hash: is.string, byteLength: is.count }),
-      options: releasedOptions(is.object(RELEASED_CALL_FIELDS)),
+      options: nullableOptions(is.object(NULLABLE_CALL_FIELDS)),
     }),
     span: false as const,
   },

@@ -3,7 +3,7 @@
  * and their own records as requests, so they cannot all be refused. A field is refused only if its name shows that the
  * caller expects an effect: a lifetime, a condition, other keys, or a declared field in another spelling.
  */
-import * as is from "./shapes.ts";
+import * as is from "../arguments/shapes.ts";
 
 /**
  * A group of field names that suggest one kind of effect, and the advice to give when such a field is refused. Names
