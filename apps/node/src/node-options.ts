@@ -182,7 +182,7 @@ function assertDhtAddress({ values, origins }: Configuration): void {
   throw new AspenError("invalid_request", `${originText(origins[name])}: ${keyOf(name)} requires an address in dht`);
 }
 
-/** Checks the settings that depend on each other. The error lists those of them that the user has set. */
+/** Checks the settings that depend on each other. The error names the affected settings that the user has set. */
 function assertConsistent({ values, origins }: Configuration): void {
   const problem = inconsistencyOf(values);
   if (problem === undefined) return;

@@ -97,11 +97,13 @@ async function restoreStored(task: Restore, catalog: BackupCatalog, name: string
       restored = await restoreOne(task, catalog, backup, changes);
     } catch (error) {
       if (isTooNewError(error)) continue;
-      // Two copies of a cluster may each have made a backup with this number, and the chosen file follows only one.
+      // Two copies of a cluster may each have made a backup with this number, and the chosen file of changes continues
+      // only one of those backups.
       const isTwin = name !== undefined && backups[at + 1]?.number === backup.number;
       if (isTwin && AspenError.isCode(error, "not_found")) continue;
       if (!meansChanges(name) || !isDamageError(error)) throw error;
-      // The second reading tells a damaged file from a fault of the transfer, or of this machine's disk.
+      // Read the file a second time, to distinguish a damaged file from a fault of the transfer or of this machine's
+      // disk.
       const reason = await findDamage(destination, backup.name, signal);
       if (reason === undefined) throw error;
       logger.log("warn", "a backup is damaged", { name: backup.name, reason });
@@ -147,7 +149,7 @@ function changesOf(
 /** The backup after the restored one, and the revision that changes must reach to lead up to it. */
 type NextBackup = StoredBackup & { readonly revision: number };
 
-/** @param inHistory the next backup of the history, which may be that of a cluster that was restored later */
+/** @param inHistory the next backup of the history, which may belong to a cluster that was restored later */
 async function nextBackupOf(
   { destination, all }: BackupCatalog,
   { seriesId, number }: StoredBackup,

@@ -50,7 +50,7 @@ test("a pipe that is not read neither blocks the program nor holds up its end", 
   expect(await once(startFlood(pipe.fd), "exit")).toEqual([1, null]);
 });
 
-test("a late reader learns how many lines are lost, and gets the last ones and the crash", async () => {
+test("a reader that starts late gets the count of dropped lines, the last lines and the crash report", async () => {
   const { stdout, stderr } = startFlood("pipe", "--long-flush");
   assert(stdout !== null && stderr !== null);
   await once(stdout, "data");

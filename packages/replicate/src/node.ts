@@ -245,8 +245,8 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
   }
 
   /**
-   * Opens a session for this run of the node, which replaces that of its previous run. Success also shows that this
-   * node is up to date and can write.
+   * Opens a session for this run of the node, which replaces the session of the node's previous run. Success also shows
+   * that this node is up to date and can write.
    */
   async #openSession({ replica, proposer }: Parts, hasEnded: () => boolean): Promise<void> {
     const nodeId = this.#nodeId;

@@ -2,7 +2,7 @@ import { encodeAdmissionRequest } from "@aspenjs/protocol/internal";
 import { expect, test } from "vitest";
 import { COUNTER, MemoryGroup } from "./memory-group.ts";
 
-test("the first start waits for all nodes and says for which, later ones for a majority", async () => {
+test("the first start waits for all nodes and names the missing ones; a later start waits for a majority", async () => {
   const group = new MemoryGroup(COUNTER);
   const early = [group.start("c", { peers: ["a", "b"] }), group.start("a", { machine: { ...COUNTER, initial: 7 } })];
   await group.run(new Promise<void>((resolve) => group.clock.setTimer(1_500, resolve)));

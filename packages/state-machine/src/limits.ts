@@ -16,8 +16,8 @@ const CHANGE_OVERHEAD_BYTES_MAX = 128;
 const CHANGE_CELLS = 2 + 2 * 13;
 
 /**
- * The bounds of the state machine. Those of sessions and of the history decide what a log entry does. All replicas must
- * have the same ones, so they are constants of the release and not options.
+ * The bounds of the state machine. The limits on sessions and on the history affect the result of a log entry. All
+ * replicas must use the same values, so they are constants of the release and not options.
  */
 export const stateMachineLimits = {
   sessionsMax: 10_000,

@@ -5,7 +5,7 @@ import { expect, test, vi } from "vitest";
 import { MemoryDashboard, nodeRecord } from "../../test/memory-dashboard.ts";
 import { NodePoller } from "./node-poller.ts";
 
-test("a node that comes back at its other address, with a later release, is asked there for all that it knows", async () => {
+test("an unsupported request is sent once, and once more after the node returns at another address", async () => {
   const { client, controller } = new MemoryDashboard();
   const clock = createVirtualClock();
   await controller.init([nodeRecord(1)]);

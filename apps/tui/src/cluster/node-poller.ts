@@ -35,8 +35,7 @@ export class NodePoller {
   readonly #ended: Promise<void>;
   #client: ClusterClient | undefined;
   /**
-   * The names of the requests that the node has refused because its release does not know them. They are not sent
-   * again.
+   * The names of the requests that the node does not support. They are not sent again.
    */
   readonly #unknownRequests = new Set<string>();
   /** The node's last report on its disk and its peers. It changes slowly, so it is not read in every poll. */
@@ -73,7 +72,8 @@ export class NodePoller {
         if (!signal.aborted) onFailure(nodeId, unreachableAfter(error));
         if (error.code === "unavailable") await this.#forget();
       }
-      // Sleeping until the next multiple of the period makes all pollers ask at once, so their answers need one redraw.
+      // Sleeping until the next multiple of the period makes all pollers ask at once, so that their responses cause
+      // only one redraw.
       const period = periodMs();
       await sleep(clock, period - (clock.nowMs() % period), signal);
     }

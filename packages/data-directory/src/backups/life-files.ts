@@ -22,7 +22,7 @@ export interface LifeFile extends LifeOwner {
   readonly state: HeartbeatState | "stopped";
 }
 
-/** The files of one process. The last one says what the process does now. */
+/** The life files of one process. The last file contains the process's current state. */
 export type Life = readonly [...LifeFile[], LifeFile];
 
 const LIFE_PREFIX = "aspen.life-";
@@ -60,8 +60,8 @@ export async function listLives(
 }
 
 /**
- * Removes the files of a process that has ended. If that fails, it adds a file which says so, so that no restore waits
- * for the process.
+ * Removes the files of a process that has ended. If that fails, it adds a life file with the state `stopped`, so that
+ * no restore waits for the process.
  * @param heartbeatFile the name of the process's heartbeat file. It is removed first, because without life files it
  * would count as a heartbeat again
  * @throws AspenError as the destination, if that file cannot be written either

@@ -4,7 +4,7 @@ import { backupName, backupOfName } from "./destination-files.ts";
 import { historyOf, heartbeatsAround, replacedBy, restorableSeries, surplusBackups } from "./lineage.ts";
 import { listSeries } from "./read-destination.ts";
 
-/** "a3" is backup 3 of the series "a". Its time runs backwards, as that of a wrong clock may. */
+/** "a3" is backup 3 of the series "a". Later backups get earlier times, as they may with a wrong clock. */
 const nameOf = (short: string) => backupName(short[0].repeat(16), Number(short[1]), 9_000 - 1_000 * Number(short[1]));
 const shortOf = (backups) => backups.map(({ seriesId, number }) => seriesId[0] + number).join(" ");
 

@@ -56,7 +56,10 @@ export interface Series extends SeriesSecrets {
   readonly unreadable: readonly UnreadableFile[];
 }
 
-/** Returns the backups of a series, and those of its ancestors up to each restore, with the newest first. */
+/**
+ * Returns the backups of a series and of its ancestors, with the newest first. For example, if series B was restored
+ * from backup 3 of series A, the result is B's backups, and then backups 3, 2 and 1 of A.
+ */
 export function historyOf(all: readonly Series[], series: Series): readonly StoredBackup[] {
   const unvisited = new Map(all.flatMap((each) => (each.id === series.id ? [] : [[each.id, each] as const])));
   const history = [backupsBeforeRestore(all, series)];
@@ -70,7 +73,10 @@ export function historyOf(all: readonly Series[], series: Series): readonly Stor
   }
 }
 
-/** Leaves out the backups after the one that a successor has restored (KBL3). It may have no backup of its own yet. */
+/**
+ * Returns the backups of a series up to the backup that its successor has restored (KBL3). That also holds if the
+ * successor has no backup of its own yet.
+ */
 function backupsBeforeRestore(all: readonly Series[], series: Series): readonly StoredBackup[] {
   const successors = all.filter((each) => succeeds(each, series));
   const latest = successors.filter((each) => !successors.some((other) => succeeds(other, each)));
@@ -130,7 +136,7 @@ export function heartbeatsAround(all: readonly Series[], series: Series | undefi
     other.record === undefined ||
     secretNamesOf(other).some((name) => names.includes(name)) ||
     historyOf(all, other).some(({ seriesId }) => seriesId === series?.id);
-  // A replaced node without a leader cannot learn that it is replaced, and its data is older than that of its successor.
+  // A replaced node without a leader cannot learn that it is replaced, and its data is older than its successor's data.
   const mayServe = (other: Series): readonly Heartbeat[] =>
     all.some((each) => succeeds(each, other))
       ? other.markers.filter(({ state }) => state !== "leaderless")
@@ -146,7 +152,7 @@ export function unreadableHeartbeatFiles(all: readonly Series[]): readonly Unrea
 /**
  * Returns the field `replaces` for a cluster that takes the place of all series except those of other services.
  * @param origin the backup that it continues, or `undefined` if it starts empty
- * @param sourceId the series that its data had, which may have no backups
+ * @param sourceId the series to which its data belonged before, which may have no backups
  */
 export function replacedBy(
   all: readonly Series[],

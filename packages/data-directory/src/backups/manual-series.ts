@@ -82,8 +82,9 @@ export async function storeManualBackup({ destination, all, cluster, source, sig
 }
 
 /**
- * Returns the ledger for the backup of a cluster that has none. By the ledger, a restored cluster knows which series it
- * continues. Without it, the two would be rivals, and the next restore would wait for a choice.
+ * Returns a ledger for the backup of a cluster that has no ledger. A restored cluster reads from the ledger which
+ * series it continues. Without it, the old and the new series would both count as current, and the next restore would
+ * wait for an operator to choose between them.
  */
 function ledgerEntry(
   { clusterId, seriesId, name }: Readonly<Record<"clusterId" | "seriesId" | "name", string>>,

@@ -1,6 +1,7 @@
 /**
- * Decides which clusters a restore or a recovery has replaced. The new series is their _successor_, and says so in its
- * record: `replaces` has the bare id of each. An empty start writes only names of backups there.
+ * Decides which clusters a restore or a recovery has replaced. The new series is their _successor_: the field
+ * `replaces` of its record lists the id of each replaced series. A cluster that starts empty lists only names of
+ * backups in that field.
  *
  * Invariant
  * KBS2  A cluster is replaced only by a restore or a recovery of its own data. An empty start, a copied volume and a
@@ -22,7 +23,7 @@ export function predecessorIdsOf({
   return record?.replaces.filter(isSeriesId) ?? [];
 }
 
-/** Whether the record of the first series says that it has replaced the cluster of the second. */
+/** Whether `series` has replaced the cluster of `old`, according to the record of `series`. */
 export function succeeds(series: SeriesSecrets, old: SeriesSecrets): boolean {
   if (series.id === old.id || series.record?.replaces.includes(old.id) !== true) return false;
   // An instance without a secret may restore a series that has a configured secret but no secret file that says so
@@ -32,8 +33,8 @@ export function succeeds(series: SeriesSecrets, old: SeriesSecrets): boolean {
 }
 
 /**
- * Returns the ids that a restored or recovered cluster lists: those of all series of its secret that have the same
- * ancestry, and of the series that these have replaced.
+ * Returns the series ids that a restored or recovered cluster lists in `replaces`. They name all series with its secret
+ * and the same ancestry, and all series that those have replaced in turn.
  * @param sourceIds the series whose data the cluster has
  */
 export function idsToSucceed(

@@ -14,7 +14,10 @@ import type { Reception } from "../announcements/announcement-book.ts";
 import { RECEIVED_FRAME_BYTES_MAX, SENT_FRAME_BYTES_MAX } from "../compat/gossip-frames.ts";
 import { limits } from "../limits.ts";
 
-/** The reasons for refusing an announcement that count against its sender, because honest nodes check first. */
+/**
+ * An announcement that is rejected for one of these reasons counts against its sender, because honest nodes validate
+ * announcements before they forward them.
+ */
 const WRONG: ReadonlySet<string> = new Set(["oversized", "malformed", "forged"]);
 
 const topicOf = (clusterId: string): string => `/aspen/${clusterId}/announcements/1`;

@@ -197,9 +197,9 @@ export class ExpiryIndex {
     const block = blockOf(leaseId);
     const before = this.#recordsOf(table, block);
     const previous = findRecord(before, leaseId);
-    // This shortcut avoids searching the block for its earliest deadline. If the first record's deadline is earlier
-    // than the old one and not after the new one, the earliest cannot change. That is usual, as deadlines mostly rise
-    // with lease numbers.
+    // This shortcut avoids searching the block for its earliest deadline. If the first record's deadline is before the
+    // lease's old deadline and not after its new deadline, the block's earliest deadline cannot change. That is usual,
+    // as deadlines mostly rise with lease numbers.
     const firstMs = firstDeadlineIn(before);
     const isEarliestKept = firstMs < (previous?.deadlineMs ?? Infinity) && firstMs <= (lease?.deadlineMs ?? Infinity);
     const othersMs = isEarliestKept ? 0 : earliestIn(before, leaseId);

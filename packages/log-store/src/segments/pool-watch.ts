@@ -37,7 +37,7 @@ export class PoolWatch {
     const write = this.#write;
     if (write === undefined || write.hasEnded) return;
     this.#timer?.refresh();
-    // Wait one more turn before giving up: if only this thread was busy, the answer to `stat` arrives in that turn.
+    // Wait for one more iteration of the event loop: if only this thread was busy, `stat` completes in that iteration.
     if (write.isAsking) return void setImmediate(() => write.isAsking && write.resolve(false));
     write.isAsking = true;
     stat("", () => (write.isAsking = false));

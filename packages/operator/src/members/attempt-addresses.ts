@@ -4,7 +4,8 @@ import type { Clock } from "@aspenjs/runtime";
 /**
  * Tries all addresses of a member at once, except that WebSockets, which need libp2p, wait until the others have failed
  * or half of the deadline has passed.
- * @returns one promise for each address. Those of WebSockets that are not needed settle as the first answer does
+ * @returns one promise for each address. If a WebSocket address is not needed, its promise resolves with the first
+ * response
  */
 export function attemptAddresses<Answer>(
   {

@@ -112,7 +112,7 @@ class NoProgressTimer {
   }
 }
 
-/** Reads from the leader's refusal to promote a learner how many entries that learner is behind. */
+/** Returns how many entries a learner is behind, from the error with which the leader rejected its promotion. */
 function lagOf({ code, details }: AspenError): number | undefined {
   const lag = code === "conflict" ? details["lag"] : undefined;
   return typeof lag === "number" ? lag : undefined;

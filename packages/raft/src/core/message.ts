@@ -23,7 +23,9 @@ export type MessageKind = Message["kind"];
 export interface PreVoteRequest {
   readonly kind: "preVoteRequest";
   readonly term: Term;
-  /** Number of the sender's campaign. The answer repeats it, so that an answer to an earlier campaign does not count. */
+  /**
+   * Number of the sender's campaign. The response repeats it, so that a response to an earlier campaign does not count.
+   */
   readonly campaign: number;
   readonly last: LogId;
 }
@@ -53,9 +55,9 @@ export interface VoteResponse {
 }
 
 /**
- * The `sequence` of a commit notice: an append without entries that only carries the commit index, and needs no answer.
- * A follower that does not know notices responds as to any append. The leader ignores that response, because its other
- * appends have higher numbers.
+ * The `sequence` of a commit notice: an append without entries that only carries the commit index, and needs no
+ * response. A follower that does not know notices responds as to any append. The leader ignores that response, because
+ * its other appends have higher numbers.
  */
 export const NOTICE_SEQUENCE = 0;
 
@@ -63,17 +65,20 @@ export function isCommitNotice(message: Message): boolean {
   return message.kind === "appendRequest" && message.sequence === NOTICE_SEQUENCE && message.entries.length === 0;
 }
 
-/** Asks a follower to append entries, possibly none, after `previous`. It answers when they are durable on its disk. */
+/**
+ * Asks a follower to append entries, possibly none, after `previous`. The follower responds when they are durable on
+ * its disk.
+ */
 export interface AppendRequest {
   readonly kind: "appendRequest";
   readonly term: Term;
-  /** A number that grows with every append of this leader's term, to any follower. The answer repeats it. */
+  /** A number that grows with every append of this leader's term, to any follower. The response repeats it. */
   readonly sequence: number;
   readonly previous: LogId;
   readonly entries: readonly LogEntry[];
   readonly committed: LogIndex;
   /**
-   * The number of the leader's latest read round (its check that it still leads) when this message left. The answer
+   * The number of the leader's latest read round (its check that it still leads) when this message left. The response
    * confirms this round, and no later one.
    */
   readonly round: number;
@@ -106,9 +111,9 @@ export type AppendOutcome =
   | { readonly kind: "conflict"; readonly previousIndex: LogIndex; readonly hint: LogId };
 
 /**
- * Resets a follower's election timeout, and asks it to confirm the leader for waiting reads (`round`). Of the log it
- * names only a commit index that the follower has confirmed, so a late heartbeat is never a conflict. The answer does
- * not wait for a disk.
+ * Resets a follower's election timeout, and asks it to confirm the leader for waiting reads (`round`). It carries no
+ * log position except a commit index that the follower has already confirmed, so a late heartbeat never causes a
+ * conflict. The response does not wait for a disk.
  */
 export interface HeartbeatRequest {
   readonly kind: "heartbeatRequest";

@@ -3,7 +3,7 @@ import type { PeerId } from "@aspenjs/ports";
 import { nodeLimits } from "@aspenjs/ports/internal";
 import { limits } from "../limits.ts";
 
-/** What two nodes tell each other once both have proved the secret. */
+/** The status that two nodes exchange after both have proved that they know the secret. */
 export interface Status {
   /** Whether the node belongs to a group. Once it does, it never changes to another group. */
   readonly hasGroup: boolean;

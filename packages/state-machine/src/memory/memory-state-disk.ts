@@ -98,13 +98,13 @@ export class MemoryStateDisk {
     this.#durable = heldIn(this.#contents);
   }
 
-  /** Replaces the whole state by that of a snapshot, durably. @throws DecodeError */
+  /** Replaces the whole state with the state in a snapshot, durably. @throws DecodeError */
   replace(bytes: Uint8Array): void {
     this.#contents = this.#contentsOf(bytes);
     this.#durable = heldIn(this.#contents);
   }
 
-  /** Replaces all that the disk holds by the state of a new cluster, as a restore does. @internal */
+  /** Replaces the content of the disk with the state of a new cluster, as a restore does. @internal */
   found(entries: readonly KeyValueEntry[], state: BootstrapState): void {
     this.replace(bytesOf({ entries, state: savedStateOf(state) }));
     this.snapshot = undefined;

@@ -103,7 +103,7 @@ export class SessionTable {
 
   /**
    * Decides whether a write of a session is new.
-   * @returns the answer to a write that must not be applied: the first result for a retry, or a refusal. `undefined`
+   * @returns the response to a write that must not be applied: the first result for a retry, or a refusal. `undefined`
    * means that the caller applies the write and then calls `remember`.
    */
   settle(reference: SessionReference, digest: number, logTimeMs: number): CommandResult | undefined {

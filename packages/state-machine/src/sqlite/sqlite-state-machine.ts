@@ -461,7 +461,8 @@ export class SqliteStateMachine implements CachingMachine {
     }
     this.#isStuck = true;
     const { fault } = this.#noteDamage(storageFaultOf(error));
-    // An expiry is never offered as refusable, because skipping it would let keys outlive their time to live.
+    // An entry that expires keys is never reported as one that may be rejected, because skipping it would let keys
+    // outlive their time to live.
     if (entries.some((entry) => entry.index === index && isExpiry(entry))) return { kind: "damaged", fault };
     const prepare = (): Promise<void> => {
       this.#isStuck = false;

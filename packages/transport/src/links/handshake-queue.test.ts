@@ -53,7 +53,7 @@ test("TL6: a handshake begins with a whole first record, and can read all of it"
   expect([begun, socket.read()]).toEqual([["a1"], HELLO]);
 });
 
-test("TL6: a slow peer keeps the next one waiting only for a while, and one that has left gets no turn", async () => {
+test("TL6: a slow handshake delays the next one only briefly, and a closed connection is skipped", async () => {
   const { begun, connect, settle } = createScene();
   await connect("a1");
   await connect("a2");

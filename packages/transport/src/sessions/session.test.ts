@@ -236,7 +236,7 @@ describe("an open session", () => {
     expect(script.session.kind).toBe("ended");
   });
 
-  test("a request without an answer ends a relaxed session as soon as any other (TL7)", async () => {
+  test("with a request pending, a relaxed session detects a silent peer as fast as a normal session (TL7)", async () => {
     const script = await openScript();
     script.link.feed(frame(FRAME_KINDS.ping, 0));
     await script.clock.advance(10_000);

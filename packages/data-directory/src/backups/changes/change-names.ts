@@ -1,5 +1,5 @@
 /**
- * The names of files of changes. They do not begin with `FILE_PREFIX`, so the regular look at a destination does not
+ * The names of files of changes. They do not begin with `FILE_PREFIX`, so the regular poll of a destination does not
  * list them: a busy cluster writes 900 of them in an hour.
  */
 import type { BackupDestination, DestinationFile } from "@aspenjs/ports";

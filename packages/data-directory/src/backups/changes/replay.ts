@@ -54,7 +54,7 @@ export interface ReplayTarget {
 export interface Replayed {
   readonly revision: Revision;
   readonly logTimeMs: number;
-  /** The time of the last change that was applied, or that of the backup if it is later. */
+  /** The time of the last change that was applied, or the time of the backup if that is later. */
   readonly momentMs: number;
   /** How many files of changes were read. */
   readonly fileCount: number;
@@ -121,7 +121,7 @@ export class Replay {
     return settled;
   }
 
-  /** Returns the entry by which the restored cluster knows what was restored. Call it after `run`. */
+  /** Returns the entry that records in the new cluster what was restored. Call it after `run`. */
   noteEntry(firstRevision: Revision): KeyValueEntry {
     const { backup, atMs, lastName } = this.#options;
     const { revision, momentMs, problem, isEarly } = this.outcome;

@@ -32,7 +32,8 @@ export interface CompactDataDirectoryOptions {
    */
   readonly isUpgrading?: boolean;
   /**
-   * The expected log store. A directory with another one is refused. With "lmdb", an upgrade leaves the log in LMDB.
+   * The expected log store. A directory with a different log store is rejected. With "lmdb", an upgrade leaves the log
+   * in LMDB.
    */
   readonly logStore?: LogStoreKind | undefined;
   readonly logger?: Logger;

@@ -48,8 +48,9 @@ export async function assertNoForeignParts(directory: string, command: string, r
 }
 
 /**
- * Refuses to open the built-in store in place of a foreign one, because it would report the data as lost. It may take
- * over if its files exist, as they do when the foreign store was only a wrapper around it.
+ * Throws if the built-in store is about to be opened in place of a foreign store, because it would report the data as
+ * lost. The built-in store may take over if its files exist, as they do when the foreign store was only a wrapper
+ * around it.
  * @throws AspenError `invalid_request`
  */
 export async function assertBuiltInMayOpen(directory: string, part: ForeignPart): Promise<void> {

@@ -92,8 +92,8 @@ export type Finding =
   | ({ readonly severity: "damage" | "omission" } & DiskFull);
 
 /**
- * Codes that say nothing about the file: too little memory, too many open files, another program that holds it, or no
- * room for what SQLite writes next to its copy of the state.
+ * Error codes that do not indicate a damaged file: too little memory, too many open files, another program that holds
+ * it, or no room for what SQLite writes next to its copy of the state.
  */
 const SHORTAGE_START =
   /^(Error: )?(EBUSY|EMFILE|ENFILE|ENOMEM|EAGAIN|ENOBUFS|SQLITE_(NOMEM|CANTOPEN|IOERR_(NOMEM|SHM\w+|WRITE|TRUNCATE|FSYNC)))\b/;

@@ -116,8 +116,8 @@ export class BootstrapNode {
 }
 
 /**
- * Returns a random id. A new cluster needs an id of its own (KFN1), and one from the settings may be that of the old
- * cluster or of an earlier restore.
+ * Returns a random id. A new cluster needs an id of its own (KFN1), and an id from the settings may already belong to
+ * the old cluster or to an earlier restore.
  */
 export function randomId(random: Random): string {
   return Buffer.from(random.bytes(16)).toString("hex");

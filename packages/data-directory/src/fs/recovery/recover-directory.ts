@@ -73,7 +73,7 @@ export interface RecoveryPreview extends RecoveredDocuments {
   /** About when this node last heard from a leader, or `undefined` if it does not know. */
   readonly lastNewsMs: number | undefined;
   readonly missing: MissingValues;
-  /** Whether the node had found its state damaged, or different from that of the other nodes. */
+  /** Whether the node had found its state damaged, or different from the other nodes' states. */
   readonly isStateDamaged?: boolean;
   /** One sentence for each damaged part, and for each loss that `lostKeys` and `missing` do not name. */
   readonly damage?: readonly string[];

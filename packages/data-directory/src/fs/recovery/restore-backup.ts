@@ -97,8 +97,8 @@ async function restore(options: RestoreBackupOptions): Promise<RestoredNode> {
   const { ownSecret } = dataPaths(directory);
   const hasSecret = options.secret !== undefined || (await isPresent(ownSecret));
   const secret = hasSecret ? undefined : ClusterSecret.generate(random);
-  // The id is derived only from a newly generated secret. The id of a given secret may be that of the old cluster, or
-  // of another restore of the same backup.
+  // The id is derived only from a newly generated secret. An id that is derived from a given secret may already belong
+  // to the old cluster, or to another restore of the same backup.
   const clusterId = secret === undefined ? randomId(random) : clusterIdOf(secret);
   const counter = options.replay && new ContentCounter();
   const additions: Additions | undefined = counter && {
@@ -119,7 +119,7 @@ async function restore(options: RestoreBackupOptions): Promise<RestoredNode> {
 
 /**
  * Puts a new secret into the data directory. That must precede the commit, because a starting node reads its secret
- * before it completes an interrupted restore, and would create another one.
+ * before it completes an interrupted restore, and would generate a different secret.
  */
 async function placeSecret(directory: string, secret: ClusterSecret): Promise<void> {
   const { ownSecret, staging } = dataPaths(directory);

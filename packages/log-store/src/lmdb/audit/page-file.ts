@@ -137,7 +137,8 @@ export class PageFile {
 
 function newest([first, second]: readonly [MetaPage, MetaPage]): MetaPage {
   if (first.pageBytes !== second.pageBytes) damaged("the two meta pages disagree about the page size");
-  // Commits use the two pages in turn. A changed number could make LMDB open the older one, without the last commit.
+  // Commits alternate between the two meta pages. With a damaged transaction number, LMDB could open the older page and
+  // lose the last commit.
   const areConsecutive = first.transaction % 2 === 0 && Math.abs(first.transaction - second.transaction) === 1;
   const isNew = first.transaction === 0 && second.transaction === 0;
   if (!areConsecutive && !isNew) damaged("the two meta pages are not those of consecutive transactions");

@@ -2,7 +2,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { ProposalTable } from "./proposal-table.ts";
 
-test("R12: a write beyond the bound is refused until another one is answered", async () => {
+test("R12: a write beyond the limit is rejected until a pending write completes", async () => {
   const table = new ProposalTable<string>(2);
   const first = table.add(1, 10);
   void table.add(2, 10);

@@ -109,8 +109,8 @@ async function runFlock(descriptor: number): Promise<Release | undefined> {
   await once(child, "spawn");
   const [problem] = await Promise.all([child.stderr && text(child.stderr), once(child, "exit")]);
   if (child.exitCode === 0) return () => {};
-  // `flock` fails without a message if the lock is held. The exit code cannot tell, because BusyBox has no distinct one
-  // for that.
+  // `flock` fails without a message if the lock is held. The exit code does not identify that case, because BusyBox's
+  // `flock` uses the same code for other failures.
   if (!problem) return undefined;
   throw new Error(problem.trim());
 }

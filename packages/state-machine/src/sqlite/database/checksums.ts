@@ -76,7 +76,10 @@ export function contentCrc(content: Uint8Array | string): number {
   return crc32(content);
 }
 
-/** The applied position and each lease are rows of numbers. Their checksum is that of these numbers as text. */
+/**
+ * The applied position and each lease are rows of numbers. The checksum of such a row is computed over its numbers as
+ * text.
+ */
 export type AppliedRow = [
   term: number,
   index: number,

@@ -89,7 +89,8 @@ export class SnapshotDirectory {
 
   /**
    * Removes the latest snapshot if it is older than the state. Only a follower would need it, and can get a new one. A
-   * snapshot of the current state stays, because it explains to the next start why the state is ahead of the log.
+   * snapshot of the current state stays, because the next start needs it as proof that the state may be ahead of the
+   * log.
    */
   async dropOlderThan(applied: LogIndex): Promise<void> {
     if (this.#latest !== undefined && this.#latest.meta.lastIncluded.index < applied) await this.dropLatest();

@@ -122,7 +122,8 @@ export class ReplicaLink {
         return await this.#synchronizeWith(await this.#connect(peer, dialMs), idleTimeoutMs);
       } catch (error) {
         if (!(error instanceof AspenError) || this.isOwnFault(error)) throw error;
-        // If all peers fail, a refusal is reported in preference to a missing answer, because it tells the user more.
+        // If all peers fail, a rejected ticket is reported rather than an unreachable peer, because that error is more
+        // useful.
         if (failure === undefined || !error.retryable) failure = error;
       }
     }
@@ -162,7 +163,8 @@ export class ReplicaLink {
   }
 
   /**
-   * Returns the peers to try: those that the user has named, or else those of the ticket, with connected ones first.
+   * Returns the peers to try: the peers that the user has named, or else the peers in the ticket. Connected peers come
+   * first.
    */
   async #peers(): Promise<readonly (PeerAddress | string)[]> {
     const { lender, transport, peerAddresses } = this.#parts;

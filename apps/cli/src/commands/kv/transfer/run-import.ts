@@ -110,7 +110,7 @@ async function importSource(task: Import): Promise<ExitCode> {
     if (source.bytesTotal === undefined) return write(task, store, startedAtMs);
     const decoded = decodeClientTicket(ticket);
     const { problems, format } = await check(task, decoded.kind === "refused" ? [] : decoded.ticket.keyPrefixes);
-    // One invalid line of JSON Lines does not refuse the whole file: the lines before it are written.
+    // One invalid line of JSON Lines does not reject the whole file: the lines before it are written.
     const refusal = problems.find(({ isOfOneLine }) => !isOfOneLine);
     if (refusal === undefined && !signal.aborted) return write(task, store, startedAtMs);
     const outcome = outcomeWithoutWrites(signal.aborted ? undefined : refusal, source.name);
