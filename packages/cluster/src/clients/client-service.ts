@@ -10,7 +10,7 @@ import { mustDecodeRequest, operationOf } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock } from "@aspenjs/runtime";
 import type { Handler, Handlers } from "../foundation/request-handlers.ts";
 import type { ActivityRecorder } from "./activity-recorder.ts";
-import { answeringBatches } from "./answer-batch.ts";
+import { answeringBatches } from "./batch-response.ts";
 import type { ClientAccess } from "./client-access.ts";
 import { assertWithoutBlobs } from "../compat/clients-without-blobs.ts";
 

@@ -12,7 +12,7 @@ import type { PeerDirectory } from "../core/network/peer-directory.ts";
 import type { StorageGuard } from "../core/space/storage-watch.ts";
 import type { NodeDiscovery } from "../foundation/node-discovery.ts";
 import type { OwnSettings } from "../membership/peers/own-addresses.ts";
-import { answeringPeers } from "./answering-peers.ts";
+import { answeringPeers } from "./responding-peers.ts";
 
 /**
  * Where a node searches for peers. Whatever is set here, connected peers also tell each other the addresses of other

@@ -19,7 +19,7 @@ export type Handler<Kind extends RequestKind> = (
 ) => AnswerOfKind<Kind> | Promise<AnswerOfKind<Kind>>;
 
 /**
- * The handler of a batch of writes. It returns a result or an error for each write, and `answer-batch.ts` encodes them.
+ * The handler of a batch of writes. It returns a result or an error for each write, and `batch-response.ts` encodes them.
  */
 export type BatchHandler = (
   request: RequestByKind["writeBatch"],

@@ -153,7 +153,7 @@ export const RESTORE_CANARIES: readonly (Canary & { readonly why: string })[] = 
   {
     name: "marker-never-changes",
     why: "empty instances restore a cluster that still runs",
-    file: `${BACKUPS}/own-marker.ts`,
+    file: `${BACKUPS}/heartbeat-writer.ts`,
     find: "last?.state === state && isFresh",
     replace: "last?.state === state",
   },
@@ -238,7 +238,7 @@ export const RESTORE_CANARIES: readonly (Canary & { readonly why: string })[] = 
   {
     name: "writes-precede-the-first-look",
     why: "a replaced cluster that returns accepts writes until it has read the destination",
-    file: `${REPLACEMENT}/first-look.ts`,
+    file: `${REPLACEMENT}/first-poll.ts`,
     find: "const LOOK_MS_MAX = 2_000;",
     replace: "const LOOK_MS_MAX = 0;",
   },

@@ -1,7 +1,7 @@
 import { AspenError } from "@aspenjs/runtime";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { MemoryCluster } from "../../../test/memory-cluster.ts";
-import { WriteTurns } from "../../features/streams/watch/write-turns.ts";
+import { WriteTurns } from "../../features/streams/watch/write-scheduler.ts";
 import { limits } from "../../limits.ts";
 import { ClientLoad } from "./client-load.ts";
 

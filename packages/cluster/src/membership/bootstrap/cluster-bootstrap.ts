@@ -8,7 +8,7 @@ import { RepeatingTask } from "../../tasks/repeating-task.ts";
 import type { KnownPeers } from "../peers/known-peers.ts";
 import { explainOwnAddresses } from "../peers/own-addresses.ts";
 import { planBootstrap, type BootstrapPlan } from "./bootstrap-plan.ts";
-import type { FoundingGuard, FoundingPart } from "./founding-guard.ts";
+import type { FoundingGuard, FoundingPart } from "./bootstrap-guard.ts";
 
 export interface ClusterBootstrapDeps {
   readonly discoveredPeers: () => readonly PeerAddress[];

@@ -41,7 +41,7 @@ import type { WriteLevelKeeper } from "../../core/replication/write-level-keeper
 import type { NodeConfig } from "../../foundation/node-config.ts";
 import { limits } from "../../limits.ts";
 import { waitUntil, withinDeadline } from "../../tasks/waiting.ts";
-import type { FoundingAgreement } from "../bootstrap/founding-agreement.ts";
+import type { FoundingAgreement } from "../bootstrap/bootstrap-agreement.ts";
 import type { MemberContent } from "./member-content.ts";
 import { assertPromotable } from "./promotion.ts";
 

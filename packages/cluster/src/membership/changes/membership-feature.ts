@@ -1,6 +1,6 @@
 import { FETCHES_CONTENT } from "../../core/network/features.ts";
 import type { Feature, Needs } from "../../foundation/feature.ts";
-import { FoundingAgreement } from "../bootstrap/founding-agreement.ts";
+import { FoundingAgreement } from "../bootstrap/bootstrap-agreement.ts";
 import type { PeerRecords } from "../peers/peer-records.ts";
 import { clusterHandlers } from "./cluster-handlers.ts";
 import { LearnerPromoter } from "./learner-promoter.ts";

@@ -1,5 +1,5 @@
 /** Joins the plan of formation with the `FoundingGuard`, which matters only to nodes that would found a cluster. */
-import type { FoundingPart } from "../bootstrap/founding-guard.ts";
+import type { FoundingPart } from "../bootstrap/bootstrap-guard.ts";
 import { foundingPeers, planFormation, type FormationPlan } from "./formation-plan.ts";
 import type { FormationView } from "./formation-view.ts";
 

@@ -22,7 +22,7 @@ import { BackupReports } from "../parts/backup-reports.ts";
 import { BackupRequests } from "./backup-requests.ts";
 import { BackupRounds } from "./backup-rounds.ts";
 import { ledgerOf, OwnLedger } from "./own-ledger.ts";
-import { OwnMarker } from "./own-marker.ts";
+import { OwnMarker } from "./heartbeat-writer.ts";
 import { Presence } from "./presence.ts";
 import { Restorer } from "./restorer.ts";
 import { timing } from "../parts/timing.ts";

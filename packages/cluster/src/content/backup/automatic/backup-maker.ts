@@ -33,9 +33,9 @@ import {
   type Upload,
 } from "./backup-plan.ts";
 import type { BackupReports } from "../parts/backup-reports.ts";
-import { MarkerWatch } from "./marker-watch.ts";
-import { pruneLives } from "./prune-lives.ts";
-import { QuietLook, type KnownNodes } from "./quiet-look.ts";
+import { MarkerWatch } from "./heartbeat-tracker.ts";
+import { pruneLives } from "./prune-life-files.ts";
+import { QuietLook, type KnownNodes } from "./destination-poller.ts";
 import { timing } from "../parts/timing.ts";
 
 /** What backups need of `replacement/replacement.ts`, which makes a replaced cluster read-only. */

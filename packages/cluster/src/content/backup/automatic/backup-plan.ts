@@ -36,7 +36,7 @@ import { AspenError, type Random } from "@aspenjs/runtime";
 import { bytesToHex } from "@aspenjs/runtime/internal";
 import { sha256 } from "@aspenjs/runtime/internal/crypto";
 import { REPLACED_BECOMES_READ_ONLY } from "../../../compat/upgrade-advice.ts";
-import type { Liveness } from "./marker-watch.ts";
+import type { Liveness } from "./heartbeat-tracker.ts";
 import { timing } from "../parts/timing.ts";
 
 /** Whether the cluster has committed that it was replaced, and whether an operator has resumed its series since. */

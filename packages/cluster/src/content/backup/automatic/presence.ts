@@ -6,7 +6,7 @@ import { asAspenError } from "../../../tasks/background-faults.ts";
 import type { BackupReports } from "../parts/backup-reports.ts";
 import { timing } from "../parts/timing.ts";
 import type { BackupMaker, ReplacementPort } from "./backup-maker.ts";
-import type { MarkerContent, OwnMarker } from "./own-marker.ts";
+import type { MarkerContent, OwnMarker } from "./heartbeat-writer.ts";
 import type { Restorer } from "./restorer.ts";
 
 export interface PresenceDeps extends Needs<"raft" | "clock"> {

@@ -21,7 +21,7 @@ import {
   type Series,
   type StoredBackup,
 } from "@aspenjs/data-directory/internal";
-import type { Liveness } from "./marker-watch.ts";
+import type { Liveness } from "./heartbeat-tracker.ts";
 import { timing } from "../parts/timing.ts";
 
 export interface RestoreView {

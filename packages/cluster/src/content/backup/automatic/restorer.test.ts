@@ -7,7 +7,7 @@ import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic
 import { sleep } from "@aspenjs/runtime/internal";
 import { expect, test } from "vitest";
 import { limits } from "../../../limits.ts";
-import { OwnMarker } from "./own-marker.ts";
+import { OwnMarker } from "./heartbeat-writer.ts";
 import { Restorer } from "./restorer.ts";
 
 const SERIES = "a".repeat(16);

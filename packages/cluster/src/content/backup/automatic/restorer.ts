@@ -32,12 +32,12 @@ import type { BackupParts, StagedRestore } from "../../../foundation/backup-part
 import type { Needs } from "../../../foundation/feature.ts";
 import { isInitialized } from "../../../foundation/node-parts.ts";
 import { limits } from "../../../limits.ts";
-import type { FoundingGuard, FoundingPart } from "../../../membership/bootstrap/founding-guard.ts";
+import type { FoundingGuard, FoundingPart } from "../../../membership/bootstrap/bootstrap-guard.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
 import type { ShownRestore } from "../parts/backup-reports.ts";
 import { newLedger } from "./backup-plan.ts";
-import { MarkerWatch } from "./marker-watch.ts";
-import type { MarkerContent, OwnMarker } from "./own-marker.ts";
+import { MarkerWatch } from "./heartbeat-tracker.ts";
+import type { MarkerContent, OwnMarker } from "./heartbeat-writer.ts";
 import { planRestore } from "./restore-plan.ts";
 import { retryMsAfter, timing } from "../parts/timing.ts";
 

@@ -2,7 +2,7 @@ import type { ClientEntrance } from "../../../clients/client-entrance.ts";
 import type { Feature, Needs } from "../../../foundation/feature.ts";
 import type { NodeWarnings } from "../../../foundation/node-warnings.ts";
 import { ledgerOf } from "../automatic/own-ledger.ts";
-import { FirstLook } from "./first-look.ts";
+import { FirstLook } from "./first-poll.ts";
 import { Replacement } from "./replacement.ts";
 
 type ReplacementNeeds = Needs<"identity" | "backups" | "keyring" | "raft" | "state" | "fence"> &

@@ -13,9 +13,9 @@ import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { describe, expect, test } from "vitest";
 import { Places } from "../../../clients/client-limits.ts";
-import { WriteTurns } from "./write-turns.ts";
+import { WriteTurns } from "./write-scheduler.ts";
 import { Ticker } from "@aspenjs/runtime/internal";
-import { CatchUpTurns } from "./catch-up-turns.ts";
+import { CatchUpTurns } from "./catch-up-scheduler.ts";
 import { WatchHub, type ChangeSource } from "./watch-hub.ts";
 import { WatchSender } from "./watch-sender.ts";
 

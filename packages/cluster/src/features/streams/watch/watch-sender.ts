@@ -23,9 +23,9 @@ import { hasBlob, largeValueError } from "../../../compat/clients-without-blobs.
 import { isForeignPosition } from "../sending/foreign-position.ts";
 import { LeaderWatchdog } from "../sending/leader-watchdog.ts";
 import { writeFrames } from "../sending/write-frames.ts";
-import type { CatchUpTurns } from "./catch-up-turns.ts";
+import type { CatchUpTurns } from "./catch-up-scheduler.ts";
 import type { WatchHub, Watcher } from "./watch-hub.ts";
-import type { WriteTurns } from "./write-turns.ts";
+import type { WriteTurns } from "./write-scheduler.ts";
 
 export interface WatchSenderDeps {
   readonly stream: TransportStream;

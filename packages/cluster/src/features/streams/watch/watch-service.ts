@@ -2,9 +2,9 @@ import type { Transport } from "@aspenjs/ports";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import { Ticker } from "@aspenjs/runtime/internal";
 import { limits } from "../../../limits.ts";
-import { CatchUpTurns } from "./catch-up-turns.ts";
+import { CatchUpTurns } from "./catch-up-scheduler.ts";
 import { WatchSender, type WatchSenderDeps } from "./watch-sender.ts";
-import { WriteTurns } from "./write-turns.ts";
+import { WriteTurns } from "./write-scheduler.ts";
 
 export interface WatchServiceDeps extends Omit<
   WatchSenderDeps,

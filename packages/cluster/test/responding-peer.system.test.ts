@@ -1,7 +1,7 @@
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
 import { afterEach, expect, test, vi } from "vitest";
-import { answeringPeers } from "../src/default/answering-peers.ts";
+import { answeringPeers } from "../src/default/responding-peers.ts";
 
 const clock = createSystemClock();
 const PROMPT = { deadlineMs: 20_000 };

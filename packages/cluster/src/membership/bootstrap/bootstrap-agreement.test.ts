@@ -1,7 +1,7 @@
 import { membershipOf } from "@aspenjs/ports";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { MemoryCluster } from "../../../test/memory-cluster.ts";
-import { FoundingAgreement } from "./founding-agreement.ts";
+import { FoundingAgreement } from "./bootstrap-agreement.ts";
 
 let cluster: MemoryCluster;
 

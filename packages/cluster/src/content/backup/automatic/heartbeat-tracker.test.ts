@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { MarkerWatch } from "./marker-watch.ts";
+import { MarkerWatch } from "./heartbeat-tracker.ts";
 
 /** Each character is 15 s: a letter is the marker's text, "-" no marker, "!" a failed look, and "." no look. */
 test.each([

@@ -2,7 +2,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test, vi } from "vitest";
 import { ListedChanges, Listener } from "../../../../test/models/watch-model.ts";
-import { CatchUpTurns } from "./catch-up-turns.ts";
+import { CatchUpTurns } from "./catch-up-scheduler.ts";
 import { WatchHub } from "./watch-hub.ts";
 
 function createScene(revisionCount: number) {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { limits } from "../../../limits.ts";
-import { WriteTurns } from "./write-turns.ts";
+import { WriteTurns } from "./write-scheduler.ts";
 
 test("writes to many streams are spread over turns, in their order", async () => {
   const deferred: (() => void)[] = [];
