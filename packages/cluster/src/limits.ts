@@ -47,7 +47,8 @@ const bounds = {
   /** How often a leader checks whether a learner has caught up. */
   promotionPollMs: 500,
   /**
-   * How often a node without a cluster looks for peers, and how long its plan must stay the same before it founds one.
+   * How often a node without a cluster looks for peers, and how long its plan must stay the same before it bootstraps
+   * one.
    */
   bootstrapPeriodMs: 1_000,
   bootstrapSettleMs: 2_000,
@@ -65,8 +66,8 @@ const bounds = {
   /** How long a starting node waits for a silent address, at which a node with a copy of its directory might run. */
   cloneProbeMs: 2_000,
   /**
-   * After this long, a node's agreement to found a cluster can no longer be used, and the node may agree to other
-   * founders.
+   * After this long, a node's agreement to bootstrap a cluster can no longer be used, and the node may agree to other
+   * initial members.
    */
   foundingMs: 15_000,
   /**

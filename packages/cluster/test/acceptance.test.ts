@@ -47,8 +47,8 @@ describe("the controller of a three-node cluster", () => {
       others.push(other);
       await other.startNode(1);
       await other.startNode(2);
-      const founder = await other.connectTo(1);
-      return { controller: founder.cluster, members: other.records([1, 2]) };
+      const initiator = await other.connectTo(1);
+      return { controller: initiator.cluster, members: other.records([1, 2]) };
     },
     pause: (delayMs: number) => cluster.pass(delayMs),
   });

@@ -9,7 +9,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import { DiskCluster } from "./disk-cluster.ts";
 
 vi.setConfig({ testTimeout: 180_000 });
-const PATIENT = { timeout: 60_000, interval: 250 };
+const LONG_WAIT = { timeout: 60_000, interval: 250 };
 const FILM = new Uint8Array(1_100_000).fill(1);
 const SONG = new Uint8Array(2_000_000).fill(2);
 const { signal } = new AbortController();
@@ -31,7 +31,7 @@ async function nextBackup(key: string): Promise<number> {
     const [backup, ...others] = await contents();
     expect([backup.keys.includes(key), others]).toEqual([true, []]);
     return backup.blobCount;
-  }, PATIENT);
+  }, LONG_WAIT);
 }
 
 async function contents() {
@@ -63,7 +63,7 @@ async function failingTasks(nodeId: number) {
 
 const logged = (pattern: RegExp) =>
   expect
-    .poll(() => cluster.lines.map(({ message }) => message), PATIENT)
+    .poll(() => cluster.lines.map(({ message }) => message), LONG_WAIT)
     .toContainEqual(expect.stringMatching(pattern));
 
 const DAMAGES = {
@@ -94,10 +94,10 @@ test.for(Object.keys(PLACES).flatMap((place) => Object.keys(DAMAGES).map((damage
     await DAMAGES[damage]((await filmFiles(1))[0]);
     expect(await nextBackup("after")).toBe(1);
     await logged(warning);
-    await expect.poll(() => failingTasks(1), PATIENT).toEqual([expect.stringMatching(warning)]);
+    await expect.poll(() => failingTasks(1), LONG_WAIT).toEqual([expect.stringMatching(warning)]);
     await write(client);
     expect(await nextBackup("rewritten")).toBe(2);
-    await expect.poll(() => failingTasks(1), PATIENT).toEqual([]);
+    await expect.poll(() => failingTasks(1), LONG_WAIT).toEqual([]);
   },
 );
 
@@ -129,7 +129,7 @@ test("KK5: the last backup with a value stays while a member that may have it is
   await Promise.all([cluster.start(1), cluster.start(2)]);
   const failure = expect.stringMatching(/is tried again: .*the key "film".*nodes that are away \(3\)/);
   await expect
-    .poll(async () => [...(await failingTasks(1)), ...(await failingTasks(2))], PATIENT)
+    .poll(async () => [...(await failingTasks(1)), ...(await failingTasks(2))], LONG_WAIT)
     .toContainEqual(failure);
   expect(await contents()).toMatchObject([{ blobCount: 1 }]);
 
@@ -155,13 +155,13 @@ test.for([
   await cluster.start(1);
   expect(await nextBackup("after")).toBe(1);
   const warning = expect.stringMatching(/lacks the content of the document "notes", which this instance cannot read/);
-  await expect.poll(() => failingTasks(1), PATIENT).toContainEqual(warning);
+  await expect.poll(() => failingTasks(1), LONG_WAIT).toContainEqual(warning);
   await cluster.stop(1);
   await rm(path, { recursive: true });
   await cluster.start(1);
   await (await cluster.connect()).documents.remove("notes");
   expect(await nextBackup("removed")).toBe(1);
-  await expect.poll(() => failingTasks(1), PATIENT).toEqual([]);
+  await expect.poll(() => failingTasks(1), LONG_WAIT).toEqual([]);
 });
 
 test("KK4: backups go on while each of three members cannot read another document", async () => {

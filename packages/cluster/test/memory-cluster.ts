@@ -187,7 +187,7 @@ export class MemoryCluster {
     for (const nodeId of nodeIds) await this.startNode(nodeId, { ...overrides, keepsDisks: true });
   }
 
-  /** Starts nodes that found a cluster. */
+  /** Starts nodes that bootstrap a cluster. */
   form(...nodeIds: readonly NodeId[]): Promise<void> {
     return this.formWith({}, ...nodeIds);
   }

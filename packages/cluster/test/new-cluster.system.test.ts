@@ -13,7 +13,7 @@ import type { AspenNode } from "../src/node/aspen-node.ts";
 
 const secret = ClusterSecret.parse("cd".repeat(32));
 const OLD_ID = clusterIdOf(secret);
-const PATIENCE = { timeout: 30_000 };
+const LONG_WAIT = { timeout: 30_000 };
 const EVERY_KEY = { kind: "prefix", prefix: "" } as const;
 const running: AspenNode[] = [];
 let root: string;
@@ -82,11 +82,11 @@ test("KFN2: restores never share revisions or lease ids, and a watch from anothe
   }
 });
 
-test("empty nodes with the secret join a restored cluster, and found no other", async () => {
+test("empty nodes with the secret join a restored cluster, and bootstrap no other", async () => {
   const first = await restored("joined");
   const found = await start("found", { discovery: { peers: first.addresses } });
   found.bootstrap({ foundingNodeCount: 1 });
-  await vi.waitUntil(() => found.isInitialized, PATIENCE);
+  await vi.waitUntil(() => found.isInitialized, LONG_WAIT);
   const added = await start("added");
   await first.controller.addLearner(added.record, { waitForCatchUp: true });
   for (const node of [found, added]) {
@@ -98,7 +98,7 @@ test("empty nodes with the secret join a restored cluster, and found no other", 
   expect((await start("added", { clusterId: OLD_ID })).identity.clusterId).toBe(first.identity.clusterId);
 });
 
-test("DT6: empty nodes that use only the DHT join a restored cluster, and found no other", async () => {
+test("DT6: empty nodes that use only the DHT join a restored cluster, and bootstrap no other", async () => {
   const [ofFirst, ofNear] = [await freeAddress(), await freeAddress()];
   // The option has this name in release 0.2.0.
   const first = await restored("dht", backup, { hashTable: { listen: [ofFirst] } });
@@ -106,15 +106,15 @@ test("DT6: empty nodes that use only the DHT join a restored cluster, and found 
     nodeId: 12,
     discovery: { dht: { listen: [ofNear], entrances: [ofFirst] } },
   });
-  // This one would be the founder, and knows only the other empty node.
+  // This one would be the initiator, and knows only the other empty node.
   const dht = { listen: ["/ip4/127.0.0.1/tcp/0"], entrances: [ofNear] };
   const far = await start("far", { nodeId: 11, discovery: { dht } });
   for (const node of [near, far]) node.bootstrap({ foundingNodeCount: 2 });
-  await vi.waitUntil(() => near.isInitialized && far.isInitialized, PATIENCE);
+  await vi.waitUntil(() => near.isInitialized && far.isInitialized, LONG_WAIT);
   for (const node of [near, far]) expect(node.identity.clusterId).toBe(first.identity.clusterId);
 });
 
-test("DT6: a node that has seen the DHT of a restored cluster founds none, and says what to do", async () => {
+test("DT6: a node that has seen the DHT of a restored cluster bootstraps none, and says what to do", async () => {
   const entrance = await freeAddress();
   const first = await restored("seen", backup, { dht: { listen: [entrance] } });
   const lines: string[] = [];
@@ -123,15 +123,15 @@ test("DT6: a node that has seen the DHT of a restored cluster founds none, and s
   const empty = await start("seeing", { clusterId: "pinned", logger, discovery: { dht } });
   empty.bootstrap({ foundingNodeCount: 1 });
   const hasWaited = (reason: RegExp) => empty.isInitialized || lines.some((line) => reason.test(line));
-  await vi.waitUntil(() => hasWaited(/waiting for a cluster.*another cluster/), PATIENCE);
+  await vi.waitUntil(() => hasWaited(/waiting for a cluster.*another cluster/), LONG_WAIT);
   lines.length = 0;
   await first.stop();
-  await vi.waitUntil(() => hasWaited(/waiting for a cluster.*aspen cluster ticket --join/), PATIENCE);
+  await vi.waitUntil(() => hasWaited(/waiting for a cluster.*aspen cluster ticket --join/), LONG_WAIT);
   expect(empty.isInitialized).toBe(false);
   await expect(empty.controller.init([empty.record])).rejects.toThrow(first.identity.clusterId);
 });
 
-test("an old member is refused, and a node that is given another id says why it founds nothing", async () => {
+test("an old member is refused, and a node that is given another id says why it bootstraps nothing", async () => {
   const first = await restored("refusing");
   const old = await start("old");
   await expect(old.join(first.addresses)).rejects.toThrow(/belongs to another cluster.*empty data directories/);
@@ -144,6 +144,6 @@ test("an old member is refused, and a node that is given another id says why it 
   };
   const pinned = await start("pinned", { clusterId: "pinned", logger, discovery: { peers: first.addresses } });
   pinned.bootstrap({ foundingNodeCount: 1 });
-  await vi.waitUntil(() => lines.some((line) => /waiting for a cluster.*another cluster/.test(line)), PATIENCE);
+  await vi.waitUntil(() => lines.some((line) => /waiting for a cluster.*another cluster/.test(line)), LONG_WAIT);
   expect(pinned.isInitialized).toBe(false);
 });

@@ -57,17 +57,17 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
   const observation = observationFeature(node, { clients, registry, largeValues, comparison, backups });
   const { observe, observer } = observation;
   const membership = membershipFeature(node, { writeLevel, registry, largeValues, documents });
-  const { controller, founding, content } = membership;
+  const { controller, agreement, content } = membership;
   const standings = new MemberStandings({ ...node, registry });
   const warnings = new NodeWarnings();
   const isForming = (): boolean => formation.isWaiting;
   const handOverMsLeft = (): number => leaving.handOverMsLeft();
-  const { replacement, firstLook, ...replacing } = replacementFeature(node, { clients, warnings });
+  const { replacement, firstPoll, ...replacing } = replacementFeature(node, { clients, warnings });
   const backupUses = { clients, largeValues, documents, warnings, isForming, handOverMsLeft, wallMs: time.wallMs };
   const guards = { replacement, endOverdueKeys };
   const { automaticBackups, lastChanges, ...backingUp } = backupFeature(node, { ...backupUses, ...guards });
   const shared = { guard: automaticBackups?.restorer, registry, content, standings, warnings, writeLevel };
-  const forming = formationFeature(node, { ...shared, clients, controller, founding, observer });
+  const forming = formationFeature(node, { ...shared, clients, controller, agreement, observer });
   const { formation, bootstrap, cloneCheck, explain } = forming;
   const prepare = (): Promise<void> | undefined => automaticBackups?.awaitBase();
   const { depart, ...leaving } = departureFeature(node, { ...shared, formation, prepare });
@@ -105,7 +105,7 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
   clients.serve(merge(list, "handlers"));
   servePeers(node.transport, { ...merge(list, "peerHandlers"), listFeatures });
   const reached = { clients, registry, time, leases, documents, observe, controller, formation, bootstrap };
-  return { ...node, ...reached, automaticBackups, firstLook, depart, warnings, features, leaderTerms, onApplied };
+  return { ...node, ...reached, automaticBackups, firstPoll, depart, warnings, features, leaderTerms, onApplied };
 }
 
 /** The services that connect a node to the other members, in the order in which they start. */

@@ -187,7 +187,7 @@ export class AspenNode {
   async formCluster(onWaiting: (reason: string) => void = () => {}): Promise<void> {
     await this.#node.formation.run(onWaiting);
     this.#node.automaticBackups?.noteReady();
-    await this.#node.firstLook?.untilReady();
+    await this.#node.firstPoll?.untilReady();
   }
 
   /** What the user should know about the cluster that `formCluster` has found. @internal */

@@ -28,7 +28,10 @@ export interface BackupLedger {
   readonly begun: LedgerBackup | undefined;
   /** The latest backup that was read back and found intact. */
   readonly verified: LedgerBackup | undefined;
-  /** The hashes of the markers that a restored cluster first saw, and when. A change shows that the original runs. */
+  /**
+   * The hashes of the heartbeat files that a restored cluster first saw, and when. A change shows that the original
+   * runs.
+   */
   readonly watched: { readonly hashes: readonly string[]; readonly logTimeMs: number } | undefined;
 }
 

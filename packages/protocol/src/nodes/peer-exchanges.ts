@@ -85,7 +85,7 @@ const KEEP_BLOB: Message<KeepBlobMessage> = {
 };
 
 export const PEER_EXCHANGES = [
-  // A node sends this to every founding member before it forms the cluster. Each accepts or refuses the membership.
+  // A node sends this to every initial member before it forms the cluster. Each accepts or refuses the membership.
   {
     request: markableMessage(
       message("prepareInit", {

@@ -138,8 +138,8 @@ export const DISCOVERY_CANARIES: readonly (Canary & { readonly why: string })[] 
     name: "silent-member-is-not-awaited",
     why: "new copies found a cluster although they have heard of members that do not answer yet",
     file: `${CLUSTER}/membership/formation/timing.ts`,
-    find: "searchPatienceMs: 10_000",
-    replace: "searchPatienceMs: 0",
+    find: "searchTimeoutMs: 10_000",
+    replace: "searchTimeoutMs: 0",
   },
 ];
 
@@ -239,7 +239,7 @@ export const RESTORE_CANARIES: readonly (Canary & { readonly why: string })[] = 
     name: "writes-precede-the-first-look",
     why: "a replaced cluster that returns accepts writes until it has read the destination",
     file: `${REPLACEMENT}/first-poll.ts`,
-    find: "const LOOK_MS_MAX = 2_000;",
-    replace: "const LOOK_MS_MAX = 0;",
+    find: "const POLL_MS_MAX = 2_000;",
+    replace: "const POLL_MS_MAX = 0;",
   },
 ];

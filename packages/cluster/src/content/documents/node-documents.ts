@@ -241,7 +241,7 @@ export class NodeDocuments implements MemberDocuments {
 
   /**
    * Opens a document for a client. If this node is still catching up with the members, this document is synchronized at
-   * once instead of waiting for its turn.
+   * once instead of waiting in the queue.
    * @throws AspenError
    */
   use<Result>(row: CatalogedDocument, work: (document: SharedDocument) => Result | Promise<Result>): Promise<Result> {

@@ -1,7 +1,7 @@
 import { AspenError } from "@aspenjs/runtime";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { MemoryCluster } from "../../../test/memory-cluster.ts";
-import { WriteTurns } from "../../features/streams/watch/write-scheduler.ts";
+import { WriteScheduler } from "../../features/streams/watch/write-scheduler.ts";
 import { limits } from "../../limits.ts";
 import { ClientLoad } from "./client-load.ts";
 
@@ -113,9 +113,9 @@ test("CC5: after a lost connection, one of many clients waits for the answer wit
   const { client, request } = await joinManyClients();
   request.mockRejectedValueOnce(new AspenError("unavailable", "the connection was lost"));
   await client.store.write(SET, { deadlineMs: 7_000 });
-  const patiencesMs = request.mock.calls.map(([, , , { deadlineMs }]) => deadlineMs);
-  expect(patiencesMs[0]).toBe(3_500);
-  expect(patiencesMs.at(-1)).toBeGreaterThan(4_500);
+  const timeoutsMs = request.mock.calls.map(([, , , { deadlineMs }]) => deadlineMs);
+  expect(timeoutsMs[0]).toBe(3_500);
+  expect(timeoutsMs.at(-1)).toBeGreaterThan(4_500);
 });
 
 test("a large change reaches many watches in several turns, each watch once and before the next change", async () => {
@@ -123,7 +123,7 @@ test("a large change reaches many watches in several turns, each watch once and 
   const clients = await Promise.all(Array.from({ length: 48 }, () => cluster.connectTo(leader)));
   const watches = await Promise.all(clients.map(({ store }) => store.watch({ filter: { kind: "key", key: "k" } })));
   await cluster.pass(100);
-  const hasRoom = vi.spyOn(WriteTurns.prototype, "hasRoom", "get");
+  const hasRoom = vi.spyOn(WriteScheduler.prototype, "hasRoom", "get");
   const { store } = cluster.node(leader);
   const startMs = cluster.clock.nowMs();
   const written = [await store.write({ ...SET, value: new Uint8Array(1_000_000) }), await store.write(SET)];

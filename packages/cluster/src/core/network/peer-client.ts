@@ -65,7 +65,7 @@ export class PeerClient {
   }
 
   /**
-   * Asks a node to become a member. It agrees to one founding membership only.
+   * Asks a node to become a member. It agrees to one initial membership only.
    * @param isPermanentLearner whether the cluster has recorded that the node must never vote
    * @throws AspenError as `identify`, and what the node refuses with
    */

@@ -23,7 +23,7 @@ export class ReachabilityChecker {
   readonly #deps: ReachabilityCheckerDeps;
   #latest: Check | undefined;
   #dueAtMs = 0;
-  #turn = 0;
+  #checkCount = 0;
 
   constructor(deps: ReachabilityCheckerDeps) {
     this.#deps = deps;
@@ -41,11 +41,11 @@ export class ReachabilityChecker {
     const { transport, clock } = this.#deps;
     const addresses = addressesToCheck(transport.addresses);
     const connected = others.filter(({ peerId }) => transport.connectedPeers.includes(peerId));
-    const asked = connected[this.#turn % Math.max(1, connected.length)];
+    const asked = connected[this.#checkCount % Math.max(1, connected.length)];
     const isDue =
       clock.nowMs() >= this.#dueAtMs || (this.#latest !== undefined && !this.#isCurrent(this.#latest, addresses));
     if (asked === undefined || addresses.length === 0 || !isDue) return;
-    this.#turn += 1;
+    this.#checkCount += 1;
     this.#dueAtMs = clock.nowMs() + limits.reachPeriodMs;
     try {
       const body = encodeClusterMessage({ kind: "tryAddresses", addresses });

@@ -52,16 +52,16 @@ export class WriteLevelKeeper {
    */
   #proposed = 0;
   /**
-   * The features that the founding members have reported. They are kept because a member may stop before the first
+   * The features that the initial members have reported. They are kept because a member may stop before the first
    * leader can ask it again.
    */
-  #founders = new Map<PeerId, readonly string[]>();
+  #initialMembers = new Map<PeerId, readonly string[]>();
   #asking: Promise<readonly Answer[]> | undefined;
   #proposing: Promise<void> | undefined;
   /** Whether a command was refused for its level since the last attempt to raise it (KWL5). */
   #isMoreWanted = false;
   /** The term in which this node has stopped trying to raise the level. */
-  #restingTerm: LeaderTerm | undefined;
+  #idleTerm: LeaderTerm | undefined;
 
   constructor(deps: WriteLevelKeeperDeps) {
     this.#deps = deps;
@@ -106,21 +106,21 @@ export class WriteLevelKeeper {
     const { role, leader } = this.#deps.raft.view;
     if (role !== "leader") throw notLeaderError(leader);
     if (this.has(ROLLBACK_LEVEL)) {
-      const term = this.#restingTerm;
-      this.#restingTerm = undefined;
+      const term = this.#idleTerm;
+      this.#idleTerm = undefined;
       this.#isMoreWanted = true;
       if (term?.isOver === false) void this.#raiseInTerm(term);
     }
     throw new AspenError("unsupported", `${needOf(level)}, which is not confirmed yet`, { details: NOT_APPLIED });
   }
 
-  /** Runs the founding of a cluster, and raises the level before it returns. The members must be connected. */
-  async found(members: readonly NodeRecord[], bootstrap: () => Promise<void>): Promise<void> {
+  /** Runs the bootstrap of a cluster, and raises the level before it returns. The members must be connected. */
+  async bootstrap(members: readonly NodeRecord[], writeFirstEntry: () => Promise<void>): Promise<void> {
     const answers = await Promise.all(members.map((member) => this.#ask(member)));
     if (supportedLevel(answers, false) > 0) {
-      this.#founders = new Map(answers.map(({ member, features = [] }) => [member.peerId, features]));
+      this.#initialMembers = new Map(answers.map(({ member, features = [] }) => [member.peerId, features]));
     }
-    await bootstrap();
+    await writeFirstEntry();
     await this.#tryToRaise();
   }
 
@@ -145,7 +145,7 @@ export class WriteLevelKeeper {
   }
 
   async #raiseInTerm(term: LeaderTerm): Promise<void> {
-    if (await this.#tryToRaise()) this.#restingTerm = term;
+    if (await this.#tryToRaise()) this.#idleTerm = term;
     else term.setTimer(limits.writeLevelPeriodMs, () => void this.#raiseInTerm(term));
   }
 
@@ -192,13 +192,13 @@ export class WriteLevelKeeper {
     const { state, logger } = this.#deps;
     this.#proposed = Math.max(this.#proposed, level);
     await state.propose({ kind: "raiseWriteLevel", level });
-    this.#founders.clear();
+    this.#initialMembers.clear();
     logger.log("info", "all members support a higher write level, and the cluster uses it", { writeLevel: level });
   }
 
   async #ask(member: NodeRecord): Promise<Answer> {
     const { peers, localPeerId, features } = this.#deps;
-    const known = member.peerId === localPeerId ? features : this.#founders.get(member.peerId);
+    const known = member.peerId === localPeerId ? features : this.#initialMembers.get(member.peerId);
     try {
       return { member, features: known ?? (await featuresOfMember(peers, member)) };
     } catch (error) {

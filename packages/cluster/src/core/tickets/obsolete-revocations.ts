@@ -46,7 +46,7 @@ const ENTRIES_PER_TURN = 256;
 export class ObsoleteRevocations {
   readonly #deps: ObsoleteRevocationsDeps;
   readonly #checkpoint: SystemValue<Checkpoint>;
-  readonly #turns = new SerialQueue();
+  readonly #queue = new SerialQueue();
 
   constructor(deps: ObsoleteRevocationsDeps) {
     this.#deps = deps;
@@ -85,7 +85,7 @@ export class ObsoleteRevocations {
   }
 
   #review(nextCheckpoint: () => Checkpoint | undefined): Promise<void> {
-    return this.#turns.run(async () => {
+    return this.#queue.run(async () => {
       await this.#dropObsolete();
       await this.#checkpoint.update(() => {
         this.#deps.keyring.refresh();

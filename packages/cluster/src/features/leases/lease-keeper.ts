@@ -10,7 +10,7 @@
  * KL3  Leases are measured in log time. Where an end is applied, the state machine checks again that the lease is due,
  *      so one that was renewed in the meantime stays.
  * KL4  While there are leases, the leader of an idle cluster records log time, by which followers tell what is left.
- * KL5  Leases that are due together end in batches, one at a time, so that other writes get their turn in between.
+ * KL5  Leases that are due together end in batches, one at a time, so that other writes can run in between.
  * KL6  The grace goes on while other holders return to the new leader, because many of them have to wait for each
  *      other. It grows with their number, so a few holders do not keep the lease of a dead one.
  * KL7  The leader does not end a lease whose keep-alive waits for its batch. After a long pause it reads its input
@@ -286,7 +286,7 @@ export class LeaseKeeper {
   async #poll(term: LeaderTerm, start: TermStart): Promise<void> {
     const { clock, nextApply } = this.#deps;
     const nextPollMs = clock.nowMs() + limits.leasePollMs;
-    // The wait begins before the look, so that it misses no entry.
+    // The wait begins before the check, so that it misses no entry.
     const applied = nextApply?.wait();
     let delayMs: number = limits.leasePollMs;
     try {
@@ -304,8 +304,8 @@ export class LeaseKeeper {
   }
 
   /**
-   * Ends one batch of due leases, so that other writes get their turn between batches (KL5).
-   * @returns the delay until the next look, or infinity if there are no leases
+   * Ends one batch of due leases, so that other writes can run between batches (KL5).
+   * @returns the delay until the next check, or infinity if there are no leases
    */
   async #expireSome(start: TermStart): Promise<number> {
     const { state, logger } = this.#deps;

@@ -26,7 +26,7 @@ export interface AdmissionDeps {
   readonly directory: PeerDirectory;
   readonly identity: NodeIdentity;
   readonly keyring: Keyring;
-  /** Tells apart clusters that were founded with the same secret. */
+  /** Tells apart clusters that were bootstrapped with the same secret. */
   readonly foundingId: { readonly value: string | undefined };
   readonly random: Random;
   readonly logger: Logger;
@@ -64,7 +64,7 @@ const NO_COMMON_SECRET =
  * they all end up with the id of a node that has data.
  */
 export class AdmissionService {
-  /** Whether the node may give up a cluster whose id it has learned, or which it has agreed to found. */
+  /** Whether the node may give up a cluster whose id it has learned, or which it has agreed to bootstrap. */
   mayLearnAgain: (founding: string) => boolean = () => false;
   readonly #deps: AdmissionDeps;
   readonly #challenges = new AdmissionChallenges();

@@ -1,7 +1,7 @@
 import { membershipOf } from "@aspenjs/ports";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { MemoryCluster } from "../../../test/memory-cluster.ts";
-import { FoundingAgreement } from "./bootstrap-agreement.ts";
+import { BootstrapAgreement } from "./bootstrap-agreement.ts";
 
 let cluster: MemoryCluster;
 
@@ -12,9 +12,9 @@ beforeEach(async () => {
 
 afterEach(() => cluster.close());
 
-test("a second founder is refused while the agreement with the first one is still being written", async () => {
+test("a second initiator is refused while the agreement with the first one is still being written", async () => {
   let founding: string | undefined;
-  const agreement = new FoundingAgreement({
+  const agreement = new BootstrapAgreement({
     identity: { nodeId: 3, peerId: "peer-3", storeId: "store", clusterId: "cluster" },
     get founding() {
       return founding;
@@ -29,7 +29,7 @@ test("a second founder is refused while the agreement with the first one is stil
   expect(answers).toEqual([undefined, expect.stringContaining("another founding membership"), undefined]);
 });
 
-test("of two founders at the same moment, a node that both name agrees to one", async () => {
+test("of two initiators at the same moment, a node that both name agrees to one", async () => {
   const outcomes = await Promise.allSettled([
     cluster.node(1).controller.init(cluster.records([1, 3])),
     cluster.node(2).controller.init(cluster.records([2, 3])),
@@ -47,7 +47,7 @@ test("no node agrees to a membership with a node that cannot be reached", async 
   expect(state.membership.voters).toEqual([1, 2, 3]);
 });
 
-test("a member of a cluster founds no other one", async () => {
+test("a member of a cluster bootstraps no other one", async () => {
   await cluster.node(1).controller.init(cluster.records([1, 2, 3]));
   const refusal = { code: "already_initialized" };
   await expect(cluster.node(2).controller.init(cluster.records([1, 2]))).rejects.toMatchObject(refusal);

@@ -16,19 +16,19 @@ test("KB1: a node that can reach a member joins, even when enough new nodes are 
   expect(plan).toEqual({ kind: "join", addresses: ["/ip4/10.0.0.3/tcp/7600"] });
 });
 
-test("KB2, KB3: of the right number of new nodes, only the one with the lowest id founds the cluster", () => {
+test("KB2, KB3: of the right number of new nodes, only the one with the lowest id bootstraps the cluster", () => {
   const plans = [3, 1, 2].map((nodeId) => {
     const others = [1, 2, 3].filter((other) => other !== nodeId).map(newNode);
     return planBootstrap({ self: recordOf(nodeId), others, foundingNodeCount: 3 });
   });
   expect(plans).toEqual([
     { kind: "wait", reason: "node 1 founds the cluster" },
-    { kind: "found", members: [1, 2, 3].map(recordOf) },
+    { kind: "bootstrap", members: [1, 2, 3].map(recordOf) },
     { kind: "wait", reason: "node 1 founds the cluster" },
   ]);
 });
 
-test("KB2: with too few or too many new nodes there is no founder", () => {
+test("KB2: with too few or too many new nodes there is no initiator", () => {
   const planOf = (others: readonly number[]) =>
     planBootstrap({ self: recordOf(1), others: others.map(newNode), foundingNodeCount: 3 });
   expect(planOf([2])).toEqual({ kind: "wait", reason: "2 of 3 founding nodes can be reached" });
@@ -38,12 +38,12 @@ test("KB2: with too few or too many new nodes there is no founder", () => {
   });
 });
 
-test("a node that founds no cluster waits for a member", () => {
+test("a node that bootstraps no cluster waits for a member", () => {
   const plan = planBootstrap({ self: recordOf(1), others: [newNode(2)], foundingNodeCount: undefined });
   expect(plan).toEqual({ kind: "wait", reason: "no member of the cluster can be reached" });
 });
 
-test("a cluster of one node is founded at once", () => {
+test("a cluster of one node is bootstrapped at once", () => {
   const plan = planBootstrap({ self: recordOf(7), others: [], foundingNodeCount: 1 });
-  expect(plan).toEqual({ kind: "found", members: [recordOf(7)] });
+  expect(plan).toEqual({ kind: "bootstrap", members: [recordOf(7)] });
 });

@@ -40,7 +40,7 @@ async function votersOf(node: AspenNode): Promise<readonly NodeId[]> {
 }
 
 describe("nodes that know only the cluster secret", () => {
-  test("found one cluster, and later ones join it", async () => {
+  test("bootstrap one cluster, and later ones join it", async () => {
     const founders = await Promise.all([5, 3, 4].map((nodeId) => startNewNode(nodeId, 3)));
     await cluster.eventually(async () => {
       for (const node of founders) expect(await votersOf(node)).toEqual([3, 4, 5]);
@@ -61,7 +61,7 @@ describe("nodes that know only the cluster secret", () => {
     expect(foreign.isInitialized).toBe(false);
   });
 
-  test("found no cluster while there are too many of them, and log which ones there are", async () => {
+  test("bootstrap no cluster while there are too many of them, and log which ones there are", async () => {
     const nodes = await Promise.all([1, 2, 3].map((nodeId) => startNewNode(nodeId, 2)));
     const reason = expect.stringContaining("3 of 2 founding nodes can be reached: 1, 2, 3") as string;
     await cluster.eventually(() => expect(cluster.lines.map(({ fields }) => fields["reason"])).toContainEqual(reason));
@@ -88,9 +88,9 @@ describe("nodes that know only the cluster secret", () => {
 test("a refused request to join is a warning only if the refusals last", async () => {
   const levels: string[] = [];
   const bootstrap = new ClusterBootstrap({
-    discoveredPeers: () => [{ peerId: "founder", addresses: [] }],
+    discoveredPeers: () => [{ peerId: "initiator", addresses: [] }],
     peers: {
-      describe: async () => ({ nodeId: 1, peerId: "founder", addresses: [], isInitialized: true }),
+      describe: async () => ({ nodeId: 1, peerId: "initiator", addresses: [], isInitialized: true }),
       joinAsLearner: () => Promise.reject(new AspenError("conflict", "node 2 is already a voter")),
     },
     self: () => ({ nodeId: 2, peerId: "own", addresses: [] }),

@@ -8,13 +8,13 @@ import { RepeatingTask } from "../../tasks/repeating-task.ts";
 import type { KnownPeers } from "../peers/known-peers.ts";
 import { explainOwnAddresses } from "../peers/own-addresses.ts";
 import { planBootstrap, type BootstrapPlan } from "./bootstrap-plan.ts";
-import type { FoundingGuard, FoundingPart } from "./bootstrap-guard.ts";
+import type { BootstrapGuard, BootstrapRole } from "./bootstrap-guard.ts";
 
 export interface ClusterBootstrapDeps {
   readonly discoveredPeers: () => readonly PeerAddress[];
   /** Returns a reason to believe that a cluster exists although discovery has found no member, if there is one. */
-  readonly obstacle?: () => string | undefined;
-  readonly guard?: FoundingGuard | undefined;
+  readonly blockingReason?: () => string | undefined;
+  readonly guard?: BootstrapGuard | undefined;
   readonly knownPeers?: Pick<KnownPeers, "own"> | undefined;
   readonly peers: Pick<PeerClient, "describe" | "joinAsLearner">;
   readonly controller: Pick<ClusterController, "init">;
@@ -25,21 +25,21 @@ export interface ClusterBootstrapDeps {
 }
 
 /**
- * Failures are logged as warnings only after this long. Even in a healthy start, a founding node may ask to join before
- * the first leader has reached it, and be refused.
+ * Failures are logged as warnings only after this long. Even in a healthy start, an initial member may ask to join
+ * before the first leader has reached it, and be refused.
  */
 const QUIET_FAILURES_MS = 10_000;
 
 /**
  * Brings a node that knows only the cluster secret into a cluster: asks the discovered peers who they are, and joins
- * their cluster or founds one with them if no cluster is in sight and exactly the expected number of new nodes has met
- * (KB1 to KB3). It ends as soon as the node belongs to a cluster.
+ * their cluster or bootstraps one with them if no cluster is in sight and exactly the expected number of new nodes has
+ * met (KB1 to KB3). It ends as soon as the node belongs to a cluster.
  */
 export class ClusterBootstrap {
   readonly #deps: ClusterBootstrapDeps;
   readonly #rounds = new RepeatingTask();
   #hasStarted = false;
-  #part: FoundingPart = "undecided";
+  #role: BootstrapRole = "undecided";
   /** The current plan as text, and since when it has been the same. */
   #plan = { text: "", sinceMs: 0 };
   #failingSinceMs: number | undefined;
@@ -55,7 +55,7 @@ export class ClusterBootstrap {
   start(foundingNodeCount: number | undefined): void {
     if (this.#hasStarted) return;
     this.#hasStarted = true;
-    if (foundingNodeCount !== undefined) this.#deps.guard?.start(() => this.#part);
+    if (foundingNodeCount !== undefined) this.#deps.guard?.start(() => this.#role);
     this.#rounds.start(this.#deps.clock, limits.bootstrapPeriodMs, () => this.#try(foundingNodeCount));
   }
 
@@ -73,11 +73,11 @@ export class ClusterBootstrap {
       self: self(),
       others,
       refusals,
-      obstacle: this.#deps.obstacle?.(),
+      blockingReason: this.#deps.blockingReason?.(),
       foundingNodeCount,
     });
-    this.#part = ({ found: "founder", join: "none", wait: "undecided" } as const)[unguarded.kind];
-    const reason = unguarded.kind === "found" ? this.#deps.guard?.obstacle : undefined;
+    this.#role = ({ bootstrap: "initiator", join: "none", wait: "undecided" } as const)[unguarded.kind];
+    const reason = unguarded.kind === "bootstrap" ? this.#deps.guard?.blockingReason : undefined;
     const plan: BootstrapPlan = reason === undefined ? unguarded : { kind: "wait", reason };
     const settledMs = this.#note(plan);
     try {
@@ -98,7 +98,7 @@ export class ClusterBootstrap {
     if (plan.kind === "join") {
       await peers.joinAsLearner(self(), plan.addresses);
       logger.log("info", "joined the cluster as a learner");
-    } else if (plan.kind === "found" && settledMs >= limits.bootstrapSettleMs) {
+    } else if (plan.kind === "bootstrap" && settledMs >= limits.bootstrapSettleMs) {
       const { membership } = await controller.init(plan.members);
       logger.log("info", "founded the cluster", { voters: membership.voters.join(", ") });
     }
@@ -121,8 +121,8 @@ export class ClusterBootstrap {
   }
 
   /**
-   * Records the plan, and returns for how many milliseconds it has been the same. Founding waits for a stable plan,
-   * because nodes that start together are discovered one after the other.
+   * Records the plan, and returns for how many milliseconds it has been the same. The bootstrap waits for a stable
+   * plan, because nodes that start together are discovered one after the other.
    */
   #note(plan: BootstrapPlan): number {
     const { knownPeers, clock, logger } = this.#deps;

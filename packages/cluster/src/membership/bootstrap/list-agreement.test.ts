@@ -5,7 +5,7 @@ import { ListAgreement } from "./list-agreement.ts";
 
 const UNAVAILABLE = expect.objectContaining({ code: "unavailable" });
 
-/** `scene.expected` has the founders that the node has in mind. */
+/** `scene.expected` has the initial members that the node has in mind. */
 function setUp(expected) {
   const scene = { nowMs: 100_000, expected };
   const agreement = new ListAgreement(
@@ -16,7 +16,7 @@ function setUp(expected) {
 }
 
 test.each([[undefined], [[1, 2]], [[1, 2, 4]], [[1, 2, 3, 4]]])(
-  "MF1: a node that expects the founders %j does not agree to 1, 2 and 3",
+  "MF1: a node that expects the initial members %j does not agree to 1, 2 and 3",
   (expected) => {
     expect(() => setUp(expected).agreement.agree(membershipOf([1, 2, 3]), false)).toThrow(UNAVAILABLE);
   },
@@ -43,7 +43,7 @@ test.each([
   expect(replace).not.toThrow();
 });
 
-test("MF4: a founder goes on for half the time that the others wait, and only with its latest agreement", () => {
+test("MF4: an initiator goes on for half the time that the others wait, and only with its latest agreement", () => {
   const scene = setUp([1, 2]);
   const { agreement } = scene;
   const [first, second] = [membershipOf([1, 2]), membershipOf([1, 2])];

@@ -1,10 +1,11 @@
 /**
- * Lets a node change its agreement to found a cluster, so that a first start can go on when instances are added or
+ * Lets a node change its agreement to bootstrap a cluster, so that a first start can go on when instances are added or
  * replaced during it.
  *
  * Invariant
- * MF4  A node agrees to other founders than before only if the earlier founder can no longer succeed. Either that one
- *      is among them, and gives up when it agrees too, or `foundingMs` has passed, of which a founder uses only half.
+ * MF4  A node agrees to other initial members than before only if the earlier initiator can no longer succeed. Either
+ *      that initiator is among the new members, and gives up when it agrees too, or `foundingMs` has passed. An
+ *      initiator uses only half of that time.
  */
 import type { Membership, PeerId } from "@aspenjs/ports";
 import { AspenError, type Clock } from "@aspenjs/runtime";
@@ -12,26 +13,26 @@ import { limits } from "../../limits.ts";
 
 export class ListAgreement {
   readonly #clock: Pick<Clock, "nowMs">;
-  readonly #foundingPeers: () => ReadonlySet<PeerId> | undefined;
+  readonly #bootstrapPeers: () => ReadonlySet<PeerId> | undefined;
   /**
    * The last agreement and its time. After a restart, the members of the earlier agreement are unknown, and its time
    * counts as the start.
    */
   #last: { readonly membership?: Membership; readonly atMs: number };
 
-  constructor(clock: Pick<Clock, "nowMs">, foundingPeers: () => ReadonlySet<PeerId> | undefined) {
+  constructor(clock: Pick<Clock, "nowMs">, bootstrapPeers: () => ReadonlySet<PeerId> | undefined) {
     this.#clock = clock;
-    this.#foundingPeers = foundingPeers;
+    this.#bootstrapPeers = bootstrapPeers;
     this.#last = { atMs: clock.nowMs() };
   }
 
   /**
-   * Agrees to a founding only if it has the members that this node expects (MF1), and an earlier founder can no longer
-   * succeed (MF4).
+   * Agrees to a bootstrap only if it has the members that this node expects (MF1), and an earlier initiator can no
+   * longer succeed (MF4).
    * @throws AspenError `unavailable`
    */
   agree(membership: Membership, isReplacing: boolean): void {
-    const own = this.#foundingPeers();
+    const own = this.#bootstrapPeers();
     const areListed = ({ nodes }: Membership): boolean => nodes.every(({ peerId }) => own?.has(peerId));
     if (own?.size !== membership.nodes.length || !areListed(membership)) {
       throw new AspenError("unavailable", "another node has not reached the same nodes yet, or has another list");
@@ -44,8 +45,8 @@ export class ListAgreement {
   }
 
   /**
-   * Lets a founder go on only if this is still its latest agreement and half of `foundingMs` has not passed, because
-   * the others may later agree to another founding (MF4).
+   * Lets an initiator go on only if this is still its latest agreement and half of `foundingMs` has not passed, because
+   * the others may later agree to another bootstrap (MF4).
    * @throws AspenError `unavailable`
    */
   assertCurrent(membership: Membership): void {

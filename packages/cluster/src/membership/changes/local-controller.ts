@@ -41,7 +41,7 @@ import type { WriteLevelKeeper } from "../../core/replication/write-level-keeper
 import type { NodeConfig } from "../../foundation/node-config.ts";
 import { limits } from "../../limits.ts";
 import { waitUntil, withinDeadline } from "../../tasks/waiting.ts";
-import type { FoundingAgreement } from "../bootstrap/bootstrap-agreement.ts";
+import type { BootstrapAgreement } from "../bootstrap/bootstrap-agreement.ts";
 import type { MemberContent } from "./member-content.ts";
 import { assertPromotable } from "./promotion.ts";
 
@@ -54,8 +54,8 @@ export interface LocalControllerDeps {
   readonly clock: Clock;
   readonly config: NodeConfig;
   readonly content: Pick<MemberContent, "prepare">;
-  readonly founding: FoundingAgreement;
-  readonly writeLevel: Pick<WriteLevelKeeper, "found" | "checkNewMember">;
+  readonly agreement: BootstrapAgreement;
+  readonly writeLevel: Pick<WriteLevelKeeper, "bootstrap" | "checkNewMember">;
   readonly roster: Pick<InstanceRoster, "isPermanentLearner">;
   readonly transport?: Pick<Transport, "addresses">;
 }
@@ -73,7 +73,7 @@ export class LocalController implements ClusterController {
     this.#deps = deps;
   }
 
-  /** Founds a cluster of these members. @param voterCount how many of them vote; the rest become learners */
+  /** Bootstraps a cluster of these members. @param voterCount how many of them vote; the rest become learners */
   init(members: readonly NodeRecord[], options: CallOptions = {}, voterCount = members.length): Promise<ClusterState> {
     return this.#bounded("founding the cluster", options, () => this.#init(members, options, voterCount));
   }
@@ -155,19 +155,19 @@ export class LocalController implements ClusterController {
   }
 
   async #init(members: readonly NodeRecord[], options: CallOptions, voterCount: number): Promise<ClusterState> {
-    const membership = this.#foundingMembership(members);
-    const { raft, peers, founding, identity, nextApply } = this.#deps;
+    const membership = this.#initialMembership(members);
+    const { raft, peers, agreement, identity, nextApply } = this.#deps;
     const others = membership.nodes.filter((record) => record.nodeId !== identity.nodeId);
     // Check that all members answer before the first one agrees, because a node cannot simply take back its agreement
-    // to a founding.
+    // to a bootstrap.
     for (const record of others) await peers.identify(record);
-    const refusal = await founding.agree(membership);
+    const refusal = await agreement.agree(membership);
     if (refusal !== undefined) throw new AspenError("already_initialized", refusal);
     for (const record of others) await peers.prepareMember(record, membership);
-    await this.#deps.writeLevel.found(membership.nodes, async () => {
-      founding.assertAgreed(membership);
+    await this.#deps.writeLevel.bootstrap(membership.nodes, async () => {
+      agreement.assertAgreed(membership);
       await raft.bootstrap(membershipOf(membership.voters.slice(0, voterCount), membership.voters, members));
-      // A lone founder elects itself at once and then applies an entry, so waiting for that entry is faster than
+      // A lone initiator elects itself at once and then applies an entry, so waiting for that entry is faster than
       // polling.
       const applied = others.length === 0 ? () => nextApply.wait() : undefined;
       await this.#waitUntil(deadlineOf(options), "a leader is elected", () => raft.view.leader, applied);
@@ -194,8 +194,8 @@ export class LocalController implements ClusterController {
   }
 
   /**
-   * Fills in this node's addresses if the membership has none. That happens if it founded its cluster while it listened
-   * nowhere, and new members need an address.
+   * Fills in this node's addresses if the membership has none. That happens if it bootstrapped its cluster while it
+   * listened nowhere, and new members need an address.
    */
   #withOwnAddresses(membership: Membership): Membership {
     const { identity, transport } = this.#deps;
@@ -219,7 +219,7 @@ export class LocalController implements ClusterController {
     return this.currentState();
   }
 
-  #foundingMembership(members: readonly NodeRecord[]): Membership {
+  #initialMembership(members: readonly NodeRecord[]): Membership {
     if (this.#deps.raft.view.last.index > 0) {
       throw new AspenError("already_initialized", "this node belongs to a cluster already");
     }

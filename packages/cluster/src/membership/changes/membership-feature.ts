@@ -1,6 +1,6 @@
 import { FETCHES_CONTENT } from "../../core/network/features.ts";
 import type { Feature, Needs } from "../../foundation/feature.ts";
-import { FoundingAgreement } from "../bootstrap/bootstrap-agreement.ts";
+import { BootstrapAgreement } from "../bootstrap/bootstrap-agreement.ts";
 import type { PeerRecords } from "../peers/peer-records.ts";
 import { clusterHandlers } from "./cluster-handlers.ts";
 import { LearnerPromoter } from "./learner-promoter.ts";
@@ -16,9 +16,9 @@ export function membershipFeature(
   uses: Pick<LocalControllerDeps, "writeLevel"> & Pick<MemberContentDeps, "registry" | "largeValues" | "documents">,
 ) {
   const { raft, config, clock, logger } = node;
-  const founding = new FoundingAgreement(node.identityStore, () => node.knownPeers?.otherCluster);
+  const agreement = new BootstrapAgreement(node.identityStore, () => node.knownPeers?.otherCluster);
   const content = new MemberContent({ ...node, ...uses });
-  const controller = new LocalController({ ...node, ...uses, founding, content });
+  const controller = new LocalController({ ...node, ...uses, agreement, content });
   // Learners on the roster are left out, because they are managed instances, to which `VoterKeeper` gives votes.
   const learners = () =>
     raft.view.role === "leader" ? node.directory.membership.learners.filter((nodeId) => !node.roster.has(nodeId)) : [];
@@ -36,5 +36,5 @@ export function membershipFeature(
     peerHandlers: { fetchContent: ({ voters }, { signal }) => content.fetch({ voters, signal }) },
     offers: [FETCHES_CONTENT],
   } satisfies Feature;
-  return { ...feature, controller, founding, content };
+  return { ...feature, controller, agreement, content };
 }

@@ -37,7 +37,7 @@ function electNode() {
     clock,
     config: NODE_CONFIG_DEFAULTS,
     writeLevel: undefined as unknown as LocalControllerDeps["writeLevel"],
-    founding: undefined as unknown as LocalControllerDeps["founding"],
+    agreement: undefined as unknown as LocalControllerDeps["agreement"],
   });
   return { clock, progress, changes, controller };
 }

@@ -89,16 +89,16 @@ export class MemberStandings {
   /**
    * Dials the forgotten instances if no member stays, because one whose outage has just ended may not have connected
    * yet.
-   * @param patienceMs how long to wait for one that has vanished without notice. The others have most likely ended, and
+   * @param timeoutMs how long to wait for one that has vanished without notice. The others have most likely ended, and
    * get `farewellMs`, because the address of a deleted machine stays silent.
    */
-  async findForgotten(patienceMs: number): Promise<void> {
+  async findForgotten(timeoutMs: number): Promise<void> {
     const { registry, transport, clock } = this.#deps;
     if ([...this.current(clock.nowMs()).values()].includes("staying")) return;
     const found = Promise.withResolvers<void>();
     const probe = async (node: NodeRecord, address: string): Promise<void> => {
       const hasVanished = this.#contacts.get(node.peerId)?.hasSaidClosing === false;
-      const options = { deadlineMs: hasVanished ? patienceMs : limits.farewellMs };
+      const options = { deadlineMs: hasVanished ? timeoutMs : limits.farewellMs };
       if ((await transport.probe(withoutPeerId(address), options)) !== node.peerId) return;
       // What this peer reported before this node began to close is dropped, because an earlier process of that peer
       // sent it.

@@ -27,7 +27,7 @@ test("MF1: nodes wait for the whole list, whether it names them or not, and say 
   await expectVoters(2, 3, 4);
 });
 
-test("MF1: a node that the others do not list founds nothing with them, and joins them later", async () => {
+test("MF1: a node that the others do not list bootstraps nothing with them, and joins them later", async () => {
   await start(1, "d");
   // Nodes 2 to 4 agree among themselves only when they all reach "e".
   await Promise.all(LIST.map((name, position) => start(position + 2, name, [...LIST, "e"])));
@@ -58,7 +58,7 @@ test("MF3: a cluster of five keeps five voters while two are away, and one of th
   await expectVoters(1, 3, 4, 5, 6);
 });
 
-test("MF1: a majority that has lost its directories founds no second cluster", async () => {
+test("MF1: a majority that has lost its directories bootstraps no second cluster", async () => {
   await formThree();
   for (const nodeId of [1, 2, 3]) await cluster.node(nodeId).stop();
   await Promise.all([start(4, "a"), start(5, "b")]);
@@ -99,12 +99,12 @@ test("a node with another secret is refused, and the others name it after it has
   await reach(1, /c cannot be reached .*had another secret/);
 });
 
-test("MF1: a name that leads only to this node asks for the number of founders", async () => {
+test("MF1: a name that leads only to this node asks for the number of initial members", async () => {
   await start(1, "a", [APP]);
   await reach(1, /^invalid_request: .*"voters: 3"/);
 });
 
-test("MF1: two nodes that a balancer shows to each other found no cluster", async () => {
+test("MF1: two nodes that a balancer shows to each other bootstrap no cluster", async () => {
   await start(1, "a", [APP], { discovery: { resolve: async () => ["b"] } });
   await start(2, "b", [APP], { discovery: { resolve: async () => ["a"] } });
   for (const nodeId of [1, 2]) await reach(nodeId, /^invalid_request: .*"voters: 3"/);
@@ -119,7 +119,7 @@ test("MF1: a name and a number make one cluster with that many voters", async ()
   expect(await membershipAt(5)).toMatchObject({ voters: [1, 2, 3], learners: [4, 5] });
 });
 
-test("MF4: a first start goes on after a founder was replaced, but only when the first attempt is over", async () => {
+test("MF4: a first start goes on after an initiator was replaced, but only when the first attempt is over", async () => {
   await start(1, "a");
   await start(2, "b", [...LIST, "d"]);
   await start(3, "c");

@@ -4,16 +4,16 @@ import { AspenError, type Clock } from "@aspenjs/runtime";
 import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import type { Needs } from "../../foundation/feature.ts";
 import { limits } from "../../limits.ts";
-import type { FoundingAgreement } from "../bootstrap/bootstrap-agreement.ts";
-import type { FoundingGuard } from "../bootstrap/bootstrap-guard.ts";
+import type { BootstrapAgreement } from "../bootstrap/bootstrap-agreement.ts";
+import type { BootstrapGuard } from "../bootstrap/bootstrap-guard.ts";
 import { ListAgreement } from "../bootstrap/list-agreement.ts";
 import type { LocalController } from "../changes/local-controller.ts";
 import type { MemberContent } from "../changes/member-content.ts";
 import { memberCount } from "./address-reports.ts";
 import { ContentFetch, type ContentState } from "./content-fetch.ts";
-import { foundingPeers, unlistedMembers, type FormationPlan } from "./formation-plan.ts";
+import { bootstrapPeers, unlistedMembers, type FormationPlan } from "./formation-plan.ts";
 import type { FormationView } from "./formation-view.ts";
-import { foundingPartOf, planGuardedFormation } from "./guarded-plan.ts";
+import { bootstrapRoleOf, planGuardedFormation } from "./guarded-plan.ts";
 import { instanceStateOf, type InstanceState } from "./instance-state.ts";
 import type { LeaderAnswer, LeaderCalls } from "./leader-calls.ts";
 import type { MemberSurvey } from "./member-survey.ts";
@@ -26,8 +26,8 @@ export interface ClusterFormationDeps extends Needs<"raft" | "nextApply" | "conf
   readonly view: () => FormationView;
   readonly calls: Pick<LeaderCalls, "announce">;
   readonly controller: Pick<LocalController, "init">;
-  readonly founding: FoundingAgreement;
-  readonly guard?: FoundingGuard | undefined;
+  readonly agreement: BootstrapAgreement;
+  readonly guard?: BootstrapGuard | undefined;
   readonly content: Pick<MemberContent, "fetch">;
   readonly otherClusters: Pick<OtherClusters, "askStrangers" | "watch">;
 }
@@ -115,15 +115,15 @@ export class ClusterFormation {
   }
 
   async #becomeReady(onWaiting: (reason: string) => void): Promise<void> {
-    const { view, survey, founding, guard, raft, nextApply, clock, logger } = this.#deps;
+    const { view, survey, agreement, guard, raft, nextApply, clock, logger } = this.#deps;
     const { signal } = this.#stopping;
     survey.isUrgent = true;
     this.isNew = view().membership === undefined;
-    // A node that has voted in an election agrees to no founding, because it belongs to that cluster even before it has
-    // a log entry.
-    const mayAgree = (): boolean => raft.view.hardState.term === 0 && guard?.obstacle === undefined;
-    founding.list = new ListAgreement(clock, () => (mayAgree() ? foundingPeers(view()) : undefined));
-    guard?.start(() => foundingPartOf(view()));
+    // A node that has voted in an election agrees to no bootstrap, because it belongs to that cluster even before it
+    // has a log entry.
+    const mayAgree = (): boolean => raft.view.hardState.term === 0 && guard?.blockingReason === undefined;
+    agreement.list = new ListAgreement(clock, () => (mayAgree() ? bootstrapPeers(view()) : undefined));
+    guard?.start(() => bootstrapRoleOf(view()));
     for (let lastReason: string | undefined; !signal.aborted;) {
       const state = await this.#step();
       if (signal.aborted) break;
@@ -141,7 +141,7 @@ export class ClusterFormation {
         onWaiting(state.reason);
       }
       lastReason = state.reason;
-      const isAskingAll = state.kind === "founding" || state.kind === "joining";
+      const isAskingAll = state.kind === "bootstrapping" || state.kind === "joining";
       // A lone node waits only for its own election, which ends with an applied entry. A node with peers only polls,
       // because it would otherwise ask the leader again after every entry.
       const applied = this.isInstance ? undefined : nextApply.wait();
@@ -154,18 +154,18 @@ export class ClusterFormation {
     const { otherClusters } = this.#deps;
     if (this.isInstance) await otherClusters.askStrangers();
     const view = this.#deps.view();
-    const plan = planGuardedFormation(view, this.#deps.guard?.obstacle);
+    const plan = planGuardedFormation(view, this.#deps.guard?.blockingReason);
     // Read the state of the content before asking the leader, because its answer holds for what was announced. Content
     // that completes meanwhile must not make the instance ready while a voter is missing (MF5).
     const content: ContentState = this.isInstance ? this.#fetch.state : { kind: "complete" };
     const answer = await this.#carryOut(plan, view);
-    return plan.kind === "found" && answer.kind === "agreed"
+    return plan.kind === "bootstrap" && answer.kind === "agreed"
       ? this.#step()
       : instanceStateOf(view, plan, content, answer);
   }
 
   async #carryOut(plan: FormationPlan, { membership }: FormationView): Promise<LeaderAnswer> {
-    if (plan.kind === "found") return this.#found(plan.members);
+    if (plan.kind === "bootstrap") return this.#bootstrap(plan.members);
     // The leader is not asked if it does not manage this node, if the node is refused anyway, or if the node is still
     // looking for a cluster.
     if (!this.isInstance || plan.kind === "refuse" || (plan.kind === "wait" && membership === undefined)) return AGREED;
@@ -173,11 +173,11 @@ export class ClusterFormation {
     return this.announce();
   }
 
-  async #found(members: readonly NodeRecord[]): Promise<LeaderAnswer> {
+  async #bootstrap(members: readonly NodeRecord[]): Promise<LeaderAnswer> {
     const { controller, config, logger } = this.#deps;
     try {
-      const founded = await controller.init(members, { signal: this.#stopping.signal }, config.voters);
-      logger.log("info", "founded the cluster", { voters: founded.membership.voters.join(", ") });
+      const initialized = await controller.init(members, { signal: this.#stopping.signal }, config.voters);
+      logger.log("info", "founded the cluster", { voters: initialized.membership.voters.join(", ") });
       return AGREED;
     } catch (error) {
       // A node without a list of members fails at once, because no other node could make a retry succeed.

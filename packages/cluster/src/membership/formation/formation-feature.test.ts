@@ -50,7 +50,7 @@ function setUp(membership, parts = {}) {
       storedOwnAddresses: () => ["/moved/p2p/peer-1"],
     },
     controller: { addLearner: mockFunction(async () => "added"), init: mockFunction(() => Promise.reject(DOWN)) },
-    founding: { agree: mockFunction(async () => undefined) },
+    agreement: { agree: mockFunction(async () => undefined) },
     standings: { noteClosing: mockFunction() },
     observer: { silentPeers: [] },
   };
@@ -82,10 +82,10 @@ test.each([
 ])(
   "MF1: a node's answer to $name",
   async ({ own, clusterId = "ours", membership = THREE, refusal, answer, isAsked }) => {
-    const { handlers, founding } = setUp(own);
-    founding.agree.mockResolvedValue(refusal);
+    const { handlers, agreement } = setUp(own);
+    agreement.agree.mockResolvedValue(refusal);
     expect(await handlers.prepareInit({ clusterId, membership })).toMatchObject(answer);
-    expect(founding.agree.mock.calls).toEqual(isAsked ? [[membership]] : []);
+    expect(agreement.agree.mock.calls).toEqual(isAsked ? [[membership]] : []);
   },
 );
 
@@ -208,8 +208,8 @@ test("the nodes that the list leads to become known peers, until the feature sto
 });
 
 test.each([
-  [{ search: { foundingNodeCount: 1 }, discovered: [] }, "founding"],
-  [{ search: { foundingNodeCount: 1 }, discovered: [], foundingObstacle: "a cluster exists" }, "searching"],
+  [{ search: { foundingNodeCount: 1 }, discovered: [] }, "bootstrapping"],
+  [{ search: { foundingNodeCount: 1 }, discovered: [], bootstrapBlockingReason: "a cluster exists" }, "searching"],
   [{ search: { foundingNodeCount: 1 }, discovered: [recordOf(2)] }, "searching"],
   [{ search: { foundingNodeCount: 2 }, discovered: [] }, "searching"],
 ])("MF10: an empty node with the discovery %j searches first, and is then %s", async (knownPeers, kind) => {

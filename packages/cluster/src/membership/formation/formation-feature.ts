@@ -9,8 +9,8 @@ import { isInitialized, recordOf } from "../../foundation/node-parts.ts";
 import type { NodeWarnings } from "../../foundation/node-warnings.ts";
 import { limits } from "../../limits.ts";
 import { ClusterBootstrap } from "../bootstrap/cluster-bootstrap.ts";
-import type { FoundingAgreement } from "../bootstrap/bootstrap-agreement.ts";
-import type { FoundingGuard } from "../bootstrap/bootstrap-guard.ts";
+import type { BootstrapAgreement } from "../bootstrap/bootstrap-agreement.ts";
+import type { BootstrapGuard } from "../bootstrap/bootstrap-guard.ts";
 import type { LocalController } from "../changes/local-controller.ts";
 import type { MemberContent } from "../changes/member-content.ts";
 import type { PeerRecords } from "../peers/peer-records.ts";
@@ -36,17 +36,17 @@ interface Uses {
   readonly controller: LocalController;
   readonly content: MemberContent;
   readonly observer: NodeObserver | undefined;
-  readonly founding: FoundingAgreement;
+  readonly agreement: BootstrapAgreement;
   readonly standings: { readonly hasJustLostMember: boolean; noteClosing(peerId: PeerId): void };
   readonly writeLevel: WriteLevelKeeper;
   readonly warnings: NodeWarnings;
-  readonly guard?: FoundingGuard | undefined;
+  readonly guard?: BootstrapGuard | undefined;
 }
 
-/** Adds formation to a node: it founds or joins a cluster, and stays a member. */
+/** Adds formation to a node: it bootstraps or joins a cluster, and stays a member. */
 export function formationFeature(node: FormationNeeds, uses: Uses) {
   const { discovery } = node;
-  const { clients, controller, founding } = uses;
+  const { clients, controller, agreement } = uses;
   const logger = node.logger.child({ part: "formation" });
   const survey = createSurvey(node);
   const search = createSearch(node, survey);
@@ -82,7 +82,7 @@ export function formationFeature(node: FormationNeeds, uses: Uses) {
     peerHandlers: {
       ...descriptionHandlers(node, foundingId, otherClusters),
       hasOnlyName: ({ addresses }) => addresses.join() === discovery?.members?.join(),
-      prepareInit: (message) => prepareMember(node, founding, message),
+      prepareInit: (message) => prepareMember(node, agreement, message),
       announceCopy: (message, { peerId }) => {
         if (impliesClosing(message, peerId)) uses.standings.noteClosing(peerId);
         return calls.receive(message, peerId);
@@ -101,7 +101,7 @@ function descriptionHandlers(node: FormationNeeds, foundingId: FoundingId, other
   const mark = node.config.voter === false && ({ isPermanentLearner: true } as const);
   return {
     describe: () => {
-      // The caller may be a permanent learner with data, which must stop even a founding that is under way (MF12).
+      // The caller may be a permanent learner with data, which must stop even a bootstrap that is under way (MF12).
       if (!isInitialized(node)) void otherClusters.askStrangers();
       return { ...recordOf(node), isInitialized: isInitialized(node), clusterId: node.identity.clusterId, ...mark };
     },
@@ -142,7 +142,7 @@ function createSearch(node: FormationNeeds, survey: MemberSurvey): MemberSearch 
 
 function viewOf(
   node: FormationNeeds,
-  { registry, observer, standings, founding, guard }: Uses,
+  { registry, observer, standings, agreement, guard }: Uses,
   { reports }: Pick<MemberSurvey, "reports">,
   startMs: number,
 ): FormationView {
@@ -161,8 +161,10 @@ function viewOf(
     permanentLearners: node.roster.value.permanentLearners,
     isStarting: node.clock.nowMs() - startMs < limits.memberSilenceMs,
     hasJustLostMember: standings.hasJustLostMember,
-    // The id of a lost cluster must not prevent its restore, and no cluster is founded while the guard objects.
-    obstacle: node.knownPeers?.foundingObstacle ?? (guard?.obstacle === undefined ? founding.obstacle : undefined),
+    // The id of a lost cluster must not prevent its restore, and no cluster is bootstrapped while the guard objects.
+    blockingReason:
+      node.knownPeers?.bootstrapBlockingReason ??
+      (guard?.blockingReason === undefined ? agreement.blockingReason : undefined),
     own: node.knownPeers?.own,
   };
 }
@@ -191,7 +193,7 @@ function createBootstrap(node: FormationNeeds, { controller, guard }: Uses): Clu
   return new ClusterBootstrap({
     ...node,
     discoveredPeers: () => knownPeers.discovered,
-    obstacle: () => knownPeers.foundingObstacle,
+    blockingReason: () => knownPeers.bootstrapBlockingReason,
     controller,
     guard,
     self: () => recordOf(node),
@@ -201,12 +203,12 @@ function createBootstrap(node: FormationNeeds, { controller, guard }: Uses): Clu
 }
 
 /**
- * Answers a node that wants to make this one a member. A founding is accepted only without a cluster, and for one list
+ * Answers a node that wants to make this one a member. A bootstrap is accepted only without a cluster, and for one list
  * of members. A permanent learner accepts only a leader that has recorded it as one (MF11).
  */
 async function prepareMember(
   node: FormationNeeds,
-  founding: FoundingAgreement,
+  agreement: BootstrapAgreement,
   { clusterId, membership, isPermanentLearner }: PrepareInitMessage,
 ): Promise<PrepareInitAnswer> {
   const { identity } = node;
@@ -224,7 +226,7 @@ async function prepareMember(
   if (isInitialized(node)) {
     return { kind: "refused", code: "already_initialized", reason: "this node belongs to a cluster already" };
   }
-  const refusal = await founding.agree(membership);
+  const refusal = await agreement.agree(membership);
   if (refusal !== undefined) return { kind: "refused", code: "already_initialized", reason: refusal };
   return { kind: "accepted" };
 }

@@ -3,7 +3,7 @@ import { down, empty, reportOf, SELF, strangerOf, viewOf, withLog } from "../../
 import { addressOf, membershipOf, peerOf, recordOf } from "../../../test/member-fakes.ts";
 import { addressOf as textOfAddress } from "./address-reports.ts";
 import {
-  foundingPeers,
+  bootstrapPeers,
   isKnownMemberConnected,
   kinshipOf,
   missingMajority,
@@ -20,7 +20,7 @@ const SELF_AS_APP = { ...SELF, ...APP };
 const searching = (fields) => ({ search: { isSettled: true, foundingNodeCount: 3, uncounted: [], ...fields } });
 
 const READY = { kind: "ready" };
-const found = (...nodeIds) => ({ kind: "found", members: nodeIds.map(recordOf) });
+const bootstrap = (...nodeIds) => ({ kind: "bootstrap", members: nodeIds.map(recordOf) });
 const join = (...nodeIds) => ({ kind: "join", addresses: nodeIds.map(addressOf) });
 const wait = (reason) => ({ kind: "wait", reason: expect.stringMatching(reason) });
 const refuse = (code, message) => ({
@@ -29,13 +29,13 @@ const refuse = (code, message) => ({
 });
 
 test.each([
-  ["no list", [], {}, found(1)],
-  ["only its own address", [{ ...SELF, name: "/ip4/10.0.0.1/tcp/7600" }], {}, found(1)],
-  ["only localhost", [{ ...SELF, name: "/dns4/localhost/tcp/7600" }], {}, found(1)],
-  ["empty nodes", [SELF, empty(3), empty(2)], {}, found(1, 2, 3)],
-  ["a list without itself", [empty(2), empty(3)], {}, found(1, 2, 3)],
-  ["a name for each node", [SELF_AS_APP, empty(2, { name: "/dns/b/tcp/1" })], {}, found(1, 2)],
-  ["one node at two addresses", [SELF, empty(2, APP), empty(2, { ...APP, address: "/b" })], {}, found(1, 2)],
+  ["no list", [], {}, bootstrap(1)],
+  ["only its own address", [{ ...SELF, name: "/ip4/10.0.0.1/tcp/7600" }], {}, bootstrap(1)],
+  ["only localhost", [{ ...SELF, name: "/dns4/localhost/tcp/7600" }], {}, bootstrap(1)],
+  ["empty nodes", [SELF, empty(3), empty(2)], {}, bootstrap(1, 2, 3)],
+  ["a list without itself", [empty(2), empty(3)], {}, bootstrap(1, 2, 3)],
+  ["a name for each node", [SELF_AS_APP, empty(2, { name: "/dns/b/tcp/1" })], {}, bootstrap(1, 2)],
+  ["one node at two addresses", [SELF, empty(2, APP), empty(2, { ...APP, address: "/b" })], {}, bootstrap(1, 2)],
   [
     "an empty node with a lower id",
     [SELF, empty(0)],
@@ -54,7 +54,7 @@ test.each([
   ],
   ["one node with another secret", [SELF, reportOf(2, "otherSecret")], {}, wait(/host-2:7600 has another secret/)],
   ["another secret at one of two nodes", [empty(2), reportOf(3, "otherSecret")], {}, wait(/another secret/)],
-  ["a sign of an existing cluster", [SELF, empty(2)], { obstacle: "a sign" }, wait(/^a sign$/)],
+  ["a sign of an existing cluster", [SELF, empty(2)], { blockingReason: "a sign" }, wait(/^a sign$/)],
   ["a name for itself alone", [SELF_AS_APP], {}, refuse("invalid_request", /voters: 3/)],
   ["a name for itself and another", [SELF_AS_APP, empty(2, APP)], {}, refuse("invalid_request", /voters: 3/)],
   ["a name for two others", [SELF, empty(2, APP), empty(3, APP)], {}, refuse("invalid_request", /voters: 3/)],
@@ -64,16 +64,21 @@ test.each([
     {},
     refuse("invalid_request", /voters: 3/),
   ],
-  ["a name for two of its own addresses", [SELF_AS_APP, { ...SELF_AS_APP, address: "/b" }, empty(2)], {}, found(1, 2)],
+  [
+    "a name for two of its own addresses",
+    [SELF_AS_APP, { ...SELF_AS_APP, address: "/b" }, empty(2)],
+    {},
+    bootstrap(1, 2),
+  ],
   ["a balancer", [empty(2, { hasSameName: true })], {}, refuse("invalid_request", /voters: 3/)],
   ["a name for too few", [SELF_AS_APP, empty(2, APP)], { voters: 3 }, wait(/needs 3 instances, and peers leads to 2;/)],
-  ["a name for enough", [SELF_AS_APP, empty(2, APP), empty(3, APP)], { voters: 3 }, found(1, 2, 3)],
+  ["a name for enough", [SELF_AS_APP, empty(2, APP), empty(3, APP)], { voters: 3 }, bootstrap(1, 2, 3)],
   ["a name with a silent address", [SELF_AS_APP, down(2, APP)], {}, wait(/app:7600 at host-2:7600 cannot.*voters: 3/)],
   ["a name with a silent address, and a number", [SELF_AS_APP, down(2, APP)], { voters: 2 }, wait(/\(down\)$/)],
   ["a name with an address that was not asked", [SELF_AS_APP, reportOf(2, "unasked", APP)], {}, wait(/yet$/)],
   ["a name with only silent addresses", [down(2, APP), down(3, APP)], {}, wait(/\(down\)$/)],
-  ["a complete list, and a higher number", [SELF, empty(2)], { voters: 3 }, found(1, 2)],
-  ["a settled search", [SELF, empty(2), empty(3)], searching(), found(1, 2, 3)],
+  ["a complete list, and a higher number", [SELF, empty(2)], { voters: 3 }, bootstrap(1, 2)],
+  ["a settled search", [SELF, empty(2), empty(3)], searching(), bootstrap(1, 2, 3)],
   [
     "a search that goes on",
     [SELF, empty(2), empty(3)],
@@ -94,8 +99,8 @@ test.each([
   ["another node has a log", [SELF, empty(2), withLog(3)], {}, undefined],
   ["an address is silent", [SELF, empty(2), down(3)], {}, undefined],
   ["an address leads to a clone", [SELF, reportOf(2, "clone")], {}, undefined],
-])("MF1: the founders that a node agrees to if %s", (_name, reports, fields, nodeIds) => {
-  expect(foundingPeers(viewOf(reports, fields))).toEqual(nodeIds && new Set(nodeIds.map(peerOf)));
+])("MF1: the initial members that a node agrees to if %s", (_name, reports, fields, nodeIds) => {
+  expect(bootstrapPeers(viewOf(reports, fields))).toEqual(nodeIds && new Set(nodeIds.map(peerOf)));
 });
 
 test.each([
@@ -217,7 +222,7 @@ test.each([
   [6, "own", "unknown"],
   [7, "own", "unknown"],
   [5, undefined, "unknown"],
-])("node %i, seen from the founding %s, is of the cluster: %s", (nodeId, foundingId, kinship) => {
+])("node %i, seen from the founding id %s, is of the cluster: %s", (nodeId, foundingId, kinship) => {
   const strangers = [strangerOf(4, "own"), strangerOf(5, "x"), strangerOf(6, undefined)];
   expect(kinshipOf(viewOf([], { membership: THREE, foundingId, strangers }), peerOf(nodeId))).toBe(kinship);
 });

@@ -4,13 +4,13 @@
  * for one.
  *
  * Invariants
- * MF1  A cluster is founded only when every listed address leads to a node without a cluster, and each of them has the
- *      same members in mind. A node that has lost its directory therefore joins, or waits, but founds nothing. With a
- *      name for several nodes, the setting `voters` must say how many to wait for.
+ * MF1  A cluster is bootstrapped only when every listed address leads to a node without a cluster, and each of them has
+ *      the same members in mind. A node that has lost its directory therefore joins, or waits, but bootstraps nothing.
+ *      With a name for several nodes, the setting `voters` must say how many to wait for.
  * MF2  A node that ran alone, or with one other, is not ready until a majority of the members are its voters, and is
  *      refused if it meets another cluster before that. So of two such directories at most one becomes ready.
- * MF12 A permanent learner, an instance with `voter: false`, is no founder. An empty node that has met one with a log
- *      founds nothing and agrees to no founding, whether its list leads to that learner or not.
+ * MF12 A permanent learner, an instance with `voter: false`, is no initial member. An empty node that has met one with
+ *      a log bootstraps nothing and agrees to no bootstrap, whether its list leads to that learner or not.
  */
 import { isMember, isVoter, type Membership, type NodeId, type NodeRecord, type PeerId } from "@aspenjs/ports";
 import type { AspenError } from "@aspenjs/runtime";
@@ -31,7 +31,7 @@ import type { AddressReport } from "./member-survey.ts";
 import { cloneError, otherClusterError, refusal, removedError, survivorText } from "./refusals.ts";
 
 export type FormationPlan =
-  | { readonly kind: "found"; readonly members: readonly NodeRecord[] }
+  | { readonly kind: "bootstrap"; readonly members: readonly NodeRecord[] }
   | { readonly kind: "join"; readonly addresses: readonly string[] }
   | { readonly kind: "wait"; readonly reason: string }
   /** The node is ready as far as it can tell by itself. The leader still has to agree. */
@@ -69,7 +69,7 @@ export function planFormation(view: FormationView): FormationPlan {
   if (others.length > 1 && others.every(({ kind }) => kind === "otherSecret")) {
     return refuse("unauthorized", `${ODD_SECRET} (${others.map((report) => nameOf(report, reports)).join(", ")})`);
   }
-  const conflict = conflictOfFoundings(view);
+  const conflict = conflictOfFoundingIds(view);
   if (conflict !== undefined) return { kind: "refuse", error: conflict };
   if (membership === undefined) return planEntry(view);
   const plan = isVoter(membership, self.nodeId) ? planVoter(view, membership) : planLearner(view, membership);
@@ -103,7 +103,7 @@ function planLearner(view: FormationView, { learners }: Membership): FormationPl
  * does not count, because it serves nothing. Otherwise one old directory that is started again and again would keep all
  * instances of a healthy cluster from restarting.
  */
-function conflictOfFoundings({
+function conflictOfFoundingIds({
   membership,
   foundingId,
   strangers = [],
@@ -137,11 +137,11 @@ export function isKnownMemberConnected(view: FormationView): boolean {
 }
 
 /**
- * Returns the peers that this node would found a cluster with, itself included. It is `undefined` until all expected
- * nodes have answered, and if any of them has a cluster (MF1, MF12).
+ * Returns the peers that this node would bootstrap a cluster with, itself included. It is `undefined` until all
+ * expected nodes have answered, and if any of them has a cluster (MF1, MF12).
  */
-export function foundingPeers(view: FormationView): ReadonlySet<PeerId> | undefined {
-  return view.isPermanentLearner === true || survivorOf(view) !== undefined ? undefined : completeFounders(view);
+export function bootstrapPeers(view: FormationView): ReadonlySet<PeerId> | undefined {
+  return view.isPermanentLearner === true || survivorOf(view) !== undefined ? undefined : completeBootstrapPeers(view);
 }
 
 function survivorOf({ survivor, reports }: FormationView): NodeRecord | undefined {
@@ -155,8 +155,8 @@ export function learnersWithLeader({ strangers = [] }: FormationView): NodeRecor
   );
 }
 
-/** Returns the founders once all have answered. It ignores permanent learners, which `foundingPeers` checks. */
-function completeFounders(view: FormationView): ReadonlySet<PeerId> | undefined {
+/** Returns the initial members once all have answered. It ignores permanent learners, which `bootstrapPeers` checks. */
+function completeBootstrapPeers(view: FormationView): ReadonlySet<PeerId> | undefined {
   const { self, reports, membership, search, voters = Infinity } = view;
   const nodes = possibleVoters(reports);
   if (membership !== undefined || missingOf(reports).length > 0 || nodes.some(({ isInitialized }) => isInitialized)) {
@@ -170,13 +170,13 @@ function completeFounders(view: FormationView): ReadonlySet<PeerId> | undefined 
 }
 
 function planEntry(view: FormationView): FormationPlan {
-  const { self, reports, obstacle, voters } = view;
+  const { self, reports, blockingReason, voters } = view;
   const others = possibleVoters(reports);
-  const plan = planBootstrap({ self, others, obstacle, foundingNodeCount: others.length + 1 });
+  const plan = planBootstrap({ self, others, blockingReason, foundingNodeCount: others.length + 1 });
   if (plan.kind === "join") return plan;
   const forLearners = planEntryWithLearners(view);
   if (forLearners !== undefined) return forLearners;
-  if (view.search !== undefined && foundingPeers(view) === undefined) return waitForSearch(view, view.search);
+  if (view.search !== undefined && bootstrapPeers(view) === undefined) return waitForSearch(view, view.search);
   const missing = missingOf(reports);
   const own = explainOwnAddresses(view.own, reports)
     .map((sentence) => `; ${sentence}`)
@@ -185,14 +185,14 @@ function planEntry(view: FormationView): FormationPlan {
     const advice = voters === undefined && isCountUnknown(reports) ? `; ${NUMBER_ADVICE}` : "";
     return wait(`the first start needs every listed node, or a member: ${missing.join("; ")}${own}${advice}`);
   }
-  if (foundingPeers(view) === undefined) {
+  if (bootstrapPeers(view) === undefined) {
     if (voters === undefined) return refuse("invalid_request", NUMBER_ADVICE);
     return wait(
       `the first start needs ${voters} instances, and peers leads to ${others.length + 1}; a name must resolve to the address of each instance, also before it is ready${own}`,
     );
   }
-  if (plan.kind === "found" && view.hasNewNode === true) return wait("all founders have answered");
-  if (plan.kind === "found" || obstacle !== undefined) return plan;
+  if (plan.kind === "bootstrap" && view.hasNewNode === true) return wait("all founders have answered");
+  if (plan.kind === "bootstrap" || blockingReason !== undefined) return plan;
   const need =
     view.search === undefined ? "needs the same list, and must reach every node on it" : "must reach every instance";
   return wait(`${plan.reason}; it ${need}${own}`);
@@ -207,7 +207,7 @@ function planEntryWithLearners(view: FormationView): FormationPlan | undefined {
   }
   const survivor = survivorOf(view);
   // A recovery is not advised while an instance that has not answered may still turn out to be a voter.
-  const hasMetAll = view.search?.isSettled ?? completeFounders(view) !== undefined;
+  const hasMetAll = view.search?.isSettled ?? completeBootstrapPeers(view) !== undefined;
   return survivor !== undefined && hasMetAll ? wait(survivorText(addressOf(survivor))) : undefined;
 }
 

@@ -36,8 +36,8 @@ export interface FormationView {
   readonly isStarting?: boolean;
   /** Whether a member has just lost its connection, and may be back in a moment. */
   readonly hasJustLostMember?: boolean;
-  /** A reason to believe that a cluster exists although no member was found. It prevents founding one. */
-  readonly obstacle?: string | undefined;
+  /** A reason to believe that a cluster exists although no member was found. It prevents bootstrapping one. */
+  readonly blockingReason?: string | undefined;
   readonly own?: OwnAddresses | undefined;
   /**
    * The state of the search for other instances. It is present if `reports` comes from discovery, and not from a list.

@@ -29,7 +29,7 @@ function setUp(reports, fields, config = {}) {
     survey: { isUrgent: false },
     calls: { announce: mockFunction(async () => AGREED) },
     controller: { init: mockFunction(found) },
-    founding: {},
+    agreement: {},
     content: { fetch: mockFunction(async () => {}) },
     otherClusters: { askStrangers: mockFunction(async () => {}), watch: mockFunction() },
   };
@@ -40,7 +40,7 @@ function setUp(reports, fields, config = {}) {
   return { ...deps, clock, view, applied, formation, reasons, run, phases };
 }
 
-test("a node without a list founds a cluster at once, and asks and fetches nothing", async () => {
+test("a node without a list bootstraps a cluster at once, and asks and fetches nothing", async () => {
   const { clock, formation, controller, content, otherClusters, run, phases } = setUp([], {}, { voters: 1 });
   const [first, second] = [run(), run()];
   await clock.advance(0);
@@ -71,15 +71,18 @@ test.each([
   ["a node without a list", [], DOWN, DOWN],
   ["an instance", [SELF, empty(2)], DOWN, undefined],
   ["an instance with a bug", [SELF, empty(2)], new TypeError("a bug"), new TypeError("a bug")],
-])("a failed founding is repeated only if other nodes may be the cause: %s", async (_name, reports, error, outcome) => {
-  const { clock, controller, run } = setUp(reports);
-  controller.init.mockRejectedValueOnce(error);
-  const start = run();
-  await clock.advance(limits.formationPeriodMs - 1);
-  expect(controller.init).toHaveBeenCalledTimes(1);
-  await clock.advance(100);
-  expect(start.outcome).toEqual(outcome);
-});
+])(
+  "a failed bootstrap is repeated only if other nodes may be the cause: %s",
+  async (_name, reports, error, outcome) => {
+    const { clock, controller, run } = setUp(reports);
+    controller.init.mockRejectedValueOnce(error);
+    const start = run();
+    await clock.advance(limits.formationPeriodMs - 1);
+    expect(controller.init).toHaveBeenCalledTimes(1);
+    await clock.advance(100);
+    expect(start.outcome).toEqual(outcome);
+  },
+);
 
 test("a new instance searches, joins, fetches, and is ready when the leader agrees", async () => {
   const { clock, view, formation, survey, calls, content, otherClusters, reasons, run, phases } = setUp([
@@ -187,10 +190,10 @@ test("a node that stops while the leader agrees does not become ready", async ()
   expect([start.outcome.code, formation.state.kind]).toEqual(["shutting_down", "fetching"]);
 });
 
-test("MF1: a node that has voted in an election agrees to no founding", () => {
-  const { raft, founding, run } = setUp([SELF, empty(0)]);
+test("MF1: a node that has voted in an election agrees to no bootstrap", () => {
+  const { raft, agreement, run } = setUp([SELF, empty(0)]);
   run();
-  const agree = () => founding.list.agree(membershipOf([0, 1]), false);
+  const agree = () => agreement.list.agree(membershipOf([0, 1]), false);
   expect(agree).not.toThrow();
   raft.view.hardState.term = 1;
   expect(agree).toThrow(AspenError);
@@ -256,7 +259,7 @@ test.each([
   expect(scene.calls.announce).toHaveBeenCalledTimes(count);
 });
 
-test("a founding that has failed is reported with its reason", async () => {
+test("a bootstrap that has failed is reported with its reason", async () => {
   const { clock, controller, reasons, run } = setUp([SELF, empty(2)]);
   controller.init.mockRejectedValue(DOWN);
   run();

@@ -32,8 +32,8 @@ test.each([
 
 test.each([
   [{ kind: "refuse", error: FAILED.error }, {}, AGREED, { kind: "refused", error: FAILED.error }],
-  [{ kind: "found" }, {}, FAILED, state("founding", /yet: down$/)],
-  [{ kind: "found" }, {}, LATER, state("founding", /yet$/)],
+  [{ kind: "bootstrap" }, {}, FAILED, state("bootstrapping", /yet: down$/)],
+  [{ kind: "bootstrap" }, {}, LATER, state("bootstrapping", /yet$/)],
   [{ kind: "join" }, {}, AGREED, state("joining", /hear from the leader$/)],
   [{ kind: "join" }, {}, FAILED, state("joining", /: down$/)],
   [PLANNED, {}, AGREED, state("searching", /^planned$/)],

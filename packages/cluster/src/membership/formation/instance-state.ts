@@ -10,10 +10,10 @@ import { namesMissingVoters, type LeaderAnswer } from "./leader-calls.ts";
 import { removedError, unknownToClusterError } from "./refusals.ts";
 
 export type InstanceState =
-  /** The log of the instance is empty, and it has found neither a member nor all founders. */
+  /** The log of the instance is empty, and it has found neither a member nor all initial members. */
   | Waiting<"searching">
-  /** The instance asks the other founders to agree, and writes the first log entry. */
-  | Waiting<"founding">
+  /** The instance asks the other initial members to agree, and writes the first log entry. */
+  | Waiting<"bootstrapping">
   /** The log of the instance is empty, and it has asked the cluster to add it. */
   | Waiting<"joining">
   /** The instance has a log, and waits for a leader, or for enough voters. */
@@ -47,8 +47,8 @@ export function instanceStateOf(
     case "wait":
       if (view.membership === undefined) return { kind: "searching", reason: plan.reason };
       return { kind: "connecting", reason: reasonOfOthers(view, answer) ?? plan.reason };
-    case "found":
-      return { kind: "founding", reason: explained("the cluster is not founded yet", failure) };
+    case "bootstrap":
+      return { kind: "bootstrapping", reason: explained("the cluster is not founded yet", failure) };
     case "join":
       if (answer.kind === "wait" && view.isPermanentLearner === true) return { kind: "joining", reason: answer.reason };
       if (failure === undefined) return { kind: "joining", reason: UNHEARD };

@@ -83,14 +83,14 @@ test("instances without a list wait for their number, and say how many they have
   await expectVoters(1, 2, 3);
 });
 
-test("MF10: six instances that find each other in two groups at first found one cluster", async () => {
+test("MF10: six instances that find each other in two groups at first bootstrap one cluster", async () => {
   delayMsOf = (hearer, nodeId) => (hearer % 2 === nodeId % 2 ? 50 : 2_500);
   await seekAll([1, 2, 3, 4, 5, 6]);
   expect(await membershipAt(6)).toMatchObject({ voters: [1, 2, 3], learners: [4, 5, 6] });
   expect(foundingCount()).toBe(1);
 });
 
-test("MF10: new instances found no cluster while a member that they have found is slow to answer", async () => {
+test("MF10: new instances bootstrap no cluster while a member that they have found is slow to answer", async () => {
   await seekAll([1, 2, 3]);
   for (const nodeId of [4, 5, 6]) cut(nodeId, [1, 2, 3]);
   await Promise.all([4, 5, 6].map((nodeId) => seek(nodeId)));
@@ -123,7 +123,7 @@ test("clusters with different secrets stay apart, and do not keep asking each ot
   expect(cluster.lines.filter(({ level }) => level === "warn")).toEqual([]);
 });
 
-test("without a number, instances found nothing, and join a cluster that appears", async () => {
+test("without a number, instances bootstrap nothing, and join a cluster that appears", async () => {
   for (const nodeId of [4, 5, 6]) await seek(nodeId, { config: {} }, { foundingNodeCount: undefined });
   await cluster.pass(20_000);
   expect(states.get(4)).toContain('"voters: 3"');
@@ -134,7 +134,7 @@ test("without a number, instances found nothing, and join a cluster that appears
   expect(foundingCount()).toBe(1);
 });
 
-test("a majority that has lost its directories founds no second cluster", async () => {
+test("a majority that has lost its directories bootstraps no second cluster", async () => {
   await seekAll([1, 2, 3]);
   await Promise.all([1, 2, 3].map((nodeId) => cluster.node(nodeId).stop()));
   await Promise.all([seek(3, { keepsDisks: true }), seek(4), seek(5), seek(6)]);

@@ -4,14 +4,14 @@
  *
  * Discovery gives only hints. They arrive one after the other, outlast their nodes, and may name programs that are not
  * Aspen. So this asks each hinted peer which node it is, and the instances that prove the secret take the place of the
- * list. Unlike a list, they are never known to be complete: instances that start together could found a cluster with
- * the first few that they find, while the rest found another one. So an instance waits until the search has settled. By
- * then the connected instances have told each other of all that they know, and they found a cluster only if each of
- * them has arrived at the same members (MF1).
+ * list. Unlike a list, they are never known to be complete: instances that start together could bootstrap a cluster
+ * with the first few that they find, while the rest bootstrap another one. So an instance waits until the search has
+ * settled. By then the connected instances have told each other of all that they know, and they bootstrap a cluster
+ * only if each of them has arrived at the same members (MF1).
  *
  * Invariant
- * MF10 An instance without a list founds a cluster, or agrees to one, only after it has found no further instance for
- *      `searchSettleMs`, and each hinted peer has answered or has been silent for `searchPatienceMs`.
+ * MF10 An instance without a list bootstraps a cluster, or agrees to one, only after it has found no further instance
+ *      for `searchSettleMs`, and each hinted peer has answered or has been silent for `searchTimeoutMs`.
  */
 import type { PeerAddress, PeerId } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
@@ -73,7 +73,7 @@ export class MemberSearch {
   get view(): SearchView {
     const { settings, clock } = this.#deps;
     const isAwaited = ({ report: { kind }, heardMs }: Candidate): boolean =>
-      kind === "unasked" || (kind === "unreachable" && clock.nowMs() - heardMs < timing.searchPatienceMs);
+      kind === "unasked" || (kind === "unreachable" && clock.nowMs() - heardMs < timing.searchTimeoutMs);
     const isQuiet = clock.nowMs() - this.#lastFindMs >= timing.searchSettleMs;
     const isSettled = isQuiet && ![...this.#candidates.values()].some(isAwaited);
     return { ...settings, isSettled, uncounted: this.#allReports.filter(isUncounted) };
@@ -134,7 +134,7 @@ export class MemberSearch {
     // A peer with another secret is not asked again, because both nodes would log each refusal. If it restarts with the
     // right secret, it dials this node by itself.
     if (report.kind === "otherSecret") return Infinity;
-    return clock.nowMs() - heardMs < timing.searchPatienceMs ? timing.searchPeriodMs : timing.searchPatienceMs;
+    return clock.nowMs() - heardMs < timing.searchTimeoutMs ? timing.searchPeriodMs : timing.searchTimeoutMs;
   }
 
   async #ask(candidate: Candidate): Promise<void> {

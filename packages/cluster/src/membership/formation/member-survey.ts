@@ -37,7 +37,7 @@ export interface MemberSurveyDeps {
   readonly onFound: (peer: PeerAddress, node: NodeDescription) => void;
   /**
    * Whether this node has lost its leader. Only a permanent learner gives it: it must then reach new instances at the
-   * listed addresses before they found a cluster (MF12).
+   * listed addresses before they bootstrap a cluster (MF12).
    */
   readonly lacksLeader?: (() => boolean) | undefined;
 }
@@ -78,7 +78,7 @@ export class MemberSurvey {
 
   /** Whether a listed address has begun to answer so recently that a permanent learner may not have dialled it yet. */
   get hasNewNode(): boolean {
-    return this.#deps.clock.nowMs() - this.#lastFindMs < timing.foundingDelayMs;
+    return this.#deps.clock.nowMs() - this.#lastFindMs < timing.bootstrapDelayMs;
   }
 
   start(): void {
@@ -169,7 +169,7 @@ export class MemberSurvey {
 
   /**
    * Keeps dialling a silent address while a permanent learner lacks its leader. A request to a machine that has lost
-   * power takes seconds to fail, and a new instance at its address would have founded a cluster by then (MF12).
+   * power takes seconds to fail, and a new instance at its address would have bootstrapped a cluster by then (MF12).
    */
   async #redialingMeanwhile(address: string, asking: Promise<AddressReport>): Promise<AddressReport> {
     const { clock, lacksLeader } = this.#deps;

@@ -124,7 +124,7 @@ test("MF7: a node of another cluster is noticed at the address that a member has
   await cluster.eventually(() => expect(warnings.map(({ nodeId }) => nodeId)).toEqual(expect.arrayContaining([1, 2])));
 });
 
-test("MF7: a starting member waits until each listed stranger has named its founding", () => {
+test("MF7: a starting member waits until each listed stranger has named its founding id", () => {
   const [self, stranger] = [1, 2].map((nodeId) => ({
     nodeId,
     peerId: `peer-${nodeId}`,

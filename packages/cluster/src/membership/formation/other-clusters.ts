@@ -38,7 +38,7 @@ const ADDRESSES_IN_MESSAGE_MAX = 5;
 export class OtherClusters {
   /**
    * The last stranger that was a permanent learner with a log. It is never forgotten, because an operator has to stop
-   * that node to recover its data, and no cluster may be founded meanwhile (MF12).
+   * that node to recover its data, and no cluster may be bootstrapped meanwhile (MF12).
    */
   survivor: NodeRecord | undefined;
   readonly #deps: OtherClustersDeps;

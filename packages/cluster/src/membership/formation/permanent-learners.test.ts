@@ -47,7 +47,7 @@ test("an operator cannot give it a vote, even under a leader that has never hear
   await expect(admin.changeMembership([1, 2, 4])).rejects.toMatchObject(refusal);
 });
 
-test("it is no founder, although the name leads to it and its id is the lowest", async () => {
+test("it is no initial member, although the name leads to it and its id is the lowest", async () => {
   const config = { voters: 3 };
   await start(1, "w", [APP], { config: { ...config, voter: false } });
   await Promise.all([2, 3].map((nodeId) => start(nodeId, `web-${nodeId}`, [APP], { config })));

@@ -6,7 +6,7 @@ export const NEVER_MERGED =
   "Clusters are never merged, so keep all directories until you know which data you need. Then stop all instances of the other " +
   "cluster; if you start them with empty directories, the service loses the data of that cluster";
 
-/** Why empty instances found no cluster after they have met a permanent learner with data at this address. */
+/** Why empty instances bootstrap no cluster after they have met a permanent learner with data at this address. */
 export function survivorText(address: string): string {
   return (
     `the instance at ${address} has "voter: false" and holds the data of a cluster, so this one neither founds a cluster nor ` +

@@ -55,7 +55,7 @@ test.each([
   [undefined, timing.searchSettleMs, ["self", "node"], []],
   [errorOf("forbidden"), timing.searchSettleMs, ["self", "refusing"], []],
   [errorOf("unauthorized"), timing.searchSettleMs, ["self"], ["otherSecret"]],
-  [DOWN, timing.searchPatienceMs, ["self"], ["unreachable"]],
+  [DOWN, timing.searchTimeoutMs, ["self"], ["unreachable"]],
 ])("MF10: with a peer that answers %s, the search settles after %i ms", async (error, delayMs, counted, uncounted) => {
   const { search, expectToSettleIn, kinds } = start([hintOf("a")], { a: error });
   await expectToSettleIn(delayMs);
@@ -64,7 +64,7 @@ test.each([
 
 test("MF10: a search does not settle while a first question is open, and asks only once", async () => {
   const { clock, search, peers, kinds } = start([hintOf("a"), hintOf("b")], { a: new Promise(() => {}) });
-  await clock.advance(2 * timing.searchPatienceMs);
+  await clock.advance(2 * timing.searchTimeoutMs);
   expect([search.view.isSettled, kinds(), peers.describe.mock.calls.length]).toEqual([
     false,
     ["self", "unasked", "node"],
@@ -82,12 +82,12 @@ test.each([
   [
     "a silent peer gets a new address",
     ({ hints }) => (hints[1] = hintOf("down", ["/at/down", "/new"])),
-    timing.searchPatienceMs,
+    timing.searchTimeoutMs,
   ],
 ])("MF10: the wait begins again when %s", async (_name, change, delayMs) => {
   const hints = [hintOf("a"), hintOf("down")];
   const scene = start(hints, { down: DOWN });
-  await scene.clock.advance(timing.searchPatienceMs);
+  await scene.clock.advance(timing.searchTimeoutMs);
   change({ ...scene, hints });
   await scene.expectToSettleIn(limits.formationPeriodMs + delayMs);
 });
@@ -96,10 +96,10 @@ test.each([true, false])("MF10: an instance that falls silent is awaited again (
   const errors = {};
   const { clock, admitted, isUrgent, search } = start([hintOf("a")], errors);
   isUrgent.mockReturnValue(wasUrgent);
-  await clock.advance(2 * timing.searchPatienceMs);
+  await clock.advance(2 * timing.searchTimeoutMs);
   errors.a = DOWN;
   admitted.clear();
-  await clock.advance(timing.searchPatienceMs / 2);
+  await clock.advance(timing.searchTimeoutMs / 2);
   expect(search.view).toMatchObject({ isSettled: false, uncounted: [{ kind: "unreachable" }] });
 });
 

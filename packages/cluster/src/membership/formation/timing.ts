@@ -11,13 +11,13 @@ export const timing = {
    * a second.
    */
   searchSettleMs: 3_000,
-  /** How long a peer that discovery has found, and that does not answer, holds up a first start. */
-  searchPatienceMs: 10_000,
+  /** How long a first start waits for a peer that discovery has found, and that does not respond. */
+  searchTimeoutMs: 10_000,
   /**
-   * How long a founder waits after its list has led to a further node. A permanent learner that has lost its voters
+   * How long an initiator waits after its list has led to a further node. A permanent learner that has lost its voters
    * dials the same list at least twice in this period.
    */
-  foundingDelayMs: 1_000,
+  bootstrapDelayMs: 1_000,
   /** A new leader assumes that it has heard from every running instance after this time. */
   rollCallMs: 2_000,
   /** How often an instance that closes asks the leader and the other members again. */

@@ -75,8 +75,8 @@ export class KnownPeers {
     );
   }
 
-  /** Why this node must not found a cluster now, or `undefined` if discovery knows no reason. */
-  get foundingObstacle(): string | undefined {
+  /** Why this node must not bootstrap a cluster now, or `undefined` if discovery knows no reason. */
+  get bootstrapBlockingReason(): string | undefined {
     const isSearching = this.#deps.dht?.hasTriedEntrances === false;
     return this.otherCluster ?? (isSearching ? "the peers of the DHT have not all been tried yet" : undefined);
   }
@@ -133,7 +133,7 @@ export class KnownPeers {
 
   /**
    * Sends the addresses of other peers to a peer that has just proved the secret. That includes non-members, because
-   * nodes that are founding a cluster are not members yet.
+   * nodes that are bootstrapping a cluster are not members yet.
    */
   greet(peerId: PeerId): void {
     this.#deps.greet(peerId);

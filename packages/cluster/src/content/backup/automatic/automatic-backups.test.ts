@@ -52,7 +52,7 @@ async function restoredBy(secrets, damaged = []) {
   return plan.kind === "restore" ? plan.backup.number : plan.reason;
 }
 
-/** Makes the destination refuse to overwrite files other than markers. @returns the refused names */
+/** Makes the destination refuse to overwrite files other than `.marker` files. @returns the refused names */
 function lock(destination) {
   const refused = [];
   destination.write = async (name, ...rest) => {
@@ -297,7 +297,7 @@ test("after a crash and a restore by command, short-lived instances go on with t
   expect(counts).toEqual([1, 1, 1, 2]);
 });
 
-test("a node renews its marker without a warning while its state cannot be read", async () => {
+test("a node renews its heartbeat file without a warning while its state cannot be read", async () => {
   const first = start();
   await first.stop();
   const { disk, warnings } = start({ disk: first.disk, leads: false });
@@ -442,7 +442,7 @@ test.each([".json", ".marker"])("a rival's %s that cannot be read is named, and 
   const [{ id }] = await list();
   const { destination, warnings } = start({ clusterId: "second", secrets: holding(B), restore: "none" });
   destination.read = archiving((name) => name.includes(id) && name.endsWith(end));
-  // The rival is of release 0.7.0, which has only its marker.
+  // The rival is of release 0.7.0, which has only its `.marker` file.
   destination.list = async (...values) =>
     (await memory.list(...values)).filter(({ name }) => !name.includes(`life-${id}`));
   await pass(3.5 * MINUTE);
@@ -450,7 +450,7 @@ test.each([".json", ".marker"])("a rival's %s that cannot be read is named, and 
   expect(warnings).toContainEqual(expect.stringMatching(`${id}.*${end} cannot be read`));
 });
 
-test("an idle node needs few requests, and writes no file twice except its marker", async () => {
+test("an idle node needs few requests, and writes no file twice except its .marker file", async () => {
   const { destination, stop } = start({ everyMs: 120 * MINUTE });
   const refused = lock(destination);
   await pass(MINUTE);
@@ -474,7 +474,7 @@ test("in a bucket that locks every file, a node shows that it runs, and that it 
       ? memory.write(name, ...rest)
       : Promise.reject(failure("forbidden"));
   const texts = new Set();
-  for (let look = 0; look < 6; look += 1) {
+  for (let poll = 0; poll < 6; poll += 1) {
     await pass(21_000);
     for (const { text } of (await list())[0].markers) texts.add(text);
   }
@@ -482,7 +482,7 @@ test("in a bucket that locks every file, a node shows that it runs, and that it 
   expect([texts.size, (await list())[0].markers, warnings]).toEqual([6, [], []]);
 });
 
-test("a node that starts again ends the signs of life of its crashed process", async () => {
+test("a node that starts again ends the life files of its crashed process", async () => {
   const crashed = start();
   await pass(1_000);
   Object.assign(crashed.destination, { remove: async () => {}, write: async () => {} });

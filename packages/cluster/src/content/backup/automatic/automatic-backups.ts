@@ -22,7 +22,7 @@ import { BackupReports } from "../parts/backup-reports.ts";
 import { BackupRequests } from "./backup-requests.ts";
 import { BackupRounds } from "./backup-rounds.ts";
 import { ledgerOf, OwnLedger } from "./own-ledger.ts";
-import { OwnMarker } from "./heartbeat-writer.ts";
+import { HeartbeatWriter } from "./heartbeat-writer.ts";
 import { Presence } from "./presence.ts";
 import { Restorer } from "./restorer.ts";
 import { timing } from "../parts/timing.ts";
@@ -40,11 +40,12 @@ export interface AutomaticBackupsDeps
 }
 
 /**
- * Starts and stops the tasks of a node that has a destination for backups. An empty node guards the founding of a cluster,
- * every node with data shows that it runs, and the leader stores full backups and changes. BACKUPS.md has the design.
+ * Starts and stops the tasks of a node that has a destination for backups. An empty node guards the bootstrap of a
+ * cluster, every node with data shows that it runs, and the leader stores full backups and changes. BACKUPS.md has the
+ * design.
  */
 export class AutomaticBackups {
-  /** Guards the founding of a cluster. A node whose user has chosen to start empty has none. */
+  /** Guards the bootstrap of a cluster. A node whose user has chosen to start empty has none. */
   readonly restorer: Restorer | undefined;
   /** `undefined` on a node without documents. */
   readonly documents: DocumentShipper | undefined;
@@ -52,7 +53,7 @@ export class AutomaticBackups {
   readonly #deps: AutomaticBackupsDeps;
   readonly #ledger: OwnLedger;
   readonly #reports: BackupReports;
-  readonly #marker: OwnMarker;
+  readonly #heartbeatWriter: HeartbeatWriter;
   readonly #maker: BackupMaker;
   readonly #rounds: BackupRounds;
   readonly #presence: Presence;
@@ -61,7 +62,7 @@ export class AutomaticBackups {
   /** A stop has three phases. After the first, no new work begins, and the second aborts a full backup. */
   readonly #finishing = new AbortController();
   readonly #stopping = new AbortController();
-  /** The last phase ends the storing of changes, and the marker. */
+  /** The last phase ends the storing of changes, and the heartbeat file. */
   readonly #closing = new AbortController();
 
   constructor(deps: AutomaticBackupsDeps) {
@@ -74,7 +75,7 @@ export class AutomaticBackups {
     const onBackupNeeded = (): void => this.#rounds.wake();
     deps.replacement.onResumed = onBackupNeeded;
     const reports = (this.#reports = new BackupReports(deps, warnings));
-    const marker = (this.#marker = new OwnMarker(deps, destination));
+    const heartbeatWriter = (this.#heartbeatWriter = new HeartbeatWriter(deps, destination));
     const requests = (this.requests = new BackupRequests({ ledger, onBackupNeeded }));
     const shared = { ...deps, destination, blobs, ledger, reports };
     const shipper = (this.#shipper = new ChangeShipper({
@@ -88,11 +89,11 @@ export class AutomaticBackups {
     const maker = (this.#maker = new BackupMaker({ ...shared, ledger: ledgerOf(state), shipper }));
     this.#rounds = new BackupRounds({ ...shared, ...signals, maker, requests });
     const restorer =
-      backups.restore === "none" ? undefined : new Restorer({ ...deps, marker, signal: signals.stopping });
+      backups.restore === "none" ? undefined : new Restorer({ ...deps, heartbeatWriter, signal: signals.stopping });
     this.restorer = restorer;
     // The changes may be waiting for a full backup.
     const onDestinationBack = (): void => this.#rounds.retry();
-    this.#presence = new Presence({ ...shared, ...signals, marker, maker, restorer, onDestinationBack });
+    this.#presence = new Presence({ ...shared, ...signals, heartbeatWriter, maker, restorer, onDestinationBack });
   }
 
   /** The period, and the age of the latest verified backup if there is one. */
@@ -207,13 +208,13 @@ export class AutomaticBackups {
     if (reason === "requested") await this.#storeLastChanges();
     this.#closing.abort(stopped);
     // The claim of a restore stays, and the restored node continues it.
-    const removal = this.restorer?.isDecided === true ? undefined : this.#marker.set(undefined);
+    const removal = this.restorer?.isDecided === true ? undefined : this.#heartbeatWriter.set(undefined);
     const reported = removal?.catch((error: unknown) => {
       const fields = { reason: asAspenError(error).message, waitMs: timing.silenceMs };
       logger.log("warn", "the backup marker cannot be removed, so a restore would have to wait", fields);
     });
     await waitAtMost(clock, timing.cleanUpMs, reported);
-    this.#marker.close(stopped);
+    this.#heartbeatWriter.close(stopped);
     await backups.destination.close();
   }
 

@@ -33,9 +33,9 @@ import {
   type Upload,
 } from "./backup-plan.ts";
 import type { BackupReports } from "../parts/backup-reports.ts";
-import { MarkerWatch } from "./heartbeat-tracker.ts";
-import { pruneLives } from "./prune-life-files.ts";
-import { QuietLook, type KnownNodes } from "./destination-poller.ts";
+import { HeartbeatTracker } from "./heartbeat-tracker.ts";
+import { pruneLifeFiles } from "./prune-life-files.ts";
+import { DestinationPoller, type KnownNodes } from "./destination-poller.ts";
 import { timing } from "../parts/timing.ts";
 
 /** What backups need of `replacement/replacement.ts`, which makes a replaced cluster read-only. */
@@ -68,16 +68,16 @@ const STEPS_MAX = 12;
 export class BackupMaker {
   /** Whether the running round works on the first backup, or on one that an earlier round has left unfinished. */
   isCatchingUp = false;
-  /** The longest pause after a failed round. Only a failed backup may delay the next look for a successor. */
-  retryMsMax: number = timing.lookMs;
+  /** The longest pause after a failed round. Only a failed backup may delay the next poll for a successor. */
+  retryMsMax: number = timing.pollMs;
   readonly #deps: BackupMakerDeps;
-  readonly #watch = new MarkerWatch();
-  readonly #look = new QuietLook();
+  readonly #heartbeats = new HeartbeatTracker();
+  readonly #poller = new DestinationPoller();
   /** Secret files are planned and written by one task at a time, so that each is written once. */
   readonly #secretWrites = new SerialQueue();
   /** The verified backup after which this node has last cleaned up. */
   #prunedAfter: string | undefined;
-  /** The verified backup after which it has last tried to remove old changes and signs of life. */
+  /** The verified backup after which it has last tried to remove old changes and life files. */
   #sweptAfter: string | undefined;
 
   constructor(deps: BackupMakerDeps) {
@@ -85,21 +85,21 @@ export class BackupMaker {
   }
 
   /** Reads the destination, and reports other clusters there. @throws AspenError */
-  async look(signal: AbortSignal): Promise<BackupView> {
+  async poll(signal: AbortSignal): Promise<BackupView> {
     const { backups, ledger, reports, identity, keyring, replacement, logClock, clock } = this.#deps;
-    const all = await this.#look.list(backups.destination, this.#knownNodes, signal).catch((error: unknown) => {
-      this.#watch.noteOutage();
+    const all = await this.#poller.list(backups.destination, this.#knownNodes, signal).catch((error: unknown) => {
+      this.#heartbeats.noteOutage();
       throw error;
     });
     signal.throwIfAborted();
-    this.#watch.note(all, clock.nowMs());
-    if (unreadableMarkers(all).length > 0) this.#watch.noteOutage();
+    this.#heartbeats.note(all, clock.nowMs());
+    if (unreadableMarkers(all).length > 0) this.#heartbeats.noteOutage();
     ledger.refresh();
     keyring.refresh();
     const view = {
       ledger: ledger.value,
       all,
-      livenessOf: this.#watch.livenessOf,
+      livenessOf: this.#heartbeats.livenessOf,
       clusterId: identity.clusterId,
       secretName: keyring.preferred.name,
       secrets: keyring.names,
@@ -119,7 +119,7 @@ export class BackupMaker {
    * @throws AspenError
    */
   runRound(signal: AbortSignal): Promise<number> {
-    this.retryMsMax = timing.lookMs;
+    this.retryMsMax = timing.pollMs;
     return this.#takeSteps(signal)
       .catch((error: unknown) => {
         if (this.isCatchingUp) this.retryMsMax = Infinity;
@@ -135,7 +135,7 @@ export class BackupMaker {
   storeSecrets(signal: AbortSignal): Promise<void> {
     const { backups, random } = this.#deps;
     return this.#secretWrites.run(async () => {
-      const plan = planBackup(await this.look(signal), random);
+      const plan = planBackup(await this.poll(signal), random);
       const files: readonly SecretFile[] = plan.kind === "storeSecrets" ? plan.files : [];
       for (const file of files) await writeSmallFile(backups.destination, secretFileName(file), undefined, signal);
     });
@@ -156,14 +156,14 @@ export class BackupMaker {
     } = this.#deps;
     let hasUploaded = false;
     for (let step = 0; step < STEPS_MAX; step += 1) {
-      const view = await this.look(signal);
+      const view = await this.poll(signal);
       const plan = planBackup(view, random);
       this.isCatchingUp ||= !hasUploaded && (plan.kind === "upload" || plan.kind === "verify");
       if (plan.kind === "upload" || plan.kind === "verify" || plan.kind === "prune") replacement.noteRecorded();
       if (plan.kind === "replaced") {
         await replacement.noteSuccessors(plan.seriesId, plan.successorIds);
         // An undone recovery does not stop the cluster, which goes on with a new series at once.
-        return replacement.isReplaced ? timing.lookMs : 0;
+        return replacement.isReplaced ? timing.pollMs : 0;
       }
       if (plan.kind === "watch") return timing.emptyPollMs;
       if (plan.kind === "drill") {
@@ -262,8 +262,8 @@ export class BackupMaker {
     const ofOthers = own.markers.filter(
       ({ nodeId }) => !directory.membership.nodes.some((node) => node.nodeId === nodeId),
     );
-    for (const marker of [...this.#watch.endedAmong(ofService), ...ofOthers]) {
-      await removeMarker(destination, marker, signal);
+    for (const heartbeat of [...this.#heartbeats.endedAmong(ofService), ...ofOthers]) {
+      await removeMarker(destination, heartbeat, signal);
     }
     if (this.#prunedAfter === ledger?.verified?.name) return;
     // A rival may need any of the old backups, and only its record says which.
@@ -281,7 +281,7 @@ export class BackupMaker {
       // A bucket that locks its files for a time always refuses one of the backups, and the other files must still go.
       if (removed.length > 0 || this.#sweptAfter !== ledger?.verified?.name) {
         this.#sweptAfter = ledger?.verified?.name;
-        await pruneLives(
+        await pruneLifeFiles(
           this.#deps,
           all.filter((series) => !ofService.includes(series)),
           signal,

@@ -46,7 +46,7 @@ export interface BackupView {
   readonly standing: Standing;
   readonly ledger: BackupLedger | undefined;
   readonly all: readonly Series[];
-  readonly livenessOf: (marker: Marker) => Liveness;
+  readonly livenessOf: (heartbeat: Marker) => Liveness;
   readonly clusterId: string;
   /** The secret that a new record names. */
   readonly secretName: string;
@@ -104,7 +104,7 @@ export function newLedger(clusterId: string, random: Pick<Random, "bytes">): Bac
   return { clusterId, seriesId, role: "writer", watched: undefined, ...empty };
 }
 
-/** @throws AspenError `unavailable` if a marker that decides the plan cannot be read */
+/** @throws AspenError `unavailable` if a heartbeat file that decides the plan cannot be read */
 export function planBackup(view: BackupView, random: Pick<Random, "bytes">): BackupPlan {
   const { ledger, all, clusterId, logTimeMs, everyMs } = view;
   if (ledger?.clusterId !== clusterId) return planSeries(view, newLedger(clusterId, random));
@@ -190,12 +190,12 @@ function planSeries(
   const [unreadable] = role === "drill" ? [] : unreadableMarkers(all);
   if (unreadable !== undefined) throw new AspenError("unavailable", unreadable.problem);
   if (role !== "drill" && watched === undefined && markers.length > 0) {
-    // The ledger remembers the markers, because each instance may live shorter than the wait for them.
+    // The ledger remembers the heartbeat files, because each instance may live shorter than the wait for them.
     return store({ ...inherited, watched: { hashes: markers.map(hashOf), logTimeMs } });
   }
-  const isUnchanged = (marker: Marker): boolean => watched?.hashes.includes(hashOf(marker)) === true;
+  const isUnchanged = (heartbeat: Marker): boolean => watched?.hashes.includes(hashOf(heartbeat)) === true;
   // Nodes without a leader do not count, because they are what a recovery leaves behind.
-  const isServed = markers.some((marker) => marker.state !== "leaderless" && !isUnchanged(marker));
+  const isServed = markers.some((heartbeat) => heartbeat.state !== "leaderless" && !isUnchanged(heartbeat));
   if (role === "drill" || isServed) return store({ ...ledger, origin, role: "drill" });
   if (markers.some(isUnchanged) && logTimeMs - (watched?.logTimeMs ?? 0) < timing.silenceMs) return { kind: "watch" };
   const derivedId = seriesIdOfCluster(ledger.clusterId);
@@ -213,7 +213,7 @@ export function rivalProblem(view: BackupView, location: string): string | undef
   const own = ownSeriesOf(view, ledger);
   const current = currentSeries(all, own);
   const isRunning = ({ markers }: Series): boolean =>
-    markers.some((marker) => marker.state !== "restoring" && livenessOf(marker) === "running");
+    markers.some((heartbeat) => heartbeat.state !== "restoring" && livenessOf(heartbeat) === "running");
   const isChild = ({ record }: Series): boolean => backupOfName(record?.origin)?.seriesId === own.id;
   const rival = rivalsOf(all, own).find((each) => isRunning(each) || isChild(each) || current.includes(each));
   if (rival === undefined) return undefined;

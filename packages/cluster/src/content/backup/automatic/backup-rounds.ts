@@ -89,7 +89,7 @@ export class BackupRounds {
       if (!isDone && outcome.code !== "unavailable") this.refusedMs = startMs;
       this.#report(isDone ? undefined : outcome);
       const retryMs = Math.min(retryMsAfter(failureCount), backups.everyMs ?? Infinity, maker.retryMsMax);
-      if (isDone) await waitAtMost(clock, Math.min(timing.lookMs, Math.max(0, outcome)), needed, ending);
+      if (isDone) await waitAtMost(clock, Math.min(timing.pollMs, Math.max(0, outcome)), needed, ending);
       else await waitAtMost(clock, retryMs, mayWork, ending);
       if (ending.aborted) break;
     }

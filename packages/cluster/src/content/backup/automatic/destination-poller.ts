@@ -1,20 +1,21 @@
 import { FILE_PREFIX, listSeries, markerName, type Series } from "@aspenjs/data-directory/internal";
 import type { BackupDestination } from "@aspenjs/ports";
 
-/** The nodes that need no watching, because they are members which this node reaches. */
+/** The members that this node reaches directly, so that it need not read their heartbeat files. */
 export interface KnownNodes {
   readonly seriesId: string;
   readonly nodeIds: readonly number[];
 }
 
 /**
- * Lists the series at a destination with one request while nothing happens there. That is so if the files have the same
- * names and sizes as before, all could be read, and only known nodes run. The result then has no markers.
+ * Lists the series at a destination, and needs only one request if nothing has changed there since the last poll.
+ * Nothing has changed if the files have the same names and sizes, all of them were readable, and only known nodes run.
+ * The result of such a poll contains no heartbeat files.
  */
-export class QuietLook {
+export class DestinationPoller {
   #last: { readonly files: string; readonly all: readonly Series[] } | undefined;
 
-  /** @param known `undefined` asks for all markers @throws AspenError as the destination */
+  /** @param known `undefined` forces a full listing with all heartbeat files @throws AspenError as the destination */
   async list(
     destination: BackupDestination,
     known: KnownNodes | undefined,

@@ -1,7 +1,7 @@
 import type { Marker, Series } from "@aspenjs/data-directory/internal";
 import { timing } from "../parts/timing.ts";
 
-/** What repeated looks at a marker have shown about its node. */
+/** Whether the node of a heartbeat file runs, judged by repeated polls of the destination. */
 export type Liveness = "running" | "unknown" | "ended";
 
 interface Watched {
@@ -11,41 +11,42 @@ interface Watched {
 }
 
 /**
- * Tells running nodes from ended ones by whether their markers change. It measures on this node's monotonic clock, so
- * no wall clock matters.
+ * Tracks the heartbeat files at the destination across polls. A node counts as `running` once its file has changed, and
+ * as `ended` once the file has stayed the same for 75 s (`silenceMs`). That time is measured on this node's monotonic
+ * clock, so no wall clock matters.
  */
-export class MarkerWatch {
+export class HeartbeatTracker {
   #watched: ReadonlyMap<string, Watched> = new Map();
-  #lastLookMs: number | undefined;
+  #lastPollMs: number | undefined;
 
   /** @param listingMs how long the listing may take by its size alone */
   note(all: readonly Series[], nowMs: number, listingMs = 0): void {
-    const gapMs = nowMs - (this.#lastLookMs ?? nowMs);
+    const gapMs = nowMs - (this.#lastPollMs ?? nowMs);
     // A long gap may hide an outage of the destination.
-    if (gapMs > 2 * timing.lookMs + listingMs) this.noteOutage();
-    const isSteady = this.#lastLookMs !== undefined;
+    if (gapMs > 2 * timing.pollMs + listingMs) this.noteOutage();
+    const isSteady = this.#lastPollMs !== undefined;
     const next = ({ name, text }: Marker): readonly [string, Watched] => {
       const last = this.#watched.get(name);
       if (last?.text === text) return [name, { ...last, silentMs: last.silentMs + (isSteady ? gapMs : 0) }];
       return [name, { text, hasChanged: isSteady || last !== undefined, silentMs: 0 }];
     };
     this.#watched = new Map(all.flatMap(({ markers }) => markers.map(next)));
-    this.#lastLookMs = nowMs;
+    this.#lastPollMs = nowMs;
   }
 
   /**
    * Records that the destination has failed. It may have failed for the other nodes too, so that time does not count
-   * as silence, and they get two more periods to renew their markers.
+   * as silence, and they get two more periods to renew their heartbeat files.
    */
   noteOutage(): void {
-    this.#lastLookMs = undefined;
+    this.#lastPollMs = undefined;
     for (const each of this.#watched.values()) {
       each.silentMs = Math.min(each.silentMs, timing.silenceMs - 2 * timing.renewalMs);
     }
   }
 
   endedAmong(all: readonly Series[]): readonly Marker[] {
-    return all.flatMap(({ markers }) => markers).filter((marker) => this.livenessOf(marker) === "ended");
+    return all.flatMap(({ markers }) => markers).filter((heartbeat) => this.livenessOf(heartbeat) === "ended");
   }
 
   readonly livenessOf = ({ name }: Marker): Liveness => {

@@ -18,7 +18,7 @@ import { timing } from "../parts/timing.ts";
 
 const RANDOM_BYTES = 8;
 
-export interface MarkerContent {
+export interface HeartbeatContent {
   readonly seriesId: string;
   readonly state: MarkerState;
 }
@@ -33,10 +33,11 @@ interface Shown {
 }
 
 /**
- * Shows at the destination that this node runs, by a new sign of life at each renewal. Each renewal also calls
- * `rewriteMarkerFile`, whose failure is only logged.
+ * Writes this node's heartbeat to the destination of backups, so that empty nodes do not restore a cluster that still
+ * runs. Each renewal writes a new life file, and removes the previous one. It also calls `rewriteMarkerFile`, whose
+ * failure is only logged.
  */
-export class OwnMarker {
+export class HeartbeatWriter {
   readonly #deps: Needs<"nodeId" | "clock" | "random" | "logger"> & { readonly destination: BackupDestination };
   /** Changes run one at a time, so that a slow renewal cannot bring back a file that was removed. */
   readonly #changes = new SerialQueue();
@@ -55,10 +56,10 @@ export class OwnMarker {
   }
 
   /**
-   * Shows this content, unless it was shown a moment ago. `undefined` shows that the node has stopped.
+   * Writes a heartbeat with this content, unless it has just done so. `undefined` records that the node has stopped.
    * @throws AspenError
    */
-  set(content: MarkerContent | undefined): Promise<void> {
+  set(content: HeartbeatContent | undefined): Promise<void> {
     return this.#changes.run(async () => {
       const { destination, clock } = this.#deps;
       const late = new AbortController();
@@ -82,7 +83,7 @@ export class OwnMarker {
     this.#closing.abort(reason);
   }
 
-  async #renew({ seriesId, state }: MarkerContent, signal: AbortSignal): Promise<void> {
+  async #renew({ seriesId, state }: HeartbeatContent, signal: AbortSignal): Promise<void> {
     const { nodeId, destination, clock } = this.#deps;
     const last = this.#shown?.owner.seriesId === seriesId ? this.#shown : undefined;
     const startMs = clock.nowMs();
@@ -111,14 +112,14 @@ export class OwnMarker {
     }
   }
 
-  /** Says first that the process has stopped, because the removals take longer, and may be refused. */
+  /** Ends the heartbeat. It writes `stopped` first, because removing the files takes longer, and may be rejected. */
   async #end(owner: LifeOwner, signal: AbortSignal): Promise<void> {
     const { destination } = this.#deps;
     this.#shown &&= this.#shown.owner === owner ? { ...this.#shown, writtenMs: undefined } : this.#shown;
     const stopped = writeSmallFile(destination, lifeName(owner, (this.#count += 1), "stopped"), undefined, signal);
     const unmarked = destination.remove(markerName(owner.seriesId, owner.nodeId), signal);
     const [stop, removal] = await Promise.allSettled([stopped, unmarked]);
-    // The signs of life stay while the marker does, because it would count again without them.
+    // The life files stay while the `.marker` file does, because that file would count again without them.
     const tidy = async (): Promise<void> => {
       if (removal.status === "rejected") throw asAspenError(removal.reason);
       // Those of the node's earlier processes are still there if no renewal of this one has succeeded.

@@ -37,7 +37,7 @@ export class OwnLedger {
     try {
       this.#stored.refresh();
     } catch (error) {
-      // Signs of life are still needed while a snapshot replaces the state. The leader reports a ledger that it cannot read.
+      // Heartbeats must continue while a snapshot replaces the state. The leader reports a ledger that it cannot read.
       logger.log("debug", "the ledger of backups cannot be read", { reason: asAspenError(error).message });
     }
     const ledger = this.#stored.value;

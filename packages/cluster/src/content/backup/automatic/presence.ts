@@ -6,13 +6,13 @@ import { asAspenError } from "../../../tasks/background-faults.ts";
 import type { BackupReports } from "../parts/backup-reports.ts";
 import { timing } from "../parts/timing.ts";
 import type { BackupMaker, ReplacementPort } from "./backup-maker.ts";
-import type { MarkerContent, OwnMarker } from "./heartbeat-writer.ts";
+import type { HeartbeatContent, HeartbeatWriter } from "./heartbeat-writer.ts";
 import type { Restorer } from "./restorer.ts";
 
 export interface PresenceDeps extends Needs<"raft" | "clock"> {
   readonly backups: BackupParts;
   readonly ledger: () => BackupLedger | undefined;
-  readonly marker: OwnMarker;
+  readonly heartbeatWriter: HeartbeatWriter;
   readonly maker: BackupMaker;
   readonly restorer: Restorer | undefined;
   readonly replacement: ReplacementPort;
@@ -20,13 +20,13 @@ export interface PresenceDeps extends Needs<"raft" | "clock"> {
   readonly isForming: () => boolean;
   /** Called when a renewal succeeds after a failure. */
   readonly onDestinationBack: () => void;
-  /** After this signal, the node only renews its sign of life. */
+  /** After this signal, the node only renews its heartbeat. */
   readonly finishing: AbortSignal;
-  /** Aborts a look at the destination. */
+  /** Aborts a poll of the destination. */
   readonly stopping: AbortSignal;
 }
 
-/** What every node does regularly: it shows at the destination that it runs, and checks that the leader makes backups. */
+/** Runs on every node. It renews the node's heartbeat at the destination, and warns if the leader makes no backups. */
 export class Presence {
   readonly #deps: PresenceDeps;
   /** The latest verified backup, and when this node first saw it. */
@@ -51,20 +51,20 @@ export class Presence {
 
   /** @returns the pause in milliseconds until the next renewal */
   async #renew(): Promise<number> {
-    const { raft, marker, maker, restorer, reports, finishing, stopping } = this.#deps;
+    const { raft, heartbeatWriter, maker, restorer, reports, finishing, stopping } = this.#deps;
     const ledger = this.#deps.ledger();
     const isFinishing = finishing.aborted;
     if (isFinishing && ledger === undefined) return timing.renewalMs;
     this.#checkSchedule(ledger);
     const state = raft.view.leader === undefined ? "leaderless" : "serving";
-    const content: MarkerContent | undefined =
+    const content: HeartbeatContent | undefined =
       ledger === undefined ? restorer?.claim : { seriesId: ledger.seriesId, state };
-    await marker.set(content);
+    await heartbeatWriter.set(content);
     if (content === undefined) return timing.localPollMs;
     if (isFinishing) return timing.renewalMs;
     if (content.state === "leaderless") {
-      // No leader looks for other clusters now, and this node may belong to one that was replaced.
-      await maker.look(stopping);
+      // No leader polls for other clusters now, and this node may belong to one that was replaced.
+      await maker.poll(stopping);
       return timing.renewalRetryMs;
     }
     if (raft.view.role !== "leader") reports.show("rival", undefined);

@@ -4,12 +4,12 @@ import type { Needs } from "../../../foundation/feature.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
 
 /**
- * Removes the signs of life that their writers could not remove, such as those whose lock in the bucket has ended since.
- * The first refusal ends the work on a process, because its later files are locked too.
+ * Removes the life files that their writers could not remove, such as those whose lock in the bucket has ended since.
+ * If the bucket rejects a removal, the later files of that process are skipped, because they are locked too.
  * @param foreign the series of other secrets, which stay as they are
  * @throws AspenError if the destination cannot be listed
  */
-export async function pruneLives(
+export async function pruneLifeFiles(
   { backups: { destination }, logger }: Needs<"logger"> & { readonly backups: BackupParts },
   foreign: readonly Series[],
   signal: AbortSignal,
@@ -20,10 +20,11 @@ export async function pruneLives(
     const { seriesId, nodeId, state } = latestOf(life);
     if (foreign.some(({ id }) => id === seriesId)) continue;
     const names = life.map(({ name }) => name);
-    // The marker goes first, because it would count again without the signs of life. A later process may have taken it over.
+    // The `.marker` file is removed first, because it would count again without the life files. A later process may
+    // have taken it over.
     const isTakenOver = running.some((other) => other.seriesId === seriesId && other.nodeId === nodeId);
-    const marker = isTakenOver ? [] : [markerName(seriesId, nodeId)];
-    const removed = state === "stopped" ? [...marker, ...names] : names.slice(0, -1);
+    const legacyFile = isTakenOver ? [] : [markerName(seriesId, nodeId)];
+    const removed = state === "stopped" ? [...legacyFile, ...names] : names.slice(0, -1);
     try {
       for (const name of removed) await destination.remove(name, signal);
     } catch (error) {

@@ -1,9 +1,9 @@
 /**
- * Decides what empty nodes do that would found a cluster.
+ * Decides what empty nodes do that would bootstrap a cluster.
  *
  * Invariants
- * KAR1  They found an empty cluster only if the destination has answered, and has no backup and no running node.
- * KAR2  They restore nothing while a marker of that data may still change.
+ * KAR1  They bootstrap an empty cluster only if the destination has answered, and has no backup and no running node.
+ * KAR2  They restore nothing while a heartbeat file of that data may still change.
  * KAR3  They pass over a backup only if it was read twice, and was damaged both times.
  * KAR5  They restore only a backup that belongs to their secret.
  */
@@ -27,7 +27,7 @@ import { timing } from "../parts/timing.ts";
 export interface RestoreView {
   readonly location: string;
   readonly all: readonly Series[];
-  readonly livenessOf: (marker: Marker) => Liveness;
+  readonly livenessOf: (heartbeat: Marker) => Liveness;
   readonly secrets: OwnSecrets;
   readonly mayRestore: boolean;
   /** What is wrong with each backup that has proved to be damaged, by its name. */
@@ -35,7 +35,7 @@ export interface RestoreView {
 }
 
 export type RestorePlan =
-  | { readonly kind: "found" }
+  | { readonly kind: "bootstrap" }
   | { readonly kind: "restore"; readonly backup: StoredBackup }
   | { readonly kind: "wait"; readonly reason: string };
 
@@ -61,9 +61,9 @@ export function planRestore(view: RestoreView): RestorePlan {
         `To restore it, which loses all later writes, set backups.restore to "latest"; ${OTHER_CHOICES}`,
     );
   }
-  const life = signOfLife(view, markersAround(all, series));
+  const life = reasonToWait(view, markersAround(all, series));
   if (life !== undefined) return wait(life);
-  if (newest === undefined) return { kind: "found" };
+  if (newest === undefined) return { kind: "bootstrap" };
   const backup = history.find(({ name }) => !damage.has(name));
   if (backup !== undefined) return { kind: "restore", backup };
   const older = series && historyOf(all, series)[history.length];
@@ -107,8 +107,8 @@ function unreadableAmong(all: readonly Series[]): string {
   return file === undefined ? "" : ` (${file.problem})`;
 }
 
-function signOfLife({ location, livenessOf }: RestoreView, markers: readonly Marker[]): string | undefined {
-  const states = markers.flatMap((marker) => (livenessOf(marker) === "running" ? marker.state : []));
+function reasonToWait({ location, livenessOf }: RestoreView, markers: readonly Marker[]): string | undefined {
+  const states = markers.flatMap((heartbeat) => (livenessOf(heartbeat) === "running" ? heartbeat.state : []));
   if (states.includes("serving")) {
     return (
       `the cluster that backs up to ${location} is still running, so nothing is restored. ` +
@@ -122,7 +122,7 @@ function signOfLife({ location, livenessOf }: RestoreView, markers: readonly Mar
     );
   }
   if (states.includes("restoring")) return `another instance is restoring a backup from ${location}`;
-  if (markers.every((marker) => livenessOf(marker) === "ended")) return undefined;
+  if (markers.every((heartbeat) => livenessOf(heartbeat) === "ended")) return undefined;
   return (
     `the cluster that backs up to ${location} may still be running. ` +
     `Keep this instance running: it goes on when that cluster has written nothing there for ${timing.silenceMs / 1_000} s`

@@ -7,14 +7,14 @@ import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic
 import { sleep } from "@aspenjs/runtime/internal";
 import { expect, test } from "vitest";
 import { limits } from "../../../limits.ts";
-import { OwnMarker } from "./heartbeat-writer.ts";
+import { HeartbeatWriter } from "./heartbeat-writer.ts";
 import { Restorer } from "./restorer.ts";
 
 const SERIES = "a".repeat(16);
 const BACKUP = backupName(SERIES, 1, 0);
 const { signal } = new AbortController();
 
-async function start(files: string[], { stageMs = 10_000, part = "founder" } = {}) {
+async function start(files: string[], { stageMs = 10_000, role = "initiator" } = {}) {
   const clock = createVirtualClock();
   const memory = createMemoryDestination();
   const destination = { ...memory };
@@ -38,15 +38,15 @@ async function start(files: string[], { stageMs = 10_000, part = "founder" } = {
       onRestartNeeded: () => calls.push("restart"),
     },
   };
-  const marker = new OwnMarker(deps, destination);
-  const restorer = new Restorer({ ...deps, marker });
-  restorer.start(() => part);
+  const heartbeatWriter = new HeartbeatWriter(deps, destination);
+  const restorer = new Restorer({ ...deps, heartbeatWriter });
+  restorer.start(() => role);
   async function pass(delayMs: number) {
     let isOver = false;
     clock.setTimer(delayMs, () => (isOver = true));
     for (await setImmediate(); !isOver; await setImmediate()) clock.runNext();
   }
-  return { ...deps, restorer, marker, memory, destination, calls, write, pass };
+  return { ...deps, restorer, heartbeatWriter, memory, destination, calls, write, pass };
 }
 
 const forbid = () => Promise.reject(new AspenError("forbidden", "no"));
@@ -54,14 +54,17 @@ const forbid = () => Promise.reject(new AspenError("forbidden", "no"));
 test.each([
   [false, ["restart"]],
   [true, ["discard"]],
-])("a marker that cannot be removed stops a long restore only if it changes (%s)", async (changes, expected) => {
-  const { destination, calls, write, pass } = await start([BACKUP, markerName(SERIES, 2)], { stageMs: 60_000 });
-  destination.remove = forbid;
-  await pass(100_000);
-  if (changes) await write(markerName(SERIES, 2));
-  await pass(40_000);
-  expect(calls).toEqual(expected);
-});
+])(
+  "a heartbeat file that cannot be removed stops a long restore only if it changes (%s)",
+  async (changes, expected) => {
+    const { destination, calls, write, pass } = await start([BACKUP, markerName(SERIES, 2)], { stageMs: 60_000 });
+    destination.remove = forbid;
+    await pass(100_000);
+    if (changes) await write(markerName(SERIES, 2));
+    await pass(40_000);
+    expect(calls).toEqual(expected);
+  },
+);
 
 test("a claim that cannot be removed does not delay the step back from a damaged backup", async () => {
   const { backups, destination, calls, pass } = await start([BACKUP, backupName(SERIES, 2, 0)]);
@@ -76,24 +79,27 @@ test("a claim that cannot be removed does not delay the step back from a damaged
   expect(calls).toEqual(["damage", "restart"]);
 });
 
-test("a marker that cannot be read holds up a restore, and is named", async () => {
+test("a heartbeat file that cannot be read holds up a restore, and is named", async () => {
   const { destination, memory, restorer, calls, pass } = await start([BACKUP, markerName(SERIES, 2)]);
   destination.read = (name) => memory.read(name, AbortSignal.abort(new AspenError("forbidden", "archived")));
   await pass(200_000);
-  expect([calls, restorer.obstacle]).toEqual([[], expect.stringContaining(`${markerName(SERIES, 2)} cannot be read`)]);
+  expect([calls, restorer.blockingReason]).toEqual([
+    [],
+    expect.stringContaining(`${markerName(SERIES, 2)} cannot be read`),
+  ]);
 });
 
 test("a node shows its new series and its stop although no file can be removed", async () => {
-  const { destination, marker } = await start([]);
+  const { destination, heartbeatWriter } = await start([]);
   destination.remove = forbid;
-  for (const seriesId of [SERIES, "b".repeat(16)]) await marker.set({ seriesId, state: "serving" });
+  for (const seriesId of [SERIES, "b".repeat(16)]) await heartbeatWriter.set({ seriesId, state: "serving" });
   const running = async () => (await listSeries(destination, signal)).map(({ id, markers }) => [id, markers.length]);
   expect(await running()).toEqual([["b".repeat(16), 1]]);
-  await marker.set(undefined);
+  await heartbeatWriter.set(undefined);
   expect(await running()).toEqual([]);
 });
 
-test("an answer that has stalled does not decide a restore, which another node may have made meanwhile", async () => {
+test("a listing that arrives late does not decide a restore, because another node may have restored meanwhile", async () => {
   const { destination, memory, clock, calls, write, pass } = await start([BACKUP]);
   await pass(5_000);
   destination.list = async (prefix) => (await Promise.all([memory.list(prefix, signal), sleep(clock, 90_000)]))[0];
@@ -135,8 +141,8 @@ test.each([
   expect(node.calls).toEqual(["restart", expected]);
 });
 
-test("an agreement to found a cluster binds until its founder can no longer succeed", async () => {
-  const { restorer, write, pass } = await start([], { part: "cofounder" });
+test("an agreement to bootstrap a cluster binds until its initiator can no longer succeed", async () => {
+  const { restorer, write, pass } = await start([], { role: "participant" });
   await pass(2 * limits.foundingMs);
   await write(BACKUP);
   await pass(limits.foundingMs - 1);

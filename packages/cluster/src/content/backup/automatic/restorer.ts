@@ -1,9 +1,10 @@
 /**
- * Watches the destination while this node is empty, and restores a backup in place of founding a cluster.
+ * Watches the destination while this node is empty, and restores a backup in place of bootstrapping a cluster.
  *
- * Formation chooses one founder among nodes that reach each other. Groups that do not reach each other meet only at the
- * destination. So a founder first claims the restore by writing a marker, and then reads all markers again. If two do
- * so at once, at least one sees the other's claim, and withdraws. It looks once more before it commits.
+ * Formation chooses one initiator among nodes that reach each other. Groups that do not reach each other meet only at
+ * the destination. So an initiator first claims the restore by writing a heartbeat file, and then reads all heartbeat
+ * files again. If two do so at once, at least one sees the other's claim, and withdraws. It polls once more before it
+ * commits.
  *
  * Invariant
  * KAR4  A restore is committed only after the node has stopped, and only if its log is still empty then.
@@ -32,12 +33,12 @@ import type { BackupParts, StagedRestore } from "../../../foundation/backup-part
 import type { Needs } from "../../../foundation/feature.ts";
 import { isInitialized } from "../../../foundation/node-parts.ts";
 import { limits } from "../../../limits.ts";
-import type { FoundingGuard, FoundingPart } from "../../../membership/bootstrap/bootstrap-guard.ts";
+import type { BootstrapGuard, BootstrapRole } from "../../../membership/bootstrap/bootstrap-guard.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
 import type { ShownRestore } from "../parts/backup-reports.ts";
 import { newLedger } from "./backup-plan.ts";
-import { MarkerWatch } from "./heartbeat-tracker.ts";
-import type { MarkerContent, OwnMarker } from "./heartbeat-writer.ts";
+import { HeartbeatTracker } from "./heartbeat-tracker.ts";
+import type { HeartbeatContent, HeartbeatWriter } from "./heartbeat-writer.ts";
 import { planRestore } from "./restore-plan.ts";
 import { retryMsAfter, timing } from "../parts/timing.ts";
 
@@ -45,14 +46,14 @@ export interface RestorerDeps extends Needs<
   "raft" | "state" | "transport" | "keyring" | "clock" | "random" | "logger"
 > {
   readonly backups: BackupParts;
-  readonly marker: OwnMarker;
+  readonly heartbeatWriter: HeartbeatWriter;
   readonly signal: AbortSignal;
 }
 
 interface Claim {
   /** The ledger of the cluster which the restore makes. */
   readonly ledger: BackupLedger;
-  /** The marker files that had stopped changing at the claim. A long download must not restart the wait for them. */
+  /** The heartbeat files that had stopped changing at the claim. A long download must not restart the wait for them. */
   readonly ended: readonly Marker[];
 }
 
@@ -67,14 +68,14 @@ const CLUSTER_ID_BYTES = 16;
 const PERCENT_STEP = 10;
 const LISTING_MS_PER_FILE = 1;
 
-export class Restorer implements FoundingGuard {
-  obstacle: string | undefined;
-  /** Whether this node was among empty nodes that would have founded a cluster. */
+export class Restorer implements BootstrapGuard {
+  blockingReason: string | undefined;
+  /** Whether this node was among empty nodes that would have bootstrapped a cluster. */
   hasWaitedForRestore = false;
   /** Resolves when the checks have ended. */
   ended: Promise<void> | undefined;
   readonly #deps: RestorerDeps;
-  readonly #watch = new MarkerWatch();
+  readonly #heartbeats = new HeartbeatTracker();
   readonly #damage = new Map<string, string>();
   #attempt: Attempt | undefined;
   /** The ids that all attempts use, so that a claim which could not be removed does not look like that of another node. */
@@ -83,16 +84,16 @@ export class Restorer implements FoundingGuard {
   /** Files of changes that contradict each other. Another download is of no use while all of them are there. */
   #fork: { readonly names: readonly string[]; readonly reason: string } | undefined;
   #claimedMs = 0;
-  /** When this node was last free to found a cluster. */
+  /** When this node was last free to bootstrap a cluster. */
   #freeMs = -Infinity;
 
   constructor(deps: RestorerDeps) {
     this.#deps = deps;
-    this.obstacle = `this instance looks for backups in ${deps.backups.destination.location}`;
+    this.blockingReason = `this instance looks for backups in ${deps.backups.destination.location}`;
   }
 
-  /** The marker that this node must renew, if it has claimed a restore. */
-  get claim(): MarkerContent | undefined {
+  /** The heartbeat file that this node must renew, if it has claimed a restore. */
+  get claim(): HeartbeatContent | undefined {
     return this.#attempt && { seriesId: this.#attempt.ledger.seriesId, state: "restoring" };
   }
 
@@ -101,11 +102,11 @@ export class Restorer implements FoundingGuard {
   }
 
   /**
-   * Whether this node may follow another cluster than the one that it has learned of, or has agreed to found. An
-   * agreement binds for as long as its founder can succeed (MF4).
+   * Whether this node may follow another cluster than the one that it has learned of, or has agreed to bootstrap. An
+   * agreement binds for as long as its initiator can succeed (MF4).
    */
   readonly mayLearnAgain = (founding: string): boolean => {
-    const isHeld = this.ended !== undefined && this.obstacle !== undefined;
+    const isHeld = this.ended !== undefined && this.blockingReason !== undefined;
     const hasLapsed = isHeld && this.#deps.clock.nowMs() - this.#freeMs >= limits.foundingMs;
     return (founding === FOUNDING_LEARNED || hasLapsed) && this.#isVacant;
   };
@@ -117,8 +118,8 @@ export class Restorer implements FoundingGuard {
     return state.machine.appliedState.lastApplied.index === 0;
   }
 
-  start(part: () => FoundingPart): void {
-    this.ended ??= this.#run(() => (this.#isVacant ? part() : "none"));
+  start(role: () => BootstrapRole): void {
+    this.ended ??= this.#run(() => (this.#isVacant ? role() : "none"));
   }
 
   /** Commits a decided restore (KAR4). @returns what was restored, or `undefined` if nothing was */
@@ -130,13 +131,13 @@ export class Restorer implements FoundingGuard {
     return isEmpty ? attempt : undefined;
   }
 
-  async #run(part: () => FoundingPart): Promise<void> {
+  async #run(role: () => BootstrapRole): Promise<void> {
     const { backups, clock, logger, signal } = this.#deps;
     while (!signal.aborted && !isInitialized(this.#deps)) {
-      const wasFree = this.obstacle === undefined;
-      const pauseMs = await this.#step(part).catch((error: unknown) => {
-        this.#watch.noteOutage();
-        this.obstacle =
+      const wasFree = this.blockingReason === undefined;
+      const pauseMs = await this.#step(role).catch((error: unknown) => {
+        this.#heartbeats.noteOutage();
+        this.blockingReason =
           `no instance has data, and the backups in ${backups.destination.location} cannot be used: ` +
           `${asAspenError(error).message}. This instance tries again; to start empty, set backups.restore to "none"`;
         return timing.emptyPollMs;
@@ -152,8 +153,8 @@ export class Restorer implements FoundingGuard {
     );
   }
 
-  /** Looks at the destination, and takes the next step. @returns the pause in milliseconds until the next look */
-  async #step(partNow: () => FoundingPart): Promise<number> {
+  /** Polls the destination, and takes the next step. @returns the pause in milliseconds until the next poll */
+  async #step(roleNow: () => BootstrapRole): Promise<number> {
     const { backups, keyring, transport, clock, random, signal } = this.#deps;
     const { destination, restore } = backups;
     const attempt = this.#attempt;
@@ -162,44 +163,47 @@ export class Restorer implements FoundingGuard {
     const all = (await listSeries(destination, signal, lives)).filter(({ id }) => id !== this.#blankLedger?.seriesId);
     const [unreadable] = unreadableMarkers(all);
     if (unreadable !== undefined) throw new AspenError("unavailable", unreadable.problem);
-    // A locked bucket keeps every sign of life, and a month of them takes minutes to list.
-    this.#watch.note(all, clock.nowMs(), lives.reduce((sum, { length }) => sum + length, 0) * LISTING_MS_PER_FILE);
+    // A locked bucket keeps every life file, and a month of them takes minutes to list.
+    this.#heartbeats.note(all, clock.nowMs(), lives.reduce((sum, { length }) => sum + length, 0) * LISTING_MS_PER_FILE);
     const plan = planRestore({
       location: destination.location,
       all,
-      livenessOf: (marker) =>
-        attempt?.ended.some(({ name, text }) => name === marker.name && text === marker.text) === true
+      livenessOf: (heartbeat) =>
+        attempt?.ended.some(({ name, text }) => name === heartbeat.name && text === heartbeat.text) === true
           ? "ended"
-          : this.#watch.livenessOf(marker),
+          : this.#heartbeats.livenessOf(heartbeat),
       secrets: keyring.names,
       mayRestore: restore === "latest",
       damage: this.#damage,
     });
-    const part = partNow();
-    const wouldFound = part === "founder" || part === "cofounder";
-    this.hasWaitedForRestore ||= wouldFound;
+    const role = roleNow();
+    const wouldBootstrap = role === "initiator" || role === "participant";
+    this.hasWaitedForRestore ||= wouldBootstrap;
     if (
       attempt !== undefined &&
-      (plan.kind !== "restore" || plan.backup.name !== attempt.ledger.origin || part === "none")
+      (plan.kind !== "restore" || plan.backup.name !== attempt.ledger.origin || role === "none")
     ) {
       await this.#withdraw();
-      // The pause is random, so that two founders which have both withdrawn do not claim at the same time again.
+      // The pause is random, so that two initiators which have both withdrawn do not claim at the same time again.
       return random.below(timing.survivorMs);
     }
-    if (plan.kind !== "restore") this.obstacle = plan.kind === "wait" ? plan.reason : undefined;
+    if (plan.kind !== "restore") this.blockingReason = plan.kind === "wait" ? plan.reason : undefined;
     else if (attempt === undefined) {
       if (await this.#isForked()) return timing.renewalRetryMs;
-      if (part === "founder") return this.#claim(all, plan.backup);
-      this.obstacle = `another instance has to restore the backup from ${plan.backup.date}, and reports if it cannot`;
+      if (role === "initiator") return this.#claim(all, plan.backup);
+      this.blockingReason = `another instance has to restore the backup from ${plan.backup.date}, and reports if it cannot`;
     } else if (attempt.kind === "claimed") {
-      await this.#removeMarkers(this.#watch.endedAmong(all.filter((series) => !isForeign(series, keyring.names))));
-      return this.#stage(attempt, plan.backup, partNow);
+      await this.#removeHeartbeats(
+        this.#heartbeats.endedAmong(all.filter((series) => !isForeign(series, keyring.names))),
+      );
+      return this.#stage(attempt, plan.backup, roleNow);
     } else if (
-      wouldFound &&
+      wouldBootstrap &&
       (transport.addresses.length === 0 || clock.nowMs() - this.#claimedMs >= timing.survivorMs)
     ) {
-      // During a long stall this node's claim may have lapsed, and the late answer would miss the claim of another node.
-      const isCurrent = clock.nowMs() - askedMs < 2 * timing.lookMs;
+      // While a slow listing runs, this node's claim may lapse, and the late response would miss the claim of another
+      // node.
+      const isCurrent = clock.nowMs() - askedMs < 2 * timing.pollMs;
       if (isCurrent && !signal.aborted) this.#attempt = { ...attempt, kind: "decided" };
     }
     return timing.emptyPollMs;
@@ -210,12 +214,12 @@ export class Restorer implements FoundingGuard {
     for (const name of this.#fork?.names ?? []) {
       if ((await backups.destination.list(name, signal)).length === 0) this.#fork = undefined;
     }
-    if (this.#fork !== undefined) this.obstacle = this.#fork.reason;
+    if (this.#fork !== undefined) this.blockingReason = this.#fork.reason;
     return this.#fork !== undefined;
   }
 
   async #claim(all: readonly Series[], backup: StoredBackup): Promise<number> {
-    const { keyring, marker, random } = this.#deps;
+    const { keyring, heartbeatWriter, random } = this.#deps;
     this.#blankLedger ??= newLedger(bytesToHex(random.bytes(CLUSTER_ID_BYTES)), random);
     const ledger = {
       ...this.#blankLedger,
@@ -225,29 +229,32 @@ export class Restorer implements FoundingGuard {
     };
     this.#noteProgress(`the backup from ${backup.date}`, 0, 1);
     this.#claimedMs = this.#deps.clock.nowMs();
-    this.#attempt = { kind: "claimed", ledger, ended: this.#watch.endedAmong(all) };
-    await marker.set(this.claim).catch((error: unknown) => {
+    this.#attempt = { kind: "claimed", ledger, ended: this.#heartbeats.endedAmong(all) };
+    await heartbeatWriter.set(this.claim).catch((error: unknown) => {
       this.#attempt = undefined;
       throw error;
     });
     return 0;
   }
 
-  /** Removes markers that would delay the next restore. A destination that forbids that must not prevent this one. */
-  async #removeMarkers(markers: readonly Marker[]): Promise<void> {
+  /**
+   * Removes heartbeat files that would delay the next restore. A destination that forbids that must not prevent this
+   * one.
+   */
+  async #removeHeartbeats(markers: readonly Marker[]): Promise<void> {
     const { backups, logger, signal } = this.#deps;
     try {
-      for (const marker of markers) await removeMarker(backups.destination, marker, signal);
+      for (const heartbeat of markers) await removeMarker(backups.destination, heartbeat, signal);
     } catch (error) {
       logger.log("warn", "the markers of ended nodes cannot be removed", { reason: asAspenError(error).message });
     }
   }
 
-  async #stage({ ledger, ended }: Claim, backup: StoredBackup, part: () => FoundingPart): Promise<number> {
+  async #stage({ ledger, ended }: Claim, backup: StoredBackup, role: () => BootstrapRole): Promise<number> {
     const { backups, logger, signal } = this.#deps;
     const { destination } = backups;
     const noteProgress = (what: string, doneBytes: number, totalBytes: number): void => {
-      if (part() === "none") throw new AspenError("conflict", "a member of the cluster has answered");
+      if (role() === "none") throw new AspenError("conflict", "a member of the cluster has answered");
       this.#noteProgress(`${what} ${backup.date}`, doneBytes, totalBytes);
     };
     const source = this.#download(backup, (doneBytes) => noteProgress("the backup from", doneBytes, backup.byteLength));
@@ -271,8 +278,8 @@ export class Restorer implements FoundingGuard {
         return 0;
       }
       if (damage === undefined) {
-        this.obstacle = `the restore of ${backup.name} has failed, and is tried again: ${asAspenError(error).message}`;
-        return Math.min(timing.lookMs, retryMsAfter((this.#failedRestoreCount += 1)));
+        this.blockingReason = `the restore of ${backup.name} has failed, and is tried again: ${asAspenError(error).message}`;
+        return Math.min(timing.pollMs, retryMsAfter((this.#failedRestoreCount += 1)));
       }
       logger.log("warn", "a backup is damaged", { name: backup.name, reason: damage });
       this.#damage.set(backup.name, damage);
@@ -293,7 +300,7 @@ export class Restorer implements FoundingGuard {
 
   #noteProgress(what: string, doneBytes: number, totalBytes: number): void {
     const percent = PERCENT_STEP * Math.floor((100 * doneBytes) / Math.max(1, totalBytes) / PERCENT_STEP);
-    this.obstacle = `this instance restores ${what} (${percent} %)`;
+    this.blockingReason = `this instance restores ${what} (${percent} %)`;
   }
 
   async #withdraw(): Promise<void> {
@@ -302,7 +309,7 @@ export class Restorer implements FoundingGuard {
     this.#attempt = undefined;
     await Promise.all([
       attempt.kind === "claimed" ? undefined : attempt.staged.discard(),
-      this.#deps.marker.set(undefined).catch((error: unknown) => {
+      this.#deps.heartbeatWriter.set(undefined).catch((error: unknown) => {
         this.#deps.logger.log("warn", "the claim of a restore cannot be removed", {
           reason: asAspenError(error).message,
         });

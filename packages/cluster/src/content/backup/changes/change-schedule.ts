@@ -61,7 +61,7 @@ export class ChangeSchedule {
         await sleep(clock, timing.changesMs, leading);
       }
       if (!isBusy) this.#report(undefined);
-      if (!isBusy) await waitAtMost(clock, timing.lookMs, changed, leading);
+      if (!isBusy) await waitAtMost(clock, timing.pollMs, changed, leading);
       await sleep(clock, timing.readChangesMs, leading);
     }
     // The next leader reports the problem if it lasts.

@@ -189,7 +189,7 @@ export class ChangeShipper {
 
   /**
    * Keeps a node that was started with another secret, perhaps on a copy of a volume, from adding files to the series of
-   * its disk (KAB5). It looks at the destination once for each series.
+   * its disk (KAB5). It lists the destination once for each series.
    * @throws AspenError `conflict`; as the destination
    */
   async assertOwnSeries(seriesId: string, signal: AbortSignal): Promise<void> {

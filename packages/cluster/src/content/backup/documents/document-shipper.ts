@@ -42,8 +42,8 @@ interface Changed {
   readonly byteLength: number;
 }
 
-/** How often a node looks for changed documents. It asks only its own index and state. */
-const LOOK_MS = 2_500;
+/** How often a node polls for changed documents. It asks only its own index and state. */
+const POLL_MS = 2_500;
 /** A file holds whole documents, so a document that changes all the time is stored only this often. */
 const PERIOD_MS = 40_000;
 const LEADERLESS_MS = 10_000;
@@ -80,7 +80,7 @@ export class DocumentShipper {
     const signal = AbortSignal.any([closing, this.#late.signal]);
     const { raft, clock, destination, reports } = this.#deps;
     let failureCount = 0;
-    for (let ledMs = clock.nowMs(), dueMs = ledMs; !ending.aborted; await sleep(clock, LOOK_MS, ending)) {
+    for (let ledMs = clock.nowMs(), dueMs = ledMs; !ending.aborted; await sleep(clock, POLL_MS, ending)) {
       const nowMs = clock.nowMs();
       if (raft.view.leader !== undefined) ledMs = nowMs;
       if (raft.view.role !== "leader" && nowMs - ledMs < LEADERLESS_MS) {
@@ -94,7 +94,7 @@ export class DocumentShipper {
         if (ending.aborted) return;
         failureCount = problem === undefined ? 0 : failureCount + 1;
         if (hasStored) dueMs = nowMs + PERIOD_MS;
-        else if (problem !== undefined) dueMs = nowMs + Math.min(PERIOD_MS, LOOK_MS * 2 ** (failureCount - 1));
+        else if (problem !== undefined) dueMs = nowMs + Math.min(PERIOD_MS, POLL_MS * 2 ** (failureCount - 1));
         const lack = `changed documents cannot be stored in ${destination.location}, so a restore would lose their changes`;
         // A single failure is not reported, because a change of the leader or a repair is enough to cause one.
         if (failureCount !== 1) reports.show("documents", problem && `${lack}. This is tried again: ${problem}`);

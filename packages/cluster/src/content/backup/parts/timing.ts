@@ -1,11 +1,11 @@
 /** The periods of automatic backups. */
 export const timing = {
-  /** How often a node shows at the destination that it runs. */
+  /** How often a node writes its heartbeat to the destination. */
   renewalMs: 20_000,
   /** A renewal that takes longer has failed. */
   renewalLateMs: 15_000,
-  /** How often the leader looks at the destination. */
-  lookMs: 15_000,
+  /** How often the leader polls the destination. */
+  pollMs: 15_000,
   /** The least time from one file of changes to the next, unless much has changed. */
   changesMs: 4_000,
   /** How often the leader reads new changes from the history. */
@@ -14,9 +14,12 @@ export const timing = {
   leaderlessMs: 10_000,
   /** How soon a node repeats a renewal that has failed. */
   renewalRetryMs: 3_000,
-  /** A marker that has not changed for this time belongs to a node that has ended. It covers several failed renewals. */
+  /**
+   * A heartbeat file that has not changed for this time belongs to a node that has ended. It covers several failed
+   * renewals.
+   */
   silenceMs: 75_000,
-  /** How often an empty node looks at the destination. */
+  /** How often an empty node polls the destination. */
   emptyPollMs: 1_000,
   /** How often a node checks whether it has become ready, or has learned the id of its series. */
   localPollMs: 250,

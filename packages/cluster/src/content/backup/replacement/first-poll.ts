@@ -1,8 +1,9 @@
 /**
- * Looks at the destination once, when a node that has started first has a leader.
+ * Polls the destination once, as soon as a node knows a leader after its start. The poll finds out whether a restored
+ * cluster has replaced this one in the meantime.
  *
  * Invariant
- * KRP2  A node accepts no write before that look has ended, or has waited 2 s for the destination.
+ * KRP2  A node accepts no write before that poll has ended, or has waited 2 s for the destination.
  */
 import { listSeries, predecessorIdsOf, type Series } from "@aspenjs/data-directory/internal";
 import type { BackupLedger } from "@aspenjs/protocol/internal";
@@ -13,44 +14,46 @@ import { asAspenError } from "../../../tasks/background-faults.ts";
 import { successorIdsOf } from "../automatic/backup-plan.ts";
 import type { Replacement } from "./replacement.ts";
 
-export interface FirstLookDeps extends Needs<"identity" | "keyring" | "raft" | "state" | "clock" | "logger"> {
+export interface FirstPollDeps extends Needs<"identity" | "keyring" | "raft" | "state" | "clock" | "logger"> {
   readonly backups: BackupParts;
   readonly replacement: Pick<Replacement, "isReplaced" | "noteSuccessors" | "recorded">;
   /** @throws AspenError if the state cannot be read */
   readonly readLedger: () => BackupLedger | undefined;
 }
 
-const LOOK_MS_MAX = 2_000;
+const POLL_MS_MAX = 2_000;
 const MARK_POLL_MS = 50;
 
-export class FirstLook {
-  readonly #deps: FirstLookDeps;
+export class FirstPoll {
+  readonly #deps: FirstPollDeps;
   readonly #stopping = new AbortController();
-  /** `repeat` means that the node is a follower that has found a successor, or no leader. It looks again if it leads. */
-  #state: { readonly kind: "due" | "repeat" | "done" } | { readonly kind: "looking"; readonly ended: Promise<void> } = {
+  /**
+   * `repeat` means that the node is a follower that has found a successor, or no leader. It polls again if it leads.
+   */
+  #state: { readonly kind: "due" | "repeat" | "done" } | { readonly kind: "polling"; readonly ended: Promise<void> } = {
     kind: "due",
   };
   #isRecordMissing = false;
 
-  constructor(deps: FirstLookDeps) {
+  constructor(deps: FirstPollDeps) {
     this.#deps = deps;
   }
 
-  /** Begins the look if it is due. @returns a promise for its end, or `undefined` if there is nothing to wait for */
+  /** Begins the poll if it is due. @returns a promise for its end, or `undefined` if there is nothing to wait for */
   readonly pending = (): Promise<void> | undefined => {
     if (this.#state.kind === "done") return undefined;
     const { role, leader } = this.#deps.raft.view;
     if (this.#state.kind === "due" ? leader !== undefined : this.#state.kind === "repeat" && role === "leader") {
-      const ended = this.#look().then((next) => {
+      const ended = this.#poll().then((next) => {
         this.#state = { kind: next };
       });
-      this.#state = { kind: "looking", ended };
+      this.#state = { kind: "polling", ended };
     }
-    return this.#state.kind === "looking" ? this.#state.ended : undefined;
+    return this.#state.kind === "polling" ? this.#state.ended : undefined;
   };
 
   /**
-   * Waits for the look on the leader. After a restore it also waits until the destination has the new record, so that
+   * Waits for the poll on the leader. After a restore it also waits until the destination has the new record, so that
    * the old cluster finds it even if this one ends at once.
    */
   async untilReady(): Promise<void> {
@@ -60,25 +63,25 @@ export class FirstLook {
       await this.pending();
       if (this.#isRecordMissing) await replacement.recorded;
     };
-    await waitAtMost(clock, LOOK_MS_MAX, work(), this.#stopping.signal);
+    await waitAtMost(clock, POLL_MS_MAX, work(), this.#stopping.signal);
   }
 
   stop(): void {
     this.#stopping.abort();
   }
 
-  async #look(): Promise<"done" | "repeat"> {
+  async #poll(): Promise<"done" | "repeat"> {
     const { backups, raft, state, readLedger, clock } = this.#deps;
     const { signal } = this.#stopping;
     const { term } = raft.view.hardState;
     try {
       // After a crash, the ledger may be among the entries that the node has not applied again yet. This can take as
-      // long as a new leader needs to begin serving, which is no time of the destination.
+      // long as a new leader needs to begin serving, which must not count towards the destination's timeout.
       await state.freshen("linearizable");
       const ledger = readLedger();
       if (ledger === undefined || ledger.role === "drill" || signal.aborted) return "done";
       const listing = listSeries(backups.destination, signal, []).catch((error: unknown) => this.#noteFailure(error));
-      const all = await waitAtMost(clock, LOOK_MS_MAX, listing, signal);
+      const all = await waitAtMost(clock, POLL_MS_MAX, listing, signal);
       if (all !== undefined) return await this.#act(all, ledger);
       // A late answer still counts, because a cluster that waits for its members makes no rounds of backups.
       listing.then((late) => late && this.#act(late, ledger)).catch((error: unknown) => this.#noteFailure(error));
@@ -97,7 +100,7 @@ export class FirstLook {
     if (this.#successorsIn(all).ids.length === 0) return "done";
     await this.#awaitMark();
     if (raft.view.role !== "leader") return "repeat";
-    // The node may have become the leader during the look.
+    // The node may have become the leader during the poll.
     await state.freshen("linearizable");
     const { seriesId, ids } = this.#successorsIn(all);
     await replacement.noteSuccessors(seriesId, ids);
@@ -108,13 +111,13 @@ export class FirstLook {
   async #awaitMark(): Promise<void> {
     const { raft, replacement, clock } = this.#deps;
     const { signal } = this.#stopping;
-    const endMs = clock.nowMs() + LOOK_MS_MAX;
+    const endMs = clock.nowMs() + POLL_MS_MAX;
     while (raft.view.role !== "leader" && !replacement.isReplaced && clock.nowMs() < endMs && !signal.aborted) {
       await sleep(clock, MARK_POLL_MS, signal);
     }
   }
 
-  /** The rounds of backups report a destination that fails. */
+  /** Only logs the failure, because the regular backup task reports a destination that fails. */
   #noteFailure(error: unknown): undefined {
     if (this.#stopping.signal.aborted) return;
     this.#deps.logger.log("debug", "the first look at the backups has failed", { reason: asAspenError(error).message });

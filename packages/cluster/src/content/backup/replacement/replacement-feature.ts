@@ -2,7 +2,7 @@ import type { ClientEntrance } from "../../../clients/client-entrance.ts";
 import type { Feature, Needs } from "../../../foundation/feature.ts";
 import type { NodeWarnings } from "../../../foundation/node-warnings.ts";
 import { ledgerOf } from "../automatic/own-ledger.ts";
-import { FirstLook } from "./first-poll.ts";
+import { FirstPoll } from "./first-poll.ts";
 import { Replacement } from "./replacement.ts";
 
 type ReplacementNeeds = Needs<"identity" | "backups" | "keyring" | "raft" | "state" | "fence"> &
@@ -21,17 +21,17 @@ export function replacementFeature(
     ledger.refresh();
     return ledger.value;
   };
-  const firstLook = backups && new FirstLook({ ...node, backups, replacement, readLedger, logger });
-  replacement.firstLook = firstLook?.pending;
+  const firstPoll = backups && new FirstPoll({ ...node, backups, replacement, readLedger, logger });
+  replacement.firstPoll = firstPoll?.pending;
   const feature = {
     name: "replacement",
     start: () => replacement.refresh(),
-    stop: () => firstLook?.stop(),
+    stop: () => firstPoll?.stop(),
     onApplied() {
       replacement.refresh();
-      void firstLook?.pending();
+      void firstPoll?.pending();
     },
     handlers: { resumeWrites: () => replacement.resume() },
   } satisfies Feature;
-  return { ...feature, replacement, firstLook };
+  return { ...feature, replacement, firstPoll };
 }

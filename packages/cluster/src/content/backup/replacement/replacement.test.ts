@@ -10,7 +10,7 @@ import { seriesIdOfCluster } from "../automatic/backup-plan.ts";
 const { signal } = new AbortController();
 const SUCCESSOR = "b".repeat(16);
 const READ_ONLY = { code: "conflict", details: { reason: "readOnly", outcome: "not_applied" } };
-const LOOK_MS = 16_000;
+const POLL_MS = 16_000;
 let cluster, memory, destination;
 useNewCluster((created) => {
   cluster = created;
@@ -54,7 +54,7 @@ test("KRP1, KWF1: every kind of write is refused at every node and under a new l
   await client.documents.create("notes");
   const scoped = await cluster.connect(await client.issueTicket({ access: "write", keyPrefixes: ["k"] }));
   await replace();
-  await cluster.pass(LOOK_MS);
+  await cluster.pass(POLL_MS);
   expect(warnings.map(({ nodeId, detail }) => `${nodeId} ${detail}`).sort()).toEqual(
     [1, 2, 3].map((id) => `${id} readOnly`),
   );
@@ -98,7 +98,7 @@ test("KRP1: no write has a later revision than the mark, although writes keep ar
     yield* memory.read(name, ending);
     if (name === recordName(SUCCESSOR) && writes.length === 0) void keepWriting();
   };
-  await cluster.pass(LOOK_MS);
+  await cluster.pass(POLL_MS);
   const outcomes = await Promise.all(writes);
   expect(outcomes.at(-1)).toMatchObject(READ_ONLY);
   // Nothing changes after the mark, so it has the latest revision.
@@ -109,7 +109,7 @@ test("KRP1: no write has a later revision than the mark, although writes keep ar
 test("KRP3: a replaced cluster leaves the destination alone, and stays read-only without one", async () => {
   await form(["a"]);
   await replace();
-  await cluster.pass(2 * LOOK_MS);
+  await cluster.pass(2 * POLL_MS);
   const before = await names();
   await cluster.pass(400_000);
   expect([await names(), before.filter((name) => name.endsWith(".marker"))]).toEqual([before, []]);
@@ -141,7 +141,7 @@ test.each([
   await expect(write(1)).rejects.toMatchObject(READ_ONLY);
 });
 
-test("KRP2: the time in which a new leader waits for its voters does not shorten the look", async () => {
+test("KRP2: the time in which a new leader waits for its voters does not shorten its first poll", async () => {
   await form(LIST);
   await Promise.all([1, 2, 3].map((nodeId) => cluster.node(nodeId).stop()));
   await replace();
@@ -159,7 +159,7 @@ test("a cluster that cannot reach the destination serves, and is read-only 15 s 
   await cluster.pass(140_000);
   await write(1);
   destination.list = memory.list;
-  await cluster.pass(LOOK_MS);
+  await cluster.pass(POLL_MS);
   await expect(write(1)).rejects.toMatchObject(READ_ONLY);
 });
 
@@ -172,7 +172,7 @@ test("a worker waits without a job or an error, and goes on when the cluster is 
   const work = () => queue.work((order) => void done.push(order), { onError: (error) => errors.push(error) });
   work();
   await replace();
-  await cluster.pass(LOOK_MS);
+  await cluster.pass(POLL_MS);
   work();
   await cluster.pass(120_000);
   expect([done, errors, await queue.counts()]).toMatchObject([[], [], { waiting: 1 }]);
@@ -185,17 +185,17 @@ test("KRP3: a resumed cluster replaces its successor, and is the one that the ne
   await form(["a"]);
   const [old] = await list();
   await replace();
-  await cluster.pass(LOOK_MS);
+  await cluster.pass(POLL_MS);
   await (await cluster.connectTo(1)).resumeWrites();
   await cluster.node(1).stop();
   await restartAlone();
-  await cluster.pass(3 * LOOK_MS);
+  await cluster.pass(3 * POLL_MS);
   await write(1);
   const secrets = { accepted: [old.record.secretName], retired: [], isConfigured: true };
   const [current, ...others] = restorableSeries(await list(), secrets);
   expect([current.record.replaces, others]).toEqual([expect.arrayContaining([old.id, SUCCESSOR]), []]);
   await writeSmallFile(memory, recordName("c".repeat(16)), { ...old.record, replaces: [current.id] }, signal);
-  await cluster.pass(LOOK_MS);
+  await cluster.pass(POLL_MS);
   await expect(write(1)).rejects.toMatchObject(READ_ONLY);
 });
 
@@ -207,7 +207,7 @@ test.each([
   const wanted = isLeader ? 2 : 3;
   if (leaderId() !== wanted) await cluster.node(leaderId()).controller.transferLeadership(wanted);
   await replace(seriesIdOfCluster("recovered"));
-  await cluster.pass(3 * LOOK_MS);
+  await cluster.pass(3 * POLL_MS);
   await write(1);
   expect((await list()).flatMap(({ record }) => record.replaces)).toContain(seriesIdOfCluster("recovered"));
 });

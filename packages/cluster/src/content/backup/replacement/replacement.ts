@@ -32,8 +32,8 @@ const CHOICE =
   'resume-writes" against it: the other cluster then becomes read-only, and its writes are not merged';
 
 export class Replacement implements ReplacementPort {
-  /** Returns a promise for which writes must wait, until the node has had its first look (KRP2). */
-  firstLook: (() => Promise<unknown> | undefined) | undefined;
+  /** Returns a promise for which writes must wait, until the node's first poll of the destination has ended (KRP2). */
+  firstPoll: (() => Promise<unknown> | undefined) | undefined;
   onResumed: (() => void) | undefined;
   readonly #deps: ReplacementDeps;
   readonly #mark: SystemValue<ReplacedMark>;
@@ -103,7 +103,7 @@ export class Replacement implements ReplacementPort {
   async resume(): Promise<boolean> {
     const { state, raft, identity } = this.#deps;
     if (raft.view.role !== "leader") throw notLeaderError(raft.view.leader);
-    await this.firstLook?.();
+    await this.firstPoll?.();
     await state.freshen("linearizable");
     return this.#mark.update(() => {
       if (!this.isReplaced) return undefined;
@@ -131,7 +131,7 @@ export class Replacement implements ReplacementPort {
         error: new AspenError("conflict", `${PROBLEM}. ${CHOICE}`, { details, retryable: true }),
       };
     }
-    const until = this.firstLook?.();
+    const until = this.firstPoll?.();
     return until === undefined ? OPEN : { kind: "wait", until };
   }
 

@@ -50,7 +50,8 @@ export class OpenReplicas {
   /** The open replicas. This map and the next two are keyed by the id of the document. */
   readonly #open = new Map<string, OpenReplica>();
   readonly #userCounts = new Map<string, number>();
-  readonly #turns = new Map<string, Promise<unknown>>();
+  /** The tail of the queue of each document, which runs the work on its file one task at a time. */
+  readonly #queues = new Map<string, Promise<unknown>>();
   #index: ReplicaIndex | undefined;
   #indexing: Promise<ReplicaIndex> | undefined;
   #isIndexStale: boolean;
@@ -85,7 +86,7 @@ export class OpenReplicas {
     for (const opened of [...this.#open.values()]) {
       const { document } = opened;
       if (opened.recordedVersion === versionOf(document)) continue;
-      await this.inTurn(document.id, async () => {
+      await this.enqueue(document.id, async () => {
         if (this.get(document.id) !== document) return;
         const version = versionOf(document);
         const summary = await durableSummary(document, await this.#deps.files.closed?.sizeOf(document.id));
@@ -93,13 +94,13 @@ export class OpenReplicas {
         opened.recordedVersion = version;
       });
     }
-    await this.turnsEnded();
+    await this.untilReadsEnded();
     return this.index();
   }
 
   /** Waits until the replicas that are being closed have been recorded in the index. */
-  async turnsEnded(): Promise<void> {
-    await Promise.all([...this.#turns].flatMap(([documentId, turn]) => (this.unread.has(documentId) ? [turn] : [])));
+  async untilReadsEnded(): Promise<void> {
+    await Promise.all([...this.#queues].flatMap(([documentId, tail]) => (this.unread.has(documentId) ? [tail] : [])));
   }
 
   /**
@@ -117,7 +118,7 @@ export class OpenReplicas {
     let opened = this.#open.get(documentId);
     try {
       if (opened === undefined && this.#open.size > limits.idleDocumentsMax) await this.closeIdle(2);
-      opened ??= await this.inTurn(documentId, () => this.#openReplica(row));
+      opened ??= await this.enqueue(documentId, () => this.#openReplica(row));
       return await work(opened.document);
     } finally {
       this.#countUsers(documentId, -1);
@@ -126,12 +127,12 @@ export class OpenReplicas {
   }
 
   /** Runs the work under a lock for this document, so that nothing else opens or closes its replica meanwhile. */
-  inTurn<Result>(documentId: string, work: () => Promise<Result>): Promise<Result> {
-    const result = (this.#turns.get(documentId) ?? Promise.resolve()).then(work);
-    const turn: Promise<unknown> = Promise.allSettled([result]).then(
-      () => this.#turns.get(documentId) === turn && this.#turns.delete(documentId),
+  enqueue<Result>(documentId: string, work: () => Promise<Result>): Promise<Result> {
+    const result = (this.#queues.get(documentId) ?? Promise.resolve()).then(work);
+    const tail: Promise<unknown> = Promise.allSettled([result]).then(
+      () => this.#queues.get(documentId) === tail && this.#queues.delete(documentId),
     );
-    this.#turns.set(documentId, turn);
+    this.#queues.set(documentId, tail);
     return result;
   }
 
@@ -140,7 +141,7 @@ export class OpenReplicas {
     const needed = neededIds();
     const isIdle = ({ document: { id, replica } }: OpenReplica) =>
       !needed.has(id) && !this.#userCounts.has(id) && replica.damage === undefined;
-    const idle = [...this.#open.values()].filter((opened) => isIdle(opened) && !this.#turns.has(opened.document.id));
+    const idle = [...this.#open.values()].filter((opened) => isIdle(opened) && !this.#queues.has(opened.document.id));
     const due = idle
       .sort((left, right) => left.usedMs - right.usedMs)
       .filter(({ usedMs, document }, position) => {
@@ -152,7 +153,7 @@ export class OpenReplicas {
       .slice(0, countMax)
       .map((opened) => ({ opened, usedMs: opened.usedMs }));
     for (const { opened, usedMs } of due) {
-      await this.inTurn(opened.document.id, async () => {
+      await this.enqueue(opened.document.id, async () => {
         if (isIdle(opened) && opened.usedMs === usedMs) await this.#close(opened.document);
       });
     }
@@ -160,7 +161,7 @@ export class OpenReplicas {
 
   /** Closes a replica even if it is in use, and adds it to `unread`, so that it is opened again later. */
   reopen({ row, document }: Pick<OpenReplica, "row" | "document">, damage?: AspenError): Promise<void> {
-    return this.inTurn(document.id, async () => {
+    return this.enqueue(document.id, async () => {
       if (this.get(document.id) !== document) return;
       await this.#close(document);
       this.unread.add(document.id);
@@ -168,7 +169,7 @@ export class OpenReplicas {
     });
   }
 
-  /** Deletes a replica. Call it inside `inTurn` for this document. */
+  /** Deletes a replica. Call it inside `enqueue` for this document. */
   async remove(documentId: string): Promise<void> {
     const document = this.get(documentId);
     if (document !== undefined) await this.#close(document);
@@ -180,7 +181,7 @@ export class OpenReplicas {
 
   async stop(): Promise<void> {
     this.#isStopped = true;
-    await Promise.allSettled([this.#indexing, ...this.#turns.values()]);
+    await Promise.allSettled([this.#indexing, ...this.#queues.values()]);
     try {
       await settled(this.all.map(({ document }) => this.#close(document)));
     } finally {

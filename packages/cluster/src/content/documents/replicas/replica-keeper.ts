@@ -68,7 +68,7 @@ export class ReplicaKeeper {
    */
   deleteIfRemoved(documentId: string): Promise<boolean> {
     const { catalog, replicas, repairs } = this.#deps;
-    return replicas.inTurn(documentId, async () => {
+    return replicas.enqueue(documentId, async () => {
       const index = await replicas.index();
       if (this.#holdCount > 0 || repairs.isRunning(documentId) || !catalog.isRemoved(documentId)) return false;
       if ((index.get("summary", documentId) ?? index.get("mark", documentId)) !== undefined) {
@@ -115,7 +115,7 @@ export class ReplicaKeeper {
    */
   copyClosed(documentId: string, path: string): Promise<"copied" | "empty" | undefined> {
     const { replicas, files, clock } = this.#deps;
-    return replicas.inTurn(documentId, async () => {
+    return replicas.enqueue(documentId, async () => {
       // Yield to the event loop, because empty documents need no I/O, so that many in a row would block other work.
       await new Promise<void>((resolve) => clock.defer(resolve));
       const index = await replicas.index();
@@ -145,7 +145,7 @@ export class ReplicaKeeper {
     await fetchEach([...replicas.unread], clock, async (documentId) => {
       // The check waits for other operations on the replica, because a replica also counts as unread while it is being
       // closed.
-      if (!(await replicas.inTurn(documentId, async () => replicas.unread.has(documentId)))) return;
+      if (!(await replicas.enqueue(documentId, async () => replicas.unread.has(documentId)))) return;
       const row = catalog.findById(documentId);
       await (row === undefined ? this.deleteIfRemoved(documentId) : this.#open(row));
     });

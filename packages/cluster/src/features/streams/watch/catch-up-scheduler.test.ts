@@ -2,7 +2,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test, vi } from "vitest";
 import { ListedChanges, Listener } from "../../../../test/models/watch-model.ts";
-import { CatchUpTurns } from "./catch-up-scheduler.ts";
+import { CatchUpScheduler } from "./catch-up-scheduler.ts";
 import { WatchHub } from "./watch-hub.ts";
 
 function createScene(revisionCount: number) {
@@ -10,7 +10,7 @@ function createScene(revisionCount: number) {
   const source = new ListedChanges();
   for (let count = 0; count < revisionCount; count += 1) source.append("a");
   const hub = new WatchHub(source);
-  const turns = new CatchUpTurns(hub, clock, () => true);
+  const scheduler = new CatchUpScheduler(hub, clock, () => true);
   const errors: unknown[] = [];
   const read = (fromRevision: number): Listener => {
     const listener = new Listener(hub, { kind: "key", key: "a" }, fromRevision);
@@ -19,10 +19,10 @@ function createScene(revisionCount: number) {
       behind: new Set([listener.watcher]),
       onRead: (error) => {
         if (error !== undefined) errors.push(error);
-        else if (listener.watcher.state === "behind") turns.add(reader);
+        else if (listener.watcher.state === "behind") scheduler.add(reader);
       },
     };
-    turns.add(reader);
+    scheduler.add(reader);
     return listener;
   };
   return { clock, read, errors, changesFrom: vi.spyOn(source, "changesFrom") };
@@ -67,19 +67,19 @@ test("a damaged page ends only the streams that need it", async () => {
 });
 
 test.each([
-  { hasManyClients: true, turnMs: 10, pauseMs: 40 },
-  { hasManyClients: true, turnMs: 1_000, pauseMs: 500 },
-  { hasManyClients: false, turnMs: 10, pauseMs: 0 },
-])("a turn of $turnMs ms is followed by a pause of $pauseMs ms, if hasManyClients is $hasManyClients", (run) => {
+  { hasManyClients: true, readMs: 10, pauseMs: 40 },
+  { hasManyClients: true, readMs: 1_000, pauseMs: 500 },
+  { hasManyClients: false, readMs: 10, pauseMs: 0 },
+])("a read of $turnMs ms is followed by a pause of $pauseMs ms, if hasManyClients is $hasManyClients", (run) => {
   const planned = [];
   let nowMs = 0;
   const clock = {
     nowMs: () => nowMs,
-    defer: (turn) => void planned.push({ delayMs: 0, turn }),
-    setTimer: (delayMs, turn) => void planned.push({ delayMs, turn }),
+    defer: (readPage) => void planned.push({ delayMs: 0, readPage }),
+    setTimer: (delayMs, readPage) => void planned.push({ delayMs, readPage }),
   };
-  const hub = { offered: 0, catchUp: () => void (nowMs += run.turnMs) };
-  new CatchUpTurns(hub, clock, () => run.hasManyClients).add({ behind: new Set(), onRead: () => {} });
-  planned[0].turn();
+  const hub = { offered: 0, catchUp: () => void (nowMs += run.readMs) };
+  new CatchUpScheduler(hub, clock, () => run.hasManyClients).add({ behind: new Set(), onRead: () => {} });
+  planned[0].readPage();
   expect(planned.map(({ delayMs }) => delayMs)).toEqual([run.hasManyClients ? 25 : 0, run.pauseMs]);
 });

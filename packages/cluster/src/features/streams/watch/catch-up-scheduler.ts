@@ -12,15 +12,15 @@ const PAUSE_MS_MAX = 500;
 /** The watchers of one stream that have to read the history. */
 export interface HistoryReader {
   readonly behind: ReadonlySet<Watcher>;
-  /** Called when the stream's turn to read the history is over. Watchers that are still behind need another turn. */
+  /** Called after a page of history was read for the stream. If watchers are still behind, it must queue again. */
   readonly onRead: (error?: AspenError) => void;
 }
 
 /**
- * Lets streams read the history together, one page in a turn. When a node fails, thousands of its clients need the same
- * revisions at another one, and each stream would otherwise read them separately.
+ * Reads the history for many watch streams together, one page at a time. When a node fails, thousands of its clients
+ * need the same revisions at another node, and each stream would otherwise read them separately.
  */
-export class CatchUpTurns {
+export class CatchUpScheduler {
   readonly #hub: Pick<WatchHub, "catchUp" | "offered">;
   readonly #clock: Pick<Clock, "nowMs" | "defer" | "setTimer">;
   readonly #hasManyClients: () => boolean;
@@ -45,19 +45,19 @@ export class CatchUpTurns {
     this.#waiting.push(reader);
     if (this.#isRunning) return;
     this.#isRunning = true;
-    this.#planTurn(limits.watchCatchUpBatchMs);
+    this.#scheduleRead(limits.watchCatchUpBatchMs);
   }
 
-  #planTurn(busyDelayMs: number): void {
-    if (this.#hasManyClients()) this.#clock.setTimer(busyDelayMs, this.#turn);
-    else this.#clock.defer(this.#turn);
+  #scheduleRead(busyDelayMs: number): void {
+    if (this.#hasManyClients()) this.#clock.setTimer(busyDelayMs, this.#readPage);
+    else this.#clock.defer(this.#readPage);
   }
 
   /**
    * Reads one page of history for the waiting streams. The stream that has waited longest chooses the page, so one that
    * is far behind does not hold up the others.
    */
-  readonly #turn = (): void => {
+  readonly #readPage = (): void => {
     const readers = this.#waiting.splice(0, limits.watchCatchUpStreamsMax);
     this.#isRunning = readers.length > 0;
     if (!this.#isRunning) return;
@@ -78,8 +78,8 @@ export class CatchUpTurns {
     // Only the stream that chose the page gets its error, because the others may not need that page.
     for (const reader of others) reader.onRead(first === undefined ? failure : undefined);
     first?.onRead(failure);
-    // Pause before the next turn. Streams that arrive one by one would otherwise keep the node busy with the same
+    // Pause before the next page. Streams that arrive one by one would otherwise keep the node busy with the same
     // pages, while keep-alives of leases wait.
-    this.#planTurn(Math.min(PAUSE_MS_MAX, (this.#clock.nowMs() - startMs) * PAUSE_SHARE));
+    this.#scheduleRead(Math.min(PAUSE_MS_MAX, (this.#clock.nowMs() - startMs) * PAUSE_SHARE));
   };
 }

@@ -13,9 +13,9 @@ import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { describe, expect, test } from "vitest";
 import { Places } from "../../../clients/client-limits.ts";
-import { WriteTurns } from "./write-scheduler.ts";
+import { WriteScheduler } from "./write-scheduler.ts";
 import { Ticker } from "@aspenjs/runtime/internal";
-import { CatchUpTurns } from "./catch-up-scheduler.ts";
+import { CatchUpScheduler } from "./catch-up-scheduler.ts";
 import { WatchHub, type ChangeSource } from "./watch-hub.ts";
 import { WatchSender } from "./watch-sender.ts";
 
@@ -106,8 +106,8 @@ function senderOf(
     knowsLargeValues: () => knowsLargeValues,
     queueBytesMax: QUEUE_BYTES_MAX,
     openWatches: new Places("watches", 10, SILENT_LOGGER),
-    turns: new WriteTurns(clock),
-    catchUps: new CatchUpTurns(hub, clock, () => false),
+    writes: new WriteScheduler(clock),
+    catchUps: new CatchUpScheduler(hub, clock, () => false),
     ticker: new Ticker(clock, 1_000),
     isOneOfMany: () => false,
   });

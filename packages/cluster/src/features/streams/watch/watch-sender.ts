@@ -23,9 +23,9 @@ import { hasBlob, largeValueError } from "../../../compat/clients-without-blobs.
 import { isForeignPosition } from "../sending/foreign-position.ts";
 import { LeaderWatchdog } from "../sending/leader-watchdog.ts";
 import { writeFrames } from "../sending/write-frames.ts";
-import type { CatchUpTurns } from "./catch-up-scheduler.ts";
+import type { CatchUpScheduler } from "./catch-up-scheduler.ts";
 import type { WatchHub, Watcher } from "./watch-hub.ts";
-import type { WriteTurns } from "./write-scheduler.ts";
+import type { WriteScheduler } from "./write-scheduler.ts";
 
 export interface WatchSenderDeps {
   readonly stream: TransportStream;
@@ -51,8 +51,8 @@ export interface WatchSenderDeps {
   readonly queueBytesMax: number;
   /** The limit on the number of watches, which all streams of the node share. */
   readonly openWatches: Places;
-  readonly turns: WriteTurns;
-  readonly catchUps: CatchUpTurns;
+  readonly writes: WriteScheduler;
+  readonly catchUps: CatchUpScheduler;
   /** A shared timer that ticks every `streamProgressMs`. */
   readonly ticker: Ticker;
   /** Whether the node has so many streams that their progress notices are a load. */
@@ -189,7 +189,7 @@ export class WatchSender {
   }
 
   #accept(watchId: number, revision: Revision, changes: readonly KeyChange[]): boolean {
-    if (this.#queuedBytes >= this.#deps.queueBytesMax || !this.#deps.turns.hasRoom) return false;
+    if (this.#queuedBytes >= this.#deps.queueBytesMax || !this.#deps.writes.hasRoom) return false;
     if (changes.some(hasBlob) && !this.#deps.knowsLargeValues(this.#deps.stream.peerId)) {
       this.#refuse(watchId, largeValueError());
       return false;
@@ -207,10 +207,10 @@ export class WatchSender {
     const frame = encodeWatchStreamEvent(message);
     this.#queue.push(frame);
     this.#queuedBytes += frame.byteLength;
-    this.#deps.turns.noteEncoded(frame.byteLength);
+    this.#deps.writes.noteEncoded(frame.byteLength);
     if (this.#isWriting) return;
     this.#isWriting = true;
-    this.#deps.turns.add(() => void this.#write());
+    this.#deps.writes.add(() => void this.#write());
   }
 
   async #write(): Promise<void> {

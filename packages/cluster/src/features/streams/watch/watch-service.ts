@@ -2,13 +2,13 @@ import type { Transport } from "@aspenjs/ports";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import { Ticker } from "@aspenjs/runtime/internal";
 import { limits } from "../../../limits.ts";
-import { CatchUpTurns } from "./catch-up-scheduler.ts";
+import { CatchUpScheduler } from "./catch-up-scheduler.ts";
 import { WatchSender, type WatchSenderDeps } from "./watch-sender.ts";
-import { WriteTurns } from "./write-scheduler.ts";
+import { WriteScheduler } from "./write-scheduler.ts";
 
 export interface WatchServiceDeps extends Omit<
   WatchSenderDeps,
-  "stream" | "turns" | "catchUps" | "ticker" | "isOneOfMany"
+  "stream" | "writes" | "catchUps" | "ticker" | "isOneOfMany"
 > {
   readonly transport: Pick<Transport, "handle">;
 }
@@ -20,8 +20,8 @@ export function serveWatches(deps: WatchServiceDeps): void {
   const isOneOfMany = (): boolean => streamCount > limits.fewClientsMax;
   const shared = {
     ...deps,
-    turns: new WriteTurns(clock),
-    catchUps: new CatchUpTurns(hub, clock, isOneOfMany),
+    writes: new WriteScheduler(clock),
+    catchUps: new CatchUpScheduler(hub, clock, isOneOfMany),
     ticker: new Ticker(clock, limits.streamProgressMs),
     isOneOfMany,
   };

@@ -5,7 +5,7 @@ import { limits } from "../../../limits.ts";
  * Spreads the writes to many streams over turns of the event loop, so that a change with thousands of watchers does not
  * delay heartbeats. What is queued for a stream while it waits leaves in the same write.
  */
-export class WriteTurns {
+export class WriteScheduler {
   readonly #clock: Pick<Clock, "defer">;
   readonly #waiting: (() => void)[] = [];
   #encodedBytes = 0;
