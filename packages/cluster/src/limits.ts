@@ -59,7 +59,7 @@ const bounds = {
   formationPeriodMs: 200,
   surveyPeriodMs: 2_000,
   /**
-   * How long a node that its cluster has refused keeps running, so that the other nodes can meet it and report the
+   * How long a node that its cluster has rejected keeps running, so that the other nodes can meet it and report the
    * reason.
    */
   refusalLingerMs: 3_000,
@@ -83,16 +83,16 @@ const bounds = {
    * How long a stopping node tries to hand over its vote and its content. Closing its client may take 4 s before that.
    */
   departureMs: 24_000,
-  /** How long a stopping node waits for one answer of the leader. */
+  /** How long a stopping node waits for one response from the leader. */
   departureContactMs: 2_000,
   /**
-   * How long the answer to a change of a document waits for a second member to have it. It is below the 800 ms after
+   * How long the response to a change of a document waits for a second member to have it. It is below the 800 ms after
    * which a client repeats a request.
    */
   documentHandOnMs: 500,
   /** How many discovered peers a node without a cluster contacts in one round. */
   peersInSightMax: 64,
-  /** How often a node checks each other member, and how long it waits for the answer. */
+  /** How often a node checks each other member, and how long it waits for the response. */
   observationPeriodMs: 2_000,
   observationStepMs: 1_500,
   /**
@@ -142,9 +142,9 @@ const bounds = {
   heldCallsMax: 65_536,
   /** The least time between two entries that end leases, unless more than a batch is due. */
   expirySpacingMs: 25,
-  /** A lease ends this long after its deadline: the answer to its owner's last keep-alive may still be on the way. */
+  /** A lease ends this long after its deadline: the response to its owner's last keep-alive may still be on the way. */
   leaseGraceMs: 20,
-  /** How many of its latest answers to clients a node uses for its latency statistics. */
+  /** How many of its latest responses to clients a node uses for its latency statistics. */
   answerSamplesMax: 1_024,
   /** The default limit of watches on one node, for all clients together. */
   watchersMax: 100_000,

@@ -150,7 +150,7 @@ describe("a restored cluster", () => {
     });
   });
 
-  test("is refused over a node, and what fails leaves nothing", async () => {
+  test("is rejected over a node, and what fails leaves nothing", async () => {
     const secret = ClusterSecret.generate(createSystemRandom());
     const directory = join(root, "twice");
     await restoreBackup({ directory, source: chunksOf(backup), secret });
@@ -209,7 +209,7 @@ test("backups that begin before and during a change of the leader are complete",
   await cluster.start(leader);
 });
 
-test("KK4: a node that was away copies what the others have, and refuses a backup without a document", async () => {
+test("KK4: a node that was away copies what the others have, and rejects a backup without a document", async () => {
   const notes = documents.find(({ name }) => name === "notes")?.documentId;
   await cluster.stop(3);
   const { leader = 1 } = await cluster.node(1).controller.currentState();

@@ -106,7 +106,7 @@ describe("no timer keeps the process alive", () => {
     expect(await timersLeft()).toEqual([]);
   });
 
-  test("after a node stops in the middle of the streams of the program that runs it", async () => {
+  test("after a node stops in the middle of the streams of the application that runs it", async () => {
     await cluster.form(1);
     const waiting = await leaveStreamsOpen(cluster.node(1));
     await stopNodes();
@@ -117,16 +117,16 @@ describe("no timer keeps the process alive", () => {
   test("after a node stops while the others fetch an upload from it", async () => {
     await cluster.form(1, 2, 3);
     const { leader = 1 } = await cluster.node(1).controller.currentState();
-    const delayAnswers = (ms: number): void => {
+    const delayResponses = (ms: number): void => {
       for (const id of [1, 2, 3]) cluster.network.setDelay({ kind: "fixed", ms }, `peer-${id}`, `peer-${leader}`);
     };
     const client = await cluster.connectTo(leader);
     await client.blobs.add(CONTENT.subarray(1));
-    delayAnswers(100);
+    delayResponses(100);
     const adding = client.blobs.add(CONTENT);
     adding.catch(() => {});
     await cluster.eventually(() => expect(cluster.blobStoreOf(leader).list({ limit: 10 })).toHaveLength(2));
-    delayAnswers(30_000);
+    delayResponses(30_000);
     await stopNodes();
     await client.close();
     // What the network has delayed arrives.

@@ -36,15 +36,15 @@ async function damagePrice(...nodeIds: readonly number[]): Promise<void> {
   await cluster.start(1);
 }
 
-test("a member repairs its damaged copy from the others, and gives no wrong answer meanwhile", async () => {
+test("a member repairs its damaged copy from the others, and gives no wrong response meanwhile", async () => {
   await damagePrice(1, 2, 3);
-  const answers = new Set<string | undefined>();
-  await cluster.eventually(async () => answers.add(await textOn(1, "notes", "price")));
-  expect([...answers]).toEqual([PRICE]);
+  const responses = new Set<string | undefined>();
+  await cluster.eventually(async () => responses.add(await textOn(1, "notes", "price")));
+  expect([...responses]).toEqual([PRICE]);
   expect(await textOn(1, "notes", "key/7")).toBe("v");
 });
 
-test("a node alone refuses the damaged value and its backup, and serves the rest", async () => {
+test("a node alone rejects the damaged value and its backup, and serves the rest", async () => {
   await damagePrice(1);
   await expect(textOn(1, "notes", "price")).rejects.toMatchObject({ code: "corrupt" });
   await expect(cluster.node(1).copyDocuments(cluster.directory(1))).rejects.toMatchObject({ code: "corrupt" });

@@ -6,7 +6,7 @@ const HOUR_MS = 3_600_000;
 const YEAR_MS = 8_760 * HOUR_MS;
 
 let cluster: MemoryCluster;
-/** The program on the leader, whose clock is a year ahead, and one with a right clock. */
+/** The application on the leader, whose clock is a year ahead, and one with a right clock. */
 let [ahead, right] = [];
 
 const inMs = (durationMs) => new Date(cluster.clock.wallMs() + durationMs);
@@ -53,7 +53,7 @@ test.each([
   [() => ({ expiresAt: new Date(Number.NaN) }), /valid Date/],
   [() => ({ expiresAt: "tomorrow" }), /a Date/],
   [() => ({ expiresAt: inMs(HOUR_MS), ttlMs: 1_000 }), /at most one/],
-])("a wrong date is refused: %#", async (options, message) => {
+])("a wrong date is rejected: %#", async (options, message) => {
   await expect(right.put("key", "", options())).rejects.toThrow(message);
   expect(await right.get("key")).toBeUndefined();
 });

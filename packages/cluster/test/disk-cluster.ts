@@ -42,7 +42,7 @@ export class DiskCluster {
     return DiskCluster.formWith({ withoutComparison: [] }, ...nodeIds);
   }
 
-  /** The nodes `withoutComparison` refuse the messages that compare states, as earlier releases do. */
+  /** The nodes `withoutComparison` reject the messages that compare states, as earlier releases do. */
   static async formWith(
     {
       withoutComparison = [],
@@ -87,7 +87,7 @@ export class DiskCluster {
     })
       .withTransport(async ({ privateKey, gate }) => {
         const transport = this.#network.createTransport(readIdentity(privateKey).peerId, { gate });
-        return this.#withoutComparison.includes(nodeId) ? refusingComparisons(transport) : transport;
+        return this.#withoutComparison.includes(nodeId) ? rejectingComparisons(transport) : transport;
       })
       .open();
     await node.start();
@@ -174,7 +174,7 @@ export class DiskCluster {
   }
 }
 
-function refusingComparisons(transport: Transport): Transport {
+function rejectingComparisons(transport: Transport): Transport {
   return withMethod(transport, "handle", (protocol, handlers) => {
     const { onRequest } = handlers;
     if (protocol !== PROTOCOL_IDS.cluster || onRequest === undefined) return transport.handle(protocol, handlers);

@@ -50,7 +50,7 @@ describe("DP2: a copy of the documents has what a member has written", () => {
     expect(await copiedTitle()).toBe("Forests");
   });
 
-  test("that answers late", async () => {
+  test("that responds late", async () => {
     setDelay(SLOW_MS);
     cluster.network.heal(`peer-${writer}`, `peer-${copier}`);
     const title = copiedTitle();
@@ -59,7 +59,7 @@ describe("DP2: a copy of the documents has what a member has written", () => {
     expect(await title).toBe("Forests");
   });
 
-  test("or there is no copy, if that member answers too late", async () => {
+  test("or there is no copy, if that member responds too late", async () => {
     setDelay(SLOW_MS);
     cluster.network.heal(`peer-${writer}`, `peer-${copier}`);
     await expect(copiedTitle()).rejects.toMatchObject({

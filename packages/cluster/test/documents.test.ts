@@ -47,7 +47,7 @@ test("copies that race to ensure a document get the same one", async () => {
   await cluster.eventually(async () => expect(await documents.list()).toMatchObject([{ entryCount: 3 }]));
 });
 
-test("a program reads and changes the copy of the node that it runs", async () => {
+test("an application reads and changes the copy of the node that it runs", async () => {
   cluster = new MemoryCluster();
   await cluster.form(1, 2, 3);
   const { leader = 1 } = await cluster.node(1).controller.currentState();
@@ -56,7 +56,7 @@ test("a program reads and changes the copy of the node that it runs", async () =
   const copies = await Promise.all([follower, leader, other].map((nodeId) => cluster.connectTo(nodeId)));
   for (const { documents } of copies) await documents.open("notes").get("title");
   const notes = cluster.node(follower).documents.open("notes");
-  // The program's client knows the leader from now on.
+  // The application's client knows the leader from now on.
   await cluster.node(follower).store.get({ key: "a" });
   for (const nodeId of [leader, other]) {
     cluster.network.partition(`peer-${follower}`, `peer-${nodeId}`, { how: "reset", direction: "both" });
@@ -66,7 +66,7 @@ test("a program reads and changes the copy of the node that it runs", async () =
   expect(titles.map(textOf)).toEqual(["Trees", undefined, undefined]);
 });
 
-/** A program with a ticket for a document, which belongs to no cluster. */
+/** An application with a ticket for a document, which belongs to no cluster. */
 async function startLaptop(ticket: string, aheadMs = () => 0) {
   const gate = { mayConnect: () => true, mayUse: () => true };
   const transport = cluster.network.createTransport(`laptop-${ticket.length}`, { gate });

@@ -19,7 +19,7 @@ const PROGRAM = `
   await node.stop();
   console.log("stopped");`;
 
-test("a node runs its threads in a program that is given on the command line", async () => {
+test("a node runs its threads in an application that is given on the command line", async () => {
   const directory = await mkdtemp(join(tmpdir(), "aspen-embedded-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const words = ["--conditions=@aspenjs/source", "--input-type=module", "--eval", PROGRAM, directory];

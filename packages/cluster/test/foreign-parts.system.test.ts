@@ -75,7 +75,7 @@ test.for([["log"], ["state"], ["log", "state"]])(
   },
 );
 
-test("a start without the foreign log is refused, and so is one without the identity", async () => {
+test("a start without the foreign log is rejected, and so is one without the identity", async () => {
   await run(["log", "state"]);
   await expect(run([])).rejects.toMatchObject({ code: "invalid_request" });
   await rm(join(directory, "identity.json"));
@@ -83,7 +83,7 @@ test("a start without the foreign log is refused, and so is one without the iden
   expect((await findings()).map(({ kind }) => kind)).toEqual(["identityMissing", "foreignPart", "foreignPart"]);
 });
 
-test("built-in stores take over from a wrapper, and a refused foreign log is not recorded", async () => {
+test("built-in stores take over from a wrapper, and a rejected foreign log is not recorded", async () => {
   await run(["log", "state"], { logFolder: "node/log" });
   await run([]);
   await expect(run(["log"])).rejects.toMatchObject({ code: "corrupt" });

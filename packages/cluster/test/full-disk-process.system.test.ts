@@ -24,7 +24,7 @@ const refusal = (limit: string, nodeId?: number) => ({
   details: { limit, ...(nodeId === undefined ? {} : { nodeId }) },
 });
 
-/** Four callers write until each is refused. */
+/** Four callers write until each is rejected. */
 async function fill(write: (key: string) => Promise<unknown>, countMax = 2_000) {
   let next = 0;
   let count = 0;
@@ -52,7 +52,7 @@ async function untilFull(disks: SmallDisks, client: AspenClient): Promise<void> 
 
 // The tests cover FS1, FS2, FS4 and FS5 on real disks.
 test(
-  "three full disks refuse what adds data, serve all else, and take writes after a deletion",
+  "three full disks reject what adds data, serve all else, and take writes after a deletion",
   SLOW,
   async (context) => {
     await using disks = await SmallDisks.create();
@@ -133,7 +133,7 @@ test.for([
   expect(disks.failures).toEqual([]);
 });
 
-test("large values stop at the reserve, and a refused stream leaves nothing", SLOW, async (context) => {
+test("large values stop at the reserve, and a rejected stream leaves nothing", SLOW, async (context) => {
   await using disks = await SmallDisks.create();
   await disks.mount(1, 96, context);
   const client = await disks.form(1);

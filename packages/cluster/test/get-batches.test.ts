@@ -1,4 +1,4 @@
-/** The gets that a program starts together share a request, and each still behaves as if it had come alone. */
+/** The gets that an application starts together share a request, and each still behaves as if it had come alone. */
 import { limits } from "@aspenjs/kv";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { MemoryCluster } from "./memory-cluster.ts";
@@ -25,7 +25,7 @@ test("a get that is invalid or forbidden fails alone, and shifts no other result
 });
 
 // https://github.com/redis/ioredis/issues/1608
-test("gets whose values exceed one answer together all succeed", async () => {
+test("gets whose values exceed one response together all succeed", async () => {
   await client.put("large", "v".repeat(limits.valueBytesMax));
   const values = await Promise.all([...Array(6).fill("large"), "a/1"].map((key) => client.get(key)));
   expect(values.map(({ length }) => length)).toEqual([...Array(6).fill(limits.valueBytesMax), 3]);

@@ -12,7 +12,7 @@ let cluster: MemoryCluster;
 let aliases: Aliases;
 /** What each node waits for, "ready", or the code and message of its refusal. */
 export const states = new Map<NodeId, string>();
-/** What the programs were told. */
+/** What the applications were told. */
 export const warnings: { nodeId: NodeId; code: string; message: string }[] = [];
 
 /** Gives each test of the calling file a new cluster. */

@@ -279,7 +279,7 @@ describe("while a node is away", () => {
     expect((await entryOf(client, "a")).value.byteLength).toBe(limits.valueBytesMax + 1);
   });
 
-  test("the first one of a cluster is refused, with the node to start", async () => {
+  test("the first one of a cluster is rejected, with the node to start", async () => {
     await cluster.formWith({ config: CONFIG }, ...NODES);
     const client = await cluster.connect();
     await cluster.node(3).stop();
@@ -290,12 +290,12 @@ describe("while a node is away", () => {
     });
   });
 
-  test("they are refused if the settings ask for as many copies as there are nodes", async () => {
+  test("they are rejected if the settings ask for as many copies as there are nodes", async () => {
     await expect(write({ valueReplicas: 3 })).rejects.toMatchObject({ details: { outcome: "not_applied" } });
   });
 });
 
-test("a value is refused at once if no node has room for it, or if it is larger than the settings allow", async () => {
+test("a value is rejected at once if no node has room for it, or if it is larger than the settings allow", async () => {
   const observation = { driftBounds: DRIFT_BOUNDS_DEFAULT, diskAvailableBytes: async () => 300 * KIB * KIB };
   await cluster.formWith({ config: { valueBytesMax: 100 * KIB * KIB }, observation }, ...NODES);
   const client = await cluster.connect();
@@ -335,7 +335,7 @@ describe("a ticket for some keys", () => {
 });
 
 describe("with earlier releases", () => {
-  test("large values are refused while a member does not know them, with what to do", async () => {
+  test("large values are rejected while a member does not know them, with what to do", async () => {
     for (const nodeId of NODES) await cluster.startNode(nodeId, { hasNoBlobs: nodeId === 3 });
     await cluster.node(1).controller.init(cluster.records(NODES));
     const client = await cluster.connect();

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { AspenNode } from "../src/node/aspen-node.ts";
 import { MemoryCluster } from "./memory-cluster.ts";
 
-describe("the store of a follower, for the program that runs it", () => {
+describe("the store of a follower, for the application that runs it", () => {
   let cluster: MemoryCluster;
   let follower: AspenNode;
 

@@ -87,7 +87,7 @@ async function editIdentity(directory: string, fields: object): Promise<string> 
   return text;
 }
 
-test("a new directory with LMDB has the current formats, which earlier releases refuse", async () => {
+test("a new directory with LMDB has the current formats, which earlier releases reject", async () => {
   const stateFormat = async (store: string) =>
     (await readFile(join(root, store, "state/state.sqlite"))).readInt32BE(60);
   expect(await stateFormat("lmdb")).toBe(await stateFormat("segments"));
@@ -99,7 +99,7 @@ test.for([
   { store: "lmdb", version: 5, remedy: "restore it into an empty directory" },
   { store: "lmdb", version: 1, remedy: "compact --upgrade" },
   { store: "segments", version: 2, remedy: "restore it into an empty directory" },
-] as const)("the other store than $store is refused, and version $version stays as it is", async (row) => {
+] as const)("the other store than $store is rejected, and version $version stays as it is", async (row) => {
   const directory = await copyOf(row.store);
   const identity = await editIdentity(directory, { version: row.version });
   const refusal = { code: "invalid_request", message: expect.stringContaining(row.remedy) };
@@ -110,7 +110,7 @@ test.for([
   expect(await storeOfFiles(directory)).toBe(row.store);
 });
 
-test("an unknown store is refused", async () => {
+test("an unknown store is rejected", async () => {
   await expect(withNode(join(root, "unknown"), "LMDB" as LogStoreKind)).rejects.toThrow("segments or lmdb");
 });
 

@@ -15,7 +15,7 @@ export class LoneConsensus {
   readonly proposed: LogAction[] = [];
   /** Proposals are committed when it resolves. */
   held: Promise<void> = Promise.resolve();
-  /** Proposals and reads are refused with it. */
+  /** Proposals and reads are rejected with it. */
   failure: AspenError | undefined;
   readonly #clock: Clock;
   #unapplied: Uint8Array[] = [];

@@ -131,7 +131,7 @@ test("DT6: a node that has seen the DHT of a restored cluster bootstraps none, a
   await expect(empty.controller.init([empty.record])).rejects.toThrow(first.identity.clusterId);
 });
 
-test("an old member is refused, and a node that is given another id says why it bootstraps nothing", async () => {
+test("an old member is rejected, and a node that is given another id says why it bootstraps nothing", async () => {
   const first = await restored("refusing");
   const old = await start("old");
   await expect(old.join(first.addresses)).rejects.toThrow(/belongs to another cluster.*empty data directories/);

@@ -6,7 +6,7 @@ import type { MemoryCluster } from "./memory-cluster.ts";
 
 export type OutsidePeer = Awaited<ReturnType<typeof startOutsidePeer>>;
 
-/** A program with a copy of a document, which belongs to no cluster. Without a ticket it creates the document. */
+/** An application with a copy of a document, which belongs to no cluster. Without a ticket it creates the document. */
 export async function startOutsidePeer(
   cluster: MemoryCluster,
   name: string,

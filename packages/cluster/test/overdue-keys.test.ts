@@ -234,7 +234,7 @@ test("a follower of an earlier release reads only when the new leader has delete
   await cluster.pass(TTL_MS);
   const { request } = PeerClient.prototype;
   vi.spyOn(PeerClient.prototype, "request").mockImplementation(function (peerId, message, deadlineMs) {
-    // The real leader refuses a message that it cannot decode, as an earlier release refuses this one.
+    // The real leader rejects a message that it cannot decode, as an earlier release rejects this one.
     const sent = message.kind === "endOverdue" ? { ...message, leaseIds: [0] } : message;
     return request.call(this, peerId, sent, deadlineMs);
   });

@@ -35,7 +35,7 @@ test("a member that has missed the arrival of others, and a restart of all, log 
   expect(warnings()).toEqual([]);
 });
 
-test("the refused call of a peer is a warning once its proof of the secret has failed", async () => {
+test("the rejected call of a peer is a warning once its proof of the secret has failed", async () => {
   await cluster.form(1);
   const peer = cluster.network.createTransport("other", { gate: { mayConnect: () => true, mayUse: () => true } });
   await peer.start();

@@ -1,7 +1,7 @@
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
 import { afterEach, expect, test, vi } from "vitest";
-import { answeringPeers } from "../src/default/responding-peers.ts";
+import { respondingPeers } from "../src/default/responding-peers.ts";
 
 const clock = createSystemClock();
 const PROMPT = { deadlineMs: 20_000 };
@@ -23,7 +23,7 @@ const addressOf = ({ addresses }: { addresses: readonly string[] }) => addresses
 
 test("identifying the peer at an address leaves an existing connection to it open, and is not repeated", async () => {
   const [here, there] = [await startTransport(), await startTransport()];
-  const peerAt = answeringPeers(here, clock);
+  const peerAt = respondingPeers(here, clock);
   expect(await peerAt(addressOf(there))).toBe(there.localPeerId);
   await here.connect(there.addresses[0] ?? "", PROMPT);
   const events: string[] = [];
@@ -39,7 +39,7 @@ test("identifying the peer at an address leaves an existing connection to it ope
 test("the peer at an address is forgotten with its connection", async () => {
   const [here, first] = [await startTransport(), await startTransport()];
   const address = addressOf(first);
-  const peerAt = answeringPeers(here, clock);
+  const peerAt = respondingPeers(here, clock);
   await here.connect(address, PROMPT);
   expect(await peerAt(address)).toBe(first.localPeerId);
   const disconnected = new Promise((resolve) => void here.onPeerEvent(resolve));

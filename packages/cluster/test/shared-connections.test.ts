@@ -71,7 +71,7 @@ async function startTransport(peerId: PeerId) {
   return { transport, send };
 }
 
-describe.each(["lone node", "leader", "follower"] as const)("the program of a %s", (place) => {
+describe.each(["lone node", "leader", "follower"] as const)("the application of a %s", (place) => {
   const role = place === "follower" ? place : "leader";
   beforeEach(() => form(place === "lone node" ? [1] : [1, 2, 3]));
 

@@ -83,7 +83,7 @@ export class SmallDisks implements AsyncDisposable {
     return client;
   }
 
-  /** The ports of a program that is not a member. Its transport is not started yet. */
+  /** The ports of an application that is not a member. Its transport is not started yet. */
   createPeer(name: string) {
     const gate = { mayConnect: () => true, mayUse: () => true };
     return { transport: this.#network.createTransport(name, { gate }), clock: this.#clock, random: this.#random };

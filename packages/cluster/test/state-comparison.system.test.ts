@@ -85,7 +85,7 @@ test("without a majority nothing is replaced, until a third voter decides", { ti
 });
 
 test(
-  "a node that is restarted before its repair does not answer from the wrong state",
+  "a node that is restarted before its repair does not serve reads from the wrong state",
   { timeout: TIMEOUT_MS },
   async () => {
     cluster = await DiskCluster.form(1, 2, 3);
@@ -168,7 +168,7 @@ test(
   },
 );
 
-test("the only node of a cluster refuses a write that needs a damaged key, and serves the others", async () => {
+test("the only node of a cluster rejects a write that needs a damaged key, and serves the others", async () => {
   cluster = await DiskCluster.form(1);
   await write("key", "whole");
   await cluster.stop(1);

@@ -99,7 +99,7 @@ export class StoppedCluster {
   }
 }
 
-/** Followers apply a write, and nodes compact their logs, after the client has its answer. */
+/** Followers apply a write, and nodes compact their logs, after the client has its response. */
 async function expectSettled(nodes: readonly AspenNode[]): Promise<void> {
   const metrics = await Promise.all(nodes.map(({ controller }) => controller.getMetrics()));
   expect(new Set(metrics.map(({ appliedIndex }) => appliedIndex)).size).toBe(1);

@@ -120,7 +120,7 @@ test("a ticket of a document is revoked on every node at once, by its text or it
   expect(third.document.list().map(({ key }) => key)).toEqual(["early", "late"]);
 });
 
-test("the tickets of one blob end independently, and one that is revoked or refused keeps nothing", async () => {
+test("the tickets of one blob end independently, and one that is revoked or rejected keeps nothing", async () => {
   const root = await start(1);
   const { hash } = await root.blobs.add(new Uint8Array(5_000));
   const [long, revoked] = [await root.blobs.ticket(hash, { ttlMs: HOUR_MS }), await root.blobs.ticket(hash)];

@@ -58,7 +58,7 @@ describe.each([
     expect(await whenQuiet(() => lockAt(aspen))).toBeCloseTo(writeMs);
     const own = lockAt(aspen);
     expect(await whenQuiet(() => Promise.all([hold.release(), own]))).toBeCloseTo(writeMs);
-    // The news of a commit takes half a round trip to another instance, as the answer does to a follower.
+    // The news of a commit takes half a round trip to another instance, as the response does to a follower.
     const foreign = lockAt(other);
     const newsMs = nodeId === LEADER ? ROUND_TRIP_MS / 2 : 0;
     expect(await whenQuiet(() => Promise.all([hold.release(), foreign]))).toBeCloseTo(writeMs + newsMs);

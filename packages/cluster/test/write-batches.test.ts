@@ -1,4 +1,7 @@
-/** The writes that a program starts together share a request and a log entry, and each still behaves as if it had come alone. */
+/**
+ * The writes that an application starts together share a request and a log entry, and each still behaves as if it had
+ * come alone.
+ */
 import { limits } from "@aspenjs/kv";
 import { encodeValueBlob } from "@aspenjs/kv/internal";
 import {
@@ -46,7 +49,7 @@ async function costOf(work) {
   const lastIndex = () => cluster.node(1).metrics().lastLogId.index;
   const before = lastIndex();
   let requestCount = 0;
-  // The client passes this point once for each answer.
+  // The client passes this point once for each response.
   globalThis.aspenFaultPoint = (name) => void (requestCount += name === "client/answer-lost" ? 1 : 0);
   const result = await work();
   return { result, requestCount, entryCount: lastIndex() - before };
@@ -120,13 +123,13 @@ test("writes to one key take effect in the order of their calls, and a watch see
   expect(seen).toEqual(times(200, (n) => [String(n)]));
 });
 
-test("CWB3: a program may use its buffer again as soon as it has started a write", async () => {
+test("CWB3: an application may use its buffer again as soon as it has started a write", async () => {
   const value = new Uint8Array(1);
   await Promise.all(times(3, (n) => client.store.write({ kind: "set", key: `k${n}`, value: value.fill(48 + n) })));
   expect(await client.getMany(["k0", "k1", "k2"])).toEqual(["0", "1", "2"]);
 });
 
-test("a write that is too large, forbidden, refused or aborted fails alone", async () => {
+test("a write that is too large, forbidden, rejected or aborted fails alone", async () => {
   const scoped = await connect(cluster.ticket({ access: "write", keyPrefixes: ["a/"] }));
   const stop = new AbortController();
   const { result, entryCount } = await costOf(() => {
@@ -158,14 +161,14 @@ test("the node checks each write of a batch itself", async () => {
   const writes = [set("a"), set("\0system"), set("b"), reference, set("c")];
   const cells = writes.map((command) => writeCells({ kind: "write", command }));
   const { result, entryCount } = await costOf(() => ask(decodeClientCall(encodeWriteCall(1, cells)).request));
-  const codes = result.map((answer) => (answer.isError ? decodeWireError(answer.bytes).code : "ok"));
+  const codes = result.map((response) => (response.isError ? decodeWireError(response.bytes).code : "ok"));
   expect([entryCount, ...codes]).toEqual([1, "ok", "invalid_request", "ok", "invalid_request", "ok"]);
   await expect(ask({ kind: "writeBatch", items: Uint8Array.of(255) })).rejects.toMatchObject({
     code: "invalid_request",
   });
 });
 
-test("when the answer to a batch is lost, each write takes effect once, and gets its first result", async () => {
+test("when the response to a batch is lost, each write takes effect once, and gets its first result", async () => {
   globalThis.aspenFaultPoint = (name) => {
     if (name !== "client/answer-lost") return false;
     globalThis.aspenFaultPoint = undefined;
@@ -184,7 +187,7 @@ test("a batch that reaches a former leader takes effect at the new one, and the 
   expect([requestCount, await client.get("n")]).toEqual([1, "40"]);
 });
 
-test("results that are too large for one answer together all arrive", async () => {
+test("results that are too large for one response together all arrive", async () => {
   const value = new Uint8Array(limits.valueBytesMax).fill(1);
   for (let n = 0; n < 8; n += 1) await client.store.write({ kind: "set", key: `k${n}`, value });
   const results = await Promise.all(times(8, (n) => client.store.write({ ...set(`k${n}`), returnPrevious: true })));

@@ -13,7 +13,7 @@ export const nameOf = (command) => command.key ?? command.kind;
 
 /**
  * `proposed` has what has reached consensus, and `admitted` what the space guard was asked. The result of a write is its
- * name. The guard refuses keys that end with "full". The node translates session numbers by adding 100.
+ * name. The guard rejects keys that end with "full". The node translates session numbers by adding 100.
  */
 export function createWriteDeps(level = WRITE_LEVEL_MAX) {
   const proposed = [];

@@ -13,5 +13,5 @@ handles(complete);
 serve({ ...incomplete, deleteBlob: () => 1 });
 // @ts-expect-error: `deleteBlob` has no handler
 serve(incomplete);
-// @ts-expect-error: the answer to `deleteBlob` is a number
+// @ts-expect-error: the response to `deleteBlob` is a number
 serve({ ...incomplete, deleteBlob: () => "deleted" });

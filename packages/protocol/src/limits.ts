@@ -11,7 +11,7 @@ const ENTRY_OVERHEAD_BYTES_MAX = 48;
  * numbers.
  */
 const ENTRY_CELLS = 13;
-/** The cells of an answer besides its entries. */
+/** The cells of a response besides its entries. */
 const ANSWER_CELLS = 32;
 /** The longest encoding of an integer. */
 const INTEGER_BYTES_MAX = 9;
@@ -93,7 +93,7 @@ const LOG_CUT_BYTES_MAX = limits.transactionItemsMax * 2 * (limits.keyBytesMax +
 const LOG_REQUEST_BYTES_MAX = limits.logKeyPrefixesMax * (limits.keyBytesMax + 3) + KIB;
 const LOG_EVENT_BYTES_MAX = LOG_COMMAND_BYTES_MAX + LOG_CUT_BYTES_MAX + MESSAGE_OVERHEAD_BYTES_MAX;
 
-/** The bounds of all messages of this package. A message beyond its bound is refused as a whole. */
+/** The bounds of all messages of this package. A message beyond its bound is rejected as a whole. */
 export const protocolLimits = {
   /** The longest time that a client may give a node for one request. */
   deadlineMsMax: 3_600_000,
@@ -159,7 +159,7 @@ export const protocolLimits = {
   documentPriorityMax: 1_000_000,
   /** Changes in one write to a document, and entries in one page of it. */
   documentChangesMax: 1_000,
-  /** The longest time that a node waits for a change of a document, before it answers that there is none. */
+  /** The longest time that a node waits for a change of a document, before it responds that there is none. */
   documentWaitMsMax: 60_000,
   /** Blobs in one page of a list. */
   listedBlobsMax: 1_000,

@@ -1,6 +1,6 @@
 /**
  * The names of all protocols on the wire. Each ends with its version. Any change of a message's layout needs a new
- * version, so that incompatible releases refuse each other by name instead of misreading messages (PE3).
+ * version, so that incompatible releases reject each other by name instead of misreading messages (PE3).
  */
 export const PROTOCOL_IDS = {
   raft: "/aspen/raft/1",

@@ -1,6 +1,6 @@
 const SECRETS = { secretName: "d", secrets: { accepted: ["d"], retired: [], isConfigured: true } };
 
-/** The answers of the operations on backups, with their golden bytes. */
+/** The responses of the operations on backups, with their golden bytes. */
 export const BACKUP_ANSWERS = (
   [
     ["checkBackups", { nodeId: 2 }, "8301183902"],

@@ -95,7 +95,7 @@ const CHECKS: readonly Check[] = [
   answerCheck("observe", nodeObservation),
 ];
 
-test("PE1: every message is read as it was written, and damaged bytes are refused or have one encoding", async () => {
+test("PE1: every message is read as it was written, and damaged bytes are rejected or have one encoding", async () => {
   await searchSeeds((seed) => {
     for (const check of CHECKS) check({ seed, numRuns: RUNS });
   });

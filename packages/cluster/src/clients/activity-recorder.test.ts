@@ -11,9 +11,9 @@ function createRecorder() {
 
 test("writes and reads are counted with their latencies, other requests are not", () => {
   const { recorder } = createRecorder();
-  for (const durationMs of [1, 3]) recorder.noteAnswer("write", durationMs);
-  recorder.noteAnswer("query", 4);
-  recorder.noteAnswer("getMetrics", 100);
+  for (const durationMs of [1, 3]) recorder.noteResponse("write", durationMs);
+  recorder.noteResponse("query", 4);
+  recorder.noteResponse("getMetrics", 100);
   expect(recorder.describe()).toMatchObject({
     nodeId: 7,
     memoryBytes: 5,
@@ -52,6 +52,6 @@ test("the oldest change of leader is forgotten first", () => {
 test("reads from shared memory are counted, and leave the latencies as they are", () => {
   const { recorder } = createRecorder();
   recorder.countSharedReads = () => 40;
-  recorder.noteAnswer("get", 4);
+  recorder.noteResponse("get", 4);
   expect(recorder.describe().reads).toEqual({ count: 41, p50Ms: 4, p99Ms: 4, maxMs: 4 });
 });

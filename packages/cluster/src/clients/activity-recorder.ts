@@ -22,7 +22,7 @@ interface NotedLeader {
 }
 
 export class ActivityRecorder {
-  /** Counts the reads that the node's program has answered from shared memory. Their durations are not measured. */
+  /** Counts the reads that the node's application has served from shared memory. Their durations are not measured. */
   countSharedReads: () => number = () => 0;
   readonly #deps: ActivityRecorderDeps;
   readonly #startedAtMs: number;
@@ -37,7 +37,7 @@ export class ActivityRecorder {
   }
 
   /** @param keyCount how many keys a read has asked for. Each counts, because clients join their gets into one request. */
-  noteAnswer(kind: RequestKind, durationMs: number, keyCount = 1): void {
+  noteResponse(kind: RequestKind, durationMs: number, keyCount = 1): void {
     const { countsAs } = operationOf(kind).routing;
     if (countsAs === "writes") this.#writes.record(durationMs);
     else if (countsAs === "reads") for (let count = 0; count < keyCount; count += 1) this.#reads.record(durationMs);

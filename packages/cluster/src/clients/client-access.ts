@@ -24,7 +24,7 @@ export interface ClientAccessDeps {
 
 /**
  * Decides whether this node serves a client. The first request of a connection is a hello with a ticket; every later
- * request and every stream is checked against that ticket. All methods refuse with `AspenError`.
+ * request and every stream is checked against that ticket. All methods reject with `AspenError`.
  */
 export class ClientAccess {
   readonly #deps: ClientAccessDeps;
@@ -69,7 +69,7 @@ export class ClientAccess {
   }
 
   /**
-   * Refuses a request that this node can no longer serve. A removed node learns of no more changes, so its clients have
+   * Rejects a request that this node can no longer serve. A removed node learns of no more changes, so its clients have
    * to go to a member.
    */
   assertReady(needs: Routing["needs"]): void {

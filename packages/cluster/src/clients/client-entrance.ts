@@ -17,7 +17,7 @@ type Network = Needs<"transport" | "directory" | "unauthenticated" | "keyring" |
 
 /**
  * Creates the parts that admit and count clients. Features register their streams on the returned `local`, which serves
- * both remote clients and the program that runs the node.
+ * both remote clients and the application that runs the node.
  */
 export function createClientEntrance(
   node: Network & Needs<"raft" | "identity" | "config" | "observation" | "background" | "clock" | "random">,
@@ -27,7 +27,7 @@ export function createClientEntrance(
   const { raft, transport, directory, tickets, identity, config, clock, random } = node;
   const logger = node.peerLogger.child({ part: "client" });
   const issuer = new TicketIssuer(node);
-  const refuse = (error: unknown): Promise<never> =>
+  const reject = (error: unknown): Promise<never> =>
     Promise.reject(
       raft.view.membership.membership.nodes.length === 1 ? withLoneAdvice(explain(error)) : explain(error),
     );
@@ -35,7 +35,7 @@ export function createClientEntrance(
     tickets.forget(callerId);
     directory.forget(callerId);
   };
-  const local = new LocalClient({ transport, directory, issuer, refuse, forget, clock, random, logger });
+  const local = new LocalClient({ transport, directory, issuer, reject, forget, clock, random, logger });
   const places = new Places("clients", config.clientsMax ?? limits.clientsMax, logger);
   const isExempt = (peerId: PeerId) => isLocalCaller(transport.localPeerId, peerId) || directory.isNode(peerId);
   const connected = new ConnectedClients(places, isExempt);
@@ -63,16 +63,16 @@ export function createClientEntrance(
       transport: local,
       access,
       handlers,
-      refuse,
+      reject,
       activity,
       clock,
       onRequest: node.background.noteRequest,
     });
-  return { issuer, local, connected, access, openWatches, activity, refuse, serve };
+  return { issuer, local, connected, access, openWatches, activity, reject, serve };
 }
 
 /**
- * Adds the remedy for damage on a lone node, where no other member can answer instead or repair it. An error with a
+ * Adds the remedy for damage on a lone node, where no other member can respond instead or repair it. An error with a
  * `reason`, such as that of a lost value, already names its own remedy.
  */
 function withLoneAdvice(error: unknown): unknown {

@@ -34,7 +34,7 @@ async function leaderOf({ cluster: controller }: AspenClient): Promise<number> {
   return (await controller.currentState()).leader ?? 0;
 }
 
-test.each([0, 1.5, Number.NaN])("a limit of %d is refused", (max) => {
+test.each([0, 1.5, Number.NaN])("a limit of %d is rejected", (max) => {
   expect(() => resolveNodeConfig(1, { clientsMax: max })).toThrow("clientsMax");
   expect(() => resolveNodeConfig(1, { watchesMax: max })).toThrow("watchesMax");
 });
@@ -52,7 +52,7 @@ describe("clients", () => {
     expect(places.count).toBe(2);
   });
 
-  test("KCL1, KCL2: one ticket leaves a place, a full node refuses at once, and a client that leaves makes room", async () => {
+  test("KCL1, KCL2: one ticket leaves a place, a full node rejects at once, and a client that leaves makes room", async () => {
     await cluster.formWith({ config: { clientsMax: 3 } }, 1);
     const first = await cluster.connect(ticket(1));
     await cluster.connect(ticket(1));
@@ -66,7 +66,7 @@ describe("clients", () => {
     await cluster.eventually(() => cluster.connect(ticket(1)));
   });
 
-  test("KCL3: the programs that run the members are served by full nodes", async () => {
+  test("KCL3: the applications that run the members are served by full nodes", async () => {
     await cluster.formWith({ config: { clientsMax: 1 } }, 1, 2);
     for (const nodeId of [1, 2]) await cluster.connectTo(nodeId);
     for (const nodeId of [1, 2]) await cluster.node(nodeId).store.write(SET);

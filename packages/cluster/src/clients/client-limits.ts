@@ -4,7 +4,7 @@
  * Invariants
  * KCL1  Beyond a limit, the refusal is immediate and names the setting.
  * KCL2  One ticket gets at most nine tenths of a limit, so that an operator with another one can still use the node.
- * KCL3  Members, and the program that runs the node, do not count as clients.
+ * KCL3  Members, and the application that runs the node, do not count as clients.
  */
 import type { PeerId } from "@aspenjs/ports";
 import { AspenError, type Logger } from "@aspenjs/runtime";
@@ -67,7 +67,7 @@ export class ConnectedClients {
   readonly #isExempt: (peerId: PeerId) => boolean;
   readonly #ticketIds = new Map<PeerId, string>();
 
-  /** @param isExempt whether a peer is a member or the node's own program, which do not count as clients (KCL3) */
+  /** @param isExempt whether a peer is a member or the node's own application, which do not count as clients (KCL3) */
   constructor(places: Places, isExempt: (peerId: PeerId) => boolean) {
     this.#places = places;
     this.#isExempt = isExempt;

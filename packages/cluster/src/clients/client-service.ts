@@ -10,7 +10,7 @@ import { mustDecodeRequest, operationOf } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock } from "@aspenjs/runtime";
 import type { Handler, Handlers } from "../foundation/request-handlers.ts";
 import type { ActivityRecorder } from "./activity-recorder.ts";
-import { answeringBatches } from "./batch-response.ts";
+import { respondingToBatches } from "./batch-response.ts";
 import type { ClientAccess } from "./client-access.ts";
 import { assertWithoutBlobs } from "../compat/clients-without-blobs.ts";
 
@@ -19,8 +19,8 @@ export interface ClientServiceDeps {
   readonly access: ClientAccess;
   readonly handlers: Handlers;
   /** Rejects with the error of a handler, extended by what the node knows about its cause. */
-  readonly refuse: (error: unknown) => Promise<never>;
-  readonly activity: Pick<ActivityRecorder, "noteAnswer">;
+  readonly reject: (error: unknown) => Promise<never>;
+  readonly activity: Pick<ActivityRecorder, "noteResponse">;
   readonly clock: Pick<Clock, "nowMs">;
   /** Is called for each request that passes the check of its ticket. */
   readonly onRequest?: () => void;
@@ -28,9 +28,9 @@ export interface ClientServiceDeps {
 
 /** Serves `/aspen/client/1`: checks each request as the definition of its operation says, and calls its handler. */
 export function serveRequests(deps: ClientServiceDeps): void {
-  const { transport, access, handlers, refuse, activity, clock } = deps;
-  const served = { ...handlers, writeBatch: answeringBatches(handlers.writeBatch, deps) };
-  // The cast is safe, because the type `Handlers` matches each handler with the request and the answer of its kind.
+  const { transport, access, handlers, reject, activity, clock } = deps;
+  const served = { ...handlers, writeBatch: respondingToBatches(handlers.writeBatch, deps) };
+  // The cast is safe, because the type `Handlers` matches each handler with the request and the response of its kind.
   const byKind = new Map(Object.entries(served)) as ReadonlyMap<string, Handler<RequestKind>>;
 
   /**
@@ -49,11 +49,15 @@ export function serveRequests(deps: ClientServiceDeps): void {
     access.assertReady(operation.routing.needs);
     deps.onRequest?.();
     const startMs = clock.nowMs();
-    return Promise.resolve(handler(request, { incoming, deadlineMs, ticket })).then((answer) => {
-      if (ticket.knowsLargeValues !== true) assertWithoutBlobs(answer);
-      activity.noteAnswer(request.kind, clock.nowMs() - startMs, request.kind === "getMulti" ? request.keys.length : 1);
-      return encodeClientAnswer<RequestKind>(request.kind, answer);
-    }, refuse);
+    return Promise.resolve(handler(request, { incoming, deadlineMs, ticket })).then((response) => {
+      if (ticket.knowsLargeValues !== true) assertWithoutBlobs(response);
+      activity.noteResponse(
+        request.kind,
+        clock.nowMs() - startMs,
+        request.kind === "getMulti" ? request.keys.length : 1,
+      );
+      return encodeClientAnswer<RequestKind>(request.kind, response);
+    }, reject);
   }
 
   transport.handle(PROTOCOL_IDS.client, { onRequest });

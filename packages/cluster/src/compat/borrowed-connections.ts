@@ -25,12 +25,12 @@ export function borrowConnections(transport: BorrowedConnections): BorrowedConne
   return {
     openStream: (...parameters) => transport.openStream(...parameters),
     request(peerId, protocol, body, options) {
-      const answer = transport.request(peerId, protocol, body, options);
-      if (protocol !== PROTOCOL_IDS.client || body[TAG_OFFSET] !== helloTag) return answer;
+      const response = transport.request(peerId, protocol, body, options);
+      if (protocol !== PROTOCOL_IDS.client || body[TAG_OFFSET] !== helloTag) return response;
       const announcement = encodeClientCall({ deadlineMs, request: { kind: "exchangeFeatures", features } });
       // The caller makes the same request next, and handles its failure, such as the refusal by release 0.1.0.
       transport.request(peerId, protocol, announcement, { deadlineMs }).catch(() => {});
-      return answer;
+      return response;
     },
   };
 }

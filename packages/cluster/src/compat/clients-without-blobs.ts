@@ -17,17 +17,17 @@ export function largeValueError(details: ErrorDetails = {}): AspenError {
 }
 
 /**
- * Checks an answer for a client that does not know large values.
+ * Checks a response for a client that does not know large values.
  * @throws AspenError `unsupported` if it has an entry whose value is a reference to a blob
  */
-export function assertWithoutBlobs(answer: unknown): void {
-  if (typeof answer !== "object" || answer === null) return;
-  if ("entry" in answer) return assertSmall([answer.entry]);
-  if ("entries" in answer) return assertSmall(answer.entries);
-  if (!("kind" in answer) || answer.kind !== "written" || !("result" in answer)) return;
+export function assertWithoutBlobs(response: unknown): void {
+  if (typeof response !== "object" || response === null) return;
+  if ("entry" in response) return assertSmall([response.entry]);
+  if ("entries" in response) return assertSmall(response.entries);
+  if (!("kind" in response) || response.kind !== "written" || !("result" in response)) return;
   // The write has taken effect, so the client must not repeat it.
   const details = { outcome: "applied" };
-  const { result } = answer as { readonly result: object };
+  const { result } = response as { readonly result: object };
   const parts = "results" in result && Array.isArray(result.results) ? (result.results as object[]) : [result];
   for (const part of parts) {
     for (const name of ["previous", "actual", "entry", "entries"]) {

@@ -12,7 +12,7 @@ import type { PeerDirectory } from "../core/network/peer-directory.ts";
 import type { StorageGuard } from "../core/space/storage-watch.ts";
 import type { NodeDiscovery } from "../foundation/node-discovery.ts";
 import type { OwnSettings } from "../membership/peers/own-addresses.ts";
-import { answeringPeers } from "./responding-peers.ts";
+import { respondingPeers } from "./responding-peers.ts";
 
 /**
  * Where a node searches for peers. Whatever is set here, connected peers also tell each other the addresses of other
@@ -45,7 +45,7 @@ export interface DhtOptions {
   /** The addresses at which this node serves the DHT, on an endpoint of its own. */
   readonly listen: readonly string[];
   /**
-   * The addresses at which other nodes serve the DHT, with or without peer ids. One that answers is enough. The first
+   * The addresses at which other nodes serve the DHT, with or without peer ids. One that responds is enough. The first
    * node needs none.
    */
   readonly entrances?: readonly string[];
@@ -165,7 +165,7 @@ function askedSources(options: DiscoveryOptions, context: DiscoveryContext): Pee
         names: dnsNames,
         services: dnsServices,
         ...(dnsServers === undefined ? {} : { servers: dnsServers }),
-        peerAt: answeringPeers(context.transport, context.clock),
+        peerAt: respondingPeers(context.transport, context.clock),
       }),
     );
   }

@@ -10,7 +10,7 @@ import type { DiskUsage } from "../core/space/space-budget.ts";
  */
 export async function measureDataDirectory(directory: string): Promise<DiskUsage> {
   const { log, state, blobs, documents } = dataPaths(directory);
-  // The calls are made together, so that their answers wake this thread once or twice, and not once each.
+  // The calls are made together, so that their responses wake this thread once or twice, and not once each.
   const [snapshots, walBytes = 0, whole, ...parts] = await Promise.all([
     fileSizes(join(state, "snapshots")),
     fileLength(join(state, "state.sqlite-wal")),

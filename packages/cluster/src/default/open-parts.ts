@@ -78,7 +78,7 @@ export interface DefaultNodeOptions {
   readonly nodeId?: NodeId | undefined;
   /**
    * The store of the Raft log in a new data directory, "segments" by default. An existing directory keeps its store,
-   * and is refused if this names the other one. `withLogStore` overrides it.
+   * and is rejected if this names the other one. `withLogStore` overrides it.
    */
   readonly logStore?: LogStoreKind | undefined;
   readonly logger?: Logger;
@@ -113,7 +113,7 @@ export interface NodeBuilderOptions extends Omit<DefaultNodeOptions, "listen"> {
 /** What a node tells a log store of your own when it opens it. */
 export interface LogStoreContext {
   readonly dataDirectory: string;
-  /** Identifies the log of this node. Another log must be refused. */
+  /** Identifies the log of this node. Another log must be rejected. */
   readonly storeId: string;
   /** Whether this node has had a log before. If so, a missing log was lost, and the store must refuse to open. */
   readonly mustExist: boolean;

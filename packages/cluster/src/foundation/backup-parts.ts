@@ -34,6 +34,6 @@ export interface BackupParts extends BackupSettings {
     readonly clusterId: string;
     readonly amend: (entries: readonly KeyValueEntry[]) => readonly KeyValueEntry[];
   }) => Promise<StagedRestore>;
-  /** Asks the program to stop the node, which commits the restore, and to open it again. */
+  /** Asks the application to stop the node, which commits the restore, and to open it again. */
   readonly onRestartNeeded: () => void;
 }

@@ -38,7 +38,9 @@ export interface NodeConfig extends LogRetention {
    */
   readonly messageEntriesMax: number;
   readonly inflightMessagesMax: number;
-  /** The most writes of this node that may wait for consensus, and with `readsMax` the most reads. More are refused. */
+  /**
+   * The most writes of this node that may wait for consensus, and with `readsMax` the most reads. More are rejected.
+   */
   readonly proposalsMax: number;
   readonly readsMax: number;
   /** Minimum time between a change of the membership and the next promotion that is not forced. */

@@ -37,9 +37,9 @@ export interface AspenNodeParts {
   readonly directory: PeerDirectory;
   readonly logStore: LogStore;
   readonly stateMachine: KeyValueStateMachine;
-  /** Stores the content of large values. Without it the cluster refuses them. */
+  /** Stores the content of large values. Without it the cluster rejects them. */
   readonly blobStore?: BlobStore | undefined;
-  /** Stores this node's replicas of documents. Without it the node refuses all requests about documents. */
+  /** Stores this node's replicas of documents. Without it the node rejects all requests about documents. */
   readonly documentFiles?: DocumentFiles | undefined;
   /** Measures the disk. Without it the node keeps no reserve of disk space and no quota. */
   readonly measureDisk?: (() => Promise<DiskUsage>) | undefined;
@@ -51,8 +51,8 @@ export interface AspenNodeParts {
   readonly secrets: SecretStore;
   readonly clock: Clock;
   /**
-   * The source of log time, for a node that is alone in a test. Its leases end without a grace, and it answers
-   * keep-alives at once. @internal
+   * The source of log time, for a node that is alone in a test. Its leases end without a grace, and it
+   * responds to keep-alives at once. @internal
    */
   readonly testClock?: Pick<Clock, "nowMs"> | undefined;
   /** Whether clients on this machine have outlived the last run of the node, and so may still hold leases. @internal */

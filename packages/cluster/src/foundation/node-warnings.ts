@@ -1,8 +1,8 @@
-/** A warning that the program which runs a node must get even if it reads no log. */
+/** A warning that the application which runs a node must get even if it reads no log. */
 export interface NodeWarning {
   readonly code: "ASPEN_HAND_OVER" | "ASPEN_OTHER_CLUSTER" | "ASPEN_BACKUP" | "ASPEN_RESTORED";
   readonly message: string;
-  /** The fact that a program needs from the message, in a form that it can parse. */
+  /** The fact that an application needs from the message, in a form that it can parse. */
   readonly detail?: string;
 }
 

@@ -8,13 +8,13 @@ import { serveRequests } from "../clients/client-service.ts";
 import { assertInScope } from "../core/tickets/key-scope.ts";
 import type { Handlers } from "./request-handlers.ts";
 
-test("a request of an unknown kind, or without a handler, is refused whatever the ticket", () => {
+test("a request of an unknown kind, or without a handler, is rejected whatever the ticket", () => {
   let served: ProtocolHandlers | undefined;
   serveRequests({
     transport: { handle: (_protocol, handlers) => void (served = handlers) },
     access: { authorize: () => ({ keyPrefixes: [] }), assertReady: () => {} } as unknown as ClientAccess,
     handlers: {} as Handlers,
-    activity: { noteAnswer: () => {} },
+    activity: { noteResponse: () => {} },
     clock: { nowMs: () => 0 },
   });
   const send = (body: Uint8Array) => () => served?.onRequest?.({ peerId: "client", body } as IncomingRequest);

@@ -43,7 +43,7 @@ interface SharedState {
   setAlone(isAlone: boolean): void;
   /** Tells them log time, as an offset from the monotonic clock, so that they return no overdue key. */
   setClockOffset(offsetMs: number): void;
-  /** How many reads the other threads have answered. */
+  /** How many reads the other threads have served. */
   readonly readCount: number;
 }
 
@@ -86,21 +86,23 @@ export class AspenNode {
   }
 
   /**
-   * The keys of the cluster, for the program that runs this node. Reads and watches are served here; a write goes to
-   * the leader. It stops with the node.
+   * The keys of the cluster, for the application that runs this node. Reads and watches are served here; a write goes
+   * to the leader. It stops with the node.
    */
   get store(): LargeValueStore {
     return this.#node.clients.local.store;
   }
 
-  /** The documents of the cluster, for the program that runs this node. It reads and changes this node's replicas. */
+  /**
+   * The documents of the cluster, for the application that runs this node. It reads and changes this node's replicas.
+   */
   get documents(): DocumentClient {
     return this.#node.clients.local.documents;
   }
 
   /**
-   * Creates a client for the program that runs this node. The program closes it before it stops the node. The client has
-   * no primitives, so that a node does not load them; `withPrimitives` adds them.
+   * Creates a client for the application that runs this node. The application closes it before it stops the node. The
+   * client has no primitives, so that a node does not load them; `withPrimitives` adds them.
    * @internal
    */
   createClient(options?: LocalClientOptions): CoreClient {
@@ -195,7 +197,7 @@ export class AspenNode {
     return this.#node.formation.warning;
   }
 
-  /** Calls the listener with warnings that the program must get even if it reads no log. @internal */
+  /** Calls the listener with warnings that the application must get even if it reads no log. @internal */
   onWarning(listener: (warning: NodeWarning) => void): void {
     this.#node.warnings.listen(listener);
   }

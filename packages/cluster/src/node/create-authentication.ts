@@ -47,7 +47,7 @@ export function createAuthentication(foundation: NodeFoundation & Pick<PeerRecor
     },
     keyring,
     revoked,
-    // A member also shows a client ticket, on behalf of the program that runs it. When that ticket ends, the member
+    // A member also shows a client ticket, on behalf of the application that runs it. When that ticket ends, the member
     // must stay connected.
     transport: {
       disconnect: async (peerId) => {

@@ -58,13 +58,13 @@ test("KSH1: requests between two slices count, because a slice that never waits 
 });
 
 test.each([
-  { isSlice: true, hasOthers: true, callerCount: 1, answerMs: 20 },
-  { isSlice: true, hasOthers: false, callerCount: 1, answerMs: 10 },
-  { isSlice: false, hasOthers: true, callerCount: 1, answerMs: 10 },
-  { isSlice: true, hasOthers: true, callerCount: 1_000, answerMs: 260 },
+  { isSlice: true, hasOthers: true, callerCount: 1, responseMs: 20 },
+  { isSlice: true, hasOthers: false, callerCount: 1, responseMs: 10 },
+  { isSlice: false, hasOthers: true, callerCount: 1, responseMs: 10 },
+  { isSlice: true, hasOthers: true, callerCount: 1_000, responseMs: 260 },
 ])(
   "KSH1: requests of 10 ms are answered after their rest: %o",
-  async ({ isSlice, hasOthers, callerCount, answerMs }) => {
+  async ({ isSlice, hasOthers, callerCount, responseMs }) => {
     const clock = createVirtualClock();
     const share = new BackgroundShare(clock);
     const startMs = clock.nowMs();
@@ -77,6 +77,6 @@ test.each([
       return isSlice;
     };
     await clock.settle(Promise.all(Array.from({ length: callerCount }, () => share.runRequest(request, Boolean))));
-    expect(clock.nowMs() - startMs).toBe(answerMs);
+    expect(clock.nowMs() - startMs).toBe(responseMs);
   },
 );

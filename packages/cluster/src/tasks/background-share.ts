@@ -51,7 +51,7 @@ export class BackgroundShare {
 
   /**
    * Runs a request whose result shows whether it was a slice of background work. Its client starts the next slice when
-   * it has the answer, so the rest comes before the answer. Only requests that arrive meanwhile count, because the
+   * it has the response, so the rest comes before the response. Only requests that arrive meanwhile count, because the
    * earlier ones may be this client's own.
    */
   async runRequest<Value>(request: () => Promise<Value>, isSlice: (result: Value) => boolean): Promise<Value> {

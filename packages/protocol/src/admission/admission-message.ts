@@ -1,4 +1,4 @@
-/** Requests and answers of `/aspen/admission/1`: rows `[version, kind, ...fields]`. SPEC.md, section 5. */
+/** Requests and responses of `/aspen/admission/1`: rows `[version, kind, ...fields]`. SPEC.md, section 5. */
 import type { NodeId } from "@aspenjs/ports";
 import { assert, unreachable } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
@@ -15,7 +15,7 @@ export interface AdmittedNode {
 export type AdmissionRequest =
   | { readonly kind: "challenge"; readonly nonce: Uint8Array }
   | { readonly kind: "prove"; readonly proof: Uint8Array; readonly node: AdmittedNode }
-  /** The dialer holds no secret that fits the responder's proofs. The responder answers `unauthorized`. */
+  /** The dialer holds no secret that fits the responder's proofs. The responder sends `unauthorized`. */
   | { readonly kind: "decline" }
   /** A client with the secret sends this in place of `prove`, to learn the node's cluster. It is not admitted. */
   | { readonly kind: "identify"; readonly proof: Uint8Array };

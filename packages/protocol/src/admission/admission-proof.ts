@@ -2,7 +2,7 @@
  * Two nodes prove to each other that they know the cluster secret, before either discloses anything.
  *
  * 1. The dialer sends a fresh nonce.
- * 2. The responder answers with its own nonce and its proof.
+ * 2. The responder sends its own nonce and its proof.
  * 3. The dialer checks that proof and sends its own. When the proof is wrong it sends a decline, so that the responder
  *    learns why the dialer disconnects.
  *

@@ -51,7 +51,7 @@ describe("admission proofs", () => {
     }
   });
 
-  test("PA3: a proof with one flipped bit or another length is refused", () => {
+  test("PA3: a proof with one flipped bit or another length is rejected", () => {
     const proof = admissionProof(KEY, "responder", transcript);
     for (let bit = 0; bit < proof.byteLength * 8; bit += 1) {
       const flipped = Uint8Array.from(proof);
@@ -113,7 +113,7 @@ describe("admission messages", () => {
     expect(decodeAdmissionRequest(fromHex(bytes))).toStrictEqual(request);
   });
 
-  test.each(ANSWERS)("answer %s has its golden bytes", (_name, answer, bytes) => {
+  test.each(ANSWERS)("response %s has its golden bytes", (_name, answer, bytes) => {
     expect(toHex(encodeAdmissionAnswer(answer))).toBe(bytes);
     expect(decodeAdmissionAnswer(fromHex(bytes))).toStrictEqual(answer);
   });
@@ -127,7 +127,7 @@ describe("admission messages", () => {
     ["a cell too many", [1, 0, new Uint8Array(32), 1]],
     ["node 0", [1, 1, new Uint8Array(32), 0, null]],
     ["a message over its bound", [1, 0, new Uint8Array(1_024)]],
-  ])("%s is refused", (_name, row) => {
+  ])("%s is rejected", (_name, row) => {
     expect(() => decodeAdmissionRequest(encodeRow(row))).toThrow(DecodeError);
   });
 });

@@ -4,7 +4,7 @@ import { protocolLimits } from "../limits.ts";
 import { BOOLEAN, COUNT, fields, list, message, optional, record, text, type ValueOf } from "../operations/field.ts";
 import { operation, ROUTING } from "../operations/operation.ts";
 
-/** The `reason` in the details of the error with which a replaced cluster refuses a write. */
+/** The `reason` in the details of the error with which a replaced cluster rejects a write. */
 export const READ_ONLY_REASON = "readOnly";
 
 const NAME = text(80);
@@ -42,7 +42,7 @@ const FOR_ADMIN = {
 } as const;
 
 export const BACKUP_OPERATIONS = [
-  // Lets a cluster that a restore has replaced accept writes again. The answer says whether it was read-only.
+  // Lets a cluster that a restore has replaced accept writes again. The response says whether it was read-only.
   operation({ request: message("resumeWrites"), answer: BOOLEAN, tag: 58, ...FOR_ADMIN }),
   operation({ request: message("describeBackups"), answer: DESCRIPTION, tag: 59, ...FOR_ADMIN }),
   // Makes a full backup due, unless one was begun after the named one.

@@ -71,7 +71,7 @@ describe("a backup", () => {
     ]);
   });
 
-  test("PB2: is refused wherever it was cut off", async () => {
+  test("PB2: is rejected wherever it was cut off", async () => {
     for (let length = 0; length < whole.byteLength; length += 1) {
       await expect(read(whole.subarray(0, length), 16)).rejects.toMatchObject({
         code: expect.stringMatching(/^(corrupt|invalid_request)$/),
@@ -79,7 +79,7 @@ describe("a backup", () => {
     }
   });
 
-  test("is refused with any byte changed", async () => {
+  test("is rejected with any byte changed", async () => {
     for (let at = 0; at < whole.byteLength; at += 1) {
       const changed = Buffer.from(whole);
       changed.writeUInt8(changed.readUInt8(at) ^ 0x10, at);

@@ -137,7 +137,8 @@ export async function* readChangeFile(
 
 /** The values of the entries are views of `stream`. @throws DecodeError */
 function decodeRevisions(stream: Uint8Array, from: ChangePosition): readonly StoredRevision[] {
-  // The length of the stream bounds the cells. A tighter budget would refuse many tiny entries, whose values count extra.
+  // The length of the stream bounds the cells. A tighter budget would reject many tiny entries, whose values count
+  // extra.
   const cells = new CellParser(stream, Number.MAX_SAFE_INTEGER, true);
   const revisions: StoredRevision[] = [];
   for (let before = from; !cells.isDone;) {

@@ -71,9 +71,9 @@ export const BLOB_OPERATIONS = [
     tag: 30,
     ...LOOKUP,
   }),
-  // The answer is `undefined` if no member has the blob and no key refers to it.
+  // The response is `undefined` if no member has the blob and no key refers to it.
   operation({ request: message("blobStatus", { hash: BLOB_HASH }), answer: optional(STATUS), tag: 31, ...LOOKUP }),
-  // Removes a blob that no key refers to from all members. The answer is the number of members that had it.
+  // Removes a blob that no key refers to from all members. The response is the number of members that had it.
   operation({
     request: message("deleteBlob", { hash: BLOB_HASH }),
     answer: integer(0, limits.peersMax),

@@ -144,7 +144,7 @@ describe("command results", () => {
     ["a negative count", [1, 0, [7, 1, true, -1]]],
     ["leases out of order", [1, 6, 1, [2, 1]]],
     ["a lease twice", [1, 6, 1, [2, 2]]],
-  ])("%s is refused", (_name, row) => {
+  ])("%s is rejected", (_name, row) => {
     expect(() => decodeCommandResult(encodeRow(row))).toThrow(DecodeError);
   });
 

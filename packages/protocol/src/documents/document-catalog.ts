@@ -49,7 +49,7 @@ export function encodeDocumentCatalog({ documents, removedIds }: DocumentCatalog
 
 /** @throws DecodeError on anything that `encodeDocumentCatalog` does not write */
 export function decodeDocumentCatalog(bytes: Uint8Array): DocumentCatalog {
-  // Parsing up to half a million cells is slow, so bytes that do not start like a catalog are refused first.
+  // Parsing up to half a million cells is slow, so bytes that do not start like a catalog are rejected first.
   if (!new CellParser(bytes, 1).skipsListHead(CATALOG_CELLS)) throw new DecodeError("not a list of documents");
   const row = decodeRow(bytes, limits.valueBytesMax, CELLS_MAX);
   row.integer("version", VERSION, VERSION);

@@ -1,4 +1,4 @@
-/** The fields of the requests and answers in `document-operations.ts`. */
+/** The fields of the requests and responses in `document-operations.ts`. */
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
 import {
   DOCUMENT_ACCESSES,
@@ -49,7 +49,7 @@ export interface DocumentPosition {
 }
 
 /**
- * Limits on the reported reasons why a replica holds back entries. They keep the answer small even if every document
+ * Limits on the reported reasons why a replica holds back entries. They keep the response small even if every document
  * has reasons.
  */
 const REASONS_MAX = 3;

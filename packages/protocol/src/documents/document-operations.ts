@@ -31,7 +31,7 @@ const { documentChangesMax, documentGrantsMax, documentsMax, documentWaitMsMax }
 const TICKET = text(protocolLimits.documentTicketBytesMax);
 
 /**
- * The routing of requests that any node answers from its own replica of a document. The client tries another node if
+ * The routing of requests that any node serves from its own replica of a document. The client tries another node if
  * this replica is damaged or this disk is full.
  */
 const OWN_REPLICA: Routing = {
@@ -94,7 +94,7 @@ export const DOCUMENT_OPERATIONS = [
     routing: ROUTING.member,
     retry: "repeatable",
   }),
-  // Asks why the answering node's replicas of documents hold entries back. Documents without a reason are left out.
+  // Asks why the responding node's replicas of documents hold entries back. Documents without a reason are left out.
   documentOperation({
     request: message("listHeldBack"),
     answer: list(documentsMax, HELD_BACK),
@@ -106,7 +106,7 @@ export const DOCUMENT_OPERATIONS = [
     retry: "repeatable",
   }),
   // With a ticket, the cluster joins an existing document as a replica. Settings can export or import any key of the
-  // cluster. The request is sent only once, because a retry after a lost answer would find the name taken.
+  // cluster. The request is sent only once, because a retry after a lost response would find the name taken.
   documentOperation({
     request: message("createDocument", { name: NAME, ticket: optional(TICKET), settings: SETTINGS }),
     answer: STATUS,
@@ -209,7 +209,7 @@ export const DOCUMENT_OPERATIONS = [
     routing: OWN_REPLICA,
     retry: "repeatable",
   }),
-  // Asks for the changes after a position, and waits for one if there is none yet. The answer has the position of its
+  // Asks for the changes after a position, and waits for one if there is none yet. The response has the position of its
   // last change. Without `after` it has the current position, and no change.
   documentOperation({
     request: message("followDocument", {
@@ -225,8 +225,8 @@ export const DOCUMENT_OPERATIONS = [
     routing: OWN_REPLICA,
     retry: "repeatable",
   }),
-  // Makes the answering node sync its replica with all connected peers, and the leader compare all exported or imported
-  // keys.
+  // Makes the responding node sync its replica with all connected peers, and the leader compare all exported or
+  // imported keys.
   documentOperation({
     request: message("synchronizeDocument", { name: NAME }),
     answer: fields({ equalPeers: COUNT, failedPeers: COUNT }),
@@ -237,7 +237,7 @@ export const DOCUMENT_OPERATIONS = [
     routing: ROUTING.member,
     retry: "repeatable",
   }),
-  // Asks which document a key was imported from. The answer is `undefined` if it does not exist, or was not imported.
+  // Asks which document a key was imported from. The response is `undefined` if it does not exist, or was not imported.
   documentOperation({
     request: message("keyOrigin", { key: KEY }),
     answer: optional(ORIGIN),

@@ -44,7 +44,7 @@ export function readEntries(row: RowReader, name: string, countMax: number): Key
   return row.list(name, countMax, (items) => readKeyValueEntry(items.row("entry")));
 }
 
-/** Returns a message if the entries of one answer together exceed the given count or size (PR1), else `undefined`. */
+/** Returns a message if the entries of one response together exceed the given count or size (PR1), else `undefined`. */
 export function entriesProblem(
   entries: readonly KeyValueEntry[],
   entriesMax: number,

@@ -35,7 +35,7 @@ export function textCell(name: string, text: string, bytesMax: number): string {
   return text;
 }
 
-/** Encodes the message of an error. A message beyond the size limit is shortened, because readers would refuse it. */
+/** Encodes the message of an error. A message beyond the size limit is shortened, because readers would reject it. */
 export function errorMessageCell(message: string): string {
   const { errorMessageBytesMax } = protocolLimits;
   if (utf8ByteLength(message) <= errorMessageBytesMax) return message;

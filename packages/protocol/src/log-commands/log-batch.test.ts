@@ -39,6 +39,6 @@ test.each([
   ["a cell after a write", [2, 0, itemsOf(Uint8Array.of(...PARTS[0].bytes, 0))]],
   ["an action that is no write", [2, 0, itemsOf(logCommandCells({ action: { kind: "openSession" } }))]],
   ["too many writes", [2, 0, itemsOf(...Array.from({ length: 501 }, () => PARTS[1].bytes))]],
-])("a batch with %s is refused", (_name, row) => {
+])("a batch with %s is rejected", (_name, row) => {
   expect(() => commandsOfEntry(encodeRow(row))).toThrow(DecodeError);
 });

@@ -102,8 +102,8 @@ export function decodeBatchItems(items: Uint8Array, pool?: SlabAllocator): reado
 }
 
 /**
- * Decodes one write of a batch. Other actions are refused, because they need a log index of their own: for example, the
- * id of a session is the index of the entry that opened it.
+ * Decodes one write of a batch. Other actions are rejected, because they need a log index of their own: for example,
+ * the id of a session is the index of the entry that opened it.
  */
 function decodeAnyWrite(cells: Uint8Array): Pick<BatchItem, "session" | "command"> {
   const { session, action } = decodeLogCommand(stampLogCommand(cells, 0), true);

@@ -178,7 +178,7 @@ describe("log commands", () => {
     ["too many leases at once", [1, 0, null, [13, ascending(protocolLimits.leaseBatchMax + 1)]]],
     ["a cell behind leases", [1, 0, null, [12, [1], 0]]],
     ["a cell behind the extension", [1, 0, null, [14, 0]]],
-  ])("PC1, PC4: %s is refused", (_name, row) => {
+  ])("PC1, PC4: %s is rejected", (_name, row) => {
     expect(() => decodeLogCommand(encodeRow(row))).toThrow(DecodeError);
   });
 

@@ -1,6 +1,6 @@
 /**
  * One command of the replicated log: a row `[version, logTimeMs, session | null, action]`. SPEC.md, section 1, says
- * which actions name a session and which rows a reader refuses (PC1 to PC4).
+ * which actions name a session and which rows a reader rejects (PC1 to PC4).
  *
  * The writer asserts every bound that the reader checks: a command that cannot be decoded would stop all replicas.
  *

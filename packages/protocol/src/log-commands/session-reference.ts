@@ -4,7 +4,7 @@ import { protocolLimits } from "../limits.ts";
 
 /**
  * Identifies one write of one client session. Every retry of the write has the same session and sequence, by which the
- * state machine recognises it and answers with the first result.
+ * state machine recognises it and responds with the first result.
  */
 export interface SessionReference {
   /** The log index of the entry that opened the session. */
@@ -14,7 +14,7 @@ export interface SessionReference {
   /** The client has the results of all writes up to this sequence and will not retry them. */
   readonly acknowledgedThrough: number;
   /**
-   * Earlier writes of the session that must be applied first: this write is refused unless the session has their
+   * Earlier writes of the session that must be applied first: this write is rejected unless the session has their
    * results. The list is never empty, and needs write level 3.
    */
   readonly after?: readonly number[];

@@ -68,7 +68,7 @@ const getRows = (count: number): Row[] => Array.from({ length: count }, () => [0
 const large = new Uint8Array(limits.valueBytesMax);
 const tooLong = "k".repeat(limits.rangeBoundBytesMax + 1);
 
-/** Transactions that validation refuses, with the cells that a faulty peer might send for them. */
+/** Transactions that validation rejects, with the cells that a faulty peer might send for them. */
 const ILLEGAL: readonly (readonly [string, Partial<TransactionCommand>, Row])[] = [
   ["nothing to do", {}, [[], [], []]],
   [
@@ -124,7 +124,7 @@ describe("transactions", () => {
     expect(decode(fromHex(bytes))).toStrictEqual(transactionOf(parts));
   });
 
-  test.each(ILLEGAL)("PC2: %s is refused by validation, writer and reader", (_name, parts, row) => {
+  test.each(ILLEGAL)("PC2: %s is rejected by validation, writer and reader", (_name, parts, row) => {
     const transaction = transactionOf(parts);
     expect(() => assertWriteCommand(transaction)).toThrow(AspenError);
     expect(() => encode(transaction)).toThrow(AssertionFailure);
@@ -175,7 +175,7 @@ describe("transactions", () => {
     ["an operation that does not exist", [[], [[5, "k"]], []]],
     ["a cell behind an operation", [[], [[0, "k", 1]], []]],
     ["a flag that is a number", [[], [[2, "k", 0]], []]],
-  ])("%s is refused", (_name, row) => {
+  ])("%s is rejected", (_name, row) => {
     expect(() => decode(encodeRow(row))).toThrow(DecodeError);
   });
 });

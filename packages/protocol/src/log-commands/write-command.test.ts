@@ -39,7 +39,7 @@ const GOLDEN: readonly (readonly [string, WriteCommand, string])[] = [
   ["leaseRevoke", { kind: "leaseRevoke", leaseId: 7 }, "820b07"],
 ];
 
-/** Commands that validation refuses, with the row that a faulty peer might send for them. */
+/** Commands that validation rejects, with the row that a faulty peer might send for them. */
 const ILLEGAL: readonly (readonly [string, WriteCommand, Row])[] = [
   ["lease 0", { kind: "set", key: "k", value, leaseId: 0 }, [2, "k", value, false, [0, 0]]],
   ["a fraction of a lease", { kind: "leaseRevoke", leaseId: 1.5 }, [11, "1.5"]],
@@ -91,13 +91,13 @@ describe("write commands", () => {
     );
   });
 
-  test.each(ILLEGAL)("PC2: %s is refused by validation, writer and reader", (_name, command, row) => {
+  test.each(ILLEGAL)("PC2: %s is rejected by validation, writer and reader", (_name, command, row) => {
     expect(() => assertWriteCommand(command)).toThrow(AspenError);
     expect(() => writeCommandRow(command)).toThrow(AssertionFailure);
     expect(() => read(encodeRow(row))).toThrow(DecodeError);
   });
 
-  test("PC2: a system key is refused by validation only", () => {
+  test("PC2: a system key is rejected by validation only", () => {
     const command: WriteCommand = { kind: "delete", key: "\u0000members" };
     expect(() => assertWriteCommand(command)).toThrow(AspenError);
     expect(read(encodeRow(writeCommandRow(command)))).toStrictEqual(command);
@@ -116,7 +116,7 @@ describe("write commands", () => {
     ["a cell behind a deletion", [8, [0, "a"], false, null]],
     ["a cell behind a grant", [10, 1_000, null, null]],
     ["a cell behind a revocation", [11, 1, null]],
-  ])("%s is refused as a write", (_name, row) => {
+  ])("%s is rejected as a write", (_name, row) => {
     expect(() => read(encodeRow(row))).toThrow(DecodeError);
   });
 });

@@ -1,7 +1,7 @@
 /**
  * The row of each write and of each transaction step, for the replicated log and for messages that contain writes.
  * Readers and writers keep the bounds of `assertWriteCommand`, which checks writes before consensus. They accept system
- * keys, which that check refuses (PC2). Defaults are written out, so that replicas of every version apply the same
+ * keys, which that check rejects (PC2). Defaults are written out, so that replicas of every version apply the same
  * operation (PC3).
  */
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";

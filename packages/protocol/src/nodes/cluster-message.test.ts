@@ -119,7 +119,7 @@ describe("messages between nodes", () => {
     expect(decodeClusterMessage(fromHex(bytes))).toStrictEqual(golden);
   });
 
-  test("answers have their golden bytes", () => {
+  test("responses have their golden bytes", () => {
     const refused = { kind: "refused", code: "already_initialized", reason: "no" } as const;
     const description = { nodeId: 1, peerId: "p", addresses: ["/a"], isInitialized: false, clusterId: undefined };
     const described = encodeClusterMessageAnswer("describe", description);
@@ -165,7 +165,7 @@ describe("messages between nodes", () => {
     );
   });
 
-  test("an answer to another kind of request is refused", () => {
+  test("a response to another kind of request is rejected", () => {
     const bytes = encodeClusterMessageAnswer("prepareInit", { kind: "accepted" });
     expect(() => decodeClusterMessageAnswer("describe", bytes)).toThrow("an answer to prepareInit, not to describe");
   });
@@ -209,7 +209,7 @@ describe("messages between nodes", () => {
         ],
       ],
     ],
-  ])("%s is refused", (_name, row) => {
+  ])("%s is rejected", (_name, row) => {
     expect(() => decodeClusterMessage(encodeRow(row))).toThrow(DecodeError);
   });
 });

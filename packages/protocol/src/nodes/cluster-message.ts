@@ -1,6 +1,6 @@
 /**
- * Messages between admitted nodes over `/aspen/cluster/1`, outside consensus: rows `[version, kind, ...fields]`. An answer
- * repeats the kind of its message. SPEC.md, section 6.
+ * Messages between admitted nodes over `/aspen/cluster/1`, outside consensus: rows `[version, kind, ...fields]`. A
+ * response repeats the kind of its message. SPEC.md, section 6.
  */
 import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
@@ -54,7 +54,7 @@ export function encodeClusterMessageAnswer<Kind extends ClusterMessageKind>(
   return encoded(exchange.tag, exchange.answer.cells(answer));
 }
 
-/** The answer to a message of this kind. @throws DecodeError on anything that the encoder does not write */
+/** The response to a message of this kind. @throws DecodeError on anything that the encoder does not write */
 export function decodeClusterMessageAnswer<Kind extends ClusterMessageKind>(
   kind: Kind,
   bytes: Uint8Array,

@@ -9,7 +9,7 @@ import { NODE_METRICS } from "./node-metrics.ts";
 
 /**
  * The rules for requests that change the cluster. They need a ticket for all keys, because every node holds all keys.
- * They are not retried: if the answer is lost, `currentState` shows whether the change was made.
+ * They are not retried: if the response is lost, `currentState` shows whether the change was made.
  */
 const CHANGE = { access: "admin", scope: () => "allKeys" as const, routing: ROUTING.member, retry: "once" } as const;
 const LOOKUP = {
@@ -40,7 +40,7 @@ export const CLUSTER_OPERATIONS = [
     ...CHANGE,
   }),
   operation({ request: message("removeNode", { nodeId: ID }), answer: CLUSTER_STATE, tag: 10, ...CHANGE }),
-  // Without a node id, the leader chooses the voter that is most up to date. The answer is the new leader.
+  // Without a node id, the leader chooses the voter that is most up to date. The response is the new leader.
   operation({ request: message("transferLeadership", { nodeId: optional(ID) }), answer: ID, tag: 11, ...CHANGE }),
   operation({ request: message("currentState"), answer: CLUSTER_STATE, tag: 12, ...LOOKUP }),
   operation({

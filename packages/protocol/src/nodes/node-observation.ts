@@ -1,4 +1,4 @@
-/** A node's observation of its peers as a row: whether they answer, their clocks, and how they reach the node. */
+/** A node's observation of its peers as a row: whether they respond, their clocks, and how they reach the node. */
 import { CLOCK_STANDINGS, limits, PEER_CONTACTS, type NodeObservation, type PeerObservation } from "@aspenjs/kv";
 import { DURATION, SIGNED_DURATION } from "../fields/duration.ts";
 import {

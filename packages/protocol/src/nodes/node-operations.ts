@@ -75,7 +75,7 @@ export const NODE_OPERATIONS = [
     tag: 53,
     ...ABOUT_NODE,
   }),
-  // The registry of nodes, as the answering node has applied it.
+  // The registry of nodes, as the responding node has applied it.
   operation({
     request: message("listNodes"),
     answer: cell(registeredNodesCell, readRegisteredNodes),

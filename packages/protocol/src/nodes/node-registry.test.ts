@@ -44,7 +44,7 @@ test("PE2: the largest registry fits its bound, and one more node does not", () 
   expect(() => encodeNodeRegistry({ term: 1, nodes: [node, ...nodes] })).toThrow(AssertionFailure);
 });
 
-test("nodes out of order, duplicate nodes and unknown statuses are refused", () => {
+test("nodes out of order, duplicate nodes and unknown statuses are rejected", () => {
   const row = (nodeId: number, status = 1) => [nodeId, "p", [], status, null, null];
   expect(decodeNodeRegistry(encodeRow([1, 0, [row(1), row(2)]])).nodes).toHaveLength(2);
   for (const rows of [[row(2), row(1)], [row(1), row(1)], [row(1, 6)]]) {

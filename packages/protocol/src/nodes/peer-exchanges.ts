@@ -43,8 +43,8 @@ export type PrepareInitAnswer =
   | { readonly kind: "refused"; readonly code: ErrorCode; readonly reason: string };
 
 /**
- * A member's answer when it is asked for the checksum of its state. `pending`: the checksum is not ready, so ask again.
- * `absent`: the member takes no part in this comparison. `damaged`: it already knows that its state is wrong.
+ * A member's response when it is asked for the checksum of its state. `pending`: the checksum is not ready, so ask
+ * again. `absent`: the member takes no part in this comparison. `damaged`: it already knows that its state is wrong.
  */
 export type ChecksumAnswer =
   | { readonly kind: "pending" | "absent" | "damaged" }
@@ -60,7 +60,7 @@ export interface KeepBlobMessage {
 const CHECKSUM_ANSWERS = ["pending", "absent", "damaged", "computed"] as const;
 const CHECKSUM_BYTES_MAX = 256;
 /**
- * The most digests in one answer. Document ids are spread evenly over 4,096 prefixes, which is enough for ten million
+ * The most digests in one response. Document ids are spread evenly over 4,096 prefixes, which is enough for ten million
  * documents.
  */
 const DIGESTS_MAX = 4_096;
@@ -85,7 +85,7 @@ const KEEP_BLOB: Message<KeepBlobMessage> = {
 };
 
 export const PEER_EXCHANGES = [
-  // A node sends this to every initial member before it forms the cluster. Each accepts or refuses the membership.
+  // A node sends this to every initial member before it forms the cluster. Each accepts or rejects the membership.
   {
     request: markableMessage(
       message("prepareInit", {
@@ -113,7 +113,7 @@ export const PEER_EXCHANGES = [
     tag: 2,
   },
   // A node sends this to every connected member from time to time, to measure the difference between wall clocks. The
-  // answer has the member's clock, in whole milliseconds since 1970.
+  // response has the member's clock, in whole milliseconds since 1970.
   { request: message("compareClocks"), answer: fields({ receivedAtMs: NUMBER, answeredAtMs: NUMBER }), tag: 3 },
   // During a secret rotation, the leader asks each member to store these secrets. `isHolding` is `false` until the
   // member has applied the log entry that names them.
@@ -133,7 +133,7 @@ export const PEER_EXCHANGES = [
     answer: NOTHING,
     tag: 5,
   },
-  // A node periodically asks one member to dial it at these addresses. The answer has one result for each address, in
+  // A node periodically asks one member to dial it at these addresses. The response has one result for each address, in
   // order.
   {
     request: message("tryAddresses", { addresses: ADDRESSES }),
@@ -144,19 +144,19 @@ export const PEER_EXCHANGES = [
   // know this message has no features.
   { request: message("listFeatures"), answer: FEATURES, tag: 7 },
   // Asks a member to store a replica of a blob. The member fetches the content from the sender or another member, and
-  // protects it from garbage collection until the write that needs it has ended. It answers when the content is
+  // protects it from garbage collection until the write that needs it has ended. It responds when the content is
   // durable.
   { request: KEEP_BLOB, answer: NOTHING, tag: 8 },
   // Asks a member to remove its unused blobs now, as it also does by itself from time to time.
   { request: message("collectMemberBlobs", { isDryRun: BOOLEAN }), answer: fields(COLLECTION), tag: 9 },
-  // Asks a member to remove one blob, unless a key or a write needs it. The answer says whether it had the blob.
+  // Asks a member to remove one blob, unless a key or a write needs it. The response says whether it had the blob.
   { request: message("deleteMemberBlob", { hash: BLOB_HASH }), answer: BOOLEAN, tag: 10 },
   // Asks a member for its progress in checking its blobs against their hashes. `isStarting` starts such a check.
   { request: message("verifyMemberBlobs", { isStarting: BOOLEAN }), answer: fields(VERIFICATION), tag: 11 },
   // Asks the leader to start a comparison of the checksums of all replicas' states.
   { request: message("requestComparison"), answer: NOTHING, tag: 12 },
   // The leader sends this to every member before it proposes the log entry at which they compute checksums of their
-  // states. A member answers whether it takes part. It declines while it is busy with an earlier comparison.
+  // states. The response says whether it takes part. It declines while it is busy with an earlier comparison.
   { request: message("expectComparison", { comparisonId: NUMBER }), answer: BOOLEAN, tag: 13 },
   // Asks another member for the checksum of its state during a comparison of replicas.
   { request: message("getChecksum", { comparisonId: NUMBER }), answer: CHECKSUM_ANSWER, tag: 14 },
@@ -167,7 +167,7 @@ export const PEER_EXCHANGES = [
     tag: 15,
   },
   // An instance that was configured with a list of members announces itself to any member, which passes this on to the
-  // leader. The leader adds the node if it is not a member yet. The answer says what the node must wait for before it
+  // leader. The leader adds the node if it is not a member yet. The response says what the node must wait for before it
   // is ready or may leave.
   {
     request: markableMessage(
@@ -186,7 +186,7 @@ export const PEER_EXCHANGES = [
     answer: optional(cell((reason: string) => errorMessageCell(reason), readErrorMessage)),
     tag: 16,
   },
-  // Asks a member to fetch the large values and documents that it must store if these nodes are the voters. It answers
+  // Asks a member to fetch the large values and documents that it must store if these nodes are the voters. It responds
   // when it has them.
   { request: message("fetchContent", { voters: NODE_IDS }), answer: NOTHING, tag: 17 },
   // Asks a new node whether its configured list of members consists of exactly these addresses.
@@ -200,16 +200,16 @@ export const PEER_EXCHANGES = [
     answer: list(DIGESTS_MAX, record({ prefix: ID_PREFIX, digest: KEY_ID })),
     tag: 20,
   },
-  // A closing node sends this to each member repeatedly until it stops. The member answers whether it is closing too.
+  // A closing node sends this to each member repeatedly until it stops. The response says whether it is closing too.
   { request: message("announceClosing"), answer: BOOLEAN, tag: 21 },
   // Asks a node that has the same secret but is not a member which cluster it belongs to. `foundingId` is `undefined`
-  // until that cluster has an id. A permanent learner marks its answer only if it has a log.
+  // until that cluster has an id. A permanent learner marks its response only if it has a log.
   {
     request: message("describeFounding"),
     answer: markable(fields({ node: NODE_RECORD, foundingId: optional(text(64)), hasLeader: BOOLEAN })),
     tag: 22,
   },
-  // Asks the leader to end those of these leases that belong to overdue keys. It answers with its log
+  // Asks the leader to end those of these leases that belong to overdue keys. It responds with its log
   // time when it has applied that. A member sends it without leases before its first read in a term.
   { request: message("endOverdue", { leaseIds: list(protocolLimits.leaseBatchMax, ID) }), answer: NUMBER, tag: 23 },
 ] as const;

@@ -1,8 +1,10 @@
-/** A protocol of requests and answers is a list of definitions. Its types and its lookup tables follow from the list. */
+/**
+ * A protocol of requests and responses is a list of definitions. Its types and its lookup tables follow from the list.
+ */
 import { assert } from "@aspenjs/runtime/internal";
 import type { AnyField, Field, Message, ValueOf } from "./field.ts";
 
-/** One kind of request with its answer. */
+/** One kind of request with its response. */
 export interface Exchange<Request extends { readonly kind: string }, Answer, Tag extends number = number> {
   readonly request: Message<Request>;
   readonly answer: Field<Answer>;

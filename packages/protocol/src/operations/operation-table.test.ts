@@ -11,7 +11,7 @@ test.each(["count", "", "constructor", "__proto__"])("the kind %j has no definit
   expect(() => operationOf(kind as RequestKind)).toThrow(AssertionFailure);
 });
 
-test("a table refuses a kind or a tag that is taken, and a gap", () => {
+test("a table rejects a kind or a tag that is taken, and a gap", () => {
   const other = { ...FIRST, request: message("other") };
   expect(exchangeTable([{ ...other, tag: 1 } as const, FIRST]).kinds).toEqual(["count", "other"]);
   expect(() => exchangeTable([FIRST, { ...FIRST, tag: 1 } as const])).toThrow("one definition");

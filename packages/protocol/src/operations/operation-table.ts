@@ -43,9 +43,9 @@ export type RequestKind = keyof RequestByKind;
 export type RequestKindOf<Group extends OperationGroup> = (typeof GROUPS)[Group][number]["request"]["kind"];
 /** A request of any kind. */
 export type ClientRequest = RequestByKind[RequestKind];
-/** The answer to a request of this kind. */
+/** The response to a request of this kind. */
 export type AnswerOfKind<Kind extends RequestKind> = AnswersByKind<Operations>[Kind];
-/** The answer to this request. */
+/** The response to this request. */
 export type AnswerOf<Request extends ClientRequest> = AnswerOfKind<Request["kind"]>;
 
 const TABLE = exchangeTable<Operations[number]>(Object.values(GROUPS).flat());

@@ -14,7 +14,7 @@ export type KeyScope =
   | "allKeys"
   /** Any ticket may send the request, and the handler leaves out what the ticket does not reach. */
   | "filteredByHandler"
-  /** The request and its answer describe the nodes, and no key. */
+  /** The request and its response describe the nodes, and no key. */
   | "noKeys";
 
 /** The access level and the keys that a ticket must have for a request or a stream. */
@@ -23,11 +23,11 @@ export interface Permission<Request> {
   readonly scope: (request: Request) => KeyScope;
 }
 
-/** Which node gets a request. Any node that is not the right one answers `not_leader`. */
+/** Which node gets a request. Any node that is not the right one responds with `not_leader`. */
 export interface Routing {
   /**
-   * What the answering node must be. With `member`, a node that was removed refuses the request. With `state`, a node
-   * that no longer applies the log refuses it too.
+   * What the responding node must be. With `member`, a node that was removed rejects the request. With `state`, a node
+   * that no longer applies the log rejects it too.
    */
   readonly needs: "nothing" | "member" | "state";
   /**
@@ -48,7 +48,7 @@ export const ROUTING = {
   /** For requests that need the replicated state, but are neither reads nor writes of keys. */
   state: { needs: "state", prefers: "leader", failsOverOn: [], countsAs: undefined },
   member: { needs: "member", prefers: "leader", failsOverOn: [], countsAs: undefined },
-  /** For requests that even a node that has failed or was removed answers. */
+  /** For requests that even a node that has failed or was removed responds. */
   anyNode: { needs: "nothing", prefers: "leader", failsOverOn: [], countsAs: undefined },
 } as const satisfies Record<string, Routing>;
 

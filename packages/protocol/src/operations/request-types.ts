@@ -1,5 +1,5 @@
 /**
- * Type aliases for some requests and answers. A new operation needs no alias: use `RequestByKind` and `AnswerOfKind`.
+ * Type aliases for some requests and responses. A new operation needs no alias: use `RequestByKind` and `AnswerOfKind`.
  */
 import type { AnswerOfKind, RequestByKind, RequestKindOf } from "./operation-table.ts";
 

@@ -86,7 +86,7 @@ const metrics: NodeMetrics = {
   logWriteLatency: { count: 0, p50Ms: 0, p99Ms: 0, maxMs: 0 },
 };
 
-/** An answer with its kind and its golden bytes. */
+/** A response with its kind and its golden bytes. */
 interface Golden<Kind extends RequestKind = RequestKind> {
   readonly name: string;
   readonly kind: Kind;
@@ -367,7 +367,7 @@ function expectRoundTrip<Kind extends RequestKind>(kind: Kind, answer: AnswerOfK
   expect(decodeClientAnswer(kind, encodeClientAnswer(kind, answer))).toStrictEqual(answer);
 }
 
-describe("client answers", () => {
+describe("client responses", () => {
   test.each(GOLDEN)("$name has its golden bytes", ({ kind, answer, bytes }) => {
     expect(toHex(encodeClientAnswer(kind, answer))).toBe(bytes);
     expect(decodeClientAnswer(kind, fromHex(bytes))).toStrictEqual(answer);
@@ -398,7 +398,7 @@ describe("client answers", () => {
     fc.assert(fc.property(nodeActivity, (answer) => expectRoundTrip("activity", answer)));
   });
 
-  test("the answer to hello is read as it was written", () => {
+  test("the response to hello is read as it was written", () => {
     const hello = fc.record(
       {
         clusterId: fc.option(fc.string({ unit: "grapheme", maxLength: 20 }), { nil: undefined }),
@@ -411,7 +411,7 @@ describe("client answers", () => {
     fc.assert(fc.property(hello, (answer) => expectRoundTrip("hello", answer)));
   });
 
-  test("an answer to another kind of request is refused", () => {
+  test("a response to another kind of request is rejected", () => {
     const bytes = encodeClientAnswer("issueTicket", "aspenclientq");
     expect(() => decodeClientAnswer("joinTicket", bytes)).toThrow("an answer to issueTicket, not to joinTicket");
   });
@@ -435,7 +435,7 @@ describe("client answers", () => {
     ["no columns", "query", [1, 22, 0, 9, 8, [], []]],
     ["too many rows", "query", [1, 22, 0, 9, 8, ["a"], Array.from({ length: limits.sqlRowsMax + 1 }, () => 1)]],
     ["a page of leases without isTruncated", "listLeases", [1, 21, 0, 9, 8, []]],
-  ])("%s is refused", (_name, kind, row) => {
+  ])("%s is rejected", (_name, kind, row) => {
     expect(() => decodeClientAnswer(kind, encodeRow(row))).toThrow(DecodeError);
   });
 
@@ -445,7 +445,7 @@ describe("client answers", () => {
     expect(written(2 ** 42)).toThrow("shorter than 71 years");
   });
 
-  test("PE2: the largest pages and results fit the cell bound of an answer", () => {
+  test("PE2: the largest pages and results fit the cell bound of a response", () => {
     const entriesOf = (count: number): KeyValueEntry[] => Array.from({ length: count }, () => bound);
     const entries = entriesOf(limits.scanLimitMax);
     expectRoundTrip("scan", { ...label, entries, count: entries.length, isTruncated: true, continuation: "01" });
@@ -459,7 +459,7 @@ describe("client answers", () => {
     });
   });
 
-  test("PE2: the largest page of leases and the most keys of a lease fit an answer", () => {
+  test("PE2: the largest page of leases and the most keys of a lease fit a response", () => {
     const furthest = Number.MAX_SAFE_INTEGER;
     const longest: LeaseStatus = { leaseId: furthest, ttlMs: limits.leaseTtlMsMax, remainingMs: furthest };
     const leases = Array.from({ length: limits.scanLimitMax }, () => longest);

@@ -1,7 +1,7 @@
 /**
- * Answers to clients over `/aspen/client/1`: rows `[version, kind, ...fields]`. The kind is that of the request, so that an
- * answer to another request is refused instead of misread. Errors are not answers: the transport carries an `AspenError`
- * with its code, `retryable` and details.
+ * Responses to clients over `/aspen/client/1`: rows `[version, kind, ...fields]`. The kind is that of the request, so
+ * that a response to another request is rejected instead of misread. Errors are not responses: the transport carries an
+ * `AspenError` with its code, `retryable` and details.
  */
 import type { ScanResult } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
@@ -14,7 +14,7 @@ import { decodeScanAnswer, encodeScanAnswer } from "./scan-answer.ts";
 const VERSION = 1;
 const SCAN_HEAD = [VERSION, operationOf("scan").tag];
 
-/** Encodes a node's answer. The bytes do not name the kind of request, so the decoder must know it. */
+/** Encodes a node's response. The bytes do not name the kind of request, so the decoder must know it. */
 export function encodeClientAnswer<Kind extends RequestKind>(kind: Kind, answer: AnswerOfKind<Kind>): Uint8Array {
   const operation = operationOf(kind);
   const bytes =
@@ -25,7 +25,7 @@ export function encodeClientAnswer<Kind extends RequestKind>(kind: Kind, answer:
   return bytes;
 }
 
-/** The answer to a request of this kind. @throws DecodeError on anything that `encodeClientAnswer` does not write */
+/** The response to a request of this kind. @throws DecodeError on anything that `encodeClientAnswer` does not write */
 export function decodeClientAnswer<Kind extends RequestKind>(
   kind: Kind,
   bytes: Uint8Array,

@@ -264,7 +264,7 @@ describe("client requests", () => {
     ["too many leases", [1, 21, 100, 0, limits.scanLimitMax + 1, 0]],
     ["an action of the log as a write", [1, 1, 100, null, [14]]],
     ["a ticket over its bound", [1, 0, 100, new Uint8Array(protocolLimits.ticketBytesMax + 1)]],
-  ])("PE1: %s is refused", (_name, row) => {
+  ])("PE1: %s is rejected", (_name, row) => {
     expect(() => decodeClientCall(encodeRow(row))).toThrow(DecodeError);
   });
 
@@ -274,7 +274,7 @@ describe("client requests", () => {
     expect(decodeClientCall(encodeClientCall(largest))).toStrictEqual(largest);
   });
 
-  test("PE2: a request over its bound is refused before it is read", () => {
+  test("PE2: a request over its bound is rejected before it is read", () => {
     expect(() => decodeClientCall(new Uint8Array(protocolLimits.clientRequestBytesMax + 1))).toThrow("exceeds");
   });
 

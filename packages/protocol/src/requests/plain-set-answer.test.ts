@@ -7,7 +7,7 @@ import { decodeClientAnswer, encodeClientAnswer } from "./client-answer.ts";
 const previous = { key: "k", value: new Uint8Array([1]), createRevision: 1, modRevision: 2, version: 2 };
 
 test.each([0, 23, 24, 246, 2 ** 33, Number.MAX_SAFE_INTEGER])(
-  "the answer to a set at revision %s has the bytes of its row, with and without the previous entry",
+  "the response to a set at revision %s has the bytes of its row, with and without the previous entry",
   (revision) => {
     const results: readonly CommandResult[] = [
       { kind: "written", result: { kind: "set", revision } },

@@ -1,4 +1,4 @@
-/** Answers to requests that read: the consistency of the read, where the node was in its log, and what it found. */
+/** Responses to requests that read: the consistency of the read, where the node was in its log, and what it found. */
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
 import {
   limits,
@@ -70,7 +70,7 @@ function scanCells(result: ScanResult): Row {
   return [...before, result.entries.map(keyValueEntryRow), ...after];
 }
 
-/** Returns the cells of a scan's answer that come before the list of entries, and those that come after it. */
+/** Returns the cells of a scan's response that come before the list of entries, and those that come after it. */
 export function scanCellsAround(result: ScanResult): readonly [Row, Row] {
   assert(result.entries.length <= limits.scanLimitMax, "a page fits its bound");
   return [labelCells(result), [result.count, result.isTruncated, result.continuation ?? null]];

@@ -128,8 +128,8 @@ export const READ_OPERATIONS = [
     routing: ROUTING.member,
     retry: "repeatable",
   }),
-  // Asks for the time by the voters' clocks, in milliseconds since 1970. The answer is `undefined` if the cluster does
-  // not trust those clocks.
+  // Asks for the time by the voters' clocks, in milliseconds since 1970. The response is `undefined` if the cluster
+  // does not trust those clocks.
   operation({
     request: message("getTime"),
     answer: optional(NUMBER),
@@ -139,7 +139,7 @@ export const READ_OPERATIONS = [
     routing: ROUTING.state,
     retry: "repeatable",
   }),
-  // Reads at least one key, and all at one revision. The answer has an entry for each key, in their order.
+  // Reads at least one key, and all at one revision. The response has an entry for each key, in their order.
   operation({
     request: message("getMulti", { keys: cell(keysCell, readKeys), consistency: CONSISTENCY }),
     answer: GET_MULTI_ANSWER,
@@ -165,7 +165,7 @@ export const READ_OPERATIONS = [
     routing: ROUTING.read,
     retry: "repeatable",
   }),
-  // The answer names at most `keysLimit` of the keys that are bound to the lease.
+  // The response names at most `keysLimit` of the keys that are bound to the lease.
   operation({
     request: message("getLease", {
       leaseId: cell(leaseIdCell, readLeaseId),

@@ -2,14 +2,14 @@ import { AspenError } from "@aspenjs/runtime";
 
 const NOT_A_MEMBER = { isMember: false } as const;
 
-/** The error with which a node refuses clients after it was removed from the cluster. */
+/** The error with which a node rejects clients after it was removed from the cluster. */
 export function removedNodeError(): AspenError {
   return new AspenError("unavailable", "this node was removed from the cluster", {
     details: { outcome: "not_applied", ...NOT_A_MEMBER },
   });
 }
 
-/** The error with which a leader refuses the report of a node that is not a member of its cluster. */
+/** The error with which a leader rejects the report of a node that is not a member of its cluster. */
 export function notMemberError(): AspenError {
   return new AspenError("forbidden", "only members are in the node registry", { details: NOT_A_MEMBER });
 }

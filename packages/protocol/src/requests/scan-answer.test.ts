@@ -47,7 +47,7 @@ test.each([
   expect(read()).toBeUndefined();
 });
 
-test("each value has an ArrayBuffer of its own, so a program that keeps it retains no page", () => {
+test("each value has an ArrayBuffer of its own, so an application that keeps it retains no page", () => {
   const { entries } = decodeScanAnswer([1, 5], encodeScanAnswer([1, 5], pageOf([ENTRY, ENTRY])));
   expect(entries.map(({ value }) => value.buffer.byteLength)).toEqual([1, 1]);
 });
@@ -61,7 +61,7 @@ test.each([
   expect(() => encodeScanAnswer([1, 5], pageOf([{ ...ENTRY, ...change }]))).toThrow(AssertionFailure);
 });
 
-test.each([true, false])("the values of a getMulti are views of the answer only on request (%s)", (sharesBytes) => {
+test.each([true, false])("the values of a getMulti are views of the response only on request (%s)", (sharesBytes) => {
   const bytes = encodeClientAnswer("getMulti", pageOf([ENTRY]));
   const [entry] = decodeClientAnswer("getMulti", bytes, sharesBytes).entries;
   expect([entry, entry.value.buffer === bytes.buffer]).toEqual([ENTRY, sharesBytes]);

@@ -1,6 +1,6 @@
 /**
- * A fast path that writes and reads the answer to a scan without building an array for each entry. It produces the same
- * bytes as `SCAN_ANSWER`.
+ * A fast path that writes and reads the response to a scan without building an array for each entry. It produces the
+ * same bytes as `SCAN_ANSWER`.
  */
 import { encodeRow, RowReader, type Row } from "@aspenjs/codec";
 import { CellParser } from "@aspenjs/codec/internal";
@@ -9,10 +9,12 @@ import { encodeEntryList, readEntryList } from "../fields/entry-list.ts";
 import { protocolLimits } from "../limits.ts";
 import { SCAN_ANSWER, scanCellsAround } from "./read-answer.ts";
 
-/** The cells of the answer: consistency, applied index and revision, the list of entries, and three cells after it. */
+/**
+ * The cells of the response: consistency, applied index and revision, the list of entries, and three cells after it.
+ */
 const ANSWER_CELLS = 7;
 
-/** @param head the cells before those of the answer */
+/** @param head the cells before those of the response */
 export function encodeScanAnswer(head: Row, result: ScanResult): Uint8Array {
   const [label, end] = scanCellsAround(result);
   // The row is encoded with an empty list in place of the entries, and cut just before that list. The header of a short
@@ -23,9 +25,9 @@ export function encodeScanAnswer(head: Row, result: ScanResult): Uint8Array {
 }
 
 /**
- * @param head the numbers before the cells of the answer
+ * @param head the numbers before the cells of the response
  * @param sharesBytes values are views of the given bytes, which must not change
- * @returns `undefined` unless the bytes are a valid answer to a scan. The general decoder then reports the error
+ * @returns `undefined` unless the bytes are a valid response to a scan. The general decoder then reports the error
  * @throws DecodeError
  */
 export function decodeScanAnswer(

@@ -1,4 +1,4 @@
-/** The answers to `checkStateDetails` and `checkBackups`: what a node's checks have found. See SPEC.md, section 2. */
+/** The responses to `checkStateDetails` and `checkBackups`: what a node's checks have found. See SPEC.md, section 2. */
 import type { Row, RowReader } from "@aspenjs/codec";
 import { limits, type BackupStatus, type NodeSpace, type StateDetails } from "@aspenjs/kv";
 import type { NodeId } from "@aspenjs/ports";

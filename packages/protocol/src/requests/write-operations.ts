@@ -58,8 +58,8 @@ const RESULT = nested(commandResultRow, readCommandResult);
 export const WRITE_BATCHES = "writeBatches";
 
 /**
- * The answer to one write of a batch. A number is the revision of a `set` that returns no entry. Otherwise the bytes are what
- * the node would have sent for that write alone: its answer, or its error as the transport encodes it.
+ * The response to one write of a batch. A number is the revision of a `set` that returns no entry. Otherwise the bytes
+ * are what the node would have sent for that write alone: its response, or its error as the transport encodes it.
  */
 export type BatchedAnswer = number | { readonly isError: boolean; readonly bytes: Uint8Array };
 
@@ -126,7 +126,7 @@ export const WRITE_OPERATIONS = [
   // alone.
   operation({
     request: message("writeBatch", { items: ENCODED }),
-    // The limit of a list counts cells, and the answer to one write has up to three cells.
+    // The limit of a list counts cells, and the response to one write has up to three cells.
     answer: list(3 * WRITE_BATCH_MAX, BATCHED_ANSWER),
     tag: 56,
     access: "write",

@@ -37,7 +37,7 @@ describe("ClusterSecret", () => {
     ["another alphabet", `${HEX.slice(1)}x!`],
     ["nothing", ""],
     ["a secret over its bound", "00".repeat(1_025)],
-  ])("refuses %s, and the error does not contain the text", (_name, text) => {
+  ])("rejects %s, and the error does not contain the text", (_name, text) => {
     let refusal: unknown;
     try {
       ClusterSecret.parse(text);

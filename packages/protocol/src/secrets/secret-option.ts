@@ -7,7 +7,7 @@ export const SECRET_ADVICE = 'Give all nodes the same secret; "openssl rand -hex
 /**
  * Turns the `secret` option into a cluster secret. Hex and base32 are decoded, as in `aspen-node`, and any other text
  * stands for its UTF-8 bytes. Bytes that contain text are treated as that text, so that a secret file gives the same
- * secret whether the program reads it as a string or as bytes.
+ * secret whether the application reads it as a string or as bytes.
  * @throws AspenError `invalid_request`
  */
 export function secretOf(given: string | Uint8Array): ClusterSecret {

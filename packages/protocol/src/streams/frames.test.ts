@@ -24,11 +24,11 @@ test("frames are read as they were written, wherever chunks end", () => {
   );
 });
 
-test("an empty frame is refused", () => {
+test("an empty frame is rejected", () => {
   expect(() => new FrameAssembly(40).push(new Uint8Array(4))).toThrow(DecodeError);
 });
 
-test("a frame beyond the bound is refused as soon as its length has arrived", () => {
+test("a frame beyond the bound is rejected as soon as its length has arrived", () => {
   const bytes = joinFrames([new Uint8Array(41)]);
   expect(() => new FrameAssembly(40).push(bytes.subarray(0, 4))).toThrow(DecodeError);
   const behind = joinFrames([new Uint8Array(40), new Uint8Array(41)]);

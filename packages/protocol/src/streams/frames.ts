@@ -62,7 +62,7 @@ export class FrameAssembly {
   #frameLength(bytes: Uint8Array): number | undefined {
     if (bytes.byteLength < LENGTH_BYTES) return undefined;
     const frameBytes = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getUint32(0);
-    // Empty frames are refused, because no message is empty and a chunk full of them would cost an object for every 4
+    // Empty frames are rejected, because no message is empty and a chunk full of them would cost an object for every 4
     // bytes.
     if (frameBytes === 0) throw new DecodeError("a frame is empty");
     if (frameBytes <= this.#frameBytesMax) return frameBytes;

@@ -17,7 +17,7 @@ describe("base32", () => {
     expect(decodeBase32(encoded)).toEqual(Uint8Array.from(Buffer.from(plain)));
   });
 
-  test("bytes have exactly one text, and any other text is refused", () => {
+  test("bytes have exactly one text, and any other text is rejected", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
         expect(decodeBase32(encodeBase32(bytes))).toEqual(bytes);
@@ -31,7 +31,7 @@ describe("base32", () => {
     );
   });
 
-  test.each(["MY", "m1", "my======", "mz", "m", "mzx", "m y", "mý"])("%j is refused", (text) => {
+  test.each(["MY", "m1", "my======", "mz", "m", "mzx", "m y", "mý"])("%j is rejected", (text) => {
     expect(decodeBase32(text)).toBeUndefined();
   });
 });

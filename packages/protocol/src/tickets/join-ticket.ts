@@ -36,7 +36,7 @@ export function encodeJoinTicket(ticket: JoinTicket): string {
   return ticketText(KIND, encodeRow([TICKET_VERSION, clusterId, addresses, secret.bytes(), checkOf(ticket)]));
 }
 
-/** Reads the text of a join ticket. Malformed text is refused with a reason, not thrown. */
+/** Reads the text of a join ticket. Malformed text is rejected with a reason, not thrown. */
 export function decodeJoinTicket(text: string): TicketOutcome<JoinTicket> {
   const outcome = ticketBytes(KIND, text);
   if (outcome.kind === "refused") return outcome;

@@ -1,6 +1,6 @@
 /**
- * The list of revoked tickets: one value in the replicated state. Every node refuses the tickets in the list that it has
- * applied.
+ * The list of revoked tickets: one value in the replicated state. Every node rejects the tickets in the list that it
+ * has applied.
  */
 import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";

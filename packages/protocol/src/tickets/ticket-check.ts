@@ -1,6 +1,6 @@
 /**
  * Verifies the ticket that a client presents. The signature covers every field (PT1), and is checked before any field
- * is used (PT2). A ticket of another cluster, or one that has expired or was revoked, is refused (PT3).
+ * is used (PT2). A ticket of another cluster, or one that has expired or was revoked, is rejected (PT3).
  */
 import { equalSecrets, type KeyObject } from "@aspenjs/runtime/internal/crypto";
 import { readSignedTicket, ticketSignature, type ClientTicket } from "./client-ticket.ts";
@@ -11,7 +11,7 @@ export interface TicketCheck {
   readonly ticketKey: KeyObject;
   /** Wall-clock milliseconds since 1970. */
   readonly nowMs: number;
-  /** When given, tickets of other clusters are refused. */
+  /** When given, tickets of other clusters are rejected. */
   readonly clusterId?: string;
   readonly isRevoked?: (ticketId: string) => boolean;
 }

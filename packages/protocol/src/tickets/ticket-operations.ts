@@ -38,7 +38,7 @@ export const TICKET_OPERATIONS = [
     ...ADMINISTRATION,
     scope: () => "allKeys",
   }),
-  // The answer is the number of revoked tickets that have not expired.
+  // The response is the number of revoked tickets that have not expired.
   operation({
     request: message("revokeTicket", {
       ticketId: TICKET_ID,

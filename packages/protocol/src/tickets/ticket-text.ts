@@ -1,6 +1,6 @@
 /**
  * The text of a ticket: its kind, then the lower-case base32 of a row whose first cell is the version. Every ticket has
- * exactly one text, and a damaged one is refused with the reason.
+ * exactly one text, and a damaged one is rejected with the reason.
  */
 import { limits } from "@aspenjs/kv";
 import { AspenError, type ErrorCode } from "@aspenjs/runtime";
@@ -13,7 +13,7 @@ export const TICKET_KINDS = ["aspen", "aspenclient"] as const;
 /** How the text of a ticket starts: `aspen` for a join ticket, `aspenclient` for a client ticket. */
 export type TicketKind = (typeof TICKET_KINDS)[number];
 
-/** Why a ticket was refused. `ticketError` turns it into an error for users. */
+/** Why a ticket was rejected. `ticketError` turns it into an error for users. */
 export type TicketRefusal =
   | "unknownKind"
   | "tooLong"
@@ -27,7 +27,7 @@ export type TicketRefusal =
   | "expired"
   | "revoked";
 
-/** The content of a ticket, or why it was refused. */
+/** The content of a ticket, or why it was rejected. */
 export type TicketOutcome<Ticket> =
   | { readonly kind: "accepted"; readonly ticket: Ticket }
   | { readonly kind: "refused"; readonly reason: TicketRefusal };
@@ -63,7 +63,7 @@ export function ticketError(reason: TicketRefusal): AspenError {
 }
 
 /**
- * Whether a node refused a ticket because it belongs to another cluster. The ticket may still be valid for its own
+ * Whether a node rejected a ticket because it belongs to another cluster. The ticket may still be valid for its own
  * cluster.
  */
 export function isOfOtherCluster({ details }: AspenError): boolean {
@@ -83,7 +83,7 @@ export function ticketText(kind: TicketKind, bytes: Uint8Array): string {
   return text;
 }
 
-/** The binary form of a ticket, or why its text was refused. */
+/** The binary form of a ticket, or why its text was rejected. */
 export type TicketBytesOutcome =
   | { readonly kind: "bytes"; readonly bytes: Uint8Array }
   | { readonly kind: "refused"; readonly reason: TicketRefusal };
@@ -116,7 +116,7 @@ export function readTicket<Ticket>(
   }
 }
 
-/** Reads more addresses than a ticket may have, so that the caller can refuse them with a reason of their own. */
+/** Reads more addresses than a ticket may have, so that the caller can reject them with a reason of their own. */
 export function readTicketAddresses(row: RowReader): string[] {
   return row.list("addresses", protocolLimits.ticketBytesMax, (items) => items.text("address", limits.addressBytesMax));
 }

@@ -74,7 +74,7 @@ describe("client tickets", () => {
     );
   });
 
-  test("PT1: a ticket with one flipped bit is refused", () => {
+  test("PT1: a ticket with one flipped bit is rejected", () => {
     for (let bit = 0; bit < bytes.byteLength * 8; bit += 1) {
       const outcome = verifyClientTicket(flippedBit(bytes, bit), { ticketKey, nowMs: NOW_MS });
       expect(outcome.kind, `bit ${bit}`).toBe("refused");
@@ -88,7 +88,7 @@ describe("client tickets", () => {
     );
   });
 
-  test("random bytes and text are refused with a reason", () => {
+  test("random bytes and text are rejected with a reason", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 120 }), (anything) => {
         expect(verifyClientTicket(anything, { ticketKey, nowMs: NOW_MS }).kind).toBe("refused");
@@ -132,7 +132,7 @@ describe("client tickets", () => {
     ["otherCluster", { ticketKey, nowMs: NOW_MS, clusterId: "c2" }],
     ["expired", { ticketKey, nowMs: NOW_MS + 60_000 }],
     ["revoked", { ticketKey, nowMs: NOW_MS, isRevoked: (id: string) => id === ticket.id }],
-  ])("PT3: a verified ticket is refused as %s", (reason, check) => {
+  ])("PT3: a verified ticket is rejected as %s", (reason, check) => {
     expect(verifyClientTicket(bytes, check)).toEqual({ kind: "refused", reason });
   });
 
@@ -152,7 +152,7 @@ describe("client tickets", () => {
     expect(verifyClientTicket(lasting, { ticketKey, nowMs: Number.MAX_SAFE_INTEGER }).kind).toBe("accepted");
   });
 
-  test("deep nesting is refused, and quickly", () => {
+  test("deep nesting is rejected, and quickly", () => {
     const nested = new Uint8Array(protocolLimits.ticketBytesMax).fill(0x81);
     expect(verifyClientTicket(nested, { ticketKey, nowMs: NOW_MS })).toEqual({ kind: "refused", reason: "malformed" });
   });
@@ -195,7 +195,7 @@ describe("join tickets", () => {
     if (outcome.kind === "accepted") expect(outcome.ticket.secret.format()).toBe(secret.format());
   });
 
-  test("a join ticket with one flipped bit is refused", () => {
+  test("a join ticket with one flipped bit is rejected", () => {
     const whole = decodeBase32(joinText.slice("aspen".length)) ?? new Uint8Array();
     for (let bit = 0; bit < whole.byteLength * 8; bit += 1) {
       expect(decodeJoinTicket(`aspen${encodeBase32(flippedBit(whole, bit))}`).kind, `bit ${bit}`).toBe("refused");

@@ -8,7 +8,7 @@ import { decodeBase32, encodeBase32 } from "../../src/text/base32.ts";
 const KIND = "aspen";
 const CHECK_BYTES = 16;
 
-/** Computes the check of the mutated fields again: otherwise it would refuse most mutations. */
+/** Computes the check of the mutated fields again: otherwise it would reject most mutations. */
 function withNewCheck(input: Uint8Array): Uint8Array {
   try {
     const bytes = decodeBase32(textOf(input).slice(KIND.length)) ?? new Uint8Array();

@@ -20,7 +20,7 @@ function bytesOfTicket(ticket: ClientTicket): Uint8Array {
   return outcome.bytes;
 }
 
-/** Signs the mutated fields again: otherwise the signature check would refuse most mutations. */
+/** Signs the mutated fields again: otherwise the signature check would reject most mutations. */
 function signedAgain(bytes: Uint8Array): Uint8Array {
   try {
     const row = decodeRow(bytes, bytes.byteLength);

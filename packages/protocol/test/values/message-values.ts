@@ -1,4 +1,4 @@
-/** Random requests, answers and messages between nodes, within the bounds of the wire. */
+/** Random requests, responses and messages between nodes, within the bounds of the wire. */
 import {
   BLOB_STATES,
   CLOCK_STANDINGS,

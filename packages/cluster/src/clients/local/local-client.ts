@@ -17,7 +17,7 @@ export interface LocalClientDeps {
   readonly directory: PeerDirectory;
   readonly issuer: TicketIssuer;
   /** Rejects with the error of a stream, extended by what the node knows about its cause. */
-  readonly refuse: (error: unknown) => Promise<never>;
+  readonly reject: (error: unknown) => Promise<never>;
   /** Drops what the node keeps for a connection that has ended. */
   readonly forget: (callerId: PeerId) => void;
   readonly clock: Clock;
@@ -27,7 +27,7 @@ export interface LocalClientDeps {
 
 export type LocalClientOptions = Pick<ConnectClientOptions, "deadlineMs" | "failure" | "writeFile">;
 
-/** The client of the program that runs this node. It is created when the program first asks for its store. */
+/** The client of the application that runs this node. It is created when the application first asks for its store. */
 export class LocalClient {
   readonly borrowed: BorrowedConnections;
   readonly #deps: LocalClientDeps;
@@ -43,7 +43,7 @@ export class LocalClient {
 
   /**
    * The key-value store of this client.
-   * @throws AspenError `shutting_down` if the program first asks for it after the node has stopped
+   * @throws AspenError `shutting_down` if the application first asks for it after the node has stopped
    */
   get store(): LargeValueStore {
     return this.#open().store;
@@ -64,7 +64,7 @@ export class LocalClient {
     const { onStream } = given;
     const serve = async (stream: TransportStream) => onStream?.(stream);
     const handlers: ProtocolHandlers = onStream
-      ? { ...given, onStream: (stream) => serve(stream).catch(this.#deps.refuse) }
+      ? { ...given, onStream: (stream) => serve(stream).catch(this.#deps.reject) }
       : given;
     this.#deps.transport.handle(protocol, handlers);
     this.#handlers.set(protocol, handlers);

@@ -10,7 +10,9 @@ interface BackupHandlerDeps extends Needs<"identity" | "backups" | "keyring" | "
   readonly replacement: { readonly isReplaced: boolean };
 }
 
-/** Creates the handlers for `aspen cluster backup DESTINATION`. Only the leader answers, because its settings count. */
+/**
+ * Creates the handlers for `aspen cluster backup DESTINATION`. Only the leader responds, because its settings count.
+ */
 export function backupHandlers(deps: BackupHandlerDeps): Pick<Handlers, "describeBackups" | "requestBackup"> {
   const { identity, backups, keyring, raft, state, requests, replacement } = deps;
   const assertLeader = (): void => {

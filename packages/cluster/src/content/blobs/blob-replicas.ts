@@ -203,7 +203,7 @@ export class BlobReplicas {
   }
 
   /**
-   * Refuses a blob that would use up the space reserved for the log and the state, without which the node would stop.
+   * Rejects a blob that would use up the space reserved for the log and the state, without which the node would stop.
    * @throws AspenError `disk_full`
    */
   async assertRoom(byteLength: number): Promise<void> {

@@ -30,7 +30,7 @@ interface Uses {
 /** After a member has been away for this long, other members take over storing its blobs. */
 const LOST_MS = 600_000;
 
-/** Adds large values to a node. Without a blob store, the node refuses all requests about them. */
+/** Adds large values to a node. Without a blob store, the node rejects all requests about them. */
 export function blobsFeature(node: BlobNeeds, uses: Uses) {
   const largeValues = createLargeValues(node, uses);
   largeValues?.serve(uses.clients.local, uses.clients.access);

@@ -34,7 +34,7 @@ test("KQ1: a member counts as lacking large values only if it does not know the 
   expect(await Promise.all(outcomes)).toEqual(["unavailable", "unavailable", "unavailable", "value_too_large"]);
 });
 
-test("a member that refused the question when it had just started is asked again", async () => {
+test("a member that rejected the question when it had just started is asked again", async () => {
   let questions = 0;
   const gate = gateBeside(async () => {
     questions += 1;

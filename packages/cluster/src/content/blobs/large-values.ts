@@ -208,7 +208,7 @@ export class LargeValues implements MemberValues {
   /** Runs a write that puts references to these blobs into the state. @throws AspenError */
   write<Result>(blobs: readonly ValueBlob[], ticket: BlobClientTicket, write: () => Promise<Result>): Promise<Result> {
     const { leader, nodeId } = this.#deps;
-    // Refuse early on a follower, which would replicate the blobs and then be unable to propose the write.
+    // Reject early on a follower, which would replicate the blobs and then be unable to propose the write.
     if (leader() !== nodeId) return Promise.reject(notLeaderError(leader()));
     return this.#gate.write(blobs, ticket, write);
   }

@@ -40,7 +40,7 @@ export class LoneValues {
     return this.blobs.flatMap(({ hash }) => this.#deps.references.keysOf(hash));
   }
 
-  /** Asks these peers which of the values they have. A peer that does not answer confirms nothing. */
+  /** Asks these peers which of the values they have. A peer that does not respond confirms nothing. */
   async ask(peerIds: readonly PeerId[]): Promise<void> {
     const { references, store, exchange } = this.#deps;
     if (!references.isScanned) await references.scan();

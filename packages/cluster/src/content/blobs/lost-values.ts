@@ -2,7 +2,8 @@
  * Tells content that is lost from content that is out of reach for now.
  *
  * Invariant
- * KLV1  A large value is called lost only if a key names it in the current state, and every member has answered that it
+ * KLV1  A large value is called lost only if a key names it in the current state, and every member has responded that
+ *       it
  *      lacks the content. While a member is away, the failure stays one that may be retried.
  */
 import type { BlobExchange, BlobStore } from "@aspenjs/blobs";
@@ -98,7 +99,7 @@ export class LostValues {
     return [...this.#lost].flatMap(([owner, parts]) => (parts.includes(hash) ? [owner] : []));
   }
 
-  /** The parts of a value that no answering member has, and the members that did not answer. */
+  /** The parts of a value that no responding member has, and the members that did not respond. */
   async #search({ hash, format }: ValueBlob): Promise<{ parts: readonly string[]; away: readonly NodeId[] }> {
     const { store, exchange, directory, nodeId } = this.#deps;
     const isHere = (part: string): boolean => store.status(part).kind === "complete";

@@ -84,7 +84,7 @@ export class ValueService {
   }
 
   async #serve(stream: TransportStream): Promise<void> {
-    const request = decodeOrRefuse(stream.header);
+    const request = decodeOrReject(stream.header);
     const ticket = this.#deps.access.authorizeStream(BLOB_STREAMS[request.kind], stream.peerId, request);
     const { peerId } = stream;
     const counts = this.#streamsOfPeers[request.kind];
@@ -254,7 +254,7 @@ function repairingError(hash: string): AspenError {
   return new AspenError("unavailable", `the copy of blob ${hash} on this node is damaged, and is being repaired`);
 }
 
-function decodeOrRefuse(header: Uint8Array): BlobStreamRequest {
+function decodeOrReject(header: Uint8Array): BlobStreamRequest {
   return mustDecode(
     decodeBlobStreamRequest,
     header,

@@ -1,6 +1,9 @@
 import { AspenError } from "@aspenjs/runtime";
 
-/** Lets a node that stops end the writes of clients to documents, so that its last backup has all that it has answered. */
+/**
+ * Lets a node that stops end the writes of clients to documents, so that its last backup has all that it has
+ * acknowledged.
+ */
 export class ClientWrites {
   readonly #running = new Set<Promise<void>>();
   #isClosed = false;
@@ -15,7 +18,7 @@ export class ClientWrites {
     await running.finally(() => this.#running.delete(running));
   }
 
-  /** Refuses further writes, and resolves when the running ones have ended. */
+  /** Rejects further writes, and resolves when the running ones have ended. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await Promise.allSettled(this.#running);

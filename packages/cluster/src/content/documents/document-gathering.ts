@@ -3,7 +3,7 @@
  *
  * Invariants
  * DP2  Afterwards this node has everything that each member had at the call, if it can reach that member. The call
- *      fails if a member answers, but does not compare its documents.
+ *      fails if a member responds, but does not compare its documents.
  */
 import type { NodeRecord, Transport } from "@aspenjs/ports";
 import { AspenError, type Clock } from "@aspenjs/runtime";

@@ -25,7 +25,7 @@ import type { TransferredDocument as OpenDocument } from "./transfers/key-compar
 
 type NamedRequest = DocumentRequest & { readonly name: string };
 
-/** The most bytes in one page of an answer. The rest is left for the next page. */
+/** The most bytes in one page of a response. The rest is left for the next page. */
 const PAGE_BYTES_MAX = 1_048_576;
 /** The approximate size of the files of an empty document. */
 const NEW_DOCUMENT_BYTES = 32_768;
@@ -33,7 +33,7 @@ const NEWS_BOUNDS = { countMax: protocolLimits.documentChangesMax, byteLengthMax
 
 /**
  * Creates the handlers of requests about documents.
- * @param available `undefined` on a node that refuses these requests
+ * @param available `undefined` on a node that rejects these requests
  */
 export function documentHandlers(available: DocumentAccessDeps | undefined): Handlers<"documents"> {
   const deps = (): DocumentAccessDeps => {
@@ -46,10 +46,10 @@ export function documentHandlers(available: DocumentAccessDeps | undefined): Han
     return row;
   };
   const onReplica =
-    <Request extends NamedRequest, Answer>(
-      work: (open: OpenDocument, request: Request, context: RequestContext) => Answer | Promise<Answer>,
+    <Request extends NamedRequest, Result>(
+      work: (open: OpenDocument, request: Request, context: RequestContext) => Result | Promise<Result>,
     ) =>
-    async (request: Request, context: RequestContext): Promise<Answer> => {
+    async (request: Request, context: RequestContext): Promise<Result> => {
       const row = await find(request, context);
       return deps().documents.use(row, (document) => work({ row, document }, request, context));
     };

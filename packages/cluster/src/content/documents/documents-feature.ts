@@ -11,7 +11,7 @@ type DocumentNeeds = Needs<"documentFiles" | "blobStore" | "space" | "discovery"
   Needs<"raft" | "state" | "transport" | "directory" | "peers" | "unauthenticated" | "clock" | "random" | "logger"> &
   Needs<"clientState" | "fence" | "identity">;
 
-/** Adds documents to a node. Without `documentFiles`, the node refuses all requests about them. */
+/** Adds documents to a node. Without `documentFiles`, the node rejects all requests about them. */
 export function documentsFeature(node: DocumentNeeds, { largeValues }: { largeValues: LargeValues | undefined }) {
   const documents =
     node.documentFiles &&

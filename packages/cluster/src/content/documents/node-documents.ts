@@ -367,7 +367,7 @@ export class NodeDocuments implements MemberDocuments {
       mayAsk: (peerId, documentId) => this.peers.mayAsk(peerId, documentId),
       mayShare: (peerId, documentId) => directory.isNode(peerId) || this.endOf(documentId) === undefined,
       isTracked: (peerId) => directory.isMember(peerId),
-      withDocument: (peerId, { document, proof }, answer) => this.#answer(peerId, document, proof, answer),
+      withDocument: (peerId, { document, proof }, respond) => this.#respond(peerId, document, proof, respond),
       onReader: (peerId, documentId, reader) => {
         const document = find(documentId);
         // Compare with the members when a new outside reader appears, because members pass on its presence (awareness)
@@ -377,11 +377,11 @@ export class NodeDocuments implements MemberDocuments {
     });
   }
 
-  async #answer(
+  async #respond(
     peerId: PeerId,
     documentId: string,
     proof: PeerProof,
-    answer: () => Promise<Uint8Array>,
+    respond: () => Promise<Uint8Array>,
   ): Promise<Uint8Array> {
     const { catalog, replicas } = this;
     const { directory, transport, clock } = this.#deps;
@@ -407,7 +407,7 @@ export class NodeDocuments implements MemberDocuments {
       );
     }
     if (isEnding) throw new AspenError("forbidden", "the document has revoked this author");
-    return replicas.use(row, answer);
+    return replicas.use(row, respond);
   }
 
   #isUnusable({ documentId }: CatalogedDocument): boolean {

@@ -99,7 +99,7 @@ async function joinManyClients() {
   return { leader, client, transport, request: vi.spyOn(transport, "request") };
 }
 
-test("CC5: one of many clients sends no request again that the leader takes two seconds to answer", async () => {
+test("CC5: one of many clients sends no request again that the leader takes two seconds to respond to", async () => {
   const { leader, client, transport, request } = await joinManyClients();
   cluster.network.partition(transport.localPeerId, peerOf(leader), STALL);
   const written = client.store.write(SET);
@@ -109,7 +109,7 @@ test("CC5: one of many clients sends no request again that the leader takes two 
   expect(request).toHaveBeenCalledTimes(1);
 });
 
-test("CC5: after a lost connection, one of many clients waits for the answer with all the time that is left", async () => {
+test("CC5: after a lost connection, one of many clients waits for the response with all the time that is left", async () => {
   const { client, request } = await joinManyClients();
   request.mockRejectedValueOnce(new AspenError("unavailable", "the connection was lost"));
   await client.store.write(SET, { deadlineMs: 7_000 });

@@ -11,7 +11,7 @@ export const SESSION_NUMBERS = "sessionNumbers";
 /** The feature of documents, which members replicate among themselves; see `content/documents/sync`. */
 export const DOCUMENTS = "documents";
 
-/** The node answers `fetchContent`; see `membership/changes/member-content.ts`. */
+/** The node responds with `fetchContent`; see `membership/changes/member-content.ts`. */
 export const FETCHES_CONTENT = "fetchesContent";
 
 /**

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import type { AdmissionService } from "../../membership/admission/admission-service.ts";
 import { PeerClient } from "./peer-client.ts";
 
-test("an answer that cannot be read is an error with a code, which callers expect", async () => {
+test("a response that cannot be read is an error with a code, which callers expect", async () => {
   const transport = { request: () => Promise.resolve(Uint8Array.of(0xff)) } as unknown as Transport;
   const peers = new PeerClient({
     transport,
@@ -22,7 +22,7 @@ test.each([
   ["/ip4/10.0.0.1/tcp/1/p2p/relay/p2p-circuit/p2p/peer", 1_000, undefined],
   ["/ip4/10.0.0.1/tcp/1/p2p/relay/p2p-circuit/p2p/peer", 9_000, "unavailable"],
   ["/ip4/10.0.0.2/tcp/1/p2p/peer", 1, "unavailable"],
-])("a node at %s that answers after %i ms gives the error %s", async (address, delayMs, code) => {
+])("a node at %s that responds after %i ms gives the error %s", async (address, delayMs, code) => {
   const clock = createVirtualClock();
   const upMs = clock.nowMs() + delayMs;
   const connect = async () => (clock.nowMs() < upMs ? Promise.reject(new Error("refused")) : "peer");

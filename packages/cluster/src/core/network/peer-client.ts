@@ -38,7 +38,7 @@ export interface PeerClientDeps {
 }
 
 /**
- * Calls other nodes over `/aspen/cluster/1`, which `servePeers` answers. Before the first call both nodes prove the
+ * Calls other nodes over `/aspen/cluster/1`, which `servePeers` serves. Before the first call both nodes prove the
  * cluster secret to each other.
  */
 export class PeerClient {
@@ -49,8 +49,8 @@ export class PeerClient {
   }
 
   /**
-   * Checks that the node answers at its address, and is the one that its record names.
-   * @throws AspenError `unavailable`, `invalid_request`: another node answers; `forbidden`: it has another cluster
+   * Checks that the node responds at its address, and is the one that its record names.
+   * @throws AspenError `unavailable`, `invalid_request`: another node responds; `forbidden`: it has another cluster
    * secret
    */
   async identify(record: NodeRecord): Promise<void> {
@@ -67,22 +67,24 @@ export class PeerClient {
   /**
    * Asks a node to become a member. It agrees to one initial membership only.
    * @param isPermanentLearner whether the cluster has recorded that the node must never vote
-   * @throws AspenError as `identify`, and what the node refuses with
+   * @throws AspenError as `identify`, and the error with which the node rejects the request
    */
   async prepareMember(record: NodeRecord, membership: Membership, isPermanentLearner = false): Promise<void> {
     await this.identify(record);
     const { clusterId } = this.#deps;
     const mark = isPermanentLearner && { isPermanentLearner };
-    const answer = await this.request(record.peerId, { kind: "prepareInit", clusterId, membership, ...mark });
-    if (answer.kind === "refused") throw new AspenError(answer.code, `node ${record.nodeId}: ${answer.reason}`);
+    const response = await this.request(record.peerId, { kind: "prepareInit", clusterId, membership, ...mark });
+    if (response.kind === "refused") throw new AspenError(response.code, `node ${record.nodeId}: ${response.reason}`);
   }
 
   /** Asks a discovered peer which node it is. @throws AspenError */
   async describe({ peerId, addresses }: PeerAddress): Promise<NodeDescription> {
     const { transport, admission } = this.#deps;
     if (!transport.connectedPeers.includes(peerId)) {
-      const answering = await this.#dial(`peer ${peerId}`, { peerId, addresses });
-      if (answering !== peerId) throw new AspenError("not_found", `another peer answers at the addresses of ${peerId}`);
+      const responding = await this.#dial(`peer ${peerId}`, { peerId, addresses });
+      if (responding !== peerId) {
+        throw new AspenError("not_found", `another peer answers at the addresses of ${peerId}`);
+      }
     }
     await admission.admit(peerId);
     return this.request(peerId, { kind: "describe" });
@@ -102,7 +104,10 @@ export class PeerClient {
     return this.request(peerId, { kind: "listFeatures" }, limits.featuresMs);
   }
 
-  /** Resolves when the member has the blob and protects it. @throws AspenError what the member refuses with */
+  /**
+   * Resolves when the member has the blob and protects it. @throws AspenError the error with which the member rejects
+   * the request
+   */
   async keepBlob({ peerId }: NodeRecord, blob: ValueBlob, ticketId: string | undefined): Promise<void> {
     await this.request(peerId, { kind: "keepBlob", blob, ticketId }, limits.blobFetchMs);
   }
@@ -186,7 +191,7 @@ export class PeerClient {
 
   /**
    * Dials a node, and retries for a while if it is behind a relay. A node that has just started may not have reached
-   * its relay yet, which refuses dials to it until then.
+   * its relay yet, which rejects dials to it until then.
    */
   async #dialNode(record: NodeRecord): Promise<PeerId> {
     const { clock } = this.#deps;
@@ -228,15 +233,15 @@ export class PeerClient {
     const body = encodeClusterMessage(message);
     const exchange = this.#deps.admission.firstExchangeWith(peerId);
     const leftMs = exchange === undefined ? deadlineMs : await this.#timeLeftAfter(exchange, deadlineMs);
-    const answer = await this.#deps.transport.request(peerId, PROTOCOL_IDS.cluster, body, { deadlineMs: leftMs });
+    const response = await this.#deps.transport.request(peerId, PROTOCOL_IDS.cluster, body, { deadlineMs: leftMs });
     const reason = `the answer of peer ${peerId} cannot be read; it may run a newer release`;
     const decode = (bytes: Uint8Array) => decodeClusterMessageAnswer<Message["kind"]>(message.kind, bytes);
-    return mustDecode(decode, answer, "unavailable", reason);
+    return mustDecode(decode, response, "unavailable", reason);
   }
 
   /**
    * Waits for the running proof of the secret, and returns what is left of the deadline. A failed proof is ignored
-   * here: its own caller gets the error, and the peer then refuses the waiting message.
+   * here: its own caller gets the error, and the peer then rejects the waiting message.
    */
   async #timeLeftAfter(exchange: Promise<unknown>, deadlineMs: number): Promise<number> {
     const { clock } = this.#deps;

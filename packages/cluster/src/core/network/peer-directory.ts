@@ -69,7 +69,7 @@ export class PeerDirectory implements RaftPeers, PeerGate {
 
   /**
    * Records that the peer has proved the secret and claims this node id.
-   * @returns the reason if the claim is refused
+   * @returns the reason if the claim is rejected
    */
   admit(peerId: PeerId, nodeId: NodeId): string | undefined {
     const record = findNodeRecord(this.#membership, nodeId);

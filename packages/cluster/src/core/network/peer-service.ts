@@ -9,7 +9,7 @@ import {
 } from "@aspenjs/protocol/internal";
 
 type Kind = ClusterMessage["kind"];
-type OrVoid<Answer> = [Answer] extends [undefined] ? void : Answer;
+type OrVoid<Result> = [Result] extends [undefined] ? void : Result;
 type PeerHandler<Message extends ClusterMessage> = (
   message: Message,
   incoming: Pick<IncomingRequest, "peerId" | "signal">,
@@ -25,7 +25,7 @@ export function servePeers(transport: Pick<Transport, "handle">, handlers: PeerH
   transport.handle(PROTOCOL_IDS.cluster, {
     async onRequest(incoming) {
       const message = mustDecodeRequest("cluster", decodeClusterMessage, incoming.body);
-      // The cast is safe, because the type `PeerHandlers` matches each handler with the message and the answer of its
+      // The cast is safe, because the type `PeerHandlers` matches each handler with the message and the response of its
       // kind.
       const handler = handlers[message.kind] as PeerHandler<ClusterMessage>;
       return encodeClusterMessageAnswer(message.kind, await handler(message, incoming));

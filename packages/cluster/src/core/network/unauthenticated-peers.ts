@@ -10,7 +10,7 @@ export interface UnauthenticatedPeersDeps {
 
 /**
  * Connected peers that have neither proved the cluster secret nor shown a ticket. Their time and number are limited.
- * When there are too many, the one that has been connected longest is disconnected: if new peers were refused instead,
+ * When there are too many, the one that has been connected longest is disconnected: if new peers were rejected instead,
  * silent ones could keep all clients out.
  */
 export class UnauthenticatedPeers {

@@ -17,7 +17,7 @@ export class AddressProber {
   }
 
   /**
-   * Dials each address, and checks that this peer answers there.
+   * Dials each address, and checks that this peer responds there.
    * @returns the outcome for each address, in their order
    * @throws AspenError `resource_exhausted`
    */
@@ -35,8 +35,8 @@ export class AddressProber {
 
   async #probeOne(peerId: PeerId, address: string): Promise<PeerContact> {
     try {
-      const answering = await this.#transport.probe(address, { deadlineMs: limits.observationStepMs });
-      return answering === peerId ? "answering" : "unknown";
+      const responding = await this.#transport.probe(address, { deadlineMs: limits.observationStepMs });
+      return responding === peerId ? "answering" : "unknown";
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
       return contactOfFailure(error);

@@ -9,7 +9,7 @@ const ROUNDING_MS = 1e-3;
 interface Delays {
   readonly sentAtMs: number;
   readonly thereMs: number;
-  readonly answeringMs: number;
+  readonly respondingMs: number;
   readonly backMs: number;
 }
 
@@ -17,19 +17,19 @@ const delayMs = fc.double({ min: 0, max: 2_000, noNaN: true });
 const delays: fc.Arbitrary<Delays> = fc.record({
   sentAtMs: fc.integer({ min: 1.7e12, max: 1.8e12 }),
   thereMs: delayMs,
-  answeringMs: delayMs,
+  respondingMs: delayMs,
   backMs: delayMs,
 });
 const trueOffsetMs = fc.double({ min: -1e6, max: 1e6, noNaN: true });
 const exchanges = fc.array(delays, { minLength: 1, maxLength: 30 });
 
-function exchangeOf({ sentAtMs, thereMs, answeringMs, backMs }: Delays, offsetMs: number): ClockExchange {
+function exchangeOf({ sentAtMs, thereMs, respondingMs, backMs }: Delays, offsetMs: number): ClockExchange {
   const receivedAtMs = sentAtMs + thereMs + offsetMs;
   return {
     sentAtMs,
     receivedAtMs,
-    answeredAtMs: receivedAtMs + answeringMs,
-    returnedAtMs: sentAtMs + thereMs + answeringMs + backMs,
+    answeredAtMs: receivedAtMs + respondingMs,
+    returnedAtMs: sentAtMs + thereMs + respondingMs + backMs,
   };
 }
 
@@ -61,14 +61,14 @@ describe("the offset of a peer's clock", () => {
   });
 
   test("clocks beyond the bounds are noticed on a fast network, in both directions", () => {
-    const trips = Array.from({ length: 3 }, () => ({ sentAtMs: 1.7e12, thereMs: 5, answeringMs: 1, backMs: 15 }));
+    const trips = Array.from({ length: 3 }, () => ({ sentAtMs: 1.7e12, thereMs: 5, respondingMs: 1, backMs: 15 }));
     const standings = [99, 120, -120, 499, 520, -520].map((ms) => clockStanding(estimateOf(trips, ms), BOUNDS));
     expect(standings).toEqual(["steady", "drifting", "drifting", "drifting", "alarming", "alarming"]);
     expect(clockStanding(estimateOf(trips.slice(0, 2), 9_999), BOUNDS)).toBe("steady");
   });
 
   test("a clock that was set right is steady after some exchanges", () => {
-    const trip = { sentAtMs: 1.7e12, thereMs: 1, answeringMs: 0, backMs: 1 };
+    const trip = { sentAtMs: 1.7e12, thereMs: 1, respondingMs: 0, backMs: 1 };
     let estimate = estimateOf([trip, trip, trip], 900);
     for (let count = 0; count < 11; count += 1) estimate = withExchange(estimate, exchangeOf(trip, 0));
     expect(clockStanding(estimate, BOUNDS)).toBe("steady");

@@ -12,7 +12,7 @@ import type { ClockStanding } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 
 /**
- * The four timestamps of one request and its answer, in milliseconds since 1970. `sent` and `returned` are by this
+ * The four timestamps of one request and its response, in milliseconds since 1970. `sent` and `returned` are by this
  * node's wall clock, `received` and `answered` by the peer's.
  */
 export interface ClockExchange {

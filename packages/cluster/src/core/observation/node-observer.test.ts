@@ -79,7 +79,7 @@ async function observedAfter(ms: number): Promise<NodeObservation> {
 }
 
 describe("a node observes that", () => {
-  test("the others answer, their clocks agree with its own, and the disk has space", async () => {
+  test("the others respond, their clocks agree with its own, and the disk has space", async () => {
     cluster.network.setDelay({ kind: "fixed", ms: 20 });
     const { nodeId, diskAvailableBytes, peers } = await observedAfter(SOME_TIME_MS);
     expect([nodeId, diskAvailableBytes, peers.map((peer) => peer.nodeId)]).toEqual([1, 7, [2, 3]]);
@@ -103,7 +103,7 @@ describe("a node observes that", () => {
     expect(later.peers.map((peer) => peer.clock?.standing)).toEqual(["steady", "steady"]);
   });
 
-  test("a peer that hangs is silent although it is connected, and answers again later (KO2)", async () => {
+  test("a peer that hangs is silent although it is connected, and responds again later (KO2)", async () => {
     await clock.advance(SOME_TIME_MS);
     cluster.network.partition("peer-1", "peer-3", { how: "stall", direction: "both" });
     const contacts = async (ms: number) => (await observedAfter(ms)).peers.map(({ contact }) => contact);
@@ -122,7 +122,7 @@ describe("a node observes that", () => {
     expect(second).toMatchObject({ nodeId: 3, addresses: [{ address, contact: "answering" }] });
   });
 
-  test("a peer whose connection has just ended may not answer", async () => {
+  test("a peer whose connection has just ended may not respond", async () => {
     await clock.advance(SOME_TIME_MS);
     await clock.settle(cluster.network.crash("peer-2"));
     expect((await cluster.observer.observe()).peers.map(({ contact }) => contact)).toEqual(["unknown", "answering"]);

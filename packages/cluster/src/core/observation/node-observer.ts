@@ -1,5 +1,5 @@
 /**
- * Observes the other members: whether they answer, whether they can reach this node, and how far their wall clocks are
+ * Observes the other members: whether they respond, whether they can reach this node, and how far their wall clocks are
  * from its own; and the free disk space.
  *
  * Invariants
@@ -79,7 +79,7 @@ export class NodeObserver {
     return { nodeId, diskAvailableBytes: await diskAvailableBytes(), peers, reach: this.#reachability.describe() };
   }
 
-  /** Members that did not answer the last check. Their connections may still be open. */
+  /** Members that did not respond to the last check. Their connections may still be open. */
   get silentPeers(): readonly PeerId[] {
     return [...this.#peers.values()].flatMap(({ peerId, contact }) => (contact === "silent" ? peerId : []));
   }
@@ -114,7 +114,7 @@ export class NodeObserver {
   }
 
   /**
-   * Dials the addresses of a member until one answers. If none does, a refusal is reported in preference to silence.
+   * Dials the addresses of a member until one responds. If none does, a refusal is reported in preference to silence.
    */
   async #dial({ addresses }: NodeRecord): Promise<PeerContact> {
     let result: PeerContact = "unknown";
@@ -137,19 +137,19 @@ export class NodeObserver {
     const startMs = clock.nowMs();
     try {
       const body = encodeClusterMessage({ kind: "compareClocks" });
-      const answer = await transport.request(peerId, PROTOCOL_IDS.cluster, body, {
+      const response = await transport.request(peerId, PROTOCOL_IDS.cluster, body, {
         deadlineMs: limits.observationStepMs,
       });
       // Measured with the monotonic clock, in case this node's wall clock is set during the exchange.
       const returnedAtMs = sentAtMs + (clock.nowMs() - startMs);
-      const reading = decodeClusterMessageAnswer("compareClocks", answer);
+      const reading = decodeClusterMessageAnswer("compareClocks", response);
       this.#noteClock(peer, withExchange(peer.estimate, { sentAtMs, returnedAtMs, ...reading }));
       return "answering";
     } catch (error) {
       if (error instanceof DecodeError) return "answering";
       if (!(error instanceof AspenError)) throw error;
       if (error.code === "timeout") return "silent";
-      // An error from the peer still shows that it answers, as when it has not admitted this node yet. `unavailable`
+      // An error from the peer still shows that it responds, as when it has not admitted this node yet. `unavailable`
       // shows nothing new.
       return error.code === "unavailable" ? peer.contact : "answering";
     }

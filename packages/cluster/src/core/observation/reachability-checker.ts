@@ -50,12 +50,12 @@ export class ReachabilityChecker {
     try {
       const body = encodeClusterMessage({ kind: "tryAddresses", addresses });
       const deadlineMs = 2 * limits.observationStepMs;
-      const answer = await transport.request(asked.peerId, PROTOCOL_IDS.cluster, body, { deadlineMs });
-      const contacts = decodeClusterMessageAnswer("tryAddresses", answer);
+      const response = await transport.request(asked.peerId, PROTOCOL_IDS.cluster, body, { deadlineMs });
+      const contacts = decodeClusterMessageAnswer("tryAddresses", response);
       const checked = addresses.map((address, position) => ({ address, contact: contacts[position] ?? "unknown" }));
       this.#latest = { nodeId: asked.nodeId, addresses: checked, atMs: clock.nowMs() };
     } catch (error) {
-      // No answer, or one that cannot be read, says nothing about this node. The next check asks another member.
+      // No response, or one that cannot be read, says nothing about this node. The next check asks another member.
       if (!(error instanceof AspenError) && !(error instanceof DecodeError)) throw error;
     }
   }

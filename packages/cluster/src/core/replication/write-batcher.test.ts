@@ -80,7 +80,7 @@ test.each([
   expect(proposals.map(({ byteLength }) => byteLength / 1_024)).toEqual(entriesKib);
 });
 
-test("KWB2: each batch leaves without waiting for the answer to the one before", async () => {
+test("KWB2: each batch leaves without waiting for the response to the one before", async () => {
   const { proposals, batcher } = setUpWaiting();
   for (const count of [1, 2, 3]) {
     void batcher.proposeBatched(groupOf("a", BATCH_WEIGHT_MAX));

@@ -105,10 +105,10 @@ export class WriteBatcher {
     const groups = waiting.map(({ group }) => group);
     const isPipelined = groups.reduce((count, { writeCount }) => count + writeCount, 0) >= PIPELINED_WRITES;
     raft.propose({ byteLength, isPipelined, seal: () => encodeLogBatch(groups, logClock.nowMs()) }).then(
-      (result) => answer(waiting, result),
+      (result) => respond(waiting, result),
       (error: unknown) => {
         for (const { group, resolve } of waiting) {
-          if (isRefusedForDamage(error)) resolve(this.#proposeEach(group));
+          if (isRejectedForDamage(error)) resolve(this.#proposeEach(group));
           else resolve(Array.from({ length: group.writeCount }, () => failed(error)));
         }
       },
@@ -122,7 +122,7 @@ export class WriteBatcher {
   }
 }
 
-function answer(waiting: readonly WaitingGroup[], batch: CommandResult): void {
+function respond(waiting: readonly WaitingGroup[], batch: CommandResult): void {
   assert(batch.kind === "batch", "a batch has the results of its writes");
   const { results } = batch;
   let position = 0;
@@ -134,9 +134,9 @@ function answer(waiting: readonly WaitingGroup[], batch: CommandResult): void {
 }
 
 /**
- * Whether a single-node cluster has refused a whole batch because one write needs a damaged part of its state. The
+ * Whether a single-node cluster has rejected a whole batch because one write needs a damaged part of its state. The
  * writes are then proposed one by one, so that each gets the result that it would get alone (KWB3).
  */
-function isRefusedForDamage(error: unknown): boolean {
+function isRejectedForDamage(error: unknown): boolean {
   return AspenError.isCode(error, "corrupt") && error.details["outcome"] === "not_applied";
 }

@@ -1,8 +1,8 @@
 /**
- * Lets a feature refuse or delay the writes of clients, at the last step before they get their place in the log.
+ * Lets a feature reject or delay the writes of clients, at the last step before they get their place in the log.
  *
  * Invariant
- * KWF1  No write of a client enters the log after an entry that was proposed while the rule refused them. A new leader
+ * KWF1  No write of a client enters the log after an entry that was proposed while the rule rejected them. A new leader
  *       asks the rule only after it has applied the entries of earlier terms.
  */
 import type { CommandResult } from "@aspenjs/kv";
@@ -13,7 +13,7 @@ import type { Proposer } from "./trace-step.ts";
 
 export type FenceVerdict =
   | { readonly kind: "open" }
-  | { readonly kind: "refuse"; readonly error: AspenError }
+  | { readonly kind: "reject"; readonly error: AspenError }
   | { readonly kind: "wait"; readonly until: Promise<unknown> };
 
 type Command = Parameters<Proposer["propose"]>[0];
@@ -28,7 +28,7 @@ export class WriteFence implements Proposer {
     this.#gate = gate;
   }
 
-  /** Whether writes are refused or delayed, as far as this node knows. */
+  /** Whether writes are rejected or delayed, as far as this node knows. */
   get isClosed(): boolean {
     return this.#openTerm !== this.#gate.term && this.#rule().kind !== "open";
   }
@@ -42,17 +42,17 @@ export class WriteFence implements Proposer {
     this.#openTerm = undefined;
   }
 
-  /** For changes that do not pass through this fence. @throws AspenError if writes are refused */
-  assertNotRefusing(): void {
+  /** For changes that do not pass through this fence. @throws AspenError if writes are rejected */
+  assertNotRejecting(): void {
     const verdict = this.#rule();
-    if (verdict.kind === "refuse") throw verdict.error;
+    if (verdict.kind === "reject") throw verdict.error;
   }
 
-  /** As `assertNotRefusing`, after any delay. */
+  /** As `assertNotRejecting`, after any delay. */
   async admit(): Promise<void> {
     const verdict = this.#rule();
     if (verdict.kind === "wait") await verdict.until;
-    this.assertNotRefusing();
+    this.assertNotRejecting();
   }
 
   propose(command: Command): Promise<CommandResult> {
@@ -66,7 +66,7 @@ export class WriteFence implements Proposer {
 
   #ask(command: Command): Promise<CommandResult> {
     const verdict = this.#rule();
-    if (verdict.kind === "refuse") return Promise.reject(verdict.error);
+    if (verdict.kind === "reject") return Promise.reject(verdict.error);
     if (verdict.kind === "wait") return verdict.until.then(() => this.propose(command));
     this.#openTerm = this.#gate.term;
     return this.#gate.propose(command);

@@ -71,7 +71,7 @@ test("KWL1, KWL2: a mixed cluster names the members to upgrade, and turns the co
   expect((await store.getMulti({ keys: ["released", "k"] })).entries).toEqual([undefined, undefined]);
 });
 
-test("KWL2: a member that has never answered keeps the level down", async () => {
+test("KWL2: a member that has never responded keeps the level down", async () => {
   earlier.add(3);
   await cluster.form(1, 2, 3);
   await cluster.node(3).stop();

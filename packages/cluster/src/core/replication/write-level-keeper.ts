@@ -35,9 +35,9 @@ export interface WriteLevelKeeperDeps {
   readonly logger: Logger;
 }
 
-interface Answer {
+interface MemberFeatures {
   readonly member: NodeRecord;
-  /** The features of the member, or `undefined` if it has not answered. */
+  /** The features of the member, or `undefined` if it has not responded. */
   readonly features: readonly string[] | undefined;
 }
 
@@ -56,9 +56,9 @@ export class WriteLevelKeeper {
    * leader can ask it again.
    */
   #initialMembers = new Map<PeerId, readonly string[]>();
-  #asking: Promise<readonly Answer[]> | undefined;
+  #asking: Promise<readonly MemberFeatures[]> | undefined;
   #proposing: Promise<void> | undefined;
-  /** Whether a command was refused for its level since the last attempt to raise it (KWL5). */
+  /** Whether a command was rejected for its level since the last attempt to raise it (KWL5). */
   #isMoreWanted = false;
   /** The term in which this node has stopped trying to raise the level. */
   #idleTerm: LeaderTerm | undefined;
@@ -93,16 +93,16 @@ export class WriteLevelKeeper {
     if (raft.view.role !== "leader") throw notLeaderError(raft.view.leader);
     await state.freshen("linearizable");
     if (this.has(level)) return;
-    const answers = await this.#raise(true);
-    if (!this.has(level)) throw refusalOf(answers, level);
+    const responses = await this.#raise(true);
+    if (!this.has(level)) throw refusalOf(responses, level);
   }
 
   /**
-   * Refuses a command whose level the state lacks, and tries to raise the level for later ones (KWL5). It is for
+   * Rejects a command whose level the state lacks, and tries to raise the level for later ones (KWL5). It is for
    * commands that the client can do without, and that other writes must not wait for.
    * @throws AspenError `unsupported`, `not_leader`
    */
-  refuseAndRaise(level: number): never {
+  rejectAndRaise(level: number): never {
     const { role, leader } = this.#deps.raft.view;
     if (role !== "leader") throw notLeaderError(leader);
     if (this.has(ROLLBACK_LEVEL)) {
@@ -116,9 +116,9 @@ export class WriteLevelKeeper {
 
   /** Runs the bootstrap of a cluster, and raises the level before it returns. The members must be connected. */
   async bootstrap(members: readonly NodeRecord[], writeFirstEntry: () => Promise<void>): Promise<void> {
-    const answers = await Promise.all(members.map((member) => this.#ask(member)));
-    if (supportedLevel(answers, false) > 0) {
-      this.#initialMembers = new Map(answers.map(({ member, features = [] }) => [member.peerId, features]));
+    const responses = await Promise.all(members.map((member) => this.#ask(member)));
+    if (supportedLevel(responses, false) > 0) {
+      this.#initialMembers = new Map(responses.map(({ member, features = [] }) => [member.peerId, features]));
     }
     await writeFirstEntry();
     await this.#tryToRaise();
@@ -171,7 +171,7 @@ export class WriteLevelKeeper {
    * Asks all members, and raises the write level to the highest that all of them have just said they support (KWL2).
    * @throws AspenError as `RaftNode.propose`
    */
-  async #raise(isNeeded: boolean): Promise<readonly Answer[]> {
+  async #raise(isNeeded: boolean): Promise<readonly MemberFeatures[]> {
     const { raft } = this.#deps;
     const members = () => raft.view.membership.membership.nodes;
     // Writes that wait for the level share one round of questions.
@@ -179,13 +179,13 @@ export class WriteLevelKeeper {
       () => (this.#asking = undefined),
     );
     const asked = await this.#asking;
-    // Read the members again, because a node may have joined meanwhile. It counts as not having answered.
-    const answers = members().map(
-      (member) => asked.find((answer) => answer.member.peerId === member.peerId) ?? { member, features: undefined },
+    // Read the members again, because a node may have joined meanwhile. It counts as not having responded.
+    const responses = members().map(
+      (member) => asked.find((response) => response.member.peerId === member.peerId) ?? { member, features: undefined },
     );
-    const level = supportedLevel(answers, isNeeded);
+    const level = supportedLevel(responses, isNeeded);
     if (!this.has(level)) await (this.#proposing ??= this.#propose(level).finally(() => (this.#proposing = undefined)));
-    return answers;
+    return responses;
   }
 
   async #propose(level: number): Promise<void> {
@@ -196,7 +196,7 @@ export class WriteLevelKeeper {
     logger.log("info", "all members support a higher write level, and the cluster uses it", { writeLevel: level });
   }
 
-  async #ask(member: NodeRecord): Promise<Answer> {
+  async #ask(member: NodeRecord): Promise<MemberFeatures> {
     const { peers, localPeerId, features } = this.#deps;
     const known = member.peerId === localPeerId ? features : this.#initialMembers.get(member.peerId);
     try {
@@ -208,21 +208,21 @@ export class WriteLevelKeeper {
   }
 }
 
-function supportedLevel(answers: readonly Answer[], isNeeded: boolean): number {
+function supportedLevel(responses: readonly MemberFeatures[], isNeeded: boolean): number {
   // While a member has the first data format, the level rises only for a command that needs it (KWL4).
-  if (!isNeeded && answers.some(({ features }) => features?.includes(FIRST_DATA_FORMAT))) return 0;
-  return Math.min(WRITE_LEVEL_MAX, ...answers.map(({ features = [] }) => writeLevelOfFeatures(features)));
+  if (!isNeeded && responses.some(({ features }) => features?.includes(FIRST_DATA_FORMAT))) return 0;
+  return Math.min(WRITE_LEVEL_MAX, ...responses.map(({ features = [] }) => writeLevelOfFeatures(features)));
 }
 
 function needOf(level: number): string {
   return `this write needs release ${releaseOfCommandLevel(level)} or later on every member`;
 }
 
-function refusalOf(answers: readonly Answer[], level: number): AspenError {
-  const named = (members: readonly Answer[]): string =>
+function refusalOf(responses: readonly MemberFeatures[], level: number): AspenError {
+  const named = (members: readonly MemberFeatures[]): string =>
     `${members.length === 1 ? "node" : "nodes"} ${members.map(({ member }) => member.nodeId).join(", ")}`;
-  const silent = answers.filter(({ features }) => features === undefined);
-  const earlier = answers.filter(({ features }) => features !== undefined && writeLevelOfFeatures(features) < level);
+  const silent = responses.filter(({ features }) => features === undefined);
+  const earlier = responses.filter(({ features }) => features !== undefined && writeLevelOfFeatures(features) < level);
   const need = needOf(level);
   if (earlier.length === 0) {
     const message = `${need}, and the release of ${named(silent)} is not known yet. Start or remove what is down; a removal loses what only that node has`;

@@ -43,7 +43,7 @@ describe("a node's keyring", () => {
     expect(keyring.preferred.name).toBe(two);
   });
 
-  test("KS2: refuses a retired secret at once, and then removes it from the disk", async () => {
+  test("KS2: rejects a retired secret at once, and then removes it from the disk", async () => {
     const { keyring, store, decide, acceptedNames } = keyringWith(first);
     await decide({ phase: "shared", ...OPEN });
     await keyring.hold([second]);

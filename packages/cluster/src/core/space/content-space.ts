@@ -54,7 +54,7 @@ export class ContentSpace {
     this.#deps = deps;
   }
 
-  /** Sets the function that frees space before content is refused for good. */
+  /** Sets the function that frees space before content is rejected for good. */
   onLack(makeRoom: () => Promise<void>): void {
     this.#makeRoom = makeRoom;
   }
@@ -90,7 +90,7 @@ export class ContentSpace {
   }
 
   /**
-   * Charges the space for entries of a document, or refuses them.
+   * Charges the space for entries of a document, or rejects them.
    * @param mayUseReserve set for entries that a member has accepted already
    * @throws AspenError `resource_exhausted`
    */
@@ -123,7 +123,7 @@ export class ContentSpace {
   }
 
   /**
-   * The cost of a large value includes a margin, so that the write of its key is not refused for lack of space
+   * The cost of a large value includes a margin, so that the write of its key is not rejected for lack of space
    * afterwards.
    */
   #valueCost(byteLength: number): Cost {
@@ -139,7 +139,7 @@ export class ContentSpace {
     const { space, budget, mark } = reading;
     const roomBytes = Math.min(budget.spareBytes, space.roomBytes + budget.baseBytes * baseShare);
     if (ledger.debtSince(mark).diskBytes + byteLength <= roomBytes) return undefined;
-    const kind = byteLength > roomBytes && space.status !== "reclaiming" ? "refuse" : "retry";
+    const kind = byteLength > roomBytes && space.status !== "reclaiming" ? "reject" : "retry";
     return spaceRefusal(nodeId, space, { kind, limit: "reserve" });
   }
 

@@ -14,7 +14,7 @@ test.each([
   [stateOf(64 * MIB), 2 * MIB],
 ])("FS6: a full cluster with the state %j may grow by %i bytes", (state, bytesMax) => {
   const take = (bytes) => new Headroom(state, 0).take(upkeep(bytes), state, 0);
-  expect([take(bytesMax), take(bytesMax + 1)]).toEqual(["fits", "refuse"]);
+  expect([take(bytesMax), take(bytesMax + 1)]).toEqual(["fits", "reject"]);
 });
 
 test.each([
@@ -22,7 +22,7 @@ test.each([
     "growth within the slack",
     [
       [data(100, 100), "fits"],
-      [data(101, 100), "refuse"],
+      [data(101, 100), "reject"],
     ],
   ],
   [
@@ -77,15 +77,15 @@ test.each([
 ])("FS6: once a second, a measured growth of %i KiB replaces the estimates, and leaves %i KiB", (grownKib, leftKib) => {
   const headroom = new Headroom(stateOf(MIB), 5_000);
   const take = (bytes, nowMs) => headroom.take(upkeep(bytes), stateOf(MIB + grownKib * KIB), nowMs);
-  expect([take(256 * KIB, 5_000), take(1, 5_999), take(leftKib * KIB + 1, 6_000)]).toEqual(["fits", "retry", "refuse"]);
+  expect([take(256 * KIB, 5_000), take(1, 5_999), take(leftKib * KIB + 1, 6_000)]).toEqual(["fits", "retry", "reject"]);
   expect([take(leftKib * KIB, 6_000), take(1, 6_999), take(1, 7_000)]).toEqual(["fits", "retry", "fits"]);
 });
 
 test.each([
   [stateOf(512 * KIB), "fits"],
-  [stateOf(512 * KIB + 1), "refuse"],
+  [stateOf(512 * KIB + 1), "reject"],
   [stateOf(512 * KIB + 200, { historyBytes: 100 }), "fits"],
-  [stateOf(512 * KIB + 201, { historyBytes: 100 }), "refuse"],
+  [stateOf(512 * KIB + 201, { historyBytes: 100 }), "reject"],
   [stateOf(512 * KIB, { pendingBytes: 100 }), "fits"],
 ])("FS6: a measured growth of twice the limit overrules the estimates: %j", (state, verdict) => {
   expect(new Headroom(stateOf(0), 0).take(upkeep(1), state, 0)).toBe(verdict);

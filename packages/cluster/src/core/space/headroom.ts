@@ -38,14 +38,14 @@ export class Headroom {
   take({ upkeepBytes, dataBytes, slackBytes }: Growth, state: StateUsage | undefined, nowMs: number): Verdict["kind"] {
     const bytesMax = Math.min(HEADROOM_BYTES_MAX, Math.max(HEADROOM_BYTES_MIN, this.#startBytes / 16));
     const measuredBytes = Math.max(0, keyBytesOf(state) - this.#startBytes);
-    // The estimates can be too low, because concurrent writes may each count on deleting the same key. Refuse if the
+    // The estimates can be too low, because concurrent writes may each count on deleting the same key. Reject if the
     // measured growth is far beyond the limit.
     const isMisjudged = measuredBytes > 2 * bytesMax + (state?.historyBytes ?? 0) + (state?.pendingBytes ?? 0);
-    if (dataBytes > slackBytes || isMisjudged) return "refuse";
+    if (dataBytes > slackBytes || isMisjudged) return "reject";
     const kind = dataBytes === 0 ? "upkeep" : "data";
     const bytes = upkeepBytes + dataBytes;
     if (this.#takenBytes[kind] + bytes > bytesMax) {
-      if (measuredBytes + bytes > bytesMax) return "refuse";
+      if (measuredBytes + bytes > bytesMax) return "reject";
       if (nowMs < this.#correctedMs + SETTLING_MS) return "retry";
       this.#takenBytes[kind] = measuredBytes;
       this.#correctedMs = nowMs;

@@ -23,12 +23,12 @@ export interface MemberReading {
 /** This much room counts as plenty, and a report of it is trusted for this long. */
 const PLENTY_BYTES = 2 ** 30;
 const PLENTY_MS = 5_000;
-const ANSWER_MS = 3_000;
+const RESPONSE_MS = 3_000;
 /** A member that does not know the protocol is asked again after this time. */
-const REFUSED_MS = 30_000;
+const REJECTED_MS = 30_000;
 
 /**
- * Collects the other members' reports of their disk space. A member that is away or does not answer holds up no write,
+ * Collects the other members' reports of their disk space. A member that is away or does not respond holds up no write,
  * because it protects its disk itself when it returns.
  */
 export class MemberSpace {
@@ -67,13 +67,15 @@ export class MemberSpace {
     let pauseMs = 0;
     this.#askAgainAtMs.set(nodeId, Infinity);
     try {
-      const answer = await transport.request(peerId, PROTOCOL_IDS.space, new Uint8Array(0), { deadlineMs: ANSWER_MS });
-      const { space, appliedIndex } = decodeSpaceReport(answer);
+      const response = await transport.request(peerId, PROTOCOL_IDS.space, new Uint8Array(0), {
+        deadlineMs: RESPONSE_MS,
+      });
+      const { space, appliedIndex } = decodeSpaceReport(response);
       this.readings.set(nodeId, { space, mark: ledger.markOfMember(begun, appliedIndex) });
     } catch (error) {
       if (!(error instanceof AspenError || error instanceof DecodeError)) throw error;
       this.readings.delete(nodeId);
-      if (AspenError.isCode(error, "unsupported")) pauseMs = REFUSED_MS;
+      if (AspenError.isCode(error, "unsupported")) pauseMs = REJECTED_MS;
     } finally {
       this.#askAgainAtMs.set(nodeId, clock.nowMs() + pauseMs);
     }

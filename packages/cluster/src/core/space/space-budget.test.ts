@@ -52,7 +52,7 @@ test("scattered updates count with the pages that their flush writes, but not fo
 test("a node is full only after it has reclaimed space (FS2)", () => {
   const reclaiming = spaceOf(budget(41), undefined, false);
   expect(verdictOf(reclaiming, NOTHING, costOfWrite(MIB)).kind).toBe("retry");
-  expect(verdictOf(spaceOf(budget(41), reclaiming, true), NOTHING, costOfWrite(1)).kind).toBe("refuse");
+  expect(verdictOf(spaceOf(budget(41), reclaiming, true), NOTHING, costOfWrite(1)).kind).toBe("reject");
 });
 
 test("a full node resumes at twice the room at which it stopped (FS3)", () => {
@@ -75,7 +75,7 @@ test("accepted writes count until a measurement includes them (FS1)", () => {
   const space = spaceOf(budget(140), undefined, true);
   expect(verdictOf(space, costOfWrite(10 * MIB), costOfWrite(MIB)).kind).toBe("fits");
   expect(verdictOf(space, costOfWrite(14 * MIB), costOfWrite(MIB))).toEqual({ kind: "retry", limit: "reserve" });
-  expect(verdictOf(space, NOTHING, costOfFile(101 * MIB))).toEqual({ kind: "refuse", limit: "reserve" });
+  expect(verdictOf(space, NOTHING, costOfFile(101 * MIB))).toEqual({ kind: "reject", limit: "reserve" });
 });
 
 test("the quota does not count the history", () => {
@@ -87,7 +87,7 @@ test("the quota does not count the history", () => {
   });
 });
 
-test.each([{ reserveBytes: MIB }, { quotaBytes: 0 }, { quotaBytes: Number.NaN }])("%o is refused", (settings) => {
+test.each([{ reserveBytes: MIB }, { quotaBytes: 0 }, { quotaBytes: Number.NaN }])("%o is rejected", (settings) => {
   expect(spaceSettingsProblem(settings)).toMatch(/at least/);
 });
 

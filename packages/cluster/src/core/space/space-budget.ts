@@ -2,8 +2,8 @@
  * Decides how much more a node may store. All functions are pure.
  *
  * Invariants
- * FS1  A write that adds data is accepted only if it fits every member that answers, together with all writes that were
- *      accepted since that member measured its disk.
+ * FS1  A write that adds data is accepted only if it fits every member that responds, together with all writes that
+ *      were accepted since that member measured its disk.
  * FS2  A node is full only after it has shrunk its log and WAL. Until then, writes that do not fit are told to retry.
  * FS3  A full node takes writes again at twice the room at which it stopped, so that it does not flap.
  */
@@ -89,7 +89,7 @@ export interface Cost {
 
 export type Verdict =
   | { readonly kind: "fits" }
-  | { readonly kind: "retry" | "refuse"; readonly limit: NodeSpace["limit"] };
+  | { readonly kind: "retry" | "reject"; readonly limit: NodeSpace["limit"] };
 
 export function budgetOf(measurement: Measurement, settings: SpaceSettings): Budget {
   const { disk, state, blobBytes, documentUsedBytes = disk.documentBytes } = measurement;
@@ -176,10 +176,10 @@ export function spaceOf(budget: Budget, previous: NodeSpace | undefined, isSettl
  */
 export function verdictOf(space: NodeSpace, debt: Cost, cost: Cost): Verdict {
   const { status, roomBytes } = space;
-  if (status === "full") return { kind: "refuse", limit: space.limit };
+  if (status === "full") return { kind: "reject", limit: space.limit };
   const quotaRoom = quotaRoomOf(space);
-  if (status === "ok" && cost.diskBytes > roomBytes) return { kind: "refuse", limit: "reserve" };
-  if (status === "ok" && cost.dataBytes > quotaRoom) return { kind: "refuse", limit: "quota" };
+  if (status === "ok" && cost.diskBytes > roomBytes) return { kind: "reject", limit: "reserve" };
+  if (status === "ok" && cost.dataBytes > quotaRoom) return { kind: "reject", limit: "quota" };
   if (debt.diskBytes + cost.diskBytes > roomBytes) return { kind: "retry", limit: "reserve" };
   if (debt.dataBytes + cost.dataBytes > quotaRoom) return { kind: "retry", limit: "quota" };
   return FITS;

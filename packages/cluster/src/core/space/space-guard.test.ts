@@ -3,7 +3,7 @@ import { MemoryCluster } from "../../../test/memory-cluster.ts";
 
 const MIB = 1_048_576;
 
-test("FS4: a deletion uses the reserve, and is refused at once where another program has taken that too", async () => {
+test("FS4: a deletion uses the reserve, and is rejected at once where another program has taken that too", async () => {
   const cluster = new MemoryCluster();
   onTestFinished(() => cluster.close());
   await cluster.form(1);

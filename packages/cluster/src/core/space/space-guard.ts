@@ -3,7 +3,7 @@
  *
  * Invariants
  * FS4  Commands that add no data may use the reserve. When the disk is about to be really full, they wait while the
- *      node reclaims space, and are refused if that is not enough.
+ *      node reclaims space, and are rejected if that is not enough.
  * FS5  A node takes no entries and no snapshot that do not fit its disk, whatever the sender knows. It falls behind
  *      instead.
  * FS6  A full cluster takes what emptying it needs, within a bounded headroom: the keys of workers and locks, and
@@ -138,7 +138,7 @@ export class SpaceGuard {
    * @throws AspenError `resource_exhausted`
    */
   admitWrite(command: WriteCommand, commandBytes: number): void {
-    // Only the leader checks space. Another node refuses the write anyway, and names the leader.
+    // Only the leader checks space. Another node rejects the write anyway, and names the leader.
     if (this.#own === undefined || this.#consensus?.view.role !== "leader") return;
     const byteLength = commandBytes + ENTRY_OVERHEAD_BYTES;
     let chargedBytes = byteLength + movedBytesMax(command);
@@ -166,7 +166,7 @@ export class SpaceGuard {
     this.#headroom ??= new Headroom(stateMachine.space, clock.nowMs());
     const isFreeing = grownBytes <= 0 && !addsData(command);
     const verdict = this.#headroom.take(growth, stateMachine.space, clock.nowMs());
-    if (verdict === "refuse" && !isFreeing) throw refusal;
+    if (verdict === "reject" && !isFreeing) throw refusal;
     if (verdict === "retry") throw new AspenError(refusal.code, refusal.message, { details: refusal.details });
     this.#assertAboveFloor(cost);
     return byteLength;
@@ -194,7 +194,7 @@ export class SpaceGuard {
   }
 
   /**
-   * Refuses a snapshot that does not fit the disk (FS5). It needs twice its size, because it is stored, and then copied
+   * Rejects a snapshot that does not fit the disk (FS5). It needs twice its size, because it is stored, and then copied
    * next to the state that it replaces.
    * @throws AspenError `resource_exhausted`
    */

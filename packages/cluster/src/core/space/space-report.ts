@@ -1,4 +1,4 @@
-/** The answer to an empty request on `/aspen/space/1`, which members send to each other. */
+/** The response to an empty request on `/aspen/space/1`, which members send to each other. */
 import { decodeRow, encodeRow } from "@aspenjs/codec";
 import type { NodeSpace } from "@aspenjs/kv";
 import type { LogIndex } from "@aspenjs/ports";

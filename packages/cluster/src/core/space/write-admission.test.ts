@@ -70,14 +70,14 @@ async function start(availableBytes, members = []) {
     availableBytes !== undefined,
   );
   await clock.advance(1_000);
-  /** Returns "fits", or "retry" or "refuse" with the node that lacks the room. */
+  /** Returns "fits", or "retry" or "reject" with the node that lacks the room. */
   const admit = (command, commandBytes = 100) => {
     try {
       guard.admitWrite(command, commandBytes);
       return "fits";
     } catch (error) {
       expect(error).toMatchObject({ code: "resource_exhausted", details: { outcome: "not_applied" } });
-      return `${error.retryable ? "retry" : "refuse"} ${error.details.nodeId}`;
+      return `${error.retryable ? "retry" : "reject"} ${error.details.nodeId}`;
     }
   };
   return { clock, disk, stateMachine, transport, measureDisk, consensus, guard, admit };
@@ -85,7 +85,7 @@ async function start(availableBytes, members = []) {
 
 test("FS1: a write must fit the room, together with those since the last measurement", async () => {
   const { clock, admit } = await start(RESERVE + 70 * MIB);
-  expect([admit(SET, taking(70 * MIB) + 1), admit(SET, taking(35 * MIB))]).toEqual(["refuse 1", "fits"]);
+  expect([admit(SET, taking(70 * MIB) + 1), admit(SET, taking(35 * MIB))]).toEqual(["reject 1", "fits"]);
   expect([admit(SET, taking(35 * MIB) + 1), admit(SET, taking(35 * MIB)), admit(SET)]).toEqual([
     "retry 1",
     "fits",
@@ -101,31 +101,31 @@ const BUSY = { status: "reclaiming", roomBytes: 0 };
 
 test.each([
   [[ROOMY, ROOMY], "fits"],
-  [[ROOMY, FULL], "refuse 3"],
+  [[ROOMY, FULL], "reject 3"],
   [[BUSY, ROOMY], "retry 2"],
-  [[BUSY, FULL], "refuse 3"],
-  [[FULL, BUSY], "refuse 2"],
-  [[{ ...ROOMY, quota: { quotaBytes: MIB, usedBytes: MIB - 100 } }], "refuse 2"],
+  [[BUSY, FULL], "reject 3"],
+  [[FULL, BUSY], "reject 2"],
+  [[{ ...ROOMY, quota: { quotaBytes: MIB, usedBytes: MIB - 100 } }], "reject 2"],
 ])("FS1: a write must fit every member, and a final refusal wins: %j", async (members, verdict) => {
   const { admit } = await start(2 ** 30, members);
   expect([admit(SET), admit(DELETE)]).toEqual([verdict, "fits"]);
 });
 
 test.each([
-  ["a new key", SET, "refuse 1"],
+  ["a new key", SET, "reject 1"],
   ["a deletion", DELETE, "fits"],
   ["a lease", { kind: "leaseGrant", ttlMs: 5_000 }, "fits"],
   ["a lock", LOCK, "fits"],
   ["a value of the same size", { ...SET, key: "job" }, "fits"],
   ["a job that is queued again", transaction(DELETE, { ...SET, value: new Uint8Array(200) }), "fits"],
   ["a claim", move(20, 1), "fits"],
-  ["a move that makes keys much longer", move(900, 20), "refuse 1"],
+  ["a move that makes keys much longer", move(900, 20), "reject 1"],
 ])(
   "FS4, FS6: a full node takes only what emptying it needs, and nothing at the floor: %s",
   async (_name, command, verdict) => {
     for (const [availableBytes, expected] of [
       [RESERVE, verdict],
-      [FLOOR, "refuse 1"],
+      [FLOOR, "reject 1"],
     ]) {
       const { stateMachine, admit } = await start(availableBytes);
       stateMachine.scan.mockImplementation(({ limit }) => ({ count: limit, isTruncated: false }));
@@ -136,7 +136,7 @@ test.each([
 
 test("FS4: deletions use the reserve down to the floor, and wait for a measurement when they have used it up", async () => {
   const { clock, admit } = await start(FLOOR + 7 * MIB);
-  expect([admit(DELETE, taking(7 * MIB) + 1), admit(DELETE, taking(7 * MIB))]).toEqual(["refuse 1", "fits"]);
+  expect([admit(DELETE, taking(7 * MIB) + 1), admit(DELETE, taking(7 * MIB))]).toEqual(["reject 1", "fits"]);
   expect(admit(DELETE)).toBe("retry 1");
   await clock.advance(25);
   expect(admit(DELETE)).toBe("fits");
@@ -147,7 +147,7 @@ test("FS4: at the floor, a deletion waits as long as reclaiming may still free s
   stateMachine.appliedState.lastApplied.index = 2;
   stateMachine.flush = () => new Promise(() => {});
   await clock.advance(1_000);
-  expect([admit(DELETE), admit(DELETE, taking(disk.availableBytes) + 1)]).toEqual(["retry 1", "refuse 1"]);
+  expect([admit(DELETE), admit(DELETE, taking(disk.availableBytes) + 1)]).toEqual(["retry 1", "reject 1"]);
 });
 
 test("FS1: a move is charged for the keys that it may lengthen, or near the limit for those that it finds", async () => {
@@ -167,12 +167,12 @@ test("FS6: a move that lengthens nothing passes even when the keys have outgrown
   expect(admit(LOCK)).toBe("fits");
   stateMachine.space = { ...stateMachine.space, usedBytes: MIB };
   stateMachine.scan.mockReturnValue({ count: 0, isTruncated: false });
-  expect([admit(LOCK), admit({ ...SET, key: "job" }), admit(move(20, 1))]).toEqual(["refuse 1", "refuse 1", "fits"]);
+  expect([admit(LOCK), admit({ ...SET, key: "job" }), admit(move(20, 1))]).toEqual(["reject 1", "reject 1", "fits"]);
 });
 
 test.each([
-  ["nothing happens", async () => {}, "refuse 2"],
-  ["a deletion passes", async ({ admit }) => admit(DELETE), "refuse 2"],
+  ["nothing happens", async () => {}, "reject 2"],
+  ["a deletion passes", async ({ admit }) => admit(DELETE), "reject 2"],
   ["another node leads meanwhile", async ({ guard }) => guard.admitEntries(1), "fits"],
   [
     "the cluster has room meanwhile",
@@ -302,7 +302,7 @@ test("FS4: a deletion on a full node does not depend on reading its key", async 
   expect([admit(DELETE), stateMachine.get.mock.calls]).toEqual(["fits", []]);
 });
 
-test("FS2: a node at the floor refuses no deletion for good before it has reclaimed space", async () => {
+test("FS2: a node at the floor rejects no deletion for good before it has reclaimed space", async () => {
   const { clock, disk, stateMachine, admit } = await start(2 ** 30);
   disk.availableBytes = 0;
   stateMachine.flush = () => new Promise(() => {});

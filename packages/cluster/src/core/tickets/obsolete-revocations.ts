@@ -78,7 +78,7 @@ export class ObsoleteRevocations {
       if (this.#deps.keyring.rotation.phase === "settled") {
         return this.#deps.readList().length + 1 >= protocolLimits.revocationsMax ? this.#newCheckpoint() : undefined;
       }
-      // A program that signs tickets itself may have used the id again with the next secret.
+      // An application that signs tickets itself may have used the id again with the next secret.
       const revocations = stored.revocations.filter((revocation) => revocation.ticketId !== ticketId);
       return revocations.length < stored.revocations.length ? { ...stored, revocations } : undefined;
     });

@@ -67,7 +67,7 @@ describe("a full list", () => {
     await consensus.apply({ kind: "set", key: REVOCATIONS_KEY, value: encodeRevocations(full) });
   });
 
-  test("refuses another ticket, and accepts one that it already holds", async () => {
+  test("rejects another ticket, and accepts one that it already holds", async () => {
     const node = startNode();
     await expect(node.revoke(forGood(max))).rejects.toMatchObject(FULL);
     expect(await node.revoke(forGood(7))).toBe(max);

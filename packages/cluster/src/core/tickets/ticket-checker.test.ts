@@ -61,7 +61,7 @@ describe("a ticket", () => {
     expect(await admin.joinTicket()).toMatch(/^aspen/);
   });
 
-  test("KV1: of another secret, of another cluster, or that has expired, is refused", async () => {
+  test("KV1: of another secret, of another cluster, or that has expired, is rejected", async () => {
     const { addresses } = cluster.node(1);
     const otherSecret = new MemoryCluster(2).ticket({ addresses });
     const expired = cluster.ticket({ expiresAtMs: cluster.clock.wallMs() });
@@ -77,7 +77,7 @@ describe("a ticket", () => {
     await expect(client.store.get({ key: "a" })).rejects.toMatchObject(UNAUTHORIZED);
   });
 
-  test("KV2: that is revoked ends its connection and watches, is refused by every node, and leaves others valid", async () => {
+  test("KV2: that is revoked ends its connection and watches, is rejected by every node, and leaves others valid", async () => {
     const second = await cluster.startNode(2);
     await second.join(cluster.node(1).addresses);
     const admin = await cluster.connectTo(1);

@@ -34,7 +34,7 @@ export class TicketIssuer {
 
   /**
    * Issues a client ticket.
-   * @param issuer the ticket of the client that asks; left out for the program that runs this node, which has the
+   * @param issuer the ticket of the client that asks; left out for the application that runs this node, which has the
    * secret
    * @throws AspenError `forbidden`: it would outlive its issuer; `unauthorized`: this node has no valid secret
    */

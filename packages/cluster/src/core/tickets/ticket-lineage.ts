@@ -7,7 +7,8 @@
  * entry: the names of all its issuers.
  *
  * Invariants
- * KTK1  A ticket gets no later expiry than its issuer, and is refused once any ticket that it descends from is revoked.
+ * KTK1  A ticket gets no later expiry than its issuer, and is rejected once any ticket that it descends from is
+ *       revoked.
  */
 import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
 import { AspenError, type Random } from "@aspenjs/runtime";

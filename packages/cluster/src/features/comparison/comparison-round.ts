@@ -22,15 +22,15 @@ export async function collectVerdict(
   const ballots = new Map<NodeId, Ballot>();
   let index: LogIndex | undefined;
   for (let pending = membership.nodes; ;) {
-    const answers = await Promise.all(pending.map((member) => deps.ask(member).catch(asAbsent)));
+    const responses = await Promise.all(pending.map((member) => deps.ask(member).catch(asAbsent)));
     pending = pending.filter((member, position) => {
-      const answer = answers[position];
-      if (answer?.kind === "damaged") ballots.set(member.nodeId, { kind: "damaged" });
-      if (answer?.kind === "computed") {
-        index ??= answer.index;
-        if (answer.index === index) ballots.set(member.nodeId, answer);
+      const response = responses[position];
+      if (response?.kind === "damaged") ballots.set(member.nodeId, { kind: "damaged" });
+      if (response?.kind === "computed") {
+        index ??= response.index;
+        if (response.index === index) ballots.set(member.nodeId, response);
       }
-      return answer?.kind === "pending";
+      return response?.kind === "pending";
     });
     const verdict = judge(nodeId, ballots, membership);
     const isDecided = verdict.kind !== "unknown" && verdict.kind !== "disputed";

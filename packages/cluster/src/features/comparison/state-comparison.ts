@@ -89,8 +89,8 @@ export class StateComparison {
     try {
       const others = directory.membership.nodes.filter((member) => member.nodeId !== nodeId);
       const message = { kind: "expectComparison", comparisonId } as const;
-      const answers = await Promise.allSettled(others.map((member) => peers.compare(member, message)));
-      if (!answers.some((answer) => answer.status === "fulfilled" && answer.value)) {
+      const responses = await Promise.allSettled(others.map((member) => peers.compare(member, message)));
+      if (!responses.some((response) => response.status === "fulfilled" && response.value)) {
         throw new AspenError("unavailable", "no other member can compare its state now");
       }
       await state.propose(markerAction(comparisonId));

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { judge, type Ballot } from "./verdict.ts";
 
-/** One letter for each node from 1 on: a checksum, `!` for a damaged state, `-` for no answer. */
+/** One letter for each node from 1 on: a checksum, `!` for a damaged state, `-` for no response. */
 function verdictOf(self: number, letters: string, voters = [1, 2, 3], outgoingVoters: number[] = []) {
   const ballots = new Map<number, Ballot>();
   for (const [position, letter] of letters.split("").entries()) {

@@ -6,8 +6,8 @@
 import type { Membership, NodeId } from "@aspenjs/ports";
 
 /**
- * A member's answer in a comparison: its checksum, or that its state is damaged. A member that has not answered has no
- * ballot.
+ * A member's response in a comparison: its checksum, or that its state is damaged. A member that has not responded has
+ * no ballot.
  */
 export type Ballot = { readonly kind: "damaged" } | { readonly kind: "computed"; readonly checksum: string };
 

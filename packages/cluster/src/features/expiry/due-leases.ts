@@ -6,7 +6,7 @@ const ALL = Number.MAX_SAFE_INTEGER;
 
 /**
  * Returns the deadlines of a state machine. For a machine of another backend they are derived from its public methods,
- * which gives the same answers more slowly.
+ * which gives the same responses more slowly.
  */
 export function deadlinesOf(machine: KeyValueStateMachine): Deadlines {
   if (machine.deadlines !== undefined) return machine.deadlines;

@@ -1,9 +1,10 @@
 /**
  * Gives a follower an upper bound of its leader's log time, without a request for each read.
  *
- * The leader's answer is at most as old as the follower's question. So the answer, plus the time since the question, is
- * not behind the leader. The bound runs 1 % fast, which covers the drift of monotonic clocks. It only decides whether the
- * follower asks the leader about a key, and each answer makes it tight again. So a wrong clock ends no key early.
+ * The leader's response is at most as old as the follower's question. So the response, plus the time since the
+ * question, is not behind the leader. The bound runs 1 % fast, which covers the drift of monotonic clocks. It only
+ * decides whether the follower asks the leader about a key, and each response makes it tight again. So a wrong clock
+ * ends no key early.
  */
 import type { Term } from "@aspenjs/ports";
 
@@ -12,7 +13,7 @@ const RATE = 1.01;
 export type LeaderTime =
   /** The leader of this term does not know `endOverdue`, and so cannot end keys for a follower. */
   | { readonly kind: "unsupported"; readonly term: Term }
-  | { readonly kind: "answered"; readonly term: Term; readonly logTimeMs: number; readonly askedMs: number };
+  | { readonly kind: "responded"; readonly term: Term; readonly logTimeMs: number; readonly askedMs: number };
 
 export interface FollowerNow {
   readonly term: Term;
@@ -24,7 +25,7 @@ export interface FollowerNow {
 export function logTimeBoundMs(known: LeaderTime | undefined, { term, nowMs, appliedLogTimeMs }: FollowerNow): number {
   if (known?.term !== term) return Infinity;
   if (known.kind === "unsupported") return -Infinity;
-  // The leader has rounded its answer down.
+  // The leader has rounded its response down.
   const boundMs = known.logTimeMs + 1 + RATE * (nowMs - known.askedMs);
   // An entry from beyond the bound shows that log time has jumped, or that this machine was suspended.
   return appliedLogTimeMs > boundMs ? Infinity : boundMs;

@@ -58,7 +58,7 @@ export class OverdueKeys {
 
   /**
    * Proposes a valid write once the overdue keys that it touches are gone. If it has to wait, a later write of its client
-   * may overtake it, and is then refused and sent again if it depends on this one (CO2).
+   * may overtake it, and is then rejected and sent again if it depends on this one (CO2).
    * @throws AspenError as `RaftNode.propose`
    */
   write<Result>(command: WriteCommand, propose: () => Promise<Result>): Promise<Result> {
@@ -92,7 +92,7 @@ export class OverdueKeys {
 
   /**
    * Notes that a write is proposed, because the keys that it removes let later writes reach further into their ranges.
-   * @returns the function to call when the write has its answer, or `undefined` if it removes no keys
+   * @returns the function to call when the write has its response, or `undefined` if it removes no keys
    */
   countRemovals(command: WriteCommand): (() => void) | undefined {
     const count = command.kind === "set" ? 0 : touchedBy(command, 0).removedCount;
@@ -178,7 +178,7 @@ export class OverdueKeys {
     let known: LeaderTime;
     try {
       const logTimeMs = await peers.request(peerId, { kind: "endOverdue", leaseIds });
-      known = { kind: "answered", term, logTimeMs, askedMs };
+      known = { kind: "responded", term, logTimeMs, askedMs };
     } catch (error) {
       if (!isUnknownRequest(error)) throw error;
       known = { kind: "unsupported", term };
@@ -190,8 +190,8 @@ export class OverdueKeys {
 
   #proposeCounted<Result>(command: WriteCommand, propose: () => Promise<Result>): Promise<Result> {
     const result = propose();
-    const onAnswer = this.countRemovals(command);
-    if (onAnswer !== undefined) result.then(onAnswer, onAnswer);
+    const onResponse = this.countRemovals(command);
+    if (onResponse !== undefined) result.then(onResponse, onResponse);
     return result;
   }
 
@@ -214,7 +214,7 @@ export class OverdueKeys {
       const message = `the leader has not deleted the expired keys of this call: ${asAspenError(cause).message}`;
       throw new AspenError("unavailable", message, { cause, details: { outcome: "not_applied" } });
     });
-    // The leader answers when it has applied the entry, so a linearizable read here waits for it.
+    // The leader responds when it has applied the entry, so a linearizable read here waits for it.
     return state.freshen("linearizable");
   }
 }

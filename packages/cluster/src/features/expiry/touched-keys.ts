@@ -73,7 +73,7 @@ function collect(write: WriteCommand | TransactionOperation, all: Collected): vo
       all.removedCount += write.keys.length;
       return void all.keys.push(...write.keys);
     case "deleteRange":
-      // The write is refused if the range has more keys than it may delete, so it reaches no further.
+      // The write is rejected if the range has more keys than it may delete, so it reaches no further.
       all.removedCount += limits.changedKeysMax;
       return void all.ranges.push({ range: write.range, limit: 1 });
     case "scan": {

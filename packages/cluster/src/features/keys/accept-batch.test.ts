@@ -104,7 +104,7 @@ test("a write that is heavier than an entry goes alone", async () => {
   expect(proposed).toMatchObject([{ action: { kind: "transaction" } }]);
 });
 
-test("a batch that cannot be read to its end is refused as a whole", async () => {
+test("a batch that cannot be read to its end is rejected as a whole", async () => {
   const { deps, proposed } = createWriteDeps();
   const items = itemsOf([set("a"), set("b")]).subarray(0, -1);
   await expect(acceptBatch(deps, items, TICKET)).rejects.toMatchObject({ code: "invalid_request" });

@@ -35,19 +35,19 @@ function proposeAll(deps: WriteDeps, items: Uint8Array, ticket: ShownTicket): Pr
   // must be translated first. A closed fence lets only some writes pass.
   const mayGroup = ticket.keyPrefixes.length === 0 && mayShareEntry && !deps.fence.isClosed;
   const outcomes: Promise<Outcomes>[] = [];
-  const onAnswers: (() => void)[] = [];
+  const onResponses: (() => void)[] = [];
   let group = { start: 0, end: 0, writeCount: 0, weight: 0 };
   const endGroup = (next: number): void => {
     const { start, end, writeCount, weight } = group;
     if (writeCount > 0) {
-      const answered = deps.state.proposeGroup({
+      const responded = deps.state.proposeGroup({
         kind: "items",
         bytes: items.subarray(start, end),
         writeCount,
         weight,
       });
-      for (const onAnswer of onAnswers.splice(0)) void answered.then(onAnswer);
-      outcomes.push(answered);
+      for (const onResponse of onResponses.splice(0)) void responded.then(onResponse);
+      outcomes.push(responded);
     }
     group = { start: next, end: next, writeCount: 0, weight: 0 };
   };
@@ -60,8 +60,8 @@ function proposeAll(deps: WriteDeps, items: Uint8Array, ticket: ShownTicket): Pr
         group.end = write.end;
         group.writeCount += 1;
         group.weight += weight;
-        const onAnswer = deps.overdue.countRemovals(write.command);
-        if (onAnswer !== undefined) onAnswers.push(onAnswer);
+        const onResponse = deps.overdue.countRemovals(write.command);
+        if (onResponse !== undefined) onResponses.push(onResponse);
       } else {
         endGroup(write.end);
         const cells = items.subarray(write.start, write.end);

@@ -42,7 +42,7 @@ test.each([
     parts: { largeValues: undefined },
     code: "invalid_request",
   },
-])("$name is refused, and does not reach the log", async ({ command = set("a"), level, parts, code, ...write }) => {
+])("$name is rejected, and does not reach the log", async ({ command = set("a"), level, parts, code, ...write }) => {
   const { deps, proposed } = createWriteDeps(level);
   await expect(accept({ ...deps, ...parts }, command, write)).rejects.toMatchObject({ code });
   expect(proposed).toEqual([]);

@@ -32,12 +32,12 @@ export interface WriteDeps {
   readonly state: ConsensusGateway;
   /** For sessions, and for transactions that only read, which a read-only cluster still serves. */
   readonly unfenced: ConsensusGateway;
-  readonly fence: Pick<WriteFence, "isClosed" | "admit" | "assertNotRefusing">;
+  readonly fence: Pick<WriteFence, "isClosed" | "admit" | "assertNotRejecting">;
   readonly space?: Pick<SpaceGuard, "admitWrite">;
   readonly overdue: Pick<OverdueKeys, "write" | "admits" | "countRemovals">;
   readonly sessions: SessionNumbers;
-  readonly writeLevel: Pick<WriteLevelKeeper, "has" | "require" | "refuseAndRaise">;
-  /** `undefined` on a node that refuses large values. */
+  readonly writeLevel: Pick<WriteLevelKeeper, "has" | "require" | "rejectAndRaise">;
+  /** `undefined` on a node that rejects large values. */
   readonly largeValues: LargeValueWriter | undefined;
 }
 
@@ -64,7 +64,7 @@ export function acceptWrite(deps: WriteDeps, write: IncomingWrite): Promise<Comm
   }
   const level = writeLevelOf(write.command);
   if (writeLevel.has(level)) return admit(deps, write);
-  if (level === WRITE_LEVELS.ttlStep) return writeLevel.refuseAndRaise(level);
+  if (level === WRITE_LEVELS.ttlStep) return writeLevel.rejectAndRaise(level);
   return writeLevel.require(level).then(() => admit(deps, write));
 }
 

@@ -65,8 +65,8 @@ export function readHandlers(deps: ReadHandlerDeps): Omit<Handlers<"reads">, "ge
       }
       return { ...labelOf(machine, consistency), entry };
     },
-    // Witnesses are the followers that the client asks for their term in parallel. If the answer has a term, the client
-    // must confirm with them that this node still leads.
+    // Witnesses are the followers that the client asks for their term in parallel. If the response has a term, the
+    // client must confirm with them that this node still leads.
     async getWitnessed({ key, witnesses }, { incoming }) {
       assertUserKey(key);
       witnessPolicy.noteGet(incoming.peerId);
@@ -115,7 +115,9 @@ export function readHandlers(deps: ReadHandlerDeps): Omit<Handlers<"reads">, "ge
   };
 }
 
-/** Reads the keys, but stops once the entries exceed an answer, so that a refusal does not load all the large values. */
+/**
+ * Reads the keys, but stops once the entries exceed a response, so that a refusal does not load all the large values.
+ */
 function entriesOf(machine: KeyValueStateMachine, keys: readonly string[]): readonly (KeyValueEntry | undefined)[] {
   const entries: (KeyValueEntry | undefined)[] = [];
   let valueBytes = 0;
@@ -207,7 +209,7 @@ function termOf({ hardState, leader }: RaftView): TermAnswer {
   return { term: hardState.term, leader };
 }
 
-/** Returns as many of the first keys as fit in one answer. */
+/** Returns as many of the first keys as fit in one response. */
 function keysOfOnePage(keys: readonly string[]): readonly string[] {
   let size = 0;
   const end = keys.findIndex((key) => {

@@ -20,7 +20,7 @@ import { limits } from "../../limits.ts";
 
 export interface SessionNumbersDeps {
   readonly state: ConsensusGateway;
-  /** Asks each other member for the features that it supports. @throws AspenError if one of them does not answer */
+  /** Asks each other member for the features that it supports. @throws AspenError if one of them does not respond */
   readonly listFeatures: () => Promise<readonly (readonly string[])[]>;
   readonly clock: Pick<Clock, "nowMs">;
   readonly random: Random;

@@ -24,7 +24,7 @@ const READERS_MAX = 3;
  */
 const BUSY_MS = 1_000;
 /**
- * Beyond this many clients, reads with witnesses are refused, because each client would stay connected to followers
+ * Beyond this many clients, reads with witnesses are rejected, because each client would stay connected to followers
  * too, and burden them.
  */
 const CLIENTS_MAX = 256;

@@ -45,7 +45,7 @@ test("only the leader leaves the confirmation to witnesses, and only to a quorum
   expect(await follower(getWitnessed("a", "peer-1", "peer-3"))).toMatchObject({ term: undefined, entry });
 });
 
-test("a leader refuses witnesses while many clients read, and still answers their gets", async () => {
+test("a leader rejects witnesses while many clients read, and still answers their gets", async () => {
   const leader = await rawClient(1);
   const readers = await Promise.all(Array.from({ length: 8 }, () => cluster.connect()));
   for (let round = 0; round < 20; round += 1) await Promise.all(readers.map(({ store }) => store.get({ key: "a" })));
@@ -53,7 +53,7 @@ test("a leader refuses witnesses while many clients read, and still answers thei
   expect(await leader({ kind: "get", key: "a", consistency: "linearizable" })).toMatchObject({ entry: { key: "a" } });
 });
 
-test("without witnesses, a leader that is cut off does not answer", async () => {
+test("without witnesses, a leader that is cut off does not respond", async () => {
   const leader = await rawClient(1);
   for (const peerId of ["peer-2", "peer-3"]) {
     cluster.network.partition("peer-1", peerId, { how: "stall", direction: "both" });
@@ -61,7 +61,7 @@ test("without witnesses, a leader that is cut off does not answer", async () => 
   await expect(leader(getWitnessed("a"))).rejects.toMatchObject({ retryable: true });
 });
 
-test("a read with witnesses is refused wherever a get is", async () => {
+test("a read with witnesses is rejected wherever a get is", async () => {
   await set(await cluster.connect(), "app/large", 2, limits.valueBytesMax + 1);
   const leader = await rawClient(1, { access: "read", keyPrefixes: ["app/"] });
   await expect(leader(getWitnessed("a", "peer-2"))).rejects.toMatchObject({ code: "forbidden" });

@@ -56,7 +56,7 @@ export function writeHandlers(deps: WriteHandlerDeps): Handlers<"writes"> {
       // A renewal of an overdue key would bring it back.
       await overdue.prepareRenewal(usableId);
       const status = await leases.keepAlive(usableId);
-      if (fence.isClosed) fence.assertNotRefusing();
+      if (fence.isClosed) fence.assertNotRejecting();
       return status;
     },
   };

@@ -15,8 +15,8 @@ interface Opening extends Outage {
 }
 
 /**
- * Ends the granted leases that have no grace left, before a lone node serves any read or write. So a program that has
- * restarted does not find its own locks held.
+ * Ends the granted leases that have no grace left, before a lone node serves any read or write. So an application that
+ * has restarted does not find its own locks held.
  * @throws AspenError as `RaftNode.propose`
  */
 export async function endAbandonedLeases(

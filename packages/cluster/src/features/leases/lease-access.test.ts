@@ -42,7 +42,7 @@ const CALLS: Readonly<Record<string, (store: KeyValueStore, leaseId: LeaseId) =>
   leaseRevoke: (store, leaseId) => store.write({ kind: "leaseRevoke", leaseId }),
 };
 
-/** The answer or the error, without the position of the log. */
+/** The response or the error, without the position of the log. */
 async function outcomeOf(call: Promise<unknown>): Promise<unknown> {
   try {
     return { ...((await call) as object), revision: 0, appliedIndex: 0 };
@@ -54,7 +54,7 @@ async function outcomeOf(call: Promise<unknown>): Promise<unknown> {
 
 describe("a ticket with key prefixes", () => {
   test.each(Object.keys(CALLS))(
-    "KA2: %s answers for a lease of others as for one that does not exist",
+    "KA2: %s responds for a lease of others as for one that does not exist",
     async (name) => {
       const call = CALLS[name] ?? expect.unreachable();
       const [own, other] = [await connect("a/"), await connect("b/")];

@@ -37,7 +37,7 @@ export interface VisibleLease extends LeaseKeys {
 
 const NO_LEASE: VisibleLease = { lease: undefined, keyCount: 0, keys: [] };
 /**
- * How many keys of a lease are checked first. That is enough to refuse most foreign leases without reading all keys of
+ * How many keys of a lease are checked first. That is enough to reject most foreign leases without reading all keys of
  * a large one.
  */
 const FIRST_KEYS = 16;
@@ -133,7 +133,7 @@ export class LeaseAccess {
   }
 
   /**
-   * Refuses a transaction that asks how long a key has left, if the ticket may not use the key's lease (KA2). The code
+   * Rejects a transaction that asks how long a key has left, if the ticket may not use the key's lease (KA2). The code
    * is not `forbidden`, because an earlier write that is still on its way may give the key another lease.
    * @throws AspenError `unsupported`
    */

@@ -111,7 +111,7 @@ describe("keep-alives", () => {
     await Promise.all(kept);
   });
 
-  test("all fail when consensus refuses their entry", async () => {
+  test("all fail when consensus rejects their entry", async () => {
     await grant(1, 1_000);
     consensus.failure = new AspenError("not_leader", "another node leads");
     const kept = Promise.allSettled([keeper.keepAlive(1), keeper.keepAlive(1)]);
@@ -228,7 +228,7 @@ describe("the leader", () => {
     expect(consensus.machine.lease(1)).toBeUndefined();
   });
 
-  test("KL2: leaves a lease its whole time from the answer to a keep-alive, however long consensus took", async () => {
+  test("KL2: leaves a lease its whole time from the response to a keep-alive, however long consensus took", async () => {
     await grant(1, 1_000);
     terms.setLeading(true);
     await clock.advance(500);
@@ -239,10 +239,10 @@ describe("the leader", () => {
     consensus.held = Promise.resolve();
     commit.resolve();
     await kept;
-    const answeredMs = clock.nowMs();
+    const respondedMs = clock.nowMs();
     while (consensus.machine.lease(1) !== undefined) await clock.advance(10);
-    expect(clock.nowMs() - answeredMs).toBeGreaterThanOrEqual(1_000);
-    expect(clock.nowMs() - answeredMs).toBeLessThan(2_000);
+    expect(clock.nowMs() - respondedMs).toBeGreaterThanOrEqual(1_000);
+    expect(clock.nowMs() - respondedMs).toBeLessThan(2_000);
   });
 
   test("KL3: proposes an end in vain for a lease that is renewed in the meantime", async () => {

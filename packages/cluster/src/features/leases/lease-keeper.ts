@@ -6,7 +6,7 @@
  * KL1  If a lease has little or no time left under a new leader, its holder gets a grace to reconnect. The graces of
  *      successive leaders do not add up. A key with a time to live has no holder, and gets none.
  * KL2  A lease lives at least its whole time from the call of a keep-alive, and a granted one from this node's
- *      answer to it.
+ *      response to it.
  * KL3  Leases are measured in log time. Where an end is applied, the state machine checks again that the lease is due,
  *      so one that was renewed in the meantime stays.
  * KL4  While there are leases, the leader of an idle cluster records log time, by which followers tell what is left.
@@ -57,8 +57,8 @@ export interface LeaseKeeperDeps {
   readonly nextApply?: Pick<NextApply, "wait">;
   readonly clock: Clock;
   /**
-   * Ends leases exactly on time, without grace. It is for a single node in a test, where no answer is in flight and no
-   * other leader takes over.
+   * Ends leases exactly on time, without grace. It is for a single node in a test, where no response is in flight and
+   * no other leader takes over.
    */
   readonly isExact?: boolean;
   /** Whether so many peers are connected that their keep-alives are a load. */
@@ -81,7 +81,7 @@ export class LeaseKeeper {
   #term: LeaderTerm | undefined;
   /**
    * For each lease, the log time before which this leader must not end it, because it lives its whole time from the
-   * answer to a keep-alive (KL2).
+   * response to a keep-alive (KL2).
    */
   #keptUntilMs = new Map<LeaseId, number>();
   #keptCountMax = 0;
@@ -90,7 +90,7 @@ export class LeaseKeeper {
   /** The callers of the keep-alives that wait for the next batch, by lease. */
   #waiting = new Map<LeaseId, Waiter[]>();
   readonly #batchTimer: DeadlineTimer;
-  /** The number of proposed batches of keep-alives that have no answer yet. */
+  /** The number of proposed batches of keep-alives that have no response yet. */
   #renewingCount = 0;
   #isBatchDeferred = false;
   #isStopped = false;
@@ -226,7 +226,7 @@ export class LeaseKeeper {
     this.#propose({ kind: "renewLeases", leaseIds })
       .finally(() => (this.#renewingCount -= 1))
       .then(
-        (renewed) => this.#answer(batch, new Set(renewed)),
+        (renewed) => this.#respond(batch, new Set(renewed)),
         (error: unknown) => {
           for (const waiters of batch.values()) for (const { reject } of waiters) reject(error);
         },
@@ -247,7 +247,7 @@ export class LeaseKeeper {
     }
   }
 
-  #answer(batch: ReadonlyMap<LeaseId, readonly Waiter[]>, renewed: ReadonlySet<LeaseId>): void {
+  #respond(batch: ReadonlyMap<LeaseId, readonly Waiter[]>, renewed: ReadonlySet<LeaseId>): void {
     const { machine } = this.#deps.state;
     for (const [leaseId, waiters] of batch) {
       const lease = renewed.has(leaseId) ? machine.lease(leaseId) : undefined;
@@ -260,8 +260,8 @@ export class LeaseKeeper {
   }
 
   /**
-   * Makes a lease live its whole time from this answer to its keep-alive (KL2). There may be many leases, so only
-   * late answers are remembered, and old records are dropped in rare passes.
+   * Makes a lease live its whole time from this response to its keep-alive (KL2). There may be many leases, so only
+   * late responses are remembered, and old records are dropped in rare passes.
    */
   #keep({ leaseId, ttlMs, deadlineMs }: StoredLease): void {
     const kept = this.#keptUntilMs;

@@ -49,8 +49,8 @@ function look(admin: AspenClient): Promise<SecretRotationStatus> {
   return admin.rotateSecret({ step: "look" });
 }
 
-/** Each node refuses tickets of the first secret as soon as it has applied that it is retired. */
-async function expectOldTicketsRefused(...nodeIds: readonly number[]): Promise<void> {
+/** Each node rejects tickets of the first secret as soon as it has applied that it is retired. */
+async function expectOldTicketsRejected(...nodeIds: readonly number[]): Promise<void> {
   for (const nodeId of nodeIds) {
     await cluster.eventually(() => expect(cluster.connectTo(nodeId)).rejects.toMatchObject(UNAUTHORIZED));
   }
@@ -72,7 +72,7 @@ describe("replacing the cluster secret", () => {
     });
     const done = await admin.rotateSecret({ step: "finish", secretName });
     expect(done.rotation).toEqual({ phase: "settled", current: secret.name(), retired: [secretName] });
-    await expectOldTicketsRefused(1, 2, 3);
+    await expectOldTicketsRejected(1, 2, 3);
     for (const nodeId of [1, 2, 3]) await cluster.connectTo(nodeId, newTicket);
     await cluster.eventually(() => expect(look(old)).rejects.toMatchObject(UNAUTHORIZED));
     const newNode = await cluster.startNode(4);
@@ -122,7 +122,7 @@ describe("replacing the cluster secret", () => {
     await beginRotation(admin);
   });
 
-  test("a member that missed it is refused by the others, logs why, and returns when it is given the current secret", async () => {
+  test("a member that missed it is rejected by the others, logs why, and returns when it is given the current secret", async () => {
     await cluster.form(1, 2, 3);
     await cluster.node(3).stop();
     const old = await cluster.connect();
@@ -137,7 +137,7 @@ describe("replacing the cluster secret", () => {
     });
     const secret = await presentSecret(admin);
     await admin.rotateSecret({ step: "finishAnyway", secretName });
-    await expectOldTicketsRefused(1, 2);
+    await expectOldTicketsRejected(1, 2);
     await cluster.startNode(3, { keepsDisks: true });
     const reason = expect.stringContaining("the peer uses another cluster secret") as string;
     await cluster.eventually(() => {
@@ -160,11 +160,11 @@ describe("replacing the cluster secret", () => {
     await cluster.node(3).stop();
     await admin.rotateSecret({ step: "finish", secretName });
     await cluster.startNode(3, { keepsDisks: true });
-    await expectOldTicketsRefused(3);
+    await expectOldTicketsRejected(3);
     await cluster.connectTo(3, await admin.issueTicket({ access: "read" }));
   });
 
-  test("KS2: a node refuses the retired secret also when it applies the end of the rotation after a restart", async () => {
+  test("KS2: a node rejects the retired secret also when it applies the end of the rotation after a restart", async () => {
     await cluster.form(1, 2, 3);
     const old = await cluster.connect();
     await beginRotation(old);
@@ -174,7 +174,7 @@ describe("replacing the cluster secret", () => {
     await admin.rotateSecret({ step: "finish", secretName });
     // It stops before it has removed the secret, and a power cut takes its latest state, but not its log.
     await cluster.restartNode(follower, { losesState: true });
-    await expectOldTicketsRefused(follower);
+    await expectOldTicketsRejected(follower);
   });
 
   test("KS2: disconnects a peer that knows only the retired secret", async () => {

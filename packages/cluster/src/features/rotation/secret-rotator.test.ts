@@ -23,7 +23,7 @@ let clock: VirtualClock;
 let consensus: LoneConsensus;
 let leader: NodeId;
 let nodes: ReadonlyMap<NodeId, { readonly rotator: SecretRotator; readonly terms: LeaderTerms }>;
-/** Nodes that do not answer. */
+/** Nodes that do not respond. */
 let away: ReadonlySet<NodeId>;
 
 function createNode(nodeId: NodeId) {

@@ -22,7 +22,7 @@ export function watchesFeature(
   const { local: transport, access, openWatches } = clients;
   const watches = new WatchHub(state.machine);
   const log = new LogFeed(raft);
-  const freshen = () => state.freshen("linearizable").catch(clients.refuse);
+  const freshen = () => state.freshen("linearizable").catch(clients.reject);
   const hasLeader = () => raft.view.leader !== undefined;
   // This must not throw for a client that has just left, because the hub asks while it hands a change to all watchers.
   const knowsLargeValues = (peerId: PeerId) => tickets.featuresOf(peerId).knowsLargeValues;

@@ -16,8 +16,8 @@ test.each([2, 3, 4, 5])(
       let rightMs = 0;
       const read = () => {
         const [wrong, byMs] = [random.pick(voters), random.pick([-100, -4, -2, 0, 2, 4, 100]) * HOUR_MS];
-        const answering = random.shuffled(voters).slice(0, random.between(Math.floor(count / 2) + 1, count));
-        return new Map(answering.map((nodeId) => [nodeId, exactly(rightMs + (nodeId === wrong ? byMs : 0))]));
+        const responding = random.shuffled(voters).slice(0, random.between(Math.floor(count / 2) + 1, count));
+        return new Map(responding.map((nodeId) => [nodeId, exactly(rightMs + (nodeId === wrong ? byMs : 0))]));
       };
       let record;
       for (let term = 1; term <= 6; term += 1) {

@@ -33,7 +33,7 @@ export interface Gap {
   /** The time that log time has missed, as far as a majority of the voters has measured it. */
   readonly gapMs: number;
   /**
-   * The most that `gapMs` could become once the other voters answer, assuming that one of those that have answered is
+   * The most that `gapMs` could become once the other voters respond, assuming that one of those that have responded is
    * right.
    */
   readonly gapMsMax: number;
@@ -114,7 +114,7 @@ function upperMedian(numbers: readonly number[]): number {
 
 /**
  * Returns the bounds of a correct clock's offset from log time, assuming that only a minority of the clocks is wrong.
- * They are infinite until a majority has answered.
+ * They are infinite until a majority has responded.
  */
 function boundsOfRightClock(voters: readonly NodeId[], readings: Readings): Reading {
   return {
@@ -144,8 +144,8 @@ export interface Election {
 export function firstOffsets(before: ClockRecord | undefined, members: Members, election: Election): Offsets {
   const { leader, readings } = election;
   const { lowMs } = boundsOfRightClock(members.voters, readings);
-  // Raise all old offsets to what a majority has reached. Otherwise a member that does not answer now would later count
-  // the lost time, or a correction of its clock, as downtime (KTI5).
+  // Raise all old offsets to what a majority has reached. Otherwise a member that does not respond now would later
+  // count the lost time, or a correction of its clock, as downtime (KTI5).
   const offsetsMs = new Map([...(before?.offsetsMs ?? [])].map(([nodeId, oldMs]) => [nodeId, Math.max(oldMs, lowMs)]));
   const isLone = before !== undefined && members.voters.length === 1;
   const trustedOffsetMs = isLone ? loneTrustedMs(before, leader) : before && carriedTrustedMs(before, election);
@@ -166,7 +166,7 @@ function carriedTrustedMs(before: ClockRecord, { leader, readings, isLeaderStead
  * Computes the next clock offsets to record. A member's offset is its wall clock minus log time, which stands still
  * without a leader. The length of a later outage is measured as the growth of the offset, so the upper bound of each
  * reading is recorded: the outage is then not overestimated, which would end leases early. A member that has not
- * answered keeps its offset.
+ * responded keeps its offset.
  */
 export function nextOffsets(before: Offsets, { nodes, voters }: Members, readings: Readings): Offsets {
   const offsetsMs = new Map<NodeId, number>();

@@ -49,7 +49,7 @@ export interface TimeKeeperDeps extends Needs<"nodeId" | "raft" | "logClock" | "
 const CLOCK_POLL_MS = 1_000;
 /**
  * How long a new leader waits for a further voter to settle a disagreement of clocks. It waits `MAJORITY_WAIT_MS` for a
- * majority to answer at all.
+ * majority to respond at all.
  */
 const DISAGREEMENT_WAIT_MS = 3_000;
 const MAJORITY_WAIT_MS = 10_000;
@@ -223,7 +223,7 @@ export class TimeKeeper {
       await this.#readOthers(readings, isEnough);
       if (!isEnough()) await sleep(clock, limits.pollMs);
     }
-    // Return a copy, because late answers may still be added to the original.
+    // Return a copy, because late responses may still be added to the original.
     return new Map(readings);
   }
 
@@ -240,7 +240,7 @@ export class TimeKeeper {
   }
 
   /**
-   * Reads the clocks of the other members into `readings`. Members that do not answer are skipped; `NodeObserver`
+   * Reads the clocks of the other members into `readings`. Members that do not respond are skipped; `NodeObserver`
    * reports them.
    */
   async #readOthers(readings: Map<NodeId, Reading>, isEnough = (): boolean => false): Promise<void> {

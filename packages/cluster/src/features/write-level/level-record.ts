@@ -1,6 +1,6 @@
 /**
  * Notes in the data directory that the cluster has reached the write level of batches, or a higher one. A release that
- * lacks the level then refuses the directory. Without the note it would start, stop at the first entry that it cannot
+ * lacks the level then rejects the directory. Without the note it would start, stop at the first entry that it cannot
  * decode, and report damage where there is none.
  */
 import { WRITE_LEVEL_MAX, WRITE_LEVELS } from "@aspenjs/kv/internal";

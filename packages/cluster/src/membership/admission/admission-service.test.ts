@@ -25,7 +25,7 @@ async function startPeer(name: string): Promise<Transport> {
 const address = (): string => cluster.node(1).addresses[0] ?? "";
 
 describe("a node", () => {
-  test("refuses a node with another secret, and both log the reason", async () => {
+  test("rejects a node with another secret, and both log the reason", async () => {
     await cluster.startNode(2, { secret: ClusterSecret.generate(cluster.random) });
     await expect(cluster.node(1).controller.addLearner(cluster.node(2).record)).rejects.toMatchObject({
       code: "forbidden",
@@ -45,7 +45,7 @@ describe("a node", () => {
     expect((await cluster.node(1).controller.currentState()).membership.learners).toEqual([]);
   });
 
-  test("KP1: refuses a peer with the secret that claims the id of another node", async () => {
+  test("KP1: rejects a peer with the secret that claims the id of another node", async () => {
     const learner = await cluster.startNode(2);
     await learner.join([address()]);
     const impostor = await cluster.startNode(2, { peerId: "peer-impostor" });

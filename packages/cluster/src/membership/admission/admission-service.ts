@@ -60,7 +60,7 @@ const NO_COMMON_SECRET =
  * another one. It stores the id before it admits that peer, and drops the peers that it has admitted before.
  *
  * That cluster may be lost and restored before the node has got any data. If `mayLearnAgain` allows it, the node then
- * takes the id of a peer that dials it, or that has refused it. Such nodes do not refuse each other for their ids, so
+ * takes the id of a peer that dials it, or that has rejected it. Such nodes do not reject each other for their ids, so
  * they all end up with the id of a node that has data.
  */
 export class AdmissionService {
@@ -84,7 +84,7 @@ export class AdmissionService {
   constructor(deps: AdmissionDeps) {
     this.#deps = deps;
     const handlers: AuthenticatingHandlers = {
-      onRequest: (request) => this.#answer(request),
+      onRequest: (request) => this.#respond(request),
       isAuthenticating: (peerId) =>
         !deps.directory.isAdmitted(peerId) &&
         (this.#exchanges.has(peerId) || this.#challenges.has(peerId) || this.#proved.has(peerId)),
@@ -135,11 +135,11 @@ export class AdmissionService {
     this.#deps.directory.forget(peerId);
   }
 
-  async #exchange(peerId: PeerId, wasRefused = false): Promise<AdmittedNode> {
+  async #exchange(peerId: PeerId, wasRejected = false): Promise<AdmittedNode> {
     const { transport, keyring, random, onMutuallyAdmitted } = this.#deps;
     const dialerNonce = random.bytes(protocolLimits.nonceBytes);
     const challenged = await this.#request(peerId, { kind: "challenge", nonce: dialerNonce });
-    if (challenged.kind !== "challenge") throw unexpectedAnswerError();
+    if (challenged.kind !== "challenge") throw unexpectedResponseError();
     const transcript = {
       dialerPeerId: transport.localPeerId,
       responderPeerId: peerId,
@@ -155,11 +155,11 @@ export class AdmissionService {
       throw new AspenError("unauthorized", NO_COMMON_SECRET);
     }
     const proof = admissionProof(common.admissionKey, "dialer", transcript);
-    // A node that may still adopt a cluster id sends none, because a peer refuses a different id without revealing its
+    // A node that may still adopt a cluster id sends none, because a peer rejects a different id without revealing its
     // own.
-    const node = this.#canLearn || wasRefused ? { ...this.#self(), clusterId: undefined } : this.#self();
+    const node = this.#canLearn || wasRejected ? { ...this.#self(), clusterId: undefined } : this.#self();
     const proven = await this.#request(peerId, { kind: "prove", proof, node });
-    if (proven.kind !== "prove") throw unexpectedAnswerError();
+    if (proven.kind !== "prove") throw unexpectedResponseError();
     try {
       await this.#learnFrom(peerId, proven.node);
       this.#admit(peerId, proven.node, common);
@@ -178,7 +178,7 @@ export class AdmissionService {
     try {
       await this.#request(peerId, { kind: "decline" });
     } catch (error) {
-      // The peer always answers with `unauthorized`, unless it is gone.
+      // The peer always responds with `unauthorized`, unless it is gone.
       if (!(error instanceof AspenError)) throw error;
     }
     await this.#deps.transport.disconnect(peerId);
@@ -186,13 +186,13 @@ export class AdmissionService {
 
   async #request(peerId: PeerId, request: AdmissionRequest): Promise<AdmissionAnswer> {
     const body = encodeAdmissionRequest(request);
-    const answer = await this.#deps.transport.request(peerId, PROTOCOL_IDS.admission, body, {
+    const response = await this.#deps.transport.request(peerId, PROTOCOL_IDS.admission, body, {
       deadlineMs: limits.admissionStepMs,
     });
-    return mustDecode(decodeAdmissionAnswer, answer, "unsupported", "the peer's answer cannot be read");
+    return mustDecode(decodeAdmissionAnswer, response, "unsupported", "the peer's answer cannot be read");
   }
 
-  async #answer({ peerId, body }: IncomingRequest): Promise<Uint8Array> {
+  async #respond({ peerId, body }: IncomingRequest): Promise<Uint8Array> {
     const { keyring, logger, identity, foundingId } = this.#deps;
     const request = mustDecodeRequest("admission", decodeAdmissionRequest, body);
     if (request.kind === "challenge") return this.#answerChallenge(peerId, request.nonce);
@@ -236,7 +236,7 @@ export class AdmissionService {
     return keyring.accepted.some(({ secret }) => clusterIdOf(secret) === identity.clusterId);
   }
 
-  /** Repeats a refused exchange without naming a cluster id, so that the peer tells its own. */
+  /** Repeats a rejected exchange without naming a cluster id, so that the peer tells its own. */
   #exchangeOrLearn(peerId: PeerId): Promise<AdmittedNode> {
     return this.#exchange(peerId).catch((error: unknown) => {
       if (AspenError.isCode(error, "forbidden") && this.#canLearnAgain) return this.#exchange(peerId, true);
@@ -287,16 +287,16 @@ export class AdmissionService {
     const { identity, directory, onAdmitted } = this.#deps;
     const { clusterId, nodeId } = identity;
     if (node.clusterId !== undefined && node.clusterId !== clusterId) {
-      this.#refuse(peerId, node, otherClusterText(node.nodeId, node.clusterId, identity));
+      this.#reject(peerId, node, otherClusterText(node.nodeId, node.clusterId, identity));
     }
-    if (node.nodeId === nodeId) this.#refuse(peerId, node, `node id ${nodeId} is this node's own`);
+    if (node.nodeId === nodeId) this.#reject(peerId, node, `node id ${nodeId} is this node's own`);
     const problem = directory.admit(peerId, node.nodeId);
-    if (problem !== undefined) this.#refuse(peerId, node, problem);
+    if (problem !== undefined) this.#reject(peerId, node, problem);
     this.#provenSecrets.set(peerId, proven.name);
     onAdmitted(peerId);
   }
 
-  #refuse(peerId: PeerId, { nodeId }: AdmittedNode, reason: string): never {
+  #reject(peerId: PeerId, { nodeId }: AdmittedNode, reason: string): never {
     this.#deps.logger.log("warn", "a peer with the cluster secret was refused", { peerId, nodeId, reason });
     throw new AspenError("forbidden", reason);
   }
@@ -319,6 +319,6 @@ function otherClusterText(nodeId: number, clusterId: string, own: NodeIdentity):
   );
 }
 
-function unexpectedAnswerError(): AspenError {
+function unexpectedResponseError(): AspenError {
   return new AspenError("unauthorized", "the peer's answer does not belong to the request");
 }

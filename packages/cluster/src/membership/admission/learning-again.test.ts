@@ -47,7 +47,7 @@ test.each([
   expect(nodes.map(({ identity }) => identity.clusterId)).toEqual(["restored", "restored"]);
 });
 
-test("a node that is storing one id neither takes another one nor refuses its sender", async () => {
+test("a node that is storing one id neither takes another one nor rejects its sender", async () => {
   const stored = Promise.withResolvers<void>();
   const [empty, restored, other] = connect(["lost", "restored", "other"], stored.promise);
   empty.mayLearnAgain = () => true;

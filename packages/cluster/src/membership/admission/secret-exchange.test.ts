@@ -136,7 +136,7 @@ test.each([
   [true, [false, false]],
   [false, [false, true]],
 ])(
-  "KP1: a node that is empty (%s) refuses a peer under a member's id, and undoes an unchecked admission",
+  "KP1: a node that is empty (%s) rejects a peer under a member's id, and undoes an unchecked admission",
   async (isEmpty, expected) => {
     const [one, two] = createNodes({ isEmpty }, { nodeId: 5 });
     one.directory.update(membershipOf([5]));
@@ -152,7 +152,7 @@ test.each([
   ["after a wrong one", ["challenge", "wrong", "right"]],
   ["after a decline", ["challenge", "decline", "right"]],
   ["for the challenge of an earlier connection", ["challenge", "reconnect", "right"]],
-])("a proof %s is refused", async (_name, steps) => {
+])("a proof %s is rejected", async (_name, steps) => {
   const [one] = createNodes({});
   const nonce = new Uint8Array(protocolLimits.nonceBytes);
   const ask = (request) => one.handlers.onRequest({ peerId: "peer-2", body: encodeAdmissionRequest(request) });
@@ -184,7 +184,7 @@ test.each([
 test.each([
   [0, 1],
   [1, 0],
-])("a peer that gives to request %i the answer to request %i is not admitted", async (position, other) => {
+])("a peer that gives to request %i the response to request %i is not admitted", async (position, other) => {
   const [one] = createNodes({}, {});
   await one.service.admit("peer-2");
   const earlier = one.transport.request.mock.results[other].value;

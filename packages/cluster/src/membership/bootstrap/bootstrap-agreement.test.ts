@@ -12,7 +12,7 @@ beforeEach(async () => {
 
 afterEach(() => cluster.close());
 
-test("a second initiator is refused while the agreement with the first one is still being written", async () => {
+test("a second initiator is rejected while the agreement with the first one is still being written", async () => {
   let founding: string | undefined;
   const agreement = new BootstrapAgreement({
     identity: { nodeId: 3, peerId: "peer-3", storeId: "store", clusterId: "cluster" },
@@ -25,8 +25,8 @@ test("a second initiator is refused while the agreement with the first one is st
     },
   });
   const [first, second] = [membershipOf([1, 3], [], []), membershipOf([2, 3], [], [])];
-  const answers = await Promise.all([agreement.agree(first), agreement.agree(second), agreement.agree(first)]);
-  expect(answers).toEqual([undefined, expect.stringContaining("another founding membership"), undefined]);
+  const responses = await Promise.all([agreement.agree(first), agreement.agree(second), agreement.agree(first)]);
+  expect(responses).toEqual([undefined, expect.stringContaining("another founding membership"), undefined]);
 });
 
 test("of two initiators at the same moment, a node that both name agrees to one", async () => {

@@ -29,7 +29,7 @@ export class BootstrapAgreement {
   /**
    * Responds to initiators one at a time, so that each agreement is on the disk before the next request is considered.
    */
-  readonly #answers = new SerialQueue();
+  readonly #responses = new SerialQueue();
 
   /** @param otherCluster describes a cluster with the same secret that this node has seen */
   constructor(store: IdentityStore, otherCluster: () => string | undefined = () => undefined) {
@@ -49,7 +49,7 @@ export class BootstrapAgreement {
    * @returns the reason if this node does not agree
    */
   agree(membership: Membership): Promise<string | undefined> {
-    return this.#answers.run(() => this.#agree(membership));
+    return this.#responses.run(() => this.#agree(membership));
   }
 
   /**

@@ -1,10 +1,10 @@
 /** The role of a node in bootstrapping a cluster, according to what it knows of the other nodes. */
 export type BootstrapRole =
-  /** All expected nodes have answered, none has data, and this node would ask the others to agree. */
+  /** All expected nodes have responded, none has data, and this node would ask the others to agree. */
   | "initiator"
-  /** All expected nodes have answered, none has data, and another node would ask the others to agree. */
+  /** All expected nodes have responded, none has data, and another node would ask the others to agree. */
   | "participant"
-  /** Not all expected nodes have answered. */
+  /** Not all expected nodes have responded. */
   | "undecided"
   /** This node has data, or reaches a member. */
   | "none";

@@ -6,7 +6,7 @@ export interface BootstrapView {
   /** Reachable nodes that have proved the secret of this cluster, as they describe themselves. */
   readonly others: readonly NodeDescription[];
   /**
-   * The reasons with which nodes that know the secret have refused this node. Such nodes may be members of a cluster.
+   * The reasons with which nodes that know the secret have rejected this node. Such nodes may be members of a cluster.
    */
   readonly refusals?: readonly string[];
   /**
@@ -28,7 +28,7 @@ export type BootstrapPlan =
  * nodes must compute the same list.
  *
  * Invariants
- * KB1  A node bootstraps no cluster while it can reach a member of one, or a node with the secret that refuses it, or
+ * KB1  A node bootstraps no cluster while it can reach a member of one, or a node with the secret that rejects it, or
  *      after it has seen the DHT of another cluster id.
  * KB2  Exactly `foundingNodeCount` new nodes bootstrap a cluster. With more of them, nodes could choose different ones.
  * KB3  The new node with the lowest id asks the others. The others wait for it.

@@ -85,7 +85,7 @@ describe("nodes that know only the cluster secret", () => {
   });
 });
 
-test("a refused request to join is a warning only if the refusals last", async () => {
+test("a rejected request to join is a warning only if the refusals last", async () => {
   const levels: string[] = [];
   const bootstrap = new ClusterBootstrap({
     discoveredPeers: () => [{ peerId: "initiator", addresses: [] }],

@@ -26,7 +26,7 @@ export interface ClusterBootstrapDeps {
 
 /**
  * Failures are logged as warnings only after this long. Even in a healthy start, an initial member may ask to join
- * before the first leader has reached it, and be refused.
+ * before the first leader has reached it, and be rejected.
  */
 const QUIET_FAILURES_MS = 10_000;
 
@@ -105,7 +105,7 @@ export class ClusterBootstrap {
   }
 
   /**
-   * Asks a peer to describe itself. Returns the reason as a string if the peer has the secret but refuses this node,
+   * Asks a peer to describe itself. Returns the reason as a string if the peer has the secret but rejects this node,
    * and `undefined` if it cannot be reached or lacks the secret.
    */
   async #describe(peer: PeerAddress): Promise<NodeDescription | string | undefined> {

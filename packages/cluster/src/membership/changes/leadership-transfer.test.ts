@@ -61,7 +61,7 @@ test("a leader waits until another voter leads, and leaves no timer", async () =
   expect(clock.pendingTimers).toBe(0);
 });
 
-test("a leader does not wait longer when the transfer is refused", async () => {
+test("a leader does not wait longer when the transfer is rejected", async () => {
   const { deps, transfer } = createNode("leader", ["peer-2", "peer-3"]);
   const done = transferLeadershipBeforeStop(deps);
   transfer.reject(new AspenError("unavailable", "the target did not take over in time"));

@@ -34,7 +34,7 @@ test("learners that are added at the same time all become members", async () => 
   expect(membership.learners).toEqual(added);
 });
 
-test("without a leader a change is refused, and the error says that it was not applied", async () => {
+test("without a leader a change is rejected, and the error says that it was not applied", async () => {
   await cluster.form(1, 2);
   await cluster.node(2).stop();
   const { controller } = cluster.node(1);

@@ -62,7 +62,7 @@ export interface LocalControllerDeps {
 
 /**
  * Changes and describes the cluster from one of its nodes. Only the leader can change the membership; other nodes
- * refuse with `not_leader` and name it. Consensus makes each change safe. This class first checks whether the nodes
+ * reject with `not_leader` and name it. Consensus makes each change safe. This class first checks whether the nodes
  * that a change names can be reached, belong to this cluster, and have caught up with the log and the content.
  */
 export class LocalController implements ClusterController {
@@ -158,7 +158,7 @@ export class LocalController implements ClusterController {
     const membership = this.#initialMembership(members);
     const { raft, peers, agreement, identity, nextApply } = this.#deps;
     const others = membership.nodes.filter((record) => record.nodeId !== identity.nodeId);
-    // Check that all members answer before the first one agrees, because a node cannot simply take back its agreement
+    // Check that all members respond before the first one agrees, because a node cannot simply take back its agreement
     // to a bootstrap.
     for (const record of others) await peers.identify(record);
     const refusal = await agreement.agree(membership);
@@ -267,7 +267,7 @@ export class LocalController implements ClusterController {
    * latest roster only when it has applied that entry, so this waits for it.
    */
   async #change(next: (present: Membership) => Membership): Promise<void> {
-    // The change is computed once in advance, so that an invalid one is refused before the wait.
+    // The change is computed once in advance, so that an invalid one is rejected before the wait.
     next(this.#membershipAsLeader());
     await this.#waitUntil(limits.clusterCallMs, "this leader commits its first entry", () => {
       const { leading, applied } = this.#deps.raft.view;
@@ -285,7 +285,7 @@ export class LocalController implements ClusterController {
     this.#lastChangeMs = this.#deps.clock.nowMs();
   }
 
-  /** Refuses a vote for an instance with `voter: false`, even if an operator forces the change (MF11). */
+  /** Rejects a vote for an instance with `voter: false`, even if an operator forces the change (MF11). */
   #assertMayVote(before: Membership, after: Membership): void {
     const nodeId = after.voters.find((id) => !before.voters.includes(id) && this.#deps.roster.isPermanentLearner(id));
     if (nodeId === undefined) return;

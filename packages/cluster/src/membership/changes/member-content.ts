@@ -5,7 +5,7 @@
  * Invariants
  * KMC1  A node becomes a voter only when it has its content, unless an operator forces that, or the cluster would
  *       otherwise lose its majority (MF9).
- * KMC2  A running member is removed only when the voters that answer have their content. A member that stops waits for
+ * KMC2  A running member is removed only when the voters that respond have their content. A member that stops waits for
  *       the same, and until a member that stays has each of its large values, but no longer than `handOverMs`.
  */
 import { isMember, type Membership, type NodeId, type NodeRecord, type PeerId, type ValueBlob } from "@aspenjs/ports";
@@ -28,7 +28,7 @@ export interface MemberContentDeps extends Needs<"nodeId" | "state" | "directory
   readonly documents: MemberDocuments | undefined;
 }
 
-/** What only the disk of this node has, as far as the members that stay have answered. */
+/** What only the disk of this node has, as far as the members that stay have responded. */
 export interface ContentCensus {
   /** The keys whose large values may be on no other disk. */
   readonly loneKeys: readonly string[];
@@ -66,7 +66,7 @@ export class MemberContent {
     const { voters = directory.membership.voters, onLeft = () => {} } = request;
     const signal = AbortSignal.any([this.#stopping.signal, request.signal ?? []].flat());
     // A connected member counts as online too, because on a congested link the registry may call it offline while it
-    // still answers.
+    // still responds.
     const isOnline = (id: NodeId): boolean =>
       transport.connectedPeers.includes(directory.peerIdOf(id) ?? "") ||
       registry.list().some(({ nodeId, status }) => nodeId === id && status === "online");
@@ -193,8 +193,8 @@ export class MemberContent {
     const others = membership.nodes.filter((member) => member.nodeId !== nodeId);
     // Send each member a cheap request to see whether it is alive, because the connection to a machine that has lost
     // power stays open for a while.
-    const answers = await Promise.allSettled(others.map((member) => peers.listFeatures(member)));
-    const sources = others.filter((_member, position) => answers[position]?.status === "fulfilled");
+    const responses = await Promise.allSettled(others.map((member) => peers.listFeatures(member)));
+    const sources = others.filter((_member, position) => responses[position]?.status === "fulfilled");
     // The members are synchronized in parallel, so that the voters do not wait behind a new member that lacks
     // everything.
     await settled(sources.map((member) => documents.equalizeWith(member, signal)));

@@ -3,9 +3,9 @@ import type { Membership, NodeId, NodeMetrics } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
 
 export interface PromotionOptions {
-  /** A peer that answered within this time counts as healthy. */
+  /** A peer that responded within this time counts as healthy. */
   readonly healthyWithinMs: number;
-  /** Whether to promote a learner even if it lags or does not answer. */
+  /** Whether to promote a learner even if it lags or does not respond. */
   readonly isForced: boolean;
 }
 

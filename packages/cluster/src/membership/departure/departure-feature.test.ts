@@ -165,7 +165,7 @@ test("a voter with a successor does not ask the leader during the deferral", asy
   expect([await depart(), formation.announce.mock.calls.length]).toEqual([timing.voteDeferralMs, 2]);
 });
 
-test("the program hears each reason for a long wait once", async () => {
+test("the application hears each reason for a long wait once", async () => {
   const { formation, elapsedMs, reasons, depart } = setUp();
   const reasonAt = (atMs) => (atMs < timing.voteDeferralMs ? "brief" : atMs < 1_300 ? "first" : "second");
   formation.announce.mockImplementation(async () =>
@@ -176,7 +176,7 @@ test("the program hears each reason for a long wait once", async () => {
   expect(new Set(reasons).size).toBe(reasons.length);
 });
 
-test("a leader that never answers is asked again, and does not delay the node beyond its time", async () => {
+test("a leader that never responds is asked again, and does not delay the node beyond its time", async () => {
   const { clock, formation, depart } = setUp();
   formation.announce.mockImplementation(never).mockImplementationOnce(() => sleep(clock, 500).then(() => WAIT));
   expect(await depart()).toBe(LAST_MS);
@@ -242,7 +242,7 @@ test.each([
   expect(await depart()).toBe(300);
 });
 
-test("MF6: a copy that keeps failing is the reason that the program hears", async () => {
+test("MF6: a copy that keeps failing is the reason that the application hears", async () => {
   const { content, reasons, depart } = setUp();
   content.handOver.mockRejectedValue(new AspenError("unavailable", "no member"));
   expect([await depart(), reasons]).toEqual([LAST_MS, ["content cannot be copied: no member"]]);

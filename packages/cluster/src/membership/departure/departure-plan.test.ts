@@ -6,9 +6,9 @@ import { timing } from "../formation/timing.ts";
 import { isVoteNeeded, planDeparture } from "./departure-plan.ts";
 
 const LAST_MS = limits.departureMs - timing.censusMs;
-const AGREED = { answer: { kind: "agreed" }, sinceMs: 500 };
-const WAIT = { answer: { kind: "wait", reason: "not yet" }, sinceMs: 500 };
-const FAILED = { answer: { kind: "failed", error: new AspenError("timeout", "too late") }, sinceMs: 500 };
+const AGREED = { response: { kind: "agreed" }, sinceMs: 500 };
+const WAIT = { response: { kind: "wait", reason: "not yet" }, sinceMs: 500 };
+const FAILED = { response: { kind: "failed", error: new AspenError("timeout", "too late") }, sinceMs: 500 };
 const PENDING = { kind: "pending", reason: "copying" };
 const done = (asOfMs) => ({ kind: "done", asOfMs });
 
@@ -33,7 +33,7 @@ test.each([
   [WAIT, done(600), { kind: "handingOverVote", reason: "not yet" }],
   [FAILED, done(600), { kind: "handingOverVote", reason: expect.stringContaining("too late") }],
   // A node that was removed has no vote to hand over.
-  [{ answer: { kind: "denied" }, sinceMs: 500 }, PENDING, { kind: "handingOverContent" }],
+  [{ response: { kind: "denied" }, sinceMs: 500 }, PENDING, { kind: "handingOverContent" }],
   [AGREED, PENDING, { kind: "handingOverContent", reason: "copying" }],
   [AGREED, done(499), { kind: "handingOverContent" }],
   [AGREED, done(500), { kind: "handedOver" }],

@@ -7,12 +7,12 @@
  *
  * Invariant
  * MF6  While another member may stay, an instance stops only with the consent of the leader, and after the members that
- *      stay have its content. If it cannot get both, it stops at the end of `handOverMs`, and its program is told.
+ *      stay have its content. If it cannot get both, it stops at the end of `handOverMs`, and its application is told.
  *      A process that takes over its directory inherits this duty.
  */
 import type { Membership, NodeId } from "@aspenjs/ports";
 import { isQuorum } from "../../core/secrets/rotation-steps.ts";
-import type { LeaderAnswer } from "../formation/leader-calls.ts";
+import type { LeaderResponse } from "../formation/leader-calls.ts";
 import { timing } from "../formation/timing.ts";
 
 /** What a closing node knows about another member. */
@@ -45,10 +45,10 @@ export interface DepartureView {
   /** The time that the whole hand-over may take. */
   readonly handOverMs: number;
   /**
-   * The leader's latest answer to the request to leave, and since when its answers have been of that kind. `undefined`
-   * until it was asked.
+   * The leader's latest response to the request to leave, and since when its responses have been of that kind.
+   * `undefined` until it was asked.
    */
-  readonly leader: { readonly answer: LeaderAnswer; readonly sinceMs: number } | undefined;
+  readonly leader: { readonly response: LeaderResponse; readonly sinceMs: number } | undefined;
   readonly content: ContentHandOver;
 }
 
@@ -106,10 +106,10 @@ function handOverState(view: DepartureView): Exclude<DepartureState, { kind: "al
       ? { kind: "deferring", reason: "this instance waits to see whether all instances stop" }
       : { kind: "handingOverVote", reason: "the leader has not answered" };
   }
-  const { answer, sinceMs } = leader;
-  if (answer.kind === "wait") return { kind: "handingOverVote", reason: answer.reason };
-  if (answer.kind === "failed") {
-    return { kind: "handingOverVote", reason: `the leader does not answer: ${answer.error.message}` };
+  const { response, sinceMs } = leader;
+  if (response.kind === "wait") return { kind: "handingOverVote", reason: response.reason };
+  if (response.kind === "failed") {
+    return { kind: "handingOverVote", reason: `the leader does not answer: ${response.error.message}` };
   }
   if (content.kind === "pending") return { kind: "handingOverContent", reason: content.reason };
   // A hand-over of content from before the leader's consent is not enough: until the consent, this node may have become

@@ -8,7 +8,7 @@ import { asAspenError } from "../../tasks/background-faults.ts";
 import { transferLeadershipBeforeStop } from "../changes/leadership-transfer.ts";
 import type { MemberContent } from "../changes/member-content.ts";
 import type { ClusterFormation } from "../formation/cluster-formation.ts";
-import type { LeaderAnswer } from "../formation/leader-calls.ts";
+import type { LeaderResponse } from "../formation/leader-calls.ts";
 import { timing } from "../formation/timing.ts";
 import {
   isVoteNeeded,
@@ -55,7 +55,7 @@ export class Departure {
     this.#startMs = startMs;
     // A node that is not a managed instance does not ask for the leader's consent, because an operator looks after its
     // vote.
-    if (!deps.formation.isInstance) this.#leader = { answer: { kind: "agreed" }, sinceMs: 0 };
+    if (!deps.formation.isInstance) this.#leader = { response: { kind: "agreed" }, sinceMs: 0 };
   }
 
   async run(): Promise<void> {
@@ -80,7 +80,7 @@ export class Departure {
 
   /**
    * Whether this node may have large values or documents to hand over. An instance that never became ready has none,
-   * because no program has written through it. If the state cannot be read, the answer is yes.
+   * because no application has written through it. If the state cannot be read, the response is yes.
    */
   get #hasContent(): boolean {
     try {
@@ -134,12 +134,12 @@ export class Departure {
     const { formation, clock } = this.#deps;
     if (!formation.isInstance) return;
     const timeoutMs = Math.min(limits.departureContactMs, remainingMs(this.#view));
-    const answer: LeaderAnswer = (await waitAtMost(clock, Math.max(1, timeoutMs), formation.announce())) ?? {
+    const response: LeaderResponse = (await waitAtMost(clock, Math.max(1, timeoutMs), formation.announce())) ?? {
       kind: "failed",
       error: new AspenError("timeout", "its answer is late"),
     };
     const last = this.#leader;
-    this.#leader = { answer, sinceMs: last?.answer.kind === answer.kind ? last.sinceMs : this.#view.elapsedMs };
+    this.#leader = { response, sinceMs: last?.response.kind === response.kind ? last.sinceMs : this.#view.elapsedMs };
   }
 
   async #copyContent(): Promise<void> {

@@ -112,21 +112,21 @@ test.each([
     () => Promise.reject(new AspenError("invalid_request", "not a message of this protocol")),
     "staying",
   ],
-])("each connected member is told of the closing, and one that %s counts as %s", async (_name, answer, expected) => {
+])("each connected member is told of the closing, and one that %s counts as %s", async (_name, response, expected) => {
   const { peers, standings, standing } = setUp();
-  peers.request.mockImplementation(answer);
+  peers.request.mockImplementation(response);
   await standings.exchange();
   expect(peers.request.mock.calls).toEqual([PEER, "peer-3"].map((peerId) => [peerId, { kind: "announceClosing" }]));
   expect(standing()).toBe(expected);
 });
 
-test("a bug in a request is not taken for an answer", async () => {
+test("a bug in a request is not taken for a response", async () => {
   const { peers, standings } = setUp();
   peers.request.mockRejectedValueOnce(new TypeError("a bug"));
   await expect(standings.exchange()).rejects.toThrow(TypeError);
 });
 
-test("a slow member delays an exchange only briefly, and is not asked again before it has answered", async () => {
+test("a slow member delays an exchange only briefly, and is not asked again before it has responded", async () => {
   const { clock, peers, standings } = setUp();
   peers.request.mockReturnValueOnce(new Promise(() => {}));
   const exchange = observe(standings.exchange());

@@ -26,7 +26,7 @@ interface Contact {
  * cluster loses its leader while all instances stop.
  *
  * An instance that the cluster has forgotten counts like a member if it shows a sign of life, because it joins again by
- * itself, and its program relies on the cluster meanwhile.
+ * itself, and its application relies on the cluster meanwhile.
  */
 export class MemberStandings {
   readonly #deps: Deps;
@@ -70,12 +70,12 @@ export class MemberStandings {
 
   /**
    * Tells the connected members that this node closes, asks whether they do, and dials those that have vanished.
-   * Resolves when the connected ones have answered, or after `farewellMs`.
+   * Resolves when the connected ones have responded, or after `farewellMs`.
    */
   async exchange(): Promise<void> {
     const { connectedPeers } = this.#deps.transport;
     this.#noteMet();
-    const answers = this.#others.flatMap((member) => {
+    const responses = this.#others.flatMap((member) => {
       const { peerId } = member;
       const isConnected = connectedPeers.includes(peerId);
       const ask = () => (isConnected ? this.#ask(peerId) : this.#dial(member));
@@ -83,7 +83,7 @@ export class MemberStandings {
       this.#questions.set(peerId, question);
       return isConnected ? question : [];
     });
-    await waitAtMost(this.#deps.clock, limits.farewellMs, Promise.all(answers));
+    await waitAtMost(this.#deps.clock, limits.farewellMs, Promise.all(responses));
   }
 
   /**
@@ -108,7 +108,7 @@ export class MemberStandings {
       found.resolve();
     };
     const forgotten = registry.list().filter((node) => this.#isForgotten(node) && this.#mayVote(node));
-    // A probe that fails is the usual answer, because most forgotten instances have ended.
+    // A probe that fails is the usual response, because most forgotten instances have ended.
     const probes = Promise.allSettled(
       forgotten.flatMap((node) => node.addresses.map((address) => probe(node, address))),
     );
@@ -172,7 +172,7 @@ export class MemberStandings {
     if (contact === undefined || contact.hasSaidClosing) return;
     const isClosed = (address: string): Promise<boolean> =>
       this.#deps.transport.probe(withoutPeerId(address), { deadlineMs: limits.observationStepMs }).then(
-        (answering) => answering !== peerId,
+        (responding) => responding !== peerId,
         (error: unknown) => contactOfFailure(error) === "refused",
       );
     contact.isPortClosed = (await Promise.all(addresses.map(isClosed))).every(Boolean);

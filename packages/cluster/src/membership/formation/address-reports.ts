@@ -1,4 +1,4 @@
-/** Counts and describes the nodes that have answered at the listed addresses, and those that have not. */
+/** Counts and describes the nodes that have responded at the listed addresses, and those that have not. */
 import type { NodeRecord } from "@aspenjs/ports";
 import { shortAddress, type NodeDescription } from "@aspenjs/protocol/internal";
 import type { AddressReport } from "./member-survey.ts";
@@ -16,18 +16,18 @@ export function nameOf({ address, name = address }: AddressReport, reports: read
   return shortAddress(name) + (hasSeveral ? ` at ${shortAddress(address)}` : "");
 }
 
-/** Returns the nodes that have answered, each once even if the list has several of its addresses. */
-export function answeringNodes(reports: readonly AddressReport[]): NodeDescription[] {
+/** Returns the nodes that have responded, each once even if the list has several of its addresses. */
+export function respondingNodes(reports: readonly AddressReport[]): NodeDescription[] {
   const nodes = reports.flatMap((report) => (report.kind === "node" ? [report.node] : []));
   return [...new Map(nodes.map((node) => [node.peerId, node])).values()];
 }
 
 export function possibleVoters(reports: readonly AddressReport[]): NodeDescription[] {
-  return answeringNodes(reports).filter(({ isPermanentLearner }) => isPermanentLearner !== true);
+  return respondingNodes(reports).filter(({ isPermanentLearner }) => isPermanentLearner !== true);
 }
 
 /**
- * Counts the members that the list stands for, including this node. An address without an answer counts as a further
+ * Counts the members that the list stands for, including this node. An address without a response counts as a further
  * member, which can only overestimate the majority. Other nodes that never vote are left out.
  */
 export function memberCount(reports: readonly AddressReport[]): number {

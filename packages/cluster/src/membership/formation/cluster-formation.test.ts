@@ -79,7 +79,7 @@ test("MF2: a node that ran alone grows to three with its data, also if the new n
   expect((await cluster.node(1).store.get({ key: "kept" })).entry?.value).toEqual(Uint8Array.of(3));
 });
 
-test("MF2: two nodes that ran alone are not ready by themselves, and refuse each other", async () => {
+test("MF2: two nodes that ran alone are not ready by themselves, and reject each other", async () => {
   await runAlone(1);
   await runAlone(2);
   await start(1, "a", LIST, { keepsDisks: true });
@@ -88,7 +88,7 @@ test("MF2: two nodes that ran alone are not ready by themselves, and refuse each
   for (const nodeId of [1, 2]) await reach(nodeId, /^conflict: .*different clusters/);
 });
 
-test("a node with another secret is refused, and the others name it after it has gone", async () => {
+test("a node with another secret is rejected, and the others name it after it has gone", async () => {
   await Promise.all([
     start(1, "a"),
     start(2, "b"),

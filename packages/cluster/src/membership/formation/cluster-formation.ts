@@ -15,7 +15,7 @@ import { bootstrapPeers, unlistedMembers, type FormationPlan } from "./formation
 import type { FormationView } from "./formation-view.ts";
 import { bootstrapRoleOf, planGuardedFormation } from "./guarded-plan.ts";
 import { instanceStateOf, type InstanceState } from "./instance-state.ts";
-import type { LeaderAnswer, LeaderCalls } from "./leader-calls.ts";
+import type { LeaderResponse, LeaderCalls } from "./leader-calls.ts";
 import type { MemberSurvey } from "./member-survey.ts";
 import type { OtherClusters } from "./other-clusters.ts";
 import { AGREED, type Announcement } from "./voter-plan.ts";
@@ -93,7 +93,7 @@ export class ClusterFormation {
   }
 
   /** Reports this instance and its phase to the leader. After `stop`, the report asks whether it may leave. */
-  announce(): Promise<LeaderAnswer> {
+  announce(): Promise<LeaderResponse> {
     const { calls, config } = this.#deps;
     const view = this.#deps.view();
     return calls.announce({
@@ -155,25 +155,25 @@ export class ClusterFormation {
     if (this.isInstance) await otherClusters.askStrangers();
     const view = this.#deps.view();
     const plan = planGuardedFormation(view, this.#deps.guard?.blockingReason);
-    // Read the state of the content before asking the leader, because its answer holds for what was announced. Content
-    // that completes meanwhile must not make the instance ready while a voter is missing (MF5).
+    // Read the state of the content before asking the leader, because its response holds for what was announced.
+    // Content that completes meanwhile must not make the instance ready while a voter is missing (MF5).
     const content: ContentState = this.isInstance ? this.#fetch.state : { kind: "complete" };
-    const answer = await this.#carryOut(plan, view);
-    return plan.kind === "bootstrap" && answer.kind === "agreed"
+    const response = await this.#carryOut(plan, view);
+    return plan.kind === "bootstrap" && response.kind === "agreed"
       ? this.#step()
-      : instanceStateOf(view, plan, content, answer);
+      : instanceStateOf(view, plan, content, response);
   }
 
-  async #carryOut(plan: FormationPlan, { membership }: FormationView): Promise<LeaderAnswer> {
+  async #carryOut(plan: FormationPlan, { membership }: FormationView): Promise<LeaderResponse> {
     if (plan.kind === "bootstrap") return this.#bootstrap(plan.members);
-    // The leader is not asked if it does not manage this node, if the node is refused anyway, or if the node is still
+    // The leader is not asked if it does not manage this node, if the node is rejected anyway, or if the node is still
     // looking for a cluster.
-    if (!this.isInstance || plan.kind === "refuse" || (plan.kind === "wait" && membership === undefined)) return AGREED;
+    if (!this.isInstance || plan.kind === "reject" || (plan.kind === "wait" && membership === undefined)) return AGREED;
     if (plan.kind === "ready") this.#fetch.start({ mayFail: !this.isNew });
     return this.announce();
   }
 
-  async #bootstrap(members: readonly NodeRecord[]): Promise<LeaderAnswer> {
+  async #bootstrap(members: readonly NodeRecord[]): Promise<LeaderResponse> {
     const { controller, config, logger } = this.#deps;
     try {
       const initialized = await controller.init(members, { signal: this.#stopping.signal }, config.voters);
@@ -212,12 +212,12 @@ export class ClusterFormation {
       const { leader, hardState } = raft.view;
       const text = `${leader} ${hardState.term} ${this.#fetch.state.kind}`;
       if (text === last.text && clock.nowMs() < last.untilMs) continue;
-      const answer = await this.announce();
-      if (answer.kind === "failed") {
-        logger.log("debug", "no leader has heard this instance", { reason: answer.error.message });
+      const response = await this.announce();
+      if (response.kind === "failed") {
+        logger.log("debug", "no leader has heard this instance", { reason: response.error.message });
       }
       const pauseMs =
-        leader === undefined ? limits.surveyPeriodMs : answer.kind === "failed" ? 0 : limits.announcementPeriodMs;
+        leader === undefined ? limits.surveyPeriodMs : response.kind === "failed" ? 0 : limits.announcementPeriodMs;
       last = { text, untilMs: clock.nowMs() + pauseMs };
     }
   }

@@ -33,7 +33,7 @@ export class ContentFetch {
   /**
    * Starts the fetch. Only the first call has an effect.
    * @param mayFail whether to stop waiting after repeated failures. A member whose disk is full or damaged must still
-   * open, so that its program can do something about that.
+   * open, so that its application can do something about that.
    */
   start({ mayFail }: { readonly mayFail: boolean }): void {
     if (!this.#hasStarted) void this.#run(mayFail);

@@ -62,29 +62,29 @@ const refused = (code) => ({ kind: "refused", code });
 const ACCEPTED = { kind: "accepted" };
 
 test.each([
-  { name: "a founding", answer: ACCEPTED, isAsked: true },
-  { name: "a second founding", refusal: "no", answer: refused("already_initialized"), isAsked: true },
-  { name: "a founding when it has a log", own: THREE, answer: refused("already_initialized") },
-  { name: "a founding of another cluster", clusterId: "theirs", answer: refused("forbidden") },
-  { name: "a founding without it", membership: membershipOf([2, 3]), answer: refused("invalid_request") },
+  { name: "a bootstrap", response: ACCEPTED, isAsked: true },
+  { name: "a second bootstrap", refusal: "no", response: refused("already_initialized"), isAsked: true },
+  { name: "a bootstrap when it has a log", own: THREE, response: refused("already_initialized") },
+  { name: "a bootstrap of another cluster", clusterId: "theirs", response: refused("forbidden") },
+  { name: "a bootstrap without it", membership: membershipOf([2, 3]), response: refused("invalid_request") },
   {
-    name: "a founding with another peer under its id",
+    name: "a bootstrap with another peer under its id",
     membership: { ...THREE, nodes: [{ nodeId: 1, peerId: "x" }] },
-    answer: refused("invalid_request"),
+    response: refused("invalid_request"),
   },
-  { name: "becoming a learner", own: THREE, membership: membershipOf([2], [1]), answer: ACCEPTED },
+  { name: "becoming a learner", own: THREE, membership: membershipOf([2], [1]), response: ACCEPTED },
   {
     name: "becoming a learner of another cluster",
     clusterId: "theirs",
     membership: membershipOf([2], [1]),
-    answer: refused("forbidden"),
+    response: refused("forbidden"),
   },
 ])(
-  "MF1: a node's answer to $name",
-  async ({ own, clusterId = "ours", membership = THREE, refusal, answer, isAsked }) => {
+  "MF1: a node's response to $name",
+  async ({ own, clusterId = "ours", membership = THREE, refusal, response, isAsked }) => {
     const { handlers, agreement } = setUp(own);
     agreement.agree.mockResolvedValue(refusal);
-    expect(await handlers.prepareInit({ clusterId, membership })).toMatchObject(answer);
+    expect(await handlers.prepareInit({ clusterId, membership })).toMatchObject(response);
     expect(agreement.agree.mock.calls).toEqual(isAsked ? [[membership]] : []);
   },
 );

@@ -23,8 +23,8 @@ const READY = { kind: "ready" };
 const bootstrap = (...nodeIds) => ({ kind: "bootstrap", members: nodeIds.map(recordOf) });
 const join = (...nodeIds) => ({ kind: "join", addresses: nodeIds.map(addressOf) });
 const wait = (reason) => ({ kind: "wait", reason: expect.stringMatching(reason) });
-const refuse = (code, message) => ({
-  kind: "refuse",
+const reject = (code, message) => ({
+  kind: "reject",
   error: { code, retryable: false, message: expect.stringMatching(message) },
 });
 
@@ -55,14 +55,14 @@ test.each([
   ["one node with another secret", [SELF, reportOf(2, "otherSecret")], {}, wait(/host-2:7600 has another secret/)],
   ["another secret at one of two nodes", [empty(2), reportOf(3, "otherSecret")], {}, wait(/another secret/)],
   ["a sign of an existing cluster", [SELF, empty(2)], { blockingReason: "a sign" }, wait(/^a sign$/)],
-  ["a name for itself alone", [SELF_AS_APP], {}, refuse("invalid_request", /voters: 3/)],
-  ["a name for itself and another", [SELF_AS_APP, empty(2, APP)], {}, refuse("invalid_request", /voters: 3/)],
-  ["a name for two others", [SELF, empty(2, APP), empty(3, APP)], {}, refuse("invalid_request", /voters: 3/)],
+  ["a name for itself alone", [SELF_AS_APP], {}, reject("invalid_request", /voters: 3/)],
+  ["a name for itself and another", [SELF_AS_APP, empty(2, APP)], {}, reject("invalid_request", /voters: 3/)],
+  ["a name for two others", [SELF, empty(2, APP), empty(3, APP)], {}, reject("invalid_request", /voters: 3/)],
   [
     "a name that has led only to itself",
     [{ ...SELF, name: "/dns4/app/tcp/7600" }],
     {},
-    refuse("invalid_request", /voters: 3/),
+    reject("invalid_request", /voters: 3/),
   ],
   [
     "a name for two of its own addresses",
@@ -70,7 +70,7 @@ test.each([
     {},
     bootstrap(1, 2),
   ],
-  ["a balancer", [empty(2, { hasSameName: true })], {}, refuse("invalid_request", /voters: 3/)],
+  ["a balancer", [empty(2, { hasSameName: true })], {}, reject("invalid_request", /voters: 3/)],
   ["a name for too few", [SELF_AS_APP, empty(2, APP)], { voters: 3 }, wait(/needs 3 instances, and peers leads to 2;/)],
   ["a name for enough", [SELF_AS_APP, empty(2, APP), empty(3, APP)], { voters: 3 }, bootstrap(1, 2, 3)],
   ["a name with a silent address", [SELF_AS_APP, down(2, APP)], {}, wait(/app:7600 at host-2:7600 cannot.*voters: 3/)],
@@ -104,26 +104,26 @@ test.each([
 });
 
 test.each([
-  ["was removed", MEMBERS, { isRemoved: true }, refuse("forbidden", /was removed/)],
+  ["was removed", MEMBERS, { isRemoved: true }, reject("forbidden", /was removed/)],
   [
     "has a clone",
     [...MEMBERS, reportOf(4, "clone")],
     {},
-    { kind: "refuse", error: { code: "conflict", message: expect.stringMatching(/host-4:7600 runs on a clone/) } },
+    { kind: "reject", error: { code: "conflict", message: expect.stringMatching(/host-4:7600 runs on a clone/) } },
   ],
   [
     "alone has its secret",
     [SELF, reportOf(2, "otherSecret"), reportOf(3, "otherSecret")],
     {},
-    refuse("unauthorized", /\(host-2:7600, host-3:7600\)$/),
+    reject("unauthorized", /\(host-2:7600, host-3:7600\)$/),
   ],
-])("a node that %s is refused, with or without a log", (_name, reports, fields, plan) => {
+])("a node that %s is rejected, with or without a log", (_name, reports, fields, plan) => {
   for (const membership of [undefined, THREE]) {
     expect(planFormation(viewOf(reports, { membership, ...fields }))).toMatchObject(plan);
   }
 });
 
-const OTHER_CLUSTER = { kind: "refuse", error: { code: "conflict", details: { reason: "otherCluster" } } };
+const OTHER_CLUSTER = { kind: "reject", error: { code: "conflict", details: { reason: "otherCluster" } } };
 const TWO = membershipOf([1, 2]);
 const FIVE_LISTED = [SELF, withLog(2), down(3), down(4), down(5)];
 
@@ -136,7 +136,7 @@ test.each([
     ALONE,
     [SELF, empty(2), withLog(3)],
     {},
-    refuse("conflict", /directory and host-3/),
+    reject("conflict", /directory and host-3/),
   ],
   ["ran alone, and is refused", ALONE, [SELF, reportOf(2, "refusing")], {}, OTHER_CLUSTER],
   ["ran alone, and has invited the other log", ALONE, [SELF, withLog(2)], { invited: [2] }, wait(/1 of the 2/)],
@@ -196,7 +196,7 @@ test.each([
     THREE,
     "own",
     [strangerOf(4, "own"), strangerOf(5, "x")],
-    refuse("conflict", /^this directory and the node at host-5/),
+    reject("conflict", /^this directory and the node at host-5/),
   ],
   ["its own founding", THREE, "own", [strangerOf(4, "own")], READY],
   ["another founding without a leader", THREE, "own", [strangerOf(4, "x", false)], READY],
@@ -208,7 +208,7 @@ test.each([
     undefined,
     undefined,
     [strangerOf(4, "x"), strangerOf(5, "y")],
-    refuse("conflict", /^the node at host-4:7600 and the node at host-5/),
+    reject("conflict", /^the node at host-4:7600 and the node at host-5/),
   ],
   ["one founding while it is empty", undefined, undefined, [strangerOf(4, "x"), strangerOf(5, "x")], join(4, 5)],
 ])("MF7: the next step of a node that meets %s", (_name, membership, foundingId, strangers, plan) => {

@@ -8,7 +8,7 @@
  *      the same members in mind. A node that has lost its directory therefore joins, or waits, but bootstraps nothing.
  *      With a name for several nodes, the setting `voters` must say how many to wait for.
  * MF2  A node that ran alone, or with one other, is not ready until a majority of the members are its voters, and is
- *      refused if it meets another cluster before that. So of two such directories at most one becomes ready.
+ *      rejected if it meets another cluster before that. So of two such directories at most one becomes ready.
  * MF12 A permanent learner, an instance with `voter: false`, is no initial member. An empty node that has met one with
  *      a log bootstraps nothing and agrees to no bootstrap, whether its list leads to that learner or not.
  */
@@ -18,7 +18,7 @@ import { planBootstrap } from "../bootstrap/bootstrap-plan.ts";
 import { explainOwnAddresses } from "../peers/own-addresses.ts";
 import {
   addressOf,
-  answeringNodes,
+  respondingNodes,
   isCountUnknown,
   memberCount,
   missingOf,
@@ -36,7 +36,7 @@ export type FormationPlan =
   | { readonly kind: "wait"; readonly reason: string }
   /** The node is ready as far as it can tell by itself. The leader still has to agree. */
   | { readonly kind: "ready" }
-  | { readonly kind: "refuse"; readonly error: AspenError };
+  | { readonly kind: "reject"; readonly error: AspenError };
 
 /**
  * A cluster with this many voters survives the loss of one. It is assumed to be the cluster that the list of members
@@ -61,16 +61,16 @@ const MOVED_VOTES_ADVICE =
 
 export function planFormation(view: FormationView): FormationPlan {
   const { self, membership, reports } = view;
-  if (view.isRemoved) return { kind: "refuse", error: removedError() };
-  if (view.isPermanentLearner === true && reports.length === 0) return refuse("invalid_request", LEARNER_NEEDS_PEERS);
+  if (view.isRemoved) return { kind: "reject", error: removedError() };
+  if (view.isPermanentLearner === true && reports.length === 0) return reject("invalid_request", LEARNER_NEEDS_PEERS);
   const clone = reports.find(({ kind }) => kind === "clone");
-  if (clone !== undefined) return { kind: "refuse", error: cloneError(clone.address) };
+  if (clone !== undefined) return { kind: "reject", error: cloneError(clone.address) };
   const others = reports.filter(({ kind }) => kind !== "self");
   if (others.length > 1 && others.every(({ kind }) => kind === "otherSecret")) {
-    return refuse("unauthorized", `${ODD_SECRET} (${others.map((report) => nameOf(report, reports)).join(", ")})`);
+    return reject("unauthorized", `${ODD_SECRET} (${others.map((report) => nameOf(report, reports)).join(", ")})`);
   }
   const conflict = conflictOfFoundingIds(view);
-  if (conflict !== undefined) return { kind: "refuse", error: conflict };
+  if (conflict !== undefined) return { kind: "reject", error: conflict };
   if (membership === undefined) return planEntry(view);
   const plan = isVoter(membership, self.nodeId) ? planVoter(view, membership) : planLearner(view, membership);
   if (plan.kind !== "ready" || view.isStarting !== true) return plan;
@@ -81,15 +81,15 @@ export function planFormation(view: FormationView): FormationPlan {
 }
 
 /**
- * Whether the list may still lead to another cluster: an address has not answered yet, or a non-member with a log has
+ * Whether the list may still lead to another cluster: an address has not responded yet, or a non-member with a log has
  * not told its founding id. A starting instance waits for that (MF7).
  */
 function mayHideCluster(view: FormationView): boolean {
-  const hasAnswered = (peerId: PeerId): boolean => view.strangers?.some(({ node }) => node.peerId === peerId) === true;
+  const hasResponded = (peerId: PeerId): boolean => view.strangers?.some(({ node }) => node.peerId === peerId) === true;
   return view.reports.some((report) => {
     if (report.kind !== "node") return report.kind === "unasked";
     const { peerId, isInitialized } = report.node;
-    return isInitialized && kinshipOf(view, peerId) !== "own" && !hasAnswered(peerId);
+    return isInitialized && kinshipOf(view, peerId) !== "own" && !hasResponded(peerId);
   });
 }
 
@@ -109,7 +109,7 @@ function conflictOfFoundingIds({
   strangers = [],
   reports,
 }: FormationView): AspenError | undefined {
-  const listed = answeringNodes(reports).map(({ peerId }) => peerId);
+  const listed = respondingNodes(reports).map(({ peerId }) => peerId);
   const serving = strangers.filter(
     (each) => each.hasLeader && each.foundingId !== undefined && listed.includes(each.node.peerId),
   );
@@ -138,14 +138,14 @@ export function isKnownMemberConnected(view: FormationView): boolean {
 
 /**
  * Returns the peers that this node would bootstrap a cluster with, itself included. It is `undefined` until all
- * expected nodes have answered, and if any of them has a cluster (MF1, MF12).
+ * expected nodes have responded, and if any of them has a cluster (MF1, MF12).
  */
 export function bootstrapPeers(view: FormationView): ReadonlySet<PeerId> | undefined {
   return view.isPermanentLearner === true || survivorOf(view) !== undefined ? undefined : completeBootstrapPeers(view);
 }
 
 function survivorOf({ survivor, reports }: FormationView): NodeRecord | undefined {
-  return survivor ?? answeringNodes(reports).find((node) => node.isInitialized && node.isPermanentLearner === true);
+  return survivor ?? respondingNodes(reports).find((node) => node.isInitialized && node.isPermanentLearner === true);
 }
 
 /** Returns the connected permanent learners through which an empty node can join, whether they are listed or not. */
@@ -155,7 +155,9 @@ export function learnersWithLeader({ strangers = [] }: FormationView): NodeRecor
   );
 }
 
-/** Returns the initial members once all have answered. It ignores permanent learners, which `bootstrapPeers` checks. */
+/**
+ * Returns the initial members once all have responded. It ignores permanent learners, which `bootstrapPeers` checks.
+ */
 function completeBootstrapPeers(view: FormationView): ReadonlySet<PeerId> | undefined {
   const { self, reports, membership, search, voters = Infinity } = view;
   const nodes = possibleVoters(reports);
@@ -186,7 +188,7 @@ function planEntry(view: FormationView): FormationPlan {
     return wait(`the first start needs every listed node, or a member: ${missing.join("; ")}${own}${advice}`);
   }
   if (bootstrapPeers(view) === undefined) {
-    if (voters === undefined) return refuse("invalid_request", NUMBER_ADVICE);
+    if (voters === undefined) return reject("invalid_request", NUMBER_ADVICE);
     return wait(
       `the first start needs ${voters} instances, and peers leads to ${others.length + 1}; a name must resolve to the address of each instance, also before it is ready${own}`,
     );
@@ -206,7 +208,7 @@ function planEntryWithLearners(view: FormationView): FormationPlan | undefined {
     return wait([LEARNER_ONLY_JOINS, ...missingOf(view.reports), ...explainOwnAddresses(view.own)].join("; "));
   }
   const survivor = survivorOf(view);
-  // A recovery is not advised while an instance that has not answered may still turn out to be a voter.
+  // A recovery is not advised while an instance that has not responded may still turn out to be a voter.
   const hasMetAll = view.search?.isSettled ?? completeBootstrapPeers(view) !== undefined;
   return survivor !== undefined && hasMetAll ? wait(survivorText(addressOf(survivor))) : undefined;
 }
@@ -220,7 +222,7 @@ function waitForSearch({ reports, own }: FormationView, { foundingNodeCount, unc
 }
 
 /**
- * Returns how many instances the settings expect, if the answers from the listed addresses cannot show that, and
+ * Returns how many instances the settings expect, if the responses from the listed addresses cannot show that, and
  * otherwise 0.
  */
 function expectedCount({ reports, search, voters }: FormationView): number {
@@ -235,7 +237,7 @@ function planVoter(view: FormationView, membership: Membership): FormationPlan {
   if (membership.nodes.length < needed || membership.voters.length < Math.min(needed, view.voters ?? needed)) {
     const stranger = reports.find((report) => isOfOtherCluster(report, membership, view.invited));
     if (stranger !== undefined) {
-      return { kind: "refuse", error: otherClusterError(`this directory and ${nameOf(stranger, reports)}`) };
+      return { kind: "reject", error: otherClusterError(`this directory and ${nameOf(stranger, reports)}`) };
     }
     const purpose = view.search === undefined ? "that the list needs" : "that it needs";
     const state = `the cluster of this directory has ${membership.voters.length} of the ${needed} voters ${purpose}`;
@@ -291,9 +293,11 @@ function mayVotesHaveMoved(view: FormationView, { nodes, voters }: Membership): 
 }
 
 function recoveryAdvice(view: FormationView, membership: Membership): readonly string[] {
-  // Do not advise a recovery if a node with a log answers that this one does not know: it may be a newer member of a
+  // Do not advise a recovery if a node with a log responds that this one does not know: it may be a newer member of a
   // healthy cluster.
-  const isStale = answeringNodes(view.reports).some((node) => node.isInitialized && !isMember(membership, node.nodeId));
+  const isStale = respondingNodes(view.reports).some(
+    (node) => node.isInitialized && !isMember(membership, node.nodeId),
+  );
   const isEarly = view.isStarting === true || view.hasJustLostMember === true;
   return isStale || isEarly ? [] : [`a majority of the voters must run; ${RECOVERY_ADVICE}`];
 }
@@ -303,7 +307,7 @@ function recoveryAdvice(view: FormationView, membership: Membership): readonly s
  * member may be there, and none with discovery, which may miss any.
  */
 export function unlistedMembers(view: FormationView): NodeId[] {
-  const listed = answeringNodes(view.reports).map(({ nodeId }) => nodeId);
+  const listed = respondingNodes(view.reports).map(({ nodeId }) => nodeId);
   if (view.search !== undefined || missingOf(view.reports).length > 0) return [];
   return absentMembers(view).flatMap(({ nodeId }) => (listed.includes(nodeId) ? [] : nodeId));
 }
@@ -317,6 +321,6 @@ function wait(reason: string): FormationPlan {
   return { kind: "wait", reason };
 }
 
-function refuse(code: AspenError["code"], message: string): FormationPlan {
-  return { kind: "refuse", error: refusal(code, message) };
+function reject(code: AspenError["code"], message: string): FormationPlan {
+  return { kind: "reject", error: refusal(code, message) };
 }

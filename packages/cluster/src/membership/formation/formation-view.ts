@@ -5,8 +5,8 @@ import type { SearchView } from "./member-search.ts";
 import type { AddressReport } from "./member-survey.ts";
 
 /**
- * The answer of a stranger: a connected node that has the secret and is not a member. It says which cluster it belongs
- * to.
+ * The response of a stranger: a connected node that has the secret and is not a member. It says which cluster it
+ * belongs to.
  */
 export type Stranger = ClusterMessageAnswerOf<{ readonly kind: "describeFounding" }>;
 

@@ -173,7 +173,7 @@ test.each([
   expect(formation.isDependable()).toBe(isDependable);
 });
 
-test("a refused node says why at once, asks no leader, and fails after the others could meet it", async () => {
+test("a rejected node says why at once, asks no leader, and fails after the others could meet it", async () => {
   const { clock, reasons, run, phases } = setUp(MEMBERS, { ...THREE, isRemoved: true });
   const start = run();
   await clock.advance(limits.refusalLingerMs - 1);

@@ -26,12 +26,12 @@ test.each([
   [FETCHING, AGREED, state("fetching", /^values$/)],
   [FETCHING, LATER, state("fetching", /^values$/)],
   [FETCHING, FAILED, state("connecting", /: down$/)],
-])("an instance is ready only with its content and the leader's consent: %j, %j", (content, answer, expected) => {
-  expect(instanceStateOf(viewOf([SELF], MEMBER), { kind: "ready" }, content, answer)).toEqual(expected);
+])("an instance is ready only with its content and the leader's consent: %j, %j", (content, response, expected) => {
+  expect(instanceStateOf(viewOf([SELF], MEMBER), { kind: "ready" }, content, response)).toEqual(expected);
 });
 
 test.each([
-  [{ kind: "refuse", error: FAILED.error }, {}, AGREED, { kind: "refused", error: FAILED.error }],
+  [{ kind: "reject", error: FAILED.error }, {}, AGREED, { kind: "refused", error: FAILED.error }],
   [{ kind: "bootstrap" }, {}, FAILED, state("bootstrapping", /yet: down$/)],
   [{ kind: "bootstrap" }, {}, LATER, state("bootstrapping", /yet$/)],
   [{ kind: "join" }, {}, AGREED, state("joining", /hear from the leader$/)],
@@ -45,8 +45,8 @@ test.each([
   [PLANNED, { ...LEADERLESS, connectedPeers: [] }, NO_MAJORITY, state("connecting", /^planned$/)],
 ])(
   "an instance with the plan %j is not ready, and gives the best reason (row %#)",
-  (plan, fields, answer, expected) => {
-    expect(instanceStateOf(viewOf([SELF], fields), plan, COMPLETE, answer)).toEqual(expected);
+  (plan, fields, response, expected) => {
+    expect(instanceStateOf(viewOf([SELF], fields), plan, COMPLETE, response)).toEqual(expected);
   },
 );
 

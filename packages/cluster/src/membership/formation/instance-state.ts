@@ -6,7 +6,7 @@ import type { AspenError } from "@aspenjs/runtime";
 import type { ContentState } from "./content-fetch.ts";
 import { isKnownMemberConnected, missingMajority, type FormationPlan } from "./formation-plan.ts";
 import type { FormationView } from "./formation-view.ts";
-import { namesMissingVoters, type LeaderAnswer } from "./leader-calls.ts";
+import { namesMissingVoters, type LeaderResponse } from "./leader-calls.ts";
 import { removedError, unknownToClusterError } from "./refusals.ts";
 
 export type InstanceState =
@@ -32,25 +32,27 @@ interface Waiting<Kind extends string> {
 
 const UNHEARD = "this node waits to hear from the leader";
 
-/** The state of an instance that has made this plan, and has got this answer from the leader. */
+/** The state of an instance that has made this plan, and has got this response from the leader. */
 export function instanceStateOf(
   view: FormationView,
   plan: FormationPlan,
   content: ContentState,
-  answer: LeaderAnswer,
+  response: LeaderResponse,
 ): InstanceState {
-  if (answer.kind === "denied") return afterDenial(view, answer);
-  const failure = answer.kind === "failed" ? answer.error.message : undefined;
+  if (response.kind === "denied") return afterDenial(view, response);
+  const failure = response.kind === "failed" ? response.error.message : undefined;
   switch (plan.kind) {
-    case "refuse":
+    case "reject":
       return { kind: "refused", error: plan.error };
     case "wait":
       if (view.membership === undefined) return { kind: "searching", reason: plan.reason };
-      return { kind: "connecting", reason: reasonOfOthers(view, answer) ?? plan.reason };
+      return { kind: "connecting", reason: reasonOfOthers(view, response) ?? plan.reason };
     case "bootstrap":
       return { kind: "bootstrapping", reason: explained("the cluster is not founded yet", failure) };
     case "join":
-      if (answer.kind === "wait" && view.isPermanentLearner === true) return { kind: "joining", reason: answer.reason };
+      if (response.kind === "wait" && view.isPermanentLearner === true) {
+        return { kind: "joining", reason: response.reason };
+      }
       if (failure === undefined) return { kind: "joining", reason: UNHEARD };
       return { kind: "joining", reason: explained("the cluster has not added this node", failure) };
     case "ready":
@@ -58,7 +60,7 @@ export function instanceStateOf(
         return { kind: "connecting", reason: explained("the cluster does not answer", failure) };
       }
       if (content.kind === "fetching") return { kind: "fetching", reason: content.reason };
-      return answer.kind === "wait" ? { kind: "confirming", reason: answer.reason } : { kind: "ready" };
+      return response.kind === "wait" ? { kind: "confirming", reason: response.reason } : { kind: "ready" };
   }
 }
 
@@ -66,11 +68,11 @@ export function instanceStateOf(
  * Returns a reason for waiting that comes from the other members, if any. An instance that knows no leader may have an
  * outdated membership, so the members that it has asked may know better.
  */
-function reasonOfOthers(view: FormationView, answer: LeaderAnswer): string | undefined {
+function reasonOfOthers(view: FormationView, response: LeaderResponse): string | undefined {
   if (view.hasLeader || view.reports.length === 0) return undefined;
-  if (answer.kind !== "failed") return UNHEARD;
-  const knowsMore = namesMissingVoters(answer.error) && missingMajority(view) === undefined;
-  return knowsMore ? `another member says: ${answer.error.message}` : undefined;
+  if (response.kind !== "failed") return UNHEARD;
+  const knowsMore = namesMissingVoters(response.error) && missingMajority(view) === undefined;
+  return knowsMore ? `another member says: ${response.error.message}` : undefined;
 }
 
 /**
@@ -79,7 +81,7 @@ function reasonOfOthers(view: FormationView, answer: LeaderAnswer): string | und
  */
 function afterDenial(
   view: FormationView,
-  { isOwnCluster, by }: Extract<LeaderAnswer, { kind: "denied" }>,
+  { isOwnCluster, by }: Extract<LeaderResponse, { kind: "denied" }>,
 ): InstanceState {
   if (isOwnCluster) return { kind: "refused", error: removedError() };
   const error = unknownToClusterError(by);

@@ -16,15 +16,15 @@ const UNKNOWN = new AspenError("invalid_request", "not a message of this protoco
 const INVALID = new AspenError("invalid_request", "another peer responds at its address");
 const announcementOf = (nodeId, fields) => ({ node: recordOf(nodeId), phase: "complete", unlisted: [], ...fields });
 
-/** Node 1 is a member with 2 and 3. `answers` has the error or the reason to wait with which each node answers. */
-function setUp({ reports = [], answers = {}, role = "follower", leader, ...fields } = {}) {
+/** Node 1 is a member with 2 and 3. `answers` has the error or the reason to wait with which each node responds. */
+function setUp({ reports = [], responses = {}, role = "follower", leader, ...fields } = {}) {
   const { membership = membershipOf([1, 2, 3]) } = fields;
   const clock = { timeMs: 0, nowMs: () => clock.timeMs };
   const view = viewOf(reports, { membership, hasLeader: leader !== undefined, foundingId: "own", ...fields });
   const request = async (peerId) => {
-    const answer = answers[peerId.slice("peer-".length)];
-    if (answer instanceof Error) throw answer;
-    return answer;
+    const response = responses[peerId.slice("peer-".length)];
+    if (response instanceof Error) throw response;
+    return response;
   };
   const client = { cluster: { promoteLearner: mockFunction() }, close: mockFunction() };
   const keeper = { isOver: false, receive: mockFunction(async () => ({ kind: "wait", reason: "later" })) };
@@ -61,9 +61,9 @@ test.each([
   [{ 4: DOWN, 2: FEW, 5: DOWN }, failed(FEW)],
   [{ 4: DOWN, 2: DOWN, 5: DOWN }, failed(DOWN)],
 ])(
-  "without a leader, an instance takes the most telling answer of the listed nodes (row %#)",
-  async (answers, expected) => {
-    const { calls } = setUp({ reports: [withLog(4), withLog(2), withLog(5)], answers });
+  "without a leader, an instance takes the most telling response of the listed nodes (row %#)",
+  async (responses, expected) => {
+    const { calls } = setUp({ reports: [withLog(4), withLog(2), withLog(5)], responses });
     expect(await calls.announce(announcementOf(1))).toEqual(expected);
   },
 );
@@ -76,7 +76,7 @@ test("nodes with a log and a leader are asked first, and those of another cluste
     strangerOf(6, "other"),
     strangerOf(7, "own"),
   ];
-  const { calls, asked } = setUp({ reports, strangers, answers: { 2: DOWN, 4: DOWN, 5: DOWN, 7: DOWN } });
+  const { calls, asked } = setUp({ reports, strangers, responses: { 2: DOWN, 4: DOWN, 5: DOWN, 7: DOWN } });
   await calls.announce(announcementOf(1));
   expect(asked()).toEqual([7, 2, 5, 4].map(peerOf));
 });
@@ -90,8 +90,8 @@ test.each([
   [DOWN, failed(DOWN)],
   [INVALID, failed(INVALID)],
   [DENIAL, denied(true, 1)],
-])("an instance that knows its leader asks only that one (row %#)", async (answer, expected) => {
-  const { calls, peers } = setUp({ reports: [withLog(2)], leader: 3, answers: { 3: answer } });
+])("an instance that knows its leader asks only that one (row %#)", async (response, expected) => {
+  const { calls, peers } = setUp({ reports: [withLog(2)], leader: 3, responses: { 3: response } });
   expect(await calls.announce(announcementOf(1))).toEqual(expected);
   expect(peers.request.mock.calls).toEqual([["peer-3", announcementOf(1)]]);
 });
@@ -123,8 +123,8 @@ test.each([
   ["a stranger speaks for another node", { role: "leader", leader: 1 }, 5, "forbidden", undefined],
   ["no leader is known", {}, 4, "unavailable", undefined],
   ["the message was forwarded once", { leader: 3 }, 2, "not_leader", 3],
-  ["the leader takes no forwarded messages", { leader: 3, answers: { 3: FINAL } }, 4, "not_leader", 3],
-  ["the leader denies the membership", { leader: 3, answers: { 3: DENIAL } }, 4, "forbidden", undefined],
+  ["the leader takes no forwarded messages", { leader: 3, responses: { 3: FINAL } }, 4, "not_leader", 3],
+  ["the leader denies the membership", { leader: 3, responses: { 3: DENIAL } }, 4, "forbidden", undefined],
 ])("the announcement of node 4 fails if %s", async (_name, scene, sender, code, hint) => {
   const error = await setUp(scene)
     .calls.receive(announcementOf(4), peerOf(sender))
@@ -169,7 +169,7 @@ test.each([
     const { calls, client, peers } = setUp({
       membership: membershipOf(voters, learners),
       leader: 2,
-      answers: { 2: UNKNOWN },
+      responses: { 2: UNKNOWN },
     });
     expect((await calls.announce(announcementOf(1, fields))).kind).toBe(options ? "wait" : "agreed");
     expect(client.cluster.promoteLearner.mock.calls).toStrictEqual(
@@ -180,14 +180,14 @@ test.each([
 );
 
 test("under a leader of an earlier release, an empty instance asks to join, and hears of a failure", async () => {
-  const { calls, peers } = setUp({ reports: [withLog(2), withLog(3)], answers: { 2: DOWN, 3: UNKNOWN } });
+  const { calls, peers } = setUp({ reports: [withLog(2), withLog(3)], responses: { 2: DOWN, 3: UNKNOWN } });
   peers.joinAsLearner.mockRejectedValue(FINAL);
   expect(await calls.announce(announcementOf(1, { phase: "empty" }))).toEqual(failed(FINAL));
   expect(peers.joinAsLearner.mock.calls).toEqual([[recordOf(1), [addressOf(2), addressOf(3)]]]);
 });
 
 test("under a leader of an earlier release, an instance hears why it got no vote, and closes its client", async () => {
-  const { calls, client } = setUp({ membership: membershipOf([2, 3], [1]), leader: 2, answers: { 2: UNKNOWN } });
+  const { calls, client } = setUp({ membership: membershipOf([2, 3], [1]), leader: 2, responses: { 2: UNKNOWN } });
   client.cluster.promoteLearner.mockRejectedValue(FINAL);
   expect([await calls.announce(announcementOf(1)), client.close.mock.calls.length]).toEqual([failed(FINAL), 1]);
 });
@@ -195,7 +195,7 @@ test("under a leader of an earlier release, an instance hears why it got no vote
 test("under a leader of an earlier release, an empty instance asks a member for the leader, and tries that first", async () => {
   const { calls, peers, clients } = setUp({
     reports: [withLog(2), withLog(3)],
-    answers: { 2: UNKNOWN, 3: UNKNOWN },
+    responses: { 2: UNKNOWN, 3: UNKNOWN },
   });
   const fields = { id: "00".repeat(16), clusterId: "own", addresses: [addressOf(1)] };
   const key = ClusterSecret.fromBytes(new Uint8Array(32).fill(1)).ticketKey();

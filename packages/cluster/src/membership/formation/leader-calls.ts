@@ -15,13 +15,13 @@ import type { Needs } from "../../foundation/feature.ts";
 import { limits } from "../../limits.ts";
 import { asAspenError } from "../../tasks/background-faults.ts";
 import type { PeerRecords } from "../peers/peer-records.ts";
-import { addressOf, answeringNodes } from "./address-reports.ts";
+import { addressOf, respondingNodes } from "./address-reports.ts";
 import { kinshipOf, learnersWithLeader, missingMajority } from "./formation-plan.ts";
 import type { FormationView } from "./formation-view.ts";
 import type { VoterKeeper } from "./voter-keeper.ts";
 import { AGREED, VOTERS_DEFAULT, wait, type Announcement, type Verdict } from "./voter-plan.ts";
 
-export type LeaderAnswer =
+export type LeaderResponse =
   | Verdict
   /** No leader was reached. */
   | { readonly kind: "failed"; readonly error: AspenError }
@@ -49,11 +49,11 @@ export class LeaderCalls {
   }
 
   /** Announces this node to the leader. While it knows none, it asks the nodes of its list to pass the message on. */
-  async announce(announcement: Announcement): Promise<LeaderAnswer> {
+  async announce(announcement: Announcement): Promise<LeaderResponse> {
     const view = this.#deps.view();
     const members = messengersOf(view);
     const errors: AspenError[] = [];
-    let denial: LeaderAnswer | undefined;
+    let denial: LeaderResponse | undefined;
     for (const { peerId, addresses } of view.hasLeader ? [view.self] : members) {
       try {
         return verdictOf(
@@ -82,7 +82,7 @@ export class LeaderCalls {
 
   /**
    * Handles the announcement of an instance.
-   * @returns the answer in its wire form: what the instance has to wait for, or `undefined` if the leader agrees
+   * @returns the response in its wire form: what the instance has to wait for, or `undefined` if the leader agrees
    */
   receive(announcement: Announcement, sender: PeerId): Promise<string | undefined> {
     const { transport, knownPeers } = this.#deps;
@@ -107,7 +107,7 @@ export class LeaderCalls {
   async atLeader<Message extends Announcement | JoinAsLearnerMessage>(
     message: Message,
     sender: PeerId,
-    answer: () => Promise<ClusterMessageAnswerOf<Message>>,
+    respond: () => Promise<ClusterMessageAnswerOf<Message>>,
   ): Promise<ClusterMessageAnswerOf<Message>> {
     const { raft, directory, peers } = this.#deps;
     const isOwn = message.node.peerId === sender;
@@ -115,7 +115,7 @@ export class LeaderCalls {
       throw new AspenError("forbidden", "a node can only ask to join itself, under its own peer id");
     }
     const { role, leader } = raft.view;
-    if (role === "leader") return answer();
+    if (role === "leader") return respond();
     const peerId = leader === undefined ? undefined : directory.peerIdOf(leader);
     if (peerId === undefined) throw this.explain(new AspenError("unavailable", "no leader is known"));
     if (!isOwn) throw notLeaderError(leader);
@@ -148,7 +148,7 @@ export class LeaderCalls {
 function messengersOf(view: FormationView): readonly PeerAddress[] {
   const rank = ({ peerId, isInitialized }: NodeDescription): number =>
     Number(isInitialized) + Number(view.strangers?.find(({ node }) => node.peerId === peerId)?.hasLeader !== false);
-  const listed = answeringNodes(view.reports)
+  const listed = respondingNodes(view.reports)
     .filter(({ peerId }) => kinshipOf(view, peerId) !== "other")
     .toSorted((left, right) => rank(right) - rank(left));
   const callers = view.membership === undefined ? learnersWithLeader(view) : [];
@@ -164,6 +164,6 @@ function verdictOf(reason: string | undefined): Verdict {
   return reason === undefined ? AGREED : wait(reason);
 }
 
-function failed(error: AspenError): LeaderAnswer {
+function failed(error: AspenError): LeaderResponse {
   return { kind: "failed", error };
 }

@@ -90,7 +90,7 @@ test("MF10: six instances that find each other in two groups at first bootstrap 
   expect(foundingCount()).toBe(1);
 });
 
-test("MF10: new instances bootstrap no cluster while a member that they have found is slow to answer", async () => {
+test("MF10: new instances bootstrap no cluster while a member that they have found is slow to respond", async () => {
   await seekAll([1, 2, 3]);
   for (const nodeId of [4, 5, 6]) cut(nodeId, [1, 2, 3]);
   await Promise.all([4, 5, 6].map((nodeId) => seek(nodeId)));
@@ -164,7 +164,7 @@ test("MF2: a directory that ran alone grows to three with its data", async () =>
 });
 
 test.each([3, undefined])(
-  "MF2: two directories that ran alone refuse each other, with the number %s",
+  "MF2: two directories that ran alone reject each other, with the number %s",
   async (count) => {
     await runAlone(1, { peerId: peerIdOf(1) });
     await runAlone(2, { peerId: peerIdOf(2) });

@@ -11,7 +11,7 @@
  *
  * Invariant
  * MF10 An instance without a list bootstraps a cluster, or agrees to one, only after it has found no further instance
- *      for `searchSettleMs`, and each hinted peer has answered or has been silent for `searchTimeoutMs`.
+ *      for `searchSettleMs`, and each hinted peer has responded or has been silent for `searchTimeoutMs`.
  */
 import type { PeerAddress, PeerId } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
@@ -24,8 +24,8 @@ import { timing } from "./timing.ts";
 
 export interface SearchView extends InstanceSearch {
   /**
-   * Whether the search counts as complete: no new instance was found for a while, and each discovered peer has answered
-   * or timed out (MF10).
+   * Whether the search counts as complete: no new instance was found for a while, and each discovered peer has
+   * responded or timed out (MF10).
    */
   readonly isSettled: boolean;
   /** The discovered peers that do not count as members, because they cannot be reached or have another secret. */
@@ -42,7 +42,7 @@ export interface MemberSearchDeps extends Needs<"transport" | "directory" | "pee
 interface Candidate {
   peer: PeerAddress;
   report: AddressReport;
-  /** When discovery first reported the peer or a new address of it, or when the peer last answered. */
+  /** When discovery first reported the peer or a new address of it, or when the peer last responded. */
   heardMs: number;
   /**
    * When the last request to the peer ended. It is infinite while a request is running, so that no second one starts.
@@ -65,7 +65,7 @@ export class MemberSearch {
     this.#deps = deps;
   }
 
-  /** The reports of this node, of the peers that have the secret, and of those that have not had time to answer. */
+  /** The reports of this node, of the peers that have the secret, and of those that have not had time to respond. */
   get reports(): readonly AddressReport[] {
     return [SELF, ...this.#allReports.filter((report) => !isUncounted(report))];
   }
@@ -175,7 +175,7 @@ export class MemberSearch {
   }
 
   /**
-   * Finds the address at which this peer really answers, by probes, which open no session. Another member may have
+   * Finds the address at which this peer really responds, by probes, which open no session. Another member may have
    * taken over an old address.
    * @throws AspenError
    */

@@ -16,7 +16,7 @@ const SILENCE = new Promise(() => {});
 /** `at` has the peer id or the error at each address, and `names` the addresses or the error of each name. */
 async function start(addresses, at, names = {}, ownAddress = `${OWN}/p2p/self`, lacksLeader) {
   const clock = createVirtualClock();
-  const give = async (answer) => (answer instanceof Error ? Promise.reject(answer) : answer);
+  const give = async (response) => (response instanceof Error ? Promise.reject(response) : response);
   const probe = mockFunction((address) => give(at[address] ?? DOWN));
   const transport = Object.assign(createConnections(), {
     probe,
@@ -49,8 +49,8 @@ test.each([
   [errorOf("forbidden"), { kind: "refusing", reason: "forbidden" }],
   [DOWN, { kind: "unreachable", reason: "refused" }],
   [SILENCE, { kind: "unasked" }],
-])("MF1: each address is reported for what answers there, and delays no other (row %#)", async (answer, report) => {
-  const { survey } = await start([A, B], { [A]: answer, [B]: "three" });
+])("MF1: each address is reported for what responds there, and delays no other (row %#)", async (response, report) => {
+  const { survey } = await start([A, B], { [A]: response, [B]: "three" });
   expect(survey.reports).toMatchObject([{ address: A, name: A, ...report }, { kind: "node" }]);
 });
 
@@ -116,8 +116,8 @@ test.each([
   ["self", true, 0],
 ])(
   "an address with %s, while the survey is urgent (%s), is asked %i times per period",
-  async (answer, isUrgent, count) => {
-    const { clock, transport, peers, survey, onFound } = await start([A], { [A]: answer });
+  async (response, isUrgent, count) => {
+    const { clock, transport, peers, survey, onFound } = await start([A], { [A]: response });
     survey.isUrgent = isUrgent;
     await clock.advance(limits.surveyPeriodMs);
     const total = () => transport.probe.mock.calls.length + peers.describe.mock.calls.length;
@@ -126,7 +126,7 @@ test.each([
     survey.stop();
     await clock.advance(limits.surveyPeriodMs);
     expect([total() - before, clock.pendingTimers, transport.listeners.size]).toEqual([count, 0, 0]);
-    expect(onFound).toHaveBeenCalledTimes(answer === "two" ? 1 : 0);
+    expect(onFound).toHaveBeenCalledTimes(response === "two" ? 1 : 0);
   },
 );
 
@@ -150,9 +150,9 @@ test.each([
   [[A, B], "two", async () => true, { hasSameName: false }],
 ])(
   "MF1: a single name stands for several nodes if an empty node has it too (row %#)",
-  async (addresses, peerId, answer, report) => {
+  async (addresses, peerId, response, report) => {
     const { clock, transport, peers, survey } = await start(addresses, { [A]: peerId });
-    peers.request.mockImplementation(answer);
+    peers.request.mockImplementation(response);
     transport.close(peerId);
     await clock.advance(limits.surveyPeriodMs);
     expect(survey.reports[0]).toMatchObject(report);

@@ -19,7 +19,7 @@ export type AddressReport = { readonly address: string; readonly name?: string }
   /** `refusing` means that the node at this address has the secret, but does not admit this node. */
   | { readonly kind: "unreachable" | "refusing"; readonly reason: string }
   /**
-   * A node has answered. `hasSameName` means that the lists of both nodes consist of the same single name, which
+   * A node has responded. `hasSameName` means that the lists of both nodes consist of the same single name, which
    * therefore stands for several nodes.
    */
   | { readonly kind: "node"; readonly node: NodeDescription; readonly hasSameName?: boolean }
@@ -43,8 +43,8 @@ export interface MemberSurveyDeps {
 }
 
 /**
- * Finds out which node answers at each listed address, for as long as this node runs: a name may resolve only later, or
- * to another machine after a restart. Each address has a loop of its own, so that a silent one delays no other.
+ * Finds out which node responds at each listed address, for as long as this node runs: a name may resolve only later,
+ * or to another machine after a restart. Each address has a loop of its own, so that a silent one delays no other.
  */
 export class MemberSurvey {
   readonly #deps: MemberSurveyDeps;
@@ -76,7 +76,7 @@ export class MemberSurvey {
     });
   }
 
-  /** Whether a listed address has begun to answer so recently that a permanent learner may not have dialled it yet. */
+  /** Whether a listed address has begun to respond so recently that a permanent learner may not have dialled it yet. */
   get hasNewNode(): boolean {
     return this.#deps.clock.nowMs() - this.#lastFindMs < timing.bootstrapDelayMs;
   }
@@ -97,8 +97,8 @@ export class MemberSurvey {
   }
 
   /**
-   * Probes the listed addresses and `more`, and returns the first at which a node with this node's identity answers. It
-   * opens no session.
+   * Probes the listed addresses and `more`, and returns the first at which a node with this node's identity responds.
+   * It opens no session.
    */
   async findClone(more: readonly string[]): Promise<string | undefined> {
     const clones: string[] = [];
@@ -158,12 +158,12 @@ export class MemberSurvey {
       // `#followName` removes the report of an address when the listed DNS name no longer resolves to that address. If
       // that has happened during the request above, stop polling the address.
       if (reports.get(address) !== report) return;
-      if (isAnswer(next) && !isAnswer(report)) this.#lastFindMs = this.#deps.clock.nowMs();
+      if (isResponse(next) && !isResponse(report)) this.#lastFindMs = this.#deps.clock.nowMs();
       report = next;
       reports.set(address, report);
-      // A node that has refused this one is asked less often, because both nodes log each refusal.
-      const isRefused = report.kind === "otherSecret" || report.kind === "refusing";
-      await (isRefused ? sleep(this.#deps.clock, limits.surveyPeriodMs, signal) : this.#pause());
+      // A node that has rejected this one is asked less often, because both nodes log each refusal.
+      const isRejected = report.kind === "otherSecret" || report.kind === "refusing";
+      await (isRejected ? sleep(this.#deps.clock, limits.surveyPeriodMs, signal) : this.#pause());
     }
   }
 
@@ -240,17 +240,17 @@ export class MemberSurvey {
 }
 
 /**
- * Whether a failure at one address of a name can be ignored, because the nodes answer over the other IP version. A
+ * Whether a failure at one address of a name can be ignored, because the nodes respond over the other IP version. A
  * machine may have addresses of both versions, and listen or be reachable only at one. That is assumed if nothing
- * answers over this version, or if the other one has at least as many addresses and all of them answer.
+ * responds over this version, or if the other one has at least as many addresses and all of them respond.
  */
 function isCoveredByOtherFamily(failure: AddressReport, all: readonly AddressReport[]): boolean {
   const same = all.filter((report) => familyOf(report) === familyOf(failure));
   const other = all.filter((report) => !same.includes(report));
-  return same.some(isAnswer) ? other.length >= same.length && other.every(isAnswer) : other.some(isAnswer);
+  return same.some(isResponse) ? other.length >= same.length && other.every(isResponse) : other.some(isResponse);
 }
 
-function isAnswer({ kind }: AddressReport): boolean {
+function isResponse({ kind }: AddressReport): boolean {
   return kind !== "unreachable" && kind !== "unasked";
 }
 

@@ -33,7 +33,7 @@ async function failingTasksAt(nodeId) {
   return (await client.checkState({ withDetails: true })).details.failingTasks;
 }
 
-test("MF7: running members of both clusters tell their programs once, and the health check while it lasts", async () => {
+test("MF7: running members of both clusters tell their applications once, and the health check while it lasts", async () => {
   await formThree();
   const resolveTo = await formSecond();
   resolveTo(BOTH);
@@ -144,5 +144,5 @@ test("MF7: a starting member waits until each listed stranger has named its foun
   const planWith = (...ids) =>
     planFormation({ ...view, strangers: ids.map((foundingId) => ({ node: stranger, foundingId, hasLeader: true })) })
       .kind;
-  expect([planWith(), planWith("own"), planWith("other")]).toEqual(["wait", "ready", "refuse"]);
+  expect([planWith(), planWith("own"), planWith("other")]).toEqual(["wait", "ready", "reject"]);
 });

@@ -1,6 +1,7 @@
 /**
- * Finds clusters that have the secret of this one, and tells the program and the health check of them. A stranger is a
- * connected node that has proved the secret and is not a member. Most strangers are instances that are about to join.
+ * Finds clusters that have the secret of this one, and tells the application and the health check of them. A stranger
+ * is a connected node that has proved the secret and is not a member. Most strangers are instances that are about to
+ * join.
  *
  * Invariant
  * MF7  An instance asks each stranger for its founding id for as long as it runs. It reports a stranger with another
@@ -26,7 +27,7 @@ export interface OtherClustersDeps extends Needs<"transport" | "directory" | "pe
   readonly warnings: NodeWarnings;
 }
 
-interface Answer {
+interface StrangerResponse {
   readonly stranger: Stranger | undefined;
   readonly atMs: number;
   /** The founding id of this node at that time. */
@@ -43,41 +44,41 @@ export class OtherClusters {
   survivor: NodeRecord | undefined;
   readonly #deps: OtherClustersDeps;
   /**
-   * The latest answer of each non-member. Answers stay for a while, so that a node that is restarted again and again is
-   * reported only once.
+   * The latest response of each non-member. Responses stay for a while, so that a node that is restarted again and
+   * again is reported only once.
    */
-  readonly #answers = new Map<PeerId, Answer>();
-  /** Since when each listed address refuses this node, as the nodes of a restored or recovered cluster do. */
-  #refusingSinceMs = new Map<string, number>();
+  readonly #responses = new Map<PeerId, StrangerResponse>();
+  /** Since when each listed address rejects this node, as the nodes of a restored or recovered cluster do. */
+  #rejectingSinceMs = new Map<string, number>();
   #isReported = false;
 
   constructor(deps: OtherClustersDeps) {
     this.#deps = deps;
   }
 
-  /** The answers of the connected nodes that have the secret and are not members. */
+  /** The responses of the connected nodes that have the secret and are not members. */
   get strangers(): readonly Stranger[] {
-    return this.#connectedStrangers.flatMap((peerId) => this.#answers.get(peerId)?.stranger ?? []);
+    return this.#connectedStrangers.flatMap((peerId) => this.#responses.get(peerId)?.stranger ?? []);
   }
 
-  /** Asks each connected non-member with the secret for its founding id, unless it has just answered. */
+  /** Asks each connected non-member with the secret for its founding id, unless it has just responded. */
   async askStrangers(): Promise<void> {
     const { peers, foundingId, clock } = this.#deps;
-    for (const [peerId, { atMs }] of this.#answers) {
-      if (clock.nowMs() - atMs > timing.strangerMemoryMs) this.#answers.delete(peerId);
+    for (const [peerId, { atMs }] of this.#responses) {
+      if (clock.nowMs() - atMs > timing.strangerMemoryMs) this.#responses.delete(peerId);
     }
     const ask = async (peerId: PeerId): Promise<void> => {
-      const last = this.#answers.get(peerId);
+      const last = this.#responses.get(peerId);
       if (clock.nowMs() - (last?.atMs ?? -Infinity) < limits.formationPeriodMs) return;
       const stranger = await peers
         .request(peerId, { kind: "describeFounding" }, limits.featuresMs)
         .catch((error: unknown) => {
-          // Keep the last answer if the request fails: the node does not know the request, or does not respond at
+          // Keep the last response if the request fails: the node does not know the request, or does not respond at
           // the moment.
           if (error instanceof AspenError) return last?.stranger;
           throw error;
         });
-      this.#answers.set(peerId, { stranger, atMs: clock.nowMs(), ownId: foundingId.value });
+      this.#responses.set(peerId, { stranger, atMs: clock.nowMs(), ownId: foundingId.value });
       if (stranger?.isPermanentLearner === true) this.survivor = stranger.node;
     };
     await Promise.all(this.#connectedStrangers.map(ask));
@@ -99,9 +100,9 @@ export class OtherClusters {
   #withOtherId(): readonly string[] {
     const own = this.#deps.foundingId.value;
     if (own === undefined) return [];
-    // An answer from before this cluster may be that of the last member of a lost one, whose address a member has now.
+    // A response from before this cluster may be that of the last member of a lost one, whose address a member has now.
     // A stranger that still runs is asked again.
-    const strangers = [...this.#answers.values()].flatMap(({ stranger, ownId }) =>
+    const strangers = [...this.#responses.values()].flatMap(({ stranger, ownId }) =>
       ownId === own ? (stranger ?? []) : [],
     );
     return strangers.filter(({ foundingId = own }) => foundingId !== own).map(({ node }) => addressOf(node));
@@ -110,10 +111,12 @@ export class OtherClusters {
   #refusing(): readonly string[] {
     const nowMs = this.#deps.clock.nowMs();
     const addresses = this.#deps.survey.reports.flatMap(({ kind, address }) => (kind === "refusing" ? address : []));
-    this.#refusingSinceMs = new Map(addresses.map((address) => [address, this.#refusingSinceMs.get(address) ?? nowMs]));
+    this.#rejectingSinceMs = new Map(
+      addresses.map((address) => [address, this.#rejectingSinceMs.get(address) ?? nowMs]),
+    );
     // Only a refusal that lasts two survey periods counts, because a single one may come from a node that is just
     // adopting the id of this cluster.
-    const lasting = [...this.#refusingSinceMs].filter(([, sinceMs]) => nowMs - sinceMs >= 2 * limits.surveyPeriodMs);
+    const lasting = [...this.#rejectingSinceMs].filter(([, sinceMs]) => nowMs - sinceMs >= 2 * limits.surveyPeriodMs);
     return lasting.map(([address]) => shortAddress(address));
   }
 

@@ -59,7 +59,7 @@ test("it is no initial member, although the name leads to it and its id is the l
   expect(await membershipAt(2)).toMatchObject({ voters: [2, 3, 4], learners: [1] });
 });
 
-test("without a list it is refused", async () => {
+test("without a list it is rejected", async () => {
   await start(1, "w", [], WORKER);
   await reach(1, /^invalid_request: .*needs peers/);
 });

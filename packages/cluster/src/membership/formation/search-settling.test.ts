@@ -1,4 +1,4 @@
-/** What `MemberSearch` concludes from hints and answers that the test controls. */
+/** What `MemberSearch` concludes from hints and responses that the test controls. */
 import { AspenError } from "@aspenjs/runtime";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
@@ -16,14 +16,14 @@ function start(hints, errors = {}) {
   const clock = createVirtualClock({ startMs: 100_000 });
   const admitted = new Set();
   const transport = { connectedPeers: [], probe: mockFunction(async (address) => address.split("/").at(-1)) };
-  const answer = async (peerId) => {
+  const respond = async (peerId) => {
     if (errors[peerId] instanceof Promise) return errors[peerId];
     if (errors[peerId] !== undefined) return Promise.reject(errors[peerId]);
     admitted.add(peerId);
     transport.connectedPeers = [...admitted];
     return { peerId };
   };
-  const peers = { describe: mockFunction(({ peerId }) => answer(peerId)), request: mockFunction(answer) };
+  const peers = { describe: mockFunction(({ peerId }) => respond(peerId)), request: mockFunction(respond) };
   const directory = {
     isAdmitted: (peerId) => admitted.has(peerId),
     isMember: (peerId) => peerId === "member",

@@ -1,4 +1,4 @@
-/** What `OtherClusters` concludes from answers that the test controls. */
+/** What `OtherClusters` concludes from responses that the test controls. */
 import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
@@ -9,12 +9,12 @@ import { OtherClusters } from "./other-clusters.ts";
 import { timing } from "./timing.ts";
 
 /** A client, a member and the stranger 4 are connected. */
-function setUp(ownId, answer) {
+function setUp(ownId, response) {
   const clock = createVirtualClock({ startMs: 100_000 });
   const deps = {
     transport: { connectedPeers: ["client", "member", "peer-4"] },
     directory: { isAdmitted: (peerId) => peerId !== "client", isMember: (peerId) => peerId === "member" },
-    peers: { request: mockFunction(async () => answer) },
+    peers: { request: mockFunction(async () => response) },
     faults: { show: mockFunction() },
     warnings: { emit: mockFunction() },
     survey: { reports: [] },
@@ -25,7 +25,7 @@ function setUp(ownId, answer) {
   return { ...deps, clock, clusters, stopping, watch, problem: () => deps.faults.show.mock.lastCall[1] };
 }
 
-test("MF7: only non-members with the secret are asked, not too often, and a failure keeps the last answer", async () => {
+test("MF7: only non-members with the secret are asked, not too often, and a failure keeps the last response", async () => {
   const { clock, clusters, peers, transport } = setUp("own", strangerOf(4, "other"));
   expect(clusters.strangers).toEqual([]);
   await clusters.askStrangers();
@@ -39,7 +39,7 @@ test("MF7: only non-members with the secret are asked, not too often, and a fail
   expect(clusters.strangers).toEqual([]);
 });
 
-test("a stranger of an earlier release has no answer, and a bug is not taken for that", async () => {
+test("a stranger of an earlier release has no response, and a bug is not taken for that", async () => {
   const { clock, clusters, peers } = setUp("own");
   peers.request
     .mockRejectedValueOnce(new AspenError("invalid_request", "not a message of this protocol"))
@@ -78,12 +78,12 @@ test("MF7: another cluster is remembered for a while, and reported anew when it 
   expect([warnings.emit.mock.calls.length, clock.pendingTimers]).toEqual([2, 0]);
 });
 
-test("MF7: a listed node that keeps refusing this one is another cluster, and one that refuses briefly is not", async () => {
+test("MF7: a listed node that keeps rejecting this one is another cluster, and one that rejects briefly is not", async () => {
   const { clock, survey, watch, problem } = setUp("own", strangerOf(4, "own"));
   watch();
   await clock.advance(0);
-  for (const isRefusing of [true, true, false, true, true]) {
-    survey.reports = [down(2), reportOf(3, isRefusing ? "refusing" : "unasked")];
+  for (const isRejecting of [true, true, false, true, true]) {
+    survey.reports = [down(2), reportOf(3, isRejecting ? "refusing" : "unasked")];
     await clock.advance(limits.surveyPeriodMs);
     expect(problem()).toBeUndefined();
   }

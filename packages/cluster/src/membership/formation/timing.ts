@@ -2,13 +2,13 @@
 export const timing = {
   /** An instance has caught up when one pass over the large values and documents takes less than this. */
   shortFetchMs: 2_000,
-  /** How long a node of another cluster is still reported after its last answer. */
+  /** How long a node of another cluster is still reported after its last response. */
   strangerMemoryMs: 30_000,
   /** How often an instance without a list asks the peers that discovery has found, while it is not ready. */
   searchPeriodMs: 1_000,
   /**
-   * The search counts as complete when discovery has found no further instance for this time. mDNS answers within about
-   * a second.
+   * The search counts as complete when discovery has found no further instance for this time. mDNS responds within
+   * about a second.
    */
   searchSettleMs: 3_000,
   /** How long a first start waits for a peer that discovery has found, and that does not respond. */

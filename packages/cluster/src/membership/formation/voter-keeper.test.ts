@@ -10,7 +10,7 @@ import { VoterKeeper } from "./voter-keeper.ts";
 const CONFIG = { electionMsMax: 1_000, tickMs: 50 };
 const REFUSAL = new AspenError("unavailable", "it lacks content");
 
-/** Node 1 leads. All members are recorded instances that have just answered, until the test changes `peers`. */
+/** Node 1 leads. All members are recorded instances that have just responded, until the test changes `peers`. */
 function setUp(voters, learners = [], config = CONFIG) {
   const clock = createVirtualClock({ startMs: 100_000 });
   const changes = [];
@@ -217,21 +217,21 @@ test.each([
 ])("while a change %s, the leader begins no other, and lets no node go", async (_name, change) => {
   const { view, changes, announce } = setUp([1, 2], [3]);
   change(view);
-  const answers = [await announce(3), await announce(3, "leaving")];
-  expect([answers, changes]).toEqual([answers.map(() => "the members are being changed"), []]);
+  const responses = [await announce(3), await announce(3, "leaving")];
+  expect([responses, changes]).toEqual([responses.map(() => "the members are being changed"), []]);
 });
 
 test("a change holds up the instance that it promotes and the voters that close, but no other", async () => {
   const { controller, announce } = setUp([1, 2], [3, 4]);
   controller.promoteLearner.mockReturnValue(new Promise(() => {}));
   await announce(3);
-  const answers = [
+  const responses = [
     await announce(3, "fetching"),
     await announce(2, "leaving"),
     await announce(4, "leaving"),
     await announce(1),
   ];
-  expect(answers).toEqual(["the members are being changed", "the members are being changed", "agreed", "agreed"]);
+  expect(responses).toEqual(["the members are being changed", "the members are being changed", "agreed", "agreed"]);
   await announce(4);
   expect(controller.promoteLearner).toHaveBeenCalledTimes(1);
 });

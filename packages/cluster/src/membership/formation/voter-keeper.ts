@@ -39,7 +39,7 @@ interface Heard {
   readonly atMs: number;
   /** When the instance first announced this phase. */
   readonly sinceMs: number;
-  /** Whether the leader's last answer to the instance was that it may leave. */
+  /** Whether the leader's last response to the instance was that it may leave. */
   readonly isReleased: boolean;
 }
 

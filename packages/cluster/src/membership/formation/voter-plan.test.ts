@@ -180,7 +180,7 @@ test.each([
     "wait",
   ],
   ["closes together with the spare", [LEAVING, VOTER, VOTER, spare(LEAVING)], "agreed"],
-])("MF5, MF8: the answer to an instance that %s", (_name, all, kind) => {
+])("MF5, MF8: the response to an instance that %s", (_name, all, kind) => {
   const members = membersOf(all);
   expect(verdictOn(members[0], members, 100).kind).toBe(kind);
 });

@@ -27,7 +27,7 @@ export interface Member {
   readonly isInstance: boolean;
   /** Whether it has `voter: false`. It may still have a vote from an earlier start without that setting. */
   readonly isPermanentLearner: boolean;
-  /** `present`: it has just answered. `away`: it has been silent for longer than a restart takes. */
+  /** `present`: it has just responded. `away`: it has been silent for longer than a restart takes. */
   readonly presence: "present" | "silent" | "away";
   readonly silenceMs: number;
   /** Whether the member is the leader, or keeps up with the log without needing a snapshot. */
@@ -53,7 +53,7 @@ export interface VoterChange {
   readonly isUrgent?: boolean;
 }
 
-/** The leader's answer to whether an instance may become ready, or may leave. */
+/** The leader's response to whether an instance may become ready, or may leave. */
 export type Verdict = { readonly kind: "agreed" } | { readonly kind: "wait"; readonly reason: string };
 
 export const VOTERS_DEFAULT = 3;
@@ -138,7 +138,7 @@ function isGone(
 
 /**
  * Decides whether an instance may become ready, or may leave.
- * @param askingMs for how long it has been asking. A voter that has not answered in that time may have just been
+ * @param askingMs for how long it has been asking. A voter that has not responded in that time may have just been
  * stopped.
  */
 export function verdictOn(instance: Member, members: readonly Member[], askingMs: number): Verdict {

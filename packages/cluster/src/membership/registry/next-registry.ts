@@ -13,12 +13,13 @@ export interface ClusterView {
   readonly membership: Membership;
   readonly wallMs: number;
   /**
-   * Time since the last answer of each member, including the leader itself. Only members that answered in this term.
+   * Time since the last response from each member, including the leader itself. Only members that responded in this
+   * term.
    */
   readonly contactAgesMs: ReadonlyMap<NodeId, number>;
   /** What members have reported in this term. */
   readonly reports: ReadonlyMap<NodeId, NodeReport>;
-  /** Whether the leader has led for long enough that a member without an answer counts as offline. */
+  /** Whether the leader has led for long enough that a member without a response counts as offline. */
   readonly isSilenceConclusive: boolean;
 }
 

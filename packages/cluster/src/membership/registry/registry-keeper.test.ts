@@ -47,7 +47,7 @@ function member(nodeId: NodeId): Member {
   return found;
 }
 
-/** As in a node's metrics: for a member that has not answered since the election, contact counts from there. */
+/** As in a node's metrics: for a member that has not responded since the election, contact counts from there. */
 function consensusOf(nodeId: NodeId) {
   const { leader, term, sinceMs } = leadership;
   if (nodeId === isolated) return { role: "follower", term, leader: undefined, peers: [] };
@@ -55,9 +55,9 @@ function consensusOf(nodeId: NodeId) {
   const others = [...members].filter(([peer]) => peer !== nodeId);
   const peers = others.map(([peer, { isUp, lastContactAtMs }]) => {
     const contactAtMs = isUp ? clock.nowMs() : Math.max(lastContactAtMs, sinceMs);
-    const hasAnswered = isUp || lastContactAtMs > sinceMs;
+    const hasResponded = isUp || lastContactAtMs > sinceMs;
     const replication = "replicate" as const;
-    return { nodeId: peer, matchIndex: hasAnswered ? 9 : 0, replication, lastContactMs: clock.nowMs() - contactAtMs };
+    return { nodeId: peer, matchIndex: hasResponded ? 9 : 0, replication, lastContactMs: clock.nowMs() - contactAtMs };
   });
   return { role: "leader", term, leader, peers };
 }

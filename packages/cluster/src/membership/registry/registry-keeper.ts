@@ -11,7 +11,7 @@
  *      leader learns from it how long an instance has been absent. Every node has it on its disk, so a node that
  *      starts finds members that have moved. Without a leader it stays as it is.
  * KR4  A removed node hears from no leader, and may not have the entry that says so. It learns of its removal from the
- *      leader's answer to a report, which it then sends to all members that it knows.
+ *      leader's response to a report, which it then sends to all members that it knows.
  *
  * Releases that do not know the registry send no reports. Their nodes are listed with what consensus knows of them.
  * While such a node leads, the registry is not written.
@@ -310,7 +310,7 @@ export class RegistryKeeper {
     const { followers, directory, clock, nodeId } = this.#deps;
     const contactAgesMs = new Map<NodeId, number>([[nodeId, 0]]);
     for (const { nodeId: peer, matchIndex, lastContactMs } of followers()) {
-      // Skip a member that has not answered in this term, because its `lastContactMs` only counts from the election.
+      // Skip a member that has not responded in this term, because its `lastContactMs` only counts from the election.
       if (matchIndex > 0 && lastContactMs !== undefined) contactAgesMs.set(peer, lastContactMs);
     }
     return {

@@ -52,7 +52,7 @@ async function restoredBy(secrets, damaged = []) {
   return plan.kind === "restore" ? plan.backup.number : plan.reason;
 }
 
-/** Makes the destination refuse to overwrite files other than `.marker` files. @returns the refused names */
+/** Makes the destination refuse to overwrite files other than `.marker` files. @returns the rejected names */
 function lock(destination) {
   const refused = [];
   destination.write = async (name, ...rest) => {
@@ -262,7 +262,7 @@ test("a follower warns if its leader makes no backups", async () => {
   expect(warnings).toEqual([expect.stringContaining("no backup for 5 minutes")]);
 });
 
-test("a node stops in time although the destination does not answer", async () => {
+test("a node stops in time although the destination does not respond", async () => {
   const { destination, close } = start();
   await pass(50_000);
   const stall = (...values) => sleep(clock, 1e9, values.at(-1)).then(() => values.at(-1).throwIfAborted());
@@ -342,7 +342,7 @@ test.each([true, false])("a series that has once had a configured secret keeps i
   expect([await numbers(), await restoredBy(holding(B, false))]).toEqual([["1"], WAITS]);
 });
 
-test("a rotation counts at once, also during an upload and in a bucket that refuses overwrites", async () => {
+test("a rotation counts at once, also during an upload and in a bucket that rejects overwrites", async () => {
   const { destination, rotate, warnings } = start({ takeMs: 20_000 });
   const refused = lock(destination);
   await pass(MINUTE + 1_000);

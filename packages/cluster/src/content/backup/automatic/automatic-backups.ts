@@ -33,7 +33,7 @@ export interface AutomaticBackupsDeps
   readonly documents: NodeDocuments | undefined;
   readonly release: string;
   readonly warnings: NodeWarnings;
-  /** Whether the node still forms its cluster. It may yet be refused as a stray directory, so it makes no backup. */
+  /** Whether the node still forms its cluster. It may yet be rejected as a stray directory, so it makes no backup. */
   readonly isForming: () => boolean;
   /** Returns how much of `handOverMs` a node that stops has not used up. */
   readonly handOverMsLeft: () => number;
@@ -120,7 +120,7 @@ export class AutomaticBackups {
       const sinceMs = this.#shipper.unstoredSinceMs;
       return sinceMs === undefined ? undefined : Math.max(0, Math.round(this.#deps.clock.wallMs() - sinceMs));
     } catch (error) {
-      // The health check must still answer, and reports a state that cannot be read.
+      // The health check must still respond, and reports a state that cannot be read.
       if (error instanceof AspenError) return undefined;
       throw error;
     }
@@ -145,7 +145,10 @@ export class AutomaticBackups {
     void this.#changes.lead(AbortSignal.any([term.signal, this.#finishing.signal]), this.#closing.signal);
   }
 
-  /** Tells the program of a restore that another node has made while this one waited. Call it when the node is ready. */
+  /**
+   * Tells the application of a restore that another node has made while this one waited. Call it when the node is
+   * ready.
+   */
   noteReady(): void {
     const ledger = this.restorer?.hasWaitedForRestore === true ? this.#ledger.read() : undefined;
     if (ledger === undefined) return;
@@ -166,11 +169,11 @@ export class AutomaticBackups {
     const { raft, state, config, isForming, clock } = this.#deps;
     const startMs = clock.nowMs();
     if (this.#ledger.isRestoredWithoutBackup && raft.view.leader !== undefined) {
-      // A follower may not have applied the first write yet. Without an answer, it goes by what it has.
+      // A follower may not have applied the first write yet. Without a response, it goes by what it has.
       await waitAtMost(clock, timing.localPollMs, state.freshen("linearizable").catch(asAspenError));
     }
     let triedMs = -Infinity;
-    while (!isForming() && this.#lacksBackup(true) && this.#rounds.refusedMs < startMs) {
+    while (!isForming() && this.#lacksBackup(true) && this.#rounds.rejectedMs < startMs) {
       if (clock.nowMs() - triedMs >= timing.retryMsMin) {
         // The pause after earlier failures may be longer than the stop.
         this.#rounds.retry();

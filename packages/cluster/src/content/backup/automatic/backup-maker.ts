@@ -278,7 +278,7 @@ export class BackupMaker {
         removed.push(backup);
       }
     } finally {
-      // A bucket that locks its files for a time always refuses one of the backups, and the other files must still go.
+      // A bucket that locks its files for a time always rejects one of the backups, and the other files must still go.
       if (removed.length > 0 || this.#sweptAfter !== ledger?.verified?.name) {
         this.#sweptAfter = ledger?.verified?.name;
         await pruneLifeFiles(

@@ -24,7 +24,7 @@ export interface BackupRoundsDeps extends Needs<"clock" | "logger"> {
 /** Runs the leader's rounds of full backups, with the pauses between them. */
 export class BackupRounds {
   /** When the latest round began whose failure a repetition would not end soon, such as a refusal of the credentials. */
-  refusedMs = -Infinity;
+  rejectedMs = -Infinity;
   readonly #deps: BackupRoundsDeps;
   #wake: (() => void) | undefined;
   #retry: (() => void) | undefined;
@@ -86,7 +86,7 @@ export class BackupRounds {
       const isDone = typeof outcome === "number";
       if (ending.aborted && (signal.aborted || isDone)) break;
       failureCount = isDone ? 0 : failureCount + 1;
-      if (!isDone && outcome.code !== "unavailable") this.refusedMs = startMs;
+      if (!isDone && outcome.code !== "unavailable") this.rejectedMs = startMs;
       this.#report(isDone ? undefined : outcome);
       const retryMs = Math.min(retryMsAfter(failureCount), backups.everyMs ?? Infinity, maker.retryMsMax);
       if (isDone) await waitAtMost(clock, Math.min(timing.pollMs, Math.max(0, outcome)), needed, ending);
@@ -99,7 +99,7 @@ export class BackupRounds {
 
   #report(error: AspenError | undefined): void {
     const { backups, reports, requests } = this.#deps;
-    // A leader that hands over refuses every write for a moment, and its successor makes the backup.
+    // A leader that hands over rejects every write for a moment, and its successor makes the backup.
     if (error?.details["reason"] === "transferring") return;
     const failure =
       error && `the backup to ${backups.destination.location} has failed, and is tried again: ${error.message}`;

@@ -130,7 +130,7 @@ export class HeartbeatWriter {
     await (stop.status === "fulfilled" ? this.#attempt("remove its marker", tidy()) : tidy());
   }
 
-  /** Awaits a step that a locked bucket refuses each time, and logs only the first of several failures. */
+  /** Awaits a step that a locked bucket rejects each time, and logs only the first of several failures. */
   async #attempt(what: string, step: Promise<void>): Promise<void> {
     const failure = await step.then(() => undefined, asAspenError);
     if (failure === undefined) return void this.#failing.delete(what);

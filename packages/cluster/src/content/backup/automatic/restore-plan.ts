@@ -2,7 +2,7 @@
  * Decides what empty nodes do that would bootstrap a cluster.
  *
  * Invariants
- * KAR1  They bootstrap an empty cluster only if the destination has answered, and has no backup and no running node.
+ * KAR1  They bootstrap an empty cluster only if the destination has responded, and has no backup and no running node.
  * KAR2  They restore nothing while a heartbeat file of that data may still change.
  * KAR3  They pass over a backup only if it was read twice, and was damaged both times.
  * KAR5  They restore only a backup that belongs to their secret.

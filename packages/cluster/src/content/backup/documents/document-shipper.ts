@@ -102,7 +102,7 @@ export class DocumentShipper {
     }
   }
 
-  /** Refuses further writes of clients, and stores the documents that the destination lacks, or warns (KAD3). */
+  /** Rejects further writes of clients, and stores the documents that the destination lacks, or warns (KAD3). */
   async storeAtStop(limitMs: number): Promise<void> {
     const { documents, destination, reports, clock } = this.#deps;
     const written = documents.writes.close();

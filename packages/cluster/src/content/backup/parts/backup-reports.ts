@@ -8,7 +8,7 @@ export type ShownRestore = Pick<RestoreNote, "origin" | "momentMs" | "problem">;
 
 const REMINDER_MS = 3_600_000;
 
-/** Tells the program, the log and the health check about backups and restores. */
+/** Tells the application, the log and the health check about backups and restores. */
 export class BackupReports {
   readonly #deps: Needs<"faults" | "clock" | "logger">;
   readonly #warnings: NodeWarnings;

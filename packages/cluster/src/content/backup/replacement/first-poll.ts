@@ -83,7 +83,7 @@ export class FirstPoll {
       const listing = listSeries(backups.destination, signal, []).catch((error: unknown) => this.#noteFailure(error));
       const all = await waitAtMost(clock, POLL_MS_MAX, listing, signal);
       if (all !== undefined) return await this.#act(all, ledger);
-      // A late answer still counts, because a cluster that waits for its members makes no rounds of backups.
+      // A late response still counts, because a cluster that waits for its members makes no rounds of backups.
       listing.then((late) => late && this.#act(late, ledger)).catch((error: unknown) => this.#noteFailure(error));
       return "done";
     } catch (error) {

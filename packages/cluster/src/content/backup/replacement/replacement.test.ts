@@ -47,7 +47,7 @@ async function replace(successorId = SUCCESSOR) {
   await writeSmallFile(memory, recordName(successorId), fields, signal);
 }
 
-test("KRP1, KWF1: every kind of write is refused at every node and under a new leader, and reads are served", async () => {
+test("KRP1, KWF1: every kind of write is rejected at every node and under a new leader, and reads are served", async () => {
   await form(LIST);
   const client = await cluster.connectTo(leaderId());
   const { leaseId } = await client.store.write({ kind: "leaseGrant", ttlMs: 600_000 });

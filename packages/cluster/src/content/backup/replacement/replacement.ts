@@ -3,7 +3,7 @@
  * chooses it again. Every node has this part, because the mark also binds a leader without a destination.
  *
  * Invariant
- * KRP1  The leader refuses the writes of clients from the moment at which it reads of a successor, and commits a mark
+ * KRP1  The leader rejects the writes of clients from the moment at which it reads of a successor, and commits a mark
  *       that binds every later leader.
  */
 import type { Term } from "@aspenjs/ports";
@@ -127,7 +127,7 @@ export class Replacement implements ReplacementPort {
       // The error is retryable, so that workers and lock holders wait as in an outage, even if they ignore its reason.
       const details = { reason: READ_ONLY_REASON, outcome: "not_applied" };
       return {
-        kind: "refuse",
+        kind: "reject",
         error: new AspenError("conflict", `${PROBLEM}. ${CHOICE}`, { details, retryable: true }),
       };
     }

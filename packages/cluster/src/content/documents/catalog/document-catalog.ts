@@ -82,7 +82,7 @@ export class DocumentCatalog {
 
   find(name: string): CatalogedDocument | undefined {
     const entry = this.#state.machine.get(DOCUMENT_ROW_PREFIX + name);
-    if (entry !== undefined) return decodeOrRefuse(entry.value).documents[0];
+    if (entry !== undefined) return decodeOrReject(entry.value).documents[0];
     this.refresh();
     return this.#byName.get(name);
   }
@@ -111,7 +111,7 @@ export class DocumentCatalog {
     this.refresh();
     const listed = this.#list.documents.filter(({ name }) => name.startsWith(prefix) && compareKeys(name, after) > 0);
     const entries = systemEntries(this.#state.machine, DOCUMENT_ROW_PREFIX + prefix, DOCUMENT_ROW_PREFIX + after);
-    const rows = firstOf(limit, entries).flatMap(({ value }) => decodeOrRefuse(value).documents);
+    const rows = firstOf(limit, entries).flatMap(({ value }) => decodeOrReject(value).documents);
     return [...listed, ...rows].sort((left, right) => compareKeys(left.name, right.name)).slice(0, limit);
   }
 
@@ -122,7 +122,7 @@ export class DocumentCatalog {
   refresh(): void {
     const entry = this.#state.machine.get(DOCUMENT_CATALOG_KEY);
     if ((entry?.modRevision ?? 0) === this.#listRevision) return;
-    this.#list = entry === undefined ? EMPTY : decodeOrRefuse(entry.value);
+    this.#list = entry === undefined ? EMPTY : decodeOrReject(entry.value);
     this.#listRevision = entry?.modRevision ?? 0;
     const { documents } = this.#list;
     this.#byName = new Map(documents.map((document) => [document.name, document]));
@@ -196,7 +196,7 @@ export class DocumentCatalog {
 
   /**
    * Removes a document from the catalog.
-   * @param admit throws to refuse
+   * @param admit throws to reject
    * @throws AspenError `not_found`; as `RaftNode.propose`
    */
   async remove(name: string, admit: (removed: CatalogedDocument) => void): Promise<CatalogedDocument> {
@@ -293,7 +293,7 @@ function changedSettings(settings: DocumentSettings, change: DocumentSettingsCha
   throw new AspenError("invalid_request", "a document is exported or imported, and not both");
 }
 
-function decodeOrRefuse(bytes: Uint8Array): Catalog {
+function decodeOrReject(bytes: Uint8Array): Catalog {
   return mustDecode(
     decodeDocumentCatalog,
     bytes,

@@ -43,7 +43,7 @@ export class DocumentRepairs {
     return this.#running.has(documentId);
   }
 
-  /** Refuses the use of a replica that is being repaired. @throws AspenError the damage that is being repaired */
+  /** Rejects the use of a replica that is being repaired. @throws AspenError the damage that is being repaired */
   assertNotRunning(documentId: string): void {
     const problem = this.problems.get(documentId);
     if (problem !== undefined && this.isRunning(documentId)) throw problem;

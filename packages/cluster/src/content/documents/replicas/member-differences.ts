@@ -107,7 +107,7 @@ export class MemberDifferences {
 
   /**
    * Compares digests with a member, and calls `work` for each document that differs.
-   * @throws AspenError if the member does not answer
+   * @throws AspenError if the member does not respond
    */
   async compare(
     member: NodeRecord,
@@ -152,8 +152,8 @@ export class MemberDifferences {
     const ours = await this.digestsBelow(prefix);
     let theirs: ReadonlyMap<string, string>;
     try {
-      const answer = await peers.request(member.peerId, { kind: "digestDocuments", prefix });
-      theirs = new Map(answer.map((each) => [each.prefix, each.digest]));
+      const response = await peers.request(member.peerId, { kind: "digestDocuments", prefix });
+      theirs = new Map(response.map((each) => [each.prefix, each.digest]));
     } catch (error) {
       // A member rejects this request if it stores no documents, or does not know digests. A member without digests
       // stores at most 1,000 documents, so this node can compare all of them one by one.

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { PeerDirectory } from "../../../core/network/peer-directory.ts";
 import { DocumentPeers } from "./document-peers.ts";
 
-test("DP1: a peer whose connection ended with its last answer does not count as connected", async () => {
+test("DP1: a peer whose connection ended with its last response does not count as connected", async () => {
   const clock = createVirtualClock();
   const random = new SeededRandom(1);
   const gate = { mayConnect: () => true, mayUse: () => true };

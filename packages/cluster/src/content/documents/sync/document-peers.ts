@@ -45,7 +45,7 @@ interface Dialling {
 export class DocumentPeers {
   readonly #deps: DocumentPeersDeps;
   readonly #stopListening: () => void;
-  /** Whether the release of each member supports documents. A member that has not answered yet has no entry. */
+  /** Whether the release of each member supports documents. A member that has not responded yet has no entry. */
   readonly #members = new Map<PeerId, boolean>();
   /** The pending requests that ask members whether they support documents. */
   readonly #questions = new Map<PeerId, Promise<boolean>>();
@@ -84,7 +84,7 @@ export class DocumentPeers {
    */
   noteReader(peerId: PeerId, documentId: string, reader?: Reader): boolean {
     const { directory, transport } = this.#deps;
-    // The connection may have ended while the last answer was handled.
+    // The connection may have ended while the last response was handled.
     if (directory.isMember(peerId) || !transport.connectedPeers.includes(peerId)) return false;
     const shared = this.#readers.get(peerId) ?? new Map<string, Reader | undefined>();
     const isNew = !shared.has(documentId);
@@ -115,7 +115,7 @@ export class DocumentPeers {
 
   /**
    * Whether the release of a connected member supports documents. The member is asked once per connection.
-   * @throws AspenError if it does not answer, as a node that has just started may do for a moment
+   * @throws AspenError if it does not respond, as a node that has just started may do for a moment
    */
   async knowsDocuments(sync: DocumentSync, member: NodeRecord): Promise<boolean> {
     const { peerId } = member;
@@ -171,10 +171,10 @@ export class DocumentPeers {
       const isExpired = reader !== undefined && (endOfGrants(reader.grants) ?? Infinity) < clock.wallMs();
       const isRevoked = reader !== undefined && document.replica.set.isRevoked(reader.author);
       // Not every peer disconnects when it rejects the ticket of this cluster, so this node ends the sharing itself.
-      const isRefusing =
+      const isRejecting =
         row.peers.some((peer) => peer.peerId === peerId) &&
         sync.statusOf(document).some((status) => status.peerId === peerId && isRefusal(status.problem));
-      if (!isEnded && !isExpired && !isRevoked && !isRefusing) continue;
+      if (!isEnded && !isExpired && !isRevoked && !isRejecting) continue;
       shared.delete(row.documentId);
       if (shared.size > 0) continue;
       this.#readers.delete(peerId);

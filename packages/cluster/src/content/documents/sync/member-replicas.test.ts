@@ -17,11 +17,11 @@ test.each([
     knowsDocuments: async () => true,
     sync: { statusOf: () => [], synchronize: (_document, peerId) => copies.get(peerId).promise },
   });
-  const answer = observe(replicas.handOn({}, []));
+  const response = observe(replicas.handOn({}, []));
   for (const copy of [...copies.values()].slice(0, copyCount)) {
-    expect(answer.outcome).toBe("pending");
+    expect(response.outcome).toBe("pending");
     copy.resolve();
     await clock.advance(1);
   }
-  expect(answer.outcome).toBeUndefined();
+  expect(response.outcome).toBeUndefined();
 });

@@ -81,7 +81,7 @@ export class LogSender {
     try {
       this.#nextIndex = this.#request.fromIndex ?? (await freshIndex()) + 1;
       // An index far ahead may come from before a restore, but this node may also just lag. So it catches up with the
-      // leader before it refuses.
+      // leader before it rejects.
       const isFar = isForeignPosition(this.#nextIndex, this.#deps.committedIndex());
       const index = isFar ? await freshIndex() : this.#nextIndex;
       if (isForeignPosition(this.#nextIndex, index)) {

@@ -154,7 +154,7 @@ describe("the log of a three-node cluster", () => {
 describe("a compacted log", () => {
   const config: Partial<NodeConfig> = { compactionEntries: 20, retainedEntriesMin: 10 };
 
-  test("refuses earlier entries, and names the first one that it has", async () => {
+  test("rejects earlier entries, and names the first one that it has", async () => {
     await cluster.startNode(1, { config });
     await cluster.node(1).controller.init(cluster.records([1]));
     const client = await cluster.connect();
@@ -238,7 +238,7 @@ describe("a subscription", () => {
     await expect(client.log.subscribe()).rejects.toMatchObject({ code: "shutting_down" });
   });
 
-  test("with invalid arguments is refused by the client", async () => {
+  test("with invalid arguments is rejected by the client", async () => {
     await cluster.form(1);
     const client = await cluster.connect();
     const requests = [

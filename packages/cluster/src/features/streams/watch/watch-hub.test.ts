@@ -18,7 +18,7 @@ describe("the watch hub", () => {
     checkWatchHub({ seed: 1, numRuns: 500 });
   });
 
-  test("refuses a watch of history that is no longer kept, and names what is", () => {
+  test("rejects a watch of history that is no longer kept, and names what is", () => {
     const source = historyOf(5);
     source.prune(2);
     const hub = new WatchHub(source);

@@ -7,7 +7,7 @@
  * KW2  A watcher is live or behind. Live watchers have been offered everything up to `offered`. One that is behind
  *      reads the history from its next revision on, and becomes live in the same turn in which it reaches the end, so
  *      that no change is missed in between.
- * KW3  A watcher that refuses a revision falls behind, and costs nothing until it accepts again.
+ * KW3  A watcher that rejects a revision falls behind, and costs nothing until it accepts again.
  */
 import {
   SYSTEM_KEY_PREFIX,

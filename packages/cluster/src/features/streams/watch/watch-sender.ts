@@ -124,7 +124,7 @@ export class WatchSender {
       }
       openWatches.take(opening.ticketId);
       this.#watches.set(watchId, opening);
-      this.#open(request, opening).catch((error: unknown) => this.#refuse(watchId, error));
+      this.#open(request, opening).catch((error: unknown) => this.#reject(watchId, error));
     } catch (error) {
       this.#sendEnd(watchId, error);
     }
@@ -135,7 +135,7 @@ export class WatchSender {
     const { watchId, filter, withPrevious } = request;
     const fromRevision = request.fromRevision ?? (await freshRevision()) + 1;
     // A revision far ahead may come from before a restore, but this node may also just lag. So it catches up with the
-    // leader before it refuses.
+    // leader before it rejects.
     if (isForeignPosition(fromRevision, hub.offered)) assertOwnRevision(fromRevision, await freshRevision());
     // The client may have closed the watch during the wait above.
     if (this.#watches.get(watchId) !== opening) return;
@@ -149,7 +149,7 @@ export class WatchSender {
         this.#planCatchUp();
         return false;
       },
-      end: (error) => this.#refuse(watchId, error),
+      end: (error) => this.#reject(watchId, error),
     });
     this.#watches.set(watchId, { kind: "open", ticketId: opening.ticketId, watcher });
     this.#behind.add(watcher);
@@ -169,7 +169,7 @@ export class WatchSender {
     this.#deps.openWatches.release(state.ticketId);
   }
 
-  #refuse(watchId: number, error: unknown): void {
+  #reject(watchId: number, error: unknown): void {
     if (!this.#watches.has(watchId)) return;
     this.#close(watchId);
     this.#sendEnd(watchId, error);
@@ -191,7 +191,7 @@ export class WatchSender {
   #accept(watchId: number, revision: Revision, changes: readonly KeyChange[]): boolean {
     if (this.#queuedBytes >= this.#deps.queueBytesMax || !this.#deps.writes.hasRoom) return false;
     if (changes.some(hasBlob) && !this.#deps.knowsLargeValues(this.#deps.stream.peerId)) {
-      this.#refuse(watchId, largeValueError());
+      this.#reject(watchId, largeValueError());
       return false;
     }
     const parts = partsOf(changes);
@@ -304,7 +304,7 @@ function partsOf(changes: readonly KeyChange[]): readonly (readonly KeyChange[])
   return part.length === 0 ? parts : [...parts, part];
 }
 
-/** Refuses a revision that comes from before a restore or a recovery of the cluster. @throws AspenError `compacted` */
+/** Rejects a revision that comes from before a restore or a recovery of the cluster. @throws AspenError `compacted` */
 function assertOwnRevision(fromRevision: Revision, revision: Revision): void {
   if (!isForeignPosition(fromRevision, revision)) return;
   const message = `revision ${fromRevision} is from before a restore or a recovery; this cluster is at ${revision}`;

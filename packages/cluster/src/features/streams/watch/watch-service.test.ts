@@ -30,12 +30,12 @@ test("a client whose queue holds one revision falls behind again and again, and 
   expect(received).toEqual([...keys, "last"].map((_, position) => watch.fromRevision + position));
 });
 
-test("a queue without any room is refused", () => {
+test("a queue without any room is rejected", () => {
   expect(() => resolveNodeConfig(1, { watchQueueBytesMax: 0 })).toThrow(AspenError);
   expect(resolveNodeConfig(1, { watchQueueBytesMax: 1 }).watchQueueBytesMax).toBe(1);
 });
 
-test("one watch too many is refused, and the others continue", async () => {
+test("one watch too many is rejected, and the others continue", async () => {
   await cluster.form(1);
   const { store } = await cluster.connect();
   const filter = { kind: "key", key: "k" } as const;
