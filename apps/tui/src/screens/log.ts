@@ -1,6 +1,6 @@
 /** The replicated log as it grows, and what each command does. */
 import type { LogAction } from "@aspenjs/kv";
-import { isWrite, reachOfWrite } from "@aspenjs/kv/internal";
+import { isWrite, keySetOfWrite } from "@aspenjs/kv/internal";
 import { logEntryText } from "@aspenjs/operator/internal";
 import type { LogIndex } from "@aspenjs/ports";
 import { sleep } from "@aspenjs/runtime/internal";
@@ -128,7 +128,7 @@ function keyOf(action: LogAction): string | undefined {
   if (!isWrite(action)) return undefined;
   const step = action.kind === "transaction" ? action.success.find((candidate) => "key" in candidate) : undefined;
   if (step !== undefined) return step.key;
-  return reachOfWrite(action.kind === "transaction" ? { ...action, failure: [] } : action).keys[0];
+  return keySetOfWrite(action.kind === "transaction" ? { ...action, failure: [] } : action).keys[0];
 }
 
 function logLines(state: LogState, context: ScreenContext): readonly Line[] {

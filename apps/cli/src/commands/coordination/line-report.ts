@@ -1,5 +1,5 @@
 import type { Claimant } from "@aspenjs/coordination";
-import { listLines, type LineListing } from "@aspenjs/coordination/internal";
+import { listWaitQueues, type WaitQueueListing } from "@aspenjs/coordination/internal";
 import { formatDuration, printable, processText } from "@aspenjs/operator/internal";
 import type { Invocation } from "../../invocation/invocation.ts";
 import type { JsonValue } from "../../output/report.ts";
@@ -15,7 +15,7 @@ export async function printLines(
   only: string | undefined,
 ): Promise<void> {
   const isElection = subject === "elections";
-  const all = await withScope(invocation, options, ({ store, where }) => listLines(store, where));
+  const all = await withScope(invocation, options, ({ store, where }) => listWaitQueues(store, where));
   const lines = all.filter(({ kind, name }) => (kind === "election") === isElection && name === (only ?? name));
   const rows = lines.flatMap(({ name, holders, waiters }) => [
     ...holders.map((claimant) => ({ ...claimant, name, state: isElection ? "leads" : "holds" })),
@@ -26,8 +26,8 @@ export async function printLines(
     ? { VALUE: ({ value }: Row) => printable(shellText(value)) }
     : { MODE: ({ mode, permits }: Row) => (permits === undefined ? mode : `permits: ${permits}`) };
   await invocation.print({
-    json: { [subject]: lines.map(lineJson) },
-    jsonLines: lines.map(lineJson),
+    json: { [subject]: lines.map(waitQueueJson) },
+    jsonLines: lines.map(waitQueueJson),
     table: (view) =>
       itemTable(rows, view, {
         NAME: ({ name }) => printable(name),
@@ -42,7 +42,7 @@ export async function printLines(
   });
 }
 
-function lineJson({ kind, name, limit, holders, waiters }: LineListing): JsonValue {
+function waitQueueJson({ kind, name, limit, holders, waiters }: WaitQueueListing): JsonValue {
   return { kind, name, limit, holders: holders.map(claimantJson), waiters: waiters.map(claimantJson) };
 }
 

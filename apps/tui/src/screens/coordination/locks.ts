@@ -1,5 +1,5 @@
 /** Locks, semaphores and elections: who holds them and who waits. */
-import { listLines, type LineListing } from "@aspenjs/coordination/internal";
+import { listWaitQueues, type WaitQueueListing } from "@aspenjs/coordination/internal";
 import { processText } from "@aspenjs/operator/internal";
 import { toned } from "../../view/line.ts";
 import { shortAge, shortCount } from "../../view/short-text.ts";
@@ -9,7 +9,7 @@ import { pagesScreen, rowBinding } from "../pages/pages-screen.ts";
 import { DELETE_KEYS } from "../screen.ts";
 import { deleteOwnKeyDialog, namesOf, placedPage, processCells, quoted, startAt, type GivenPrefix } from "./place.ts";
 
-type Claimant = LineListing["holders"][number];
+type Claimant = WaitQueueListing["holders"][number];
 
 const LINE_COLUMNS: readonly TableColumn[] = [
   { heading: "NAME", widthMin: 12 },
@@ -47,13 +47,13 @@ export const locksScreen = pagesScreen({
 
 function linesPage(given: GivenPrefix): Page {
   return placedPage("Locks and leaders", given, async ({ store, prefix }, { options, host }) => {
-    const lines = await listLines(store, { ...options, prefix });
-    const rows = lines.map((line) => lineRow(line, given, host.clock.wallMs()));
+    const lines = await listWaitQueues(store, { ...options, prefix });
+    const rows = lines.map((line) => waitQueueRow(line, given, host.clock.wallMs()));
     return { kind: "table", columns: LINE_COLUMNS, rows, empty: `no lock, semaphore or election in ${prefix}` };
   });
 }
 
-function lineRow(line: LineListing, given: GivenPrefix, wallMs: number): Row {
+function waitQueueRow(line: WaitQueueListing, given: GivenPrefix, wallMs: number): Row {
   const { kind, name, holders, waiters, limit } = line;
   const permits = holders.reduce((sum, holder) => sum + (holder.permits ?? 1), 0);
   const labels = namesOf(holders);
@@ -72,9 +72,9 @@ function lineRow(line: LineListing, given: GivenPrefix, wallMs: number): Row {
   };
 }
 
-function claimantsPage({ kind, name }: LineListing, given: GivenPrefix): Page {
+function claimantsPage({ kind, name }: WaitQueueListing, given: GivenPrefix): Page {
   return placedPage(`${kind} ${name}`, given, async ({ store, prefix }, { options, host }) => {
-    const lines = await listLines(store, { ...options, prefix, only: { kind, name } });
+    const lines = await listWaitQueues(store, { ...options, prefix, only: { kind, name } });
     const wallMs = host.clock.wallMs();
     const rows = lines.flatMap((line) => [
       ...line.holders.map((holder) => claimantRow(line, holder, kind === "election" ? "leads" : "holds", wallMs)),
@@ -84,7 +84,7 @@ function claimantsPage({ kind, name }: LineListing, given: GivenPrefix): Page {
   });
 }
 
-function claimantRow({ kind, name }: LineListing, claimant: Claimant, state: string, wallMs: number): Row {
+function claimantRow({ kind, name }: WaitQueueListing, claimant: Claimant, state: string, wallMs: number): Row {
   const { key, label, token, leaseId, mode, permits, value } = claimant;
   const share = permits === undefined ? mode : `${permits} ${permits === 1 ? "permit" : "permits"}`;
   const claim = kind === "election" ? JSON.stringify(value ?? null) : share;
