@@ -3,9 +3,7 @@ export { PREFIX_DEFAULT } from "@aspenjs/store-kit/internal/primitives";
 export {
   coordinationPrefixOf,
   type WaitQueueListing,
-  type WaitQueueListing as LineListing,
   listWaitQueues,
-  listWaitQueues as listLines,
   listServices,
   type ServiceListing,
 } from "./listings.ts";

@@ -58,7 +58,6 @@ export {
   mapResult,
   namesKeys,
   keySetOfWrite,
-  keySetOfWrite as reachOfWrite,
   visitCommandValues,
 } from "./writes/any-command.ts";
 export { atFirstLevel, releaseOfCommandLevel } from "./compat/write-levels.ts";

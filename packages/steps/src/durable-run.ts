@@ -107,7 +107,7 @@ export class DurableRun implements Watcher {
     return this.#call("result", request.name, () => (call) => runResult(this, call, request, signal));
   }
 
-  noteHold(acquiring: Promise<HandlerLock | undefined>): void {
+  trackLock(acquiring: Promise<HandlerLock | undefined>): void {
     (this.#locks ??= new RunLocks()).add(acquiring, () => this.sequencer.check());
     void this.untilRunning("call");
   }

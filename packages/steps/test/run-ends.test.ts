@@ -40,7 +40,7 @@ describe("a suspension", () => {
   test.for(["is released", "is not granted", "fails"])("waits for a lock until that %s", async (how) => {
     const { clock, run, sleep, delay, told } = loneRun();
     const lock = {};
-    run.noteHold(delay(5).then({ "is released": () => lock, fails: refuse }[how]));
+    run.trackLock(delay(5).then({ "is released": () => lock, fails: refuse }[how]));
     void awaiting(sleep("nap", 50));
     await clock.advance(4);
     expect(told.suspensions).toEqual([]);
@@ -118,7 +118,7 @@ describe("a handler that has ended", () => {
   test("loses its lock when a branch is stopped, and reports a failed release (QW2)", async () => {
     const { clock, run, told } = loneRun();
     const losses = [];
-    run.noteHold(Promise.resolve({ lose: ({ details }) => losses.push(details), release: refuse }));
+    run.trackLock(Promise.resolve({ lose: ({ details }) => losses.push(details), release: refuse }));
     await run.finish(true, false);
     await clock.advance(0);
     expect(losses).toEqual([]);
@@ -138,7 +138,7 @@ describe("a handler that has ended", () => {
 
 test("a dropped run has nothing to release for a lock that is then not granted", async () => {
   const { clock, run, delay, told } = loneRun();
-  run.noteHold(delay(5));
+  run.trackLock(delay(5));
   run.drop();
   await clock.advance(10);
   expect([run.dropped.aborted, told.reports]).toEqual([true, []]);
@@ -147,7 +147,7 @@ test("a dropped run has nothing to release for a lock that is then not granted",
 test("QW2: a handler that ends while a branch sleeps under a lock loses that lock", async () => {
   const { clock, run, sleep } = loneRun();
   const events = [];
-  run.noteHold(Promise.resolve({ lose: () => events.push("lost"), release: async () => events.push("released") }));
+  run.trackLock(Promise.resolve({ lose: () => events.push("lost"), release: async () => events.push("released") }));
   void awaiting(sleep("nap", 50));
   await clock.advance(1);
   await run.finish(true, false);

@@ -9,13 +9,13 @@ export type { JobTrace, TraceCarrier, TracedCall, Tracer } from "./environment/t
 export { elapsedMs, now, type Moment } from "./leases/renewed-lease.ts";
 export { CallOrder } from "./order/call-order.ts";
 export type { Access } from "./order/range-locks.ts";
-export { keySetOfRange, standInKey, type KeySet, type KeySet as Reach } from "./order/key-set.ts";
-export type { QueuePlace, QueuePlace as Turn } from "./order/queue-place.ts";
+export { keySetOfRange, standInKey, type KeySet } from "./order/key-set.ts";
+export type { QueuePlace } from "./order/queue-place.ts";
 export { detailsOf, valuesOnly, withDetails, type Call, type CallBody } from "./pipeline/call.ts";
 export { environmentOf, Keyspace, keyspaceOf, setEnvironment } from "./pipeline/keyspace.ts";
 export { LazyState } from "./pipeline/lazy-state.ts";
 export { LocalOrder } from "./pipeline/local-order.ts";
-export type { LifetimeChange, OpenTurn, Pipeline } from "./pipeline/pipeline.ts";
+export type { LifetimeChange, ReservedPlace, Pipeline } from "./pipeline/pipeline.ts";
 export { deleteInSteps } from "./convenience/delete-prefix.ts";
 export { frozenMap } from "./subscriptions/frozen-map.ts";
 export { Notifier } from "./subscriptions/notifier.ts";

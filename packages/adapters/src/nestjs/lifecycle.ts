@@ -6,7 +6,7 @@
  * same hooks: the workers stop at the end that Nest reaches first, and the client closes at the end that it reaches last.
  */
 import type { AspenClient } from "@aspenjs/embedded";
-import { refuseJobWaits, stopWorkers } from "@aspenjs/queue/internal";
+import { rejectJobWaits, stopWorkers } from "@aspenjs/queue/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import type { DynamicModule, OnApplicationBootstrap, OnApplicationShutdown, OnModuleDestroy } from "@nestjs/common";
@@ -94,7 +94,7 @@ export class Lifecycle {
     const message =
       `the application is shutting down, and waits for jobs no longer, because its shutdownTimeoutMs of ${timeoutMs} has ` +
       "passed; the jobs are not cancelled, so wait for them in another instance or after the restart";
-    return refuseJobWaits(queue, new AspenError("shutting_down", message, { retryable: false }));
+    return rejectJobWaits(queue, new AspenError("shutting_down", message, { retryable: false }));
   }
 
   /** A client that stays open can wait for jobs again after the shutdown. */

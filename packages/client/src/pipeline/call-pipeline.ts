@@ -23,7 +23,7 @@ import {
   type Call,
   type CallBody,
   type LifetimeChange,
-  type OpenTurn,
+  type ReservedPlace,
   type Pipeline,
   type KeySet,
 } from "@aspenjs/store-kit/internal";
@@ -197,12 +197,12 @@ export class CallPipeline implements Pipeline {
     return this.#order.latestOn(key);
   }
 
-  openTurn(): OpenTurn {
+  reservePlace(): ReservedPlace {
     this.#driver.assertOpen();
     const place = this.#order.enter(NO_KEYS, "write", new Progress());
     this.#driver.closing.waitFor(place.ended());
     const reached = () => this.#driver.run({ repeatability: "repeatable", isInternal: true }, async () => {}, place);
-    return { turn: place, part: withDetails(undefined, { parent: { place } }), reached };
+    return { place, subOptions: withDetails(undefined, { parent: { place } }), reached };
   }
 
   stayOpenFor(call: Promise<unknown>): void {

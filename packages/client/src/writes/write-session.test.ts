@@ -426,7 +426,7 @@ test("CWB6: after large results, writes leave a few at a time, until the results
 
 test("CO5: a write follows a read in the log at once, but waits for its turn to end if that read is refused", async () => {
   const { clock, session, pipeline, write, writes, sent } = await open();
-  const { turn: place } = pipeline.openTurn();
+  const { place } = pipeline.reservePlace();
   place.extend("a");
   const read = session.read(transaction([{ kind: "get", key: "a" }]), place);
   write("a");
@@ -450,7 +450,7 @@ test("CS6: the session stays when a write that the client has given up is refuse
 test("CO5: a read in the log whose outcome is unknown fails, because another read could see later writes", async () => {
   const { session, pipeline, writes } = await open();
   const read = session
-    .read(transaction([{ kind: "get", key: "a" }]), pipeline.openTurn().turn)
+    .read(transaction([{ kind: "get", key: "a" }]), pipeline.reservePlace().place)
     .catch(({ code }) => code);
   await writes[0].answer(LOST);
   await writes[1].answer(EXPIRED);

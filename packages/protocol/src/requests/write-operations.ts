@@ -1,7 +1,7 @@
 /** Operations that go through the log: writes, their sessions, and the renewal of leases. */
 import type { RowReader } from "@aspenjs/codec";
 import { limits, type WriteCommand } from "@aspenjs/kv";
-import { reachOfWrite } from "@aspenjs/kv/internal";
+import { keySetOfWrite } from "@aspenjs/kv/internal";
 import { commandResultRow, readCommandResult } from "../command-results/command-result.ts";
 import {
   leaseIdCell,
@@ -80,7 +80,7 @@ export const WRITE_OPERATIONS = [
     answer: RESULT,
     tag: 1,
     access: "write",
-    scope: ({ command }) => reachOfWrite(command),
+    scope: ({ command }) => keySetOfWrite(command),
     routing: ROUTING.write,
     retry: "repeatable",
   }),
@@ -118,7 +118,7 @@ export const WRITE_OPERATIONS = [
     answer: BOOLEAN,
     tag: 55,
     access: "write",
-    scope: ({ key }) => reachOfWrite({ kind: "delete", key }),
+    scope: ({ key }) => keySetOfWrite({ kind: "delete", key }),
     routing: ROUTING.write,
     retry: "repeatable",
   }),

@@ -225,8 +225,8 @@ export class HandlerRun<Job> implements DurableHost {
     return this.#parts.takesOnlyJob ? wait() : this.#steps.result({ ...request, wait });
   }
 
-  noteHold(acquiring: Promise<HandlerLock | undefined>): void {
-    this.#steps.noteHold(acquiring);
+  trackLock(acquiring: Promise<HandlerLock | undefined>): void {
+    this.#steps.trackLock(acquiring);
   }
 
   /**

@@ -9,12 +9,15 @@ export interface LifetimeChange {
   readonly ttlMs: number | undefined;
 }
 
-/** A turn, at first without keys, for writes that are still being collected. Its owner releases it. */
-export interface OpenTurn {
-  readonly turn: QueuePlace;
-  /** The options that the collected writes must pass, or they would wait for the end of their own turn. */
-  readonly part: CallOptions | undefined;
-  /** Waits for the turn, until the client's default deadline. */
+/**
+ * A place in the order of calls for writes that are still being collected into a batch. It has no keys at first. Its
+ * owner releases it.
+ */
+export interface ReservedPlace {
+  readonly place: QueuePlace;
+  /** The options that the collected writes must pass, or they would wait behind their own place. */
+  readonly subOptions: CallOptions | undefined;
+  /** Waits until no earlier call blocks the place, at most for the client's default deadline. */
   readonly reached: () => Promise<void>;
 }
 
@@ -28,7 +31,7 @@ export interface Pipeline {
   run<Result>(call: Call, body: CallBody<Result>): Promise<Result>;
   /** Returns the number of an unfinished call on the key, usually the latest, or `undefined` if there is none. */
   latestOn(key: string): number | undefined;
-  openTurn(): OpenTurn;
+  reservePlace(): ReservedPlace;
   /** Makes `close` wait for a call that has no turn, and accept all calls meanwhile, because any may be its part. */
   stayOpenFor(call: Promise<unknown>): void;
   /**
@@ -58,9 +61,9 @@ export class PlainPipeline implements Pipeline {
     return this.#order?.latestOn(key);
   }
 
-  openTurn(): OpenTurn {
+  reservePlace(): ReservedPlace {
     const place = (this.#order ??= new CallOrder()).enter({ keys: [] }, "write", undefined);
-    return { turn: place, part: undefined, reached: () => place.reached() };
+    return { place, subOptions: undefined, reached: () => place.reached() };
   }
 
   /** Aspen never closes a user's store. */

@@ -32,7 +32,7 @@ export interface RunningHandler {
    * Keeps the job in its worker until the lock is released. A later run of the job would otherwise wait for its own
    * lock.
    */
-  noteHold(acquiring: Promise<HandlerLock | undefined>): void;
+  trackLock(acquiring: Promise<HandlerLock | undefined>): void;
   /** Aborts if the attempt ends during a sleep. The handler then never continues, and the worker releases its locks. */
   readonly dropped: AbortSignal;
 }
@@ -55,6 +55,6 @@ export function currentHandler(): RunningHandler | undefined {
 
 /** Registers a lock that is being acquired with the current job handler, if there is one. */
 export function trackInHandler<Held extends HandlerLock | undefined>(acquiring: Promise<Held>): Promise<Held> {
-  currentHandler()?.noteHold(acquiring);
+  currentHandler()?.trackLock(acquiring);
   return acquiring;
 }

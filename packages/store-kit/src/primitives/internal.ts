@@ -19,7 +19,6 @@ export {
   HANDLER_SCOPE,
   trackInHandler,
   type HandlerLock,
-  type HandlerLock as HandlerHold,
   type HandlerScope,
   type ResultRequest,
 } from "./handler-scope.ts";
@@ -27,7 +26,7 @@ export { isChanging, writeInOrder } from "./key-batches.ts";
 export { loaderOf, type Loader } from "./loader.ts";
 export { escapeName, PREFIX_DEFAULT, unescapeName } from "./names.ts";
 export { backOff, mayHaveApplied, retryFailedStarts, retryInOutage, retryLoading, type Timing } from "./retry.ts";
-export { TransactionBatch, TransactionBatch as Round, unbounded } from "./transaction-batch.ts";
+export { TransactionBatch, unbounded } from "./transaction-batch.ts";
 export { AnySignal, settledWithin } from "./signals.ts";
 export { countFitting, sendTogether, transaction, type BatchedCall } from "./transactions.ts";
 export { entriesUnder, whole, wholeEntry } from "./whole-entries.ts";

@@ -128,7 +128,7 @@ class KeyBatches {
 
   #open(callsMax: number): KeyBatch {
     const { keyspace, retryClock, store } = this.#context;
-    const { turn: place, part: subOptions, reached } = keyspace.pipeline.openTurn();
+    const { place, subOptions, reached } = keyspace.pipeline.reservePlace();
     const opened: KeyBatch = { batch: new TransactionBatch(), place, keys: new Map(), callsMax };
     const send = async (): Promise<void> => {
       // Wait one tick of the event loop, so that callers that have just received their results can add their next

@@ -4,7 +4,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { bindToContext } from "@aspenjs/runtime/internal";
 import { environmentOf, keyspaceOf, pin } from "../pipeline/keyspace.ts";
 import type { UpdateOptions } from "../convenience/short-forms.ts";
-import { callOptionsOf, lifetimeOf } from "../convenience/convenience-signatures.ts";
+import { callOptionsOf, lifetimeOf } from "../convenience/call-options.ts";
 import type { ValueCoder } from "../views/value-coder.ts";
 import { UpdateCall, type State, type Outcome } from "./update-call.ts";
 import { UpdateQueue } from "./update-queue.ts";

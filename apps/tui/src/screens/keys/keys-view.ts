@@ -18,7 +18,10 @@ export function keysLines(state: KeysState, context: ScreenContext): readonly Li
   if (state.isZoomed) return [headLine(state, context), ...valuePane(state, columns, rows, context)];
   const leftWidth = Math.floor((columns - SEPARATOR_WIDTH) * LIST_SHARE);
   const right = valuePane(state, columns - SEPARATOR_WIDTH - leftWidth, rows, context);
-  return [headLine(state, context), ...besideLines(listLines(state, rows), right, { leftWidth, rows, appearance })];
+  return [
+    headLine(state, context),
+    ...besideLines(listWaitQueues(state, rows), right, { leftWidth, rows, appearance }),
+  ];
 }
 
 function headLine({ folder, search, list, label, readAtMs }: KeysState, { nowMs, columns }: ScreenContext): Line {
@@ -40,7 +43,7 @@ function headLine({ folder, search, list, label, readAtMs }: KeysState, { nowMs,
   return parts;
 }
 
-function listLines(state: KeysState, rows: number): readonly Line[] {
+function listWaitQueues(state: KeysState, rows: number): readonly Line[] {
   const { search, list, position, folder } = state;
   const { top, selected } = search?.position ?? position;
   const isEmpty =

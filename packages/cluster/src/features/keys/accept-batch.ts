@@ -4,7 +4,7 @@
  * they have arrived.
  */
 import { mustDecode } from "@aspenjs/codec/internal";
-import { assertWriteCommand, reachOfWrite, WRITE_LEVELS, writeLevelOf } from "@aspenjs/kv/internal";
+import { assertWriteCommand, keySetOfWrite, WRITE_LEVELS, writeLevelOf } from "@aspenjs/kv/internal";
 import { decodeBatchItems, type BatchItem } from "@aspenjs/protocol/internal";
 import { writtenBlobs } from "../../clients/written-blobs.ts";
 import { batchWeightOf } from "../../core/replication/batch-weight.ts";
@@ -92,7 +92,7 @@ function admitAtOnce({ space, writeLevel, overdue }: WriteDeps, { command, start
 
 /** Checks and proposes a write that cannot be grouped with its neighbours. @throws AspenError */
 function acceptOne(deps: WriteDeps, write: IncomingWrite): Promise<Outcomes> {
-  assertInScope(write.ticket.keyPrefixes, reachOfWrite(write.command));
+  assertInScope(write.ticket.keyPrefixes, keySetOfWrite(write.command));
   return acceptWrite(deps, write).then(
     (result) => [result],
     (error: unknown) => [failed(error)],

@@ -1,1 +1,0 @@
-export type { QueuePlace as Turn } from "./queue-place.ts";

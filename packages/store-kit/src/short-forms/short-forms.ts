@@ -1,1 +1,0 @@
-export type { UpdateOptions } from "../convenience/short-forms.ts";

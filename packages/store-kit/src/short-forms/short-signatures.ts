@@ -1,1 +1,0 @@
-export { callOptionsOf, lifetimeOf } from "../convenience/call-options.ts";
