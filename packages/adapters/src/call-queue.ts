@@ -38,7 +38,7 @@ interface WaitQueue {
  */
 export function enqueueCall<Result>(keys: Namespace, call: () => Result | Promise<Result>): Promise<Result> {
   const keyspace = keyspaceOf(keys);
-  return keyspace.beforeClose(keyspace.root.state.get(CallQueue).add(keyspace, call));
+  return keyspace.delayClose(keyspace.root.state.get(CallQueue).add(keyspace, call));
 }
 
 class CallQueue {

@@ -180,7 +180,7 @@ function primitivesOf(context: Context): Primitives {
       publicObject(RATE_LIMIT_METHODS, lasting(createRateLimit, name, options), context.methodScope("rateLimit")),
     topic: (name, options) => lasting(createTopic, name, options),
     queue: <Job, Result>(name: string, options?: QueueOptions<Job>) => lasting(createQueue<Job, Result>, name, options),
-    transact: (run, options) => context.keyspace.beforeClose(transact(context.current, run, options)),
+    transact: (run, options) => context.keyspace.delayClose(transact(context.current, run, options)),
   };
   return publicObject(PRIMITIVES_METHODS, primitives, context.methodScope());
 }

@@ -56,7 +56,7 @@ export function createQueue<Job, Result>(
       remove: onDemand((code) => code.removeDead, CONCERNS.changeJob),
     },
     add: async (job, options) => addOne(parts.newJob(job, options), options?.signal),
-    addMany: (jobs, options) => context.keyspace.beforeClose(addMany(parts, jobs, options)),
+    addMany: (jobs, options) => context.keyspace.delayClose(addMany(parts, jobs, options)),
     work: (handler, options) => startWorker(parts, handler, options as WorkOptions<Job>),
     get,
     result: (id, options) => {
@@ -134,5 +134,5 @@ async function counts(queue: AnyQueue, options: WaitOptions | undefined): Promis
     if (keepsOrder) place.noteSent();
     return counting;
   };
-  return keyspace.beforeClose(orderOf(queue).run(place, { signal, mayOverlap: keepsOrder }, work));
+  return keyspace.delayClose(orderOf(queue).run(place, { signal, mayOverlap: keepsOrder }, work));
 }

@@ -27,7 +27,7 @@ export function createQueues(store: KeyValueStore, options?: CoordinationOptions
   const context = new Context(store, options);
   const calls: Pick<Queues, "queue" | "transact"> = {
     queue: (name, how) => acrossEpochs(context, (current) => createQueue(current, name, how)),
-    transact: (run, how) => context.keyspace.beforeClose(transact(context.current, run, how)),
+    transact: (run, how) => context.keyspace.delayClose(transact(context.current, run, how)),
   };
   const close = (...given: unknown[]): Promise<void> => refusalOfOptions("close", given) ?? context.close();
   return {

@@ -8,6 +8,12 @@ import type { Clock } from "@aspenjs/runtime";
 /** This covers a failover or the start of a lazy client, and leaves most of a grace period of 30 s to the node. */
 const FINISH_MS_MAX = 5_000;
 
+/**
+ * `close` waits twice. First it still accepts all calls, because work such as `transact` sends requests that look like
+ * new calls. Later it accepts only the requests that are marked as sub-requests, such as those of an upload.
+ */
+type ClosePhase = "acceptingAllCalls" | "acceptingSubRequests";
+
 /** Counts unfinished work. */
 class Tally {
   count = 0;
@@ -46,14 +52,14 @@ export class Closing {
     this.#calls.noteEnded();
   }
 
-  /** Makes `finish` wait for work that is not a single request, such as an upload. */
-  waitFor(work: Promise<unknown>): void {
-    this.#calls.add(work);
-  }
-
-  /** Makes `begin` wait for a call whose parts the client cannot tell from new calls, such as a `transact`. */
-  stayOpenFor(call: Promise<unknown>): void {
-    if (!this.hasBegun) this.#openEnded.add(call);
+  /**
+   * Makes `close` wait for work that is more than one request. Single requests are counted by `noteBegun`, which needs
+   * no promise.
+   * @param phase the part of `close` that waits, which decides what the client still accepts meanwhile
+   */
+  delay(work: Promise<unknown>, phase: ClosePhase): void {
+    if (phase === "acceptingSubRequests") this.#calls.add(work);
+    else if (!this.hasBegun) this.#openEnded.add(work);
   }
 
   /** Returns a promise if the client has to accept calls for longer. */

@@ -184,7 +184,7 @@ export class CallPipeline implements Pipeline {
   ): Promise<Result> {
     this.assertOpen(options);
     const result = body(asSubRequest(options));
-    this.#driver.closing.waitFor(result);
+    this.#driver.closing.delay(result, "acceptingSubRequests");
     return result;
   }
 
@@ -200,13 +200,13 @@ export class CallPipeline implements Pipeline {
   reservePlace(): ReservedPlace {
     this.#driver.assertOpen();
     const place = this.#order.enter(NO_KEYS, "write", new Progress());
-    this.#driver.closing.waitFor(place.ended());
+    this.#driver.closing.delay(place.ended(), "acceptingSubRequests");
     const reached = () => this.#driver.run({ repeatability: "repeatable", isInternal: true }, async () => {}, place);
     return { place, subOptions: withDetails(undefined, { parent: { place } }), reached };
   }
 
-  stayOpenFor(call: Promise<unknown>): void {
-    this.#driver.closing.stayOpenFor(call);
+  delayClose(call: Promise<unknown>): void {
+    this.#driver.closing.delay(call, "acceptingAllCalls");
   }
 
   releaseThrough(key: string, subOptions: CallOptions | undefined): void {
@@ -296,7 +296,7 @@ export class CallPipeline implements Pipeline {
         throw error;
       },
     );
-    this.#driver.closing.waitFor(written);
+    this.#driver.closing.delay(written, "acceptingSubRequests");
     return written;
   }
 

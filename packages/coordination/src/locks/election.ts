@@ -122,7 +122,7 @@ async function lead(
   const stop = new AnySignal(options?.signal, deadline?.signal, context.closing);
   const { signal } = stop;
   try {
-    await context.delayClose(async () => {
+    await context.keepLeaseDuring(async () => {
       for (;;) {
         const handle = await campaignUntilElected(contest, value, signal);
         deadline?.cancel();

@@ -43,7 +43,7 @@ export async function withLock<Value>(
   }
   const work = (isShort ? optionsOrWork : maybeWork) as Work<Value>;
   assertFunction("the callback of withLock", work);
-  return await context.delayClose(async () => {
+  return await context.keepLeaseDuring(async () => {
     const handle = await lock(context, name, isShort ? undefined : optionsOrWork);
     const value = await runHolding(handle, work);
     const { loss } = handle;

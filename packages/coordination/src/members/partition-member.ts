@@ -117,7 +117,7 @@ class Member implements PartitionMember {
     this.#setup = setup;
     this.#membership = membership;
     this.#keys = Array.from({ length: count }, (_, partition) => `${prefix}owner/${partition}`);
-    this.#ended = context.delayClose(() => this.#run()).catch(setup.onError);
+    this.#ended = context.keepLeaseDuring(() => this.#run()).catch(setup.onError);
     onAbort(mirror.signal, () => stop.abort(abandonedError(mirror.signal)));
     onAbort(stop.signal, () => {
       for (const { handle } of this.#owned.values()) handle.lose(abandonedError(stop.signal));

@@ -153,7 +153,7 @@ export function createCounter(context: Context, name: string, counterOptions?: C
   };
   return {
     add: add as Counter["add"],
-    addWithTtl: (amount, options) => context.keyspace.beforeClose(addWithTtl(amount, options)),
+    addWithTtl: (amount, options) => context.keyspace.delayClose(addWithTtl(amount, options)),
     get: async (options) => {
       assertWaitOptions(options);
       const entry = await readInOrder(context, key, options);

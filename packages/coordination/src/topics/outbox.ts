@@ -71,7 +71,7 @@ export function post(context: Context, key: string, message: Uint8Array): Promis
   outbox.count += 1;
   if (!outboxes.has(key)) {
     outboxes.set(key, outbox);
-    void context.delayClose(async () => {
+    void context.keepLeaseDuring(async () => {
       while (outbox.count > 0) await writeNext(context, key, outbox);
       outboxes.delete(key);
     });

@@ -124,7 +124,7 @@ function open(queue: AnyQueue, isPlanned: boolean): Group {
     }
   };
   groups.set(keys.prefix, group);
-  context.keyspace.pipeline.stayOpenFor(outsideContext(() => context.delayClose(run)));
+  context.keyspace.pipeline.delayClose(outsideContext(() => context.keepLeaseDuring(run)));
   return group;
 }
 

@@ -88,7 +88,7 @@ export function inOrder<Value>(
 ): Promise<Value> {
   const order = orderOf(queue);
   if (concern.access === "wait") return order.run(enter(queue, concern), { signal }, async () => {}).then(work);
-  return queue.context.keyspace.beforeClose(order.run(enter(queue, concern), { signal }, work));
+  return queue.context.keyspace.delayClose(order.run(enter(queue, concern), { signal }, work));
 }
 
 /** Returns a promise if a transaction must wait for earlier calls before it adds these jobs. */

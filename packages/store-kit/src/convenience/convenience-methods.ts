@@ -123,7 +123,7 @@ export abstract class ConvenienceMethods<Value> implements ShortForms<Value> {
   ): Promise<Value>;
   update(key: string, change: ValueChange<Value>, options?: UpdateOptions): Promise<Value | undefined>;
   async update(key: string, change: ValueChange<Value>, options?: UpdateOptions): Promise<Value | undefined> {
-    return this.coder().keyspace.beforeClose(update(this.coder(), key, change, options));
+    return this.coder().keyspace.delayClose(update(this.coder(), key, change, options));
   }
 
   mirror(prefix?: string, options?: MirrorOptions): Promise<Mirror<Value>> {

@@ -106,8 +106,8 @@ export class Keyspace {
    * Lets the client's `close` finish a call that has no turn. The method is `async`, so that Node.js still reports a
    * rejection that the program does not handle.
    */
-  async beforeClose<Result>(call: Promise<Result>): Promise<Result> {
-    this.pipeline.stayOpenFor(call);
+  async delayClose<Result>(call: Promise<Result>): Promise<Result> {
+    this.pipeline.delayClose(call);
     return call;
   }
 }

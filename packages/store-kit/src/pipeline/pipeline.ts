@@ -32,8 +32,11 @@ export interface Pipeline {
   /** Returns the number of an unfinished call on the key, usually the latest, or `undefined` if there is none. */
   latestOn(key: string): number | undefined;
   reservePlace(): ReservedPlace;
-  /** Makes `close` wait for a call that has no turn, and accept all calls meanwhile, because any may be its part. */
-  stayOpenFor(call: Promise<unknown>): void;
+  /**
+   * Makes the client's `close` wait for a call that has no place in the order of calls, such as `transact`. The client
+   * accepts all calls meanwhile, because it cannot tell the requests of that call from new ones.
+   */
+  delayClose(call: Promise<unknown>): void;
   /**
    * Tells the pipeline that a call of `run` on a range has finished with all keys up to and including `key`, so that
    * calls which wait for those keys can begin.
@@ -67,5 +70,5 @@ export class PlainPipeline implements Pipeline {
   }
 
   /** Aspen never closes a user's store. */
-  stayOpenFor(): void {}
+  delayClose(): void {}
 }

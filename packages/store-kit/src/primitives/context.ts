@@ -191,7 +191,7 @@ export class Context {
    * Runs the work. `close` waits for it, up to its deadline, before it revokes the lease.
    * @param dropped aborts if the work will never end
    */
-  async delayClose<Value>(work: () => Promise<Value>, dropped?: AbortSignal): Promise<Value> {
+  async keepLeaseDuring<Value>(work: () => Promise<Value>, dropped?: AbortSignal): Promise<Value> {
     const { promise, resolve } = Promise.withResolvers<void>();
     const unregister = this.onClose(() => promise);
     const end = (): void => {

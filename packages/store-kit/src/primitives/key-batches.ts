@@ -81,7 +81,8 @@ class KeyBatches {
     const key = this.#context.keyspace.prefix + ownKey;
     const isChange = command.success[0]?.kind !== "get";
     const chosen = this.#batchFor(key);
-    if (chosen === undefined) return this.#context.delayClose(() => this.#writeSingle(key, command, isChange, signal));
+    if (chosen === undefined)
+      return this.#context.keepLeaseDuring(() => this.#writeSingle(key, command, isChange, signal));
     if (!chosen.keys.has(key)) {
       chosen.place.extend(key);
       this.#latest.set(key, chosen);
@@ -143,7 +144,7 @@ class KeyBatches {
       }
       this.#end(opened);
     };
-    void outsideContext(() => this.#context.delayClose(send));
+    void outsideContext(() => this.#context.keepLeaseDuring(send));
     return opened;
   }
 
