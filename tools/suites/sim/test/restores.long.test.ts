@@ -62,3 +62,7 @@ test.each([
 ] as const)("restores, seed %i: %s", async (seed, _fault, script) => {
   expect((await simulateRestores(seed, undefined, script)).violation).toBeUndefined();
 });
+
+test("restores, seed 6035: the checker allows a write that is in flight while writes are resumed", async () => {
+  expect((await simulateRestores(6035)).violation).toBeUndefined();
+});

@@ -118,11 +118,13 @@ export class Instance extends Copy {
   async write({ client, process: { random } }: Running, kind = random.pick(KINDS)): Promise<void> {
     const run = this.#run;
     const { cluster } = this;
-    const isReadOnly =
-      !cluster.isResuming && this.stateDisk.contents.state.revision >= (cluster.replacedRevision ?? Infinity);
+    const { replacedRevision = Infinity } = cluster;
+    const beganReadOnly = this.stateDisk.contents.state.revision >= replacedRevision;
     const write = await WRITE_KINDS[kind]({ client, random, id: `${this.machine.nodeId}-${(this.#writeCount += 1)}` });
     cluster.acknowledgedCount += 1;
     if (write === undefined) return;
+    // A write that was still in flight when `resumeWrites` was called may be applied after it.
+    const isReadOnly = beganReadOnly && !cluster.isResuming && cluster.replacedRevision === replacedRevision;
     run.expect("write-after-replacement", !isReadOnly, `${this.machine.name} accepts ${write.key} (${write.place})`);
     cluster.writes.push({ ...write, acknowledgedMs: run.nowMs });
   }
