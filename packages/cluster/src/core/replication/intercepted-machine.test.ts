@@ -1,13 +1,16 @@
 import { expect, test } from "vitest";
 import { InterceptedMachine } from "./intercepted-machine.ts";
 
-test.each(["appliedState", "damage", "fault", "latestSnapshot"])("%s is always that of the machine", (name) => {
-  const machine = {};
-  const intercepted = new InterceptedMachine(machine, undefined);
-  expect(intercepted[name]).toBeUndefined();
-  machine[name] = "later";
-  expect(intercepted[name]).toBe("later");
-});
+test.each(["appliedState", "damage", "fault", "latestSnapshot"])(
+  "the wrapper always reports the current %s of the state machine",
+  (name) => {
+    const machine = {};
+    const intercepted = new InterceptedMachine(machine, undefined);
+    expect(intercepted[name]).toBeUndefined();
+    machine[name] = "later";
+    expect(intercepted[name]).toBe("later");
+  },
+);
 
 test("a machine without sync is flushed instead", async () => {
   const flush = async () => "flushed";

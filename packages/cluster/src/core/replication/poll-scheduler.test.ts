@@ -19,7 +19,7 @@ async function steady(isAlone: boolean) {
 test.each([
   [true, 2],
   [false, 10],
-])("alone: %s, a poll runs %d times in 10 s without entries", async (isAlone, count) => {
+])("an idle node polls less often if it is the only member (only member: %s)", async (isAlone, count) => {
   const { clock, poll } = await steady(isAlone);
   await clock.advance(10_000);
   expect(poll.count).toBe(count);

@@ -96,7 +96,7 @@ test("a group that fits no batch is a bug", () => {
 test.each([
   [PIPELINED_WRITES - 1, false],
   [PIPELINED_WRITES, true],
-])("an entry of %i writes tells consensus that more may follow: %s", async (count, isPipelined) => {
+])("an entry is marked as pipelined only from PIPELINED_WRITES writes on (%i writes)", async (count, isPipelined) => {
   const { proposals, batcher } = setUpWaiting();
   for (const writeCount of [1, count - 1]) void batcher.proposeBatched({ ...groupOf("a"), writeCount });
   await Promise.resolve();

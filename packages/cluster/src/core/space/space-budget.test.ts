@@ -87,9 +87,12 @@ test("the quota does not count the history", () => {
   });
 });
 
-test.each([{ reserveBytes: MIB }, { quotaBytes: 0 }, { quotaBytes: Number.NaN }])("%o is rejected", (settings) => {
-  expect(spaceSettingsProblem(settings)).toMatch(/at least/);
-});
+test.each([{ reserveBytes: MIB }, { quotaBytes: 0 }, { quotaBytes: Number.NaN }])(
+  "a disk reserve or quota that is too small is rejected: %o",
+  (settings) => {
+    expect(spaceSettingsProblem(settings)).toMatch(/at least/);
+  },
+);
 
 test("a report keeps its values, and sends negative room as zero", () => {
   const space = spaceOf(budget(10, { usedBytes: 2 }, { quotaBytes: 16 * MIB }), undefined, true);

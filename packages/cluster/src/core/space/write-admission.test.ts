@@ -341,10 +341,13 @@ test.each([
   ["leader", 2 ** 35, 20],
   ["follower", 2 ** 35, 4],
   ["follower", 2 ** 28, 20],
-])("a %s asks a member with %d bytes of room %d times in 20 s", async (role, roomBytes, count) => {
-  const { clock, consensus, transport } = await start(2 ** 35, [{ roomBytes }]);
-  consensus.view.role = role;
-  transport.request.mockClear();
-  await clock.advance(20_000);
-  expect(transport.request).toHaveBeenCalledTimes(count);
-});
+])(
+  "a follower polls a member's free space less often than the leader, unless that space is low (%s, %d bytes)",
+  async (role, roomBytes, count) => {
+    const { clock, consensus, transport } = await start(2 ** 35, [{ roomBytes }]);
+    consensus.view.role = role;
+    transport.request.mockClear();
+    await clock.advance(20_000);
+    expect(transport.request).toHaveBeenCalledTimes(count);
+  },
+);

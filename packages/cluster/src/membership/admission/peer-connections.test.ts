@@ -27,13 +27,16 @@ test.each([
   ["relay", ["prove relay"]],
   ["admitted", []],
   ["stranger", ["limit stranger"]],
-])("a connection to a peer that is %s leads to %j, and nothing of it outlasts its end", (peerId, expected) => {
-  const { transport, steps } = setUp();
-  transport.open(peerId);
-  expect(steps.splice(0)).toEqual(expected);
-  transport.close(peerId);
-  expect(steps).toEqual([`release ${peerId}`, `forget ${peerId}`, `end ticket ${peerId}`]);
-});
+])(
+  "a new connection starts the proof of the secret for members and relays, limits strangers, and is cleaned up (%s)",
+  (peerId, expected) => {
+    const { transport, steps } = setUp();
+    transport.open(peerId);
+    expect(steps.splice(0)).toEqual(expected);
+    transport.close(peerId);
+    expect(steps).toEqual([`release ${peerId}`, `forget ${peerId}`, `end ticket ${peerId}`]);
+  },
+);
 
 test.each([
   ["stays connected", () => {}, 3],
@@ -59,7 +62,7 @@ test.each([
   ["timeout", false, 0],
   ["unauthorized", false, 1],
 ])(
-  "a proof that ends with %s, while the member is connected (%s), gives %i warnings",
+  "a failed proof of the secret logs a warning, unless it timed out after the member disconnected (%s, connected: %s)",
   async (code, isConnected, count) => {
     const { clock, transport, admission, logger } = setUp();
     admission.admit.mockRejectedValue(new AspenError(code, "no"));

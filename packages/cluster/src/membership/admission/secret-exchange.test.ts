@@ -184,16 +184,19 @@ test.each([
 test.each([
   [0, 1],
   [1, 0],
-])("a peer that gives to request %i the response to request %i is not admitted", async (position, other) => {
-  const [one] = createNodes({}, {});
-  await one.service.admit("peer-2");
-  const earlier = one.transport.request.mock.results[other].value;
-  await one.transport.disconnect("peer-2");
-  if (position === 1) one.transport.request.mockImplementationOnce(one.transport.request.getMockImplementation());
-  one.transport.request.mockReturnValueOnce(earlier);
-  await expect(one.service.admit("peer-2")).rejects.toMatchObject({ code: "unauthorized" });
-  expect(one.directory.isAdmitted("peer-2")).toBe(false);
-});
+])(
+  "a peer that responds with a message from the wrong step of the exchange is not admitted (step %i)",
+  async (position, other) => {
+    const [one] = createNodes({}, {});
+    await one.service.admit("peer-2");
+    const earlier = one.transport.request.mock.results[other].value;
+    await one.transport.disconnect("peer-2");
+    if (position === 1) one.transport.request.mockImplementationOnce(one.transport.request.getMockImplementation());
+    one.transport.request.mockReturnValueOnce(earlier);
+    await expect(one.service.admit("peer-2")).rejects.toMatchObject({ code: "unauthorized" });
+    expect(one.directory.isAdmitted("peer-2")).toBe(false);
+  },
+);
 
 test("concurrent calls share an exchange, and only the first of each connection holds up calls and is announced", async () => {
   const [{ service, handlers, transport, onMutuallyAdmitted }] = createNodes({}, {});

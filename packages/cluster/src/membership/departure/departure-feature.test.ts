@@ -125,12 +125,15 @@ test.each([
     },
     1,
   ],
-])("a node that %s of large values and documents copies %i times", async (_name, get, count) => {
-  const { content, depart } = setUp();
-  Object.defineProperty(content, "isShared", { get });
-  await depart();
-  expect(content.handOver).toHaveBeenCalledTimes(count);
-});
+])(
+  "a closing node skips copying large values and documents only if it knows that it has none: it %s",
+  async (_name, get, count) => {
+    const { content, depart } = setUp();
+    Object.defineProperty(content, "isShared", { get });
+    await depart();
+    expect(content.handOver).toHaveBeenCalledTimes(count);
+  },
+);
 
 test("MF6: content is copied while the leader hesitates, and again after its consent", async () => {
   const { formation, content, elapsedMs, depart } = setUp("staying staying closing");
@@ -200,13 +203,16 @@ test("when all members close, a node without documents sends none", async () => 
 test.each([
   [4, 1],
   [5, 2],
-])("a leader of term 4 that ends in term %i passes the leadership on %i times", async (term, count) => {
-  const { raft, content, depart } = setUp();
-  raft.view.role = "leader";
-  content.handOver.mockImplementation(async () => void (raft.view.hardState = { term }));
-  await depart();
-  expect(raft.transferLeadership).toHaveBeenCalledTimes(count);
-});
+])(
+  "a closing leader transfers the leadership again only if it leads a later term after its hand-over (term %i)",
+  async (term, count) => {
+    const { raft, content, depart } = setUp();
+    raft.view.role = "leader";
+    content.handOver.mockImplementation(async () => void (raft.view.hardState = { term }));
+    await depart();
+    expect(raft.transferLeadership).toHaveBeenCalledTimes(count);
+  },
+);
 
 test.each([
   { name: "its vote", others: "gone gone", warning: /^ASPEN_HAND_OVER .*no majority.*a vote/ },

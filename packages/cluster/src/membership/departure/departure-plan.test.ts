@@ -95,12 +95,15 @@ test.each([
   ["staying staying closing", [1, 2, 3], 0],
   ["staying staying unheard", [1, 2, 3], 0],
   ["staying staying staying", [2, 3], 0],
-])("among %s, with the voters %j, a node offers its vote after %i ms", (others, voters, deferralMs) => {
-  const membership = membershipOf(voters);
-  const kindAt = (elapsedMs) => planDeparture(viewOf(others, { membership, elapsedMs, leader: undefined })).kind;
-  if (deferralMs > 0) expect(kindAt(deferralMs - 1)).toBe("deferring");
-  expect(kindAt(deferralMs)).toBe("handingOverVote");
-});
+])(
+  "a closing voter delays offering its vote only if a non-voter stays, and longer if most voters close (row %#)",
+  (others, voters, deferralMs) => {
+    const membership = membershipOf(voters);
+    const kindAt = (elapsedMs) => planDeparture(viewOf(others, { membership, elapsedMs, leader: undefined })).kind;
+    if (deferralMs > 0) expect(kindAt(deferralMs - 1)).toBe("deferring");
+    expect(kindAt(deferralMs)).toBe("handingOverVote");
+  },
+);
 
 test.each([
   [WAIT, "handingOverVote", "not yet (the option handOverMs allows 24 s)"],

@@ -48,11 +48,14 @@ test.each([
   [["closes", "connects"], "staying"],
   [["closes", "disconnects", "connects", "disconnects"], "unheard"],
   [["closes", "disconnects", "connects", "closes"], "closing"],
-])("a member that %j counts as %s, and the others stay", (history, expected) => {
-  const { standings, events, clock } = setUp();
-  for (const name of history) events[name]();
-  expect(Object.fromEntries(standings.current(clock.nowMs()))).toEqual({ 2: expected, 3: "staying" });
-});
+])(
+  "a member's standing follows its own events, and does not affect other members (events: %j)",
+  (history, expected) => {
+    const { standings, events, clock } = setUp();
+    for (const name of history) events[name]();
+    expect(Object.fromEntries(standings.current(clock.nowMs()))).toEqual({ 2: expected, 3: "staying" });
+  },
+);
 
 test("what is known of a member outlasts the connections of the others", () => {
   const { transport, events, standing } = setUp();

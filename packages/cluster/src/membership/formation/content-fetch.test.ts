@@ -33,7 +33,7 @@ test.each([
   [false, 2, "fetching"],
   [true, undefined, "fetching"],
 ])(
-  "a node that may fail (%s), with the leader %s, is %s after ten failures, and keeps trying",
+  "after ten failed fetches, a node reports failing only if it may fail and has a leader, and keeps trying (row %#)",
   async (mayFail, leader, kind) => {
     const { clock, content, fetching } = setUp(() => Promise.reject(FAILURE), { leader });
     fetching.start({ mayFail });

@@ -105,21 +105,27 @@ test.each([
   [{ members: ["/app", "/more"] }, false],
   [{}, false],
   [undefined, false],
-])("MF1: a node with the discovery %j has only the name /app: %s", (discovery, hasOnlyName) => {
-  expect(setUp(undefined, { discovery }).handlers.hasOnlyName({ addresses: ["/app"] })).toBe(hasOnlyName);
-});
+])(
+  "MF1: a node confirms hasOnlyName only if its list consists of exactly that name (discovery: %j)",
+  (discovery, hasOnlyName) => {
+    expect(setUp(undefined, { discovery }).handlers.hasOnlyName({ addresses: ["/app"] })).toBe(hasOnlyName);
+  },
+);
 
 test.each([
   ["leaving", "peer-2", [["peer-2"]]],
   ["leaving", "peer-3", []],
   ["complete", "peer-2", []],
-])("the announcement %s of node 2, sent by %s, marks as closing: %j", async (phase, peerId, expected) => {
-  const { handlers, standings } = setUp(THREE);
-  await expect(handlers.announceCopy({ phase, node: recordOf(2) }, { peerId })).rejects.toMatchObject({
-    code: "unavailable",
-  });
-  expect(standings.noteClosing.mock.calls).toEqual(expected);
-});
+])(
+  "an announcement marks an instance as closing only if it says leaving and is not forwarded (%s, sent by %s)",
+  async (phase, peerId, expected) => {
+    const { handlers, standings } = setUp(THREE);
+    await expect(handlers.announceCopy({ phase, node: recordOf(2) }, { peerId })).rejects.toMatchObject({
+      code: "unavailable",
+    });
+    expect(standings.noteClosing.mock.calls).toEqual(expected);
+  },
+);
 
 test("a leader adds a learner that asks, and answers instances once its duties have begun", async () => {
   const { feature, handlers, raft, controller } = setUp(THREE);
@@ -171,14 +177,17 @@ test.each([
     "refused",
   ],
   [[], undefined, "connecting"],
-])("a member with the registry %j and the leader %s is %s", async (entries, leader, kind) => {
-  const { clock, feature, raft, registry } = setUp(THREE);
-  registry.list.mockReturnValue(entries);
-  raft.view.leader = leader;
-  observe(feature.formation.run(() => {}));
-  await clock.advance(0);
-  expect(feature.formation.state.kind).toBe(kind);
-});
+])(
+  "a member becomes ready only if it has a leader and the registry does not list it as removed (row %#)",
+  async (entries, leader, kind) => {
+    const { clock, feature, raft, registry } = setUp(THREE);
+    registry.list.mockReturnValue(entries);
+    raft.view.leader = leader;
+    observe(feature.formation.run(() => {}));
+    await clock.advance(0);
+    expect(feature.formation.state.kind).toBe(kind);
+  },
+);
 
 test("a connected voter that is silent counts as missing, and a recovery is advised only after the start", async () => {
   const { clock, feature, transport, observer } = setUp(THREE);

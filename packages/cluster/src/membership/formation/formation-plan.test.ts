@@ -222,10 +222,13 @@ test.each([
   [6, "own", "unknown"],
   [7, "own", "unknown"],
   [5, undefined, "unknown"],
-])("node %i, seen from the founding id %s, is of the cluster: %s", (nodeId, foundingId, kinship) => {
-  const strangers = [strangerOf(4, "own"), strangerOf(5, "x"), strangerOf(6, undefined)];
-  expect(kinshipOf(viewOf([], { membership: THREE, foundingId, strangers }), peerOf(nodeId))).toBe(kinship);
-});
+])(
+  "a peer belongs to this cluster if it is a member or has the same founding id (node %i, own id %s)",
+  (nodeId, foundingId, kinship) => {
+    const strangers = [strangerOf(4, "own"), strangerOf(5, "x"), strangerOf(6, undefined)];
+    expect(kinshipOf(viewOf([], { membership: THREE, foundingId, strangers }), peerOf(nodeId))).toBe(kinship);
+  },
+);
 
 test.each([
   [THREE, [9, 3], true],

@@ -204,7 +204,7 @@ test.each([
   [{ voters: 5 }, { isPromotingLearners: true }, 5],
   [{}, { isPromotingLearners: true }, apiLimits.peersMax],
 ])(
-  "an announcement has the wish for voters, from %j and %j, and the members that are not listed",
+  "an announcement contains the configured number of voters, and the members that the list lacks (row %#)",
   async (fields, config, voters) => {
     const { formation, calls } = setUp([SELF, withLog(2)], { ...THREE, connectedPeers: [], ...fields }, config);
     formation.stop();

@@ -101,7 +101,7 @@ test.each([
   [4, 2, true],
   [3, 2, false],
 ])(
-  "the leader answers node %i through node %i, and dials it if it is out of reach: %s",
+  "the leader dials an instance only if its announcement was forwarded and it is not connected (row %#)",
   async (nodeId, sender, isNoted) => {
     const { calls, keeper, knownPeers } = setUp({ role: "leader", leader: 1 });
     expect(await calls.receive(announcementOf(nodeId), peerOf(sender))).toBe("later");
@@ -139,13 +139,16 @@ test.each([
   ["unavailable", { leader: 2 }, false],
   ["unavailable", { connectedPeers: ["peer-2"] }, false],
   ["forbidden", {}, false],
-])("the error %s, at a node with %j, names the missing voters: %s", (code, scene, isExplained) => {
-  const error = setUp({ connectedPeers: [], ...scene }).calls.explain(
-    new AspenError(code, "no", { details: { own: 1 } }),
-  );
-  expect([error.code, error.details.own, namesMissingVoters(error)]).toEqual([code, 1, isExplained]);
-  expect(error.message).toMatch(isExplained ? /^no: 2 of 3 voters are missing/ : /^no$/);
-});
+])(
+  "an error names the missing voters only if the lack of a majority can have caused it (%s, %j)",
+  (code, scene, isExplained) => {
+    const error = setUp({ connectedPeers: [], ...scene }).calls.explain(
+      new AspenError(code, "no", { details: { own: 1 } }),
+    );
+    expect([error.code, error.details.own, namesMissingVoters(error)]).toEqual([code, 1, isExplained]);
+    expect(error.message).toMatch(isExplained ? /^no: 2 of 3 voters are missing/ : /^no$/);
+  },
+);
 
 test("the missing voters are named only for a moment after they are back", () => {
   const { calls, view, clock } = setUp({ connectedPeers: [] });

@@ -115,7 +115,7 @@ test.each([
   [errorOf("forbidden"), true, 1],
   ["self", true, 0],
 ])(
-  "an address with %s, while the survey is urgent (%s), is asked %i times per period",
+  "an urgent survey polls an address more often, unless its node rejects this node or is this node (row %#)",
   async (response, isUrgent, count) => {
     const { clock, transport, peers, survey, onFound } = await start([A], { [A]: response });
     survey.isUrgent = isUrgent;

@@ -56,11 +56,14 @@ test.each([
   [errorOf("forbidden"), timing.searchSettleMs, ["self", "refusing"], []],
   [errorOf("unauthorized"), timing.searchSettleMs, ["self"], ["otherSecret"]],
   [DOWN, timing.searchTimeoutMs, ["self"], ["unreachable"]],
-])("MF10: with a peer that answers %s, the search settles after %i ms", async (error, delayMs, counted, uncounted) => {
-  const { search, expectToSettleIn, kinds } = start([hintOf("a")], { a: error });
-  await expectToSettleIn(delayMs);
-  expect([kinds(), kinds(search.view.uncounted)]).toEqual([counted, uncounted]);
-});
+])(
+  "MF10: the search settles once a discovered peer has responded or timed out (error: %s, after %i ms)",
+  async (error, delayMs, counted, uncounted) => {
+    const { search, expectToSettleIn, kinds } = start([hintOf("a")], { a: error });
+    await expectToSettleIn(delayMs);
+    expect([kinds(), kinds(search.view.uncounted)]).toEqual([counted, uncounted]);
+  },
+);
 
 test("MF10: a search does not settle while a first question is open, and asks only once", async () => {
   const { clock, search, peers, kinds } = start([hintOf("a"), hintOf("b")], { a: new Promise(() => {}) });
@@ -119,7 +122,7 @@ test.each([
   [errorOf("unauthorized"), true, 1],
   [DOWN, true, 11],
 ])(
-  "a peer that answers %s, while the search is urgent (%s), is asked %i times in 20 s",
+  "the search polls a discovered peer repeatedly only while it is urgent and the peer has the same secret (row %#)",
   async (error, urgent, count) => {
     const { clock, peers, isUrgent, search } = start([hintOf("a")], { a: error });
     isUrgent.mockReturnValue(urgent);

@@ -55,13 +55,16 @@ test.each([
   ["own", "own", false],
   ["own", undefined, false],
   [undefined, "other", false],
-])("MF7: the founding ids %s and %s are two clusters: %s", async (ownId, otherId, isOther) => {
-  const { clock, warnings, watch, problem } = setUp(ownId, strangerOf(4, otherId));
-  watch();
-  await clock.advance(3 * limits.surveyPeriodMs);
-  expect(problem()).toEqual(isOther ? expect.stringContaining("runs at host-4:7600:") : undefined);
-  expect(warnings.emit.mock.calls).toMatchObject(isOther ? [[{ code: "ASPEN_OTHER_CLUSTER" }]] : []);
-});
+])(
+  "MF7: a node reports a second cluster only if both founding ids are known and differ (%s and %s)",
+  async (ownId, otherId, isOther) => {
+    const { clock, warnings, watch, problem } = setUp(ownId, strangerOf(4, otherId));
+    watch();
+    await clock.advance(3 * limits.surveyPeriodMs);
+    expect(problem()).toEqual(isOther ? expect.stringContaining("runs at host-4:7600:") : undefined);
+    expect(warnings.emit.mock.calls).toMatchObject(isOther ? [[{ code: "ASPEN_OTHER_CLUSTER" }]] : []);
+  },
+);
 
 test("MF7: another cluster is remembered for a while, and reported anew when it returns after that", async () => {
   const { clock, transport, warnings, stopping, watch, problem } = setUp("own", strangerOf(4, "other"));

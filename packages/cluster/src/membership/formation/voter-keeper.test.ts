@@ -168,13 +168,16 @@ test.each([
   ["has missed an election timeout", { lastContactMs: CONFIG.electionMsMax - CONFIG.tickMs }, false],
   ["gets a snapshot", { flow: "snapshot" }, false],
   ["is not connected", { isConnected: false }, false],
-])("an instance that %s gets a free vote: %s", async (_name, fields, isPromoted) => {
-  const { transport, peer, changes, announce } = setUp([1, 2], [3]);
-  Object.assign(peer(3), fields);
-  if (fields.isConnected === false) transport.connectedPeers = ["peer-2"];
-  await announce(3);
-  expect(changes).toEqual(isPromoted ? ["promote 3"] : []);
-});
+])(
+  "a free vote goes only to an instance that is connected and follows the leader: it %s",
+  async (_name, fields, isPromoted) => {
+    const { transport, peer, changes, announce } = setUp([1, 2], [3]);
+    Object.assign(peer(3), fields);
+    if (fields.isConnected === false) transport.connectedPeers = ["peer-2"];
+    await announce(3);
+    expect(changes).toEqual(isPromoted ? ["promote 3"] : []);
+  },
+);
 
 test.each([
   [{ lastContactMs: limits.voterAwayMs - CONFIG.tickMs - 1 }, 1_000, []],
@@ -183,13 +186,16 @@ test.each([
   [{ lastContactMs: 9_000 }, 3_000, ["voters 1 2 4"]],
   [{ lastContactMs: undefined }, 1_000, ["voters 1 2 4"]],
   [{ flow: "lost" }, 1_000, ["voters 1 2 4"]],
-])("MF3: a voter with %j, at an election timeout of %i ms, leads to %j", async (fields, electionMsMax, expected) => {
-  const { clock, peer, changes, announce } = setUp([1, 2, 3], [4], { ...CONFIG, electionMsMax });
-  await announce(4);
-  Object.assign(peer(3), fields);
-  await clock.advance(limits.promotionPollMs);
-  expect(changes).toEqual(expected);
-});
+])(
+  "MF3: a voter loses its vote to a spare instance only after it has been silent for long enough (row %#)",
+  async (fields, electionMsMax, expected) => {
+    const { clock, peer, changes, announce } = setUp([1, 2, 3], [4], { ...CONFIG, electionMsMax });
+    await announce(4);
+    Object.assign(peer(3), fields);
+    await clock.advance(limits.promotionPollMs);
+    expect(changes).toEqual(expected);
+  },
+);
 
 test("a member that the leader removes is invited first, so that it may return", async () => {
   const gone = setUp([1, 2, 3], [4]);
@@ -261,14 +267,17 @@ test("a node whose term is over changes nothing", async () => {
 test.each([
   [3 * limits.announcementPeriodMs - limits.promotionPollMs, ["voters 1 2 4"]],
   [3 * limits.announcementPeriodMs, []],
-])("an announcement from more than %i ms ago leads to %j when a voter is lost", async (ageMs, expected) => {
-  const { clock, peer, changes, announce } = setUp([1, 2, 3], [4]);
-  await announce(4);
-  await clock.advance(ageMs);
-  peer(3).flow = "lost";
-  await clock.advance(limits.promotionPollMs);
-  expect(changes).toEqual(expected);
-});
+])(
+  "a spare instance replaces a lost voter only if it has announced itself within three periods (%i ms ago)",
+  async (ageMs, expected) => {
+    const { clock, peer, changes, announce } = setUp([1, 2, 3], [4]);
+    await announce(4);
+    await clock.advance(ageMs);
+    peer(3).flow = "lost";
+    await clock.advance(limits.promotionPollMs);
+    expect(changes).toEqual(expected);
+  },
+);
 
 test("MF3: a vote that has gone back to its owner stays there", async () => {
   const { clock, view, changes, announce } = setUp([1, 2, 3], [4]);

@@ -42,13 +42,16 @@ test.each([
   ["three of five", 3, ["fetching", "fetching"], { promoted: [6], demoted: [1], isUrgent: true }],
   ["three of five", 3, ["fetching", "complete", "complete"], { promoted: [7, 8], demoted: [1, 2], isUrgent: true }],
   ["four of five", 4, ["fetching", "fetching", "complete"], { promoted: [8, 6], demoted: [1, 2], isUrgent: true }],
-])("MF9: %s voters close (%i), and the instances without a vote are %j", (_name, leavingCount, phases, change) => {
-  const voters = [1, 2, 3, 4, 5].map((nodeId) => member(nodeId, nodeId <= leavingCount ? LEAVING : {}));
-  const spares = phases.map((phase, position) =>
-    member(6 + position, { isVoter: false, announced: { phase, unlisted: [] } }),
-  );
-  expect(planChange([...voters, ...spares])).toEqual(change);
-});
+])(
+  "MF9: an instance that still fetches content gets a vote only if the majority needs it (%s voters close; row %#)",
+  (_name, leavingCount, phases, change) => {
+    const voters = [1, 2, 3, 4, 5].map((nodeId) => member(nodeId, nodeId <= leavingCount ? LEAVING : {}));
+    const spares = phases.map((phase, position) =>
+      member(6 + position, { isVoter: false, announced: { phase, unlisted: [] } }),
+    );
+    expect(planChange([...voters, ...spares])).toEqual(change);
+  },
+);
 
 const announcing = (fields) => ({ announced: { phase: "complete", unlisted: [], isNew: false, ...fields } });
 const spare = (fields) => ({ isVoter: false, ...announcing(), ...fields });

@@ -28,7 +28,7 @@ test.each([
     [],
   ],
   ["which listens on 192.0.2.1:7600", { listen: [LAN] }, [at("/ip4/192.0.2.1/tcp/7601"), at(OTHER, "node")]],
-])("a waiting node says: %s", (sentence, settings, listed) => {
+])("a waiting node explains what is wrong with its own addresses: %s", (sentence, settings, listed) => {
   expect(explain(settings, listed)).toContain(sentence);
 });
 

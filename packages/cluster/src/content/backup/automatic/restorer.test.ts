@@ -133,7 +133,7 @@ test.each([
   ["has only the term of a lost leader", "commit"],
   ["has a log entry", "discard"],
   ["follows a leader", "discard"],
-])("KAR4: a node that %s when it has stopped calls %s", async (name, expected) => {
+])("KAR4: a staged restore is committed only if the stopped node is still empty: it %s", async (name, expected) => {
   const node = await start([BACKUP]);
   await node.pass(20_000);
   ARRIVALS[name]?.(node);
