@@ -18,8 +18,8 @@ import type { BlobClient } from "./blobs/blob-client.ts";
 import type { DocumentClient } from "./documents/document-client.ts";
 
 /**
- * A client of a cluster, with the access that its ticket allows. `get`, `put` and the other short forms have text
- * values.
+ * A client of a cluster, with the access that its ticket allows. `get`, `put` and the other convenience methods have
+ * text values.
  */
 export interface AspenClient extends Primitives, TextView, AsyncDisposable {
   /** The key-value store in full, with request objects and values as bytes: transactions, ranges and streams. */

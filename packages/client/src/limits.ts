@@ -6,7 +6,10 @@ const WATCH_REQUESTS_PER_CHUNK = 64;
 export const limits = {
   /** How many calls are sent at the same time. Those that need no leader, such as `stale` reads, count separately. */
   callsInFlightMax: 1_000,
-  /** How many more calls may wait (`resource_exhausted`). Those behind earlier calls on their keys count separately. */
+  /**
+   * How many more calls may wait for a slot before further calls fail with `resource_exhausted`. Calls that wait for
+   * earlier calls on their keys count separately.
+   */
   callsQueuedMax: 10_000,
   /** The deadline of a call that has none of its own, with all its retries. */
   deadlineMsDefault: 10_000,

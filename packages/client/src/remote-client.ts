@@ -91,7 +91,7 @@ class RemoteClient extends TextCalls {
   readonly clusterId: string;
   readonly #parts: RemoteClientParts;
   readonly #driver: CallDriver;
-  /** Takes the requests that are parts of other calls, and makes no spans. */
+  /** The store for the sub-requests of other calls. It makes no spans. */
   readonly #innerStore: LargeValueStore;
   readonly #environment: ClientEnvironment;
   #closing: Promise<void> | undefined;

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { limits } from "../src/limits.ts";
 import { ScriptedCluster } from "./scripted-cluster.ts";
 
-test("a renewal is answered although other calls have taken all slots and the queue", async () => {
+test("a lease renewal completes although other calls fill all slots and the queue", async () => {
   const cluster = await new ScriptedCluster().start(3);
   const client = await cluster.connect();
   const { store } = client;

@@ -134,7 +134,7 @@ describe("bounds", () => {
     await cluster.clock.settle(Promise.all(Array.from({ length: 1_500 }, () => client.store.get({ key: "a" }))));
   });
 
-  test("a thousand writes of one turn share one session and finish in one round trip", async () => {
+  test("a thousand writes of one tick share one session and finish in one round trip", async () => {
     const cluster = await new ScriptedCluster().start(1);
     const client = await cluster.connect();
     const writes = Array.from({ length: 1_000 }, (_, index) => client.store.write(set(`k${index}`)));

@@ -17,7 +17,7 @@ async function start(values = { a: "1", b: "2", c: "3" }) {
   return { cluster, store, get, requests, all: (calls) => cluster.clock.settle(Promise.all(calls)) };
 }
 
-test("CGB1: the gets of one turn are one request for each consistency, and each has its own result", async () => {
+test("CGB1: the gets of one tick are one request for each consistency, and each get has its own result", async () => {
   const { get, requests, all } = await start();
   const calls = [get("b"), get("c", {}, "stale"), get("none"), get("a"), get("a", {}, "stale"), get("b")];
   expect(await all(calls)).toEqual(["2", "3", undefined, "1", "1", "2"]);

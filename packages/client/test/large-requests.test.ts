@@ -13,7 +13,7 @@ test("large writes that need seconds are sent once", async () => {
   expect(cluster.seenOf("write")).toHaveLength(4);
 });
 
-test("a large write that never had its turn says what the others met", async () => {
+test("a large write that times out before it is sent reports the errors of the writes ahead of it", async () => {
   const cluster = await new ScriptedCluster().start(1);
   const client = await cluster.connect();
   const refuse = new AspenError("resource_exhausted", "the node is full");

@@ -143,7 +143,7 @@ test("a pinned node that names another leader is asked for its own data at once"
   expect([consistency, cluster.clock.nowMs() - startedAtMs < 20]).toEqual(["stale", true]);
 });
 
-test("CF4 both halves have one slot", async () => {
+test("CF4 the first attempt and its fallback count as one call towards the limit", async () => {
   const cluster = await leaderlessCluster();
   const { store } = await cluster.connect();
   const options = { deadlineMs: 200 };

@@ -57,7 +57,7 @@ test("a watch waits for a member that is skipped for its silence", async () => {
   watch[Symbol.asyncIterator]()
     .next()
     .catch((error: unknown) => (failure = error));
-  // The client looks for silence every half period, so it notices it after one and a half.
+  // The client checks for silence every half period, so it notices silence after one and a half periods.
   await cluster.clock.advance(1.5 * limits.streamSilenceMs + 3 * limits.silenceCoolDownMs);
   expect([failure, asked.includes(REMOVED), asked.at(-1)]).toEqual([undefined, true, MEMBER]);
 });

@@ -36,7 +36,7 @@ describe.for([
     expect([log.setCounts.get("a"), log.setCounts.get("b")]).toEqual([20, 20]);
   });
 
-  test("one goes on when the other closes the session", async () => {
+  test("one client continues when the other client closes the session", async () => {
     const { cluster, older, newer, put } = await rollBack(...shares);
     await cluster.clock.settle(older.close());
     expect(cluster.log.sessions.size).toBe(0);

@@ -86,7 +86,7 @@ test("CO7: a stale read waits beyond half of its deadline for a write that is on
   expect((await settle(Promise.all(calls)))[1]).toBe("new");
 });
 
-test("CO10: a rollback does not lower the floor below a write that was answered during the check", async () => {
+test("CO10: a rollback does not lower the minimum revision below a write that completed during the check", async () => {
   const minimumRevision = new MinimumRevision({ log() {} });
   const latest = Promise.withResolvers();
   minimumRevision.raise(100);
@@ -129,7 +129,7 @@ test.each(["get", "getMulti"])(
   },
 );
 
-test("ECR4: a hit of the cache is refused if its signal aborts while it lets the event loop run", async () => {
+test("ECR4: a cache hit fails if its signal aborts while it yields to the event loop", async () => {
   const { cluster } = await start();
   const [pause, ending] = [Promise.withResolvers(), new AbortController()];
   const cache = { read: () => ({ revision: 0, entries: [] }), pause: () => pause.promise };
@@ -140,7 +140,7 @@ test("ECR4: a hit of the cache is refused if its signal aborts while it lets the
   expect(await gets).toMatchObject([{ reason: { code: "timeout" } }, { status: "fulfilled" }]);
 });
 
-test("CE3: a node that holds reads for a leader still gets the stale ones, until it is silent for those too", async () => {
+test("CE3: a node that waits for a leader still gets stale reads, until those time out too", async () => {
   const { cluster, client, settle } = await start();
   await settle(client.get("a", STALE));
   const askedFor = async () => {

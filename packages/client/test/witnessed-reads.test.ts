@@ -4,7 +4,7 @@ import { limits } from "../src/limits.ts";
 import { ScriptedCluster, set } from "./scripted-cluster.ts";
 
 const GROUP = limits.witnessGroupReads;
-/** An ordinary read waits this long for the leader's round. */
+/** An ordinary read waits this long for the leader's round of heartbeats. */
 const ROUND = { delayMs: 2 };
 
 async function startReader({ nodeCount = 3, connectOptions = () => ({}), isOldRelease = false } = {}) {

@@ -73,7 +73,7 @@ test("CO3: a late copy of an abandoned write does not undo the next one", async 
   });
 });
 
-test("a write behind a long upload says so at its deadline, and other keys do not wait", async () => {
+test("a write that times out behind a long upload reports that cause, and other keys do not wait", async () => {
   const { cluster, client } = await start();
   const upload = new AbortController();
   const uploading = client.store.putStream({ key: "key", source: new Uint8Array(10) }, { signal: upload.signal });
@@ -84,7 +84,7 @@ test("a write behind a long upload says so at its deadline, and other keys do no
   await cluster.clock.settle(Promise.all([failure, client.put("key", "x", { deadlineMs: 100 })]));
 });
 
-test("CO7: a call behind the unanswered step of another says so at its deadline, and the step blames no other call", async () => {
+test("CO7: a call that times out behind a pending sub-request reports that cause, and the sub-request blames no other call", async () => {
   const { cluster, client } = await start();
   cluster.network.setDelay({ kind: "fixed", ms: 500 });
   const calls = [client.deletePrefix("a", { deadlineMs: 200 }), client.get("a", { deadlineMs: 100 })];

@@ -27,7 +27,7 @@ const [key, value, ada] = ["a", new Uint8Array(), { name: "Ada" }];
 const expected = { kind: "absent" } as const;
 const range = { kind: "prefix", prefix: "a" } as const;
 
-// Short forms and requests have their own results.
+// Convenience methods and requests have different result types.
 is<string | undefined>(await aspen.get(key));
 is<string | undefined>(await aspen.namespace("a").get(key));
 is<Uint8Array | undefined>((await aspen.namespace("a").get({ key })).entry?.value);

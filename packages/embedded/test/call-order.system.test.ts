@@ -7,7 +7,7 @@ import { connect, connectLazily, openLazily } from "../src/index.ts";
 import { freePorts, openForTest, scratchDirectory, SECRET } from "./places.ts";
 import { checkRandomCalls } from "./random-calls.ts";
 
-test("CO4: random calls on one node give the results of calls in turn", async () => {
+test("CO4: random concurrent calls on one node give the same results as sequential calls", async () => {
   const aspen = await openForTest({ directory: await scratchDirectory() });
   await searchSeeds((seed) => checkRandomCalls(aspen, seed));
 });
@@ -21,7 +21,7 @@ test("CO4: so do the calls that start a lazy client, and CD3: close finishes the
   expect(await second.get("last")).toBe("word");
 });
 
-test("CO4: so do those of a follower and of remote clients, also when the leader is killed", async () => {
+test("CO4: random concurrent calls of a follower and of remote clients give sequential results, even if the leader is killed", async () => {
   const root = await scratchDirectory();
   const peers = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
   const [own, ...others] = peers.map((listen, index) => ({

@@ -55,7 +55,7 @@ test("tags, documents and counters keep the order too", async () => {
   expect(await counter.get()).toBe(2);
 });
 
-test("CO4: random calls that are not awaited give the results of calls in turn", async () => {
+test("CO4: random calls that are not awaited give the same results as sequential calls", async () => {
   await searchSeeds(async (seed) => {
     await using aspen = await openMemory();
     await checkRandomCalls(aspen, seed, { callCount: 1_500 });
@@ -124,7 +124,7 @@ test("CO5: a read between two refused writes is answered", async () => {
   expect(results).toEqual(["forbidden", "old", "forbidden", "forbidden", 0]);
 });
 
-test("CO6: calls of many pages hold their place, even when later calls have taken every slot", async () => {
+test("CO6: calls that read many pages finish, even when later calls have taken every slot", async () => {
   await using aspen = await openMemory();
   const keys = times(11_000, (index) => `big/${10_000 + index}`);
   const last = keys.at(-1);
@@ -143,7 +143,7 @@ test("CO6: calls of many pages hold their place, even when later calls have take
   expect(await aspen.scan("big/")).toMatchObject([{ key: last, value: "stays" }]);
 });
 
-test("CO6: calls behind a deletion in steps wait for the step of their key, and no step undoes them", async () => {
+test("CO6: calls behind a deletion in chunks wait for the chunk with their key, and no later chunk undoes them", async () => {
   await using aspen = await openMemory();
   const cache = aspen.namespace("cache");
   const keys = times(12_000, (index) => `page/${10_000 + index}`);

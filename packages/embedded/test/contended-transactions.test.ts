@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { openMemory } from "../src/index.ts";
 
-test("QT8: transactions on one key share their line across the namespaces of a client", async () => {
+test("QT8: transactions on one key share a wait queue across the namespaces of a client", async () => {
   await using aspen = await openMemory();
   let runCount = 0;
   const increment = (view, key) =>

@@ -49,7 +49,7 @@ test("FS6: a new worker empties a full queue, with groups, retries, dead letters
   expect([await queue.counts(), [...errors]]).toMatchObject([{ waiting: 0, dead: 10 }, ["Error: no"]]);
 });
 
-test("FS6: failing jobs do not stall the queue when their errors have used up the room", async () => {
+test("FS6: failing jobs do not block the queue when their errors have used up the space", async () => {
   const options = { attempts: 2, backoff: { delayMs: 1 } };
   const aspen = await fullStore((first) => first.queue("jobs", options).addMany(Array(100).fill(0)));
   const queue = aspen.queue("jobs");

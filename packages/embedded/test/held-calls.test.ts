@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { ROUND_TRIP_MS, startVirtualClient } from "./virtual-client.ts";
 
 const PATIENT = { deadlineMs: 3_600_000 };
-/** The size of a crowd: a group of equal calls that start together, and are more than the client sends at once. */
+/** The size of a backlog: a number of equal calls that start together, and are more than the client sends at once. */
 const BACKLOG_CALLS = 1_100;
 const times = (count, call) => Array.from({ length: count }, (_, index) => call(index));
 const codeOf = (call) =>
@@ -34,7 +34,7 @@ const KINDS = {
   message: ["write", "own", (view, name) => view.topic(name).publish("message")],
 };
 
-/** Measures how many round trips a crowd of gets needs on an idle client, when each get downloads a large value. */
+/** Measures how many round trips a backlog of gets needs on an idle client, when each get downloads a large value. */
 async function timeBacklog() {
   await using scene = await startVirtualClient();
   await scene.clock.settle(scene.upload("a")());
@@ -99,7 +99,8 @@ async function mixHeldAndFreeCalls(seed) {
       track(call, Promise.all(times(count, () => make(client.namespace(space), `${name}/`, options))));
     }
     await clock.advance(100);
-    // A job or a message that has waited for an earlier one takes its turn on the keys only when it is written.
+    // A job or a message that has waited for an earlier one takes its place in the order of keys only when it is
+    // written.
     const ahead = (call, position, all) =>
       ["job", "message"].includes(call.kind)
         ? all.filter((other, at) => at < position || other.kind !== call.kind)
@@ -117,15 +118,15 @@ async function mixHeldAndFreeCalls(seed) {
   for (const release of releases) void release();
 }
 
-test("CO11: a call that need not follow the held calls ends as soon as it would alone", async () => {
+test("CO11: a call that does not conflict with the waiting calls ends as soon as it would alone", async () => {
   await searchSeeds(mixHeldAndFreeCalls);
 });
 
-test("CO11: a crowd of gets of an uploaded value ends after the deletion before it has timed out", async () => {
+test("CO11: a backlog of gets of an uploaded value ends after the deletion ahead of it has timed out", async () => {
   await mixHeldAndFreeCalls(1620260846);
 });
 
-test("CQ1: past the bound, calls on crowded keys are refused, and no others", { timeout: 60_000 }, async () => {
+test("CQ1: past the limit, calls on hot keys are rejected, and calls on other keys are accepted", { timeout: 60_000 }, async () => {
   await using scene = await startVirtualClient();
   const { client, clock } = scene;
   const finish = scene.upload("cache/file");
@@ -278,7 +279,7 @@ test("QO2: a read that waits follows an addition, and holds no later one", async
   expect(await scene.clock.settle(emptied)).toEqual([1, 2]);
 });
 
-test("QO2: in an outage, a line of calls on a queue fails within one deadline", async () => {
+test("QO2: in an outage, all waiting calls on a queue fail within one deadline", async () => {
   await using scene = await startVirtualClient();
   const queue = scene.client.queue("mail");
   scene.hold = () => new Promise(() => {});

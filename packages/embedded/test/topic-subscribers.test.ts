@@ -62,7 +62,7 @@ test.each([
 test.each([
   ["coordination/topic/room-", 300, 300, (client, number) => client.topic(`room-${number}`)],
   ["app/", 1_100, 513, (client, number) => client.namespace(`app/${number}`).topic("news")],
-])("a ticket for %s shares only watches that it reaches", async (prefix, count, watchCount, topicOf) => {
+])("a ticket for %s shares only watches of keys that it may read", async (prefix, count, watchCount, topicOf) => {
   await using aspen = await openMemory();
   const client = await aspen.connect({ ticket: await aspen.issueTicket({ access: "read", keyPrefixes: [prefix] }) });
   const subscriptions = await Promise.all(times(2 * count, (number) => topicOf(client, number % count).subscribe()));
@@ -117,7 +117,7 @@ test("subscribers share neither messages nor the failure of a codec", async () =
   expect([Buffer.from(await nextOf(otherRaw)).toString(), await nextOf(otherJson)]).toEqual(["[1]", [1]]);
 });
 
-test("a stalled subscriber gets lagged, and costs the others nothing", async () => {
+test("a subscriber that stops reading gets lagged, and costs the other subscribers nothing", async () => {
   await using aspen = await openMemory();
   const [busy, quiet] = [aspen.topic("busy", { codec: text() }), aspen.topic("quiet")];
   const [stalled, prompt, patient] = await Promise.all([busy.subscribe(), busy.subscribe(), quiet.subscribe()]);

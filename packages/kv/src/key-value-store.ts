@@ -30,8 +30,9 @@ export interface KeyValueStore {
    */
   watch(request: WatchRequest, options?: CallOptions): Promise<Watch>;
   /**
-   * The date by the clocks of the cluster, in milliseconds since 1970; `undefined` if the cluster does not tell it. A store
-   * with this method takes `expiresAt` and `dueAt`. For other stores, short forms and primitives use the local clock.
+   * The date by the clocks of the cluster, in milliseconds since 1970; `undefined` if the cluster does not tell it. A
+   * store with this method takes `expiresAt` and `dueAt`. For other stores, convenience methods and primitives use the
+   * local clock.
    */
   readonly clusterTime?: ((options?: CallOptions) => Promise<number | undefined>) | undefined;
 }

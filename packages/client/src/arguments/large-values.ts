@@ -90,7 +90,8 @@ async function replaceValues(
   { store, find }: LargeValueCalls,
 ): Promise<WriteCommand> {
   const references = new Map<Uint8Array, Uint8Array>();
-  // All reads begin at once, because a read that began after the write had taken its turn would wait for that write.
+  // All reads begin at once, because a read that began after the write had taken its place in the queue would wait for
+  // that write.
   const compared = [...values].filter(([, { use }]) => use !== "stored");
   await Promise.all(
     compared.map(async ([value, { key }]) => {

@@ -67,7 +67,8 @@ async function* verifiedGroups(
   groups: { readonly start: number; readonly end: number },
 ): AsyncGenerator<PlacedBytes, undefined> {
   const hashBytes = Uint8Array.from(hexToBytes(hash));
-  // A client reads one range. With a `GroupRanges` for it, every page would download that whole class.
+  // The range is computed here, because importing `GroupRanges` for a single range would add that whole class to every
+  // page's bundle.
   const touches = ({ start, end }: typeof groups): boolean => Math.max(start, groups.start) < Math.min(end, groups.end);
   const verifier = new SliceVerifier(new Blake3(), hashBytes, byteLength, { touches });
   while (!verifier.isComplete) {

@@ -29,7 +29,7 @@ async function isRight(source: UploadSource, start: number, end = BYTES.byteLeng
   return end < BYTES.byteLength || (await source.read(position)) === undefined;
 }
 
-test("bytes and repeatable sources begin anywhere, as often as needed", async () => {
+test("an upload from bytes or a repeatable source can restart at any offset, any number of times", async () => {
   const repeatable: RepeatableSource = { readFrom: pieces, [Symbol.asyncIterator]: () => pieces() };
   for (const given of [BYTES, repeatable] satisfies ValueSource[]) {
     const source = new UploadSource(given);
@@ -40,7 +40,7 @@ test("bytes and repeatable sources begin anywhere, as often as needed", async ()
   }
 });
 
-test("a stream is read again as far back as its last bytes are kept", async () => {
+test("an upload from a stream can restart only within the last bytes that are kept", async () => {
   const source = new UploadSource(pieces());
   expect(await isRight(source, 0, 10 * MIB)).toBe(true);
   expect(await isRight(source, 0, 18 * MIB)).toBe(true);
@@ -48,7 +48,7 @@ test("a stream is read again as far back as its last bytes are kept", async () =
   expect(await isRight(source, 4 * MIB)).toBe(true);
 });
 
-test("a source that has failed is not taken for one that has ended", async () => {
+test("a source that has thrown is not mistaken for a source that has ended", async () => {
   const source = new UploadSource(
     (async function* () {
       yield BYTES.subarray(0, 10);

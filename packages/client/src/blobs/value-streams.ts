@@ -2,14 +2,14 @@
  * Runs transfers, which are uploads and downloads of large values and backups. A transfer uses a stream to one node at
  * a time, moves to another node after a failure, and ends when it makes no more progress.
  *
- * CV1  A transfer ends when no node has sent or taken anything for its deadline. The time in which the program itself
- *      is busy does not count.
- * CV2  A node that is silent for `streamSilenceMs` is given up earlier, and another one continues.
- * CV3  When attempts have failed one after the other for the deadline, the last failure is that of the call. Progress
- *      of a download ends such a series, because that content need not be read again.
- * CV4  Each node is tried once before one is tried again, and then after a wait. An upload first continues at the node
- *      that has a part of it.
- * CV5  A transfer that has ended holds no timer, even if the program never reads on.
+ * CV1  A transfer fails when no node has sent or accepted any bytes for as long as its deadline. Time in which the
+ *      application itself is busy does not count.
+ * CV2  If a node is silent for `streamSilenceMs`, the transfer continues at another node.
+ * CV3  When attempts have kept failing for as long as the deadline, the call fails with the last error. Progress of a
+ *      download resets that time, because the received content need not be read again.
+ * CV4  Every node is tried once before any node is tried again, and a back-off comes in between. An upload first
+ *      continues at the node that has already received some of it.
+ * CV5  A transfer that has ended holds no timer, even if the application never reads further.
  */
 import type { TransferOptions } from "@aspenjs/kv";
 import type { TransportStream } from "@aspenjs/ports";

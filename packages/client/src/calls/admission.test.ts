@@ -25,7 +25,7 @@ test("CQ1, CQ3: each lane runs and queues its own number of calls, and refuses t
   expect(() => admission.release(first)).toThrow("released once");
 });
 
-test("CQ1: calls behind many different ones have a reserve, which is bounded too", () => {
+test("CQ1: calls that wait behind many different calls have a reserve, which is limited too", () => {
   const { admission } = start(100, 100);
   const backlog = { size: 0 };
   const follow = (behind) => admission.accept("leader", "order", behind);
@@ -38,7 +38,7 @@ test("CQ1: calls behind many different ones have a reserve, which is bounded too
   expect([admission.heldCount, backlog.size]).toEqual([0, 0]);
 });
 
-test("CQ2: calls start in their order, and a crowd gets every second slot", () => {
+test("CQ2: calls start in their order, and the backlog of a hot key gets every second slot", () => {
   const { admission, started, call } = start(1, 1_000);
   const onStart = (slot) => admission.release(slot);
   const [first, backlog] = [call("first"), { size: 100 }];
@@ -48,7 +48,7 @@ test("CQ2: calls start in their order, and a crowd gets every second slot", () =
   expect(started.slice(1).join("")).toBe("aAbBC");
 });
 
-test("CQ2: calls that end in the queue never start, and those that end at their start do not deepen the stack", async () => {
+test("CQ2: a call that ends in the queue never starts, and calls that end as they start do not grow the stack", async () => {
   const { admission, started, call } = start(1, 50_000);
   const first = call(-2);
   for (let number = 0; number < 50_000; number += 1) {

@@ -1,37 +1,42 @@
 /**
- * Decides which calls the client accepts, and how many it sends at once (CQ1 to CQ3 in SPEC.md). A call asks for its slot
- * only when it has nothing else to wait for, so a call that waits for its turn holds nothing that others need (CO11).
+ * Decides which calls the client accepts, and how many it sends at once (CQ1 to CQ3 in SPEC.md). A call needs a slot to
+ * be sent. It asks for the slot only when it has nothing else to wait for, so a call that waits for earlier calls holds
+ * nothing that those calls need (CO11).
  */
 import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 
 /**
- * Each lane has its own slots and its own bound, so that calls that wait for a leader stop no others. A read with
- * `fallback` only counts in its lane: its two halves are sent in the other two.
+ * Calls are divided into lanes, each with its own slots and its own limit, so that calls that wait for a leader do not
+ * block other calls. A read with `fallback` is only counted in its own lane. Its first request is sent in `leader`, and
+ * its second in `anyNode`.
  */
 export type LaneName = "leader" | "anyNode" | "fallback";
 
-/** The unfinished calls that have lined up behind one call, directly or behind each other. */
+/**
+ * The unfinished calls that are queued behind one call, directly or indirectly. For example, 500 concurrent puts of one
+ * key form a backlog of 499.
+ */
 export interface Backlog {
   size: number;
   /**
-   * Whether the latest call to join belongs to a burst. Later requests of the crowd's calls then queue with that
+   * Whether the latest call to join belongs to a burst. Later sub-requests of the backlog's calls then queue with that
    * burst.
    */
   isInBurst?: boolean;
 }
 
-/** From this size on, the keys of a crowd count as crowded. */
+/** The keys of a backlog with at least this many calls count as hot. */
 const HOT_BACKLOG_SIZE_MIN = 100;
-/** Calls that are made without a pause, and find their lane full, count as a burst beyond this many. */
+/** When the application adds calls to a full lane without yielding, the calls beyond this number count as a burst. */
 const BURST_SIZE_MIN = 250;
 
 /** The record of one accepted call. While its state is `running`, the call is one of those that its lane may send. */
 export interface Slot {
   readonly lane: Lane;
   /**
-   * The limit that counts the call: that of its lane, or that on calls which wait for earlier ones. The requests of an
-   * already accepted call count towards `none`.
+   * Which limit the call counts towards: the limit of its `lane`, or the limit on calls that wait for earlier calls
+   * (`order`). The sub-requests of an accepted call count towards `none`.
    */
   readonly bound: "lane" | "order" | "none";
   readonly backlog: Backlog | undefined;
@@ -45,7 +50,7 @@ interface Lane {
   runningCount: number;
   /** Whether an attempt has failed since the latest answer. */
   isFailing: boolean;
-  /** Calls on crowded keys and those of bursts queue apart, and the two queues alternate. */
+  /** Calls on hot keys and calls of bursts wait in the second queue. The two queues get free slots alternately. */
   readonly queues: readonly [others: SlotQueue, hot: SlotQueue];
   isHotNext: boolean;
   isStarting: boolean;
@@ -55,7 +60,10 @@ export class Admission {
   readonly #runningMax: number;
   readonly #queuedMax: number;
   readonly #lanes = { leader: createLane(), anyNode: createLane(), fallback: createLane() };
-  /** The calls that had to follow another when they were made, and those of them that still wait. */
+  /**
+   * `#backlogCount` counts the unfinished calls that had to wait for another call, and `#behindCount` those that still
+   * wait.
+   */
   #backlogCount = 0;
   #behindCount = 0;
   /** How many calls the program has made without a pause while their lane was full. */
@@ -81,7 +89,7 @@ export class Admission {
       lane.acceptedCount += 1;
     } else if (bound === "order") {
       assert(backlog !== undefined, "a call that follows another belongs to its crowd");
-      // Calls on other keys have a reserve of the same size, which keeps the memory bounded.
+      // Hot keys are rejected at `callsMax`. That leaves a reserve of the same size for calls on other keys.
       if (this.#backlogCount >= (isHot(backlog) ? callsMax : 2 * callsMax)) {
         throw this.#refusal("too many calls of the client wait for earlier ones on the same keys");
       }
@@ -94,7 +102,7 @@ export class Admission {
     return { lane, bound, backlog, isInBurst, state: bound === "order" ? "behind" : "accepted", start: undefined };
   }
 
-  /** Notes that the call no longer waits for its turn. */
+  /** Notes that the call no longer waits for earlier calls. */
   noteReached(slot: Slot): void {
     if (slot.state !== "behind") return;
     slot.state = "accepted";
@@ -177,7 +185,10 @@ function createLane(): Lane {
 
 const COMPACTION_LENGTH_MIN = 1_024;
 
-/** The slot of a call that ends while it queues stays in the array, until it reaches the head or the array has doubled. */
+/**
+ * A FIFO queue of slots. The slot of a call that ends while it is queued stays in the array, until it reaches the head
+ * or the array has doubled.
+ */
 class SlotQueue {
   #slots: Slot[] = [];
   #head = 0;

@@ -49,7 +49,7 @@ export interface RunOptions extends CallOptions {
   readonly candidates?: Candidates;
 }
 
-/** Looking for expired calls takes time for each unfinished one. So the timer rests 1 ms for every so many of them. */
+/** Checking the deadlines takes time for each unfinished call. So the timer pauses for 1 ms per this many calls. */
 const CALLS_PER_RESTING_MS = 1_000;
 
 export function laneOf({ consistency, fallback }: ReadOptions): LaneName {
@@ -57,7 +57,7 @@ export function laneOf({ consistency, fallback }: ReadOptions): LaneName {
   return fallback === undefined ? "leader" : "fallback";
 }
 
-/** Marks a request as a part of a call that the client has accepted. No bound refuses it, and neither does `close`. */
+/** Marks a request as a sub-request of a call that the client has accepted. Neither a limit nor `close` rejects it. */
 export function asSubRequest<Options extends CallOptions>(options: Options | undefined): Options {
   return withDetails(options, { parent: detailsOf(options).parent ?? {} });
 }
@@ -90,7 +90,10 @@ export class CallTable {
     return this.#calls.size;
   }
 
-  /** Whether the program makes one call at a time: none is under way, and none was when the last one began. */
+  /**
+   * Whether the application makes one call at a time: no call is pending, and no other was pending when the last call
+   * began.
+   */
   get isSequential(): boolean {
     return this.#hasLastBegunAlone && this.#calls.size === 0;
   }
@@ -104,17 +107,16 @@ export class CallTable {
   }
 
   /**
-   * Runs the body as one call, once it has its turn and a slot. The call ends with the body's result, unless it has ended
-   * before. A body that returns no promise ends the call itself.
+   * Runs the body as one call, once the earlier calls on its keys have ended and it has a slot. The call ends with the
+   * body's result, unless it has ended before. A body that returns no promise must end the call itself.
    */
   run<Result>(
     options: RunOptions,
     body: (call: PendingCall) => Promise<Result> | undefined,
     place?: CallPlace,
   ): Promise<Result> {
-    // A slot is one of the limited places for concurrent requests. If a read was sent in a batch of writes and refused,
-    // its retry needs no slot. Later writes may hold all slots while they wait for that read, which would be a
-    // deadlock.
+    // If a read through the log was rejected, its retry as an ordinary read needs no slot. Later writes may hold all
+    // slots while they wait for that read, which would be a deadlock.
     const needsSlot =
       options.isInternal !== true && options.lane !== "fallback" && detailsOf(options).parent?.place?.isSent !== true;
     const start = (call: PendingCall<Result>): void => {
@@ -135,7 +137,7 @@ export class CallTable {
   /**
    * Accepts a call, which from then on has its deadline and its signal, but no slot. This method never throws, and the
    * call ends with exactly one of `resolve` and `reject`.
-   * @param start must ensure that the call is eventually answered or fails
+   * @param start must ensure that the call eventually completes or fails
    */
   begin<Result>(
     options: RunOptions,
@@ -197,7 +199,7 @@ export class CallTable {
   }
 
   /**
-   * Notes that a call of several requests has its turn, and leaves its deadline and signal to those requests. Returns
+   * Notes that a call with sub-requests may begin, and leaves its deadline and signal to those sub-requests. Returns
    * how many milliseconds the call has waited.
    */
   handOver(call: PendingCall): number {

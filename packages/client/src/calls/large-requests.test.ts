@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { LargeRequests } from "./large-requests.ts";
 
-test("CG1 CG2 calls take turns in order, within the bound", async () => {
+test("CG1 CG2 large requests start in the order of their calls, and stay within the byte limit", async () => {
   const requests = new LargeRequests<string>(10);
   expect(requests.take("a", 6)).toBe(true);
   expect(requests.take("a", 6)).toBe(true);
@@ -26,7 +26,7 @@ test("CG1 CG2 calls take turns in order, within the bound", async () => {
   expect(started).toEqual(["b", "c", "d"]);
 });
 
-test("a call that ends while it waits gives up its turn", () => {
+test("a call that ends while it waits leaves the queue", () => {
   const requests = new LargeRequests<string>(10);
   requests.take("a", 10);
   void requests.wait("b", 10);

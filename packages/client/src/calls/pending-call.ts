@@ -109,8 +109,8 @@ export class PendingCall<Result = never> {
   }
 
   /**
-   * Leaves the deadline and the signal to the requests that are the parts of this call, because only they know whether
-   * they took effect.
+   * Stops watching the deadline and the signal, and leaves both to the sub-requests of this call. Only a sub-request
+   * can report whether it took effect.
    * @returns how many milliseconds of the deadline are used up
    */
   handOver(): number {
@@ -120,7 +120,7 @@ export class PendingCall<Result = never> {
     return waitedMs;
   }
 
-  /** Ends the call with its answer, unless it has ended before. */
+  /** Resolves the call with its result, unless it has ended before. */
   complete(response: Result): void {
     if (this.#finish("completed")) this.#options.resolve(response);
   }

@@ -1,4 +1,4 @@
-/** What the client notes in the turn of each call, for the calls that follow it. */
+/** The state that the client attaches to the `QueuePlace` of each call, so that later calls can see its progress. */
 import { AspenError } from "@aspenjs/runtime";
 import type { QueuePlace } from "@aspenjs/store-kit/internal";
 import type { SharedCall } from "../connections/connection-gate.ts";
@@ -19,30 +19,30 @@ export interface SentWrite {
    */
   readonly fragments: number;
   /**
-   * The length of the chain of writes that ends with this one, in which each was sent before the previous was
-   * answered.
+   * The length of the chain of writes that ends with this write, in which each write was sent while the previous one
+   * was in flight.
    */
   readonly depth: number;
 }
 
 export class Progress {
-  /** The latest request that was made in this turn. */
+  /** The latest request that was made under this place. */
   call: PendingCall | undefined;
   sent: SentWrite | undefined;
   /**
-   * The calls that wait in one line with this one. `failed` has the errors of the latest of them that has failed, so
-   * that the timeouts of the others can name the cause.
+   * The backlog that this call heads or belongs to. `failed` contains the errors of the backlog's latest failed call,
+   * so that the timeouts of the other calls can name the cause.
    */
   backlog: (Backlog & { failed?: Reasons | undefined }) | undefined;
   /** Runs when a write has to wait for this call. */
   onFollowed: (() => void) | undefined;
-  /** Stops repeating the transaction of a read for which no call waits any more. */
+  /** Stops retrying a read through the log, once no call waits for its result. */
   onAbandoned: (() => void) | undefined;
 }
 
 type Reasons = Pick<RetryPolicy, "lastError" | "lastRefusal">;
 
-/** Returns the failed attempts of the call itself, or of shared work for which it waits, such as opening the session. */
+/** Returns the errors of the call's own attempts, or of shared work for which it waits, such as opening the session. */
 function reasonsOf({ policy, blockedBy }: PendingCall): Reasons {
   const shared = blockedBy instanceof Behind ? undefined : blockedBy;
   return {
@@ -57,7 +57,9 @@ export function noteEnd(backlog: NonNullable<Progress["backlog"]>, call: Pending
   if (reasons === undefined || reasons.lastError !== undefined) backlog.failed = reasons;
 }
 
-/** The search for the head of a line ends after this many calls, so that its cost does not grow with the line. */
+/**
+ * The search for the head of a backlog stops after this many calls, so that its cost does not grow with the backlog.
+ */
 const HOPS_MAX = 8;
 
 function reasonsAhead(place: CallPlace): Reasons | undefined {
@@ -77,7 +79,7 @@ export function failureAhead(place: CallPlace): AspenError | undefined {
   return reasonsAhead(place)?.lastError;
 }
 
-/** Explains the timeout of a call that has waited for its turn. */
+/** Explains the timeout of a call that has waited for earlier calls. */
 export class Behind implements SharedCall {
   readonly #place: CallPlace;
 

@@ -68,7 +68,7 @@ test("CR6: a call gives up when the transport can dial no endpoint, and not when
   expect(kinds(policy, all)).toEqual(["tryNext", "tryNext", "giveUp"]);
 });
 
-test("CR4: a refusal does not deny the effect of an earlier attempt", () => {
+test("CR4: the outcome is unknown if the last attempt is rejected but an earlier attempt may have taken effect", () => {
   const removed: AttemptFailure = { kind: "unreachable", error: removedNodeError() };
   const certain = new RetryPolicy("repeatable");
   expect(decide(certain, one, removed, pinned)).toMatchObject({ error: { details: { outcome: "not_applied" } } });
@@ -131,7 +131,7 @@ describe("after one failure", () => {
 });
 
 describe("after several failures", () => {
-  test("CR3: only a new round of endpoints waits", () => {
+  test("CR3: a call backs off only after it has tried every endpoint", () => {
     const policy = new RetryPolicy("repeatable");
     const steps = [one, two, three, one, two, three].map((endpoint) => [endpoint, unreachable] as const);
     expect(kinds(policy, steps)).toEqual(["tryNext", "tryNext", "backOff", "tryNext", "tryNext", "backOff"]);
@@ -147,7 +147,7 @@ describe("after several failures", () => {
     expect(decide(policy, one, notLeader(2)).kind).toBe("followHint");
   });
 
-  test("CR7: a ticket that a node of the round has accepted is not given up", () => {
+  test("CR7: a call keeps retrying if any node of the round has accepted the ticket", () => {
     const policy = new RetryPolicy("repeatable");
     const election: [Endpoint, AttemptFailure][] = [
       [one, notApplied("unavailable")],
@@ -159,7 +159,7 @@ describe("after several failures", () => {
     expect(kinds(policy, refused)).toEqual(["tryNext", "tryNext", "giveUp"]);
   });
 
-  test("CR7: a ticket is given up when a node refused it and no other accepted it", () => {
+  test("CR7: a call gives up when one node rejected the ticket and no other node accepted it", () => {
     const policy = new RetryPolicy("repeatable");
     const steps: [Endpoint, AttemptFailure][] = [
       [one, unreachable],
@@ -169,7 +169,7 @@ describe("after several failures", () => {
     expect(kinds(policy, steps)).toEqual(["tryNext", "tryNext", "giveUp"]);
   });
 
-  test("a cluster without members is given up when every node has answered that", () => {
+  test("a call gives up when every node responds that it belongs to no cluster", () => {
     const policy = new RetryPolicy("repeatable");
     const steps = nodes.map((endpoint) => [endpoint, failed("not_initialized")] as const);
     expect(kinds(policy, steps)).toEqual(["tryNext", "tryNext", "giveUp"]);
@@ -210,8 +210,8 @@ describe("a pinned endpoint", () => {
   });
 });
 
-describe("waits", () => {
-  test("start at 10 to 20 ms, double, and end at 250 to 500 ms", () => {
+describe("back-offs and timeouts", () => {
+  test("back-offs start at 10 to 20 ms, double, and end at 250 to 500 ms", () => {
     const shortest = new RetryPolicy("repeatable");
     const longest = new RetryPolicy("repeatable");
     const lengths = Array.from({ length: 8 }, () => [
@@ -226,7 +226,7 @@ describe("waits", () => {
     expect(lengths.at(-1)).toEqual([limits.backOffBaseMsMax, 2 * limits.backOffBaseMsMax]);
   });
 
-  test("for an answer double with every timeout, and never exceed the deadline", () => {
+  test("an attempt's timeout doubles after every timeout, and never exceeds the deadline", () => {
     const policy = new RetryPolicy("repeatable");
     expect(policy.attemptTimeoutMs(10_000)).toBe(limits.attemptTimeoutMs);
     decide(policy, one, failed("timeout"));

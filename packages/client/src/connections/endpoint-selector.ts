@@ -35,7 +35,10 @@ interface CoolDown {
   readonly failureCount: number;
 }
 
-/** Which nodes are not skipped. `servingAlone` skips only those that were silent for a request that needs no leader. */
+/**
+ * Which nodes a call may try. `responsive` skips all nodes that have recently been silent. `servingAlone` skips a node
+ * only if it was silent for a request that needs no leader.
+ */
 export type Candidates = "responsive" | "servingAlone" | "all";
 
 export interface EndpointSelectorOptions {

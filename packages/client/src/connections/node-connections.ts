@@ -31,7 +31,7 @@ export interface NodeConnection {
    * @throws AspenError if the node does not answer in time
    */
   readonly features: () => Promise<readonly string[]>;
-  /** Whether the node has said that it takes several writes in one request. */
+  /** Whether the node has announced that it accepts several writes in one request. */
   hasBatches?: boolean;
   /** The highest write level that the node has announced. Its cluster may be at a lower level. */
   writeLevel?: number | undefined;

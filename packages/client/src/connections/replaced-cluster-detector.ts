@@ -3,9 +3,9 @@ import { withoutToken } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 
 /**
- * Tells a cluster that was replaced from one that is only down. A cluster counts as replaced if no member answers, and
- * a foreign node keeps answering at a member's address. One such address is enough, because a restored cluster begins
- * with one node.
+ * Distinguishes a cluster that was replaced from a cluster that is only down. A cluster counts as replaced if no member
+ * responds, and a foreign node keeps responding at a member's address. One such address is enough, because a restored
+ * cluster begins with one node.
  */
 export class ReplacedClusterDetector {
   /** For each address, the time since which a foreign node has answered every dial there. */

@@ -15,8 +15,9 @@ interface WaitingWrite {
 }
 
 /**
- * Sends the calls on one key of a document one after another, because no session orders them. A document keeps only the last
- * value of a key, so a plain write that has to wait is replaced by the next one, and both calls share the outcome.
+ * Sends the calls on one key of a document one after another, because no session orders them. A document keeps only the
+ * last value of a key. So a write of a single key that has to wait is replaced by the next such write, and both calls
+ * share the outcome.
  */
 export class DocumentOrder {
   readonly #driver: CallDriver;

@@ -7,9 +7,9 @@ type Method = (first: unknown, second: unknown) => Promise<unknown>;
 const METHODS = { ...STORE_METHODS, ...LARGE_VALUE_METHODS };
 
 /**
- * Returns the store that a program gets, which checks the shape of all arguments, and the one for views and primitives,
- * which have checked theirs and make their own spans. If a program replaces a method of its store, as a spy in a test
- * does, that gets the requests of both.
+ * Returns two stores. `checked` is for the application, and checks the shape of all arguments. `unchecked` is for views
+ * and primitives, which check their own arguments and make their own spans. If the application replaces a method of its
+ * store, as a spy in a test does, the replacement gets the requests of both stores.
  */
 export function createStores(
   requests: LargeValueStore,

@@ -58,7 +58,7 @@ test("an idle client closes its session and stops, and its next write starts it 
   expect([steps, cluster.log.setCounts.get("k")]).toEqual([["start", "stop with 0 sessions", "start"], 2]);
 });
 
-test("a start that holds the process makes the client stop by itself", async () => {
+test("the client stops when it is idle, if its connection would keep the process alive", async () => {
   const { clock, steps, before, client, outcomeOf } = await setUp();
   before.mockImplementation(({ onKeptAlive }) => onKeptAlive());
   await outcomeOf(client.ready());
@@ -124,7 +124,7 @@ test.each([
   await expect(clock.settle(client.get("k"))).rejects.toMatchObject({ code });
 });
 
-test("a call that times out during the start says what that waits for, and is not sent later", async () => {
+test("a call that times out during the start reports what the start waits for, and is not sent later", async () => {
   const { cluster, before, client, outcomeOf } = await setUp();
   const lock = Promise.withResolvers();
   before.mockImplementation(({ onWaiting }) => (onWaiting("the lock"), lock.promise));
@@ -195,7 +195,7 @@ test.each([
   if (expected !== undefined) expect(steps).toEqual(expected);
 });
 
-test("the reads of a start, which may use its cache, serve only while that start runs", async () => {
+test("the cache of one start serves reads only until the client stops", async () => {
   const cached = mockFunction();
   const { client, outcomeOf, stopIdle } = await setUp({ cache: { read: () => void cached(), noteRequest() {} } });
   const read = async () => {
@@ -212,7 +212,7 @@ test("the reads of a start, which may use its cache, serve only while that start
   await outcomeOf(closing);
 });
 
-test("a start that takes long gives the timeouts of calls its latest error, and what a node has refused", async () => {
+test("a call that times out during a slow start reports the start's latest error, and any rejection by a node", async () => {
   const { cluster, client, outcomeOf } = await setUp();
   cluster.faultOf = firstRequests(1, "hello", { refuse: new AspenError("resource_exhausted", "too many clients") });
   const { faultOf } = cluster;

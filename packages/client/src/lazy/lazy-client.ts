@@ -99,7 +99,7 @@ class LazyConnection {
   readonly #transport: DeferredTransport;
   readonly #access: ClusterAccess;
   readonly #parts: RemoteClientParts;
-  /** The current way to the cluster. It is set from the last stage of a start until that connection stops. */
+  /** The current ticket and transport. They are set from the last stage of a start until that connection stops. */
   #route: Route | undefined;
   /**
    * The state of a start in progress, for timeout errors: what it waits for, or the retry policy of its attempts to
@@ -206,8 +206,8 @@ class LazyConnection {
     try {
       this.#access.use(route.ticket, route.nearest ?? this.#options.nearest);
       const { clusterId } = this.#access.ticket;
-      // A restart must reach the same cluster, because in another one this client's session and lease ids would belong
-      // to other clients. A follower has dropped them by now.
+      // A restart must reach the same cluster, because in another cluster this client's session and lease ids would
+      // belong to other clients. A client with a tracker is exempt, because the tracker has already dropped those ids.
       if (this.#options.tracker === undefined && clusterId !== (this.#clusterId ?? clusterId)) {
         throw new AspenError(
           "conflict",

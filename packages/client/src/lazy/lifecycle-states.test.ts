@@ -224,7 +224,7 @@ test("a connection that holds the process stops a second after its last work, an
   expect(reasons()).toEqual(["idle"]);
 });
 
-test("calls that interrupt other stops than those at the exit do not cost the orderly stop", async () => {
+test("only stops at the process's exit count towards the limit of interrupted stops", async () => {
   const { clock, host, lifecycle, wait, endStart, endStop, reasons } = await reach("ready");
   for (let round = 0; round < INTERRUPTED_STOPS_MAX; round += 1) {
     lifecycle.noteKeptAlive();

@@ -211,7 +211,8 @@ export class Lifecycle {
       lastMs === undefined ? 0 : Math.min(RESTART_PAUSE_MS_MAX, Math.max(RESTART_PAUSE_MS_MIN, 2 * lastMs));
     this.#failedStart = { atMs: this.#options.host.backgroundClock.nowMs(), pauseMs };
     this.#becomeStopped();
-    // The mark tells a worker to try again, although the same code from a running cluster would end it.
+    // The error is marked so that a worker tries again. The same error code from a running cluster would end the
+    // worker.
     this.#fail(new AspenError(code, message, { retryable, cause, details: { ...details, isFailedStart: true } }));
   }
 

@@ -48,7 +48,11 @@ export function lazyOptionsForPeers(given: OptionsWithTicket): LazyOptions {
   };
 }
 
-/** Checks the options, and puts a follower in the place of the peers and the secret. @throws AspenError `invalid_request` */
+/**
+ * Checks the options, and replaces `peers` and `secret` with a tracker that finds the cluster and reconnects after a
+ * restore.
+ * @throws AspenError `invalid_request`
+ */
 function clientOptionsOf({ peers, secret, ...options }: OptionsWithTicket) {
   for (const name of ["ticket", "endpoint", "nearest", "transport"] as const) {
     if (options[name] !== undefined) {

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { open, WRITTEN } from "../../test/manual-session.ts";
 import { set } from "../../test/scripted-cluster.ts";
 
-test("CO4, CO6: a call begins after the earlier write, and a later one waits for all its parts", async () => {
+test("CO4, CO6: a call begins after the earlier write, and a later write waits for all its sub-requests", async () => {
   const { pipeline, write, writes, sent } = await open();
   write("a");
   const call = pipeline.run({ access: "write", keys: ["a"] }, async (subOptions) => {
@@ -18,7 +18,7 @@ test("CO4, CO6: a call begins after the earlier write, and a later one waits for
   expect(sent()).toEqual(["a 7:2", "first part 7:3", "second part 7:4", "a 7:5"]);
 });
 
-test("CO11: a call that has ended passes no wait on", async () => {
+test("CO11: a call does not inherit the waits of an earlier call that has ended", async () => {
   const { clock, write, sent } = await open();
   write("a", {}, new Promise(() => {}));
   write({ kind: "deleteMulti", keys: ["a", "b"] }, { deadlineMs: 100 });

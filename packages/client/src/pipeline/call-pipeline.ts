@@ -1,6 +1,6 @@
 /**
- * The one path of a client's calls on keys, as SPEC.md describes it: order, cache, admit, batch, send. This file takes a
- * call through the first two stages. The driver and the write session have the others.
+ * Every call of a client on keys passes five stages, which SPEC.md describes: order, cache, admit, batch and send. This
+ * file implements the first two. `CallDriver` and `WriteSession` implement the other three.
  */
 import {
   decodeValueBlob,
@@ -51,9 +51,9 @@ export interface CallPipelineParts {
 
 /** A write whose large values are still being stored. */
 export interface Storing {
-  /** Resolves with the command to send instead. */
+  /** Resolves with the command to send, in which references to blobs have replaced the large values. */
   readonly command: Promise<WriteCommand>;
-  /** Whether the content comes from a stream, which may take any time. Reads do not wait then. */
+  /** Whether the content comes from a stream. A stream may take any time, so later reads do not wait for this write. */
   readonly isStream?: boolean;
 }
 
@@ -66,7 +66,7 @@ const PREFERRED_RENEWALS_MAX = 256;
 
 export class CallPipeline implements Pipeline {
   readonly keepsOrder = true;
-  /** A lazy client has another cache after each start. */
+  /** The cache of an embedded node, if there is one. A lazy client gets a new cache at each start. */
   cache: KeyCache | undefined;
   readonly #order = new CallOrder<Progress>();
   readonly #keySets = new KeySets(this.#order);
@@ -88,7 +88,7 @@ export class CallPipeline implements Pipeline {
     return this.#driver.admission.heldCount;
   }
 
-  /** Runs a read of one request. Large values are returned as references. @throws AspenError */
+  /** Runs a read that needs a single request. Large values are returned as references to blobs. @throws AspenError */
   read<Request extends ReadRequest>(
     request: Request,
     options: CallOptions | undefined,
@@ -101,7 +101,7 @@ export class CallPipeline implements Pipeline {
     if (isOrdered && !this.#order.isFree(keySet, access)) {
       return this.#readLater(request, keySet, access, options, fallback);
     }
-    // A hit needs no turn, because no later write can overtake it.
+    // A cache hit needs no place in the queue, because it is read at once, before any later write.
     const hit = this.#readCache(request, keySet, options);
     if (hit !== undefined) return hit;
     const response = this.#send(request, options, fallback);
@@ -112,7 +112,7 @@ export class CallPipeline implements Pipeline {
   write(command: WriteCommand, options: CallOptions | undefined, storing?: Storing): Promise<WriteResult> {
     if (command.kind === "leaseRevoke" && this.#driver.closing.hasBegun) return this.#revokeLast(command, options);
     const outer = detailsOf(options).parent?.place;
-    // The writes of one call follow each other, whatever their keys are.
+    // The writes of one parent call lock a common stand-in key, so they keep their order even on different keys.
     const keySet = outer ? { keys: [standInKey(`sub-request ${outer.position}`)] } : this.#keySets.ofWrite(command);
     const place = storing?.isStream
       ? this.#order.enter({ keys: keySet.keys }, "upload", new Progress())
@@ -162,7 +162,7 @@ export class CallPipeline implements Pipeline {
         );
       });
       const parent = { place, isLate: ready === undefined, waitedMs: pending && this.#driver.handOver(pending) };
-      // Each call of a group gets its own copy, because a program may change the bytes.
+      // Each call of a group gets its own copy of the result, because the application may change the bytes.
       return await body(
         withDetails(options, { parent }),
         group?.isShared ? copyOf(ready?.logResult) : ready?.logResult,
@@ -175,8 +175,9 @@ export class CallPipeline implements Pipeline {
   }
 
   /**
-   * Runs transfers and requests that `close` finishes as a whole, and that each take their own turn.
-   * @throws AspenError if the client takes no new calls
+   * Runs several requests or transfers as one call, which `close` waits for. Each sub-request takes its own place in
+   * the queue. For example, `revokeTicket` revokes a ticket and then deletes its key.
+   * @throws AspenError if the client accepts no new calls
    */
   runSubRequests<Options extends CallOptions, Result>(
     options: Options | undefined,
@@ -188,7 +189,7 @@ export class CallPipeline implements Pipeline {
     return result;
   }
 
-  /** @throws AspenError if the options are those of a new call, and the client takes none */
+  /** @throws AspenError if the client is closing or closed, unless the options are those of a sub-request */
   assertOpen(options: CallOptions | undefined): void {
     if (detailsOf(options).parent === undefined) this.#driver.assertOpen();
   }
@@ -218,9 +219,9 @@ export class CallPipeline implements Pipeline {
   }
 
   /**
-   * Finishes the earlier calls (CD3), and fails those that remain. Each phase is awaited only if it has work, so that an
-   * idle client refuses calls from this very moment.
-   * @param cleanUp ends what was built on the client, while calls still work
+   * Waits for the calls that were made before `close` (CD3), and fails those that remain. Each phase is awaited only if
+   * it has work, so that an idle client rejects new calls synchronously.
+   * @param cleanUp closes the objects that were built on the client, such as leases. Calls still work meanwhile
    * @param onClosed runs as soon as no call is left
    */
   async close(cleanUp: () => Promise<void> | undefined, onClosed: () => void): Promise<void> {
@@ -232,7 +233,10 @@ export class CallPipeline implements Pipeline {
     onClosed();
   }
 
-  /** The rare cases of a read are methods of their own, because their closures would allocate on every call. */
+  /**
+   * Runs a read that must wait for earlier calls. It is not inlined in `read`, because its closures would then be
+   * allocated for every read.
+   */
   #readLater(
     request: ReadRequest,
     keySet: KeySet,
@@ -268,7 +272,8 @@ export class CallPipeline implements Pipeline {
         ? { consistency, appliedIndex, revision, entry: entries[0] }
         : { consistency, appliedIndex, revision, entries };
     const pause = cache.pause();
-    // A signal may still abort, and `close` must know of a get that goes on to download a large value.
+    // The hit becomes a tracked call if its signal may still abort it, or if `close` must wait for the download of a
+    // large value.
     if (options?.signal || entries.some(isLarge)) return this.#resolveAsCall(response, pause, options);
     return resolveAfter(pause, response);
   }
@@ -301,8 +306,8 @@ export class CallPipeline implements Pipeline {
   }
 
   /**
-   * The leases that `close` revokes, and their locks, outlast the earlier writes that may rely on them. Uploads are left
-   * out, because their senders decide how long they take.
+   * Revokes a lease during `close`, after all pending writes have ended. Those writes may rely on a lock that the lease
+   * holds. Uploads are not awaited, because their sources decide how long they take.
    */
   #revokeLast(command: WriteCommand, options: CallOptions | undefined): Promise<WriteResult> {
     this.#lastWrites ??= Promise.all(this.#order.writesBesideUploads().map((place) => place.ended())).then(() => {
@@ -328,7 +333,7 @@ function resolveAfter<Result>(pause: Promise<void> | undefined, result: Result):
   return pause === undefined ? Promise.resolve(result) : pause.then(() => result);
 }
 
-/** Ends the turn with the call, before its caller goes on. */
+/** Releases the place when the call settles, before the caller's own callbacks run. */
 function holding<Result>(place: CallPlace, call: Promise<Result>): Promise<Result> {
   const release = (): void => place.release();
   call.then(release, release);

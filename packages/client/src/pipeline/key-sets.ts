@@ -1,10 +1,13 @@
-/** Tells which keys and leases a request has, which decides its place in the order. */
+/** Computes the key set of each request: the keys, ranges and leases that decide which earlier calls it must follow. */
 import { limits, type KeyRange, type LeaseId, type TransactionOperation, type WriteCommand } from "@aspenjs/kv";
 import { mapCommand, type FieldMap } from "@aspenjs/kv/internal";
 import { keySetOfRange, standInKey, type Call, type CallOrder, type KeySet } from "@aspenjs/store-kit/internal";
 import type { ReadRequest } from "../reads/local-fallback.ts";
 
-/** The client remembers this many keys that it has put under leases. Beyond it, it forgets the oldest lease. */
+/**
+ * The client remembers at most this many keys that it has put under leases. It then forgets the keys of the oldest
+ * lease.
+ */
 const LEASED_KEYS_MAX = 20_000;
 
 export function keySetOfRead(read: ReadRequest): KeySet {
@@ -23,7 +26,7 @@ export function keySetOfRead(read: ReadRequest): KeySet {
 }
 
 export class KeySets {
-  /** A revocation does not name the keys that it deletes, so the client remembers those that it has put itself (CO12). */
+  /** The keys that this client has put under each lease. A revocation deletes them without naming them (CO12). */
   readonly #leasedKeys = new Map<LeaseId, Set<string>>();
   readonly #leaseOfKey = new Map<string | undefined, LeaseId>();
   #leasedCount = 0;
@@ -41,7 +44,7 @@ export class KeySets {
       const { leaseId } = command;
       if (leaseId === undefined) return { keys: [] };
       const deleted = command.kind === "leaseRevoke" ? this.#forget(leaseId) : [];
-      // The sender of an upload must not decide how long the other keys of the lease last.
+      // Keys with a pending upload are left out, or a slow upload would delay the deletion of the lease's other keys.
       return { keys: [keyOfLease(leaseId), ...deleted.filter((key) => !this.#order.isUploading(key))] };
     }
     const keySet = new CommandKeySet();
@@ -56,7 +59,7 @@ export class KeySets {
     return leaseId === undefined ? call : { keys: [...call.keys, keyOfTimeLeft(leaseId)] };
   }
 
-  /** Returns the reach of a write that sets these keys, under the lease if there is one. */
+  /** Returns the key set of a write that sets these keys, and binds them to the lease if there is one. */
   #ofBinding(keys: readonly string[], leaseId: LeaseId | undefined): KeySet {
     if (leaseId === undefined) return { keys };
     for (const key of keys) this.#remember(leaseId, key);
@@ -81,7 +84,7 @@ export class KeySets {
     if (keys.has(key)) return;
     this.#leasedKeys.set(leaseId, keys.add(key));
     this.#leasedCount += 1;
-    // No lease can have more keys, so the oldest has probably been deleted.
+    // No lease can hold more keys than this, so the oldest key has probably been deleted.
     if (keys.size > limits.changedKeysMax) this.#forgetKey(leaseId, keys.values().next().value ?? key);
     if (this.#leasedCount > LEASED_KEYS_MAX) this.#forget(this.#leasedKeys.keys().next().value ?? leaseId);
   }
@@ -100,7 +103,7 @@ export class KeySets {
   }
 }
 
-/** Collects the reach of a command. It skips immediate repeats, because a batch of jobs has one prefix for all. */
+/** Collects the key set of a command. It skips consecutive duplicates, because all jobs of a batch share one prefix. */
 class CommandKeySet implements FieldMap, KeySet {
   readonly keys: string[] = [];
   readonly ranges: KeyRange[] = [];

@@ -1,13 +1,17 @@
 /**
- * Converts between a read and a transaction that changes nothing (CO5 in SPEC.md). Only reads whose callers want nothing
- * but values may go this way, because a state in the middle of a batch has no log index.
+ * Converts a read to a transaction that changes nothing, and the transaction's result back to a response (CO5 in
+ * SPEC.md). Such a read goes through the log, so it can be sent between two pending writes. This works only if the
+ * caller needs nothing but values, because a state in the middle of a batch has no log index.
  */
 import { limits, type TransactionOperation, type TransactionResult } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 import type { KeySet } from "@aspenjs/store-kit/internal";
 import type { ReadRequest } from "../reads/local-fallback.ts";
 
-/** Only a read whose result is sure to fit has steps, because the later writes do not wait for its outcome. */
+/**
+ * Returns the steps of the transaction, or `undefined` if the result might be too large for a transaction. The read
+ * must not fail for its size, because the later writes do not wait for its outcome.
+ */
 export function stepsOf(read: ReadRequest, { keys }: KeySet): TransactionOperation[] | undefined {
   if (read.kind === "get" || read.kind === "getMulti") {
     const fits = keys.length * limits.valueBytesMax < limits.scanPageBytesMax;

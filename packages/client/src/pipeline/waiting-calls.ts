@@ -1,9 +1,10 @@
 /**
- * Holds the calls that wait for the end of earlier ones (CO4 to CO7 in SPEC.md). Single writes need no help from here,
- * because the state machine orders them.
+ * Holds the calls that wait for earlier calls to end (CO4 to CO7 in SPEC.md). Single writes do not wait here, because
+ * the state machine orders them.
  *
- * A call that has to wait forms a group, which equal calls join until it begins or another call follows it. The calls of
- * a group share one turn, and each keeps its own deadline and signal.
+ * A call that has to wait forms a group. Equal calls join the group until it begins, or until a conflicting call is
+ * queued behind it. For example, after `put("a")`, three calls of `get("a")` form one group. The calls of a group share
+ * one place in the queue, and each call keeps its own deadline and signal.
  */
 import type { TransactionOperation, TransactionResult } from "@aspenjs/kv";
 import type { Clock } from "@aspenjs/runtime";
@@ -15,7 +16,7 @@ import type { WriteSession } from "../writes/write-session.ts";
 /** How long a `stale` read with `fallback` waits for earlier writes. Beyond this there is probably no leader. */
 const STALE_WAIT_MS_MAX = 500;
 
-/** How a wait has ended: in the call's turn, or with the result of its transaction. */
+/** The outcome of a wait. With `logResult`, the read went through the log. Otherwise the earlier calls have ended. */
 export interface Ready {
   readonly logResult?: TransactionResult;
 }
@@ -23,7 +24,7 @@ export interface Ready {
 export interface Group {
   readonly place: CallPlace;
   readonly name: string | undefined;
-  /** The calls that still wait. One that fails removes itself, so that a long wait collects no ended calls. */
+  /** The calls that still wait. A call that fails removes itself, so that a long wait does not retain ended calls. */
   readonly waiters: Set<(ready: Promise<Ready>) => void>;
   /**
    * The outcome of the wait. It is `undefined` until the earlier calls have ended, or the read is sent as a
@@ -46,7 +47,7 @@ export class WaitingCalls {
     this.#clock = clock;
   }
 
-  /** Returns the group of equal calls, if the call can share its turn. The caller must release that turn. */
+  /** Adds the call to a waiting group of equal calls, if it can join one. The caller must release the group's place. */
   join(call: Call): Group | undefined {
     const group = this.#joinable.size === 0 ? undefined : this.#joinable.get(nameOf(call));
     if (group === undefined || group.place.isEnded || group.place.isFollowed()) return undefined;
@@ -64,7 +65,10 @@ export class WaitingCalls {
     return group;
   }
 
-  /** Resolves when the call may go on, or with `undefined` when a read that must answer in an outage stops waiting (CO7). */
+  /**
+   * Resolves when the call may proceed. A `stale` read, or a read with `fallback`, must also work during an outage. It
+   * may therefore stop waiting, and the promise then resolves with `undefined` (CO7).
+   */
   wait(group: Group, { consistency, fallback }: Call, pending: PendingCall<void>): Promise<Ready | undefined> {
     const ready =
       group.ready ??
@@ -78,7 +82,7 @@ export class WaitingCalls {
     const { place } = group;
     const hasFailed = (): boolean => (failureAhead(place) ?? place.note.call?.policy.lastError) !== undefined;
     if (fallback !== undefined) return pending.waitAtMost(hasFailed() ? 0 : Math.min(halfMs, STALE_WAIT_MS_MAX), ready);
-    // The read must see a write that is only slow, or that waits for an election.
+    // The read keeps waiting unless an attempt has failed, because it must see a write that is only slow.
     return pending.waitAtMost(halfMs, ready).then((value) => value ?? (hasFailed() ? undefined : ready));
   }
 
@@ -90,15 +94,16 @@ export class WaitingCalls {
   }
 
   /**
-   * Sends a read that a write follows as a transaction, once the writes before it are on their way. If they have ended
-   * by then, an ordinary read costs less.
+   * Sends a waiting read through the log, because a later write is waiting for it. The read is sent as soon as the
+   * earlier writes have been sent. If those writes have already ended, nothing happens here, because an ordinary read
+   * costs less.
    */
   #tryReadThroughLog(group: Group, logReadSteps: NonNullable<Call["logReadSteps"]>): void {
     const { place } = group;
     place.note.onFollowed = undefined;
     if (group.ready !== undefined || place.blocker() === undefined) return;
     const retry = (): void => this.#tryReadThroughLog(group, logReadSteps);
-    // A read asks the previous one to go first. In a long line of reads, nested calls would overflow the stack.
+    // `waitToFollow` first sends the previous read. With many queued reads, that recursion would overflow the stack.
     if (this.#isSendingRead) return queueMicrotask(retry);
     this.#isSendingRead = true;
     const waiting = this.#session.waitToFollow(place);
@@ -107,12 +112,15 @@ export class WaitingCalls {
     const steps = logReadSteps();
     if (steps === undefined) return;
     const sending = this.#send(place, steps);
-    // Each waiter gets the error by its own promise, but the group may have none left.
+    // This avoids an unhandled rejection if no waiter is left. Each waiter gets the error through its own promise.
     sending.catch(() => {});
     this.#begin(group, sending);
   }
 
-  /** If the cluster refuses the transaction, as under a ticket that may only read, the calls read in their turn instead. */
+  /**
+   * Sends the transaction. If the cluster rejects it, for example because the ticket may only read, the calls wait for
+   * the earlier writes and then make ordinary reads.
+   */
   async #send(place: CallPlace, success: readonly TransactionOperation[]): Promise<Ready> {
     const logResult = await this.#session.read({ kind: "transaction", compares: [], success, failure: [] }, place);
     if (logResult !== undefined) return { logResult };
@@ -121,8 +129,10 @@ export class WaitingCalls {
   }
 }
 
-/** Returns a text that is equal for calls that may share a turn. It leaves out ranges, because `sharedBy` names them. */
+/**
+ * Returns a string that is equal for calls that may share a place. It omits ranges, because `sharedBy` contains them.
+ */
 function nameOf({ sharedBy, keys }: Call): string | undefined {
-  // An unpaired surrogate separates the texts, because no key has one.
+  // The separator is an unpaired surrogate, because no key can contain one.
   return sharedBy === undefined ? undefined : `${keys.join("\udfff")}\udfff${sharedBy}`;
 }

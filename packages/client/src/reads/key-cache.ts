@@ -4,7 +4,7 @@ import type { GetMultiResult, ReadConsistency, Revision } from "@aspenjs/kv";
 export interface KeyCache {
   /**
    * Returns the entries as the node would, or `undefined` if the node must be asked.
-   * @param floor the highest revision that the client has seen
+   * @param minimumRevision the highest revision that the client has seen
    */
   read(
     keys: readonly string[],
@@ -17,6 +17,6 @@ export interface KeyCache {
    * works.
    */
   noteRequest(response: Promise<unknown>): void;
-  /** Returns a promise if the latest hit must let the event loop run before it is delivered. */
+  /** Returns a promise if the caller must yield to the event loop before it delivers the latest hit. */
   pause(): Promise<void> | undefined;
 }

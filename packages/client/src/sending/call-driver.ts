@@ -36,7 +36,7 @@ import { MinimumRevision } from "./minimum-revision.ts";
 import { SharedBackOffs } from "./shared-back-offs.ts";
 import { explainInvalidWrite } from "../compat/writes.ts";
 
-/** Calls that their callers abort show that a node is unresponsive only once it has been silent for this long. */
+/** An aborted call marks its node as unresponsive only if the node has been silent for at least this long. */
 const ABORTED_SILENCE_MS_MIN = 200;
 /** A program that makes more gets than this will probably go on, so a connection to the leader is worth its cost. */
 const FIRST_GETS_MAX = 4;
@@ -65,9 +65,9 @@ export class CallDriver extends CallTable {
   readonly #backOffs: SharedBackOffs;
   readonly #gets: GetBatches;
   readonly #reads = new ReadPacing();
-  /** Stale reads are paced apart, so that they do not wait behind reads that find no leader. */
+  /** Stale reads have their own pacing, so that they do not wait behind reads that find no leader. */
   readonly #staleReads = new ReadPacing();
-  /** The total size of the unanswered requests to each peer. */
+  /** The total size of the requests in flight to each peer. */
   readonly #bytesUnderWay = new Map<PeerId, number>();
   /**
    * Since when each node has been silent: the send time of the first request that timed out after the node's last
@@ -160,7 +160,7 @@ export class CallDriver extends CallTable {
         if (waiting !== undefined) endpoint = await waiting.then(() => this.#chooseFirst(call, prefers));
         outcome = await this.#attempt(call, endpoint, request);
       } finally {
-        // The timeout of a call that its caller has given up says nothing about the node.
+        // The outcome of a call that has already ended is ignored, because its timeout says nothing about the node.
         pacing?.end(call.isEnded ? undefined : outcome);
       }
       call.assertPending();

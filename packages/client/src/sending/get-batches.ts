@@ -12,9 +12,15 @@ import { limits } from "../limits.ts";
 import type { AttemptSender, Route, SentOutcome } from "./attempt.ts";
 
 const GETS_MAX = 128;
-/** A character has at most three bytes, so a batch with this many in its keys, and one more key, is a small request. */
+/**
+ * The limit on the total length of a batch's keys. A character takes at most three bytes, so a batch of this length
+ * plus one more key is still a small request.
+ */
 const KEY_CHARACTERS_MAX = limits.smallRequestBytesMax / 4;
-/** A batch leaves when its answer is expected to have this size. Larger ones gain nothing, and may exceed the limit. */
+/**
+ * A batch is sent once its response is expected to reach this size. Larger batches gain nothing, and may exceed the
+ * limit.
+ */
 const RESPONSE_BYTES_MAX = 256 * 1_024;
 /** These errors concern the node or the connection, and so all gets. Any other may be caused by a single key (CGB2). */
 const SHARED_ERRORS: ReadonlySet<ErrorCode> = new Set([

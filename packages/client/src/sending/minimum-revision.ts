@@ -1,7 +1,8 @@
 /**
- * Keeps `stale` reads from going back in time (CO8 to CO10 in SPEC.md). The floor is the highest revision that the client
- * has seen in the result of a write, in a read or in a watch. The client compares it with the revision that every answer
- * carries, so this works with nodes of all releases.
+ * Keeps `stale` reads from going back in time (CO8 to CO10 in SPEC.md). The client tracks the highest revision that it
+ * has seen in the result of a write, in a read or in a watch. That is the minimum revision for its later reads. For
+ * example, after a put at revision 8, the client discards a response at revision 7, and asks another node. Every
+ * response carries its revision, so nodes need no support for this.
  */
 import type { ReadLabel, Revision } from "@aspenjs/kv";
 import { AspenError, type Logger } from "@aspenjs/runtime";
@@ -32,8 +33,9 @@ export class MinimumRevision {
   }
 
   /**
-   * Begins a read, and returns a function that accepts an answer to it, or returns why another node must be asked. A
-   * `stale` read only has to reach the floor of its start, because it might never catch up with concurrent writes.
+   * Begins a read, and returns a function that checks each response. The function returns an error if another node must
+   * be asked. A `stale` read only has to reach the minimum revision at its start, because it might never catch up with
+   * concurrent writes.
    * @param readLatest makes the same read as a linearizable one
    */
   beginRead(isStale: boolean, readLatest: () => Promise<ReadLabel>): (response: ReadLabel) => AspenError | undefined {
@@ -54,8 +56,8 @@ export class MinimumRevision {
   }
 
   /**
-   * Lowers the floor if the cluster itself is below it, as after older copies of all data directories were put back
-   * (CO10). Otherwise `stale` reads would fail until the cluster had reached the lost revision again.
+   * Lowers the minimum revision if the cluster itself is below it, for example after old copies of all data directories
+   * were put back (CO10). Otherwise `stale` reads would fail until the cluster had reached the lost revision again.
    */
   async #checkForRollback(readLatest: () => Promise<ReadLabel>): Promise<void> {
     const seenRevision = this.#revision;

@@ -1,4 +1,4 @@
-/** Limits the reads that are under way by the size of their answers (CG3 in SPEC.md). */
+/** Limits the reads in flight by the expected size of their responses (CG3 in SPEC.md). */
 import type { AspenError } from "@aspenjs/runtime";
 import type { PendingCall } from "../calls/pending-call.ts";
 import type { SharedCall } from "../connections/connection-gate.ts";

@@ -2,8 +2,8 @@
 const AVERAGED_RESPONSES = 8;
 
 /**
- * Holds attempts back while those that are under way are expected to have too many bytes of answers. A node would do the
- * work of further ones only to refuse them, and the client would repeat them all.
+ * Holds attempts back while the attempts in flight are expected to return too many bytes. A node would do the work for
+ * further attempts only to reject them, and the client would repeat them all.
  */
 export class ResponseBudget {
   readonly #bytesMax: number;
@@ -24,7 +24,10 @@ export class ResponseBudget {
     return this.#inFlightCount * this.#responseBytes < this.#bytesMax;
   }
 
-  /** Calls `resume` when there is room, the lowest position first. It takes the room by calling `noteSent` at once. */
+  /**
+   * Calls `resume` when there is room, lowest `position` first. `resume` must take the room by calling `noteSent`
+   * synchronously.
+   */
   wait(position: number, resume: () => void): void {
     this.#waiting.push({ position, resume });
   }

@@ -1,8 +1,9 @@
 /**
- * The batches that a stream has delivered and the program has not read yet. A watch and a subscription to the log have one
- * each; the queue also keeps their deadline for opening, their signal and their end.
+ * The batches that a stream has delivered and the application has not read yet. Each watch and each log subscription
+ * has its own queue, which also tracks the deadline for opening, the signal, and whether the stream has ended.
  *
- * CB1  A queue ends once: closed by the program, or with an error. The program reads all earlier batches before the error.
+ * CB1  A queue ends once: closed by the application, or with an error. The application reads all earlier batches before
+ *      the error.
  */
 import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
 import { abandonedError } from "@aspenjs/runtime/internal";

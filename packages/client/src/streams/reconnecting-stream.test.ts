@@ -26,7 +26,7 @@ async function silentStream() {
   return { clock, state };
 }
 
-test("a node that is silent for too long is left", async () => {
+test("the stream moves away from a node that is silent for too long", async () => {
   const { clock, state } = await silentStream();
   await clock.advance(limits.streamSilenceMs - 1);
   expect(state.isAborted).toBe(false);

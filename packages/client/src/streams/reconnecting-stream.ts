@@ -1,7 +1,7 @@
 /**
- * A stream to one node at a time. When the stream ends or the node sends nothing for too long, it connects to another node.
- * It tries every endpoint once, which is called a round, before it waits. An error that no other node would answer
- * differently ends it.
+ * A stream to one node at a time. When the stream ends or the node sends nothing for too long, it connects to another
+ * node. It tries every endpoint once, which is called a round, before it backs off. The stream fails for good on an
+ * error that every other node would return too.
  */
 import { DecodeError } from "@aspenjs/codec";
 import type { GetResult } from "@aspenjs/kv";

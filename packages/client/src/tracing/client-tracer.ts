@@ -68,7 +68,7 @@ export class ClientTracer implements Tracer {
     return this.#guard(() => {
       const carrier: TraceCarrier = {};
       sdk?.propagation?.inject(sdk.context.active(), carrier, CARRIER_ACCESS);
-      // The shortest fields are kept, because those have the ids.
+      // The shortest fields are kept, because they contain the trace and span ids.
       let room = CARRIER_LENGTH_MAX;
       const kept = Object.entries(carrier)
         .sort(([, left], [, right]) => left.length - right.length)

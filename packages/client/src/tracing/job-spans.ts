@@ -30,7 +30,10 @@ export function jobSpansIn(context: Context): JobSpans | undefined {
 
 interface OpenSpan {
   readonly end: typeof endSpan;
-  /** Whether the handler was interrupted during the span. Code may turn that into any error, so none counts. */
+  /**
+   * Whether the handler was interrupted during the span. The handler may convert an interruption into any error, so no
+   * error then counts as a failure.
+   */
   isInterrupted: boolean;
 }
 
@@ -39,7 +42,9 @@ export class JobSpans implements JobTrace {
   readonly #guard: Guard;
   readonly #destination: Destination;
   readonly #stopping: AbortSignal;
-  /** The context of the job's `add`. It has nothing of a request in which the worker may have been started. */
+  /**
+   * The context of the job's `add`. It inherits nothing from the request, if any, during which the worker was started.
+   */
   readonly #parent: Context;
   /** The span that has added the job, if the job has stored one. */
   readonly #creator: Span | undefined;
@@ -71,7 +76,10 @@ export class JobSpans implements JobTrace {
     return this.#latest?.spanContext().traceId;
   }
 
-  /** A job can fail without a run, for example after a crash in its last attempt. Its hooks then have its creator. */
+  /**
+   * A job can fail without a run, for example after a crash in its last attempt. Its hooks then run under the span that
+   * added the job.
+   */
   get #latest(): Span | undefined {
     return this.#run ?? this.#creator;
   }

@@ -1,7 +1,10 @@
 /**
- * Decides which cluster a client with the secret uses. Several clusters can have one secret: a restored cluster and the
- * original, or two that were founded apart. The input is a _survey_, which has a _sighting_ of each node that has proved
- * the secret. A node _serves_ if it has just answered a linearizable read. SPEC.md has the invariants CFO1, CFO2 and CFO3.
+ * Decides which cluster a client with the secret uses. Several clusters can share one secret: a restored cluster and
+ * the original, or two clusters that were bootstrapped separately.
+ *
+ * The client regularly contacts all nodes that it can find, which is called a _survey_. Each node that proves the
+ * secret gives a _sighting_. A node _serves_ if it has just completed a linearizable read. SPEC.md has the invariants
+ * CFO1, CFO2 and CFO3.
  */
 import type { PeerId } from "@aspenjs/ports";
 
@@ -13,7 +16,10 @@ const REMEMBERED_MAX = 64;
 
 export interface ClusterIdentity {
   readonly clusterId: string;
-  /** Tells clusters with one id apart. It is missing if the node does not know `identify`, or its cluster has no instances. */
+  /**
+   * Distinguishes clusters with the same id. It is missing if the node does not support `identify`, or its cluster has
+   * no instances.
+   */
   readonly foundingId: string | undefined;
   /** The cluster's members. The list is empty for a node that belongs to no cluster yet. */
   readonly peerIds: readonly PeerId[];
@@ -27,9 +33,9 @@ export interface Choice {
   readonly own: ClusterIdentity | undefined;
   /** Since when every survey has found no serving node of the client's own cluster. */
   readonly downSinceMs: number | undefined;
-  /** The one cluster that has served in its place in every survey since `sinceMs`. */
+  /** The only other cluster that has served in every survey since `sinceMs`. */
   readonly candidate?: { readonly cluster: ClusterIdentity; readonly sinceMs: number };
-  /** The clusters that have served at the same time as the own one. */
+  /** The clusters that have served at the same time as the client's own cluster. */
   readonly rivals: readonly ClusterIdentity[];
   readonly left: readonly ClusterIdentity[];
 }

@@ -1,6 +1,7 @@
 /**
- * Finds the cluster of a client that has `peers` and the secret, and keeps finding it. It surveys the nodes regularly,
- * and carries out what `cluster-choice.ts` decides. It outlasts the stops of a lazy client.
+ * Finds the cluster of a client that has `peers` and the secret, and finds it again after an outage or a restore. The
+ * tracker surveys the nodes regularly, and carries out what `cluster-choice.ts` decides. It keeps its state while a
+ * lazy client is stopped.
  */
 import type { NodeRecord, Transport } from "@aspenjs/ports";
 import type { ClusterSecret } from "@aspenjs/protocol";
@@ -18,7 +19,10 @@ import { Surveyor, type SurveyorOptions } from "./surveyor.ts";
 
 /** The time between surveys while the cluster serves and no connection fails. */
 const PERIOD_MS = 10_000;
-/** The least pause between surveys. Up to as much again is added, so that clients do not all return at once. */
+/**
+ * The minimum pause between surveys. A random time of up to the same length is added, so that clients do not all survey
+ * at once.
+ */
 const PAUSE_MS = 250;
 /**
  * The client logs one warning when it has been unable to use the cluster for this long. An idle worker makes no calls,
@@ -42,7 +46,7 @@ export interface Start {
   readonly onWaiting?: (reason: string) => void;
 }
 
-/** What lasts from one start of the client to its stop. */
+/** The objects that last from one start of the client to its stop. */
 interface Run {
   readonly transport: Transport;
   readonly members: MemberTransport;
@@ -77,7 +81,10 @@ export class ClusterTracker implements Tracker {
     this.#client = { parts, access };
   }
 
-  /** Waits until the cluster serves, and returns the way to it. A failure stops the transport. @throws AspenError */
+  /**
+   * Waits until the cluster serves, and returns the ticket and transport for it. A failure stops the transport. @throws
+   * AspenError
+   */
   async start(
     transport: Transport,
     start: Start,

@@ -53,8 +53,8 @@ export class MemberTransport implements ClientTransport {
     } catch (cause) {
       onTrouble();
       if (!(cause instanceof AspenError)) throw cause;
-      // A member's refusal ends calls, as after a rotation of the secret. Whatever else answers at an address is an
-      // outage, because the next survey may find the cluster elsewhere.
+      // If a member rejects the client, for example after a rotation of the secret, calls fail with that error. Any
+      // other failure counts as an outage, because the next survey may find the cluster elsewhere.
       const isRefusal = isWrongSecret(cause) || cause.code === "resource_exhausted";
       if (isRefusal && peerId !== undefined && own()?.peerIds.includes(peerId) === true) throw cause;
       throw new AspenError("unavailable", cause.message, { cause });

@@ -10,7 +10,7 @@ const READING_AGE_MS_MAX = 1_000;
 /** The local wall clock is used if it is within this distance of the cluster's, because it is free of network delay. */
 const OWN_CLOCK_MS = 250;
 
-/** Tells the wall-clock time of the cluster. Calls that need it at about the same time share one request. */
+/** Estimates the wall-clock time of the cluster. Calls that need it at about the same time share one request. */
 export class ClusterClock {
   readonly #driver: CallDriver;
   readonly #clock: Clock;

@@ -1,6 +1,6 @@
 /**
- * Lets a write be sent before the earlier writes to its keys, its predecessors, are answered. Its request lists their
- * sequence numbers, and the cluster refuses it unless they were applied first (CO2 in SPEC.md).
+ * Lets the client send a write while the earlier writes to its keys, its predecessors, are still in flight. The request
+ * lists their sequence numbers, and the cluster rejects the write unless they were applied first (CO2 in SPEC.md).
  */
 import { protocolLimits, type SessionReference } from "@aspenjs/protocol";
 import { assert } from "@aspenjs/runtime/internal";
@@ -8,7 +8,10 @@ import type { CallPlace } from "../calls/progress.ts";
 import { limits } from "../limits.ts";
 import type { WriteNumber } from "./session-window.ts";
 
-/** One line of writes may take half of the slots and of the session's numbers, which leaves the rest to other keys. */
+/**
+ * One chain of writes may take half of the slots and of the session's sequence numbers, which leaves the rest to other
+ * keys.
+ */
 const DEPTH_MAX = limits.callsInFlightMax / 2;
 
 export function predecessorsOf(place: CallPlace): readonly CallPlace[] {
@@ -16,8 +19,9 @@ export function predecessorsOf(place: CallPlace): readonly CallPlace[] {
 }
 
 /**
- * Returns a promise if a write has to wait for one of its predecessors. Normally they only have to be sent first, because
- * the state machine enforces the order. They must have ended if the write could overtake them, or cannot name them.
+ * Returns a promise if a write has to wait for one of its predecessors. Normally the predecessors only have to be sent
+ * first, because the state machine enforces the order. They must have ended if the write could overtake them, or cannot
+ * list them all.
  * @param fragments the size of the write, or `undefined` if the cluster cannot order it
  */
 export function waitForPredecessors(

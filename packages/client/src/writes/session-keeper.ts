@@ -58,7 +58,8 @@ export class SessionKeeper {
     if (state.kind !== "open") return undefined;
     const { session } = state;
     if (!session.window.isEmpty) return session;
-    // A write counts from before it was sent, because a frozen process reads its answer much later.
+    // The session counts as used from before the write was sent, because a frozen process reads the response much
+    // later.
     if (session.isUsed) state.usedAt = state.checkedAt;
     session.isUsed = false;
     state.checkedAt = now(this.#clock);

@@ -69,8 +69,9 @@ export interface WriteNumber {
 }
 
 /**
- * Whether the answer shows that another client has the session, because the cluster takes a number for acknowledged that
- * this client has not acknowledged (CS6). As after an expiry, this client's results are gone and its writes are refused.
+ * Whether the response shows that another client uses the same session id (CS6). That is so if the cluster reports a
+ * sequence number as acknowledged although this client has not acknowledged it. As after an expiry, this client's
+ * results are gone and its writes are rejected.
  */
 export function isTakenOver({ session, sequence }: WriteNumber, response: CommandResult): boolean {
   return (

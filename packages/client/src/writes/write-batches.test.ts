@@ -12,7 +12,10 @@ const requestOf = (key, value) => ({ kind: "write", command: { kind: "set", key,
 const written = (revision) => ({ kind: "written", result: { kind: "set", revision } });
 const BUSY = new AspenError("resource_exhausted", "the node is busy");
 
-/** `sent` has the commands of each request, and `attempts` the rest of it. `outcomes` has what each write was told. */
+/**
+ * `sent` contains the commands of each request, and `attempts` its other fields. `outcomes` contains the outcome of
+ * each write.
+ */
 function setUp(hasBatches = true, isLocal = false) {
   const clock = createVirtualClock();
   const sent = [];
@@ -47,7 +50,7 @@ function setUp(hasBatches = true, isLocal = false) {
     return call;
   };
   const keysSent = () => sent.map((commands) => commands.map(({ key }) => key).join(""));
-  /** Ends the turn, and gives its first request this outcome. */
+  /** Ends the tick, and gives its first request this outcome. */
   const answer = async (outcome) => {
     await clock.advance(0);
     attempts[0].resolve(outcome);
@@ -56,7 +59,7 @@ function setUp(hasBatches = true, isLocal = false) {
   return { clock, driver, batches, sent, urgent, attempts, outcomes, add, keysSent, answer };
 }
 
-test("CWB1: a batch ends with its turn, also with a single write", async () => {
+test("CWB1: a batch is sent at the end of its tick, even with a single write", async () => {
   const { clock, add, keysSent } = setUp();
   for (const tick of ["ab", "c"]) {
     for (const key of tick) add(key);
@@ -65,7 +68,7 @@ test("CWB1: a batch ends with its turn, also with a single write", async () => {
   expect(keysSent()).toEqual(["ab", "c"]);
 });
 
-test("CWB2: a large write leaves alone, in its place", async () => {
+test("CWB2: a large write is sent alone, in the order of the calls", async () => {
   const { clock, add, keysSent } = setUp();
   for (const key of "abCde") add(key, new Uint8Array(key === "C" ? limits.smallRequestBytesMax : 0));
   await clock.advance(0);
@@ -88,7 +91,7 @@ test("a node without batches gets each write at once", () => {
 test.each([
   { isLocal: true, atOnce: [32, 32], all: [32, 32, 6] },
   { isLocal: false, atOnce: [], all: [70] },
-])("CWB4: of 70 writes, $atOnce leave before the end of the turn", async ({ isLocal, atOnce, all }) => {
+])("CWB4: of 70 writes, $atOnce are sent before the end of the tick", async ({ isLocal, atOnce, all }) => {
   const { clock, sent, urgent, add } = setUp(true, isLocal);
   for (let count = 0; count < 70; count += 1) add(`k${count}`);
   expect(sent.map(({ length }) => length)).toEqual(atOnce);
@@ -108,7 +111,7 @@ test.each([
   expect(attempts[0].call).toBe(calls[latest]);
 });
 
-test("a write that has ended does not lend its deadline to the batch", async () => {
+test("the deadline of a write that has ended does not count for the batch", async () => {
   const { clock, attempts, add } = setUp();
   [200, 900, 500].map((deadlineMs) => add("k", undefined, { deadlineMs }))[1].expire();
   await clock.advance(0);
@@ -127,7 +130,7 @@ test("a single write travels with its own deadline and signal, and no caller can
   expect(attempts[1].signal).toBeUndefined();
 });
 
-test("nothing is sent if all writes of the turn have ended", async () => {
+test("nothing is sent if all writes of the tick have ended", async () => {
   const { clock, add, sent } = setUp();
   for (const key of "ab") add(key).expire();
   await clock.advance(0);
@@ -159,7 +162,7 @@ test.each([125, 130, 1_000, 21_000, 32_750])(
   },
 );
 
-test("a write that fills a batch by itself does not wait for the end of the turn", () => {
+test("a write that fills a batch by itself does not wait for the end of the tick", () => {
   const { add, keysSent } = setUp();
   add("A", new Uint8Array(limits.smallRequestBytesMax));
   expect(keysSent()).toEqual(["A"]);

@@ -6,11 +6,11 @@ import { limits } from "../limits.ts";
 import { ResponseBudget } from "../sending/response-budget.ts";
 
 /**
- * The results that the unanswered writes are expected to have together. A session keeps 4 MiB of results until the
- * client acknowledges them, and refuses further writes. Half of that leaves room for a wrong estimate (CWB6).
+ * The limit on the expected total size of the results of the writes in flight. A session keeps 4 MiB of results until
+ * the client acknowledges them, and rejects further writes. Half of that leaves room for a wrong estimate (CWB6).
  */
 const EXPECTED_BYTES_MAX = 2 * 1_048_576;
-/** An attempt waits this many times as long as the latest answer has taken. */
+/** An attempt's timeout is at least this multiple of the latest response time. */
 const TIMEOUT_FACTOR = 3;
 
 export class WritePacing extends ResponseBudget {
@@ -31,8 +31,8 @@ export class WritePacing extends ResponseBudget {
   }
 
   /**
-   * The least time that an attempt waits for its answer. While a node answers slowly, a fixed timeout would make the
-   * client send every write twice (CWB7).
+   * The minimum timeout of an attempt. While a node responds slowly, a fixed timeout would make the client send every
+   * write twice (CWB7).
    */
   get timeoutMs(): number {
     return this.#clock.nowMs() - this.#respondedAtMs < this.#timeoutMs ? this.#timeoutMs : 0;

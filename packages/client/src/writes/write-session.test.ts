@@ -63,7 +63,7 @@ test.each([
   [{ kind: "sessionClosed" }, { code: "internal", details: { outcome: "unknown" } }],
   [new AspenError("invalid_request", "no"), { code: "invalid_request" }],
   [new AspenError("unsupported", "no"), { code: "unsupported" }],
-])("CS3: the answer %j ends the write, and frees its number and its key", async (answer, error) => {
+])("CS3: the response %j ends the write, and frees its number and its key", async (answer, error) => {
   const { write, writes, sent } = await open();
   const state = write("a");
   await writes[0].answer(answer);
@@ -335,7 +335,7 @@ test("CWB2: a write with blobs leaves alone, after the open batch", async () => 
   expect(requests()).toEqual(["ab", "C"]);
 });
 
-test("a new session is opened even when the writes that need it have taken every place for a call", async () => {
+test("a new session is opened even when the writes that need it hold every slot", async () => {
   const { write, writes, openings } = await open();
   for (let count = 0; count < limits.callsInFlightMax; count += 1) write(`k${count}`);
   await writes[0].answer(EXPIRED, 0);
@@ -424,7 +424,7 @@ test("CWB6: after large results, writes leave a few at a time, until the results
   expect(writes.map(({ command }) => command.key)).toEqual(keys);
 });
 
-test("CO5: a write follows a read in the log at once, but waits for its turn to end if that read is refused", async () => {
+test("CO5: a write is sent right behind a read through the log, but waits for that read to end if the node rejects it", async () => {
   const { clock, session, pipeline, write, writes, sent } = await open();
   const { place } = pipeline.reservePlace();
   place.extend("a");
@@ -447,7 +447,7 @@ test("CS6: the session stays when a write that the client has given up is refuse
   expect(sent()).toEqual(["a 7:2", "b 7:3"]);
 });
 
-test("CO5: a read in the log whose outcome is unknown fails, because another read could see later writes", async () => {
+test("CO5: a read through the log fails if its outcome is unknown, because a retry could see later writes", async () => {
   const { session, pipeline, writes } = await open();
   const read = session
     .read(transaction([{ kind: "get", key: "a" }]), pipeline.reservePlace().place)

@@ -67,8 +67,8 @@ export class ValueChannel {
       if (await this.#has(value.hash)) replica.setMissing(value.position, value.hash, false);
       else missing.push(value);
     }
-    // If several tabs share the replica, a change of a mark takes effect only in this tab's next turn to write, so that
-    // turn is awaited.
+    // If several tabs share the replica, a changed mark takes effect only when this tab next gets to write, so that
+    // write is awaited.
     if (missing.length < marked.length) await replica.inTurn(() => {});
     return missing;
   }

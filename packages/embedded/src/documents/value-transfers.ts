@@ -129,8 +129,8 @@ export class ValueTransfers {
   }
 
   /**
-   * Returns the error if it is to be reported. A retryable error is reported only after transfers have stalled for a
-   * while.
+   * Returns the error if it is to be reported. A retryable error is reported only after transfers have made no progress
+   * for a while.
    */
   #errorToReport(error: AspenError): AspenError | undefined {
     const mayPass = error.retryable && error.code !== "disk_full";

@@ -1,9 +1,9 @@
 /**
- * Lets the test clock skip the renewals of leases, of which one worker makes 725,000 in two weeks.
+ * Lets the test clock skip the renewals of leases. One worker would make 725,000 renewals in two weeks.
  *
  * The clock jumps from one timer or expiry to the next, and nothing can change during a jump. So if a renewal succeeds
  * before the jump, all renewals during it would succeed too (ETC2). The holder of each lease gets a clock that leaves
- * out the skipped time, so it does not take its lease for overdue. A lease whose renewal fails is not skipped, and
+ * out the skipped time, so it does not consider its lease overdue. A lease whose renewal fails is not skipped, and
  * expires as it would in a cluster.
  */
 import type { LeaseId } from "@aspenjs/kv";

@@ -12,8 +12,9 @@ import type { StartRealTimer } from "../system/real-timer.ts";
 import { TICK_MS } from "./background-time.ts";
 
 /**
- * For how many ticks no work may begin or end, in a process with and without signs of I/O. A limit is halved whenever
- * it is reached, so that a test with many blocked handlers pays only for the first few.
+ * After how many ticks in which no work begins or ends the clock moves on: `active` if the process shows signs of I/O,
+ * and `quiet` if it does not. A timeout is halved whenever it is reached, so that a test with many blocked handlers
+ * pays only for the first few.
  */
 const TIMEOUT_TICKS = { active: 1_000 / TICK_MS, quiet: 100 / TICK_MS };
 const ACTIVE_TICKS_MIN = 100 / TICK_MS;

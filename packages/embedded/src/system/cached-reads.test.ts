@@ -51,7 +51,7 @@ test("ECR2: a refusal of the node does not count", async () => {
   expect(await getAt(1)).toBe("asked");
 });
 
-test("ECR3: when hits have had their time in a turn, further ones wait for its end", async () => {
+test("ECR3: once cache hits have used up their time slice, further hits wait for the next turn of the event loop", async () => {
   const { get, turn, getAt, answerLast } = createReads();
   await getAt(0);
   await answerLast();

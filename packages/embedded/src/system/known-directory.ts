@@ -29,7 +29,7 @@ export class KnownDirectory {
     if (loss !== undefined) throw loss;
   }
 
-  /** @throws AspenError `conflict`: it is another node than before */
+  /** @throws AspenError `conflict` if the directory now contains a different node */
   noteReached(nodeId: number): void {
     if (this.#nodeId === undefined) this.#guard.watch(["identity.json", "log"]);
     this.#nodeId ??= nodeId;

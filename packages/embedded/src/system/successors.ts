@@ -1,11 +1,12 @@
 /**
- * Finds out whether another caller of a shared directory will run the node after this one. The node then only restarts,
- * and need not wait for another instance to take its vote. A connection alone does not show that, because its process
- * may be suspended or about to close. So the node asks on each status stream, and a caller promises it with any line.
+ * Finds out whether another caller of a shared directory will run the node after this caller. The node then only
+ * restarts, and need not wait for another instance to take its vote. A connection alone does not show that, because its
+ * process may be suspended or about to close. So the node asks on each status stream, and a caller promises to take
+ * over by replying with any line.
  *
  * Invariant
  * EN4  A node ends its hand-over early only for a caller that has promised to take over. If that caller closes, it
- *      first waits for the next node, so that the hand-over is repeated, or it warns its program.
+ *      first waits for the next node, so that the hand-over is repeated, or it warns its application.
  */
 import type { Duplex } from "node:stream";
 import { waitAtMost } from "@aspenjs/runtime/internal";

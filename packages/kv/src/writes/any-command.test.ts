@@ -48,7 +48,7 @@ const SAMPLES: readonly (readonly [WriteCommand, readonly string[], boolean, boo
 ];
 
 describe.each(SAMPLES)("sample %#", (command, keys, hasRange, isAdding) => {
-  test("reaches its keys and ranges, and says whether it adds data", () => {
+  test("has the expected keys and ranges, and reports whether it adds data", () => {
     expect({ ...keySetOfWrite(command) }).toEqual({ keys, ranges: hasRange ? [range] : [] });
     expect(addsData(command)).toBe(isAdding);
     expect(mapCommand(command, {})).toBe(command);

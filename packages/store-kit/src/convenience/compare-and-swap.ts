@@ -25,7 +25,7 @@ export async function compareAndSwap<Value>(
     return (await store.write({ ...swap, expected: condition }, call)).outcome === "ok";
   }
   const own = { ...swap, value: new Uint8Array(swap.value) };
-  // Callers that race to replace the same value share a turn, in which the first of them wins.
+  // Concurrent callers that expect the same value share one place in the queue, and the first of them wins.
   const sharedBy = `compareAndSwap ${own.leaseId} ${new TextDecoder().decode(wanted)}`;
   return coder.keyspace.run(
     { access: "write", keys: [key], leaseId: own.leaseId, sharedBy, options: call },

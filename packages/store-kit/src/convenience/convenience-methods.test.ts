@@ -22,7 +22,7 @@ test("values that look like nothing are values", async () => {
   expect([await values.delete("k"), await values.delete("k"), await values.get("k")]).toEqual([true, false, undefined]);
 });
 
-test("a namespace has text in its short forms, bytes in its requests, and views of other types", async () => {
+test("a namespace has text in its convenience methods, bytes in its requests, and views of other types", async () => {
   const texts = space();
   await texts.put("k", '{ "name": "aspen", "heightM": 25 }');
   expect((await texts.get({ key: "k" })).entry?.value).toEqual(await texts.bytes().get("k"));

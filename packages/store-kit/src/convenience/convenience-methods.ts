@@ -29,7 +29,8 @@ import type {
 import { callOptionsOf, lifetimeOf } from "./call-options.ts";
 
 /**
- * Implements the calls that take a key instead of a request object, on the store and codec that a subclass provides.
+ * Implements the convenience methods, which take a key instead of a request object, such as `get("a")`. A subclass
+ * provides the store and the codec.
  */
 export abstract class ConvenienceMethods<Value> implements ShortForms<Value> {
   protected abstract coder(): ValueCoder<Value>;

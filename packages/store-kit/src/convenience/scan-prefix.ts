@@ -1,4 +1,7 @@
-/** Reads the keys with a prefix as one call. A short scan between two writes shares their round trip. */
+/**
+ * Reads the keys with a prefix as one call. A short scan between two writes goes through the log, and shares their
+ * round trip.
+ */
 import { limits, type CallOptions, type KeyValueEntry, type TransactionResult } from "@aspenjs/kv";
 import { assertKeyRange, encodeContinuation } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
@@ -6,7 +9,10 @@ import { restoredPages } from "../one-revision/pages-at-one-revision.ts";
 import { readRange, type RangeRequest } from "../one-revision/read-range.ts";
 import type { Keyspace } from "../pipeline/keyspace.ts";
 
-/** A scan is short up to these sizes. Every member runs a scan that goes through the log, and keeps its result a while. */
+/**
+ * A scan counts as short up to these sizes. They are low, because every member runs a scan that goes through the log,
+ * and keeps its result for a while.
+ */
 const SHORT_ENTRIES_MAX = 200;
 const SHORT_BYTES_MAX = 256 * 1_024;
 /**
@@ -16,7 +22,10 @@ const SHORT_BYTES_MAX = 256 * 1_024;
 const LOG_READ_ENTRIES_MAX = 490;
 const REMEMBERED_MAX = 1_000;
 
-/** The scans that were short the last time. A limit alone does not tell that, because each value may have 1 MiB. */
+/**
+ * The scans that were short the last time they ran. A small `limit` does not make a scan short, because each value may
+ * have 1 MiB.
+ */
 class ShortScans {
   readonly names = new Set<string>();
 
@@ -61,8 +70,8 @@ export function scanPrefix(
 }
 
 /**
- * Returns the entries of a scan that went through the log. If they have outgrown its one page, the rest is read at the
- * revision of that page, because later writes of the client have not waited.
+ * Returns the entries of a scan that went through the log. If they did not fit in one page, the remaining entries are
+ * read at the revision of that page, because later writes of the client may have taken effect since.
  */
 async function entriesOf(
   { store, prefix }: Keyspace,

@@ -165,7 +165,8 @@ export class RenewedLease implements Lease {
   #renew(): Promise<unknown> {
     const { signal } = this.#alive;
     const deadlineMs = Math.ceil(Math.min(this.ttlMs / 3, CALL_DEADLINE_MS));
-    // The renewal takes no turn, because the lease must not end while it waits for other calls.
+    // The renewal bypasses the order of calls, because the lease must not expire while its renewal waits for other
+    // calls.
     return this.#store.keepLeaseAlive(this.id, withDetails({ deadlineMs, signal }, { access: "none" }));
   }
 

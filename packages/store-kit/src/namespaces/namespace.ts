@@ -26,7 +26,8 @@ import type { TypedEntry } from "../views/typed-requests.ts";
  * `keepLeaseAlive`, `leaseRevoke`, `keyCount` and `deletedCount` concern all of them. `getLease` returns the `keys` of
  * this namespace only, from the first 4 MiB of the lease's keys.
  *
- * The short forms, such as `get("key")`, have text values. The calls with request objects have bytes, as in every store.
+ * The convenience methods, such as `get("key")`, have text values. The calls with request objects have bytes, as in
+ * every store.
  */
 export interface Namespace extends KeyValueStore, TextView {
   /** The whole path, starting at the underlying store. */

@@ -93,7 +93,7 @@ function releaseSome(place, key) {
   place.note.splice(0, place.note.indexOf(key) + 1);
 }
 
-test("CO4, CO11: a turn waits for exactly the calls that it must follow, and its predecessors stand for them", async () => {
+test("CO4, CO11: a call waits for exactly the earlier calls that conflict with it, and its predecessors cover them all", async () => {
   await searchSeeds(async (seed) => {
     const random = new SeededRandom(seed);
     const pick = (items) => items[random.below(items.length)];
@@ -157,7 +157,7 @@ test("CO1: a write stays ahead of later ones however many other writes pass mean
   expect(order.enter(keySetOf("slow"), "write").blocker()).toBe(places[0]);
 });
 
-test("a waiter hears of the next attempt if it has asked for that, and of the end in any case", async () => {
+test("a wait until sent ends at the blocker's next attempt, and every wait ends when the blocker ends", async () => {
   const [first, second] = enterAll("a", "a").places;
   const heard = [];
   const listen = (until) => void second.waitFor(first, until).then(() => heard.push(until));
@@ -171,7 +171,7 @@ test("a waiter hears of the next attempt if it has asked for that, and of the en
   expect(heard).toEqual(["sent", "ended", "sent"]);
 });
 
-test("CO6: the turn of a call lasts until its parts can no longer take effect", () => {
+test("CO6: a call keeps its place until its sub-requests can no longer take effect", () => {
   const {
     order,
     places: [call, later],
@@ -184,7 +184,7 @@ test("CO6: the turn of a call lasts until its parts can no longer take effect", 
   expect(later.blocker()).toBeUndefined();
 });
 
-test("CO6: a turn that releases the start of its range wakes the calls on those keys, and no others", async () => {
+test("CO6: releasing the start of a range wakes the calls on those keys, and no other calls", async () => {
   const [deletion, ...later] = enterAll("a*", "a1", "a2", "a3", "a0 a4").places;
   const woken = [];
   for (const place of later) void place.waitFor(deletion, "ended").then(() => woken.push(place.position));
@@ -195,7 +195,7 @@ test("CO6: a turn that releases the start of its range wakes the calls on those 
   expect(later.map((place) => place.blocker()?.position)).toEqual([undefined, undefined, 1, 1]);
 });
 
-test("the writes beside uploads leave out those that an upload holds up through other calls", () => {
+test("writesBesideUploads omits the writes that wait for an upload, even through other calls", () => {
   const order = new CallOrder();
   const calls = ["a write", "a upload", "b write", "a write", "a..c readValues", "b write", "c write"];
   for (const [text, access] of calls.map((call) => call.split(" "))) order.enter(keySetOf(text), access);

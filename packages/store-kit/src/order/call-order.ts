@@ -1,12 +1,18 @@
 /**
- * Orders calls that have keys in common as they were made (CO1, CO4 and CO11 in the client's SPEC.md). Clients, documents,
- * queues and adapters all use this one algorithm. It is pure: it has no clock, and sends nothing.
+ * Makes calls with common keys take effect in the order in which they were made (CO1, CO4 and CO11 in the client's
+ * SPEC.md). Clients, documents, queues and adapters all use this algorithm. It is pure: it has no clock, and sends
+ * nothing.
+ *
+ * It works like a fair readers-writer lock on each key and range. A call enters with its `KeySet` and an `Access`, and
+ * gets a `QueuePlace`, which holds one `RangeLock` for each key or range. The call may begin once no earlier place
+ * holds a conflicting lock. For example, after `put("a")`, a `get("a")` and a scan of all keys wait for the put, but
+ * not for each other. A `get("b")` does not wait at all.
  */
 import { locksOf, createRules, findConflict, type Access } from "./range-locks.ts";
 import type { KeySet } from "./key-set.ts";
 import { QueuePlace } from "./queue-place.ts";
 
-/** This span holds all keys, and those of `standInKey`. */
+/** This span contains all real keys, and the keys of `standInKey`. */
 const EVERYTHING = { start: "", end: "\uffff\uffff", after: 0, before: Infinity };
 
 export class CallOrder<Note = unknown> {
@@ -18,13 +24,13 @@ export class CallOrder<Note = unknown> {
     return this.#lastPosition;
   }
 
-  /** Whether a new call would have no earlier one to follow. That is the case for most calls. */
+  /** Whether a new call could begin at once, because no unfinished call conflicts with it. Most calls can. */
   isFree(keySet: KeySet, access: Access): boolean {
     for (const lock of locksOf(this.#rules, keySet, access)) if (findConflict(lock, 0, Infinity)) return false;
     return true;
   }
 
-  /** Returns the number of an unfinished call on the key, usually the latest, or `undefined` if there is none. */
+  /** Returns the position of an unfinished call on the key, usually the latest, or `undefined` if there is none. */
   latestOn(key: string): number | undefined {
     return findConflict({ target: key, rule: this.#rules.write }, 0, Infinity, undefined, "latest")?.position;
   }
@@ -34,7 +40,7 @@ export class CallOrder<Note = unknown> {
     return findConflict({ target: key, rule: { own, follows: [own] } }, 0, Infinity) !== undefined;
   }
 
-  /** Places a call behind the earlier calls on its keys. The caller must release the turn. */
+  /** Queues a call behind the earlier calls on its keys. The caller must release the returned place. */
   enter(keySet: KeySet, access: Access, note: Note): QueuePlace<Note> {
     this.#lastPosition += 1;
     return new QueuePlace(this.#rules, locksOf(this.#rules, keySet, access), access, this.#lastPosition, note);

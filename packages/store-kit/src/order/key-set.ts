@@ -4,19 +4,22 @@ import type { KeyRange } from "@aspenjs/kv";
 export interface KeySet {
   readonly keys: readonly string[];
   readonly ranges?: readonly KeyRange[] | undefined;
-  /** Further keys, on which the call has the access `add`, whatever its access to the others is. */
+  /** Further keys that the call locks with the access `add`, whatever its access to `keys` and `ranges` is. */
   readonly addedTo?: readonly string[] | undefined;
 }
 
 /**
- * Returns a key under which something that is no key, such as a lease, takes part in the order. No real key or range meets
- * it, because it begins with an unpaired surrogate.
+ * Returns an artificial key, so that calls can be ordered on something that is not a key, such as a lease. The
+ * artificial key begins with an unpaired surrogate, so it equals no real key and lies in no real range.
  */
 export function standInKey(name: string): string {
   return `\udfff${name}`;
 }
 
-/** A range that holds exactly one key, as for `has`, counts as that key, because keys are faster to look up. */
+/**
+ * Returns the key set of a range. A range of exactly one key, as for `has`, becomes that key, which is faster to look
+ * up.
+ */
 export function keySetOfRange(range: KeyRange): KeySet {
   const isOneKey = range.kind === "range" && range.end === `${range.start}\u0000`;
   return isOneKey ? { keys: [range.start] } : { keys: [], ranges: [range] };
@@ -35,14 +38,15 @@ export function spanOf(target: string | KeyRange): Span {
   }
   if (target.kind === "range") return { start: sortable(target.start), end: sortable(target.end) };
   const start = sortable(target.prefix);
-  // In the sortable form, U+FFFF stands for the second half of a surrogate pair, with which no character begins.
+  // The end is above every key with the prefix. In the sortable form, U+FFFF stands for the second half of a surrogate
+  // pair, and no character begins with that.
   return { start, end: `${start}\uffff` };
 }
 
 const HIGH_UNIT = /[\ud800-\uffff]/;
 const HIGH_UNITS = new RegExp(HIGH_UNIT, "g");
 
-/** Moves surrogates behind all other code units, where UTF-8 has the characters that they encode. */
+/** Shifts surrogates above all other code units, because UTF-8 sorts the characters that they encode last. */
 function sortable(key: string): string {
   return HIGH_UNIT.test(key) ? key.replaceAll(HIGH_UNITS, shifted) : key;
 }

@@ -7,7 +7,7 @@ import { SpanTree } from "./span-tree.ts";
  */
 const CALLS_PER_MAP = 256;
 
-/** A key, or a span of keys. */
+/** What a lock covers: a key, or a span of keys. */
 export type LockTarget = string | Span;
 
 export function spanAt(target: LockTarget): Span {
@@ -15,8 +15,8 @@ export function spanAt(target: LockTarget): Span {
 }
 
 /**
- * The unfinished turns of one access, by their keys and ranges. Most calls meet no other call, so their keys stay in a map.
- * A key moves to the slower tree when a search could find it.
+ * Finds the holders of the locks with one access, by key or range. Most calls conflict with no other call, so their
+ * keys stay in a `Map`. A key moves to the slower `SpanTree` only when a search could match it.
  */
 export class LockIndex<Holder extends { readonly position: number }> {
   readonly #tree = new SpanTree<Holder>();
@@ -40,7 +40,10 @@ export class LockIndex<Holder extends { readonly position: number }> {
     else if (!this.#tree.isEmpty) this.#tree.delete(spanAt(target), holder.position);
   }
 
-  /** Returns a tree that has every turn at this place, except perhaps `own`, or `undefined` if there is none. */
+  /**
+   * Returns a tree that contains every holder of a lock on this target, except perhaps `own`. Returns `undefined` if
+   * the tree is empty.
+   */
   treeFor(target: LockTarget, own?: Holder): SpanTree<Holder> | undefined {
     if (this.#keys.size > 0) {
       if (typeof target !== "string") for (const key of this.#keys.keys()) this.#moveToTree(key, undefined);

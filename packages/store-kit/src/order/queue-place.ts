@@ -19,8 +19,10 @@ interface Wait<Note> {
 const NO_PLACES: readonly never[] = [];
 
 /**
- * The place of one call in an order. A turn keeps no list of the calls that it follows. It waits for one of them at a time,
- * and then searches again, so it needs constant memory, and a call that has ended passes no wait on.
+ * The place of one call in the queue of a `CallOrder`. The call may begin when `blocker()` returns `undefined`.
+ *
+ * A place keeps no list of the earlier calls that block it. It waits for one of those calls, and then searches again.
+ * It therefore needs constant memory, and it never waits for a call just because a cancelled call in between did.
  */
 export class QueuePlace<Note = unknown> {
   readonly position: number;
@@ -28,17 +30,20 @@ export class QueuePlace<Note = unknown> {
   readonly locks: RangeLock<QueuePlace<Note>>[];
   /** Data that the user of `CallOrder` attaches to the call. The client keeps the state of its attempts here. */
   readonly note: Note;
-  /** Whether a later call may be sent before this one has ended, because their receiver keeps their order. */
+  /**
+   * Whether this call has been sent to a receiver that keeps the order. Later calls may then be sent before it has
+   * ended.
+   */
   isSent = false;
   readonly #rules: Rules<QueuePlace<Note>>;
-  /** The claims from this index on have no earlier call left to follow. */
+  /** No earlier call conflicts with the locks from this index on. */
   #clearFrom: number;
   /** The earlier call that `blocker()` last found. It is reused until that call ends or uses `releaseThrough`. */
   #blocker: QueuePlace<Note> | undefined;
   #hasReleasedKeys = false;
   #holderCount = 1;
   #outer: QueuePlace | undefined;
-  /** The waits of this turn for earlier ones, and those of later ones for it. */
+  /** The waits of this call for earlier calls, and the waits of later calls for this call. */
   #waits: Set<Wait<Note>> | undefined;
 
   constructor(
@@ -54,7 +59,7 @@ export class QueuePlace<Note = unknown> {
     this.position = position;
     this.note = note;
     this.#clearFrom = locks.length;
-    // The search comes first, so that the turn's ranges do not move its own keys into a tree.
+    // The search runs before the locks are added, so that the call's ranges do not move its own keys into a tree.
     this.blocker();
     for (const { target, rule } of locks) rule.own.add(target, this);
   }
@@ -63,7 +68,7 @@ export class QueuePlace<Note = unknown> {
     return this.#holderCount === 0;
   }
 
-  /** Returns one of the unfinished calls that this one must follow, if any is left. */
+  /** Returns one of the unfinished earlier calls that conflict with this call, or `undefined` if none is left. */
   blocker(): QueuePlace<Note> | undefined {
     if (this.#blocker?.isEnded === false && !this.#blocker.#hasReleasedKeys) return this.#blocker;
     const choice = this.#blocker === undefined ? "latest" : "any";
@@ -80,7 +85,7 @@ export class QueuePlace<Note = unknown> {
     return this.#blocker;
   }
 
-  /** Returns the earliest call at a place where this one has to wait. */
+  /** Returns the earliest call that conflicts with one of this call's blocked locks. */
   firstBlocker(): QueuePlace<Note> | undefined {
     return (
       this.blocker() && findEarliest(this.locks[this.#clearFrom - 1] as RangeLock<QueuePlace<Note>>, this.position)
@@ -88,8 +93,8 @@ export class QueuePlace<Note = unknown> {
   }
 
   /**
-   * Returns the calls that must have been sent before this one, and that stand for all that it must follow. A list with
-   * more than `max` items is incomplete.
+   * Returns the direct predecessors, which must be sent before this call. Every other call that this call must follow
+   * precedes one of them. A list with more than `max` items is incomplete.
    */
   predecessors(max = Infinity): readonly QueuePlace<Note>[] {
     // A read may have a predecessor although nothing blocks it, as `collectPredecessors` explains.
@@ -102,13 +107,16 @@ export class QueuePlace<Note = unknown> {
     return [...found];
   }
 
-  /** Whether a later call conflicts with this one, or would if this one were on the given key. */
+  /**
+   * Whether a later call conflicts with this call. With `key`, whether a later call would conflict if that key were
+   * added.
+   */
   isFollowed(key?: string): boolean {
     const locks = key === undefined ? this.locks : [{ target: key, rule: this.#rules[this.access] }];
     return locks.some((lock) => findConflict(lock, this.position, Infinity, this) !== undefined);
   }
 
-  /** Adds a key. The call must not have begun, and must not be followed on that key. */
+  /** Adds a key to the call. The call must not have begun, and `isFollowed(key)` must be false. */
   extend(key: string): void {
     const rule = this.#rules[this.access];
     this.#clearFrom = this.locks.push({ target: key, rule });
@@ -135,8 +143,8 @@ export class QueuePlace<Note = unknown> {
   }
 
   /**
-   * Resolves when the earlier call has ended or has released the keys of this one, or with `sent` also when it is next
-   * sent, or when this call has ended.
+   * Resolves when `blocker` has ended, when it has released the keys that this call needs, or when this call has ended.
+   * With `until` set to `sent`, it also resolves the next time that `blocker` is sent.
    */
   waitFor(blocker: QueuePlace<Note>, until: "sent" | "ended"): Promise<void> {
     return new Promise((resolve) => {
@@ -147,7 +155,7 @@ export class QueuePlace<Note = unknown> {
     });
   }
 
-  /** Resolves when the calls that this one must follow have ended, or when it has ended itself. */
+  /** Resolves when the call has reached the front of the queue on all its keys, or when the call has ended. */
   async reached(): Promise<void> {
     for (let blocker = this.blocker(); blocker !== undefined; blocker = this.blocker()) {
       await this.waitFor(blocker, "ended");
@@ -164,18 +172,21 @@ export class QueuePlace<Note = unknown> {
     for (const wait of this.#waits) if (wait.blocker === this && wait.until === "sent") this.#resume(wait);
   }
 
-  /** Makes the turn last until one more call of `release`. */
+  /** Adds a holder, so that the place lasts until one more call of `release`. */
   retain(): void {
     if (!this.isEnded) this.#holderCount += 1;
   }
 
-  /** Keeps `outer`, the turn of a call with several requests, from ending before this turn of one of its requests. */
+  /** Keeps the place of a parent call, `outer`, until this place of one of its sub-requests has been released. */
   prolong(outer: QueuePlace): void {
     outer.retain();
     this.#outer = outer;
   }
 
-  /** Ends the turn, unless it has been retained. The call must no longer be able to take effect. */
+  /**
+   * Removes a holder. After the last holder, it frees the locks and wakes the waiting calls. The call must no longer be
+   * able to take effect.
+   */
   release(): void {
     if (this.isEnded || (this.#holderCount -= 1) > 0) return;
     this.#clearFrom = 0;

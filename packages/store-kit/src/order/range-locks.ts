@@ -1,14 +1,17 @@
-/** Says which calls must follow which, and finds them. A claim is one key or range of a call, with the access to it. */
+/**
+ * Defines which calls conflict, and finds the conflicting calls. A `RangeLock` is one key or range of a call, together
+ * with the call's access to it. The call is the lock's holder.
+ */
 import { spanOf, type KeySet } from "./key-set.ts";
 import { spanAt, LockIndex, type LockTarget } from "./lock-index.ts";
 
 /**
  * What a call does with its keys.
- * - `write` changes them, and `upload` is a write whose value comes from a stream.
- * - `touch` changes only their lifetimes.
- * - `add` makes a change whose order among other such changes does not matter, such as binding a key to a lease.
- * - `readEntries` reads all about them, and `readValues` ignores revisions and lifetimes.
- * - `wait` waits for a state, however long that takes, so no call follows it.
+ * - `write` changes the keys, and `upload` is a write whose value comes from a stream.
+ * - `touch` changes only the lifetimes of the keys.
+ * - `add` makes a change that commutes with other such changes, for example binding a key to a lease.
+ * - `readEntries` reads whole entries, and `readValues` ignores revisions and lifetimes.
+ * - `wait` waits for a state, however long that takes, so no later call waits for it.
  */
 export type Access = "write" | "upload" | "touch" | "add" | "readEntries" | "readValues" | "wait";
 
@@ -19,7 +22,7 @@ interface Positioned {
 export interface Rule<Holder extends Positioned> {
   /** The unfinished calls with this access. */
   readonly own: LockIndex<Holder>;
-  /** The calls that one with this access follows. */
+  /** The calls that a call with this access must wait for. */
   readonly follows: readonly LockIndex<Holder>[];
 }
 
@@ -59,9 +62,10 @@ export function locksOf<Holder extends Positioned>(
 }
 
 /**
- * Returns a turn between the two positions that the claim conflicts with, at a pseudo-random place.
- * @param choice which turn of that place. The latest usually ends last. With `any`, a call that waits for one after the
- * other of n turns wakes about log n times, in whichever order they end
+ * Returns a holder of a conflicting lock whose position lies between `after` and `before`. If a range conflicts on
+ * several keys or ranges, the search picks one of them pseudo-randomly.
+ * @param choice which holder of that key or range to return. The `latest` holder usually ends last, so the caller wakes
+ * once. With `any`, a call that waits for n holders wakes about log n times, in whichever order they end
  */
 export function findConflict<Holder extends Positioned>(
   { target, rule }: RangeLock<Holder>,
@@ -82,7 +86,7 @@ export function findConflict<Holder extends Positioned>(
   return latest;
 }
 
-/** Returns the earliest turn that the claim conflicts with, if it lies before the position. */
+/** Returns the earliest holder of a conflicting lock, if its position is below `before`. */
 export function findEarliest<Holder extends Positioned>(
   { target, rule }: RangeLock<Holder>,
   before: number,
@@ -100,12 +104,15 @@ export function findEarliest<Holder extends Positioned>(
 }
 
 /**
- * Adds earlier turns to `found` that stand for all that the claim must follow, and stops once it has more than `max`.
+ * Adds the direct predecessors of `own` on one lock to `found`. It stops once `found` has more than `max` items.
  *
- * A turn that has been sent takes effect only after those that this function found for it. So the latest turn at a place
- * stands for the earlier ones of the same access, except among additions. To make that true for reads, a read that is sent
- * in this way follows the previous read of its place. The search also ends at that read, or at the latest write of the
- * claim's own place, because either has followed all that came before. A chain of calls thus costs the same for each.
+ * A call that has been sent takes effect only after its own predecessors. So on each key or range, it is enough to
+ * collect the latest holder for each access. For example, the third of three writes to a key has only the second as its
+ * predecessor. Additions have no order among themselves, so all of them are collected. Reads have none either, so a
+ * read through the log takes the previous read of its key or range as a predecessor, which chains the reads.
+ *
+ * The search goes back only to that previous read, or to the latest write of exactly this key or range, because that
+ * call already follows everything before it. Each call in a long chain therefore costs the same.
  */
 export function collectPredecessors<Holder extends Positioned>(
   rules: Rules<Holder>,

@@ -1,13 +1,14 @@
 /**
  * Finds the spans of keys that overlap a given one, among those of the calls between two positions.
  *
- * The spans form a treap: a search tree that stays shallow because its nodes are also a heap by a pseudo-random priority.
- * It is sorted by start, end and position. Each node knows the highest end, and the lowest and highest position, of its
- * subtree, so a search skips every subtree that cannot have a match. No library of interval trees has the second dimension.
+ * The spans form a treap: a search tree that stays shallow because its nodes are also a heap by a pseudo-random
+ * priority. It is sorted by start, end and position. Each node stores the highest end, and the lowest and highest
+ * position, of its subtree, so a search skips every subtree that cannot have a match. No library of interval trees can
+ * also filter by position.
  */
 import type { Span } from "./key-set.ts";
 
-/** A place in the sorted tree. */
+/** The sort key of a node in the tree. */
 export interface Cursor extends Span {
   readonly position: number;
 }
@@ -139,7 +140,7 @@ function join<Value>(left: Tree<Value>, right: Tree<Value>): Tree<Value> {
     : link(join(left, right.left), right, right.right);
 }
 
-/** Gives the node these children, and updates what it knows of its subtree. */
+/** Sets the children of the node, and recomputes the bounds of its subtree. */
 function link<Value>(left: Tree<Value>, node: SpanNode<Value>, right: Tree<Value>): SpanNode<Value> {
   const { position } = node;
   node.left = left;

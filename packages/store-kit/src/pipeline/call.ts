@@ -4,7 +4,7 @@ import type { Access } from "../order/range-locks.ts";
 import type { KeySet } from "../order/key-set.ts";
 import type { QueuePlace } from "../order/queue-place.ts";
 
-/** A call that may need several requests, its parts. It has one turn for all of them. */
+/** A call that may need several sub-requests, such as `deletePrefix`. They all share the call's place in the queue. */
 export interface Call extends KeySet, ReadOptions {
   readonly access: Access;
   /** The id of the lease to which this call attaches the keys that it writes. */
@@ -13,35 +13,39 @@ export interface Call extends KeySet, ReadOptions {
   readonly readsTimeLeft?: boolean;
   /** The call's deadline and signal, and its parent if another call has made it. */
   readonly options: CallOptions | undefined;
-  /** Waiting calls share a turn if they have the same keys and this same text, which names their other arguments. */
+  /** Describes the call's other arguments. Waiting calls with the same keys and the same `sharedBy` share one place. */
   readonly sharedBy?: string;
   /**
-   * Returns the steps of a transaction that makes this read, if it can be one at the moment. A read between two writes is
-   * sent in that form, so that all three share a round trip.
+   * Returns the steps of a transaction that performs this read, or `undefined` if that is not possible at the moment. A
+   * read between two writes goes through the log in that form, so that all three calls share one round trip.
    */
   readonly logReadSteps?: (() => readonly TransactionOperation[] | undefined) | undefined;
 }
 
 /**
- * Makes the requests of a call.
- * @param subOptions the options for each request. Without them it would wait for the end of its own call
- * @param logResult the result of the call's transaction, if it was sent as one. Later writes may have taken effect then
+ * Makes the sub-requests of a call.
+ * @param subOptions the options that each sub-request must pass. Without them, it would wait for its own parent for
+ * ever
+ * @param logResult the result of `logReadSteps`, if the read went through the log. Later writes may have taken effect
+ * by then
  */
 export type CallBody<Result> = (subOptions: CallOptions | undefined, logResult?: TransactionResult) => Promise<Result>;
 
-/** The call that a request is a part of. The client has accepted it, and so refuses none of its parts. */
+/** The call that a sub-request belongs to. The client has accepted that call, and so accepts all its sub-requests. */
 export interface Parent {
-  /** The turn of all parts. Without it, each takes its own. */
+  /** The place that all sub-requests share. Without it, each sub-request takes its own place. */
   readonly place?: QueuePlace;
-  /** How long the call has waited for its turn. That time counts towards the deadline of each part. */
+  /** How long the call has waited for earlier calls. That time counts towards the deadline of each sub-request. */
   readonly waitedMs?: number | undefined;
-  /** Whether the call has given up waiting for its turn, and settles for stale data. */
+  /** Whether the call has stopped waiting for earlier calls, and accepts stale data. */
   readonly isLate?: boolean;
 }
 
 export interface CallDetails {
   readonly parent?: Parent;
-  /** The access of a read, by default `readEntries`. With `none`, a read or the renewal of a lease takes no turn. */
+  /**
+   * The access of a read, by default `readEntries`. With `none`, a read or a lease renewal bypasses the order of calls.
+   */
   readonly access?: "readValues" | "none";
   /** Whether the values that a read returns may be views of one shared buffer. */
   readonly borrowsValues?: boolean;

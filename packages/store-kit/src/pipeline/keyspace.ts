@@ -1,6 +1,7 @@
 /**
- * The one way from views, primitives, queues and adapters to a store. A keyspace is a prefix of keys on a pipeline. The
- * store of a client and its namespaces carry theirs, and `keyspaceOf` lifts any other store to one.
+ * A keyspace is a key prefix together with the store, pipeline and environment of a client. Views, primitives, queues
+ * and adapters make their calls through a keyspace. The store of a client and its namespaces carry their keyspaces, and
+ * `keyspaceOf` creates a keyspace for any other store.
  */
 import type { KeyValueStore, TransactionCommand, TransactionResult } from "@aspenjs/kv";
 import { mapCommand, mapResult } from "@aspenjs/kv/internal";
@@ -16,14 +17,16 @@ import { PlainPipeline, type Pipeline } from "./pipeline.ts";
 const KEYSPACE = Symbol.for("@aspenjs/api/keyspace");
 
 interface Carrier {
-  /** `owner` tells the store itself from a user's proxy around it, which passes this member on. */
+  /** `owner` distinguishes the store itself from a user's proxy around it, which forwards this property. */
   readonly [KEYSPACE]?: { readonly owner: object; readonly keyspace: Keyspace };
 }
 
 const LIFTED = new WeakMap<object, Keyspace>();
 
 export class Keyspace {
-  /** Takes the single requests. It need not check the shape of arguments, because the public method has done that. */
+  /**
+   * The store for single requests. It need not check the shape of arguments, because the public method has done that.
+   */
   readonly store: KeyValueStore;
   readonly pipeline: Pipeline;
   readonly environment: StoreEnvironment;
@@ -63,8 +66,9 @@ export class Keyspace {
   }
 
   /**
-   * Returns these keys in the client's current cluster only. The result has its own `state`, and its store refuses all
-   * calls once the client has changed to another cluster. Code that relies on earlier answers must use it.
+   * Returns a keyspace with the same keys that works only in the client's current cluster. The result has its own
+   * `state`, and its store rejects all calls once the client has changed to another cluster. Code that relies on
+   * earlier responses must use it. For example, a lease id means nothing in a restored cluster.
    */
   pinned(): Keyspace {
     const { epoch } = this.environment;
@@ -103,8 +107,8 @@ export class Keyspace {
   }
 
   /**
-   * Lets the client's `close` finish a call that has no turn. The method is `async`, so that Node.js still reports a
-   * rejection that the program does not handle.
+   * Makes the client's `close` wait for a call that holds no place in the queue, such as `transact`. The method is
+   * `async`, so that Node.js still reports a rejection that the application does not handle.
    */
   async delayClose<Result>(call: Promise<Result>): Promise<Result> {
     this.pipeline.delayClose(call);

@@ -1,7 +1,7 @@
 /**
- * The state that the primitives keep for one owner, such as a keyspace. Each part of it is an instance of
- * a class, created at its first use. The owner has no field for each part, because it would then import every
- * primitive: that would be an import cycle, and would put code that a page loads on demand into the page's first load.
+ * The state that the primitives keep for one owner, such as a keyspace. Each piece of state is an instance of a class,
+ * created at its first use. The owner has no field for each piece, because it would then import every primitive. That
+ * would be an import cycle, and would put code that a page loads on demand into the page's first load.
  */
 export class LazyState<Owner> {
   readonly #owner: Owner;

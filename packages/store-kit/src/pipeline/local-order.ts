@@ -1,7 +1,7 @@
 /**
- * Orders calls that are made of whole calls of a client, such as those on a queue. Their keys are names of their own, such
- * as the id of a job. A call that has made all its writes may note that it is sent, because the client keeps the order from
- * then on.
+ * Orders high-level calls that each consist of several calls of a client, such as the calls on a job queue. The keys
+ * here are arbitrary names, such as the id of a job. Once a call has started all its writes, it may use `noteSent` to
+ * let later calls begin, because the client keeps the order from then on.
  */
 import type { AspenError } from "@aspenjs/runtime";
 import { abandonedError, onAbort } from "@aspenjs/runtime/internal";
@@ -11,18 +11,21 @@ import type { Access } from "../order/range-locks.ts";
 import type { KeySet } from "../order/key-set.ts";
 import type { QueuePlace } from "../order/queue-place.ts";
 
-/** A call with more predecessors waits for their ends, which bounds the cost of each search. */
+/** A call with more predecessors than this waits for them to end, which bounds the cost of each search. */
 const PREDECESSORS_MAX = 64;
 
 export interface LocalCall {
   readonly signal?: AbortSignal | undefined;
-  /** Whether the call may begin once the earlier ones are sent. By default it waits for their ends. */
+  /** Whether the call may begin once the earlier calls are sent. By default it waits for them to end. */
   readonly mayOverlap?: boolean;
 }
 
 export class LocalOrder {
   readonly #order = new CallOrder();
-  /** The latest call that has found no cluster, with the position of the last call that was made before it began. */
+  /**
+   * The error of the latest call that could not reach the cluster. `position` is the newest call that was already
+   * queued when the failed call began.
+   */
   #outage: { readonly cause: AspenError; readonly position: number } | undefined;
 
   isFree(keySet: KeySet, access: Access): boolean {
@@ -33,14 +36,14 @@ export class LocalOrder {
     return this.#order.enter(keySet, access, undefined);
   }
 
-  /** Runs the work in its turn, which is at once if it follows no call, and then releases the turn. */
+  /** Runs the work after the earlier conflicting calls, or at once if there are none, and then releases the place. */
   async run<Result>(place: QueuePlace, call: LocalCall, work: () => Promise<Result>): Promise<Result> {
     try {
       for (let wait = nextWait(place, call); wait !== undefined; wait = nextWait(place, call)) {
         await wait.finally(onAbort(call.signal, () => place.release()));
         if (call.signal?.aborted === true) throw abandonedError(call.signal, { outcome: "not_applied" });
-        // A call that has waited through the whole failure of another fails too. Otherwise each call of a long line
-        // would wait for a deadline of its own.
+        // A call also fails if it was queued for the whole time in which an earlier call failed to reach the cluster.
+        // Otherwise 100 queued calls would take 100 deadlines to fail.
         if (this.#outage !== undefined && place.position <= this.#outage.position) throw notApplied(this.#outage.cause);
       }
       let position = this.#order.lastPosition;

@@ -27,9 +27,9 @@ export interface Pipeline {
   readonly keepsOrder: boolean;
   /** How many calls wait for an earlier call or for a leader, and so cause no load. */
   readonly heldCount: number;
-  /** Runs the body after the earlier calls on its keys, and holds back later ones until it has ended. */
+  /** Runs the body after the earlier calls on its keys, and holds back later calls until the body has ended. */
   run<Result>(call: Call, body: CallBody<Result>): Promise<Result>;
-  /** Returns the number of an unfinished call on the key, usually the latest, or `undefined` if there is none. */
+  /** Returns the position of an unfinished call on the key, usually the latest, or `undefined` if there is none. */
   latestOn(key: string): number | undefined;
   reservePlace(): ReservedPlace;
   /**
@@ -43,13 +43,17 @@ export interface Pipeline {
    * @param subOptions the options that `run` has passed to the body of that call, which identify it
    */
   releaseThrough?(key: string, subOptions: CallOptions | undefined): void;
-  /** Gives a key another lifetime without its value. Returns `false` if it has another revision, or the node cannot. */
+  /**
+   * Changes the lifetime of a key without transferring its value. Returns `false` if the key no longer has
+   * `modRevision`, or if the node does not support the request.
+   */
   setLifetime?(change: LifetimeChange, options: CallOptions | undefined): Promise<boolean>;
 }
 
 /**
- * Stands in for the pipeline of a user's own store. That includes a wrapper around the store of a client, because it may
- * change keys or drop options. Calls begin at once, so that their first requests reach the store in their order.
+ * The pipeline for a user's own store, which leaves the order to that store. Calls begin at once, so their first
+ * requests reach the store in the order of the calls. A wrapper around the store of a client also gets this pipeline,
+ * because the wrapper may change keys or drop options.
  */
 export class PlainPipeline implements Pipeline {
   readonly keepsOrder = false;

@@ -16,7 +16,7 @@ const PERIODS_PER_COST = 3;
  */
 const INPUT_PERIOD_MS = 0.5;
 /**
- * How far input rounds may run ahead of their rate limit, so that one stall of the page does not delay the next
+ * How far input rounds may run ahead of their rate limit, so that one long task in the page does not delay the next
  * keystroke.
  */
 const INPUT_CREDIT_MS = 500;

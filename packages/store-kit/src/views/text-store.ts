@@ -56,8 +56,8 @@ export interface TextStore extends ShortForms<string> {
 }
 
 /**
- * The calls of a client and its namespaces. Short forms have text values. Calls with request objects return bytes, as every
- * store does, and write text or bytes.
+ * The calls of a client and its namespaces. Convenience methods have text values. Calls with request objects return
+ * bytes, as every store does, and write text or bytes.
  */
 export interface TextView extends TextStore {
   /** The same keys with text values, and another default for the option `consistency`, as in {@link TypedStore}. */

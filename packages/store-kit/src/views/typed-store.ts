@@ -54,8 +54,8 @@ import type {
 } from "./typed-requests.ts";
 
 /**
- * Keys whose values have one type. Most calls have a short form, which takes a key and returns a value, and a form with a
- * request object, whose result has revisions and versions too.
+ * Keys whose values have one type. Most calls exist as a convenience method, which takes a key and returns a value, and
+ * as a form with a request object, whose result has revisions and versions too.
  *
  * A call fails with `unsupported` when the codec cannot read a value: the store is intact, but holds a value of another
  * format. It fails with `invalid_request` when the codec cannot encode a value.
