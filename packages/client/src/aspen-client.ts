@@ -63,7 +63,7 @@ export interface AspenClient extends Primitives, TextView, AsyncDisposable {
    */
   activity(options?: CallOptions): Promise<NodeActivity>;
   /**
-   * Whether the answering node has found its replica of the state damaged. With `withDetails` the answer also has the
+   * Whether the answering node has found its replica of the state damaged. With `withDetails` the response also has the
    * results of its comparisons with other members and the lost large values, if the node supports them.
    * @throws AspenError `invalid_request` if the node does not support this call
    */
@@ -100,8 +100,8 @@ export interface AspenClient extends Primitives, TextView, AsyncDisposable {
 }
 
 /**
- * A client without locks, queues, `transact` and the other primitives of coordination. `coordinate(client.store)` provides
- * them, to a program that imports it.
+ * A client without locks, queues, `transact` and the other primitives of coordination. `coordinate(client.store)`
+ * provides them, to an application that imports it.
  */
 export interface CoreClient extends Omit<AspenClient, keyof Primitives | "namespace"> {
   /** The keys that start with `name/`, as a store of their own. @throws AspenError `invalid_request` */

@@ -38,7 +38,7 @@ export const limits = {
    * The timeout for exchanging lists of supported features with a node. Ordinary calls do not wait for that exchange.
    */
   featuresTimeoutMs: 10_000,
-  /** How long one attempt waits for an answer. Doubles with every attempt of the call that times out. */
+  /** How long one attempt waits for a response. Doubles with every attempt of the call that times out. */
   attemptTimeoutMs: 800,
   /**
    * How long a node holds a poll for changes of a document, which is less than an attempt's timeout.
@@ -51,11 +51,12 @@ export const limits = {
   /** The maximum total size of the requests above `smallRequestBytesMax` that are in flight. Further ones wait. */
   largeRequestsBytesMax: 8 * 1_048_576,
   /**
-   * After a write has been refused this often for overtaking an earlier write, it waits for the answer to that write.
+   * After a write has been rejected this often for overtaking an earlier write, it waits for the response to that
+   * write.
    */
   earlyArrivalsMax: 4,
   /**
-   * After a cluster below write level 3 could not order writes, each write waits for the answers to earlier writes to
+   * After a cluster below write level 3 could not order writes, each write waits for the responses to earlier writes to
    * its keys for this long.
    */
   unorderedClusterMs: 10_000,
@@ -116,7 +117,7 @@ export const limits = {
   /** How often an active client asks a node whether it has many clients, until a node says so. */
   crowdCheckMs: 30_000,
   /**
-   * If the cluster has many clients, an attempt waits up to this long for its answer, and a back-off is up to
+   * If the cluster has many clients, an attempt waits up to this long for its response, and a back-off is up to
    * `crowdBackOffMsMax` longer.
    */
   crowdAttemptMs: 8_000,
@@ -133,8 +134,8 @@ export const limits = {
   streamMoveDelayMsMin: 250,
   streamMoveSpreadMs: 2_000,
   /**
-   * After a leader at its limit of clients has refused this client, calls ask only that node for this long, and so fail
-   * at once.
+   * After a leader at its limit of clients has rejected this client, calls ask only that node for this long, and so
+   * fail at once.
    */
   fullLeaderMs: 1_000,
   /**

@@ -12,8 +12,8 @@ import { assertNodeId, assertNodeIds, assertNodeRecords } from "./arguments/requ
 import type { CallDriver } from "./sending/call-driver.ts";
 
 /**
- * Reads are retried. Changes are retried only if the first try had no effect for certain: if the answer to a change is
- * lost, the call fails, and `currentState` shows whether the change took effect.
+ * Reads are retried. Changes are retried only if the first try had no effect for certain: if the response to a change
+ * is lost, the call fails, and `currentState` shows whether the change took effect.
  */
 export class RemoteClusterController implements ClusterController {
   readonly #driver: CallDriver;

@@ -14,7 +14,7 @@ export function withPrimitives(client: CoreClient): AspenClient {
 /**
  * Creates a client, and resolves when a node has accepted its ticket.
  * @throws AspenError `invalid_request` or `unsupported` if the text is not a client ticket, `unauthorized` if every
- * node refuses it, and `timeout` or `unavailable` if no node answers or none can serve the client
+ * node rejects it, and `timeout` or `unavailable` if no node answers or none can serve the client
  * @example
  * const client = await connectClient({ ticket, transport, clock: createSystemClock(), random: createSystemRandom() });
  */

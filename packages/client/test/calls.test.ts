@@ -39,7 +39,7 @@ describe("a client", () => {
     expect(cluster.seenOf("get")[0]?.call.deadlineMs).toBe(700);
   });
 
-  test("refuses invalid arguments without sending a request", async () => {
+  test("rejects invalid arguments without sending a request", async () => {
     const cluster = await new ScriptedCluster().start(1);
     const { store, cluster: controller, issueTicket } = await cluster.connect();
     const before = cluster.seen.length;
@@ -59,7 +59,7 @@ describe("a client", () => {
     expect(cluster.seen).toHaveLength(before);
   });
 
-  test("refuses large values when the cluster has an older release, and says what to do", async () => {
+  test("rejects large values when the cluster has an older release, and says what to do", async () => {
     const cluster = await new ScriptedCluster().start(2);
     cluster.isOldRelease = true;
     const { store } = await cluster.connect();
@@ -104,7 +104,7 @@ describe("a client", () => {
 });
 
 describe("bounds", () => {
-  test("a thousand calls run, ten thousand wait, and one more is refused until slots are released", async () => {
+  test("a thousand calls run, ten thousand wait, and one more is rejected until slots are released", async () => {
     const cluster = await new ScriptedCluster().start(1);
     const client = await cluster.connect();
     cluster.faultOf = ({ kind }) => (kind.startsWith("get") ? { delayMs: 50 } : undefined);

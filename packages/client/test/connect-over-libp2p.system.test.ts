@@ -18,7 +18,7 @@ const ticket = encodeClientTicket(
   ClusterSecret.fromBytes(new Uint8Array(32)).ticketKey(),
 );
 
-test("refuses what is not a client ticket, and a variable that is not set", async () => {
+test("rejects what is not a client ticket, and a variable that is not set", async () => {
   await expect(connect("no ticket")).rejects.toMatchObject({ code: "invalid_request" });
   const message = expect.stringContaining("there is no ticket") as string;
   for (const text of [undefined, "\n"]) {
@@ -65,7 +65,7 @@ test.each([
   [["localhost:7600"], "not an address"],
   [[{ ticket, transport: {} }], "options.transport must be a function"],
   [[7600], "Example: connect("],
-])("refuses %j at once", async (parameters, message) => {
+])("rejects %j at once", async (parameters, message) => {
   const refusal = { code: "invalid_request", message: expect.stringContaining(message) as string };
   await expect(connect(...(parameters as [string]))).rejects.toMatchObject(refusal);
 });

@@ -9,13 +9,13 @@ describe("tickets", () => {
     ["invalid_request", "nonsense"],
     ["invalid_request", "aspenq"],
     ["invalid_request", "aspenclientq"],
-  ])("text that is no client ticket is refused without dialing: %s %s", async (code, ticket) => {
+  ])("text that is no client ticket is rejected without dialing: %s %s", async (code, ticket) => {
     const cluster = await new ScriptedCluster().start(1);
     await expect(cluster.connect({ ticket })).rejects.toMatchObject({ code });
     expect(cluster.seen).toHaveLength(0);
   });
 
-  test("connecting fails when every node refuses an expired ticket", async () => {
+  test("connecting fails when every node rejects an expired ticket", async () => {
     const cluster = await new ScriptedCluster().start(3);
     const ticket = cluster.ticket({ expiresAtMs: cluster.clock.wallMs() });
     await expect(cluster.connect({ ticket })).rejects.toMatchObject({
@@ -80,7 +80,7 @@ describe("tickets", () => {
 });
 
 describe("a member that became part of another cluster", () => {
-  /** Node 1 refuses the ticket, and the others answer nothing before this time. */
+  /** Node 1 rejects the ticket, and the others answer nothing before this time. */
   async function started(untilMs: number): Promise<ScriptedCluster> {
     const cluster = new ScriptedCluster();
     cluster.serveWatches = async (stream) => {
@@ -104,7 +104,7 @@ describe("a member that became part of another cluster", () => {
     expect(cluster.log.setCounts.get("a")).toBe(1);
   });
 
-  test("refuses a new client at once when no other node can be reached", async () => {
+  test("rejects a new client at once when no other node can be reached", async () => {
     const cluster = await started(0);
     const ticket = cluster.ticket();
     await cluster.crash(2);

@@ -8,7 +8,7 @@ const UNAVAILABLE = new AspenError("unavailable", "no quorum");
 const nth = (cluster, position) => cluster.seenOf("write")[0].call.request.session.sequence + position - 1;
 
 describe("exactly once", () => {
-  test("a write whose answer was lost takes effect once, and returns its first result", async () => {
+  test("a write whose response was lost takes effect once, and returns its first result", async () => {
     const cluster = await new ScriptedCluster().start(3);
     const client = await cluster.connect();
     await cluster.clock.settle(client.store.write(set("a")));
@@ -144,12 +144,12 @@ describe("exactly once", () => {
     }
   });
 
-  test("CS2: a write that is refused as too far ahead gets a new number, so that the window can move", async () => {
+  test("CS2: a write that is rejected as too far ahead gets a new number, so that the window can move", async () => {
     const cluster = await new ScriptedCluster().start(1);
     const client = await cluster.connect();
     await cluster.clock.settle(client.store.write(set("a")));
     const real = cluster.log.write.bind(cluster.log);
-    // As a session that holds too many bytes of results does: refuses until something is acknowledged.
+    // As a session that holds too many bytes of results does: rejects until something is acknowledged.
     cluster.log.write = (command, session) =>
       session?.sequence === nth(cluster, 2)
         ? { kind: "sequenceRefused", reason: "tooFarAhead" }
@@ -161,7 +161,7 @@ describe("exactly once", () => {
     expect(cluster.log.setCounts.get("b")).toBe(1);
   });
 
-  test("CS1: a write with an unknown outcome keeps its number when it is refused as too far ahead", async () => {
+  test("CS1: a write with an unknown outcome keeps its number when it is rejected as too far ahead", async () => {
     const cluster = await new ScriptedCluster().start(1);
     const client = await cluster.connect();
     await cluster.clock.settle(client.store.write(set("a")));

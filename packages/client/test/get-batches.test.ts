@@ -79,7 +79,7 @@ test.each([{ refuse: new AspenError("batch_too_large", "no") }, { isUnanswered: 
   },
 );
 
-test("CGB3: the number of gets, their keys and the size of earlier answers bound a request", async () => {
+test("CGB3: the number of gets, their keys and the size of earlier responses bound a request", async () => {
   const { cluster, get, requests, all } = await start({ large: "v".repeat(100_000) });
   const sizesOf = async (length, key) => {
     cluster.seen.length = 0;

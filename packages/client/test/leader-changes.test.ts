@@ -109,7 +109,7 @@ describe("leaders", () => {
 });
 
 describe("cluster calls", () => {
-  test("a change whose answer was lost fails and is not repeated", async () => {
+  test("a change whose response was lost fails and is not repeated", async () => {
     const cluster = await new ScriptedCluster().start(3);
     const client = await cluster.connect();
     await cluster.clock.settle(client.cluster.currentState());

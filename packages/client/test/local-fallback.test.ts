@@ -17,7 +17,7 @@ const READS: Readonly<Record<string, Read>> = {
 const reads = Object.entries(READS);
 const UNAVAILABLE = new AspenError("unavailable", "no quorum");
 
-/** There is no leader. Reads that need one are refused with this error, or get no answer. */
+/** There is no leader. Reads that need one are rejected with this error, or get no response. */
 async function leaderlessCluster(refusal: AspenError | "no answer" = UNAVAILABLE): Promise<ScriptedCluster> {
   const cluster = await new ScriptedCluster().start(3);
   cluster.faultOf = (request) => {
@@ -124,7 +124,7 @@ describe.each(reads)("%s with a local fallback", (_kind, read) => {
     expect(await cluster.clock.settle(last)).toBe("unavailable");
   });
 
-  test("refuses any other fallback", async () => {
+  test("rejects any other fallback", async () => {
     const cluster = await new ScriptedCluster().start(1);
     const { store } = await cluster.connect();
     const before = cluster.seen.length;

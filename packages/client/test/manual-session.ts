@@ -28,7 +28,7 @@ export async function connect(time = {}) {
     const { request } = decodeClientCall(body);
     if (!/^write|Session$/.test(request.kind)) return greet(peerId, protocol, body, options);
     const { promise, resolve, reject } = Promise.withResolvers();
-    /** By default, enough time passes after the answer for the client to retry. */
+    /** By default, enough time passes after the response for the client to retry. */
     const answer = (outcome, thenMs = 2 * limits.backOffBaseMsMax) => {
       if (outcome instanceof AspenError) reject(outcome);
       else resolve(encodeClientAnswer(request.kind, outcome));

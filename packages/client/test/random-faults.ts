@@ -1,6 +1,6 @@
 /**
- * Writes from many callers, while nodes crash and restart, leaders change, connections break before and after a write took
- * effect, sessions expire, copies arrive twice and nodes refuse requests. One seed decides everything.
+ * Writes from many callers, while nodes crash and restart, leaders change, connections break before and after a write
+ * took effect, sessions expire, copies arrive twice and nodes reject requests. One seed decides everything.
  */
 import type { SetResult } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";

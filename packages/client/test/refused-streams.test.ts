@@ -32,7 +32,7 @@ test("CW4: a watch for which the node has no room fails with its reason", async 
   await expect(cluster.clock.settle(watch)).rejects.toMatchObject({ code: refusal.code, message: refusal.message });
 });
 
-test("a log subscription that every node refuses for now ends with their reason", async () => {
+test("a log subscription that every node rejects for now ends with their reason", async () => {
   const cluster = new ScriptedCluster();
   cluster.serveLog = async (stream) => {
     await stream.write(joinFrames([encodeLogStreamEvent({ ...refusal, firstIndex: undefined })]));

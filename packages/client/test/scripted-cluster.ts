@@ -31,13 +31,13 @@ import { ScriptedLog } from "./scripted-log.ts";
 export interface Fault {
   /** Answer this error, and do nothing else. */
   readonly refuse?: AspenError;
-  /** Carry out the request, and lose the connection before the answer is sent. */
+  /** Carry out the request, and lose the connection before the response is sent. */
   readonly loseAnswer?: boolean;
   /** Carry out the request twice, as if a delayed copy had arrived. */
   readonly repeat?: boolean;
   /** Carry out the request, and never answer. */
   readonly isUnanswered?: boolean;
-  /** Delay the answer. */
+  /** Delay the response. */
   readonly delayMs?: number;
 }
 
@@ -68,7 +68,7 @@ export class ScriptedCluster {
   readonly log = new ScriptedLog();
   readonly seen: SeenRequest[] = [];
   readonly nodes = new Map<NodeId, ScriptedNode>();
-  /** The revisions that lagging nodes name in their answers to reads. */
+  /** The revisions that lagging nodes name in their responses to reads. */
   readonly frozenRevisions = new Map<NodeId, number>();
   leader: NodeId | undefined = 1;
   clusterId: string | undefined = CLUSTER_ID;

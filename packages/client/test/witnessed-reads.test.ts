@@ -109,7 +109,7 @@ test("distant witnesses are tried less and less often", async () => {
   expect(await witnessedOf(20 * GROUP)).toBe(GROUP);
 });
 
-test("CT3: while the leader refuses witnesses, the client connects to none, and asks less and less often", async () => {
+test("CT3: while the leader rejects witnesses, the client connects to none, and asks less and less often", async () => {
   const { cluster, faults, read } = await startReader();
   faults.getWitnessed = { refuse: new AspenError("resource_exhausted", "too many clients") };
   const kinds = await read(20 * GROUP);

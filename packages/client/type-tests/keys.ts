@@ -1,4 +1,4 @@
-/** What the compiler accepts and refuses in calls with keys. This file is never run: the `types` step checks it. */
+/** What the compiler accepts and rejects in calls with keys. This file is never run: the `types` step checks it. */
 import type {
   AspenClient,
   CallOptions,

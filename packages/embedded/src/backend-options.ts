@@ -83,7 +83,7 @@ export function defaultListenOf({ mdns, libp2pMdns, dht }: Backends): readonly s
 }
 
 /**
- * Refuses discovery options that need a missing option, or contradict another one.
+ * Rejects discovery options that need a missing option, or contradict another one.
  * @throws AspenError `invalid_request`
  */
 export function assertBackendsFit(backends: Backends, { listen, peers, hasSecret }: Network): void {

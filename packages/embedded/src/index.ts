@@ -1,6 +1,6 @@
 /**
- * Aspen inside your program. `open` starts a node, and `connect` reaches a running cluster. Both return the same client.
- * The code of a node is loaded by the first call that needs it.
+ * Aspen inside your application. `open` starts a node, and `connect` reaches a running cluster. Both return the same
+ * client. The code of a node is loaded by the first call that needs it.
  * @packageDocumentation
  */
 export * from "@aspenjs/client/libp2p";

@@ -23,7 +23,7 @@ export const limits = {
    */
   syncTicketCheckMs: 1_000,
   /**
-   * After this many rounds of attempts without an answer, a new ticket is requested, because the old one's addresses
+   * After this many rounds of attempts without a response, a new ticket is requested, because the old one's addresses
    * may be stale.
    */
   syncSilentRoundsMax: 16,

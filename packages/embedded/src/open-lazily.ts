@@ -43,7 +43,7 @@ export function openLazily(
     // which `openLazily` was called. If the options are invalid, the client's first call gets the error.
     const checked = bindCallbacks(checkOptions(options));
     const { callDeadlineMs: deadlineMs } = checked;
-    // The program may change its working directory before the first call.
+    // The application may change its working directory before the first call.
     const startNode = starterOf({ ...checked, directory: resolve(checked.directory) });
     logger = checked.logger;
     return {

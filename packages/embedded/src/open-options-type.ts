@@ -22,9 +22,9 @@ export interface OpenOptions {
    */
   readonly peers?: readonly string[] | undefined;
   /**
-   * How many instances of the program vote. Further instances serve without a vote, and replace a voter that leaves.
-   * With one DNS name for all instances, or with discovery, the first start needs this number, and waits for that many.
-   * Default: the current number of voters, and at least 3.
+   * How many instances of the application vote. Further instances serve without a vote, and replace a voter that
+   * leaves. With one DNS name for all instances, or with discovery, the first start needs this number, and waits for
+   * that many. Default: the current number of voters, and at least 3.
    */
   readonly voters?: number | undefined;
   /**
@@ -44,7 +44,7 @@ export interface OpenOptions {
   readonly announce?: string | readonly string[] | undefined;
   /**
    * The origins whose pages may connect over WebSockets, such as `https://app.example.org`, `https://*.example.org` or
-   * `http://localhost:*`. By default all may. Programs that send no `Origin` header are not affected.
+   * `http://localhost:*`. By default all may. Applications that send no `Origin` header are not affected.
    */
   readonly allowedOrigins?: readonly string[] | undefined;
   /**
@@ -55,13 +55,13 @@ export interface OpenOptions {
   /** The text of a join ticket. It gives `peers`, `secret` and `iroh`, where they are left out. */
   readonly joinTicket?: string | undefined;
   /**
-   * The store of the Raft log in a new directory. An existing directory keeps its store, and is refused if this names
+   * The store of the Raft log in a new directory. An existing directory keeps its store, and is rejected if this names
    * the other one.
    */
   readonly logStore?: "segments" | "lmdb" | undefined;
   /** Finds the other instances on the local network by multicast DNS, so that `peers` is not needed. Needs `secret`. */
   readonly mdns?: boolean | undefined;
-  /** Like `mdns`, but with libp2p's mDNS protocol, so that other libp2p programs find this node too. */
+  /** Like `mdns`, but with libp2p's mDNS protocol, so that other libp2p applications find this node too. */
   readonly libp2pMdns?: boolean | undefined;
   /**
    * Finds the other instances by the cluster's DHT. The value is a second port, written as for `listen`, at which this
@@ -115,7 +115,7 @@ export interface OpenOptions {
   readonly onError?: ((error: AspenError) => void) | undefined;
   /** Receives the node's log, and failed jobs. By default nothing is logged. */
   readonly logger?: Logger | undefined;
-  /** Whether calls and jobs make spans in the OpenTelemetry SDK that the program registers. Default: `false`. */
+  /** Whether calls and jobs make spans in the OpenTelemetry SDK that the application registers. Default: `false`. */
   readonly tracing?: boolean | undefined;
   /** Timeouts, the quota and the other settings of the node. */
   readonly config?: Partial<NodeConfig> | undefined;

@@ -18,7 +18,7 @@ test.each([
   [{ ...MEMBER, secret: "hunter2" }, "options.secret: it is too short"],
   [{ ...MEMBER, secret: new Uint8Array(31) }, "options.secret: it is too short"],
   [{ ...MEMBER, deadlineMs: "5s" }, "options.deadlineMs must be a number"],
-])("%j is refused with a right call", (options, problem) => {
+])("%j is rejected with a right call", (options, problem) => {
   const check = () => checkOptions(options as OpenOptions);
   expect(check).toThrow(expect.objectContaining({ code: "invalid_request" }));
   expect(check).toThrow(new RegExp(`${problem}.*Example: open\\(`));
@@ -70,7 +70,7 @@ test.each([
   [{ foundingNodes: 3 }, "options.foundingNodes is for instances that find each other by mdns"],
   [{ ...MEMBER, mdns: true, foundingNodes: 3 }, "with peers, use voters"],
   [{ mdns: true, foundingNodes: 0 }, "options.foundingNodes must be an integer"],
-])("the backends %j are refused by the name of the option", (options, problem) => {
+])("the backends %j are rejected by the name of the option", (options, problem) => {
   const check = () => checkOptions({ ...SEEKER, ...options } as OpenOptions);
   expect(check).toThrow(
     expect.objectContaining({ code: "invalid_request", message: expect.stringContaining(problem) }),

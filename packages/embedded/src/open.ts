@@ -1,5 +1,5 @@
 /**
- * The first of six steps from `open` to a running node. The first four run in the program's thread.
+ * The first of six steps from `open` to a running node. The first four run in the application's thread.
  *
  * 1. This file checks the options, and loads the code of the other steps.
  * 2. `system/attach-client.ts` adds the client, and waits until the cluster answers.
@@ -18,7 +18,7 @@ import type * as AttachClient from "./system/attach-client.ts";
 /**
  * Starts a node in a thread of this process, and returns its client once the cluster can be used. Alone, the node needs
  * no secret and opens no port. With `listen`, `peers` and `secret`, it forms a cluster with the other instances of the
- * program.
+ * application.
  *
  * The node keeps the process running. `close` stops it and releases the directory. `nodeId` is the id of the node in
  * this process.

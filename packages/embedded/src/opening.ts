@@ -14,7 +14,7 @@ export interface OpeningOptions extends Pick<CheckedOptions, "deadlineMs" | "sig
   readonly warn: (reason: string) => void;
 }
 
-/** A program that reads no log is warned when `open` or `close` has waited for this long. */
+/** An application that reads no log is warned when `open` or `close` has waited for this long. */
 export const WARNING_MS = 10_000;
 const READ_DEADLINE_MS = 2_000;
 const READ_RETRY_MS = 100;

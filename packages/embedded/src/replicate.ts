@@ -4,7 +4,7 @@ import { outsideContext } from "@aspenjs/runtime/internal";
 import { publicClass, sync, untimed } from "@aspenjs/store-kit/internal";
 
 /**
- * Replicates a state machine of your own between the instances of a program. Resolves when this node is up to date and
+ * Replicates a state machine of your own between the instances of an application. Resolves when this node is up to date and
  * can accept commands. With only `directory`, the node runs alone.
  * @example
  * const apply = (count: number, by: number) => ({ state: count + by, result: count + by }); await using counter = await

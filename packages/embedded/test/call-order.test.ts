@@ -114,7 +114,7 @@ test("CO5: reads that share a transaction get their own bytes, and a read with a
   expect(read).toMatchObject({ revision, appliedIndex: before + 1 });
 });
 
-test("CO5: a read between two refused writes is answered", async () => {
+test("CO5: a read between two rejected writes is answered", async () => {
   await using aspen = await openMemory();
   await aspen.put("a", "old");
   const reader = await aspen.connect({ ticket: await aspen.issueTicket({ access: "read" }) });
@@ -124,7 +124,7 @@ test("CO5: a read between two refused writes is answered", async () => {
   expect(results).toEqual(["forbidden", "old", "forbidden", "forbidden", 0]);
 });
 
-test("CO6: calls that read many pages finish, even when later calls have taken every slot", async () => {
+test("CO6: calls that read many pages keep their order, even when later calls have taken every slot", async () => {
   await using aspen = await openMemory();
   const keys = times(11_000, (index) => `big/${10_000 + index}`);
   const last = keys.at(-1);

@@ -33,7 +33,7 @@ test.each(Object.keys(CALLS))("CD3: close finishes %s", async (name) => {
   expect((await aspen.get("a")) === value).toBe(true);
 });
 
-test("CD3: calls after close are refused while it finishes the earlier ones", async () => {
+test("CD3: calls after close are rejected while it finishes the earlier ones", async () => {
   const aspen = await openMemory();
   const earlier = [aspen.put("a", "1"), aspen.close()];
   const later = [aspen.put("a", "2"), aspen.put("a", LARGE), aspen.get("a"), aspen.touch("a"), aspen.blobs.add([])];

@@ -163,7 +163,7 @@ test.each([50_000, 2_000_000])(
   },
 );
 
-test("the iterator of a refused watch rejects in next, and ends in return", async () => {
+test("the iterator of a rejected watch rejects in next, and ends in return", async () => {
   await using aspen = await openMemory();
   const iterator = aspen.watch("a", { unknown: 1 })[Symbol.asyncIterator]();
   await expect(iterator.next()).rejects.toMatchObject({ code: "invalid_request" });

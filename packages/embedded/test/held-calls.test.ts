@@ -126,19 +126,23 @@ test("CO11: a backlog of gets of an uploaded value ends after the deletion ahead
   await mixHeldAndFreeCalls(1620260846);
 });
 
-test("CQ1: past the limit, calls on hot keys are rejected, and calls on other keys are accepted", { timeout: 60_000 }, async () => {
-  await using scene = await startVirtualClient();
-  const { client, clock } = scene;
-  const finish = scene.upload("cache/file");
-  const backlog = [client.deletePrefix("cache/"), ...times(11_009, (index) => client.get(`cache/${index}`))].map(
-    codeOf,
-  );
-  const others = await scene.timed(() => Promise.all([client.put("a", "1"), client.get("a"), client.put("a", "2")]));
-  expect([others.result[1], others.roundTrips]).toEqual(["1", 1]);
-  await clock.settle(finish());
-  const codes = await clock.settle(Promise.all(backlog));
-  expect(codes.filter((code) => code !== "ok")).toEqual(times(10, () => "resource_exhausted"));
-});
+test(
+  "CQ1: past the limit, calls on hot keys are rejected, and calls on other keys are accepted",
+  { timeout: 60_000 },
+  async () => {
+    await using scene = await startVirtualClient();
+    const { client, clock } = scene;
+    const finish = scene.upload("cache/file");
+    const backlog = [client.deletePrefix("cache/"), ...times(11_009, (index) => client.get(`cache/${index}`))].map(
+      codeOf,
+    );
+    const others = await scene.timed(() => Promise.all([client.put("a", "1"), client.get("a"), client.put("a", "2")]));
+    expect([others.result[1], others.roundTrips]).toEqual(["1", 1]);
+    await clock.settle(finish());
+    const codes = await clock.settle(Promise.all(backlog));
+    expect(codes.filter((code) => code !== "ok")).toEqual(times(10, () => "resource_exhausted"));
+  },
+);
 
 test("CQ3: calls that wait for a leader stop neither stale reads nor those that fall back", async () => {
   await using scene = await startVirtualClient();

@@ -4,7 +4,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 const MICROTASKS_MAX = 30;
 const ATTEMPTS_MAX = 2_000;
 
-/** An answer of another thread is an event. So a read that ends before the event loop can turn is a hit in the cache. */
+/**
+ * A response of another thread is an event. So a read that ends before the event loop can turn is a hit in the cache.
+ */
 export async function observeRead<Result>(read: Promise<Result>): Promise<{ result: Result; isHit: boolean }> {
   let isSettled = false;
   const settle = (): void => void (isSettled = true);

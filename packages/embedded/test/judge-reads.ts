@@ -7,7 +7,7 @@ import { freePorts, scratchDirectory } from "./places.ts";
 
 const PROGRAM = join(import.meta.dirname, "programs/judged-reads.ts");
 
-/** Runs a program that reads beside many changes, with a planted bug if one is given, and checks its history. */
+/** Runs an application that reads beside many changes, with a planted bug if one is given, and checks its history. */
 export async function judgeReads(canary?: Canary) {
   const { execArgv, env } = canary === undefined ? { execArgv: [], env: {} } : canaryLaunch(canary);
   const places = [await scratchDirectory(), ...(await freePorts(2)).map(String)];

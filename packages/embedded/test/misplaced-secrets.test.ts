@@ -50,7 +50,7 @@ test.each([
   { place: "an address", calls: AS_ADDRESS, secrets: [...Object.values(SAMPLE_SECRETS), FREE_TEXT] },
   { place: "another argument", calls: AS_OTHER_ARGUMENT, secrets: [hex, base32, base64, ...Object.values(tickets)] },
   { place: "a path", calls: AS_PATH, secrets: Object.values(tickets) },
-])("a ticket or secret in place of $place is refused, and not repeated", async ({ calls, secrets }) => {
+])("a ticket or secret in place of $place is rejected, and not repeated", async ({ calls, secrets }) => {
   const leaks: string[] = [];
   for (const [name, call] of Object.entries(calls)) {
     for (const secret of secrets) {

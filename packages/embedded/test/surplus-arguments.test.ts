@@ -21,7 +21,7 @@ function methodsOf(target: object): string[] {
   return [...own.map(([name]) => name), ...(inherited === Object.prototype ? [] : methodsOf(inherited))];
 }
 
-test("every method refuses an argument that it would ignore", async () => {
+test("every method rejects an argument that it would ignore", async () => {
   await using aspen = await openMemory();
   const check = async (target: object, names = methodsOf(target)): Promise<void> => {
     for (const name of names.filter((each) => !UNCHECKED.has(each))) {

@@ -21,7 +21,7 @@ test("a burst takes few writes, reaches only its topic's subscribers, and leaves
   expect(await aspen.count()).toBe(0);
 });
 
-test("the first format stays readable, and another is refused", async () => {
+test("the first format stays readable, and another is rejected", async () => {
   await using aspen = await openMemory();
   const messages = (await aspen.topic("a").subscribe())[Symbol.asyncIterator]();
   for (const format of [1, 2]) {

@@ -295,7 +295,7 @@ describe.each([
     [typed, "putMulti", [[{ ...pair, leaseId: 1 }]], "leaseId"],
     [typed, "delete", [key, { expected: 1 }], "expected"],
     [typed, "compareAndSwap", [{ ...pair, expected, ttl: 5 }], "ttl"],
-  ])("%#: a field that would be ignored is refused", async (subject, method, given, named) => {
+  ])("%#: a field that would be ignored is rejected", async (subject, method, given, named) => {
     const message = expect.stringContaining(named);
     expect(await errorOf(subject, method, given)).toMatchObject({ code: "invalid_request", message });
     expect(await typed.scan()).toEqual([]);
@@ -353,7 +353,7 @@ test.each<[object, string, unknown[]]>([
   [aspen.sql, "query", [{ sql: "SELECT 1", params: [1] }]],
   [aspen.documents.open("d"), "createTicket", [{ access: "read" }]],
   [aspen.documents.open("d"), "put", [key, "text", { ttlMs: 500 }]],
-])("%#: a restriction that would be ignored is refused", async (subject, method, given) => {
+])("%#: a restriction that would be ignored is rejected", async (subject, method, given) => {
   expect(await errorOf(subject, method, given)).toMatchObject({
     message: expect.stringContaining("is not supported here"),
   });

@@ -1,6 +1,6 @@
 /**
- * Views of any `KeyValueStore`: the keys with one prefix, values as a program's own types, a scan over all its pages.
- * Also leases that renew themselves, and maps that stay current. They need neither a cluster nor a client.
+ * Views of any `KeyValueStore`: the keys with one prefix, values as an application's own types, a scan over all its
+ * pages. Also leases that renew themselves, and maps that stay current. They need neither a cluster nor a client.
  * @packageDocumentation
  */
 export { bytes, type Codec } from "./codecs/codec.ts";

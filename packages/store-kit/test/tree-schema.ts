@@ -12,7 +12,7 @@ interface TreeInput {
   readonly planted?: string | undefined;
 }
 
-/** A Standard Schema that transforms values: a date is a string in JSON and a `Date` in the program. */
+/** A Standard Schema that transforms values: a date is a string in JSON and a `Date` in the application. */
 export const treeSchema: StandardSchema<TreeInput, Tree> = {
   "~standard": { version: 1, vendor: "aspen-test", validate: validateTree },
 };

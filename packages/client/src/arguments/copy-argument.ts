@@ -1,7 +1,7 @@
 /**
- * Returns a deep copy of a checked argument. A call that is sent later, or more than once, needs one, because the program
- * may reuse its buffers and objects as soon as the call has returned its promise. `structuredClone` would refuse the
- * proxies of reactive frameworks, and copy the whole buffer behind a view.
+ * Returns a deep copy of a checked argument. A call that is sent later, or more than once, needs one, because the
+ * application may reuse its buffers and objects as soon as the call has returned its promise. `structuredClone` would
+ * reject the proxies of reactive frameworks, and copy the whole buffer behind a view.
  * @param buffers collects the copies of buffers, so that one that occurs several times is copied once
  */
 export function copyOf<Value>(value: Value, buffers?: Map<Uint8Array, Uint8Array>): Value {

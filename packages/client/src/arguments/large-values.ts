@@ -69,7 +69,7 @@ export function withoutLargeValues(
   const placeholderOf = ({ byteLength }: Uint8Array) => encodeValueBlob({ hash: SOME_HASH, byteLength });
   assertWriteCommand(mapCommandValues(command, (value) => (uses.has(value) ? placeholderOf(value) : value)));
   assertNoOrder(command, uses);
-  // The upload takes a while, in which the program may reuse its buffers.
+  // The upload takes a while, in which the application may reuse its buffers.
   const copy = copyOf(command, new Map());
   return replaceValues(copy, largeValuesOf(copy, inlineBytesMax) ?? uses, calls);
 }
@@ -117,7 +117,7 @@ async function isInline(value: Uint8Array, key: string, find: LargeValueCalls["f
 }
 
 /**
- * Refuses comparisons of a large value by order, such as `<`, because the state machine knows only the value's hash.
+ * Rejects comparisons of a large value by order, such as `<`, because the state machine knows only the value's hash.
  */
 function assertNoOrder(command: WriteCommand, values: ReadonlyMap<Uint8Array, unknown>): void {
   if (command.kind !== "transaction") return;

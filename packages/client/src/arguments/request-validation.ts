@@ -70,7 +70,7 @@ export interface IssueTicketOptions {
 /** Which step of replacing the cluster secret to take. */
 export interface RotateSecretOptions {
   readonly step: RotationStep;
-  /** The name of the secret to replace, which is `current` in the previous answer. The step `look` takes no name. */
+  /** The name of the secret to replace, which is `current` in the previous response. The step `look` takes no name. */
   readonly secretName?: string;
 }
 

@@ -13,7 +13,7 @@ import type { ValueBlob } from "@aspenjs/ports";
 export interface AddBlobOptions extends TransferOptions {
   /** Names the blob, which then stays until the tag is deleted. */
   readonly tag?: string;
-  /** The size of the source, if it is known. A node without room for this many bytes refuses the call at once. */
+  /** The size of the source, if it is known. A node without room for this many bytes rejects the call at once. */
   readonly byteLength?: number;
   /**
    * The source is a directory: the line of `encodeDirectoryIndex` of `@aspenjs/blobs`, then the content of its files. They

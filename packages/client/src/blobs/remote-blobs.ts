@@ -126,7 +126,7 @@ export class RemoteBlobs implements BlobClient {
     const request = { kind: "deleteBlob", hash: parseBlobHash(hash) } as const;
     const isDeleted = await this.#driver.run({ ...options, repeatability: "repeatable" }, async (call) => {
       const count = await this.#driver.request(call, request.kind, () => request);
-      // An earlier attempt whose answer was lost may have deleted the blob, so a count of zero is then a success too.
+      // An earlier attempt whose response was lost may have deleted the blob, so a count of zero is then a success too.
       return count > 0 || call.policy.mayHaveTakenEffect;
     });
     if (isDeleted) return;
@@ -162,7 +162,7 @@ export class RemoteBlobs implements BlobClient {
       keyPrefixes: [key],
       ...(ttlMs === undefined ? {} : { ttlMs }),
     });
-    // The ticket is issued before the key is set, so that a refused ticket leaves no key, and the key does not expire
+    // The ticket is issued before the key is set, so that a rejected ticket leaves no key, and the key does not expire
     // first.
     const ticket = await this.#driver.call(request, options);
     await this.#references.set({ key, ...(ttlMs === undefined ? {} : { ttlMs }) }, blob, options);
@@ -231,7 +231,8 @@ class RemoteBlobTags implements BlobTags {
 }
 
 /**
- * Returns the tag that an entry stands for, or `undefined` if a program has overwritten the key with an inline value.
+ * Returns the tag that an entry stands for, or `undefined` if an application has overwritten the key with an inline
+ * value.
  */
 function tagOf({ key, blob }: KeyValueEntry): BlobTag | undefined {
   return blob && { name: key.slice(TAG_PREFIX.length), ...blob };

@@ -136,8 +136,8 @@ export class Transfer {
   }
 
   /**
-   * Lets a lazy client stop while a download waits for the program, which may never read on. If it does, the download
-   * continues as after any lost connection.
+   * Lets a lazy client stop while a download waits for the application, which may never read on. If it does, the
+   * download continues as after any lost connection.
    */
   pause(): void {
     this.#setWork(false);
@@ -186,7 +186,8 @@ export class Transfer {
   }
 
   /**
-   * Makes an operation interruptible that aborting the stream would not end, such as a read from the program's source.
+   * Makes an operation interruptible that aborting the stream would not end, such as a read from the application's
+   * source.
    * @throws the error that `interrupt` is given
    */
   orInterrupted<Value>(operation: Promise<Value>): Promise<Value> {
@@ -268,7 +269,7 @@ export class Transfer {
   }
 
   /**
-   * Cancels the timers and the abort listener, so that an ended transfer holds nothing even if the program stops
+   * Cancels the timers and the abort listener, so that an ended transfer holds nothing even if the application stops
    * reading (CV5).
    */
   #release(): void {

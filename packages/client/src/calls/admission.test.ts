@@ -14,7 +14,7 @@ function start(runningMax, queuedMax) {
   return { admission, started, call };
 }
 
-test("CQ1, CQ3: each lane runs and queues its own number of calls, and refuses the next", () => {
+test("CQ1, CQ3: each lane runs and queues its own number of calls, and rejects the next", () => {
   const { admission, started, call } = start(2, 1);
   const [first] = ["a", "b", "c"].map((name) => call(name));
   expect(() => call("d")).toThrow("too many calls in flight");

@@ -48,7 +48,7 @@ export interface Slot {
 interface Lane {
   acceptedCount: number;
   runningCount: number;
-  /** Whether an attempt has failed since the latest answer. */
+  /** Whether an attempt has failed since the latest response. */
   isFailing: boolean;
   /** Calls on hot keys and calls of bursts wait in the second queue. The two queues get free slots alternately. */
   readonly queues: readonly [others: SlotQueue, hot: SlotQueue];
@@ -66,7 +66,7 @@ export class Admission {
    */
   #backlogCount = 0;
   #behindCount = 0;
-  /** How many calls the program has made without a pause while their lane was full. */
+  /** How many calls the application has made without a pause while their lane was full. */
   #burstSize = 0;
 
   constructor(runningMax: number, queuedMax: number) {

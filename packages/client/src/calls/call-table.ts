@@ -218,14 +218,14 @@ export class CallTable {
     return this.#largeRequests.wait(call, requestBytes);
   }
 
-  /** Refuses new calls, and returns a promise if there are earlier ones to wait for (CD3). */
+  /** Rejects new calls, and returns a promise if there are earlier ones to wait for (CD3). */
   finish(): Promise<void> | undefined {
     if (this.#state !== "open") return undefined;
     this.#state = "finishing";
     return this.closing.finish();
   }
 
-  /** Ends all pending calls, and refuses new ones, with `shutting_down` or this failure. */
+  /** Ends all pending calls, and rejects new ones, with `shutting_down` or this failure. */
   close(failure?: AspenError): void {
     this.#failure ??= failure;
     this.#state = "closed";

@@ -1,7 +1,7 @@
 /**
- * One call of a program, from its start to its end. A call ends once: with its answer, at its deadline, when its caller
- * aborts it, or when the client is closed. It releases everything that it holds at that moment, even if an attempt is
- * still pending.
+ * One call of an application, from its start to its end. A call ends once: with its response, at its deadline, when its
+ * caller aborts it, or when the client is closed. It releases everything that it holds at that moment, even if an
+ * attempt is still pending.
  */
 import type { CallOptions } from "@aspenjs/kv";
 import type { Repeatability } from "@aspenjs/protocol/internal";
@@ -42,7 +42,7 @@ export function deadlineOf(options: CallOptions | undefined, deadlineMsDefault: 
   });
 }
 
-/** Returns the end of a timeout's message: how the last attempt ended, and why a node refused an earlier attempt. */
+/** Returns the end of a timeout's message: how the last attempt ended, and why a node rejected an earlier attempt. */
 export function reasonText(lastError: AspenError | undefined, lastRefusal: AspenError | undefined): string {
   if (namesMissingVoters(lastRefusal) && lastError?.code === "unavailable") return `; ${lastRefusal?.message}`;
   const last = lastError === undefined ? "" : `; the last attempt ended with ${lastError.code}: ${lastError.message}`;
@@ -95,12 +95,12 @@ export class PendingCall<Result = never> {
     const remainingMs = this.expiresAtMs - this.#options.clock.nowMs();
     if (remainingMs <= 0) this.expire();
     this.assertPending();
-    // Fractions of milliseconds can round up to more than the deadline, and a node refuses more than the longest one.
+    // Fractions of milliseconds can round up to more than the deadline, and a node rejects more than the longest one.
     return Math.min(this.#options.deadlineMs, Math.ceil(remainingMs));
   }
 
   /**
-   * Throws if the call has ended, to stop further work on it. The program never sees this error, because the call's
+   * Throws if the call has ended, to stop further work on it. The application never sees this error, because the call's
    * promise has already settled.
    */
   assertPending(): void {
@@ -197,7 +197,7 @@ export class PendingCall<Result = never> {
     });
   }
 
-  /** A call that was never sent had no effect. For other calls without an answer, the outcome is unknown. */
+  /** A call that was never sent had no effect. For other calls without a response, the outcome is unknown. */
   #outcome(): "unknown" | "not_applied" {
     return this.policy.mayHaveTakenEffect ? "unknown" : "not_applied";
   }

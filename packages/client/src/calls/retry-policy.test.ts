@@ -188,7 +188,7 @@ describe("after several failures", () => {
     expect(policy.mayHaveTakenEffect).toBe(true);
   });
 
-  test("CR4: a request in flight may take effect; after its answer the outcome is known", () => {
+  test("CR4: a request in flight may take effect; after its response the outcome is known", () => {
     const policy = new RetryPolicy("repeatable");
     policy.onSent();
     expect(policy.mayHaveTakenEffect).toBe(true);

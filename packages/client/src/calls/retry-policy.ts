@@ -4,17 +4,18 @@
  * endpoint once, and the call backs off before the next round.
  *
  * CR1  A request is repeated only when that is harmless, or when the failure proves that the request had no effect.
- * CR2  The client follows hints about the leader at once, but only `leaderHintsMax` in a row. Nodes that name each other
- *      therefore cause waits, not a flood of requests.
+ * CR2  The client follows hints about the leader at once, but only `leaderHintsMax` in a row. Nodes that name each
+ *      other therefore cause waits, not a flood of requests.
  * CR3  After a lost connection the call does not wait while there is an endpoint that this round has not tried.
- * CR4  `mayHaveTakenEffect` is true once a request was sent whose failure does not prove that it had no effect. The error of
- *      the last attempt does not deny the effect of an earlier one.
- * CR5  A read that one node cannot answer because of its own fault goes to every other node before it fails. So does a change
- *      of a document, which may be made at every node.
- * CR6  A call gives up when no node of a round belongs to the cluster, because only an operator can change that. One node
- *      that was removed, or that became part of another cluster, does not end a call. The same holds for endpoints whose
- *      addresses the transport cannot dial. A round that has skipped an unresponsive node does not end a call either.
- * CR7  A call gives up when a node of a round refused the ticket and no other accepted it.
+ * CR4  `mayHaveTakenEffect` is true once a request was sent whose failure does not prove that it had no effect. The
+ *      error of the last attempt does not deny the effect of an earlier one.
+ * CR5  A read that one node cannot answer because of its own fault goes to every other node before it fails. So does a
+ *      change of a document, which may be made at every node.
+ * CR6  A call gives up when no node of a round belongs to the cluster, because only an operator can change that. One
+ *      node that was removed, or that became part of another cluster, does not end a call. The same holds for endpoints
+ *      whose addresses the transport cannot dial. A round that has skipped an unresponsive node does not end a call
+ *      either.
+ * CR7  A call gives up when a node of a round rejected the ticket and no other accepted it.
  */
 import type { NodeId } from "@aspenjs/ports";
 import {
@@ -32,7 +33,7 @@ import { limits } from "../limits.ts";
 export type AttemptFailure =
   /** There is no connection. Nothing was sent. */
   | { readonly kind: "unreachable"; readonly error: AspenError }
-  /** The node refused the ticket. Nothing was sent. */
+  /** The node rejected the ticket. Nothing was sent. */
   | { readonly kind: "ticketRefused"; readonly error: AspenError }
   /** The request was sent and failed: the node answered this error, or the connection was lost. */
   | {
@@ -72,7 +73,7 @@ const BACK_OFF: RetryDecision = { kind: "backOff" };
 /** After an error with one of these codes, the request may or may not have taken effect. */
 const EFFECT_UNKNOWN: ReadonlySet<ErrorCode> = new Set(["internal", "corrupt", "disk_full"]);
 
-/** These codes mean that no node could handle the request at the moment, not that a node refused it for a reason. */
+/** These codes mean that no node could handle the request at the moment, not that a node rejected it for a reason. */
 const NO_REFUSAL: ReadonlySet<ErrorCode> = new Set(["unavailable", "timeout", "not_leader", "shutting_down"]);
 
 const NONE_TRIED: ReadonlySet<string> = new Set();
@@ -114,7 +115,7 @@ export class RetryPolicy {
     return this.#lastError;
   }
 
-  /** Why a node last refused the call. Later attempts may have ended without an answer. */
+  /** Why a node last rejected the call. Later attempts may have ended without a response. */
   get lastRefusal(): AspenError | undefined {
     return this.#lastRefusal;
   }
@@ -136,15 +137,15 @@ export class RetryPolicy {
     this.#requestBytes = requestBytes;
   }
 
-  /** Notes an answer, and begins a new round, so that a further request of this call may go to the same node. */
+  /** Notes a response, and begins a new round, so that a further request of this call may go to the same node. */
   onResponse(): void {
     this.#isInFlight = false;
     this.beginRound();
   }
 
   /**
-   * How long the next attempt waits for its answer. A request that must not be repeated waits until the deadline. Others
-   * wait longer the more there is to send, so that a request is not sent again while it is still being sent.
+   * How long the next attempt waits for its response. A request that must not be repeated waits until the deadline.
+   * Others wait longer the more there is to send, so that a request is not sent again while it is still being sent.
    * @param bytesUnderWay earlier requests that the same node has not answered
    */
   attemptTimeoutMs(remainingMs: number, requestBytes = 0, bytesUnderWay = 0): number {

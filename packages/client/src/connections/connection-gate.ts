@@ -4,7 +4,7 @@ import type { AspenError } from "@aspenjs/runtime";
 export interface SharedCall {
   /** Returns the error of the shared work's latest attempt, if an attempt has failed. */
   lastError(): AspenError | undefined;
-  /** Returns the error with which a node last refused the shared work. */
+  /** Returns the error with which a node last rejected the shared work. */
   lastRefusal(): AspenError | undefined;
 }
 

@@ -1,9 +1,9 @@
 /**
  * Slows the retries of a client whose cluster has many clients.
  *
- * CC5  Such a client waits longer for an answer, and longer between two attempts. After a failover thousands of clients
- *      wait for the same node, and each repeated request would make its queue longer. A call with little time left
- *      waits less.
+ * CC5  Such a client waits longer for a response, and longer between two attempts. After a failover thousands of
+ *      clients wait for the same node, and each repeated request would make its queue longer. A call with little time
+ *      left waits less.
  */
 import type { Random } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
@@ -14,7 +14,7 @@ import { limits } from "../limits.ts";
 const SHARES = 2;
 
 /**
- * Returns how long an attempt waits for its answer when the cluster has many clients.
+ * Returns how long an attempt waits for its response when the cluster has many clients.
  * @param isRedirected whether the call has followed a change of leader. It then uses all its remaining time, because
  * the new leader's queue is longest now
  */

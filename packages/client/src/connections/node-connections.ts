@@ -67,7 +67,7 @@ export class NodeConnections {
   readonly #replacedCluster = new ReplacedClusterDetector();
   #hasManyClients = false;
   /**
-   * When the client last asked a node for its features. It is infinite before that, and after a node has refused the
+   * When the client last asked a node for its features. It is infinite before that, and after a node has rejected the
    * request.
    */
   #askedFeaturesMs = Number.POSITIVE_INFINITY;
@@ -352,7 +352,7 @@ export class NodeConnections {
   }
 }
 
-/** Whether the node has refused the hello because of its limit of clients. */
+/** Whether the node has rejected the hello because of its limit of clients. */
 export function isNodeFull({ code, details }: AspenError): boolean {
   return code === "resource_exhausted" && details["setting"] !== undefined;
 }
@@ -366,7 +366,7 @@ function unreachable(message: string, details: ErrorDetails = {}): DialOutcome {
   return { kind: "unreachable", error: new AspenError("unavailable", message, { details }) };
 }
 
-/** Classifies a failed dial: either the node refused the ticket or has no room, or the connection itself failed. */
+/** Classifies a failed dial: either the node rejected the ticket or has no room, or the connection itself failed. */
 function dialFailureOf(error: unknown): DialOutcome {
   if (!(error instanceof AspenError)) throw error;
   const isRefused = error.code === "unauthorized" || error.code === "forbidden" || isNodeFull(error);

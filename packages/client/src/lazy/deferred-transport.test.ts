@@ -25,7 +25,7 @@ test.each([
   }
 });
 
-test("a stopped client has no peers, and refuses no address", async () => {
+test("a stopped client has no peers, and rejects no address", async () => {
   const transport = new DeferredTransport(true, async () => {});
   transport.detach();
   await transport.disconnect("a");

@@ -181,7 +181,7 @@ test.each([
   ["before the first call", async () => {}, []],
   ["before the start has begun", async ({ client }) => void client.ready().catch(() => {}), undefined],
   ["after a write", ({ client, outcomeOf }) => outcomeOf(client.put("k", "1")), ["start", "stop with 0 sessions"]],
-])("a client that is closed %s leaves nothing behind, and refuses calls", async (_name, use, expected) => {
+])("a client that is closed %s leaves nothing behind, and rejects calls", async (_name, use, expected) => {
   const scene = await setUp();
   const { cluster, host, steps, client, outcomeOf } = scene;
   await use(scene);

@@ -62,7 +62,7 @@ export interface LazyOptions extends Pick<
 /**
  * Creates a client that starts at its first call.
  * @param readOptions runs at once, but an error that it throws is deferred to each call, because a build tool may load
- * the program without its environment variables
+ * the application without its environment variables
  */
 export function createLazyClient(host: Host, readOptions: () => LazyOptions): LazyClient {
   return new LazyConnection(host, optionsOrRefusal(readOptions)).client;

@@ -184,7 +184,7 @@ test("a process that is out of work gives up a start, and lets its closed stream
   expect([reasons(), lifecycle.isOpen, starts.length]).toEqual([["other"], false, 1]);
 });
 
-test("a last call in the program's own exit listener keeps the client running", async () => {
+test("a last call in the application's own exit listener keeps the client running", async () => {
   const { host, lifecycle, reasons } = await reach("ready");
   const exiting = host.runOutOfWork();
   lifecycle.beginWork();

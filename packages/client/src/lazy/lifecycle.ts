@@ -21,14 +21,14 @@ import type { Host, HostAttachment } from "./host.ts";
  */
 export const LINGER_MS = 1_000;
 /**
- * Prevents a process from never exiting. A program may make calls from a timer that does not keep the process alive.
- * Each orderly stop would give that timer the time to start the client again. After calls have interrupted this many
- * stops, the process exits without an orderly stop.
+ * Prevents a process from never exiting. An application may make calls from a timer that does not keep the process
+ * alive. Each orderly stop would give that timer the time to start the client again. After calls have interrupted this
+ * many stops, the process exits without an orderly stop.
  */
 export const INTERRUPTED_STOPS_MAX = 2;
 /**
  * The pauses between starts that keep failing. Each start may cost a thread or a request for a ticket, and a busy
- * program would otherwise cause one after the other. The pauses are short, because calls wait for them.
+ * application would otherwise cause one after the other. The pauses are short, because calls wait for them.
  */
 const RESTART_PAUSE_MS_MIN = 100;
 const RESTART_PAUSE_MS_MAX = 1_000;
@@ -172,7 +172,7 @@ export class Lifecycle {
       this.#attachment ??= this.#options.host.attach(() => this.#onOutOfWork());
       this.#attachment.keepAlive(this.#workCount > 0);
       const abort = new AbortController();
-      // The start is deferred by a microtask, because it may call the program's callbacks, which must see the state
+      // The start is deferred by a microtask, because it may call the application's callbacks, which must see the state
       // `starting`.
       const started = this.#pause(abort.signal).then(() => this.#options.start(abort.signal));
       const starting = { kind: "starting", abort, started } as const;
@@ -231,7 +231,7 @@ export class Lifecycle {
 
   #onOutOfWork(): void {
     if (this.#interruptedStops >= INTERRUPTED_STOPS_MAX) return;
-    // The stop is deferred, because the program may make a last call in its own `beforeExit` listener.
+    // The stop is deferred, because the application may make a last call in its own `beforeExit` listener.
     outsideContext(() => this.#options.host.backgroundClock.defer(() => this.#stopIfIdle("exit")));
   }
 
@@ -294,7 +294,9 @@ function closedError(): AspenError {
   return new AspenError("shutting_down", "the client was closed");
 }
 
-/** Wraps the error of a start, because the program's own functions, such as the ticket function, may throw anything. */
+/**
+ * Wraps the error of a start, because the application's own functions, such as the ticket function, may throw anything.
+ */
 function asAspenError(cause: unknown): AspenError {
   if (cause instanceof AspenError) return cause;
   return new AspenError("unavailable", `the client could not start: ${String(cause)}`, { cause });

@@ -20,7 +20,7 @@ export interface ConnectOptions {
   /** The address of a node that answers reads and serves watches as long as it can, even while another one leads. */
   readonly nearest?: string;
   readonly logger?: Logger;
-  /** Whether calls and jobs make spans in the OpenTelemetry SDK that the program registers. Default: `false`. */
+  /** Whether calls and jobs make spans in the OpenTelemetry SDK that the application registers. Default: `false`. */
   readonly tracing?: boolean | undefined;
   /**
    * Creates a transport of your own, for nodes that use `NodeBuilder.withTransport`. Return a new one with a new peer id
@@ -36,9 +36,9 @@ export interface ConnectOptions {
 
 /** How a worker or a script reaches a cluster without a ticket. Such a client also follows a restore of its cluster. */
 export interface PeerConnectOptions extends Pick<ConnectOptions, "deadlineMs" | "signal" | "logger" | "tracing"> {
-  /** The addresses of the instances, as for `open`. One DNS name may stand for all. `undefined` is refused. */
+  /** The addresses of the instances, as for `open`. One DNS name may stand for all. `undefined` is rejected. */
   readonly peers: readonly string[] | undefined;
-  /** The cluster secret, as for `open`. It is never sent. `undefined` is refused. */
+  /** The cluster secret, as for `open`. It is never sent. `undefined` is rejected. */
   readonly secret: string | Uint8Array | undefined;
 }
 

@@ -20,7 +20,7 @@ export function connect(
 /**
  * Connects to the cluster of a client ticket, at its WebSocket addresses.
  * @param ticket a function is asked for a new ticket whenever the client needs one
- * @throws AspenError `unsupported` if the page can dial none of the addresses, `forbidden` if the nodes refuse its origin,
+ * @throws AspenError `unsupported` if the page can dial none of the addresses, `forbidden` if the nodes reject its origin,
  * and as `connectClient` does
  * @example
  * const aspen = await connect(async () => (await fetch("/ticket")).text());

@@ -31,7 +31,7 @@ export function connect(
 export function connect(options: WithAnyLogger<PeerConnectOptions>): Promise<AspenClient>;
 /**
  * Connects to the cluster of a client ticket.
- * @param ticket `undefined`, as from an unset variable, is refused, because the default ticket may lead to another
+ * @param ticket `undefined`, as from an unset variable, is rejected, because the default ticket may lead to another
  * cluster. A function is asked for a new ticket whenever the client needs one.
  * @throws AspenError as `connectClient` does
  */

@@ -1,5 +1,5 @@
 /**
- * Keeps a ticket fresh by calling the program's ticket function. The function is called just before the ticket is
+ * Keeps a ticket fresh by calling the application's ticket function. The function is called just before the ticket is
  * presented to a node, not by a timer: after the device has slept, a timer would fire only after the expired ticket had
  * been sent.
  */
@@ -42,7 +42,7 @@ export class RenewedTicket {
     this.#logger = logger;
   }
 
-  /** Fetches the first ticket from the program's function, and rejects with that function's error. */
+  /** Fetches the first ticket from the application's function, and rejects with that function's error. */
   static async fetch(
     source: TicketSource,
     clock: Clock,

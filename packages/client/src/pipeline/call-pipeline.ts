@@ -60,7 +60,7 @@ export interface Storing {
 const NO_KEYS: KeySet = { keys: [] };
 /**
  * How many lease renewals may bypass the limit on concurrent calls. Queued behind a burst of other calls, they would
- * come too late, and the program would lose its locks.
+ * come too late, and the application would lose its locks.
  */
 const PREFERRED_RENEWALS_MAX = 256;
 

@@ -1,6 +1,8 @@
 import type { GetMultiResult, ReadConsistency, Revision } from "@aspenjs/kv";
 
-/** Answers gets without a request. The node of `open` keeps such a cache in memory that it shares with the program. */
+/**
+ * Answers gets without a request. The node of `open` keeps such a cache in memory that it shares with the application.
+ */
 export interface KeyCache {
   /**
    * Returns the entries as the node would, or `undefined` if the node must be asked.
@@ -13,7 +15,7 @@ export interface KeyCache {
     borrowsValues: boolean,
   ): Omit<GetMultiResult, "consistency"> | undefined;
   /**
-   * The client calls this with the request that it sends right after a miss. An answer proves that the node still
+   * The client calls this with the request that it sends right after a miss. A response proves that the node still
    * works.
    */
   noteRequest(response: Promise<unknown>): void;

@@ -17,9 +17,9 @@ export interface EncodedRequest<Kind extends RequestKind> {
   readonly body: Uint8Array;
   /** Whether the transport sends the request at once, instead of at the end of the current tick of the event loop. */
   readonly isUrgent?: boolean;
-  /** The least time to wait for the answer, if the deadline allows it. */
+  /** The least time to wait for the response, if the deadline allows it. */
   readonly timeoutMsMin?: number;
-  /** Whether the values of the answer may be views into its buffer. By default, the call decides. */
+  /** Whether the values of the response may be views into its buffer. By default, the call decides. */
   readonly sharesBytes?: boolean;
 }
 

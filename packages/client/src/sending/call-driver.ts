@@ -1,6 +1,6 @@
 /**
- * Sends calls to nodes. It chooses an endpoint, connects, sends the request, and follows the retry policy until there is an
- * answer or the call has ended.
+ * Sends calls to nodes. It chooses an endpoint, connects, sends the request, and follows the retry policy until there
+ * is a response or the call has ended.
  *
  * CD1  Nothing is sent for a call that has ended.
  */
@@ -38,7 +38,9 @@ import { explainInvalidWrite } from "../compat/writes.ts";
 
 /** An aborted call marks its node as unresponsive only if the node has been silent for at least this long. */
 const ABORTED_SILENCE_MS_MIN = 200;
-/** A program that makes more gets than this will probably go on, so a connection to the leader is worth its cost. */
+/**
+ * An application that makes more gets than this will probably go on, so a connection to the leader is worth its cost.
+ */
 const FIRST_GETS_MAX = 4;
 
 export interface CallDriverOptions extends CallTableOptions {
@@ -71,7 +73,7 @@ export class CallDriver extends CallTable {
   readonly #bytesUnderWay = new Map<PeerId, number>();
   /**
    * Since when each node has been silent: the send time of the first request that timed out after the node's last
-   * answer.
+   * response.
    */
   readonly #silentSinceMs = new WeakMap<NodeConnection, number>();
   #firstGetsLeft = FIRST_GETS_MAX;
@@ -90,7 +92,7 @@ export class CallDriver extends CallTable {
     return this.#options.transport.isLocal === true && this.#options.endpoints.memberCount <= 1;
   }
 
-  /** Runs a call that consists of one request, as most calls do, and resolves with its answer. */
+  /** Runs a call that consists of one request, as most calls do, and resolves with its response. */
   call<Request extends ClientRequest>(
     request: Request,
     options: (Omit<RunOptions, "repeatability"> & { readonly [ASK_NEAREST]?: true }) | undefined,
@@ -108,7 +110,8 @@ export class CallDriver extends CallTable {
 
   /**
    * Makes the first attempt of a get with callbacks, because the promises of `request` take a tenth of the time that
-   * a program spends on a get. Returns `false` if the get has to wait, or is `stale` and so needs its answer checked.
+   * an application spends on a get. Returns `false` if the get has to wait, or is `stale` and so needs its response
+   * checked.
    */
   #getAtOnce(call: PendingCall<GetResult>, request: GetKeyRequest, prefers: Routing["prefers"]): boolean {
     if (request.consistency === "stale") return false;
@@ -214,7 +217,7 @@ export class CallDriver extends CallTable {
     return endpoint === undefined ? undefined : connections.find(endpoint);
   }
 
-  /** Returns the check that the answer to a read must pass (CO8), or `undefined` for any other request. */
+  /** Returns the check that the response to a read must pass (CO8), or `undefined` for any other request. */
   #revisionCheckOf(request: ClientRequest): ReturnType<MinimumRevision["beginRead"]> | undefined {
     if (!("consistency" in request)) return undefined;
     return this.minimumRevision.beginRead(request.consistency === "stale", () =>

@@ -1,6 +1,7 @@
 /**
- * Sends the gets that a program starts in one tick of the event loop as one `getMulti`. Each get stays a call of its own,
- * with its own result, refusal, deadline and signal. Only its first attempt is shared (CGB1 to CGB3 in SPEC.md).
+ * Sends the gets that an application starts in one tick of the event loop as one `getMulti`. Each get stays a call of
+ * its own, with its own result, refusal, deadline and signal. Only its first attempt is shared (CGB1 to CGB3 in
+ * SPEC.md).
  */
 import type { GetResult, ReadConsistency } from "@aspenjs/kv";
 import { encodeClientCall } from "@aspenjs/protocol";
@@ -61,7 +62,7 @@ export class GetBatches {
     });
   }
 
-  /** Makes one attempt of a get. @param responseBytes the expected size of its answer */
+  /** Makes one attempt of a get. @param responseBytes the expected size of its response */
   add(get: Get, route: Route, responseBytes: number): void {
     const batch = this.#batchFor(route, get.request.consistency);
     const count = batch.gets.push(get);

@@ -26,7 +26,7 @@ export class MinimumRevision {
     this.#revision = 0;
   }
 
-  /** Call this before the program learns of the revision. */
+  /** Call this before the application learns of the revision. */
   raise(revision: Revision): void {
     if (revision > this.#revision) this.#revision = revision;
     if (this.#check !== undefined) this.#check.seen = Math.max(this.#check.seen, revision);

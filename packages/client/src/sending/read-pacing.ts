@@ -5,7 +5,9 @@ import type { SharedCall } from "../connections/connection-gate.ts";
 import { limits } from "../limits.ts";
 import { ResponseBudget } from "./response-budget.ts";
 
-/** How many reads are sent at a time after a sign of overload, which tells nothing about the size of their answers. */
+/**
+ * How many reads are sent at a time after a sign of overload, which tells nothing about the size of their responses.
+ */
 const OVERLOADED_READS_MAX = 16;
 
 export class ReadPacing implements SharedCall {

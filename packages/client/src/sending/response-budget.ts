@@ -1,4 +1,4 @@
-/** The size of an answer is estimated from about this many of the latest ones. */
+/** The size of a response is estimated from about this many of the latest ones. */
 const AVERAGED_RESPONSES = 8;
 
 /**
@@ -15,7 +15,7 @@ export class ResponseBudget {
     this.#bytesMax = bytesMax;
   }
 
-  /** The expected size of the next answer. */
+  /** The expected size of the next response. */
   get responseBytes(): number {
     return this.#responseBytes;
   }
@@ -40,12 +40,12 @@ export class ResponseBudget {
     this.#responseBytes += Math.floor((responseBytes - this.#responseBytes) / AVERAGED_RESPONSES);
   }
 
-  /** Allows only this many attempts at a time, until small answers show that more fit. */
+  /** Allows only this many attempts at a time, until small responses show that more fit. */
   narrowTo(attemptCount: number): void {
     this.#responseBytes = Math.max(this.#responseBytes, this.#bytesMax / attemptCount);
   }
 
-  /** Notes that this many attempts are over, with or without an answer. */
+  /** Notes that this many attempts are over, with or without a response. */
   noteEnded(attemptCount: number): void {
     this.#inFlightCount -= attemptCount;
     if (this.#waiting.length === 0 || !this.hasRoom) return;

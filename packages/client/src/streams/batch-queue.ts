@@ -19,10 +19,10 @@ export interface BatchQueueOptions<Batch> {
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
   readonly progressEveryMs: number | undefined;
-  /** Creates an empty batch that tells the program up to which position it has received everything. */
+  /** Creates an empty batch that tells the application up to which position it has received everything. */
   readonly progress: () => Batch;
   readonly bytesOf: (batch: Batch) => number;
-  /** Called when the program has read all queued batches. */
+  /** Called when the application has read all queued batches. */
   readonly onDrained: () => void;
   readonly onEnded: () => void;
 }

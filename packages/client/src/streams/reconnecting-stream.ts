@@ -76,8 +76,8 @@ export interface StreamUser {
   /** Called when a stream has ended. Another stream may follow. */
   readonly onLost: () => void;
   /**
-   * Called when all nodes have failed, and one refused because of its limit of clients. Attempts go on while `isWanted`
-   * is true.
+   * Called when all nodes have failed, and one rejected because of its limit of clients. Attempts go on while
+   * `isWanted` is true.
    */
   readonly onFull?: (error: AspenError) => void;
   /** Called when the stream has failed for good, so that no other stream will follow. */

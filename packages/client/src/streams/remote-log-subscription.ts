@@ -213,7 +213,7 @@ export class RemoteLogSubscription implements LogSubscription {
   }
 
   /**
-   * Returns the error for the program after every node has failed. Only then is an entry reported as unavailable,
+   * Returns the error for the application after every node has failed. Only then is an entry reported as unavailable,
    * because nodes keep different parts of the log (CL3).
    */
   #finalError(error: AspenError): AspenError {

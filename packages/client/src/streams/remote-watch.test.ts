@@ -128,7 +128,7 @@ describe("RemoteWatch", () => {
     expect([compacted, late, unwanted].map(({ seen }) => seen.ended)).toEqual([1, 1, 1]);
   });
 
-  test("a second reader is refused while the first one waits", async () => {
+  test("a second reader is rejected while the first one waits", async () => {
     const { watch } = watchOf();
     watch.onOpened(1);
     const first = watch[Symbol.asyncIterator]().next();

@@ -1,12 +1,12 @@
 /**
- * One watch, as the program reads it: all revisions in order, whichever streams deliver them.
+ * One watch, as the application reads it: all revisions in order, whichever streams deliver them.
  *
- * CW1  Every revision is delivered once, as a whole and in order. Revisions that another stream repeats are dropped, and
- *      an incomplete revision is dropped when its stream ends.
- * CW2  The queue of the reader is bounded. Beyond the bound, the client closes the watch on the node, and opens it again
- *      from the reader's position when the reader has read everything.
- * CW3  Progress of a stream counts only for watches that the node has opened on it. The node may report progress before it
- *      has read the request to open this watch.
+ * CW1  Every revision is delivered once, as a whole and in order. Revisions that another stream repeats are dropped,
+ *      and an incomplete revision is dropped when its stream ends.
+ * CW2  The queue of the reader is bounded. Beyond the bound, the client closes the watch on the node, and opens it
+ *      again from the reader's position when the reader has read everything.
+ * CW3  Progress of a stream counts only for watches that the node has opened on it. The node may report progress before
+ *      it has read the request to open this watch.
  */
 import type { KeyChange, Revision, Watch, WatchBatch, WatchRequest } from "@aspenjs/kv";
 import { wantsImmediateProgress } from "@aspenjs/kv/internal";
@@ -83,7 +83,7 @@ export class RemoteWatch implements Watch {
     return this.#nextRevision;
   }
 
-  /** Whether the program still waits for `opened`. */
+  /** Whether the application still waits for `opened`. */
   get isOpening(): boolean {
     return this.#queue.phase === "opening";
   }

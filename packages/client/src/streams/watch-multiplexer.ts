@@ -112,7 +112,7 @@ export class WatchMultiplexer {
     for (const watch of [...this.#watches]) watch.fail(error);
   }
 
-  /** Refuses a watch beyond the limit per client, which a node would refuse too. */
+  /** Rejects a watch beyond the limit per client, which a node would reject too. */
   #assertRoom(): void {
     const { watchesMax: max } = protocolLimits;
     if (this.#watches.size < max) return;
@@ -209,7 +209,7 @@ export class WatchMultiplexer {
     this.#watches.delete(watch);
     this.#options.gate?.endWork();
     if (this.#stream.stream !== undefined) this.#closeOnNode(watch);
-    // An open stream stays for a while, because programs that wait for locks open one watch after another.
+    // An open stream stays for a while, because applications that wait for locks open one watch after another.
     else if (this.#watches.size === 0) this.#stream.stop();
   }
 

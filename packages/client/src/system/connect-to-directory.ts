@@ -1,4 +1,4 @@
-/** How the command line and the dashboard reach the node that a program runs in a data directory. */
+/** How the command line and the dashboard reach the node that an application runs in a data directory. */
 import type { FoundTicket } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";

@@ -87,7 +87,7 @@ export class ClientTracer implements Tracer {
     return job?.endAfter(span, call, end) ?? untilSettled(call, (failure) => this.#guard(() => end(span, failure)));
   }
 
-  /** The SDK is looked up at each use, because the program may register it after it has made the client. */
+  /** The SDK is looked up at each use, because the application may register it after it has made the client. */
   #sdk(): Sdk | undefined {
     const sdk = registeredSdk();
     if (sdk === undefined) this.#warnOnce(NO_SDK);

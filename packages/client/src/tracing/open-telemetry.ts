@@ -1,8 +1,8 @@
 /**
- * Finds the program's OpenTelemetry SDK. All copies of `@opentelemetry/api` 1.x in a process share the SDK through a
- * registered symbol on `globalThis`, and name the active span by another one. This module reads both as a further copy
- * would. An import of the package would break the bundles of programs that lack it, and a dynamic import would come
- * too late for the first call of a lazy client.
+ * Finds the application's OpenTelemetry SDK. All copies of `@opentelemetry/api` 1.x in a process share the SDK through
+ * a registered symbol on `globalThis`, and name the active span by another one. This module reads both as a further
+ * copy would. An import of the package would break the bundles of applications that lack it, and a dynamic import would
+ * come too late for the first call of a lazy client.
  */
 import type { TraceCarrier } from "@aspenjs/store-kit/internal";
 

@@ -206,7 +206,7 @@ export class ClusterTracker implements Tracker {
       driver.minimumRevision.reset();
       for (const part of [driver, watches, log, streams]) part.failAll(error);
     }
-    // The signal aborts last, because its listeners run code of the program, whose calls belong to the new epoch.
+    // The signal aborts last, because its listeners run code of the application, whose calls belong to the new epoch.
     const ended = this.#epoch;
     this.#epoch = new AbortController();
     ended.abort(error);

@@ -65,13 +65,13 @@ test.each([
   [{ peers, secret: undefined }, "options.secret is missing"],
   [{ peers, secret: "" }, "too short"],
   [{ peers, secret, ticket: "any" }, "not both"],
-])("wrong options are refused (%#)", async (options, text) => {
+])("wrong options are rejected (%#)", async (options, text) => {
   const refusal = { code: "invalid_request", message: expect.stringContaining(text) };
   await expect(connect(options)).rejects.toMatchObject(refusal);
   await using lazy = connectLazily(options);
   await expect(lazy.get("key")).rejects.toMatchObject(refusal);
 });
 
-test("a page refuses the secret", async () => {
+test("a page rejects the secret", async () => {
   await expect(connectInPage({ peers, secret })).rejects.toMatchObject({ code: "unsupported" });
 });

@@ -54,7 +54,7 @@ export function fragmentsOf(bytes: number): number {
 }
 
 /**
- * Whether a refused write must exchange its sequence number for a new one, so that the results of later writes can be
+ * Whether a rejected write must exchange its sequence number for a new one, so that the results of later writes can be
  * acknowledged. That is so if it has the lowest unacknowledged number, or if a write that it must follow now has a
  * higher number.
  */
@@ -71,8 +71,8 @@ export function referenceOf({ session, sequence }: WriteNumber, earlier: readonl
   } = session;
   assert(sequence > acknowledgedThrough, "a write that is sent is not acknowledged yet");
   if (earlier.length === 0) return { sessionId, sequence, acknowledgedThrough };
-  // A request cannot name a write of an earlier session. It names its own number instead, which the node refuses as too early.
-  // The client then waits until that earlier write has ended.
+  // A request cannot name a write of an earlier session. It names its own number instead, which the node rejects as too
+  // early. The client then waits until that earlier write has ended.
   const after = earlier.map(({ note: { sent } }) =>
     sent?.number.session === session ? sent.number.sequence : sequence,
   );

@@ -1,8 +1,8 @@
 /**
- * Provides the session in which a client numbers its writes. The first write opens it through the log. The cluster ends a
- * session after an hour without writes, and the next write then opens another one.
+ * Provides the session in which a client numbers its writes. The first write opens it through the log. The cluster ends
+ * a session after an hour without writes, and the next write then opens another one.
  *
- * CS5  No write is begun in a session that may have ended for lack of use. If its first answer were lost, the client
+ * CS5  No write is begun in a session that may have ended for lack of use. If its first response were lost, the client
  *      could not tell whether the session had ended before or after the write, and so could not repeat it.
  */
 import type { SessionReference } from "@aspenjs/protocol";
@@ -23,8 +23,8 @@ interface Opening extends SharedCall {
 type State =
   | { readonly kind: "none" }
   /**
-   * The client no longer uses its session, which may or may not have ended. It is closed before another one is opened, so
-   * that the cluster refuses a late duplicate of an abandoned write (CO3).
+   * The client no longer uses its session, which may or may not have ended. It is closed before another one is opened,
+   * so that the cluster rejects a late duplicate of an abandoned write (CO3).
    */
   | { readonly kind: "left"; readonly reference: SessionReference }
   | ({ readonly kind: "opening" } & Opening)

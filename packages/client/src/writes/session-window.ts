@@ -3,7 +3,7 @@
  *
  * CN1  Each number is used for one write only.
  * CN2  `acknowledgedThrough` is the largest n such that all writes up to n are settled: answered, or given up by their
- *      callers. The state machine forgets the results up to there and refuses duplicates that arrive later. Thus a
+ *      callers. The state machine forgets the results up to there and rejects duplicates that arrive later. Thus a
  *      write that was given up neither blocks the window nor takes effect afterwards.
  * CN3  Numbers are at most `windowMax` higher than `acknowledgedThrough`.
  */

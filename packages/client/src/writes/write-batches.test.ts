@@ -190,7 +190,7 @@ test.each([
   expect(outcomes).toEqual(keys.split("").map((key, position) => [key, written(7 + position)]));
 });
 
-test("each write gets the answer at its position among the writes that were sent", async () => {
+test("each write gets the response at its position among the writes that were sent", async () => {
   const { add, answer, outcomes } = setUp();
   const calls = ["ended", "set", "expired", "busy", "garbled", "missing"].map((key) => add(key));
   calls[0].expire();

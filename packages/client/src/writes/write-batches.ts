@@ -1,6 +1,6 @@
 /**
- * Sends the writes that a program starts in one tick of the event loop as one request. Each write stays a call of its
- * own, with its own session number, deadline and result. Only its attempts are shared.
+ * Sends the writes that an application starts in one tick of the event loop as one request. Each write stays a call of
+ * its own, with its own session number, deadline and result. Only its attempts are shared.
  *
  * SPEC.md has the rules for when a batch leaves and in which order (CWB1 to CWB7).
  */

@@ -1,4 +1,6 @@
-/** Adapts a client's writes to the answers that it gets, so that an overloaded cluster is not given even more work. */
+/**
+ * Adapts a client's writes to the responses that it gets, so that an overloaded cluster is not given even more work.
+ */
 import type { WriteResult } from "@aspenjs/kv";
 import { mapResult, type FieldMap } from "@aspenjs/kv/internal";
 import type { Clock } from "@aspenjs/runtime";

@@ -17,7 +17,7 @@ test("the first writes open one session, and leave in the order of their calls",
   expect([first.outcome, second.outcome]).toEqual(["pending", WRITTEN.result]);
 });
 
-test("a refused session fails the writes that wait for it, and the next write asks again", async () => {
+test("a rejected session fails the writes that wait for it, and the next write asks again", async () => {
   const { write, openings } = await connect();
   const waiting = write("a");
   await openings[0].answer(new AspenError("forbidden", "no"));
@@ -225,7 +225,7 @@ test("CO2: a retry waits for the retry of the write that it follows", async () =
   expect(sent().slice(2)).toEqual(["a 7:2", "a 7:3 after 2"]);
 });
 
-test("a refused write takes a new number when the write that it follows has taken a higher one", async () => {
+test("a rejected write takes a new number when the write that it follows has taken a higher one", async () => {
   const { write, writes, sent } = await open();
   for (const command of ["a", "b", { kind: "deleteMulti", keys: ["a", "b"] }]) write(command);
   await writes[2].answer(TOO_EARLY);
@@ -350,7 +350,7 @@ test("a write that times out behind an earlier one gives the error of that one, 
   expect(waiting.outcome).toMatchObject({ cause: BUSY, details: { outcome: "not_applied" } });
 });
 
-test("CWB5: the writes of a batch whose answer is lost are repeated together, with their numbers", async () => {
+test("CWB5: the writes of a batch whose response is lost are repeated together, with their numbers", async () => {
   const { clock, write, writes } = await openWithBatches();
   for (let count = 0; count < 200; count += 1) write(`k${count % 150}`);
   await clock.advance(0);
@@ -438,7 +438,7 @@ test("CO5: a write is sent right behind a read through the log, but waits for th
   expect(sent().at(-1)).toBe("a 7:3");
 });
 
-test("CS6: the session stays when a write that the client has given up is refused as acknowledged", async () => {
+test("CS6: the session stays when a write that the client has given up is rejected as acknowledged", async () => {
   const { clock, write, writes, sent } = await open();
   write("a", { deadlineMs: 10 });
   await clock.advance(20);

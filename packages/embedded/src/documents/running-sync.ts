@@ -188,8 +188,8 @@ export class RunningSync implements SyncHandle {
       const startMs = clock.nowMs();
       const { kind, error, hasCompared } = await this.#stayWith(found);
       if (hasCompared && kind === "lost") return clock.nowMs() - startMs >= limits.syncRetryMsMax;
-      // Any other refusal is preferred to `missing`, so that the document counts as deleted only if every refusing peer
-      // says so.
+      // Any other refusal is preferred to `missing`, so that the document counts as deleted only if every rejecting
+      // peer says so.
       if (kind === "refused" && (refusal === undefined || error.details["reason"] !== "missing")) refusal = error;
       failure = error;
       untried = untried.filter(({ peerId }) => peerId !== found);

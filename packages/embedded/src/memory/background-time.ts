@@ -18,8 +18,8 @@ export const TICK_MS = 10;
  */
 const LINGER_TICKS = 3_000 / TICK_MS;
 /**
- * How many event loop turns `settle` waits at most, because a program that calls the store in an endless loop never
- * goes quiet. Once this limit has been hit, the lower `BUSY_TURNS_MAX` applies.
+ * How many event loop turns `settle` waits at most, because an application that calls the store in an endless loop
+ * never goes quiet. Once this limit has been hit, the lower `BUSY_TURNS_MAX` applies.
  */
 const SETTLE_TURNS_MAX = 20_000;
 const BUSY_TURNS_MAX = 100;
@@ -27,7 +27,7 @@ const BUSY_TURNS_MAX = 100;
 export interface BackgroundTimeOptions {
   readonly startRealTimer: StartRealTimer;
   readonly wallMs: () => number;
-  /** Whether the program is waiting for something that needs these timers. If so, the process is kept alive. */
+  /** Whether the application is waiting for something that needs these timers. If so, the process is kept alive. */
   readonly isAwaited: () => boolean;
   /** Whether the ticks must go on although no call was made for some time. */
   readonly isInUse: () => boolean;
@@ -70,8 +70,8 @@ export class BackgroundTime {
   async jump(durationMs: number): Promise<void> {
     this.#jumpCount += 1;
     try {
-      // If the program never goes quiet, the jump is limited to one tick, because its calls in flight would otherwise
-      // time out.
+      // If the application never goes quiet, the jump is limited to one tick, because its calls in flight would
+      // otherwise time out.
       this.#nowMs += this.#isBusy ? Math.min(durationMs, TICK_MS) : durationMs;
       for (const queue of this.#queues) {
         for (let timer = queue.takeDue(this.#nowMs); timer !== undefined; timer = queue.takeDue(this.#nowMs)) {
@@ -84,7 +84,7 @@ export class BackgroundTime {
     }
   }
 
-  /** Starts the ticks, and keeps the process alive, if the program is waiting for something. */
+  /** Starts the ticks, and keeps the process alive, if the application is waiting for something. */
   wake(): void {
     if (this.#releaseProcess !== undefined || !this.#options.isAwaited()) return;
     this.#releaseProcess = holdProcess();

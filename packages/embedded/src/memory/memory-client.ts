@@ -11,7 +11,7 @@ export interface OpenMemoryOptions {
   readonly realTime?: boolean | undefined;
   /** Receives the log of the clients, and failed jobs. `console` and a pino logger work too. */
   readonly logger?: Logger | Record<LogLevel, (...parts: never[]) => void> | undefined;
-  /** Whether calls and jobs make spans in the OpenTelemetry SDK that the program registers. Default: `false`. */
+  /** Whether calls and jobs make spans in the OpenTelemetry SDK that the application registers. Default: `false`. */
   readonly tracing?: boolean | undefined;
 }
 

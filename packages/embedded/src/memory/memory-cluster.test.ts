@@ -67,7 +67,7 @@ describe("the clock", () => {
     expect(new Date(aspen.clock.wallMs()).toISOString()).toBe("2031-01-01T00:00:00.500Z");
   });
 
-  test("advances although the program never stops calling, and fails none of its calls", async () => {
+  test("advances although the application never stops calling, and fails none of its calls", async () => {
     const aspen = await opened();
     let isAdvancing = true;
     const calling = async (): Promise<void> => {

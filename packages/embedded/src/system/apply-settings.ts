@@ -1,6 +1,6 @@
 /**
- * Step 6 of `open` (see `../open.ts`): applies the program's settings to `NodeBuilder` and to the data directory, and
- * words their errors for a caller of `open`. It runs in the node's thread.
+ * Step 6 of `open` (see `../open.ts`): applies the application's settings to `NodeBuilder` and to the data directory,
+ * and words their errors for a caller of `open`. It runs in the node's thread.
  */
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -24,7 +24,7 @@ import { EMBEDDED_MEMORY_BYTES } from "./node-memory.ts";
 import type { ThreadStart } from "./thread-messages.ts";
 
 /**
- * The delay before compiled code is cached. By then most programs have made their first calls, so the cache covers
+ * The delay before compiled code is cached. By then most applications have made their first calls, so the cache covers
  * those too.
  */
 const KEEP_CODE_AFTER_MS = 1_000;

@@ -50,7 +50,7 @@ export async function attachClient(
     stop = () => node.stop(closeClient);
     // `open` resolves only after one linearizable read, of any key, because a known leader may have lost its quorum.
     // The read bypasses tracing by using the keyspace's inner store. A traced call would warn that no OpenTelemetry SDK
-    // is registered, although the program may register one after `open`.
+    // is registered, although the application may register one after `open`.
     await opening.repeat((call) => keyspaceOf(client.store).store.get({ key: "ready" }, call));
     opening.assertWanted();
     failure.addEventListener("abort", () => void report(stop, options, failure.reason as AspenError));
@@ -179,8 +179,8 @@ class NodeLink {
 }
 
 /**
- * Warns when the process that runs a shared node stops answering. A program that only waits, for a lock or for changes,
- * has no call that could fail with that reason.
+ * Warns when the process that runs a shared node stops answering. An application that only waits, for a lock or for
+ * changes, has no call that could fail with that reason.
  */
 function reportedSilence({ logger }: CheckedOptions): OwnerSilence {
   const warn = ({ message }: AspenError): void => {
@@ -195,7 +195,7 @@ function threadStartOf(options: CheckedOptions, directory: string): ThreadStart 
   const [config, configured] = splitSharedConfig({ ...options.config, voters });
   const { handOverMs = configured.handOverMs, voter = configured.voter } = options;
   for (const [name, value] of Object.entries({ ...config, handOverMs, voter })) {
-    // Objects and functions are refused here, because they may not survive being sent to the thread, which checks
+    // Objects and functions are rejected here, because they may not survive being sent to the thread, which checks
     // everything else.
     if (Object(value) === value) throw wrongOpenCall(`options.config.${name} must be a number or a boolean`);
   }
@@ -225,8 +225,8 @@ function absoluteDestination(to: string): string {
 }
 
 /**
- * Reports a failed node to the program. The directory is released first, so that `onError` can open it again. An error
- * that `onError` throws ends the process.
+ * Reports a failed node to the application. The directory is released first, so that `onError` can open it again. An
+ * error that `onError` throws ends the process.
  */
 async function report(stop: () => Promise<void>, options: CheckedOptions, error: AspenError): Promise<void> {
   await stop().catch((cause: unknown) => logStopFailure(options, cause));
@@ -234,7 +234,7 @@ async function report(stop: () => Promise<void>, options: CheckedOptions, error:
   else options.onError(error);
 }
 
-/** Only logs an error during the stop, because the program must get the earlier failure that caused the stop. */
+/** Only logs an error during the stop, because the application must get the earlier failure that caused the stop. */
 function logStopFailure({ logger }: CheckedOptions, cause: unknown): void {
   logger?.log("error", "the node did not stop in good order", { reason: String(cause) });
 }

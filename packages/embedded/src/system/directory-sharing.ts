@@ -56,7 +56,9 @@ export class DirectorySharing {
     this.#isBackground = isBackground;
   }
 
-  /** Why calls get no answer during a takeover. Their own errors would only name an address that cannot be dialled. */
+  /**
+   * Why calls get no response during a takeover. Their own errors would only name an address that cannot be dialled.
+   */
   get obstacle(): AspenError | undefined {
     if (this.#takeoverReason === undefined) return undefined;
     const problem = `the node in ${this.#start.directory} is being taken over from a process that has ended or closed it`;

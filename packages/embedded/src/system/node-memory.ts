@@ -12,7 +12,7 @@ export const EMBEDDED_MEMORY_BYTES = 160 * MIB;
  * limit ends the thread, so it is far above `memoryBytesMax`.
  */
 export function heapLimitsOf({ memoryBytesMax }: Partial<NodeConfig>): ResourceLimits {
-  // An invalid setting gets the default here, and the thread refuses it later.
+  // An invalid setting gets the default here, and the thread rejects it later.
   const mebibytes = (Number.isSafeInteger(memoryBytesMax) ? Number(memoryBytesMax) : EMBEDDED_MEMORY_BYTES) / MIB;
   return {
     maxYoungGenerationSizeMb: mebibytes < 512 ? 12 : 48,

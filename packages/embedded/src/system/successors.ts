@@ -24,7 +24,7 @@ export class Successors {
     stream.once("close", () => this.#callers.delete(stream)).resume();
   }
 
-  /** Asks each caller once. An answer that comes late counts at the next call. */
+  /** Asks each caller once. A response that comes late counts at the next call. */
   async isAnyWilling(): Promise<boolean> {
     const answers = [...this.#callers].flatMap(([stream, state]) => (state === "unasked" ? this.#ask(stream) : []));
     if (answers.length > 0) await waitAtMost(createSystemClock(), RESPONSE_TIMEOUT_MS, Promise.race(answers));

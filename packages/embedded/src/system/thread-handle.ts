@@ -1,5 +1,5 @@
 /**
- * Step 4 of `open` (see `../open.ts`): starts the node's worker thread, and represents it in the program's thread.
+ * Step 4 of `open` (see `../open.ts`): starts the node's worker thread, and represents it in the application's thread.
  * It turns the thread's messages into promises and events, and opens streams to the node.
  */
 import type { Duplex } from "node:stream";
@@ -20,7 +20,7 @@ export interface NodeEvents {
   onFailed(error: AspenError): void;
 }
 
-/** The program's handle to a node that runs in a worker thread of this process. */
+/** The application's handle to a node that runs in a worker thread of this process. */
 export class ThreadHandle {
   /** Resolves when the node can be used, and rejects with the reason if it does not start. */
   readonly ready: Promise<Ready>;
@@ -33,7 +33,7 @@ export class ThreadHandle {
   constructor(start: ThreadStart, events: NodeEvents, isBackground: boolean) {
     // The worker gets a separate channel, because development tools post their own messages to the default one.
     const { port1, port2: port } = new MessageChannel();
-    // The folders for the local socket are chosen here, because only the program's thread knows the program's
+    // The folders for the local socket are chosen here, because only the application's thread knows the application's
     // permissions.
     const socketFolders = socketFoldersOf(start.directory);
     const options = { name: "aspen-node", workerData: { ...start, port, socketFolders }, transferList: [port] };

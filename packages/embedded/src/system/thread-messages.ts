@@ -1,4 +1,4 @@
-/** The control messages between a program and its node's thread. The client's calls use separate streams. */
+/** The control messages between an application and its node's thread. The client's calls use separate streams. */
 import type { MessagePort } from "node:worker_threads";
 import type { NodeConfig } from "@aspenjs/cluster";
 import { AspenError, type LogFields, type Logger } from "@aspenjs/runtime";

@@ -1,6 +1,7 @@
 /**
- * Passes the WebSocket requests of the program's own HTTP server to its node. A socket cannot move to another thread, so its
- * bytes go through the socket of the directory, which has backpressure and also reaches a node in another process.
+ * Passes the WebSocket requests of the application's own HTTP server to its node. A socket cannot move to another
+ * thread, so its bytes go through the socket of the directory, which has backpressure and also reaches a node in
+ * another process.
  */
 import type { IncomingMessage } from "node:http";
 import { pipeline, type Duplex } from "node:stream";

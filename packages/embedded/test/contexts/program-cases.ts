@@ -1,4 +1,4 @@
-/** The callbacks of everything that a program opens besides the calls of a client. */
+/** The callbacks of everything that an application opens besides the calls of a client. */
 import { BlobExchange } from "@aspenjs/blobs";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
 import { DocumentSync, viewKey } from "@aspenjs/docs-crdt";

@@ -5,7 +5,7 @@
  * Invariants
  * AB1  A reference has exactly one encoding, so equal values have equal references, and comparisons of values hold.
  * AB2  A stored value that looks like a reference is one. Clients store a user's value that looks like one as a blob,
- *      and nodes refuse it from clients that do not know references.
+ *      and nodes reject it from clients that do not know references.
  */
 import type { ValueBlob } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
@@ -50,7 +50,7 @@ export function decodeValueBlob(value: Uint8Array): ValueBlob | undefined {
   return { hash, byteLength: Number(size), ...(format === undefined ? {} : { format: "sequence" }) };
 }
 
-/** The entry as programs see it: the reference to a large value is in `blob`, and `value` is empty. */
+/** The entry as applications see it: the reference to a large value is in `blob`, and `value` is empty. */
 export function withValueBlob(entry: KeyValueEntry): KeyValueEntry {
   const blob = decodeValueBlob(entry.value);
   return blob === undefined ? entry : { ...entry, value: NO_BYTES, blob };

@@ -22,7 +22,7 @@ export type ValueSource = Uint8Array | AsyncIterable<Uint8Array> | Iterable<Uint
 export interface PutStreamRequest extends LeaseBinding {
   readonly key: string;
   readonly source: ValueSource;
-  /** The size of the content, if it is known. A node without room for it then refuses the call at once. */
+  /** The size of the content, if it is known. A node without room for it then rejects the call at once. */
   readonly byteLength?: number;
 }
 

@@ -43,7 +43,7 @@ export interface OwnReach {
 /** How much more data a node can store. */
 export interface NodeSpace {
   /**
-   * `full`: the cluster refuses writes that add data. `reclaiming`: the node shrinks its log and WAL, and such writes
+   * `full`: the cluster rejects writes that add data. `reclaiming`: the node shrinks its log and WAL, and such writes
    * may have to wait.
    */
   readonly status: "ok" | "reclaiming" | "full";

@@ -5,7 +5,7 @@ import { isError } from "@aspenjs/runtime/internal";
  * The result of contacting a peer:
  * - `answering`: the node answers
  * - `refused`: its machine answers that no process listens on the port
- * - `silent`: no answer. The machine is off or disconnected, or the process hangs; these look the same from outside
+ * - `silent`: no response. The machine is off or disconnected, or the process hangs; these look the same from outside
  * - `unknown`: no attempt yet, or one that failed for another reason
  */
 export const PEER_CONTACTS = ["unknown", "answering", "refused", "silent"] as const;

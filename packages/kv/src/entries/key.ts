@@ -12,7 +12,7 @@ export const SYSTEM_KEY_PREFIX = "\u0000";
 const SURROGATE_OR_ABOVE = /[\ud800-\uffff]/;
 
 /**
- * Refuses text that cannot be a client's key.
+ * Rejects text that cannot be a client's key.
  * @throws AspenError `invalid_request` (empty, unpaired surrogate, system key) or `key_too_large`
  */
 export function assertUserKey(key: string): void {

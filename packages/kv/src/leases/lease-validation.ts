@@ -19,7 +19,7 @@ export function assertLeaseTtl(ttlMs: number): void {
 }
 
 /**
- * Converts a time to live that a program has computed into the fields of a write. It is rounded up, and `Infinity`
+ * Converts a time to live that an application has computed into the fields of a write. It is rounded up, and `Infinity`
  * means no expiry.
  * @throws AspenError `invalid_request`
  */

@@ -29,7 +29,7 @@ export interface LeaseBinding {
   readonly ttlMs?: number;
   /**
    * Like `ttlMs`, but the key ends at this date by the cluster's clocks. A number is milliseconds since 1970. A date in
-   * the past is refused.
+   * the past is rejected.
    */
   readonly expiresAt?: Date | number;
   /**

@@ -15,7 +15,9 @@ const REVERSE = 1;
 const textEncoder = new TextEncoder();
 const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** Encodes version, direction and key as lower-case hex, so that programs do not mistake the continuation for a key. */
+/**
+ * Encodes version, direction and key as lower-case hex, so that applications do not mistake the continuation for a key.
+ */
 export function encodeContinuation({ after, reverse }: Continuation): string {
   const bytes = [VERSION, reverse ? REVERSE : FORWARD, ...textEncoder.encode(after)];
   return bytes.map((byte) => byte.toString(16).padStart(2, "0")).join("");

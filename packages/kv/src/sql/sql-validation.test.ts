@@ -25,7 +25,7 @@ describe("a query", () => {
     ["an unpaired surrogate in a parameter", "SELECT ?", ["\udc00"]],
     ["an object", "SELECT ?", [{}]],
     ["undefined", "SELECT ?", [undefined]],
-  ])("is refused: %s", (_name, sql, parameters) => {
+  ])("is rejected: %s", (_name, sql, parameters) => {
     expect(() => assertSqlQuery(sql, parameters as SqlParameter[])).toThrow(invalid);
   });
 
@@ -36,7 +36,7 @@ describe("a query", () => {
 });
 
 describe("a result", () => {
-  test("is refused beyond its limits of rows, bytes and cells", () => {
+  test("is rejected beyond its limits of rows, bytes and cells", () => {
     const rows = new SqlResultBudget();
     rows.add(["n"]);
     for (let row = 0; row < limits.sqlRowsMax; row += 1) rows.add([row]);

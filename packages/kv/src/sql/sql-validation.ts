@@ -16,7 +16,7 @@ const CELL_BYTES = 9;
 export function assertSqlQuery(sql: string, parameters: readonly SqlParameter[]): void {
   if (sql.trim().length === 0) throw invalid("a query needs a statement");
   if (!sql.isWellFormed()) throw invalid("a statement must not hold an unpaired surrogate");
-  // U+0000 is refused because SQLite would ignore everything after it.
+  // U+0000 is rejected because SQLite would ignore everything after it.
   if (sql.includes("\u0000")) throw invalid("a statement must not hold U+0000; write char(0) instead");
   assertAtMost("a statement", utf8ByteLength(sql), limits.sqlTextBytesMax, "bytes");
   assertAtMost("a query", parameters.length, limits.sqlParametersMax, "parameters");

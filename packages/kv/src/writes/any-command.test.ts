@@ -54,7 +54,7 @@ describe.each(SAMPLES)("sample %#", (command, keys, hasRange, isAdding) => {
     expect(mapCommand(command, {})).toBe(command);
   });
 
-  test("is refused with a system key in place of any of its keys", () => {
+  test("is rejected with a system key in place of any of its keys", () => {
     assertWriteCommand(command);
     for (const replaced of keys) {
       const mapped = mapCommand(command, { key: (key) => (key === replaced ? "\u0000system" : key) });

@@ -1,6 +1,6 @@
 /**
  * One definition for each command, transaction step, compare and result. A kind without a complete definition does not
- * compile, and one that is unknown at run time is refused. Similar tables define the encoding of each kind in
+ * compile, and one that is unknown at run time is rejected. Similar tables define the encoding of each kind in
  * `@aspenjs/protocol`, and its effect in `@aspenjs/kv-rules`.
  */
 import { invalid } from "../arguments/invalid.ts";

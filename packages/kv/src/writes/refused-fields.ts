@@ -1,5 +1,5 @@
 /**
- * Makes the compiler refuse fields that a command would ignore. TypeScript reports unknown fields neither in the
+ * Makes the compiler reject fields that a command would ignore. TypeScript reports unknown fields neither in the
  * argument of a generic call nor in a variable, so the common mistakes are listed here, apart from the types of the
  * commands.
  */

@@ -197,7 +197,7 @@ function changes(operation: TransactionOperation, changed: string): boolean {
   );
 }
 
-test("a branch is refused exactly when it sets or deletes a key that another of its operations changes", () => {
+test("a branch is rejected exactly when it sets or deletes a key that another of its operations changes", () => {
   fc.assert(
     fc.property(fc.array(change, { minLength: 1, maxLength: 6 }), (branch) => {
       const isTwice = branch.some(

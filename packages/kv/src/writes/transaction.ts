@@ -96,7 +96,7 @@ export type OperationResult =
       readonly kind: "get";
       readonly entry: KeyValueEntry | undefined;
       /**
-       * The answer to `onlyTtl`: the whole milliseconds that the key has left, at least 1. It is `Infinity` for a key
+       * The response to `onlyTtl`: the whole milliseconds that the key has left, at least 1. It is `Infinity` for a key
        * without a lifetime, and missing if the key does not exist.
        * @internal
        */

@@ -1,8 +1,8 @@
 import { AspenError, type ErrorCode } from "@aspenjs/runtime";
 
 /**
- * Why the state machine refused a valid command. Only the state machine can decide this, since it depends on the state.
- * Part of the replicated state.
+ * Why the state machine rejected a valid command. Only the state machine can decide this, since it depends on the
+ * state. Part of the replicated state.
  */
 export const WRITE_REFUSALS = [
   "leaseNotFound",
@@ -13,7 +13,7 @@ export const WRITE_REFUSALS = [
   "keyTooLarge",
   "notAnInteger",
 ] as const;
-/** Why the state machine has refused a write. Clients get it as an `AspenError`. */
+/** Why the state machine has rejected a write. Clients get it as an `AspenError`. */
 export type WriteRefusal = (typeof WRITE_REFUSALS)[number];
 
 const ERRORS: Readonly<Record<WriteRefusal, readonly [code: ErrorCode, message: string]>> = {
@@ -29,7 +29,7 @@ const ERRORS: Readonly<Record<WriteRefusal, readonly [code: ErrorCode, message: 
   ],
 };
 
-/** The error that the caller of a refused write receives. */
+/** The error that the caller of a rejected write receives. */
 export function writeRefusalError(refusal: WriteRefusal): AspenError {
   const [code, message] = ERRORS[refusal];
   return new AspenError(code, message, { details: { outcome: "not_applied" } });

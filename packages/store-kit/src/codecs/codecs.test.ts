@@ -15,7 +15,7 @@ describe("text", () => {
     expect(text().decode(text().encode(value))).toBe(value);
   });
 
-  test("invalid text and invalid UTF-8 are refused", () => {
+  test("invalid text and invalid UTF-8 are rejected", () => {
     expect(refusalOf(() => text().encode("\uD800"))?.code).toBe("invalid_request");
     expect(refusalOf(() => text().encode(7 as unknown as string))?.code).toBe("invalid_request");
     expect(refusalOf(() => text().decode(Uint8Array.of(0xc3)))?.code).toBe("unsupported");
@@ -105,7 +105,7 @@ describe("json with a schema", () => {
     expect(codec.decode(written)).toEqual(tree);
   });
 
-  test("a value that the schema refuses cannot be written", () => {
+  test("a value that the schema rejects cannot be written", () => {
     const error = refusalOf(() => codec.encode({ name: 7, heightM: -1 } as unknown as Tree));
     expect(error).toMatchObject({
       code: "invalid_request",
@@ -113,7 +113,7 @@ describe("json with a schema", () => {
     });
   });
 
-  test("a value that the schema refuses cannot be read", () => {
+  test("a value that the schema rejects cannot be read", () => {
     const error = refusalOf(() => codec.decode(toBytes('{"name":"aspen"}')));
     expect(error).toMatchObject({ code: "unsupported", details: { issueCount: 1, issues: "heightM: no height" } });
   });
@@ -127,7 +127,7 @@ describe("json with a schema", () => {
     expect(String(details["issues"])).toHaveLength(1_000);
   });
 
-  test("an asynchronous schema is refused, and its rejection does not go unhandled", async () => {
+  test("an asynchronous schema is rejected, and its rejection does not go unhandled", async () => {
     const validate = () => Promise.reject(new Error("late"));
     const schema: StandardSchema = { "~standard": { version: 1, vendor: "test", validate } };
     for (const work of [() => json(schema).encode(1), () => json(schema).decode(toBytes("1"))]) {

@@ -6,7 +6,7 @@ import type { Codec } from "./codec.ts";
 const textEncoder = new TextEncoder();
 const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** Text as UTF-8. Refuses invalid UTF-8, and text with an unpaired surrogate, which has no UTF-8 form. */
+/** Text as UTF-8. Rejects invalid UTF-8, and text with an unpaired surrogate, which has no UTF-8 form. */
 export function text(): Codec<string> {
   return borrowing({ encode: encodeText, decode: decodeText });
 }

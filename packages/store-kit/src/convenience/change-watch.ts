@@ -21,8 +21,8 @@ export function changesOf<Value>(watch: TypedWatch<Value>, signal: AbortSignal |
       const value = unread.pop();
       if (value !== undefined) return { done: false, value };
       const batch = await batches.next().catch((error: unknown) => {
-        // An abort or a closed client ends the loop quietly. The program itself caused both, and its loop often runs in
-        // the background, where an error would end the process.
+        // An abort or a closed client ends the loop quietly. The application itself caused both, and its loop often
+        // runs in the background, where an error would end the process.
         if (isAborted() || AspenError.isCode(error, "shutting_down")) return END;
         throw error;
       });

@@ -42,7 +42,7 @@ async function swapAnyForm<Value>(
   for (let expected: Expected = { kind: "value", value: wanted }; ;) {
     const result: CompareResult = await coder.store.write({ ...swap, expected }, options);
     if (result.outcome === "ok") return true;
-    // Another program may have stored the same value as other bytes, such as JSON with spaces.
+    // Another application may have stored the same value as other bytes, such as JSON with spaces.
     if (result.actual === undefined || !(await encodesAs(coder, result.actual, wanted, options))) return false;
     expected = { kind: "modRevision", modRevision: result.actual.modRevision };
   }

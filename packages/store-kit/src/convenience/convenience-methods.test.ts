@@ -47,7 +47,7 @@ test("the loop of a watch ends without an error when its signal aborts", async (
   expect(await changes).toEqual([]);
 });
 
-test("a swap finds a value that another program has written with other spaces", async () => {
+test("a swap finds a value that another application has written with other spaces", async () => {
   const texts = space();
   await texts.put("k", '{ "b": 1, "a": 2 }');
   expect(await texts.json().compareAndSwap("k", { a: 2, b: 2 }, 0)).toBe(false);

@@ -37,8 +37,8 @@ async function deleteAll(keyspace: Keyspace, range: KeyRange, call: CallOptions 
   try {
     for await (const step of deleteInSteps(store, range, STEP_KEYS, call)) {
       deletedCount += step.deletedCount;
-      // The deletion moves through the keys in ascending order (AD3). A call that the program has made since, on a key
-      // up to `lastKey`, can therefore begin without waiting for the rest of the deletion.
+      // The deletion moves through the keys in ascending order (AD3). A call that the application has made since, on a
+      // key up to `lastKey`, can therefore begin without waiting for the rest of the deletion.
       if (step.lastKey !== undefined) pipeline.releaseThrough?.(prefix + step.lastKey, call);
     }
     return deletedCount;

@@ -62,7 +62,7 @@ export function ttlOf(keyspace: Keyspace, key: string, options: CallOptions | un
       }
       return withLeaseOf(store, await headOf(store, key, subOptions), subOptions, Infinity, async (leaseId) => {
         const { lease } = await store.getLease({ leaseId }, subOptions);
-        // The result is at least 1, so that it can be passed to `put`, which refuses 0 ("for ever" in many libraries).
+        // The result is at least 1, so that it can be passed to `put`, which rejects 0 ("for ever" in many libraries).
         return lease && Math.max(1, lease.remainingMs);
       });
     },

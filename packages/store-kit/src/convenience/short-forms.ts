@@ -128,7 +128,7 @@ export interface ShortForms<Value> {
   ): Promise<Value>;
   /**
    * `change` may return `undefined` for a key that does not exist, which then stays absent. For a key that exists this
-   * is refused, so that a forgotten `return` neither deletes the key nor loses the change.
+   * is rejected, so that a forgotten `return` neither deletes the key nor loses the change.
    * @example
    * await users.update("ada", (user) => user && { ...user, seen: true });
    */

@@ -20,7 +20,7 @@ export interface StoreEnvironment {
   readonly random: Random;
   /** The logger of the store's client. It may be missing, as for a store without a client. */
   readonly logger?: Logger | undefined;
-  /** Whether the program has given the logger, which is otherwise silent. @internal */
+  /** Whether the application has given the logger, which is otherwise silent. @internal */
   readonly hasLogger?: boolean | undefined;
   /** Only a client with the option `tracing` has a tracer. @internal */
   readonly tracer?: Tracer | undefined;
@@ -30,7 +30,7 @@ export interface StoreEnvironment {
    * @internal
    */
   readonly epoch?: AbortSignal | undefined;
-  /** The client has run its clean-ups and refuses all calls, so there is no point in trying again. */
+  /** The client has run its clean-ups and rejects all calls, so there is no point in trying again. */
   readonly isClosed: boolean;
   /**
    * Runs the clean-up when the client closes, while its calls still work. The default phase is `work`.
@@ -46,8 +46,9 @@ export function plainEnvironment(clock: Clock = PLATFORM_CLOCK, random: Random =
 }
 
 /**
- * The environment of a store that carries none, such as a program's wrapper. It is that of the system, until the grant of a
- * lease has passed through the wrapper and the store behind it has named its own. So a lease always runs on its store's clock.
+ * The environment of a store that carries none, such as an application's wrapper. It is that of the system, until the
+ * grant of a lease has passed through the wrapper and the store behind it has named its own. So a lease always runs on
+ * its store's clock.
  */
 export class WrapperEnvironment implements StoreEnvironment {
   #inner = plainEnvironment();

@@ -14,14 +14,17 @@ export interface TracedCall {
 export interface Tracer {
   /**
    * Runs `call`, and records it as a child of the caller's active span. Without an active span, it records nothing. The
-   * new span does not become the active one, so spans that the program's callbacks make are children of the caller's.
+   * new span does not become the active one, so spans that the application's callbacks make are children of the
+   * caller's.
    */
   call<Value>(what: TracedCall, call: () => Promise<Value>): Promise<Value>;
   /** Makes a call that adds jobs in an active span, so that `carrier` names that span. */
   send<Value>(queue: string, batchCount: number | undefined, call: () => Promise<Value>): Promise<Value>;
   /** Returns the active context in the form that is stored with a job. */
   carrier(): TraceCarrier | undefined;
-  /** Returns `undefined` while the program has no SDK. @param stopping aborts when the job's worker begins to close */
+  /**
+   * Returns `undefined` while the application has no SDK. @param stopping aborts when the job's worker begins to close
+   */
   job(queue: string, carrier: TraceCarrier | undefined, stopping: AbortSignal): JobTrace | undefined;
 }
 

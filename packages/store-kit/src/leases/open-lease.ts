@@ -30,7 +30,7 @@ export async function openLease(store: KeyValueStore, options: LeaseOptions = {}
     throwIfAborted(signal);
     const calledAt = now(clock);
     const leftMs = deadlineMs === undefined ? undefined : Math.max(1, deadlineMs - (clock.nowMs() - start));
-    // The caller's signal does not abort the grant, because only its answer tells which lease must be revoked.
+    // The caller's signal does not abort the grant, because only its response tells which lease must be revoked.
     const granting = grant(store, ttlMs, leftMs);
     const lease = await unlessAborted(granting, signal).catch((error: unknown) => {
       discard(granting);

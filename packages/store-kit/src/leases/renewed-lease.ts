@@ -1,6 +1,6 @@
 /**
  * A lease that renews itself in the background. Its holder must stop relying on it before the cluster lets it expire,
- * even if no answer arrives, so the lease measures its own age and ends early.
+ * even if no response arrives, so the lease measures its own age and ends early.
  *
  * AVL1  The lease counts as alive for at most two thirds of its time to live after the call of the last successful
  *       grant or renewal, by the monotonic clock and by the wall clock. The cluster starts counting later than that
@@ -189,7 +189,7 @@ export class RenewedLease implements Lease {
         failures = 0;
       } catch (error) {
         if (AspenError.isCode(error, "not_found")) void this.end(this.#error("not_found", "has ended", error));
-        // The ticket was refused, for example because it has expired, and retrying would not change that.
+        // The ticket was rejected, for example because it has expired, and retrying would not change that.
         else if (AspenError.isCode(error, "unauthorized") || AspenError.isCode(error, "forbidden")) {
           void this.end(error);
         }

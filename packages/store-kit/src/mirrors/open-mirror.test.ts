@@ -12,7 +12,7 @@ import { openMirror } from "./open-mirror.ts";
 
 afterEach(() => void vi.restoreAllMocks());
 
-/** `cut` ends the current watch with an error, and refuses new ones until `heal`. */
+/** `cut` ends the current watch with an error, and rejects new ones until `heal`. */
 async function subject() {
   const parts = faultyStore();
   const { cluster, store, clock } = parts;

@@ -3,8 +3,8 @@
  * a watch. A step is the set of updates from one revision to a later one. If the history no longer has the changes that
  * the watch needs, the mirror reads all keys again and applies the difference as one step.
  *
- * AVM1  The map changes only by whole steps, each within one turn of the event loop. So a program sees the content of
- *       one revision, also after the mirror has read all keys again.
+ * AVM1  The map changes only by whole steps, each within one turn of the event loop. So an application sees the content
+ *       of one revision, also after the mirror has read all keys again.
  * AVM2  A mirror that has stopped changes no more.
  */
 import type { CallOptions, KeyValueStore, Revision } from "@aspenjs/kv";
@@ -223,7 +223,7 @@ class LiveMap<Value> extends GuardedMap<Value> implements Mirror<Value> {
   }
 
   /**
-   * Applies all updates of a step before any user code runs, so that a program sees only whole revisions (AVM1). A
+   * Applies all updates of a step before any user code runs, so that an application sees only whole revisions (AVM1). A
    * mirror that has stopped ignores the step (AVM2).
    */
   #apply({ revision, updates }: Step<Value>): void {

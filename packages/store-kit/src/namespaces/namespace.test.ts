@@ -153,7 +153,7 @@ describe("a watch in a namespace", () => {
     }
   });
 
-  test("is refused when its filter is invalid", async () => {
+  test("is rejected when its filter is invalid", async () => {
     const store = createNamespace(createMemoryKeyValueStore(), "vault/a");
     const refusals = [
       [{ kind: "key", key: "" }, { code: "invalid_request" }],

@@ -116,7 +116,7 @@ test("AVS3 a scan fails if the history hides that a transaction has deleted a ke
   await expect(collected(entries)).rejects.toMatchObject({ code: "lagged" });
 });
 
-test("a continuation is refused, because the revision of its scan is gone", async () => {
+test("a continuation is rejected, because the revision of its scan is gone", async () => {
   const { store } = await quietStore();
   const { continuation = "" } = await store.scan({ range, limit: 1 });
   await expect(collected(scanAll(store, { ...AT_ONE, continuation }))).rejects.toMatchObject({

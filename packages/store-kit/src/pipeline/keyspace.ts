@@ -13,7 +13,7 @@ import { LazyState } from "./lazy-state.ts";
 import { pinnedStore } from "./pinned-store.ts";
 import { PlainPipeline, type Pipeline } from "./pipeline.ts";
 
-/** The symbol is registered, because a program may have several copies of this package. */
+/** The symbol is registered, because an application may have several copies of this package. */
 const KEYSPACE = Symbol.for("@aspenjs/api/keyspace");
 
 interface Carrier {

@@ -1,7 +1,7 @@
 import type { KeyValueStore } from "@aspenjs/kv";
 import { blobReaderOf } from "@aspenjs/kv/internal";
 
-/** Returns a store that passes calls on until the epoch has ended, and then refuses them with its reason. */
+/** Returns a store that passes calls on until the epoch has ended, and then rejects them with its reason. */
 export function pinnedStore(store: KeyValueStore, epoch: AbortSignal): KeyValueStore {
   const reject = (): Promise<never> => Promise.reject(epoch.reason);
   const pinned: KeyValueStore = {

@@ -71,7 +71,7 @@ export interface TextView extends TextStore {
   scan(request: ScanRequest, options?: CallOptions): Promise<ScanResult>;
   /** The entries whose keys start with the prefix, in key order and as of one revision. Default: all keys. */
   scan(prefix?: string, options?: ScanOptions): IterablePromise<TypedEntry<string>[], TypedEntry<string>>;
-  /** Yields all entries of a scan. Each page is read when the program needs it, and has the deadline to itself. */
+  /** Yields all entries of a scan. Each page is read when the application needs it, and has the deadline to itself. */
   scanAll(request: ScanAllRequest, options?: CallOptions): AsyncGenerator<KeyValueEntry, void, void>;
   put(
     request: TypedPutRequest<string | Uint8Array> & Omit<RefusedFields["set"], "expiresAt">,

@@ -75,7 +75,7 @@ test("values are compared in their encoded form", async () => {
   });
 });
 
-describe("AV1 a value that the codec refuses", () => {
+describe("AV1 a value that the codec rejects", () => {
   test("is not written, and the error names the key", async () => {
     const trees = forest();
     const bad = { name: "aspen" } as unknown as Tree;
@@ -146,7 +146,7 @@ describe("AV2 an unreadable value", () => {
     await expect(failing(bug).get({ key: "a" })).rejects.toBe(bug);
   });
 
-  test("is not produced by keysOnly, which a typed scan refuses", async () => {
+  test("is not produced by keysOnly, which a typed scan rejects", async () => {
     const trees = forest();
     const request = { range: everything, keysOnly: true };
     await expect(trees.scan(request)).rejects.toMatchObject({ code: "invalid_request" });

@@ -1,15 +1,15 @@
 /**
  * A store whose values have one type.
  *
- * AV1  A value that the codec refuses is not written.
+ * AV1  A value that the codec rejects is not written.
  * AV2  Every returned value has the type. If the codec cannot read a value, the call fails and names the key; no entry
  *      is left out silently.
  * AV3  A write can succeed and its previous value be unreadable. The error's details then say that the write was
  *      applied.
  * AV4  A watch ends at a revision with an unreadable value. The error's details name the revision.
  * AV5  Large values are read whole, up to `largeValuesBytesMax` in a call or a revision.
- * AV6  A default consistency holds only for the reads that have that option. It never reaches `store`, on which `update`,
- *      transactions and primitives work.
+ * AV6  A default consistency holds only for the reads that have that option. It never reaches `store`, on which
+ *      `update`, transactions and primitives work.
  */
 import type {
   CallOptions,

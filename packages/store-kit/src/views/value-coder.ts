@@ -48,7 +48,10 @@ export class ValueCoder<Value> {
     }
   }
 
-  /** Refuses `keysOnly` from callers without type checks, because the codec would decode the omitted values as empty ones. */
+  /**
+   * Rejects `keysOnly` from callers without type checks, because the codec would decode the omitted values as empty
+   * ones.
+   */
   assertScan({ keysOnly }: Pick<ScanRequest, "range" | "keysOnly">): void {
     if (keysOnly !== true) return;
     throw new AspenError("invalid_request", "a typed scan needs values; scan the untyped store for keys alone");

@@ -37,8 +37,8 @@ const METHODS: MethodTable<Streams> = {
 };
 
 /**
- * Adds `putStream` and `getStream` to any store, so that programs can be tested without a cluster. Values pass through
- * memory, and the store's own size limit applies.
+ * Adds `putStream` and `getStream` to any store, so that applications can be tested without a cluster. Values pass
+ * through memory, and the store's own size limit applies.
  */
 export function withStreams(store: KeyValueStore): LargeValueStore {
   VIEW_SIGNATURES.store.check(store);

@@ -1,5 +1,5 @@
 /**
- * The client without locks, queues and the other primitives, for programs whose bundle must be small.
+ * The client without locks, queues and the other primitives, for applications whose bundle must be small.
  * @packageDocumentation
  */
 export { AspenError } from "@aspenjs/runtime";
