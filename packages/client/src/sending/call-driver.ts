@@ -30,7 +30,7 @@ import { limits } from "../limits.ts";
 import type { EncodedRequest, FailedAttempt, Route, SentOutcome } from "./attempt.ts";
 import { GetBatches } from "./get-batches.ts";
 import { MemberRefresh } from "./member-refresh.ts";
-import { decodeResponse } from "./decode-response.ts";
+import { readResponse } from "./read-response.ts";
 import { ReadPacing } from "./read-pacing.ts";
 import { MinimumRevision } from "./minimum-revision.ts";
 import { SharedBackOffs } from "./shared-back-offs.ts";
@@ -321,7 +321,7 @@ export class CallDriver extends CallTable {
       if (routing.prefers === "documentNode") endpoints.noteDocumentNode(connection.nodeId);
       return {
         kind: "response",
-        response: decodeResponse(request.kind, bytes, sharesBytes),
+        response: readResponse(request.kind, bytes, sharesBytes),
         responseBytes: bytes.byteLength,
       };
     } catch (error) {

@@ -6,7 +6,7 @@ import type { ClientTransport } from "../connections/client-transport.ts";
 import type { EndpointSelector } from "../connections/endpoint-selector.ts";
 import type { NodeConnection, NodeConnections } from "../connections/node-connections.ts";
 import { limits } from "../limits.ts";
-import { decodeResponse } from "./decode-response.ts";
+import { readResponse } from "./read-response.ts";
 
 export interface MemberRefreshParts {
   readonly transport: ClientTransport;
@@ -55,7 +55,7 @@ export class MemberRefresh {
     const body = encodeClientCall({ deadlineMs, request: { kind: "currentState" } });
     try {
       const bytes = await transport.request(peerId, PROTOCOL_IDS.client, body, { deadlineMs });
-      this.#learn(decodeResponse("currentState", bytes));
+      this.#learn(readResponse("currentState", bytes));
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
       logger.log("debug", "asking a node for the members failed", { peerId, code: error.code });

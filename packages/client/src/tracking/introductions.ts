@@ -26,7 +26,7 @@ import { AspenError, type Random } from "@aspenjs/runtime";
 import { assert, bytesToHex } from "@aspenjs/runtime/internal";
 import { getKeyRequest } from "../arguments/request-validation.ts";
 import { limits } from "../limits.ts";
-import { decodeResponse } from "../sending/decode-response.ts";
+import { readResponse } from "../sending/read-response.ts";
 import type { ClusterIdentity } from "./cluster-choice.ts";
 import { unidentifiedClusterError } from "../compat/connections.ts";
 
@@ -114,7 +114,7 @@ export class Introductions {
 
   async #call<Request extends ClientRequest>(peerId: PeerId, request: Request): Promise<AnswerOf<Request>> {
     const body = encodeClientCall({ ...STEP, request });
-    return decodeResponse<Request["kind"]>(
+    return readResponse<Request["kind"]>(
       request.kind,
       await this.#transport.request(peerId, PROTOCOL_IDS.client, body, STEP),
     );

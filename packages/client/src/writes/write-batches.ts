@@ -19,7 +19,7 @@ import type { PendingCall } from "../calls/pending-call.ts";
 import { limits } from "../limits.ts";
 import type { FailedAttempt, Route } from "../sending/attempt.ts";
 import type { CallDriver } from "../sending/call-driver.ts";
-import { decodeResponse } from "../sending/decode-response.ts";
+import { readResponse } from "../sending/read-response.ts";
 import { WritePacing } from "./write-pacing.ts";
 
 /** Receives the outcome of each write in a batch. Neither method may throw. */
@@ -155,7 +155,7 @@ export class WriteBatches<Write extends BatchedWrite> {
 
 function resultOf(response: BatchedAnswer | undefined): CommandResult | AspenError {
   if (typeof response === "number") return { kind: "written", result: { kind: "set", revision: response } };
-  if (response?.isError === false) return decodeResponse("write", response.bytes);
+  if (response?.isError === false) return readResponse("write", response.bytes);
   return (
     (response && decodeWireError(response.bytes)) ?? new AspenError("internal", "the node's answer cannot be read")
   );
