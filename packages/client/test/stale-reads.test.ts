@@ -7,7 +7,7 @@ import { firstRequests, ScriptedCluster } from "./scripted-cluster.ts";
 const STALE = { consistency: "stale" } as const;
 const READS = Object.entries({
   get: ({ store }, read) => store.get({ key: "a", ...read }),
-  "gets of one turn": async ({ store }, read) =>
+  "gets of one tick": async ({ store }, read) =>
     (await Promise.all(["b", "a"].map((key) => store.get({ key, ...read }))))[1],
   getMulti: ({ store }, read) => store.getMulti({ keys: ["a"], ...read }),
   scan: ({ store }, read) => store.scan({ range: { kind: "prefix", prefix: "" }, ...read }),
@@ -50,7 +50,7 @@ describe.each(READS)("%s", (_name, read) => {
   });
 
   test.each([STALE, { fallback: "local" }])(
-    "CO9: with %j and no quorum, needs one node at the floor",
+    "CO9: with %j and no quorum, needs one node at the minimum revision",
     async (options) => {
       const { cluster, client, settle } = await start();
       await settle(client.put("a", "new"));

@@ -28,7 +28,7 @@ beforeAll(async () => {
     ]);
   }
   const { appliedIndex } = await aspen.store.get({ key: "single" });
-  assert.equal(appliedIndex - before.appliedIndex, BATCHES.length, "the writes of each turn share a log entry");
+  assert.equal(appliedIndex - before.appliedIndex, BATCHES.length, "the writes of each tick share a log entry");
   content = await contentOf(aspen);
   cpSync(running, killed, { recursive: true });
 });

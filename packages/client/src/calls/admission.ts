@@ -88,7 +88,7 @@ export class Admission {
       if (lane.acceptedCount >= callsMax) throw this.#refusal("the client has too many calls in flight");
       lane.acceptedCount += 1;
     } else if (bound === "order") {
-      assert(backlog !== undefined, "a call that follows another belongs to its crowd");
+      assert(backlog !== undefined, "a call that follows another belongs to its backlog");
       // Hot keys are rejected at `callsMax`. That leaves a reserve of the same size for calls on other keys.
       if (this.#backlogCount >= (isHot(backlog) ? callsMax : 2 * callsMax)) {
         throw this.#refusal("too many calls of the client wait for earlier ones on the same keys");

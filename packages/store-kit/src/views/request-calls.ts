@@ -54,7 +54,7 @@ type EitherForm<Convenience extends (...given: never[]) => unknown, Request> =
   | Parameters<Convenience>
   | RequestForm<Request>;
 
-/** Adds the calls that take request objects to the short forms. `Item` is the type of the values in those calls. */
+/** Adds the methods that take request objects to the convenience methods. `Item` is the type of their values. */
 export abstract class RequestCalls<Value, Item, Batch = TypedWatchBatch<Item>> extends ConvenienceMethods<Value> {
   static {
     publicClass(VIEW_METHODS, this.prototype, (view) => view.#scope);
