@@ -58,10 +58,3 @@ export {
   type OwnSecrets,
 } from "./backups/series-secrets.ts";
 export { predecessorIdsOf, successorsOf } from "./backups/succession.ts";
-export { heartbeatFileName as markerName, type HeartbeatState as MarkerState } from "./backups/destination-files.ts";
-export {
-  heartbeatsAround as markersAround,
-  unreadableHeartbeatFiles as unreadableMarkers,
-  type Heartbeat as Marker,
-} from "./backups/lineage.ts";
-export { removeHeartbeat as removeMarker } from "./backups/read-destination.ts";

@@ -1,5 +1,10 @@
 /** What backups and restores do for release 0.7.0, which may share their destination or may have made the restore. */
-import { markerName, writeSmallFile, type LifeOwner, type MarkerState } from "@aspenjs/data-directory/internal";
+import {
+  heartbeatFileName,
+  writeSmallFile,
+  type LifeOwner,
+  type HeartbeatState,
+} from "@aspenjs/data-directory/internal";
 import type { BackupDestination } from "@aspenjs/ports";
 import type { Random } from "@aspenjs/runtime";
 import { bytesToHex } from "@aspenjs/runtime/internal";
@@ -17,11 +22,11 @@ export const REWRITE_MARKER_STEP = "rewrite the marker for release 0.7.0";
 export function rewriteMarkerFile(
   { destination, random }: { readonly destination: BackupDestination; readonly random: Random },
   { seriesId, nodeId, process }: LifeOwner,
-  state: MarkerState,
+  state: HeartbeatState,
   signal: AbortSignal,
 ): Promise<void> {
   const marker = { state, renewal: bytesToHex(random.bytes(RENEWAL_BYTES)), process };
-  return writeSmallFile(destination, markerName(seriesId, nodeId), marker, signal);
+  return writeSmallFile(destination, heartbeatFileName(seriesId, nodeId), marker, signal);
 }
 
 /**

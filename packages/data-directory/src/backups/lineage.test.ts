@@ -23,7 +23,7 @@ function series(
     id: letter.repeat(16),
     record,
     backups,
-    markers: runs ? [{ name: letter }] : [],
+    heartbeats: runs ? [{ name: letter }] : [],
     secrets: [],
     unreadable: [],
   };
@@ -101,7 +101,7 @@ test("files of format 1 are read, also after an editor has saved them, and other
         { number: 10, byteLength: 4 },
         { number: 9, createdMs: Date.parse("2027-01-02T12:00:00.123Z") },
       ],
-      markers: [{ state: "leaderless" }, { state: "serving" }],
+      heartbeats: [{ state: "leaderless" }, { state: "serving" }],
       secrets: [{ secretName: "ab".repeat(16), status: "retired" }],
     },
   ]);

@@ -52,7 +52,7 @@ export interface UnreadableFile {
 export interface Series extends SeriesSecrets {
   /** The newest comes first. */
   readonly backups: readonly StoredBackup[];
-  readonly markers: readonly Heartbeat[];
+  readonly heartbeats: readonly Heartbeat[];
   readonly unreadable: readonly UnreadableFile[];
 }
 
@@ -139,9 +139,9 @@ export function heartbeatsAround(all: readonly Series[], series: Series | undefi
   // A replaced node without a leader cannot learn that it is replaced, and its data is older than its successor's data.
   const mayServe = (other: Series): readonly Heartbeat[] =>
     all.some((each) => succeeds(each, other))
-      ? other.markers.filter(({ state }) => state !== "leaderless")
-      : other.markers;
-  return all.flatMap((other) => (other.markers.length > 0 && isRelated(other) ? mayServe(other) : []));
+      ? other.heartbeats.filter(({ state }) => state !== "leaderless")
+      : other.heartbeats;
+  return all.flatMap((other) => (other.heartbeats.length > 0 && isRelated(other) ? mayServe(other) : []));
 }
 
 /** Returns the heartbeat files that cannot be read. Their nodes may still run. */
@@ -176,7 +176,7 @@ export function replacedBy(
 export function rivalsOf(all: readonly Series[], own: Series): readonly Series[] {
   const current = currentSeries(all, own);
   const mayRun = (series: Series): boolean =>
-    series.markers.length > 0 || unreadableHeartbeatFiles([series]).length > 0;
+    series.heartbeats.length > 0 || unreadableHeartbeatFiles([series]).length > 0;
   return all.filter((series) => series.id !== own.id && (mayRun(series) || current.includes(series)));
 }
 

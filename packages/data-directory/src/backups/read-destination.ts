@@ -61,8 +61,8 @@ export async function listSeries(
     ...parseSmallFiles(id, textsById.get(id) ?? [], livesById.get(id) ?? []),
   }));
   // A withdrawn claim in a locked bucket leaves only the files of a stopped process.
-  const isUsed = ({ record, backups, secrets, markers, unreadable }: Series): boolean =>
-    record !== undefined || [backups, secrets, markers, unreadable].some(({ length }) => length > 0);
+  const isUsed = ({ record, backups, secrets, heartbeats, unreadable }: Series): boolean =>
+    record !== undefined || [backups, secrets, heartbeats, unreadable].some(({ length }) => length > 0);
   return all.filter(isUsed);
 }
 
@@ -70,7 +70,7 @@ function parseSmallFiles(
   id: string,
   files: readonly SmallFile[],
   lives: readonly Life[],
-): Pick<Series, "record" | "markers" | "unreadable"> {
+): Pick<Series, "record" | "heartbeats" | "unreadable"> {
   const read = files.filter((file) => "text" in file);
   // A locked bucket may archive a heartbeat file. That is no problem if the node also writes life files.
   const superseded = lives.map((life) => heartbeatFileName(id, latestOf(life).nodeId));
@@ -81,7 +81,7 @@ function parseSmallFiles(
     unreadable.push({ name: recordFile.name, problem: `${recordFile.name} is damaged` });
   }
   const heartbeatFiles = read.filter((file) => file !== recordFile);
-  return { record, markers: heartbeatsOf(heartbeatFiles, lives), unreadable };
+  return { record, heartbeats: heartbeatsOf(heartbeatFiles, lives), unreadable };
 }
 
 /**

@@ -13,7 +13,7 @@ const OWN = holding("own");
 function series(
   letter,
   numbers,
-  { origin, replaces = "", secrets = ["own configured"], markers = [] as string[] } = {},
+  { origin, replaces = "", secrets = ["own configured"], heartbeats = [] as string[] } = {},
 ) {
   const id = idOf(letter);
   const files = secrets.map((file) => ({ seriesId: id, secretName: file.split(" ")[0], status: file.split(" ")[1] }));
@@ -25,7 +25,7 @@ function series(
       replaces: replaces.split(" ").filter(Boolean).map(nameOf),
     },
     backups: numbers.map((number) => backupOfName(nameOf(letter + number))),
-    markers: markers.map((state) => ({ name: `${letter} ${state}`, state })),
+    heartbeats: heartbeats.map((state) => ({ name: `${letter} ${state}`, state })),
     secrets: files,
     unreadable: [],
   };
@@ -104,7 +104,7 @@ test.each([
 });
 
 test("a replaced node without a leader does not delay the restore of its successor", () => {
-  const old = series("a", [3], { markers: ["leaderless", "serving"] });
+  const old = series("a", [3], { heartbeats: ["leaderless", "serving"] });
   expect(heartbeatsAround([old, B], B).map(({ name }) => name)).toEqual(["a serving"]);
   expect(heartbeatsAround([old, EMPTY], EMPTY)).toHaveLength(2);
 });

@@ -161,8 +161,8 @@ export const RESTORE_CANARIES: readonly (Canary & { readonly why: string })[] = 
     name: "claims-are-ignored",
     why: "two groups of empty instances both restore",
     file: `${BACKUPS}/restore-plan.ts`,
-    find: "markersAround(all, series)",
-    replace: 'markersAround(all, series).filter(({ state }) => state !== "restoring")',
+    find: "heartbeatsAround(all, series)",
+    replace: 'heartbeatsAround(all, series).filter(({ state }) => state !== "restoring")',
   },
   {
     name: "oldest-backup-is-restored",

@@ -155,7 +155,7 @@ test("leaders that live for a moment make one backup for each period, whatever t
     expect(node.warnings).toEqual([]);
   }
   expect(await numbers()).toEqual(["4 3"]);
-  expect((await list())[0].markers).toEqual([]);
+  expect((await list())[0].heartbeats).toEqual([]);
 });
 
 test.each([
@@ -210,7 +210,7 @@ test("a destination that was emptied gets a backup before the period ends", asyn
   await pass(MINUTE);
   Object.assign(destination, (memory = createMemoryDestination()));
   await pass(MINUTE);
-  expect(await list()).toMatchObject([{ record: {}, backups: [{ number: 2 }], markers: [{}] }]);
+  expect(await list()).toMatchObject([{ record: {}, backups: [{ number: 2 }], heartbeats: [{}] }]);
 });
 
 test("a drill writes nothing to the destination of its original, even after that has stopped", async () => {
@@ -302,10 +302,10 @@ test("a node renews its heartbeat file without a warning while its state cannot 
   await first.stop();
   const { disk, warnings } = start({ disk: first.disk, leads: false });
   await pass(1_000);
-  const [before] = (await list())[0].markers;
+  const [before] = (await list())[0].heartbeats;
   Object.defineProperty(disk, "entry", { get: () => AbortSignal.abort(failure()).throwIfAborted() });
   await pass(MINUTE);
-  expect([warnings, (await list())[0].markers[0].text === before.text]).toEqual([[], false]);
+  expect([warnings, (await list())[0].heartbeats[0].text === before.text]).toEqual([[], false]);
 });
 
 test("a cluster that starts empty beside the backups of another secret warns, and each restores its own", async () => {
@@ -476,10 +476,10 @@ test("in a bucket that locks every file, a node shows that it runs, and that it 
   const texts = new Set();
   for (let poll = 0; poll < 6; poll += 1) {
     await pass(21_000);
-    for (const { text } of (await list())[0].markers) texts.add(text);
+    for (const { text } of (await list())[0].heartbeats) texts.add(text);
   }
   await stop();
-  expect([texts.size, (await list())[0].markers, warnings]).toEqual([6, [], []]);
+  expect([texts.size, (await list())[0].heartbeats, warnings]).toEqual([6, [], []]);
 });
 
 test("a node that starts again ends the life files of its crashed process", async () => {
@@ -487,9 +487,9 @@ test("a node that starts again ends the life files of its crashed process", asyn
   await pass(1_000);
   Object.assign(crashed.destination, { remove: async () => {}, write: async () => {} });
   await crashed.stop();
-  expect((await list())[0].markers).toHaveLength(1);
+  expect((await list())[0].heartbeats).toHaveLength(1);
   const { stop } = start({ disk: crashed.disk });
   await pass(1_000);
   await stop();
-  expect((await list())[0].markers).toEqual([]);
+  expect((await list())[0].heartbeats).toEqual([]);
 });

@@ -5,11 +5,11 @@ import {
   findDamage,
   isForeign,
   recordName,
-  removeMarker,
+  removeHeartbeat,
   rivalsOf,
   secretFileName,
   surplusBackups,
-  unreadableMarkers,
+  unreadableHeartbeatFiles,
   writeSmallFile,
   type SecretFile,
   type StoredBackup,
@@ -93,7 +93,7 @@ export class BackupMaker {
     });
     signal.throwIfAborted();
     this.#heartbeats.note(all, clock.nowMs());
-    if (unreadableMarkers(all).length > 0) this.#heartbeats.noteOutage();
+    if (unreadableHeartbeatFiles(all).length > 0) this.#heartbeats.noteOutage();
     ledger.refresh();
     keyring.refresh();
     const view = {
@@ -259,11 +259,11 @@ export class BackupMaker {
     const { all, ledger } = view;
     const secrets = secretsOfSeries(view, own);
     const ofService = all.filter((series) => !isForeign(series, secrets));
-    const ofOthers = own.markers.filter(
+    const ofOthers = own.heartbeats.filter(
       ({ nodeId }) => !directory.membership.nodes.some((node) => node.nodeId === nodeId),
     );
     for (const heartbeat of [...this.#heartbeats.endedAmong(ofService), ...ofOthers]) {
-      await removeMarker(destination, heartbeat, signal);
+      await removeHeartbeat(destination, heartbeat, signal);
     }
     if (this.#prunedAfter === ledger?.verified?.name) return;
     // A rival may need any of the old backups, and only its record says which.
@@ -289,9 +289,10 @@ export class BackupMaker {
         await pruneChanges(destination, { own, others: ofService, removed }, signal);
       }
     }
-    for (const { id, backups, markers, secrets: secretFiles } of ofService) {
+    for (const { id, backups, heartbeats, secrets: secretFiles } of ofService) {
       const isUsedUp = backups.length === 0;
-      if (id === own.id || markers.length > 0 || !(isUsedUp || id === backupOfName(ledger?.origin)?.seriesId)) continue;
+      if (id === own.id || heartbeats.length > 0 || !(isUsedUp || id === backupOfName(ledger?.origin)?.seriesId))
+        continue;
       await destination.removeUnfinished(backupPrefix(id), signal);
       if (!isUsedUp) continue;
       for (const name of [recordName(id), ...secretFiles.map(secretFileName)]) await destination.remove(name, signal);

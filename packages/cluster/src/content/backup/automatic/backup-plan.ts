@@ -16,7 +16,7 @@ import {
   backupOfName,
   currentSeries,
   isForeign,
-  markersAround,
+  heartbeatsAround,
   missingSecretFiles,
   predecessorIdsOf,
   recordName,
@@ -25,8 +25,8 @@ import {
   secretNamesOf,
   sharesSecret,
   successorsOf,
-  unreadableMarkers,
-  type Marker,
+  unreadableHeartbeatFiles,
+  type Heartbeat,
   type OwnSecrets,
   type SecretFile,
   type Series,
@@ -46,7 +46,7 @@ export interface BackupView {
   readonly standing: Standing;
   readonly ledger: BackupLedger | undefined;
   readonly all: readonly Series[];
-  readonly livenessOf: (heartbeat: Marker) => Liveness;
+  readonly livenessOf: (heartbeat: Heartbeat) => Liveness;
   readonly clusterId: string;
   /** The secret that a new record names. */
   readonly secretName: string;
@@ -182,22 +182,23 @@ function planSeries(
     return store({ ...ledger, replaces: isStartedEmpty ? replacedBy(all, secrets, undefined) : [] });
   }
   const origin = inherited.begun?.name ?? inherited.origin;
-  const markers = markersAround(
+  const heartbeats = heartbeatsAround(
     all,
     all.find(({ id }) => id === inherited.seriesId),
   );
   const { role, watched } = inherited;
-  const [unreadable] = role === "drill" ? [] : unreadableMarkers(all);
+  const [unreadable] = role === "drill" ? [] : unreadableHeartbeatFiles(all);
   if (unreadable !== undefined) throw new AspenError("unavailable", unreadable.problem);
-  if (role !== "drill" && watched === undefined && markers.length > 0) {
+  if (role !== "drill" && watched === undefined && heartbeats.length > 0) {
     // The ledger remembers the heartbeat files, because each instance may live shorter than the wait for them.
-    return store({ ...inherited, watched: { hashes: markers.map(hashOf), logTimeMs } });
+    return store({ ...inherited, watched: { hashes: heartbeats.map(hashOf), logTimeMs } });
   }
-  const isUnchanged = (heartbeat: Marker): boolean => watched?.hashes.includes(hashOf(heartbeat)) === true;
+  const isUnchanged = (heartbeat: Heartbeat): boolean => watched?.hashes.includes(hashOf(heartbeat)) === true;
   // Nodes without a leader do not count, because they are what a recovery leaves behind.
-  const isServed = markers.some((heartbeat) => heartbeat.state !== "leaderless" && !isUnchanged(heartbeat));
+  const isServed = heartbeats.some((heartbeat) => heartbeat.state !== "leaderless" && !isUnchanged(heartbeat));
   if (role === "drill" || isServed) return store({ ...ledger, origin, role: "drill" });
-  if (markers.some(isUnchanged) && logTimeMs - (watched?.logTimeMs ?? 0) < timing.silenceMs) return { kind: "watch" };
+  if (heartbeats.some(isUnchanged) && logTimeMs - (watched?.logTimeMs ?? 0) < timing.silenceMs)
+    return { kind: "watch" };
   const derivedId = seriesIdOfCluster(ledger.clusterId);
   // A copy of this directory may have begun that series already.
   const isTaken = all.some(({ id, record }) => id === derivedId || record?.replaces.includes(derivedId) === true);
@@ -212,8 +213,8 @@ export function rivalProblem(view: BackupView, location: string): string | undef
   if (view.standing !== "serving" || successorIdsOf(view).length > 0) return undefined;
   const own = ownSeriesOf(view, ledger);
   const current = currentSeries(all, own);
-  const isRunning = ({ markers }: Series): boolean =>
-    markers.some((heartbeat) => heartbeat.state !== "restoring" && livenessOf(heartbeat) === "running");
+  const isRunning = ({ heartbeats }: Series): boolean =>
+    heartbeats.some((heartbeat) => heartbeat.state !== "restoring" && livenessOf(heartbeat) === "running");
   const isChild = ({ record }: Series): boolean => backupOfName(record?.origin)?.seriesId === own.id;
   const rival = rivalsOf(all, own).find((each) => isRunning(each) || isChild(each) || current.includes(each));
   if (rival === undefined) return undefined;
@@ -245,10 +246,10 @@ export function rivalProblem(view: BackupView, location: string): string | undef
 function ownSeriesOf({ all, secretName }: SeriesView, { seriesId: id, origin, replaces }: BackupLedger): OwnSeries {
   const stored = all.find((series) => series.id === id);
   const record = { secretName: stored?.record?.secretName ?? secretName, origin, replaces };
-  return { id, backups: [], markers: [], secrets: [], unreadable: [], ...stored, record };
+  return { id, backups: [], heartbeats: [], secrets: [], unreadable: [], ...stored, record };
 }
 
-function hashOf({ text }: Marker): string {
+function hashOf({ text }: Heartbeat): string {
   return bytesToHex(sha256(text));
 }
 

@@ -1,4 +1,4 @@
-import { FILE_PREFIX, listSeries, markerName, type Series } from "@aspenjs/data-directory/internal";
+import { FILE_PREFIX, listSeries, heartbeatFileName, type Series } from "@aspenjs/data-directory/internal";
 import type { BackupDestination } from "@aspenjs/ports";
 
 /** The members that this node reaches directly, so that it need not read their heartbeat files. */
@@ -25,15 +25,15 @@ export class DestinationPoller {
     this.#last = undefined;
     if (known === undefined) return listSeries(destination, signal);
     const { seriesId, nodeIds } = known;
-    const knownNames = nodeIds.map((nodeId) => markerName(seriesId, nodeId));
+    const knownNames = nodeIds.map((nodeId) => heartbeatFileName(seriesId, nodeId));
     const listed = await destination.list(FILE_PREFIX, signal);
     const texts = listed.flatMap(({ name, byteLength }) => (knownNames.includes(name) ? [] : `${name} ${byteLength}`));
     const files = texts.sort().join();
-    const isQuiet = ({ id, markers, unreadable }: Series): boolean =>
-      unreadable.length === 0 && markers.every(({ nodeId }) => id === seriesId && nodeIds.includes(nodeId));
+    const isQuiet = ({ id, heartbeats, unreadable }: Series): boolean =>
+      unreadable.length === 0 && heartbeats.every(({ nodeId }) => id === seriesId && nodeIds.includes(nodeId));
     const isSame = last?.files === files && last.all.every(isQuiet);
     const all = isSame ? last.all : await listSeries(destination, signal);
     this.#last = { files, all };
-    return isSame ? all.map((series) => ({ ...series, markers: [] })) : all;
+    return isSame ? all.map((series) => ({ ...series, heartbeats: [] })) : all;
   }
 }

@@ -10,7 +10,7 @@ function livenessAfter(polls: string): string {
   const heartbeats = new HeartbeatTracker();
   for (const [at, text] of Array.from(polls).entries()) {
     if (text === "!") heartbeats.noteOutage();
-    else if (text !== ".") heartbeats.note([{ markers: text === "-" ? [] : [{ name: "m", text }] }], at * 15_000);
+    else if (text !== ".") heartbeats.note([{ heartbeats: text === "-" ? [] : [{ name: "m", text }] }], at * 15_000);
   }
   return heartbeats.livenessOf({ name: "m" });
 }

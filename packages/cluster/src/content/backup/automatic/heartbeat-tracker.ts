@@ -1,4 +1,4 @@
-import type { Marker, Series } from "@aspenjs/data-directory/internal";
+import type { Heartbeat, Series } from "@aspenjs/data-directory/internal";
 import { timing } from "../parts/timing.ts";
 
 /** Whether the node of a heartbeat file runs, judged by repeated polls of the destination. */
@@ -25,12 +25,12 @@ export class HeartbeatTracker {
     // A long gap may hide an outage of the destination.
     if (gapMs > 2 * timing.pollMs + listingMs) this.noteOutage();
     const isSteady = this.#lastPollMs !== undefined;
-    const next = ({ name, text }: Marker): readonly [string, Watched] => {
+    const next = ({ name, text }: Heartbeat): readonly [string, Watched] => {
       const last = this.#watched.get(name);
       if (last?.text === text) return [name, { ...last, silentMs: last.silentMs + (isSteady ? gapMs : 0) }];
       return [name, { text, hasChanged: isSteady || last !== undefined, silentMs: 0 }];
     };
-    this.#watched = new Map(all.flatMap(({ markers }) => markers.map(next)));
+    this.#watched = new Map(all.flatMap(({ heartbeats }) => heartbeats.map(next)));
     this.#lastPollMs = nowMs;
   }
 
@@ -45,11 +45,11 @@ export class HeartbeatTracker {
     }
   }
 
-  endedAmong(all: readonly Series[]): readonly Marker[] {
-    return all.flatMap(({ markers }) => markers).filter((heartbeat) => this.livenessOf(heartbeat) === "ended");
+  endedAmong(all: readonly Series[]): readonly Heartbeat[] {
+    return all.flatMap(({ heartbeats }) => heartbeats).filter((heartbeat) => this.livenessOf(heartbeat) === "ended");
   }
 
-  readonly livenessOf = ({ name }: Marker): Liveness => {
+  readonly livenessOf = ({ name }: Heartbeat): Liveness => {
     const { silentMs = 0, hasChanged = false } = this.#watched.get(name) ?? {};
     if (silentMs >= timing.silenceMs) return "ended";
     return hasChanged ? "running" : "unknown";

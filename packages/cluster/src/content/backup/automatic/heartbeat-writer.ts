@@ -3,10 +3,10 @@ import {
   latestOf,
   lifeName,
   listLives,
-  markerName,
+  heartbeatFileName,
   writeSmallFile,
   type LifeOwner,
-  type MarkerState,
+  type HeartbeatState,
 } from "@aspenjs/data-directory/internal";
 import type { BackupDestination } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
@@ -20,14 +20,14 @@ const RANDOM_BYTES = 8;
 
 export interface HeartbeatContent {
   readonly seriesId: string;
-  readonly state: MarkerState;
+  readonly state: HeartbeatState;
 }
 
 /** What this process has last written, or tried to write. */
 interface Shown {
   readonly owner: LifeOwner;
   readonly name: string;
-  readonly state: MarkerState;
+  readonly state: HeartbeatState;
   /** When the write began, if it has succeeded. */
   readonly writtenMs: number | undefined;
 }
@@ -117,7 +117,7 @@ export class HeartbeatWriter {
     const { destination } = this.#deps;
     this.#shown &&= this.#shown.owner === owner ? { ...this.#shown, writtenMs: undefined } : this.#shown;
     const stopped = writeSmallFile(destination, lifeName(owner, (this.#count += 1), "stopped"), undefined, signal);
-    const unmarked = destination.remove(markerName(owner.seriesId, owner.nodeId), signal);
+    const unmarked = destination.remove(heartbeatFileName(owner.seriesId, owner.nodeId), signal);
     const [stop, removal] = await Promise.allSettled([stopped, unmarked]);
     // The life files stay while the `.marker` file does, because that file would count again without them.
     const tidy = async (): Promise<void> => {

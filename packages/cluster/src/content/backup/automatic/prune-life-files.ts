@@ -1,4 +1,4 @@
-import { latestOf, listLives, markerName, type Series } from "@aspenjs/data-directory/internal";
+import { latestOf, listLives, heartbeatFileName, type Series } from "@aspenjs/data-directory/internal";
 import type { BackupParts } from "../../../foundation/backup-parts.ts";
 import type { Needs } from "../../../foundation/feature.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
@@ -23,7 +23,7 @@ export async function pruneLifeFiles(
     // The `.marker` file is removed first, because it would count again without the life files. A later process may
     // have taken it over.
     const isTakenOver = running.some((other) => other.seriesId === seriesId && other.nodeId === nodeId);
-    const legacyFile = isTakenOver ? [] : [markerName(seriesId, nodeId)];
+    const legacyFile = isTakenOver ? [] : [heartbeatFileName(seriesId, nodeId)];
     const removed = state === "stopped" ? [...legacyFile, ...names] : names.slice(0, -1);
     try {
       for (const name of removed) await destination.remove(name, signal);

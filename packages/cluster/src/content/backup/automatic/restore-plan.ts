@@ -12,11 +12,11 @@ import {
   hasRetired,
   historyOf,
   isForeign,
-  markersAround,
+  heartbeatsAround,
   recordName,
   restorableBackups,
   restorableSeries,
-  type Marker,
+  type Heartbeat,
   type OwnSecrets,
   type Series,
   type StoredBackup,
@@ -27,7 +27,7 @@ import { timing } from "../parts/timing.ts";
 export interface RestoreView {
   readonly location: string;
   readonly all: readonly Series[];
-  readonly livenessOf: (heartbeat: Marker) => Liveness;
+  readonly livenessOf: (heartbeat: Heartbeat) => Liveness;
   readonly secrets: OwnSecrets;
   readonly mayRestore: boolean;
   /** What is wrong with each backup that has proved to be damaged, by its name. */
@@ -61,7 +61,7 @@ export function planRestore(view: RestoreView): RestorePlan {
         `To restore it, which loses all later writes, set backups.restore to "latest"; ${OTHER_CHOICES}`,
     );
   }
-  const life = reasonToWait(view, markersAround(all, series));
+  const life = reasonToWait(view, heartbeatsAround(all, series));
   if (life !== undefined) return wait(life);
   if (newest === undefined) return { kind: "bootstrap" };
   const backup = history.find(({ name }) => !damage.has(name));
@@ -107,8 +107,8 @@ function unreadableAmong(all: readonly Series[]): string {
   return file === undefined ? "" : ` (${file.problem})`;
 }
 
-function reasonToWait({ location, livenessOf }: RestoreView, markers: readonly Marker[]): string | undefined {
-  const states = markers.flatMap((heartbeat) => (livenessOf(heartbeat) === "running" ? heartbeat.state : []));
+function reasonToWait({ location, livenessOf }: RestoreView, heartbeats: readonly Heartbeat[]): string | undefined {
+  const states = heartbeats.flatMap((heartbeat) => (livenessOf(heartbeat) === "running" ? heartbeat.state : []));
   if (states.includes("serving")) {
     return (
       `the cluster that backs up to ${location} is still running, so nothing is restored. ` +
@@ -122,7 +122,7 @@ function reasonToWait({ location, livenessOf }: RestoreView, markers: readonly M
     );
   }
   if (states.includes("restoring")) return `another instance is restoring a backup from ${location}`;
-  if (markers.every((heartbeat) => livenessOf(heartbeat) === "ended")) return undefined;
+  if (heartbeats.every((heartbeat) => livenessOf(heartbeat) === "ended")) return undefined;
   return (
     `the cluster that backs up to ${location} may still be running. ` +
     `Keep this instance running: it goes on when that cluster has written nothing there for ${timing.silenceMs / 1_000} s`

@@ -1,7 +1,7 @@
 /** Cases that the simulation of restores reaches rarely or never. */
 import { setImmediate } from "node:timers/promises";
 import { createMemoryDestination } from "@aspenjs/data-directory";
-import { backupName, listSeries, markerName, writeSmallFile } from "@aspenjs/data-directory/internal";
+import { backupName, listSeries, heartbeatFileName, writeSmallFile } from "@aspenjs/data-directory/internal";
 import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { sleep } from "@aspenjs/runtime/internal";
@@ -57,10 +57,12 @@ test.each([
 ])(
   "a heartbeat file that cannot be removed stops a long restore only if it changes (%s)",
   async (changes, expected) => {
-    const { destination, calls, write, pass } = await start([BACKUP, markerName(SERIES, 2)], { stageMs: 60_000 });
+    const { destination, calls, write, pass } = await start([BACKUP, heartbeatFileName(SERIES, 2)], {
+      stageMs: 60_000,
+    });
     destination.remove = forbid;
     await pass(100_000);
-    if (changes) await write(markerName(SERIES, 2));
+    if (changes) await write(heartbeatFileName(SERIES, 2));
     await pass(40_000);
     expect(calls).toEqual(expected);
   },
@@ -80,12 +82,12 @@ test("a claim that cannot be removed does not delay the step back from a damaged
 });
 
 test("a heartbeat file that cannot be read holds up a restore, and is named", async () => {
-  const { destination, memory, restorer, calls, pass } = await start([BACKUP, markerName(SERIES, 2)]);
+  const { destination, memory, restorer, calls, pass } = await start([BACKUP, heartbeatFileName(SERIES, 2)]);
   destination.read = (name) => memory.read(name, AbortSignal.abort(new AspenError("forbidden", "archived")));
   await pass(200_000);
   expect([calls, restorer.blockingReason]).toEqual([
     [],
-    expect.stringContaining(`${markerName(SERIES, 2)} cannot be read`),
+    expect.stringContaining(`${heartbeatFileName(SERIES, 2)} cannot be read`),
   ]);
 });
 
@@ -93,7 +95,8 @@ test("a node shows its new series and its stop although no file can be removed",
   const { destination, heartbeatWriter } = await start([]);
   destination.remove = forbid;
   for (const seriesId of [SERIES, "b".repeat(16)]) await heartbeatWriter.set({ seriesId, state: "serving" });
-  const running = async () => (await listSeries(destination, signal)).map(({ id, markers }) => [id, markers.length]);
+  const running = async () =>
+    (await listSeries(destination, signal)).map(({ id, heartbeats }) => [id, heartbeats.length]);
   expect(await running()).toEqual([["b".repeat(16), 1]]);
   await heartbeatWriter.set(undefined);
   expect(await running()).toEqual([]);
@@ -105,7 +108,7 @@ test("a listing that arrives late does not decide a restore, because another nod
   destination.list = async (prefix) => (await Promise.all([memory.list(prefix, signal), sleep(clock, 90_000)]))[0];
   await pass(85_000);
   destination.list = memory.list;
-  await write(markerName("b".repeat(16), 2));
+  await write(heartbeatFileName("b".repeat(16), 2));
   await pass(20_000);
   expect(calls).toEqual(["discard"]);
 });

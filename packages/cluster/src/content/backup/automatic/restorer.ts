@@ -17,11 +17,11 @@ import {
   isForeign,
   listLives,
   listSeries,
-  removeMarker,
+  removeHeartbeat,
   replacedBy,
   Replay,
-  unreadableMarkers,
-  type Marker,
+  unreadableHeartbeatFiles,
+  type Heartbeat,
   type Series,
   type StoredBackup,
 } from "@aspenjs/data-directory/internal";
@@ -54,7 +54,7 @@ interface Claim {
   /** The ledger of the cluster which the restore makes. */
   readonly ledger: BackupLedger;
   /** The heartbeat files that had stopped changing at the claim. A long download must not restart the wait for them. */
-  readonly ended: readonly Marker[];
+  readonly ended: readonly Heartbeat[];
 }
 
 interface Staged {
@@ -161,7 +161,7 @@ export class Restorer implements BootstrapGuard {
     const lives = await listLives(destination, {}, signal);
     const askedMs = clock.nowMs();
     const all = (await listSeries(destination, signal, lives)).filter(({ id }) => id !== this.#blankLedger?.seriesId);
-    const [unreadable] = unreadableMarkers(all);
+    const [unreadable] = unreadableHeartbeatFiles(all);
     if (unreadable !== undefined) throw new AspenError("unavailable", unreadable.problem);
     // A locked bucket keeps every life file, and a month of them takes minutes to list.
     this.#heartbeats.note(all, clock.nowMs(), lives.reduce((sum, { length }) => sum + length, 0) * LISTING_MS_PER_FILE);
@@ -241,10 +241,10 @@ export class Restorer implements BootstrapGuard {
    * Removes heartbeat files that would delay the next restore. A destination that forbids that must not prevent this
    * one.
    */
-  async #removeHeartbeats(markers: readonly Marker[]): Promise<void> {
+  async #removeHeartbeats(heartbeats: readonly Heartbeat[]): Promise<void> {
     const { backups, logger, signal } = this.#deps;
     try {
-      for (const heartbeat of markers) await removeMarker(backups.destination, heartbeat, signal);
+      for (const heartbeat of heartbeats) await removeHeartbeat(backups.destination, heartbeat, signal);
     } catch (error) {
       logger.log("warn", "the markers of ended nodes cannot be removed", { reason: asAspenError(error).message });
     }

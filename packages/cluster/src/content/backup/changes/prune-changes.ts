@@ -21,11 +21,11 @@ export async function pruneChanges(
   { own, others, removed }: Pruned,
   signal: AbortSignal,
 ): Promise<void> {
-  for (const { id: seriesId, backups, markers } of [own, ...others.filter(({ id }) => id !== own.id)]) {
+  for (const { id: seriesId, backups, heartbeats } of [own, ...others.filter(({ id }) => id !== own.id)]) {
     const kept = backups.filter(({ name }) => !removed.some((backup) => backup.name === name));
     const isOwn = seriesId === own.id;
     // The changes of a running cluster may be waiting for its first backup.
-    const isNeeded = kept.length === 0 ? isOwn || markers.length > 0 : !isOwn && kept.length === backups.length;
+    const isNeeded = kept.length === 0 ? isOwn || heartbeats.length > 0 : !isOwn && kept.length === backups.length;
     if (isNeeded) continue;
     const names = await listFilesBefore(destination, { seriesId, number: kept.at(-1)?.number ?? Infinity }, signal);
     for (let at = 0; at < names.length; at += REMOVALS_AT_ONCE) {
