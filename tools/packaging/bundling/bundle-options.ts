@@ -7,7 +7,6 @@ export const INSTALLED_PACKAGES = [
   "@chainsafe/libp2p-quic",
   "better-sqlite3",
   "lmdb",
-  "pino",
 ];
 
 export const BUNDLE_OPTIONS = {

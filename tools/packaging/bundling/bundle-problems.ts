@@ -6,10 +6,11 @@ import { INSTALLED_PACKAGES } from "./bundle-options.ts";
 
 const OWN_PLACE = /\b(__dirname|__filename|import\.meta\.(url|dirname|filename))\b/;
 /**
- * Libraries that mention their own path, but can be bundled all the same. Commander does so only in comments, and
- * `library-plugins.ts` provides the one file that the UPnP library reads.
+ * Libraries that mention their own path, but can be bundled all the same. Commander does so only in comments.
+ * `library-plugins.ts` provides the one file that the UPnP library reads, and replaces the transports of pino.
  */
-const SELF_CONTAINED = /node_modules\/(commander\/(?!node_modules)|@achingbrain\/ssdp\/dist\/src\/ssdp\.js$)/;
+const SELF_CONTAINED =
+  /node_modules\/(commander\/(?!node_modules)|@achingbrain\/ssdp\/dist\/src\/ssdp\.js$|pino\/lib\/transport\.js$)/;
 
 /** Describes the faults of a bundle that would otherwise show only at run time, after an installation. */
 export function bundleProblems({ outputs }: Metafile, dependencies: readonly string[]): string[] {

@@ -57,4 +57,17 @@ const ssdpWithManifest: Plugin = {
   },
 };
 
-export const FOR_LIBRARIES = [requiredBuiltins, onlyBlake3, ssdpWithManifest];
+/**
+ * Leaves out the transports of pino, which start threads from files in its folder. `aspen-node` gives pino a stream, and
+ * uses no transport.
+ */
+const pinoWithoutTransports: Plugin = {
+  name: "pino-without-transports",
+  setup(context) {
+    context.onLoad({ filter: /node_modules.pino.lib.transport\.js$/ }, () => ({
+      contents: `module.exports = () => { throw new Error("the bundle of pino lacks its transports"); };`,
+    }));
+  },
+};
+
+export const FOR_LIBRARIES = [requiredBuiltins, onlyBlake3, ssdpWithManifest, pinoWithoutTransports];
