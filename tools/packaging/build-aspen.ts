@@ -5,7 +5,7 @@
  * `@aspenjs/embedded`. They lead Node.js and the bundlers of servers to `dist/chunks`, where the modules are joined with libp2p and
  * most other libraries, so that they load fast. They lead compilers and the bundlers of pages to the built packages in
  * `dist/node_modules`, which `aspen-pack` packs. The root's `dependencies` are only what these two need besides: native code,
- * and the libraries of pages and of types.
+ * and the libraries of pages and of types. `slim-libraries.ts` replaces the two of those that are mostly unused.
  */
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
@@ -15,11 +15,12 @@ import { BUNDLE_OPTIONS } from "./bundling/bundle-options.ts";
 import { readWorkspace } from "../support/helpers/workspace.ts";
 import { copyPackages } from "./copy-packages.ts";
 import { buildChunks, offerEntryPoints } from "./entry-points.ts";
+import { buildSlimLibraries } from "./slim-libraries.ts";
 
 /** Builds every package anew in its own folder, and then `aspen` into `dist`. */
 export async function buildAspen(dist: string): Promise<void> {
   await buildPackages(readWorkspace());
-  await Promise.all([buildChunks(dist), buildPackCommands(dist)]);
+  await Promise.all([buildChunks(dist), buildSlimLibraries(dist), buildPackCommands(dist)]);
   copyPackages(join(dist, "node_modules"));
   offerEntryPoints(dist);
 }

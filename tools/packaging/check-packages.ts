@@ -29,6 +29,7 @@ import { checkNotesExample } from "./notes-application.ts";
 import { installAll, installSmall } from "./packed-packages.ts";
 import { checkClientSize, checkDocumentsSize } from "./page-bundles.ts";
 import { checkClients, checkEmbedded } from "./runtimes.ts";
+import { checkSlimLibraries } from "./slim-library-checks.ts";
 
 const scratch = mkdtempSync(join(tmpdir(), "aspen-packages-"));
 // A compile cache saves time, because npm, the builds and the examples start Node.js often with the same modules.
@@ -38,6 +39,7 @@ process.env["GOGC"] ??= "800";
 try {
   const fromGit = await installFromGit(scratch);
   if (fromGit !== undefined) {
+    await checkSlimLibraries(fromGit);
     await allOf([checkCommands(fromGit), checkPackages(fromGit), checkPrograms(fromGit)]);
   }
 } finally {

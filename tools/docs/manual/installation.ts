@@ -1,5 +1,5 @@
 /** The project in which the manual's programs run. */
-import { cpSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { oldestNodeDirectory } from "../../suites/help-examples/src/oldest-node.ts";
 import { installedName } from "../../support/helpers/installed-names.ts";
@@ -73,7 +73,8 @@ export function useInstallation(directory: string): Installation {
     link(directory, manifest.name ?? "", join(dist, "node_modules", manifest.name ?? ""));
     // `aspen` has libp2p only inside its bundles, whereas a single package brings it along as a dependency.
     for (const name of Object.keys(manifest.dependencies ?? {})) {
-      if (bundled.delete(name)) link(dist, name, join(source, "node_modules", name));
+      const isMissing = bundled.has(name) && !existsSync(join(dist, "node_modules", name));
+      if (isMissing) link(dist, name, join(source, "node_modules", name));
     }
   }
   linkAdditions(directory);

@@ -62,7 +62,7 @@ function copyReached(target: WorkspacePackage, compiled: string): void {
     const file = join(target.directory, "dist", `${place}.d.ts`);
     const isCopy = place.startsWith("inlined/");
     mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, withDisposable(withOptionalGossipsub(isCopy ? asCopy(text) : text)));
+    writeFileSync(file, withDisposable(withOptionalLibp2p(isCopy ? asCopy(text) : text)));
   }
 }
 
@@ -77,11 +77,11 @@ function asCopy(text: string): string {
 }
 
 /**
- * Lets the types compile without gossipsub, which an installation from git has only inside its bundles. These types
- * matter only to users who bring their own libp2p, and who therefore install gossipsub.
+ * Lets the types compile without gossipsub and multiaddr, which an installation from git has only inside its bundles.
+ * Their types matter only to users who bring their own libp2p, and who therefore install both.
  */
-function withOptionalGossipsub(text: string): string {
-  return text.replaceAll(/^import .* from "@libp2p\/gossipsub"/gm, "// @ts-ignore\n$&");
+function withOptionalLibp2p(text: string): string {
+  return text.replaceAll(/^import .* from "(@libp2p\/gossipsub|@multiformats\/multiaddr)"/gm, "// @ts-ignore\n$&");
 }
 
 /** Adds a reference to the types of `Disposable` where needed, because the compiler's default libraries lack them. */

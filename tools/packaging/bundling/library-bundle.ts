@@ -20,6 +20,8 @@ const MAIN_MODULE = join("packages", "embedded", "dist", "index.js");
 /** @param entryPoints source files by the names of their bundles */
 export async function bundleLibrary(entryPoints: Readonly<Record<string, string>>, output: string): Promise<void> {
   const { dependencies = {}, peerDependencies = {} } = readManifest(ROOT_DIRECTORY);
+  // `slim-libraries.ts` provides QUIC.
+  const installed = [...Object.keys(dependencies), "@chainsafe/libp2p-quic"];
   const { metafile, outputFiles } = await build({
     ...BUNDLE_OPTIONS,
     ...COMPACT,
@@ -37,7 +39,7 @@ export async function bundleLibrary(entryPoints: Readonly<Record<string, string>
   });
   const sources = Object.keys(metafile.inputs).map((built) => built.replace(/\/dist\/(.+)\.js$/, "/src/$1.ts"));
   const metafiles = [metafile, ...(await scriptMetafiles(sources.filter((path) => path.startsWith("packages/"))))];
-  const problems = metafiles.flatMap((each) => bundleProblems(each, Object.keys(dependencies)));
+  const problems = metafiles.flatMap((each) => bundleProblems(each, installed));
   if (problems.length > 0) throw new Error(`the library cannot be bundled:\n${problems.join("\n")}`);
   mkdirSync(output, { recursive: true });
   writeFileSync(join(output, "THIRD-PARTY-LICENSES.txt"), licenseTexts(metafiles));

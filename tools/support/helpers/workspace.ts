@@ -22,6 +22,7 @@ export interface Manifest {
   readonly checkout?: Pick<Manifest, "devDependencies">;
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;
+  readonly optionalDependencies?: Readonly<Record<string, string>>;
   /** The packages that users install themselves if they use certain entry points. */
   readonly peerDependencies?: Readonly<Record<string, string>>;
   readonly peerDependenciesMeta?: Readonly<Record<string, object>>;
