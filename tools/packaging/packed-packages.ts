@@ -15,8 +15,8 @@ import { checkClientSize } from "./page-bundles.ts";
  * dependency, or from an inferred type that needs an annotation.
  */
 const INLINED: Readonly<Record<string, string>> = { raft: "codec" };
-/** The one entry point that has only types. Any other that exports no value was built wrongly. */
-const ONLY_TYPES = "@aspenjs/coordination-core";
+/** The entry points that have only types. Any other that exports no value was built wrongly. */
+const ONLY_TYPES = ["@aspenjs/coordination-core", "@aspenjs/steps"];
 const LIMITS = { connect: { packagesMax: 10 }, raft: { packagesMax: 3 } };
 
 /**
@@ -89,7 +89,8 @@ async function checkEntryPoints(project: string, environment: "node" | "standard
   const title = imported.length === 1 ? imported[0] : `${imported.length} entry points`;
   await check(`types of ${title}`, "tsc", [...flags, "types.mts"], { cwd: project });
   const code = `for (const name of ${JSON.stringify(imported)}) {
-    if (Object.keys(await import(name)).length === 0 && name !== "${ONLY_TYPES}") throw new Error(name + " exports nothing");
+    const isEmpty = Object.keys(await import(name)).length === 0;
+    if (isEmpty && !${JSON.stringify(ONLY_TYPES)}.includes(name)) throw new Error(name + " exports nothing");
   }`;
   await check(`import ${title}`, "node", ["--input-type=module", "--eval", code], { cwd: project });
 }
