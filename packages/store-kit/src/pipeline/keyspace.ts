@@ -13,8 +13,12 @@ import { LazyState } from "./lazy-state.ts";
 import { pinnedStore } from "./pinned-store.ts";
 import { PlainPipeline, type Pipeline } from "./pipeline.ts";
 
-/** The symbol is registered, because an application may have several copies of this package. */
-const KEYSPACE = Symbol.for("@aspenjs/api/keyspace");
+/**
+ * The symbol is registered, because a program may have several copies of this package. Raise its number when a member of
+ * `Keyspace`, `Pipeline` or `Call` changes. A copy with another number then treats the store like a user's own, and calls
+ * only its public methods.
+ */
+const KEYSPACE = Symbol.for("@aspenjs/store-kit/keyspace/2");
 
 interface Carrier {
   /** `owner` distinguishes the store itself from a user's proxy around it, which forwards this property. */
