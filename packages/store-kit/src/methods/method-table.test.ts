@@ -12,7 +12,7 @@ function recordingTracer() {
 }
 
 test("a wrong argument rejects, or throws if the row is synchronous, and the implementation does not run", async () => {
-  const implementation = vi.fn();
+  const implementation = vi.fn<() => void>();
   const object = publicObject({ get: KEY, name: sync(1) }, { get: implementation, name: implementation });
   await expect(object.get(1)).rejects.toThrow('key must be a string, not a number. Example: get("a")');
   await expect(object.get("a", {}, 3)).rejects.toThrow("would ignore argument 3");

@@ -63,7 +63,6 @@ export type MethodTable<Target> = {
   readonly [Name in MethodName<Target>]: Method<ParameterCount<Target[Name]>>;
 } & { readonly [Name in keyof Target]?: Method<ParameterCount<NonNullable<Target[Name]>>> };
 
-type Rows = Readonly<Record<string, Method>>;
 type Implementation = (this: unknown, ...given: unknown[]) => unknown;
 
 /** Returns the row of a method that throws instead of rejecting, such as `namespace(name)`. */
@@ -94,7 +93,7 @@ export function publicObject<Target extends object>(
   scope?: MethodScope,
 ): Target {
   const members: Record<string, unknown> = { ...(implementation as object) };
-  for (const [name, row] of Object.entries(table as Rows)) {
+  for (const [name, row] of Object.entries<Method>(table)) {
     const method = Reflect.get(implementation, name) as Implementation;
     members[name] = publicMethod(name, row, method.bind(implementation), () => scope);
   }
@@ -110,7 +109,7 @@ export function publicClass<Target extends object, Instance = Target>(
   prototype: Target,
   scopeOf?: (instance: Instance) => MethodScope | undefined,
 ): void {
-  for (const [name, row] of Object.entries(table as Rows)) {
+  for (const [name, row] of Object.entries<Method>(table)) {
     const value = publicMethod(name, row, Reflect.get(prototype, name) as Implementation, scopeOf);
     Object.defineProperty(prototype, name, { value, writable: true, configurable: true });
   }

@@ -81,8 +81,9 @@ class KeyBatches {
     const key = this.#context.keyspace.prefix + ownKey;
     const isChange = command.success[0]?.kind !== "get";
     const chosen = this.#batchFor(key);
-    if (chosen === undefined)
+    if (chosen === undefined) {
       return this.#context.keepLeaseDuring(() => this.#writeSingle(key, command, isChange, signal));
+    }
     if (!chosen.keys.has(key)) {
       chosen.place.extend(key);
       this.#latest.set(key, chosen);
