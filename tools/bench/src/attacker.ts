@@ -4,8 +4,8 @@ import { HostilePeer } from "@aspenjs/e2e/hostile-peer";
 import { frame, KIND, varint } from "@aspenjs/e2e/session-frame";
 import { SocketSwarm, type SocketManner } from "@aspenjs/e2e/socket-swarm";
 import { Stranger } from "@aspenjs/e2e/stranger";
-import { inParallel, repeat } from "./callers.ts";
-import { answerOrders } from "./child-worker.ts";
+import { inParallel, repeat } from "./harness/callers.ts";
+import { answerOrders } from "./harness/child-worker.ts";
 
 type Attack = (address: string) => Promise<void>;
 export type AttackOrder = "attack" | "rest";

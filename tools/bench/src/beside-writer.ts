@@ -1,7 +1,7 @@
 import type { KeyValueStore } from "@aspenjs/kv";
-import { inBatches, inParallel } from "./callers.ts";
-import { quantile } from "./statistics.ts";
-import { formatRatio, printTable } from "./table.ts";
+import { inBatches, inParallel } from "./harness/callers.ts";
+import { quantile } from "./harness/statistics.ts";
+import { formatRatio, printTable } from "./harness/table.ts";
 
 export interface BesideWriterOptions {
   /** Number of keys that the writer sets in turn. */

@@ -6,13 +6,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { AspenClient } from "@aspenjs/client";
 import type { NodeProcess } from "@aspenjs/e2e/process-cluster";
 import { Command } from "commander";
-import { AspenCluster } from "./aspen-cluster.ts";
-import { inParallel } from "./callers.ts";
-import { wholeNumber, wholeNumbers } from "./flags.ts";
-import { costOf, cpuUsOf, residentMibOf, type Cost } from "./process-usage.ts";
-import { runProgram } from "./servers.ts";
-import { mean, MIB } from "./statistics.ts";
-import { MISSING, printTable } from "./table.ts";
+import { AspenCluster } from "./harness/aspen-cluster.ts";
+import { inParallel } from "./harness/callers.ts";
+import { wholeNumber, wholeNumbers } from "./harness/flags.ts";
+import { costOf, cpuUsOf, residentMibOf, type Cost } from "./harness/process-usage.ts";
+import { runProgram } from "./harness/servers.ts";
+import { mean, MIB } from "./harness/statistics.ts";
+import { MISSING, printTable } from "./harness/table.ts";
 
 interface DocumentFlags {
   readonly documents: readonly number[];

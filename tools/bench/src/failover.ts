@@ -1,11 +1,11 @@
 import { CountingWriter, readCounter } from "@aspenjs/e2e/counting-writer";
 import type { NodeProcess } from "@aspenjs/e2e/process-cluster";
 import { Command } from "commander";
-import { AspenCluster } from "./aspen-cluster.ts";
-import { wholeNumber } from "./flags.ts";
-import { installedOption, type InstalledPrograms } from "./installed-programs.ts";
-import { quantile } from "./statistics.ts";
-import { printTable, type Cell } from "./table.ts";
+import { AspenCluster } from "./harness/aspen-cluster.ts";
+import { wholeNumber } from "./harness/flags.ts";
+import { installedOption, type InstalledPrograms } from "./harness/installed-programs.ts";
+import { quantile } from "./harness/statistics.ts";
+import { printTable, type Cell } from "./harness/table.ts";
 
 type Signal = "SIGKILL" | "SIGSTOP";
 

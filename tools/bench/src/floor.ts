@@ -1,8 +1,8 @@
 import { closeSync, fdatasyncSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { openSegmentLogStore } from "@aspenjs/log-store/segments";
-import { TemporaryDirectory } from "./clean-up.ts";
-import { printTable } from "./table.ts";
+import { TemporaryDirectory } from "./harness/clean-up.ts";
+import { printTable } from "./harness/table.ts";
 
 const MEASURE_MS = 2_000;
 const BLOCK_BYTES = 4_096;

@@ -3,7 +3,7 @@ import { setup as bundlePrograms } from "../../support/test-runner/bundle-progra
 import { backupsCommand } from "./backups/command.ts";
 import { browserCommand } from "./browser/command.ts";
 import { changesCommand } from "./changes/command.ts";
-import { exitOnSignals } from "./clean-up.ts";
+import { exitOnSignals } from "./harness/clean-up.ts";
 import { compareCommand } from "./compare/compare.ts";
 import { coordinationCommand } from "./coordination/compare.ts";
 import { costsCommand } from "./costs/command.ts";

@@ -1,9 +1,9 @@
 import type { SqlStore } from "@aspenjs/kv";
 import { Command } from "commander";
-import { AspenCluster } from "./aspen-cluster.ts";
+import { AspenCluster } from "./harness/aspen-cluster.ts";
 import { measureBesideWriter, type BesideWriterOptions } from "./beside-writer.ts";
-import { wholeNumber } from "./flags.ts";
-import { quantile } from "./statistics.ts";
+import { wholeNumber } from "./harness/flags.ts";
+import { quantile } from "./harness/statistics.ts";
 
 const SQL = "SELECT count(*), max(mod_revision) FROM kv WHERE key LIKE 'a%'";
 

@@ -1,15 +1,15 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { NodeProcess } from "@aspenjs/e2e/process-cluster";
 import { Command } from "commander";
-import { AspenCluster } from "./aspen-cluster.ts";
+import { AspenCluster } from "./harness/aspen-cluster.ts";
 import type { AttackOrder, AttackReport } from "./attacker.ts";
 import { measureBesideWriter, type BesideWriterOptions, type PhaseKind } from "./beside-writer.ts";
-import { ChildWorker } from "./child-worker.ts";
-import { wholeNumber } from "./flags.ts";
+import { ChildWorker } from "./harness/child-worker.ts";
+import { wholeNumber } from "./harness/flags.ts";
 import type { MemorySample } from "./memory-probe.ts";
-import { untilReady } from "./servers.ts";
-import { mean, MIB } from "./statistics.ts";
-import { printTable } from "./table.ts";
+import { untilReady } from "./harness/servers.ts";
+import { mean, MIB } from "./harness/statistics.ts";
+import { printTable } from "./harness/table.ts";
 
 interface PhaseMemory {
   readonly kind: PhaseKind;

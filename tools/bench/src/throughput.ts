@@ -4,13 +4,13 @@ import { createInterface } from "node:readline";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { Command } from "commander";
-import { AspenCluster } from "./aspen-cluster.ts";
-import { runClosedLoop } from "./closed-loop.ts";
-import { someOf, wholeNumber, wholeNumbers } from "./flags.ts";
+import { AspenCluster } from "./harness/aspen-cluster.ts";
+import { runClosedLoop } from "./harness/closed-loop.ts";
+import { someOf, wholeNumber, wholeNumbers } from "./harness/flags.ts";
 import { printFloor } from "./floor.ts";
-import { keys, MODES, pick, preload, randomPut, type Mode } from "./load.ts";
-import { residentMibOf } from "./process-usage.ts";
-import { formatRatio, printTable } from "./table.ts";
+import { keys, MODES, pick, preload, randomPut, type Mode } from "./harness/load.ts";
+import { residentMibOf } from "./harness/process-usage.ts";
+import { formatRatio, printTable } from "./harness/table.ts";
 
 interface ThroughputFlags {
   readonly nodes: number;

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { KeyValueStore } from "@aspenjs/kv";
 import { Command } from "commander";
-import { AspenCluster } from "./aspen-cluster.ts";
-import { inParallel, repeat } from "./callers.ts";
-import { wholeNumber } from "./flags.ts";
-import { residentMibOf } from "./process-usage.ts";
-import { latencyOf, sum } from "./statistics.ts";
+import { AspenCluster } from "./harness/aspen-cluster.ts";
+import { inParallel, repeat } from "./harness/callers.ts";
+import { wholeNumber } from "./harness/flags.ts";
+import { residentMibOf } from "./harness/process-usage.ts";
+import { latencyOf, sum } from "./harness/statistics.ts";
 
 interface WatchersFlags {
   readonly watchers: number;

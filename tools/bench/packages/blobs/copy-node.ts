@@ -1,8 +1,8 @@
 /** The sending or the receiving process of `copy.bench.ts`. Its arguments are `MODULE DIRECTORY FILE [ADDRESS]`. */
 import { monitorEventLoopDelay } from "node:perf_hooks";
-import { answerOrders } from "../../src/child-worker.ts";
-import { ownCpuUs } from "../../src/process-usage.ts";
-import { MIB, quantile } from "../../src/statistics.ts";
+import { answerOrders } from "../../src/harness/child-worker.ts";
+import { ownCpuUs } from "../../src/harness/process-usage.ts";
+import { MIB, quantile } from "../../src/harness/statistics.ts";
 
 interface CopySystem {
   /** Adds the file and waits for the other side. Returns what that side needs to know. */

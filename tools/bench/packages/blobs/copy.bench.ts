@@ -14,10 +14,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { randomFillSync } from "node:crypto";
-import { ChildWorker } from "../../src/child-worker.ts";
-import { TemporaryDirectory } from "../../src/clean-up.ts";
-import { MIB } from "../../src/statistics.ts";
-import { printTable, type Cell } from "../../src/table.ts";
+import { ChildWorker } from "../../src/harness/child-worker.ts";
+import { TemporaryDirectory } from "../../src/harness/clean-up.ts";
+import { MIB } from "../../src/harness/statistics.ts";
+import { printTable, type Cell } from "../../src/harness/table.ts";
 import { requireCommand } from "../../../support/helpers/run-command.ts";
 import type { SideFigures, SideOrder } from "./copy-node.ts";
 

@@ -12,11 +12,11 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { answerOrders, ChildWorker } from "../../src/child-worker.ts";
-import { exitOnSignals, TemporaryDirectory } from "../../src/clean-up.ts";
-import { ownCpuUs } from "../../src/process-usage.ts";
-import { MIB, quantile } from "../../src/statistics.ts";
-import { MISSING, printTable, type Cell } from "../../src/table.ts";
+import { answerOrders, ChildWorker } from "../../src/harness/child-worker.ts";
+import { exitOnSignals, TemporaryDirectory } from "../../src/harness/clean-up.ts";
+import { ownCpuUs } from "../../src/harness/process-usage.ts";
+import { MIB, quantile } from "../../src/harness/statistics.ts";
+import { MISSING, printTable, type Cell } from "../../src/harness/table.ts";
 
 interface Replica {
   put(key: string, value: string): unknown;

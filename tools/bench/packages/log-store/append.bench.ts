@@ -8,10 +8,10 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { LogEntry, LogStore } from "@aspenjs/ports";
-import { inParallel } from "../../src/callers.ts";
-import { ownCpuUs } from "../../src/process-usage.ts";
-import { latencyOf } from "../../src/statistics.ts";
-import { printTable, type Cell } from "../../src/table.ts";
+import { inParallel } from "../../src/harness/callers.ts";
+import { ownCpuUs } from "../../src/harness/process-usage.ts";
+import { latencyOf } from "../../src/harness/statistics.ts";
+import { printTable, type Cell } from "../../src/harness/table.ts";
 import { openLmdbLogStore } from "@aspenjs/log-store/lmdb";
 import { openSegmentLogStore } from "@aspenjs/log-store/segments";
 

@@ -9,8 +9,8 @@ import type { LogEntry } from "@aspenjs/ports";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { SessionReference } from "@aspenjs/protocol";
 import { decodeLogCommand, encodeLogCommand } from "@aspenjs/protocol/internal";
-import { TemporaryDirectory } from "../../src/clean-up.ts";
-import { ownCpuUs } from "../../src/process-usage.ts";
+import { TemporaryDirectory } from "../../src/harness/clean-up.ts";
+import { ownCpuUs } from "../../src/harness/process-usage.ts";
 import { createMemoryStateMachine } from "@aspenjs/state-machine/memory";
 import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
 

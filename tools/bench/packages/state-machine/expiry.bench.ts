@@ -7,8 +7,8 @@ import { setImmediate } from "node:timers/promises";
 import type { KeyValueStateMachine, LeaseBinding, LogAction } from "@aspenjs/kv";
 import type { LogEntry } from "@aspenjs/ports";
 import { encodeLogCommand } from "@aspenjs/protocol/internal";
-import { TemporaryDirectory } from "../../src/clean-up.ts";
-import { ownCpuUs } from "../../src/process-usage.ts";
+import { TemporaryDirectory } from "../../src/harness/clean-up.ts";
+import { ownCpuUs } from "../../src/harness/process-usage.ts";
 import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
 
 const KEYS = Number(process.argv[2] ?? 1_000_000);

@@ -3,7 +3,7 @@
  * stream, with it on the same session, and with it on another connection.
  *   node --conditions=@aspenjs/source tools/bench/packages/transport/beside-bulk.bench.ts
  */
-import { MIB, quantile } from "../../src/statistics.ts";
+import { MIB, quantile } from "../../src/harness/statistics.ts";
 import { CHUNK, dial, latenciesOf, startServer, type EchoClient } from "./echo-peers.ts";
 
 const CASE_MS = 4_000;

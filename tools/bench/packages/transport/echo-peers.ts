@@ -4,8 +4,8 @@
  */
 import type { ForkOptions } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
-import { answerOrders, ChildWorker } from "../../src/child-worker.ts";
-import { ownCpuUs } from "../../src/process-usage.ts";
+import { answerOrders, ChildWorker } from "../../src/harness/child-worker.ts";
+import { ownCpuUs } from "../../src/harness/process-usage.ts";
 import { createLibp2pTransport } from "../../../../packages/transport/src/libp2p/create-libp2p-transport.ts";
 
 /** The answer is the address of a new listener, or the CPU time of the server in microseconds. */

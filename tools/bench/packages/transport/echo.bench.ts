@@ -3,10 +3,10 @@
  *   node --conditions=@aspenjs/source tools/bench/packages/transport/echo.bench.ts
  * CPU time is user and system time, printed for each process.
  */
-import { inParallel } from "../../src/callers.ts";
-import { ownCpuUs, secondsOf } from "../../src/process-usage.ts";
-import { MIB } from "../../src/statistics.ts";
-import { printTable } from "../../src/table.ts";
+import { inParallel } from "../../src/harness/callers.ts";
+import { ownCpuUs, secondsOf } from "../../src/harness/process-usage.ts";
+import { MIB } from "../../src/harness/statistics.ts";
+import { printTable } from "../../src/harness/table.ts";
 import { CHUNK, dial, startServer } from "./echo-peers.ts";
 
 const WARM_UP_MS = 500;

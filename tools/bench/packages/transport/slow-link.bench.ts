@@ -5,8 +5,8 @@
  */
 import { execFileSync } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
-import { inParallel } from "../../src/callers.ts";
-import { quantile } from "../../src/statistics.ts";
+import { inParallel } from "../../src/harness/callers.ts";
+import { quantile } from "../../src/harness/statistics.ts";
 import { CHUNK, dial, latenciesOf, startServer, type EchoClient } from "./echo-peers.ts";
 
 const STREAMS = 4;

@@ -7,8 +7,8 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { inBatches } from "../../src/callers.ts";
-import { costOf, residentMibOf } from "../../src/process-usage.ts";
+import { inBatches } from "../../src/harness/callers.ts";
+import { costOf, residentMibOf } from "../../src/harness/process-usage.ts";
 import { LocalCluster } from "../../../../apps/tui/test/local-cluster.ts";
 import { TmuxTerminal } from "../../../../apps/tui/test/tmux-terminal.ts";
 

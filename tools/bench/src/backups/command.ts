@@ -1,10 +1,10 @@
 import { basename, join } from "node:path";
 import { Command } from "commander";
-import { ChildWorker } from "../child-worker.ts";
-import { TemporaryDirectory } from "../clean-up.ts";
-import { wholeNumbers } from "../flags.ts";
-import { prepareVersion } from "../projects.ts";
-import { printTable, type Cell } from "../table.ts";
+import { ChildWorker } from "../harness/child-worker.ts";
+import { TemporaryDirectory } from "../harness/clean-up.ts";
+import { wholeNumbers } from "../harness/flags.ts";
+import { prepareVersion } from "../harness/projects.ts";
+import { printTable, type Cell } from "../harness/table.ts";
 import type { Order, Outcome } from "./instance.ts";
 
 interface BackupFlags {

@@ -1,9 +1,9 @@
 /** A process that opens a node, does one task, and reports its time and the peak of its memory. */
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { inBatches } from "../callers.ts";
-import { answerOrders } from "../child-worker.ts";
-import { openInstalled } from "../installed-aspen.ts";
+import { inBatches } from "../harness/callers.ts";
+import { answerOrders } from "../harness/child-worker.ts";
+import { openInstalled } from "../harness/installed-aspen.ts";
 
 export interface Order {
   readonly task: "fill" | "open" | "backup" | "restore";

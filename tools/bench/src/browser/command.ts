@@ -1,7 +1,7 @@
 import { Command } from "commander";
-import { wholeNumber, wholeNumbers } from "../flags.ts";
-import { quantile } from "../statistics.ts";
-import { printTable } from "../table.ts";
+import { wholeNumber, wholeNumbers } from "../harness/flags.ts";
+import { quantile } from "../harness/statistics.ts";
+import { printTable } from "../harness/table.ts";
 
 const ROWS = [
   ["open and read one key, ms", "openMs"],

@@ -3,7 +3,7 @@ import { Profile, Site, type Tab } from "@aspenjs/browser-tests";
 import { SharedDocument } from "@aspenjs/docs-crdt";
 import { MemoryStore } from "@aspenjs/docs-crdt/memory";
 import { encodeBlock, type RowChange } from "../../../../packages/docs-crdt/src/indexeddb/log/block.ts";
-import { inBatches } from "../callers.ts";
+import { inBatches } from "../harness/callers.ts";
 import { keyOf, valueOf } from "./entries.ts";
 import type * as Page from "./page.ts";
 

@@ -4,7 +4,7 @@ import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 import { startFakeS3 } from "../../../support/helpers/fake-s3.ts";
 import { startS3Proxy, type S3Request } from "../../../support/helpers/s3-proxy.ts";
 import { s3Variables } from "../../../support/helpers/s3-variables.ts";
-import { HOST } from "../servers.ts";
+import { HOST } from "../harness/servers.ts";
 
 export type CountedBucket = Awaited<ReturnType<typeof startCountedBucket>>;
 

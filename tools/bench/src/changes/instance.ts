@@ -1,6 +1,6 @@
 /** A process that opens and closes one node, and reports the time of `open` and the peak of its memory. */
-import { answerOrders } from "../child-worker.ts";
-import { openInstalled } from "../installed-aspen.ts";
+import { answerOrders } from "../harness/child-worker.ts";
+import { openInstalled } from "../harness/installed-aspen.ts";
 import type { LastWrite } from "./two-days.ts";
 
 export interface Order {

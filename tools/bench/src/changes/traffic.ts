@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { eventually } from "../../../suites/e2e/src/bounded-wait.ts";
 import { startLayout } from "../service/layout.ts";
-import { formatFigure, type Cell } from "../table.ts";
+import { formatFigure, type Cell } from "../harness/table.ts";
 import type { CountedBucket, Traffic } from "./counted-bucket.ts";
 import { FILES_AN_HOUR } from "./two-days.ts";
 

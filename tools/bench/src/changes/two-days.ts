@@ -22,7 +22,7 @@ import {
   type ChangePosition,
   type EncodedRevision,
 } from "@aspenjs/protocol/internal";
-import { sum } from "../statistics.ts";
+import { sum } from "../harness/statistics.ts";
 
 export interface History {
   /** A destination with the one backup of an empty cluster. */

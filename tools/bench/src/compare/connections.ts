@@ -1,7 +1,7 @@
 /** The same operations on Aspen and on etcd. */
 import type { connect } from "@aspenjs/client/libp2p";
-import type { AspenCluster } from "../aspen-cluster.ts";
-import { inBatches } from "../callers.ts";
+import type { AspenCluster } from "../harness/aspen-cluster.ts";
+import { inBatches } from "../harness/callers.ts";
 import { EtcdClient } from "../etcd/client.ts";
 import { secureContextIn, type EtcdCluster, type EtcdMember } from "../etcd/cluster.ts";
 

@@ -7,10 +7,10 @@ import { appendFileSync, closeSync, mkdirSync, openSync, writeFileSync } from "n
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate as yieldToSignals } from "node:timers/promises";
-import { AspenCluster } from "../aspen-cluster.ts";
-import { secondsOf } from "../process-usage.ts";
-import { runProgram } from "../servers.ts";
-import { MIB } from "../statistics.ts";
+import { AspenCluster } from "../harness/aspen-cluster.ts";
+import { secondsOf } from "../harness/process-usage.ts";
+import { runProgram } from "../harness/servers.ts";
+import { MIB } from "../harness/statistics.ts";
 import type { Figure } from "./rows.ts";
 import { attempt, untilResting, type Run } from "./run.ts";
 

@@ -1,8 +1,8 @@
 /** Measures requests on three nodes. The clusters of all systems run side by side, and get each load in turn. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { LoopReport } from "../closed-loop.ts";
-import { keys, pairAt } from "../load.ts";
-import { costOf, residentMibOf } from "../process-usage.ts";
+import type { LoopReport } from "../harness/closed-loop.ts";
+import { keys, pairAt } from "../harness/load.ts";
+import { costOf, residentMibOf } from "../harness/process-usage.ts";
 import { fill } from "./connections.ts";
 import { COLD, LOADED, PACED, type RequestRow, type SystemName } from "./rows.ts";
 import { attempt, RESTING_CORE_SHARE, untilResting, type Run } from "./run.ts";

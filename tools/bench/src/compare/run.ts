@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { InstalledPrograms } from "../installed-programs.ts";
-import { costOf } from "../process-usage.ts";
+import type { InstalledPrograms } from "../harness/installed-programs.ts";
+import { costOf } from "../harness/process-usage.ts";
 import type { Sample, Subject } from "./results.ts";
 import type { Figure, Row, SystemName } from "./rows.ts";
 

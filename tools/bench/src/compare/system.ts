@@ -1,6 +1,6 @@
-import { AspenCluster } from "../aspen-cluster.ts";
-import { ChildWorker } from "../child-worker.ts";
-import type { LoopReport } from "../closed-loop.ts";
+import { AspenCluster } from "../harness/aspen-cluster.ts";
+import { ChildWorker } from "../harness/child-worker.ts";
+import type { LoopReport } from "../harness/closed-loop.ts";
 import { EtcdCluster } from "../etcd/cluster.ts";
 import { aspenTarget, etcdTarget, type Target } from "./connections.ts";
 import type { LoadOrder } from "./generator.ts";

@@ -1,4 +1,4 @@
-import { MISSING, renderTable } from "../table.ts";
+import { MISSING, renderTable } from "../harness/table.ts";
 import { median, ratiosOf, summarize, valuesOf } from "./results.ts";
 import type { Results, Subject, Summary } from "./results.ts";
 import { PEERS, type Figure } from "./rows.ts";

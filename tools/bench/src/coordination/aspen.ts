@@ -1,7 +1,7 @@
 import type { AspenClient } from "@aspenjs/client";
-import { AspenCluster } from "../aspen-cluster.ts";
-import { repeat } from "../callers.ts";
-import { randomPut } from "../load.ts";
+import { AspenCluster } from "../harness/aspen-cluster.ts";
+import { repeat } from "../harness/callers.ts";
+import { randomPut } from "../harness/load.ts";
 import { JOB, type JobQueue, type Locker, type System } from "./system.ts";
 
 const REMOVED_AT_A_TIME = 5_000;

@@ -1,10 +1,10 @@
 import { Command } from "commander";
-import { inParallel } from "../callers.ts";
+import { inParallel } from "../harness/callers.ts";
 import { ETCD_PROGRAM } from "../etcd/installation.ts";
-import { someOf, wholeNumber } from "../flags.ts";
-import { secondsOf } from "../process-usage.ts";
-import { isInstalled } from "../servers.ts";
-import { formatCell, formatRatio, printTable } from "../table.ts";
+import { someOf, wholeNumber } from "../harness/flags.ts";
+import { secondsOf } from "../harness/process-usage.ts";
+import { isInstalled } from "../harness/servers.ts";
+import { formatCell, formatRatio, printTable } from "../harness/table.ts";
 import { startAspen } from "./aspen.ts";
 import { startEtcd } from "./etcd.ts";
 import { BATCH_JOBS, call, fill, handOver, lockAndUnlock, work } from "./loads.ts";

@@ -1,6 +1,6 @@
 /** The workloads of the coordination benchmark. Each returns its operations per second. */
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
-import { inBatches, repeat } from "../callers.ts";
+import { inBatches, repeat } from "../harness/callers.ts";
 import type { JobQueue, Locker } from "./system.ts";
 
 export const BATCH_JOBS = 1_000;

@@ -2,9 +2,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Queue, Worker } from "bullmq";
 import { Redis } from "ioredis";
 import Redlock, { ExecutionError } from "redlock";
-import { repeat } from "../callers.ts";
-import { startRedisServer } from "../redis-server.ts";
-import { HOST } from "../servers.ts";
+import { repeat } from "../harness/callers.ts";
+import { startRedisServer } from "../harness/redis-server.ts";
+import { HOST } from "../harness/servers.ts";
 import { JOB, type JobQueue, type Locker, type System } from "./system.ts";
 
 const LOCK_TTL_MS = 60_000;

@@ -1,6 +1,6 @@
 import { Command } from "commander";
-import { wholeNumber } from "../flags.ts";
-import { prepareVersion, requireAspen } from "../projects.ts";
+import { wholeNumber } from "../harness/flags.ts";
+import { prepareVersion, requireAspen } from "../harness/projects.ts";
 import { printCounts } from "./counts.ts";
 import type { LayersPlan } from "./layers.ts";
 

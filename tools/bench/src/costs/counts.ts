@@ -5,9 +5,9 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { createRoute, startOnAspen } from "../instances/service.ts";
-import { mean, quantile, sum } from "../statistics.ts";
-import { printTable } from "../table.ts";
-import { inTurns } from "../turns.ts";
+import { mean, quantile, sum } from "../harness/statistics.ts";
+import { printTable } from "../harness/table.ts";
+import { inTurns } from "../harness/turns.ts";
 import { watchBytes, watchCalls, type Count } from "./probes.ts";
 
 const METRICS = ["calls", "allocated bytes"] as const;

@@ -5,9 +5,9 @@
  */
 import type { Runtime } from "node:inspector";
 import { createRoute, startOnAspen, type Instance } from "../instances/service.ts";
-import { watchUsage } from "../process-usage.ts";
-import { sum } from "../statistics.ts";
-import { printTable } from "../table.ts";
+import { watchUsage } from "../harness/process-usage.ts";
+import { sum } from "../harness/statistics.ts";
+import { printTable } from "../harness/table.ts";
 import { BUDGETS_US } from "./budgets.ts";
 import { mapBundle, readDeclarations, type FileAt } from "./bundle-files.ts";
 import { sourceOf, watchSamples } from "./probes.ts";

@@ -1,7 +1,7 @@
 /** Measures the thread of one node through V8's inspector. Each `watch` returns a function that reads it. */
 import type { Debugger, Profiler, Runtime } from "node:inspector";
 import type { Instance } from "../instances/service.ts";
-import { sum } from "../statistics.ts";
+import { sum } from "../harness/statistics.ts";
 
 export interface Count {
   readonly amount: number;

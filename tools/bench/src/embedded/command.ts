@@ -4,11 +4,11 @@ import { stripTypeScriptTypes } from "node:module";
 import { join, resolve } from "node:path";
 import { Command, program } from "commander";
 import { installFromGit } from "../../../packaging/git-installation.ts";
-import { TemporaryDirectory } from "../clean-up.ts";
-import { someOf, wholeNumber, wholeNumbers } from "../flags.ts";
-import { requireRedis, startRedisServer } from "../redis-server.ts";
-import { Servers } from "../servers.ts";
-import { formatFigure, printTable } from "../table.ts";
+import { TemporaryDirectory } from "../harness/clean-up.ts";
+import { someOf, wholeNumber, wholeNumbers } from "../harness/flags.ts";
+import { requireRedis, startRedisServer } from "../harness/redis-server.ts";
+import { Servers } from "../harness/servers.ts";
+import { formatFigure, printTable } from "../harness/table.ts";
 import type { Figures, HostTask } from "./host.ts";
 
 const TABLES = ["requests", "state"] as const;

@@ -1,6 +1,6 @@
 import { connect as connectTcp } from "node:net";
 import { connect as connectTls, type SecureContext } from "node:tls";
-import { HOST } from "../servers.ts";
+import { HOST } from "../harness/servers.ts";
 import { GrpcConnection } from "./grpc.ts";
 import {
   integerOf,

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { createSecureContext, type SecureContext } from "node:tls";
 import { freePorts } from "../../../support/helpers/free-ports.ts";
-import { HOST, runProgram, Servers, untilReady } from "../servers.ts";
+import { HOST, runProgram, Servers, untilReady } from "../harness/servers.ts";
 import { EtcdClient } from "./client.ts";
 import { ETCD_PROGRAM, etcdTool, etcdVersion, isEtcdAtLeast } from "./installation.ts";
 

@@ -1,6 +1,6 @@
 import { Command, Option } from "commander";
-import { wholeNumber } from "../flags.ts";
-import { printTable, type Cell } from "../table.ts";
+import { wholeNumber } from "../harness/flags.ts";
+import { printTable, type Cell } from "../harness/table.ts";
 import { measureAspen, measureEtcd, type FleetFlags, type FleetReport } from "./fleet.ts";
 import { WATCH_COUNT } from "./members.ts";
 

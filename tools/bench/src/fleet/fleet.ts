@@ -1,9 +1,9 @@
 /** Measures three nodes with thousands of clients: the idle cost, a write that all watch, and the leader's death. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { AspenCluster } from "../aspen-cluster.ts";
+import { AspenCluster } from "../harness/aspen-cluster.ts";
 import { EtcdCluster } from "../etcd/cluster.ts";
-import { costOf, residentMibOf } from "../process-usage.ts";
-import { quantile } from "../statistics.ts";
+import { costOf, residentMibOf } from "../harness/process-usage.ts";
+import { quantile } from "../harness/statistics.ts";
 import { MEMBER_PREFIX, SHARED_PREFIX, type Target } from "./members.ts";
 import type { Report } from "./worker.ts";
 import { Workers } from "./workers.ts";

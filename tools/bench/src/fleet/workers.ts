@@ -1,5 +1,5 @@
-import { repeat } from "../callers.ts";
-import { ChildWorker } from "../child-worker.ts";
+import { repeat } from "../harness/callers.ts";
+import { ChildWorker } from "../harness/child-worker.ts";
 import type { Target } from "./members.ts";
 import type { Order, Report } from "./worker.ts";
 

@@ -3,11 +3,11 @@
  * them by SQL, and how long a node takes to start with them, after an orderly stop and after `kill -9`.
  */
 import { Command } from "commander";
-import { wholeNumber, wholeNumbers } from "../flags.ts";
-import type { Mode } from "../load.ts";
-import type { Cost } from "../process-usage.ts";
-import { sum } from "../statistics.ts";
-import { formatRatio, printTable } from "../table.ts";
+import { wholeNumber, wholeNumbers } from "../harness/flags.ts";
+import type { Mode } from "../harness/load.ts";
+import type { Cost } from "../harness/process-usage.ts";
+import { sum } from "../harness/statistics.ts";
+import { formatRatio, printTable } from "../harness/table.ts";
 import { FEW_KEYS, SizedCluster } from "./sized-cluster.ts";
 
 interface GrowthFlags {

@@ -1,9 +1,9 @@
 import type { AspenClient } from "@aspenjs/client";
 import { limits } from "@aspenjs/kv";
-import { AspenCluster } from "../aspen-cluster.ts";
-import { inBatches, inParallel } from "../callers.ts";
-import type { Mode } from "../load.ts";
-import { costOf, cpuUsOf, secondsOf, type Cost } from "../process-usage.ts";
+import { AspenCluster } from "../harness/aspen-cluster.ts";
+import { inBatches, inParallel } from "../harness/callers.ts";
+import type { Mode } from "../harness/load.ts";
+import { costOf, cpuUsOf, secondsOf, type Cost } from "../harness/process-usage.ts";
 
 /** The key count of a small cluster. One command can delete this many keys, so that their import can be repeated. */
 export const FEW_KEYS = limits.changedKeysMax;

@@ -1,6 +1,6 @@
 import type { AspenClient } from "@aspenjs/client";
 import type { Store } from "express-session";
-import { leadThreeVoters, openInstalled, PACKAGE } from "../installed-aspen.ts";
+import { leadThreeVoters, openInstalled, PACKAGE } from "../harness/installed-aspen.ts";
 import type { Backend } from "./backend.ts";
 
 interface SessionAdapter {

@@ -1,7 +1,7 @@
-import { someOf, wholeNumber } from "../flags.ts";
-import { commandWithProjects, prepareCurrent, prepareRelease } from "../projects.ts";
-import { requireRedis } from "../redis-server.ts";
-import { formatFigure, formatRatio, printTable } from "../table.ts";
+import { someOf, wholeNumber } from "../harness/flags.ts";
+import { commandWithProjects, prepareCurrent, prepareRelease } from "../harness/projects.ts";
+import { requireRedis } from "../harness/redis-server.ts";
+import { formatFigure, formatRatio, printTable } from "../harness/table.ts";
 import { fill, GROUPS, type Plan } from "./rows.ts";
 import { createRoute, startOnAspen, startOnFloor, startOnRedis, type Service } from "./service.ts";
 

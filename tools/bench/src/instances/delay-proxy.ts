@@ -4,8 +4,8 @@
  */
 import { once } from "node:events";
 import { connect, createServer, type AddressInfo, type Socket } from "node:net";
-import { answerOrders } from "../child-worker.ts";
-import { HOST } from "../servers.ts";
+import { answerOrders } from "../harness/child-worker.ts";
+import { HOST } from "../harness/servers.ts";
 
 /** Timers are only exact to a millisecond, so the thread sleeps in steps of this length, and reads between them. */
 const SLEEP_MS_MAX = 0.2;

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
-import { NODE_THREAD_NAME } from "../process-usage.ts";
+import { NODE_THREAD_NAME } from "../harness/process-usage.ts";
 import type { Backend } from "./backend.ts";
 import type { FloorOptions } from "./floor-node.ts";
 

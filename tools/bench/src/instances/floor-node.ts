@@ -9,7 +9,7 @@ import { once } from "node:events";
 import { constants, openSync, write, writeFileSync } from "node:fs";
 import { connect, createServer, type TLSSocket } from "node:tls";
 import { parentPort, workerData } from "node:worker_threads";
-import { HOST } from "../servers.ts";
+import { HOST } from "../harness/servers.ts";
 
 export interface FloorOptions {
   readonly isLeader: boolean;

@@ -1,6 +1,6 @@
 import { EventEmitter, once } from "node:events";
 import { Session } from "node:inspector/promises";
-import { NODE_THREAD_NAME } from "../process-usage.ts";
+import { NODE_THREAD_NAME } from "../harness/process-usage.ts";
 
 /** Sends a command of V8's inspector protocol, and returns its result. It takes one command at a time. */
 export type Inspect = (method: string, parameters: object) => Promise<unknown>;

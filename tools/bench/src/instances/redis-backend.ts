@@ -4,7 +4,7 @@ import session, { type SessionData } from "express-session";
 import { Redis } from "ioredis";
 import Redlock from "redlock";
 import { lockerOf } from "../coordination/redis.ts";
-import { HOST } from "../servers.ts";
+import { HOST } from "../harness/servers.ts";
 import type { Backend } from "./backend.ts";
 
 export function openRedis(port: number): Backend {

@@ -1,9 +1,9 @@
 /** The rows of the comparison of three instances, and how each is measured. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { repeat } from "../callers.ts";
-import { watchUsage } from "../process-usage.ts";
-import { latencyOf, quantile } from "../statistics.ts";
-import { inTurns } from "../turns.ts";
+import { repeat } from "../harness/callers.ts";
+import { watchUsage } from "../harness/process-usage.ts";
+import { latencyOf, quantile } from "../harness/statistics.ts";
+import { inTurns } from "../harness/turns.ts";
 import type { Call } from "./instance.ts";
 import type { Service } from "./service.ts";
 import { signIn } from "./visitors.ts";

@@ -2,10 +2,10 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { freePort, freePorts } from "../../../support/helpers/free-ports.ts";
-import { ChildWorker } from "../child-worker.ts";
-import { cleanUpOnExit, TemporaryDirectory } from "../clean-up.ts";
-import { startRedisServer } from "../redis-server.ts";
-import { HOST, untilReady } from "../servers.ts";
+import { ChildWorker } from "../harness/child-worker.ts";
+import { cleanUpOnExit, TemporaryDirectory } from "../harness/clean-up.ts";
+import { startRedisServer } from "../harness/redis-server.ts";
+import { HOST, untilReady } from "../harness/servers.ts";
 import type { Order, Orders, Target } from "./instance.ts";
 
 export interface Instance {

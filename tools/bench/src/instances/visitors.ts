@@ -1,7 +1,7 @@
 import { on } from "node:events";
 import { connect } from "node:net";
-import { inParallel } from "../callers.ts";
-import { HOST } from "../servers.ts";
+import { inParallel } from "../harness/callers.ts";
+import { HOST } from "../harness/servers.ts";
 
 const SIGNING_CALLERS = 64;
 

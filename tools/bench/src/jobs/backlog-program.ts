@@ -3,11 +3,11 @@ import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AspenClient } from "@aspenjs/client";
-import { repeat } from "../callers.ts";
-import { answerOrders } from "../child-worker.ts";
+import { repeat } from "../harness/callers.ts";
+import { answerOrders } from "../harness/child-worker.ts";
 import { JOB } from "../coordination/system.ts";
-import { ownCpuUs, secondsOf } from "../process-usage.ts";
-import { MIB } from "../statistics.ts";
+import { ownCpuUs, secondsOf } from "../harness/process-usage.ts";
+import { MIB } from "../harness/statistics.ts";
 
 export type Order =
   | { readonly kind: "fill"; readonly count: number; readonly hasIds: boolean }

@@ -1,8 +1,8 @@
 /** Measures what workers cost when they start before many delayed jobs, due schedules, or jobs that will sleep. */
 import { cpSync } from "node:fs";
-import { ChildWorker } from "../child-worker.ts";
-import { TemporaryDirectory } from "../clean-up.ts";
-import { formatFigure, printTable, type Cell } from "../table.ts";
+import { ChildWorker } from "../harness/child-worker.ts";
+import { TemporaryDirectory } from "../harness/clean-up.ts";
+import { formatFigure, printTable, type Cell } from "../harness/table.ts";
 import type { Figures, Order } from "./backlog-program.ts";
 
 const TIMEOUT_MS = 1_200_000;

@@ -5,16 +5,16 @@ import type { AspenClient } from "@aspenjs/client";
 import { Command, program } from "commander";
 import { installFromGit } from "../../../packaging/git-installation.ts";
 import { freePorts } from "../../../support/helpers/free-ports.ts";
-import { repeat } from "../callers.ts";
-import { TemporaryDirectory } from "../clean-up.ts";
+import { repeat } from "../harness/callers.ts";
+import { TemporaryDirectory } from "../harness/clean-up.ts";
 import { queueOf } from "../coordination/aspen.ts";
 import { fill, work } from "../coordination/loads.ts";
 import { JOB, type JobQueue } from "../coordination/system.ts";
-import { wholeNumber, wholeNumbers } from "../flags.ts";
-import { requireRedis } from "../redis-server.ts";
-import { HOST } from "../servers.ts";
-import { MIB, quantile, sum } from "../statistics.ts";
-import { formatRatio, printTable } from "../table.ts";
+import { wholeNumber, wholeNumbers } from "../harness/flags.ts";
+import { requireRedis } from "../harness/redis-server.ts";
+import { HOST } from "../harness/servers.ts";
+import { MIB, quantile, sum } from "../harness/statistics.ts";
+import { formatRatio, printTable } from "../harness/table.ts";
 import { measureBacklogs, measureSchedules, measureSleepers } from "./backlog.ts";
 
 interface JobsFlags {

@@ -1,14 +1,14 @@
 import { resolve } from "node:path";
 import { Command, program } from "commander";
 import { buildProject } from "../../../packaging/built-project.ts";
-import { someOf, wholeNumber, wholeNumbers } from "../flags.ts";
-import { commandWithProjects, prepareProjects, type ProjectFlags } from "../projects.ts";
-import { requireRedis } from "../redis-server.ts";
-import { quantile } from "../statistics.ts";
-import { printTable } from "../table.ts";
+import { someOf, wholeNumber, wholeNumbers } from "../harness/flags.ts";
+import { commandWithProjects, prepareProjects, type ProjectFlags } from "../harness/projects.ts";
+import { requireRedis } from "../harness/redis-server.ts";
+import { quantile } from "../harness/statistics.ts";
+import { printTable } from "../harness/table.ts";
 import { GROUPS, measureRun, type MeasuredRow, type Plan } from "./rows.ts";
 import { aspenSide, redisSide, type Side } from "./sides.ts";
-import { compareFigures, ratioCell } from "./verdict.ts";
+import { compareFigures, ratioCell } from "../harness/verdict.ts";
 
 interface PairedFlags extends Plan, ProjectFlags {
   readonly redis?: true;

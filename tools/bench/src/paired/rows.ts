@@ -1,5 +1,5 @@
 /** The rows of the paired comparison, and how one run measures them. */
-import { inTurns } from "../turns.ts";
+import { inTurns } from "../harness/turns.ts";
 import type { Side, Subject } from "./sides.ts";
 import type { Turn } from "./subject.ts";
 

@@ -2,9 +2,9 @@ import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { stripTypeScriptTypes } from "node:module";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { ChildWorker } from "../child-worker.ts";
-import { cleanUpOnExit, TemporaryDirectory } from "../clean-up.ts";
-import { startRedisServer } from "../redis-server.ts";
+import { ChildWorker } from "../harness/child-worker.ts";
+import { cleanUpOnExit, TemporaryDirectory } from "../harness/clean-up.ts";
+import { startRedisServer } from "../harness/redis-server.ts";
 import type { Order } from "./subject.ts";
 
 /** One of the compared systems. */

@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { Command, program } from "commander";
-import { cleanUpOnExit } from "../clean-up.ts";
-import { wholeNumber } from "../flags.ts";
+import { cleanUpOnExit } from "../harness/clean-up.ts";
+import { wholeNumber } from "../harness/flags.ts";
 import { mergeTables } from "./merge-tables.ts";
 
 export const repeatCommand = new Command("repeat")

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { renderTable } from "../table.ts";
+import { renderTable } from "../harness/table.ts";
 import { mergeTables } from "./merge-tables.ts";
 
 function tableOf(cell: string, title = "64 callers"): string {

@@ -1,4 +1,4 @@
-import { renderTable } from "../table.ts";
+import { renderTable } from "../harness/table.ts";
 
 type Table = readonly (readonly string[])[];
 

@@ -1,11 +1,11 @@
 /** Compares a service that has backups with one that has none. Both run side by side, and get the load in turns. */
 import { join } from "node:path";
-import { TemporaryDirectory } from "../clean-up.ts";
-import { compareFigures, ratioCell } from "../paired/verdict.ts";
-import { watchUsage } from "../process-usage.ts";
-import { latencyOf, quantile, sum } from "../statistics.ts";
-import { formatFigure, MISSING, type Cell } from "../table.ts";
-import { inTurns } from "../turns.ts";
+import { TemporaryDirectory } from "../harness/clean-up.ts";
+import { compareFigures, ratioCell } from "../harness/verdict.ts";
+import { watchUsage } from "../harness/process-usage.ts";
+import { latencyOf, quantile, sum } from "../harness/statistics.ts";
+import { formatFigure, MISSING, type Cell } from "../harness/table.ts";
+import { inTurns } from "../harness/turns.ts";
 import { startLayout, WARM_UP_MS, type Cluster, type Layout, type Plan } from "./layout.ts";
 
 export const RATIO_COLUMNS = ["backups on", "backups off", "on ÷ off", "verdict"];

@@ -1,8 +1,8 @@
 import { Command } from "commander";
-import { TemporaryDirectory } from "../clean-up.ts";
-import { someOf, wholeNumber } from "../flags.ts";
-import { prepareVersion, VERSION_CHOICES, versionList } from "../projects.ts";
-import { printTable } from "../table.ts";
+import { TemporaryDirectory } from "../harness/clean-up.ts";
+import { someOf, wholeNumber } from "../harness/flags.ts";
+import { prepareVersion, VERSION_CHOICES, versionList } from "../harness/projects.ts";
+import { printTable } from "../harness/table.ts";
 import { compareBackups, RATIO_COLUMNS } from "./backups-ratio.ts";
 import { DISTURBANCE_NAMES } from "./disturbances.ts";
 import { filledIn } from "./filled.ts";

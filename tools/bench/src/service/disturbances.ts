@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AspenClient } from "@aspenjs/client";
-import { inBatches, inParallel } from "../callers.ts";
+import { inBatches, inParallel } from "../harness/callers.ts";
 import { prepareExpiry } from "./expiry.ts";
 import { sampleOf, sendAtRate, type Request, type Sample } from "./open-loop.ts";
 import { TTL_MS, VALUE } from "./requests.ts";

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { secondsOf } from "../process-usage.ts";
+import { secondsOf } from "../harness/process-usage.ts";
 import { startLayout, type Filled, type Layout } from "./layout.ts";
 
 /** Returns the directories for this layout and number of keys. If the folder lacks them, the project fills them. */

@@ -1,7 +1,7 @@
 /** The writer of `pnpm bench soak`. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AspenClient } from "@aspenjs/client";
-import { inParallel } from "../callers.ts";
+import { inParallel } from "../harness/callers.ts";
 import { hashedKey, SESSION } from "./sessions.ts";
 
 export interface Flood {

@@ -1,5 +1,5 @@
-import { latencyOf } from "../statistics.ts";
-import { formatCell, formatFigure, formatRatio, MISSING, type Cell } from "../table.ts";
+import { latencyOf } from "../harness/statistics.ts";
+import { formatCell, formatFigure, formatRatio, MISSING, type Cell } from "../harness/table.ts";
 import { EXPIRED_GET, STILL_THERE } from "./expiry.ts";
 import type { Outcome } from "./instance.ts";
 import type { Sample } from "./open-loop.ts";

@@ -1,7 +1,7 @@
 /** The many keys of a service of real size. Their names are hashes, so they arrive in no order, as in a real service. */
 import { hash } from "node:crypto";
 import type { AspenClient } from "@aspenjs/client";
-import { inBatches } from "../callers.ts";
+import { inBatches } from "../harness/callers.ts";
 
 export const SESSION = "s".repeat(400);
 /** This is long enough for filled directories to be used again on later days. */

@@ -2,10 +2,10 @@
 import { execFileSync } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command, Option } from "commander";
-import { wholeNumber } from "../flags.ts";
-import { prepareVersion, VERSION_CHOICES, versionList } from "../projects.ts";
-import { sum } from "../statistics.ts";
-import { printTable, type Cell } from "../table.ts";
+import { wholeNumber } from "../harness/flags.ts";
+import { prepareVersion, VERSION_CHOICES, versionList } from "../harness/projects.ts";
+import { sum } from "../harness/statistics.ts";
+import { printTable, type Cell } from "../harness/table.ts";
 import type { Flood } from "./flood.ts";
 import { LAYOUTS, startLayout, type Layout } from "./layout.ts";
 

@@ -1,5 +1,5 @@
 /** Embedded instances in processes of their own, whose functions a test calls. */
-import { answerOrders, ChildWorker } from "../../../bench/src/child-worker.ts";
+import { answerOrders, ChildWorker } from "../../../bench/src/harness/child-worker.ts";
 
 type Functions = Readonly<Record<string, (...parts: never[]) => Promise<unknown>>>;
 type Order = readonly [name: string, ...parts: unknown[]];

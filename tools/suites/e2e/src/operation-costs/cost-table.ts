@@ -1,5 +1,5 @@
 /** The table of `operation-costs.md`, and its comparison with new counts. */
-import { renderTable } from "../../../../bench/src/table.ts";
+import { renderTable } from "../../../../bench/src/harness/table.ts";
 
 export const COSTS = ["entries", "syncs", "messages", "sends", "promises", "bytes"] as const;
 export type Costs = Readonly<Record<(typeof COSTS)[number], number>>;

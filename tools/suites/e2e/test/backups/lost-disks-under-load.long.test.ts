@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { startSeaweedFs, type SeaweedFs } from "@aspenjs/helpers/seaweedfs";
 import { SerialQueue } from "@aspenjs/runtime/internal";
 import { beforeAll, expect, test } from "vitest";
-import { quantile } from "../../../../bench/src/statistics.ts";
+import { quantile } from "../../../../bench/src/harness/statistics.ts";
 import { createBank } from "./bank.ts";
 
 const STOP_COUNT = 20;

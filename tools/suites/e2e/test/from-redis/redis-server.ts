@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { Redis } from "ioredis";
 import { onTestFinished } from "vitest";
-import { HOST, isInstalled, Servers, untilReady } from "../../../../bench/src/servers.ts";
+import { HOST, isInstalled, Servers, untilReady } from "../../../../bench/src/harness/servers.ts";
 import { freePort } from "../../../../support/helpers/free-ports.ts";
 import { ROOT_DIRECTORY } from "../../../../support/helpers/workspace.ts";
 

@@ -2,8 +2,8 @@
  * Judges one row. The figures of two systems come in pairs that were measured one right after the other, so a machine
  * that becomes slower changes both alike. Ratios are averaged as logarithms, so that twice and half cancel out.
  */
-import { mean, sum } from "../statistics.ts";
-import { MISSING } from "../table.ts";
+import { mean, sum } from "./statistics.ts";
+import { MISSING } from "./table.ts";
 
 /** The figures of one system: for each of its processes, those of its turns. */
 export type Figures = readonly (readonly number[])[];

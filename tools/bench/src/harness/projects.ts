@@ -8,9 +8,9 @@ import {
   RELEASE_0_5_0,
   RELEASE_0_6_0,
   type EarlierRelease,
-} from "../../suites/e2e/src/earlier-release.ts";
-import { buildProject } from "../../packaging/built-project.ts";
-import { installCommit } from "../../packaging/git-installation.ts";
+} from "../../../suites/e2e/src/earlier-release.ts";
+import { buildProject } from "../../../packaging/built-project.ts";
+import { installCommit } from "../../../packaging/git-installation.ts";
 import { TemporaryDirectory } from "./clean-up.ts";
 
 const RELEASES = [RELEASE_0_5_0, RELEASE_0_6_0, LAST_RELEASE];

@@ -62,7 +62,7 @@ export class AspenCluster {
    * Runs `aspen` or `aspen-node` in the cluster's directory. In place of a source, a preloaded hook runs the build.
    */
   run(program: "cli" | "node", words: readonly string[], output: { readonly stdout?: number } = {}): Promise<string> {
-    const source = fileURLToPath(new URL(`../../../apps/${program}/src/main.ts`, import.meta.url));
+    const source = fileURLToPath(new URL(`../../../../apps/${program}/src/main.ts`, import.meta.url));
     const main = this.#installed?.[program] ?? source;
     const env = program === "cli" ? { ...process.env, ASPEN_TICKET: this.processes.ticket() } : process.env;
     return runProgram([process.execPath, main, ...words], { cwd: this.processes.directory, env, ...output });

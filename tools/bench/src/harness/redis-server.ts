@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { program } from "commander";
-import { freePort } from "../../support/helpers/free-ports.ts";
+import { freePort } from "../../../support/helpers/free-ports.ts";
 import { HOST, isInstalled, Servers, untilReady } from "./servers.ts";
 
 export function requireRedis(): void {
