@@ -5,7 +5,7 @@ import { frame, KIND, varint } from "@aspenjs/e2e/session-frame";
 import { SocketSwarm, type SocketManner } from "@aspenjs/e2e/socket-swarm";
 import { Stranger } from "@aspenjs/e2e/stranger";
 import { inParallel, repeat } from "./harness/callers.ts";
-import { answerOrders } from "./harness/child-worker.ts";
+import { answerOrders } from "./harness/child-program.ts";
 
 type Attack = (address: string) => Promise<void>;
 export type AttackOrder = "attack" | "rest";

@@ -4,7 +4,7 @@ import { Command } from "commander";
 import { AspenCluster } from "./harness/aspen-cluster.ts";
 import type { AttackOrder, AttackReport } from "./attacker.ts";
 import { measureBesideWriter, type BesideWriterOptions, type PhaseKind } from "./beside-writer.ts";
-import { ChildWorker } from "./harness/child-worker.ts";
+import { ChildProgram } from "./harness/child-program.ts";
 import { wholeNumber } from "./harness/flags.ts";
 import type { MemorySample } from "./memory-probe.ts";
 import { untilReady } from "./harness/servers.ts";
@@ -47,7 +47,7 @@ export const unauthenticatedCommand = new Command("unauthenticated")
 async function measureFloods(flags: Omit<BesideWriterOptions, "keys">): Promise<void> {
   await using cluster = await AspenCluster.start(3, MEMORY_PROBE_FLAGS);
   const addresses = cluster.nodes.map(({ address }) => address);
-  await using attacker = new ChildWorker<AttackOrder, AttackReport>(
+  await using attacker = new ChildProgram<AttackOrder, AttackReport>(
     new URL("./attacker.ts", import.meta.url),
     addresses,
   );

@@ -1,6 +1,6 @@
 /** The sending or the receiving process of `copy.bench.ts`. Its arguments are `MODULE DIRECTORY FILE [ADDRESS]`. */
 import { monitorEventLoopDelay } from "node:perf_hooks";
-import { answerOrders } from "../../src/harness/child-worker.ts";
+import { answerOrders } from "../../src/harness/child-program.ts";
 import { ownCpuUs } from "../../src/harness/process-usage.ts";
 import { MIB, quantile } from "../../src/harness/statistics.ts";
 

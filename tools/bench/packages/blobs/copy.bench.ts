@@ -14,7 +14,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { randomFillSync } from "node:crypto";
-import { ChildWorker } from "../../src/harness/child-worker.ts";
+import { ChildProgram } from "../../src/harness/child-program.ts";
 import { TemporaryDirectory } from "../../src/harness/clean-up.ts";
 import { MIB } from "../../src/harness/statistics.ts";
 import { printTable, type Cell } from "../../src/harness/table.ts";
@@ -52,11 +52,11 @@ async function copyWith(system: string, file: string): Promise<Cell[]> {
       : pathToFileURL(join(RIVALS, `${system}.mjs`)).href;
   const { path, remove } = new TemporaryDirectory();
   try {
-    await using server = new ChildWorker<SideOrder, unknown>(NODE, [module, join(path, "server"), file]);
+    await using server = new ChildProgram<SideOrder, unknown>(NODE, [module, join(path, "server"), file]);
     const { address, addSeconds } = (await server.ask("serve")) as { address: string; addSeconds: number };
     await server.ask("watch");
     const words = [module, join(path, "client"), join(path, "copy"), address];
-    await using client = new ChildWorker<SideOrder, ReceiverFigures>(NODE, words);
+    await using client = new ChildProgram<SideOrder, ReceiverFigures>(NODE, words);
     return rowOf(await client.ask("fetch"), (await server.ask("report")) as SideFigures, addSeconds);
   } finally {
     remove();

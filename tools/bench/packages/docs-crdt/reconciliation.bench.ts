@@ -12,7 +12,7 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { answerOrders, ChildWorker } from "../../src/harness/child-worker.ts";
+import { answerOrders, ChildProgram } from "../../src/harness/child-program.ts";
 import { exitOnSignals, TemporaryDirectory } from "../../src/harness/clean-up.ts";
 import { ownCpuUs } from "../../src/harness/process-usage.ts";
 import { MIB, quantile } from "../../src/harness/statistics.ts";
@@ -107,7 +107,7 @@ async function measureRounds(
 }
 
 async function rowsOf(system: string, entryCount: number): Promise<Cell[][]> {
-  const child = new ChildWorker<Order, readonly Figures[]>(new URL(import.meta.url), ["--measure"]);
+  const child = new ChildProgram<Order, readonly Figures[]>(new URL(import.meta.url), ["--measure"]);
   const check = setInterval(() => {
     void memoryMibOf(child.process.pid).then(async (memoryMib) => {
       if (memoryMib > MEMORY_MIB_MAX) await child.stop(`takes more than ${MEMORY_MIB_MAX / KIB} GiB`);

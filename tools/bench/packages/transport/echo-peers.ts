@@ -4,12 +4,12 @@
  */
 import type { ForkOptions } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
-import { answerOrders, ChildWorker } from "../../src/harness/child-worker.ts";
+import { answerOrders, ChildProgram } from "../../src/harness/child-program.ts";
 import { ownCpuUs } from "../../src/harness/process-usage.ts";
 import { createLibp2pTransport } from "../../../../packages/transport/src/libp2p/create-libp2p-transport.ts";
 
 /** The answer is the address of a new listener, or the CPU time of the server in microseconds. */
-export type EchoServer = ChildWorker<{ readonly listen: string } | "cpu", string>;
+export type EchoServer = ChildProgram<{ readonly listen: string } | "cpu", string>;
 export type EchoClient = Awaited<ReturnType<typeof dial>>;
 
 export const CHUNK = new Uint8Array(65_536);
@@ -19,7 +19,7 @@ const gate = { mayConnect: () => true, mayUse: () => true };
 const deadline = { deadlineMs: 60_000 };
 
 export function startServer(options?: ForkOptions): EchoServer {
-  return new ChildWorker(new URL(import.meta.url), [], options);
+  return new ChildProgram(new URL(import.meta.url), [], options);
 }
 
 /** Connects to a new listener of the server. */

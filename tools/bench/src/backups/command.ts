@@ -1,6 +1,6 @@
 import { basename, join } from "node:path";
 import { Command } from "commander";
-import { ChildWorker } from "../harness/child-worker.ts";
+import { ChildProgram } from "../harness/child-program.ts";
 import { TemporaryDirectory } from "../harness/clean-up.ts";
 import { wholeNumbers } from "../harness/flags.ts";
 import { prepareVersion } from "../harness/projects.ts";
@@ -35,7 +35,7 @@ async function measureSize(project: string, megabytes: number, bucket: string | 
   const to = bucket === undefined ? join(path, "backups") : `${bucket}/${basename(path)}`;
   const run = async (task: Order["task"]): Promise<Cell[]> => {
     // Each task has a process of its own, because the peak of a process's memory never falls.
-    await using instance = new ChildWorker<Order, Outcome>(new URL("instance.ts", import.meta.url), [], {
+    await using instance = new ChildProgram<Order, Outcome>(new URL("instance.ts", import.meta.url), [], {
       execArgv: [],
     });
     const directory = join(path, task === "restore" ? "restored" : "data");

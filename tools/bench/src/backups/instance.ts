@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { inBatches } from "../harness/callers.ts";
-import { answerOrders } from "../harness/child-worker.ts";
+import { answerOrders } from "../harness/child-program.ts";
 import { openInstalled } from "../harness/installed-aspen.ts";
 
 export interface Order {

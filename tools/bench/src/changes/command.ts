@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { Command } from "commander";
 import { buildPrograms, linkS3Client } from "../../../support/test-runner/bundle-programs.ts";
-import { ChildWorker } from "../harness/child-worker.ts";
+import { ChildProgram } from "../harness/child-program.ts";
 import { removeDirectory, TemporaryDirectory } from "../harness/clean-up.ts";
 import { someOf, wholeNumber, wholeNumbers } from "../harness/flags.ts";
 import { secondsOf } from "../harness/process-usage.ts";
@@ -112,7 +112,7 @@ async function fillDirectory(run: Run, writesPerFile: number) {
 
 /** Each `open` has a process of its own, as after a deploy. */
 async function openOnce({ project, secret }: Run, options: object, lastWrite?: LastWrite): Promise<Outcome> {
-  await using instance = new ChildWorker<Order, Outcome>(new URL("instance.ts", import.meta.url), [], {
+  await using instance = new ChildProgram<Order, Outcome>(new URL("instance.ts", import.meta.url), [], {
     execArgv: ["--disable-warning=ASPEN_RESTORED"],
   });
   return await instance.ask({ project, options: { ...options, secret }, lastWrite }, TASK_MS_MAX);

@@ -1,5 +1,5 @@
 /** A process that opens and closes one node, and reports the time of `open` and the peak of its memory. */
-import { answerOrders } from "../harness/child-worker.ts";
+import { answerOrders } from "../harness/child-program.ts";
 import { openInstalled } from "../harness/installed-aspen.ts";
 import type { LastWrite } from "./two-days.ts";
 

@@ -3,7 +3,7 @@
  * with the JIT-compiled code or the garbage that another has left.
  */
 import { randomBytes } from "node:crypto";
-import { answerOrders } from "../harness/child-worker.ts";
+import { answerOrders } from "../harness/child-program.ts";
 import { runClosedLoop, type LoopReport } from "../harness/closed-loop.ts";
 import { keys, pick, values } from "../harness/load.ts";
 import { connectorOf, withConnection, type Connection, type Target } from "./connections.ts";

@@ -1,5 +1,5 @@
 import { AspenCluster } from "../harness/aspen-cluster.ts";
-import { ChildWorker } from "../harness/child-worker.ts";
+import { ChildProgram } from "../harness/child-program.ts";
 import type { LoopReport } from "../harness/closed-loop.ts";
 import { EtcdCluster } from "../etcd/cluster.ts";
 import { aspenTarget, etcdTarget, type Target } from "./connections.ts";
@@ -20,7 +20,7 @@ const LOAD_MARGIN_MS = 180_000;
 export class System {
   readonly name: SystemName;
   readonly cluster: Cluster;
-  readonly #generator = new ChildWorker<LoadOrder, LoopReport>(new URL("./generator.ts", import.meta.url));
+  readonly #generator = new ChildProgram<LoadOrder, LoopReport>(new URL("./generator.ts", import.meta.url));
 
   private constructor(name: SystemName, cluster: Cluster) {
     this.name = name;

@@ -1,6 +1,6 @@
 /** A process with a part of the fleet. It carries out the orders of `workers.ts`. */
 import { inParallel } from "../harness/callers.ts";
-import { answerOrders } from "../harness/child-worker.ts";
+import { answerOrders } from "../harness/child-program.ts";
 import { join, type Register, type Target } from "./members.ts";
 
 export type Order =

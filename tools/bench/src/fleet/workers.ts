@@ -1,5 +1,5 @@
 import { repeat } from "../harness/callers.ts";
-import { ChildWorker } from "../harness/child-worker.ts";
+import { ChildProgram } from "../harness/child-program.ts";
 import type { Target } from "./members.ts";
 import type { Order, Report } from "./worker.ts";
 
@@ -12,12 +12,12 @@ const CLIENTS_PER_WORKER = 2_500;
 /** The processes that hold the clients. */
 export class Workers {
   readonly #clients: number;
-  readonly #children: readonly ChildWorker<Order, Report>[];
+  readonly #children: readonly ChildProgram<Order, Report>[];
 
   constructor(clients: number) {
     this.#clients = clients;
     const script = new URL("./worker.ts", import.meta.url);
-    this.#children = repeat(Math.ceil(clients / CLIENTS_PER_WORKER), () => new ChildWorker(script));
+    this.#children = repeat(Math.ceil(clients / CLIENTS_PER_WORKER), () => new ChildProgram(script));
   }
 
   /** @param concurrency clients that connect at the same time */

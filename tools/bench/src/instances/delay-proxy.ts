@@ -4,7 +4,7 @@
  */
 import { once } from "node:events";
 import { connect, createServer, type AddressInfo, type Socket } from "node:net";
-import { answerOrders } from "../harness/child-worker.ts";
+import { answerOrders } from "../harness/child-program.ts";
 import { HOST } from "../harness/servers.ts";
 
 /** Timers are only exact to a millisecond, so the thread sleeps in steps of this length, and reads between them. */

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { inBatches, inParallel } from "../harness/callers.ts";
-import { answerOrders } from "../harness/child-worker.ts";
+import { answerOrders } from "../harness/child-program.ts";
 import { HOST } from "../harness/servers.ts";
 import type { Backend, Stop } from "./backend.ts";
 import type { FloorOptions } from "./floor-node.ts";

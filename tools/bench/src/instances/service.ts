@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { freePort, freePorts } from "../../../support/helpers/free-ports.ts";
-import { ChildWorker } from "../harness/child-worker.ts";
+import { ChildProgram } from "../harness/child-program.ts";
 import { cleanUpOnExit, TemporaryDirectory } from "../harness/clean-up.ts";
 import { startRedisServer } from "../harness/redis-server.ts";
 import { HOST, untilReady } from "../harness/servers.ts";
@@ -94,9 +94,9 @@ async function startInstance(target: Target): Promise<Instance> {
   return { pid: Number(worker.process.pid), stop: () => worker.stop(), ask: ask as Instance["ask"] };
 }
 
-function startWorker<Asked extends object, Answer>(script: URL, word: string): ChildWorker<Asked, Answer> {
+function startWorker<Asked extends object, Answer>(script: URL, word: string): ChildProgram<Asked, Answer> {
   // The child inherits no flags, because the source condition would make it look for TypeScript sources.
-  const worker = new ChildWorker<Asked, Answer>(script, [word], { execArgv: [] });
+  const worker = new ChildProgram<Asked, Answer>(script, [word], { execArgv: [] });
   cleanUpOnExit(() => worker.process.kill("SIGKILL"));
   return worker;
 }

@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AspenClient } from "@aspenjs/client";
 import { repeat } from "../harness/callers.ts";
-import { answerOrders } from "../harness/child-worker.ts";
+import { answerOrders } from "../harness/child-program.ts";
 import { JOB } from "../coordination/system.ts";
 import { ownCpuUs, secondsOf } from "../harness/process-usage.ts";
 import { MIB } from "../harness/statistics.ts";

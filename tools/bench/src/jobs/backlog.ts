@@ -1,6 +1,6 @@
 /** Measures what workers cost when they start before many delayed jobs, due schedules, or jobs that will sleep. */
 import { cpSync } from "node:fs";
-import { ChildWorker } from "../harness/child-worker.ts";
+import { ChildProgram } from "../harness/child-program.ts";
 import { TemporaryDirectory } from "../harness/clean-up.ts";
 import { formatFigure, printTable, type Cell } from "../harness/table.ts";
 import type { Figures, Order } from "./backlog-program.ts";
@@ -71,7 +71,7 @@ async function measure(
 }
 
 async function run(project: string, directory: string, order: Order): Promise<Figures> {
-  await using child = new ChildWorker<Order, Figures>(new URL("backlog-program.ts", import.meta.url), [
+  await using child = new ChildProgram<Order, Figures>(new URL("backlog-program.ts", import.meta.url), [
     project,
     directory,
   ]);

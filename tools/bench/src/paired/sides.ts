@@ -2,7 +2,7 @@ import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { stripTypeScriptTypes } from "node:module";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { ChildWorker } from "../harness/child-worker.ts";
+import { ChildProgram } from "../harness/child-program.ts";
 import { cleanUpOnExit, TemporaryDirectory } from "../harness/clean-up.ts";
 import { startRedisServer } from "../harness/redis-server.ts";
 import type { Order } from "./subject.ts";
@@ -63,7 +63,7 @@ function subjectIn(project: string): URL {
 
 function startSubject(script: URL, words: readonly string[]): Subject {
   // The child inherits no flags, because the source condition would make it look for TypeScript sources.
-  const worker = new ChildWorker<Order, number>(script, words, { execArgv: [] });
+  const worker = new ChildProgram<Order, number>(script, words, { execArgv: [] });
   const kill = cleanUpOnExit(() => worker.process.kill("SIGKILL"));
   return {
     ask: (order) => worker.ask(order, ORDER_MS_MAX),

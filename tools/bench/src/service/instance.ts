@@ -1,5 +1,5 @@
 /** A process with an embedded node. One instance runs the service, and any others only complete its cluster. */
-import { answerOrders } from "../harness/child-worker.ts";
+import { answerOrders } from "../harness/child-program.ts";
 import { leadThreeVoters, openInstalled } from "../harness/installed-aspen.ts";
 import { DISTURBANCES, fillCache, reportDeployed, type DisturbanceName, type Sessions } from "./disturbances.ts";
 import { startFlood, type Flood, type Reading } from "./flood.ts";

@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { freePorts } from "../../../support/helpers/free-ports.ts";
-import { ChildWorker } from "../harness/child-worker.ts";
+import { ChildProgram } from "../harness/child-program.ts";
 import { cleanUpOnExit, TemporaryDirectory } from "../harness/clean-up.ts";
 import { costOf } from "../harness/process-usage.ts";
 import { HOST, untilReady } from "../harness/servers.ts";
@@ -29,7 +29,7 @@ export interface Filled extends Sessions {
 }
 
 export type Cluster = Awaited<ReturnType<typeof startLayout>>;
-type Instance = ChildWorker<Order, Answer>;
+type Instance = ChildProgram<Order, Answer>;
 
 /** This limit should catch only a process that hangs. */
 const ORDER_MS_MAX = 900_000;
@@ -140,7 +140,7 @@ async function optionsOfThree(secret: string): Promise<object[]> {
 function startInstance(project: string, scratchDirectory: string, options: object): Instance {
   const words = [project, scratchDirectory, JSON.stringify(options)];
   // The child inherits no flags, because the source condition would make it look for TypeScript sources.
-  const instance: Instance = new ChildWorker(new URL("instance.ts", import.meta.url), words, { execArgv: [] });
+  const instance: Instance = new ChildProgram(new URL("instance.ts", import.meta.url), words, { execArgv: [] });
   cleanUpOnExit(() => instance.process.kill("SIGKILL"));
   return instance;
 }

@@ -1,5 +1,5 @@
 /** Embedded instances in processes of their own, whose functions a test calls. */
-import { answerOrders, ChildWorker } from "../../../bench/src/harness/child-worker.ts";
+import { answerOrders, ChildProgram } from "../../../bench/src/harness/child-program.ts";
 
 type Functions = Readonly<Record<string, (...parts: never[]) => Promise<unknown>>>;
 type Order = readonly [name: string, ...parts: unknown[]];
@@ -8,7 +8,7 @@ type Order = readonly [name: string, ...parts: unknown[]];
 const ORDER_MS_MAX = 180_000;
 
 /** A program that calls `offer`. It takes one call at a time. */
-export class InstanceProcess<Offered extends Functions> extends ChildWorker<Order, unknown> {
+export class InstanceProcess<Offered extends Functions> extends ChildProgram<Order, unknown> {
   /** @param wrapper a command that runs Node.js, for example in a network namespace */
   constructor(program: URL, words: readonly string[], wrapper: readonly string[] = []) {
     const [execPath, ...execArgv] = [...wrapper, process.execPath, "--conditions=@aspenjs/source"];

@@ -4,7 +4,7 @@ import { once } from "node:events";
 type Reply<Answer> = { readonly answer: Answer } | { readonly failure: string };
 
 /** A process whose script calls `answerOrders`. It takes one order at a time, and ends with its parent. */
-export class ChildWorker<Order extends object | string, Answer> {
+export class ChildProgram<Order extends object | string, Answer> {
   readonly process: ChildProcess;
   readonly #ended = new AbortController();
 
