@@ -5,12 +5,10 @@ import { frame, KIND, varint } from "@aspenjs/e2e/session-frame";
 import { SocketSwarm, type SocketManner } from "@aspenjs/e2e/socket-swarm";
 import { Stranger } from "@aspenjs/e2e/stranger";
 import { inParallel, repeat } from "./harness/callers.ts";
-import { answerOrders } from "./harness/child-program.ts";
+import { offer } from "./harness/child-program.ts";
 
 type Attack = (address: string) => Promise<void>;
-export type AttackOrder = "attack" | "rest";
-/** The counts since the process started. `turnedAway` counts attempts that ended before a session existed. */
-export type AttackReport = typeof counts;
+export type Attacker = typeof functions;
 
 const MANNERS: readonly SocketManner[] = ["silent", "garbage", "dribbling"];
 const HALF_OPEN_PER_NODE = 334;
@@ -20,6 +18,7 @@ const ROUND_MS = 100;
 const CLIENT_PROTOCOL = "/aspen/client/1";
 
 const addresses = process.argv.slice(2);
+/** The counts since the process started. `turnedAway` counts attempts that ended before a session existed. */
 const counts = { halfOpenConnections: 0, hugeFrames: 0, requestsWithoutTicket: 0, turnedAway: 0 };
 let isAttacking = false;
 let running: Promise<unknown> = Promise.resolve();
@@ -69,12 +68,15 @@ async function keepOn(attack: Attack, address: string): Promise<void> {
   }
 }
 
-answerOrders(async (order: AttackOrder): Promise<AttackReport> => {
-  isAttacking = order === "attack";
-  if (isAttacking) {
+const functions = {
+  start(): void {
+    isAttacking = true;
     running = Promise.all(Object.values(ATTACKS).flatMap((attack) => addresses.map((to) => keepOn(attack, to))));
-  } else {
+  },
+  async stop() {
+    isAttacking = false;
     await running;
-  }
-  return counts;
-});
+    return counts;
+  },
+};
+offer(functions);

@@ -1,5 +1,5 @@
 import type { KeyValueStore } from "@aspenjs/kv";
-import { inBatches, inParallel } from "./harness/callers.ts";
+import { callFor, callTimes, inBatches, latencyMsOf } from "./harness/callers.ts";
 import { quantile } from "./harness/statistics.ts";
 import { formatRatio, printTable } from "./harness/table.ts";
 
@@ -18,7 +18,7 @@ export type PhaseKind = "before" | "quiet" | "disturbed" | "afterwards";
 interface Disturbance {
   readonly name: string;
   /** Runs until `isOver` returns true. */
-  readonly run: (isOver: () => boolean) => Promise<void>;
+  readonly run: (isOver: () => boolean) => Promise<unknown>;
   /**
    * Is called after each phase, while nothing is written. The phases `before` and `afterwards` are repeated until it
    * returns true, up to a limit. For other phases its result is ignored.
@@ -42,21 +42,12 @@ export async function measureBesideWriter(
   { keys, callers, rounds, seconds }: BesideWriterOptions,
   { name, run, observe }: Disturbance,
 ): Promise<void> {
-  const writeWhile = (writers: number, latenciesMs: number[], isWanted: (writes: number) => boolean) =>
-    inParallel(writers, async (writer) => {
-      for (let count = writer; isWanted(latenciesMs.length); count += writers) {
-        const startMs = performance.now();
-        await store.write({ kind: "set", key: `a/${(count * 7_919) % keys}`, value: VALUE });
-        latenciesMs.push(performance.now() - startMs);
-      }
-    });
-  const writeOnePhase = async (latenciesMs: number[]): Promise<void> => {
-    const endMs = performance.now() + seconds * 1_000;
-    await writeWhile(callers, latenciesMs, () => performance.now() < endMs);
-  };
+  const write = (position: number) => store.write({ kind: "set", key: `a/${(position * 7_919) % keys}`, value: VALUE });
+  const writeOnePhase = (latenciesMs: number[]) =>
+    callFor(callers, seconds * 1_000, async (position) => latenciesMs.push(await latencyMsOf(() => write(position))));
   const settle = async (kind: PhaseKind): Promise<void> => {
     for (let phase = 0; phase < SETTLING_PHASES_MAX; phase += 1) {
-      await writeWhile(SETTLING_CALLERS, [], (writes) => writes < SETTLING_WRITES);
+      await callTimes(SETTLING_CALLERS, SETTLING_WRITES, write);
       if ((await observe?.(kind)) !== false) return;
     }
   };

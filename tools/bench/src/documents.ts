@@ -7,7 +7,7 @@ import type { AspenClient } from "@aspenjs/client";
 import type { NodeProcess } from "@aspenjs/e2e/process-cluster";
 import { Command } from "commander";
 import { AspenCluster } from "./harness/aspen-cluster.ts";
-import { inParallel } from "./harness/callers.ts";
+import { callTimes } from "./harness/callers.ts";
 import { wholeNumber, wholeNumbers } from "./harness/flags.ts";
 import { costOf, cpuUsOf, residentMibOf, type Cost } from "./harness/process-usage.ts";
 import { runProgram } from "./harness/servers.ts";
@@ -122,7 +122,7 @@ async function rest(cluster: AspenCluster, seconds: number): Promise<Figures> {
 }
 
 /**
- * Waits until all nodes have the same number of document files. A write is answered once two nodes have it, and the
+ * Waits until all nodes have the same number of document files. A write is acknowledged once two nodes have it, and the
  * third node's catching up must not count as idle load.
  */
 async function awaitEqual(cluster: AspenCluster): Promise<void> {
@@ -175,10 +175,8 @@ async function fingerprintsAt({ documents }: AspenClient): Promise<string> {
   return (await documents.list({ limit: IN_USE })).map(({ fingerprint }) => fingerprint).join(",");
 }
 
-async function forNames(first: number, end: number, call: (name: string) => Promise<unknown>): Promise<void> {
-  await inParallel(CALLERS, async (offset) => {
-    for (let number = first + offset; number < end; number += CALLERS) await call(nameOf(number));
-  });
+function forNames(first: number, end: number, call: (name: string) => Promise<unknown>): Promise<void> {
+  return callTimes(CALLERS, end - first, (offset) => call(nameOf(first + offset)));
 }
 
 function descriptorCountOf({ pids }: AspenCluster): number {

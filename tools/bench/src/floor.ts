@@ -1,6 +1,7 @@
 import { closeSync, fdatasyncSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { openSegmentLogStore } from "@aspenjs/log-store/segments";
+import { callFor, repeat } from "./harness/callers.ts";
 import { TemporaryDirectory } from "./harness/clean-up.ts";
 import { printTable } from "./harness/table.ts";
 
@@ -8,7 +9,7 @@ const MEASURE_MS = 2_000;
 const BLOCK_BYTES = 4_096;
 const ENTRY_BYTES = 300;
 
-/** Prints the speed of the disk alone. It bounds a cluster's speed, because every write is synced before its answer. */
+/** Prints the speed of the disk alone. It bounds a cluster's speed, because every write is synced before it is acknowledged. */
 export async function printFloor(): Promise<void> {
   const { path, remove } = new TemporaryDirectory();
   const rows = [
@@ -40,20 +41,16 @@ async function measureLog(directory: string, batchEntries: number): Promise<numb
   if (opened.kind === "fault") throw new Error(opened.fault.message);
   const { store } = opened;
   const command = new Uint8Array(ENTRY_BYTES).fill(7);
-  const startMs = performance.now();
-  let count = 0;
-  while (performance.now() - startMs < MEASURE_MS) {
+  const { perSecond } = await callFor(1, MEASURE_MS, async () => {
     const first = store.state.last.index + 1;
-    const entries = Array.from({ length: batchEntries }, (_, position) => ({
+    const entries = repeat(batchEntries, (position) => ({
       term: 1,
       index: first + position,
       payload: { kind: "command", command } as const,
     }));
     const outcome = await store.append({ entries });
     if (outcome.kind === "fault") throw new Error(outcome.fault.message);
-    count += 1;
-  }
-  const perSecond = Math.round((count * 1_000) / (performance.now() - startMs));
+  });
   await store.close();
   return perSecond;
 }

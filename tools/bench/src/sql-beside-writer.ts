@@ -1,9 +1,9 @@
-import type { SqlStore } from "@aspenjs/kv";
 import { Command } from "commander";
 import { AspenCluster } from "./harness/aspen-cluster.ts";
 import { measureBesideWriter, type BesideWriterOptions } from "./beside-writer.ts";
+import { callWhile, latencyMsOf } from "./harness/callers.ts";
 import { wholeNumber } from "./harness/flags.ts";
-import { quantile } from "./harness/statistics.ts";
+import { median } from "./harness/statistics.ts";
 
 const SQL = "SELECT count(*), max(mod_revision) FROM kv WHERE key LIKE 'a%'";
 
@@ -17,16 +17,12 @@ export const sqlCommand = new Command("sql")
     await using cluster = await AspenCluster.start();
     const { store, sql } = await cluster.connect(30_000);
     const queryMs: number[] = [];
-    await queryUntil(sql, () => true, []);
-    await measureBesideWriter(store, flags, { name: "queries", run: (isOver) => queryUntil(sql, isOver, queryMs) });
-    console.log(`${queryMs.length} queries, p50 ${quantile(queryMs, 0.5).toFixed(1)} ms`);
+    const query = () => sql.query({ sql: SQL }, { deadlineMs: 30_000 });
+    const timeQuery = async () => queryMs.push(await latencyMsOf(query));
+    await query();
+    await measureBesideWriter(store, flags, {
+      name: "queries",
+      run: (isOver) => callWhile(1, () => !isOver(), timeQuery),
+    });
+    console.log(`${queryMs.length} queries, p50 ${median(queryMs).toFixed(1)} ms`);
   });
-
-/** Runs the query at least once, and repeats it until `isOver` returns true. */
-async function queryUntil(sql: SqlStore, isOver: () => boolean, latenciesMs: number[]): Promise<void> {
-  do {
-    const startMs = performance.now();
-    await sql.query({ sql: SQL }, { deadlineMs: 30_000 });
-    latenciesMs.push(performance.now() - startMs);
-  } while (!isOver());
-}

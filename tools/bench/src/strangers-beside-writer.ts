@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { NodeProcess } from "@aspenjs/e2e/process-cluster";
 import { Command } from "commander";
 import { AspenCluster } from "./harness/aspen-cluster.ts";
-import type { AttackOrder, AttackReport } from "./attacker.ts";
+import type { Attacker } from "./attacker.ts";
 import { measureBesideWriter, type BesideWriterOptions, type PhaseKind } from "./beside-writer.ts";
 import { ChildProgram } from "./harness/child-program.ts";
 import { wholeNumber } from "./harness/flags.ts";
@@ -47,10 +47,7 @@ export const unauthenticatedCommand = new Command("unauthenticated")
 async function measureFloods(flags: Omit<BesideWriterOptions, "keys">): Promise<void> {
   await using cluster = await AspenCluster.start(3, MEMORY_PROBE_FLAGS);
   const addresses = cluster.nodes.map(({ address }) => address);
-  await using attacker = new ChildProgram<AttackOrder, AttackReport>(
-    new URL("./attacker.ts", import.meta.url),
-    addresses,
-  );
+  await using attacker = new ChildProgram<Attacker>(new URL("./attacker.ts", import.meta.url), addresses);
   const phases: PhaseMemory[] = [];
   const observe = async (kind: PhaseKind): Promise<boolean> => {
     phases.push({ kind, nodes: await Promise.all(cluster.nodes.map(memoryOf)) });
@@ -58,13 +55,13 @@ async function measureFloods(flags: Omit<BesideWriterOptions, "keys">): Promise<
     return last.length === LEVEL_PHASES && (last.at(-1) ?? 0) - Math.min(...last) < LEVEL_BYTES_MAX;
   };
   const run = async (isOver: () => boolean): Promise<void> => {
-    await attacker.ask("attack");
+    await attacker.call("start");
     while (!isOver()) await sleep(POLL_MS);
-    await attacker.ask("rest");
+    await attacker.call("stop");
   };
   const { store } = await cluster.connect(30_000);
   await measureBesideWriter(store, { ...flags, keys: 1_000 }, { name: "floods", run, observe });
-  const { halfOpenConnections, hugeFrames, requestsWithoutTicket, turnedAway } = await attacker.ask("rest");
+  const { halfOpenConnections, hugeFrames, requestsWithoutTicket, turnedAway } = await attacker.call("stop");
   console.log(`${halfOpenConnections} connections that never say who they are, ${hugeFrames} frames of 4 GiB`);
   console.log(`${requestsWithoutTicket} requests without a ticket, ${turnedAway} attempts that did not get so far\n`);
   printMemory(phases);

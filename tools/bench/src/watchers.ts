@@ -16,7 +16,7 @@ interface WatchersFlags {
   readonly clients: number;
 }
 
-interface Follower {
+interface Watcher {
   /** The last version of the watched key that this watcher has received. */
   lastVersion: number;
   /** How often this watcher has missed a version of its key, or received one twice. */
@@ -41,7 +41,7 @@ export const watchersCommand = new Command("watchers")
 
 /**
  * Watchers on separate prefixes, and a writer that sets one key after the other at a fixed rate, whether or not earlier
- * writes are answered. The version of a key counts its writes, so a watcher knows what it missed; the value holds the
+ * writes have completed. The version of a key counts its writes, so a watcher knows what it missed; the value holds the
  * time of the write, so the watcher knows the delay.
  */
 async function measureWatchers(flags: WatchersFlags): Promise<void> {
@@ -49,22 +49,22 @@ async function measureWatchers(flags: WatchersFlags): Promise<void> {
   await using cluster = await AspenCluster.start();
   const stores = await inParallel(clients, async () => (await cluster.connect(60_000)).store);
   const latenciesMs: number[] = [];
-  const followers = await inParallel(watchers, (number) =>
+  const states = await inParallel(watchers, (number) =>
     follow(stores[number % clients] as KeyValueStore, number, latenciesMs),
   );
   const residentMib = (): string => cluster.pids.map((pid) => Math.round(residentMibOf(pid))).join("/");
   const residentBefore = residentMib();
   let warmUpCount = 0;
-  const looks = inParallel(QUARTERS + 1, async (quarter) => {
+  const sampling = inParallel(QUARTERS + 1, async (quarter) => {
     await sleep((warmUp + (seconds * quarter) / QUARTERS) * 1_000);
     if (quarter === 0) warmUpCount = latenciesMs.length;
     return residentMib();
   });
-  const [counts, resident] = await Promise.all([write(stores, flags, latenciesMs), looks]);
+  const [counts, resident] = await Promise.all([write(stores, flags, latenciesMs), sampling]);
   await sleep(SETTLE_MS);
 
-  const missing = followers.filter(({ lastVersion }, number) => lastVersion !== counts[number]).length;
-  const faults = missing + sum(followers.map((follower) => follower.faults));
+  const missing = states.filter(({ lastVersion }, number) => lastVersion !== counts[number]).length;
+  const faults = missing + sum(states.map((watcher) => watcher.faults));
   const told = latenciesMs.length;
   const measured = told - warmUpCount;
   const memory = [residentBefore, ...resident].join(", ");
@@ -76,25 +76,25 @@ async function measureWatchers(flags: WatchersFlags): Promise<void> {
   if (faults > 0 || told !== sum(counts)) process.exitCode = 1;
 }
 
-async function follow(store: KeyValueStore, number: number, latenciesMs: number[]): Promise<Follower> {
-  const follower: Follower = { lastVersion: 0, faults: 0 };
+async function follow(store: KeyValueStore, number: number, latenciesMs: number[]): Promise<Watcher> {
+  const watcher: Watcher = { lastVersion: 0, faults: 0 };
   const watch = await store.watch({ filter: { kind: "prefix", prefix: prefixOf(number) } });
   void (async () => {
     for await (const { changes } of watch) {
       for (const change of changes) {
         if (change.kind !== "put") continue;
         const { value, version } = change.entry;
-        if (version !== follower.lastVersion + 1) follower.faults += 1;
-        follower.lastVersion = version;
+        if (version !== watcher.lastVersion + 1) watcher.faults += 1;
+        watcher.lastVersion = version;
         latenciesMs.push(performance.now() - Number(textDecoder.decode(value)));
       }
     }
   })().catch(() => {
     // The watch is expected to fail once the cluster is closed, and by then the faults have been read. An earlier
     // failure counts.
-    follower.faults += 1;
+    watcher.faults += 1;
   });
-  return follower;
+  return watcher;
 }
 
 /** @returns how often each key was set */

@@ -1,8 +1,8 @@
 /** The sending or the receiving process of `copy.bench.ts`. Its arguments are `MODULE DIRECTORY FILE [ADDRESS]`. */
 import { monitorEventLoopDelay } from "node:perf_hooks";
-import { answerOrders } from "../../src/harness/child-program.ts";
-import { ownCpuUs } from "../../src/harness/process-usage.ts";
-import { MIB, quantile } from "../../src/harness/statistics.ts";
+import { offer } from "../../src/harness/child-program.ts";
+import { ownCpuUs, watchOwnMemory } from "../../src/harness/process-usage.ts";
+import { quantile } from "../../src/harness/statistics.ts";
 
 interface CopySystem {
   /** Adds the file and waits for the other side. Returns what that side needs to know. */
@@ -20,7 +20,7 @@ export interface SideFigures {
   readonly busyP99Ms: number;
 }
 
-export type SideOrder = "serve" | "watch" | "report" | "fetch";
+export type CopyNode = typeof functions;
 
 const TICK_MS = 2;
 
@@ -31,9 +31,7 @@ function threadMs(): number {
 
 /** Begins to measure this process. */
 function watch(): () => SideFigures {
-  const idleMiB = process.memoryUsage().rss / MIB;
-  let peakMiB = idleMiB;
-  const sampler = setInterval(() => (peakMiB = Math.max(peakMiB, process.memoryUsage().rss / MIB)), 50);
+  const memory = watchOwnMemory(50);
   const delay = monitorEventLoopDelay({ resolution: TICK_MS });
   delay.enable();
   const busyMs: number[] = [];
@@ -45,11 +43,11 @@ function watch(): () => SideFigures {
   }, TICK_MS);
   const startUs = ownCpuUs();
   return () => {
-    clearInterval(sampler);
+    const { beforeMib, mostMib } = memory();
     clearInterval(ticker);
     return {
       cpuSeconds: (ownCpuUs() - startUs) / 1e6,
-      grownMiB: peakMiB - idleMiB,
+      grownMiB: mostMib - beforeMib,
       // The histogram holds the whole time between two ticks, so the tick's interval is subtracted.
       delayP99Ms: delay.percentile(99) / 1e6 - TICK_MS,
       busyP99Ms: quantile(busyMs, 0.99),
@@ -61,17 +59,20 @@ const [module = "", directory = "", file = "", address = ""] = process.argv.slic
 const { serve, fetch } = (await import(module)) as CopySystem;
 let figures: (() => SideFigures) | undefined;
 
-answerOrders(async (order: SideOrder): Promise<object | undefined> => {
-  if (order === "watch") return void (figures = watch());
-  if (order === "report") return figures?.();
-  if (order === "serve") {
+const functions = {
+  watch: () => void (figures = watch()),
+  report: () => figures?.() ?? Promise.reject(new Error("no measurement has started")),
+  async serve() {
     const startMs = performance.now();
     return { address: await serve(directory, file), addSeconds: (performance.now() - startMs) / 1_000 };
-  }
-  const copy = await fetch(directory, address, file);
-  figures = watch();
-  const startMs = performance.now();
-  const roundTripsMs = (await copy()) ?? [];
-  const seconds = (performance.now() - startMs) / 1_000;
-  return { ...figures(), seconds, ...(roundTripsMs.length > 0 && { heartbeatP99Ms: quantile(roundTripsMs, 0.99) }) };
-});
+  },
+  async fetch() {
+    const copy = await fetch(directory, address, file);
+    figures = watch();
+    const startMs = performance.now();
+    const roundTripsMs = (await copy()) ?? [];
+    const seconds = (performance.now() - startMs) / 1_000;
+    return { ...figures(), seconds, ...(roundTripsMs.length > 0 && { heartbeatP99Ms: quantile(roundTripsMs, 0.99) }) };
+  },
+};
+offer(functions);

@@ -19,7 +19,7 @@ import { TemporaryDirectory } from "../../src/harness/clean-up.ts";
 import { MIB } from "../../src/harness/statistics.ts";
 import { printTable, type Cell } from "../../src/harness/table.ts";
 import { requireCommand } from "../../../support/helpers/run-command.ts";
-import type { SideFigures, SideOrder } from "./copy-node.ts";
+import type { CopyNode, SideFigures } from "./copy-node.ts";
 
 interface ReceiverFigures extends SideFigures {
   readonly seconds: number;
@@ -52,12 +52,12 @@ async function copyWith(system: string, file: string): Promise<Cell[]> {
       : pathToFileURL(join(RIVALS, `${system}.mjs`)).href;
   const { path, remove } = new TemporaryDirectory();
   try {
-    await using server = new ChildProgram<SideOrder, unknown>(NODE, [module, join(path, "server"), file]);
-    const { address, addSeconds } = (await server.ask("serve")) as { address: string; addSeconds: number };
-    await server.ask("watch");
+    await using server = new ChildProgram<CopyNode>(NODE, [module, join(path, "server"), file]);
+    const { address, addSeconds } = await server.call("serve");
+    await server.call("watch");
     const words = [module, join(path, "client"), join(path, "copy"), address];
-    await using client = new ChildProgram<SideOrder, ReceiverFigures>(NODE, words);
-    return rowOf(await client.ask("fetch"), (await server.ask("report")) as SideFigures, addSeconds);
+    await using client = new ChildProgram<CopyNode>(NODE, words);
+    return rowOf(await client.call("fetch"), await server.call("report"), addSeconds);
   } finally {
     remove();
   }

@@ -12,10 +12,10 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { answerOrders, ChildProgram } from "../../src/harness/child-program.ts";
+import { ChildProgram, offer } from "../../src/harness/child-program.ts";
 import { exitOnSignals, TemporaryDirectory } from "../../src/harness/clean-up.ts";
 import { ownCpuUs } from "../../src/harness/process-usage.ts";
-import { MIB, quantile } from "../../src/harness/statistics.ts";
+import { median, MIB } from "../../src/harness/statistics.ts";
 import { MISSING, printTable, type Cell } from "../../src/harness/table.ts";
 
 interface Replica {
@@ -43,11 +43,6 @@ interface Figures extends Comparison {
   readonly memoryMib: number;
 }
 
-interface Order {
-  readonly system: string;
-  readonly entryCount: number;
-}
-
 const DIFFERENCES = 10;
 const ROUNDS_MAX = 5;
 /** No further round starts after this time, so a slow system is measured fewer times. */
@@ -66,7 +61,7 @@ async function processorMs<Result>(run: () => Promise<Result> | Result): Promise
   return [(ownCpuUs() - startUs) / 1_000, result];
 }
 
-async function measure({ system: name, entryCount }: Order): Promise<readonly Figures[]> {
+async function measure(name: string, entryCount: number): Promise<readonly Figures[]> {
   const rivals = process.env["RIVALS"] ?? fileURLToPath(new URL("./rivals", import.meta.url));
   const module = name === "aspen" ? new URL("./aspen.ts", import.meta.url) : pathToFileURL(join(rivals, `${name}.mjs`));
   const { createReplicas, reconcile, reconcileFirst } = (await import(module.href)) as System;
@@ -103,18 +98,18 @@ async function measureRounds(
   }
   const { roundTrips, byteLength } = comparison;
   const memoryMib = process.memoryUsage.rss() / MIB;
-  return { name, roundTrips, byteLength, changedMs: quantile(changed, 0.5), equalMs: quantile(equal, 0.5), memoryMib };
+  return { name, roundTrips, byteLength, changedMs: median(changed), equalMs: median(equal), memoryMib };
 }
 
 async function rowsOf(system: string, entryCount: number): Promise<Cell[][]> {
-  const child = new ChildProgram<Order, readonly Figures[]>(new URL(import.meta.url), ["--measure"]);
+  const child = new ChildProgram<{ measure: typeof measure }>(new URL(import.meta.url), ["--measure"]);
   const check = setInterval(() => {
     void memoryMibOf(child.process.pid).then(async (memoryMib) => {
       if (memoryMib > MEMORY_MIB_MAX) await child.stop(`takes more than ${MEMORY_MIB_MAX / KIB} GiB`);
     });
   }, MEMORY_CHECK_MS);
   try {
-    const figures = await child.ask({ system, entryCount }, TIMEOUT_MS);
+    const figures = await child.callWithin(TIMEOUT_MS, "measure", system, entryCount);
     return figures.map(({ name, changedMs, byteLength, roundTrips, equalMs, memoryMib }) => {
       const changed = `${changedMs.toFixed(1)} ms`;
       const equal = `${equalMs.toFixed(1)} ms`;
@@ -140,7 +135,7 @@ async function memoryMibOf(processId: number | undefined): Promise<number> {
 
 const chosen = process.argv.slice(2);
 if (chosen[0] === "--measure") {
-  answerOrders(measure);
+  offer({ measure });
 } else {
   exitOnSignals();
   // The processes that measure are killed, so this one removes their files.

@@ -8,7 +8,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { LogEntry, LogStore } from "@aspenjs/ports";
-import { inParallel } from "../../src/harness/callers.ts";
+import { callFor } from "../../src/harness/callers.ts";
 import { ownCpuUs } from "../../src/harness/process-usage.ts";
 import { latencyOf } from "../../src/harness/statistics.ts";
 import { printTable, type Cell } from "../../src/harness/table.ts";
@@ -34,23 +34,18 @@ const ROWS: readonly Row[] = [
 async function measure(store: LogStore, row: Row, durationMs: number): Promise<Cell[]> {
   const latenciesMs: number[] = [];
   const startUs = ownCpuUs();
-  const startMs = performance.now();
-  const runOne = async (): Promise<void> => {
-    while (performance.now() - startMs < durationMs) {
-      const first = store.state.last.index + 1;
-      const entries = Array.from({ length: row.batchSize }, (_, position): LogEntry => {
-        return { term: 1, index: first + position, payload: { kind: "command", command: COMMAND } };
-      });
-      const calledMs = performance.now();
-      const outcome = await store.append({ entries });
-      if (outcome.kind === "fault") throw new Error(outcome.fault.message);
-      latenciesMs.push(performance.now() - calledMs);
-      const { last, purged } = store.state;
-      if (last.index - purged.index > PURGE_EVERY_ENTRIES) void store.purge({ term: 1, index: last.index - 10_000 });
-    }
-  };
-  await inParallel(row.batchesInFlight, runOne);
-  const batchesPerSecond = (latenciesMs.length * 1_000) / (performance.now() - startMs);
+  const { perSecond: batchesPerSecond } = await callFor(row.batchesInFlight, durationMs, async () => {
+    const first = store.state.last.index + 1;
+    const entries = Array.from({ length: row.batchSize }, (_, position): LogEntry => {
+      return { term: 1, index: first + position, payload: { kind: "command", command: COMMAND } };
+    });
+    const calledMs = performance.now();
+    const outcome = await store.append({ entries });
+    if (outcome.kind === "fault") throw new Error(outcome.fault.message);
+    latenciesMs.push(performance.now() - calledMs);
+    const { last, purged } = store.state;
+    if (last.index - purged.index > PURGE_EVERY_ENTRIES) void store.purge({ term: 1, index: last.index - 10_000 });
+  });
   const cpuUs = (ownCpuUs() - startUs) / latenciesMs.length;
   const { p50Ms, p99Ms } = latencyOf(latenciesMs);
   const rates = [batchesPerSecond * row.batchSize, batchesPerSecond];

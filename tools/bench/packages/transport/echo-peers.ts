@@ -4,12 +4,12 @@
  */
 import type { ForkOptions } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
-import { answerOrders, ChildProgram } from "../../src/harness/child-program.ts";
+import { callFor, latencyMsOf } from "../../src/harness/callers.ts";
+import { ChildProgram, offer } from "../../src/harness/child-program.ts";
 import { ownCpuUs } from "../../src/harness/process-usage.ts";
 import { createLibp2pTransport } from "../../../../packages/transport/src/libp2p/create-libp2p-transport.ts";
 
-/** The answer is the address of a new listener, or the CPU time of the server in microseconds. */
-export type EchoServer = ChildProgram<{ readonly listen: string } | "cpu", string>;
+type EchoServer = ChildProgram<typeof functions>;
 export type EchoClient = Awaited<ReturnType<typeof dial>>;
 
 export const CHUNK = new Uint8Array(65_536);
@@ -24,7 +24,7 @@ export function startServer(options?: ForkOptions): EchoServer {
 
 /** Connects to a new listener of the server. */
 export async function dial(server: EchoServer, listen = "/ip4/127.0.0.1/tcp/0") {
-  const address = await server.ask({ listen });
+  const address = await server.call("serve", listen);
   const client = await createLibp2pTransport({ listen: [], gate });
   await client.start();
   const peer = await client.connect(address, deadline);
@@ -38,12 +38,10 @@ export async function dial(server: EchoServer, listen = "/ip4/127.0.0.1/tcp/0") 
 /** Sends one request after the other. */
 export async function latenciesOf(client: EchoClient, durationMs: number, pauseMs?: number): Promise<number[]> {
   const latenciesMs: number[] = [];
-  for (const endMs = performance.now() + durationMs; performance.now() < endMs;) {
-    const startMs = performance.now();
-    await client.request();
-    latenciesMs.push(performance.now() - startMs);
+  await callFor(1, durationMs, async () => {
+    latenciesMs.push(await latencyMsOf(client.request));
     if (pauseMs !== undefined) await sleep(pauseMs);
-  }
+  });
   return latenciesMs;
 }
 
@@ -59,8 +57,5 @@ async function serve(listen: string): Promise<string> {
   return server.addresses[0] ?? "";
 }
 
-if (import.meta.main) {
-  answerOrders(async (order: Parameters<EchoServer["ask"]>[0]) =>
-    order === "cpu" ? String(ownCpuUs()) : serve(order.listen),
-  );
-}
+const functions = { serve, cpuUs: ownCpuUs };
+if (import.meta.main) offer(functions);

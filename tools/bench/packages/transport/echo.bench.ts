@@ -3,7 +3,7 @@
  *   node --conditions=@aspenjs/source tools/bench/packages/transport/echo.bench.ts
  * CPU time is user and system time, printed for each process.
  */
-import { inParallel } from "../../src/harness/callers.ts";
+import { callFor } from "../../src/harness/callers.ts";
 import { ownCpuUs, secondsOf } from "../../src/harness/process-usage.ts";
 import { MIB } from "../../src/harness/statistics.ts";
 import { printTable } from "../../src/harness/table.ts";
@@ -17,27 +17,20 @@ await using server = startServer();
 await using client = await dial(server);
 
 async function costOf(task: () => Promise<unknown>) {
-  const serverBeforeUs = Number(await server.ask("cpu"));
+  const serverBeforeUs = await server.call("cpuUs");
   const clientBeforeUs = ownCpuUs();
   const seconds = await secondsOf(task);
   const clientUs = ownCpuUs() - clientBeforeUs;
-  return { seconds, clientUs, serverUs: Number(await server.ask("cpu")) - serverBeforeUs };
-}
-
-async function callFor(callers: number, durationMs: number): Promise<number> {
-  const untilMs = performance.now() + durationMs;
-  let calls = 0;
-  await inParallel(callers, async () => {
-    for (; performance.now() < untilMs; calls += 1) await client.request();
-  });
-  return calls;
+  return { seconds, clientUs, serverUs: (await server.call("cpuUs")) - serverBeforeUs };
 }
 
 const rows = [];
 for (const callers of [1, 16, 256, 1_000]) {
-  await callFor(callers, WARM_UP_MS);
+  await callFor(callers, WARM_UP_MS, client.request);
   let calls = 0;
-  const { seconds, clientUs, serverUs } = await costOf(async () => (calls = await callFor(callers, CASE_MS)));
+  const { seconds, clientUs, serverUs } = await costOf(
+    async () => (calls = (await callFor(callers, CASE_MS, client.request)).count),
+  );
   rows.push([callers, calls / seconds, (clientUs / calls).toFixed(1), (serverUs / calls).toFixed(1)]);
 }
 printTable(["callers", "requests/s", "client µs/request", "server µs/request"], rows);

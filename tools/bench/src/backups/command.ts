@@ -1,11 +1,11 @@
 import { basename, join } from "node:path";
 import { Command } from "commander";
-import { ChildProgram } from "../harness/child-program.ts";
+import { ChildProgram, USES_INSTALLED } from "../harness/child-program.ts";
 import { TemporaryDirectory } from "../harness/clean-up.ts";
 import { wholeNumbers } from "../harness/flags.ts";
 import { prepareVersion } from "../harness/projects.ts";
 import { printTable, type Cell } from "../harness/table.ts";
-import type { Order, Outcome } from "./instance.ts";
+import type { Assignment, Instance } from "./instance.ts";
 
 interface BackupFlags {
   readonly installed: string;
@@ -13,7 +13,7 @@ interface BackupFlags {
   readonly bucket?: string;
 }
 
-const TASK_MS_MAX = 1_800_000;
+const OPTIONS = { ...USES_INSTALLED, timeoutMs: 1_800_000 };
 
 export const backupsCommand = new Command("backups")
   .description("time and peak memory of an automatic backup and restore, on one node")
@@ -33,13 +33,11 @@ export const backupsCommand = new Command("backups")
 async function measureSize(project: string, megabytes: number, bucket: string | undefined): Promise<Cell[][]> {
   const { path, remove } = new TemporaryDirectory();
   const to = bucket === undefined ? join(path, "backups") : `${bucket}/${basename(path)}`;
-  const run = async (task: Order["task"]): Promise<Cell[]> => {
+  const run = async (task: Assignment["task"]): Promise<Cell[]> => {
     // Each task has a process of its own, because the peak of a process's memory never falls.
-    await using instance = new ChildProgram<Order, Outcome>(new URL("instance.ts", import.meta.url), [], {
-      execArgv: [],
-    });
+    await using instance = new ChildProgram<Instance>(new URL("instance.ts", import.meta.url), [], OPTIONS);
     const directory = join(path, task === "restore" ? "restored" : "data");
-    const { seconds, peakMib } = await instance.ask({ task, project, directory, to, megabytes }, TASK_MS_MAX);
+    const { seconds, peakMib } = await instance.call("run", { task, project, directory, to, megabytes });
     console.error(`${megabytes} MB: ${task} has ended`);
     return [task, megabytes, seconds, peakMib];
   };

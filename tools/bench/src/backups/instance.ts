@@ -2,10 +2,13 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { inBatches } from "../harness/callers.ts";
-import { answerOrders } from "../harness/child-program.ts";
+import { offer } from "../harness/child-program.ts";
 import { openInstalled } from "../harness/installed-aspen.ts";
+import { ownPeakMib } from "../harness/process-usage.ts";
 
-export interface Order {
+export type Instance = { run: typeof run };
+
+export interface Assignment {
   readonly task: "fill" | "open" | "backup" | "restore";
   readonly project: string;
   readonly directory: string;
@@ -13,15 +16,12 @@ export interface Order {
   readonly megabytes: number;
 }
 
-export interface Outcome {
-  readonly seconds: number;
-  readonly peakMib: number;
-}
-
 const VALUE_BYTES = 1_000;
 const POLL_MS = 50;
 
-answerOrders(async ({ task, project, directory, to, megabytes }: Order): Promise<Outcome> => {
+offer({ run });
+
+async function run({ task, project, directory, to, megabytes }: Assignment) {
   const count = (megabytes * 1_000_000) / VALUE_BYTES;
   const backups = task === "backup" || task === "restore" ? { to, restore: "latest" } : undefined;
   const startMs = performance.now();
@@ -35,7 +35,7 @@ answerOrders(async ({ task, project, directory, to, megabytes }: Order): Promise
   if (task === "backup") {
     while ((await aspen.checkState({ withDetails: true })).details?.backups?.ageMs === undefined) await sleep(POLL_MS);
   }
-  const outcome = { seconds: (performance.now() - startMs) / 1_000, peakMib: process.resourceUsage().maxRSS / 1_024 };
+  const outcome = { seconds: (performance.now() - startMs) / 1_000, peakMib: ownPeakMib() };
   if ((await aspen.count("")) !== count) throw new Error(`keys are missing after the ${task}`);
   return outcome;
-});
+}

@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import { wholeNumber, wholeNumbers } from "../harness/flags.ts";
-import { quantile } from "../harness/statistics.ts";
+import { median } from "../harness/statistics.ts";
 import { printTable } from "../harness/table.ts";
 
 const ROWS = [
@@ -22,10 +22,9 @@ export const browserCommand = new Command("browser")
       const head = [`${count.toLocaleString("en")} entries`, ...Object.values(SYSTEMS)];
       const rows = ROWS.map(([name, field]) => [
         name,
-        ...Object.keys(SYSTEMS).map((each) => {
-          const figures = visits.filter(({ system }) => system === each).map((visit) => visit[field]);
-          return quantile(figures, 0.5).toFixed(field === "memoryMib" ? 1 : 0);
-        }),
+        ...visits.map((ofSystem) =>
+          median(ofSystem.map((visit) => visit[field])).toFixed(field === "memoryMib" ? 1 : 0),
+        ),
       ]);
       printTable(head, rows);
     }

@@ -4,6 +4,7 @@ import { SharedDocument } from "@aspenjs/docs-crdt";
 import { MemoryStore } from "@aspenjs/docs-crdt/memory";
 import { encodeBlock, type RowChange } from "../../../../packages/docs-crdt/src/indexeddb/log/block.ts";
 import { inBatches } from "../harness/callers.ts";
+import { inTurns } from "../harness/turns.ts";
 import { keyOf, valueOf } from "./entries.ts";
 import type * as Page from "./page.ts";
 
@@ -17,7 +18,6 @@ export const SYSTEMS: Readonly<Record<Page.System, string>> = {
 };
 
 export interface Visit {
-  readonly system: Page.System;
   readonly openMs: number;
   readonly memoryMib: number;
   readonly readsMs: number;
@@ -39,22 +39,20 @@ class RecordingStore extends MemoryStore {
   }
 }
 
-export async function measureVisits(count: number, runs: number): Promise<readonly Visit[]> {
+/** Returns the visits of each system, in the order of `SYSTEMS`. */
+export async function measureVisits(count: number, runs: number): Promise<Visit[][]> {
   const script = new URL("page.ts", import.meta.url);
   const site = await Site.serve<typeof Page>(script, { minify: true, headers: { "content-security-policy": POLICY } });
   const profile = await Profile.create();
   try {
     await fill(await profile.open(site), count);
     await profile.quit();
-    const visits: Visit[] = [];
-    for (let run = 0; run < runs; run += 1) {
-      const number = Math.floor((count * (run + 0.5)) / runs);
-      for (const system of Object.keys(SYSTEMS) as Page.System[]) {
-        const result = await visit(await profile.open(site), system, number, count);
-        console.error(`${count} entries, ${SYSTEMS[system]}: open after ${Math.round(result.openMs)} ms`);
-        visits.push(result);
-      }
-    }
+    const turn = async (system: Page.System, run: number): Promise<Visit> => {
+      const result = await visit(await profile.open(site), system, Math.floor((count * (run + 0.5)) / runs), count);
+      console.error(`${count} entries, ${SYSTEMS[system]}: open after ${Math.round(result.openMs)} ms`);
+      return result;
+    };
+    const visits = await inTurns(Object.keys(SYSTEMS) as Page.System[], runs, turn, "fixed");
     const [error] = profile.errors;
     if (error !== undefined) throw error;
     return visits;
@@ -88,5 +86,5 @@ async function visit(tab: Tab<typeof Page>, system: Page.System, number: number,
   const readsMs = await tab.call("readScattered", count);
   const writeMs = await tab.call("writeOne", number);
   await tab.close();
-  return { system, openMs, memoryMib, readsMs, writeMs };
+  return { openMs, memoryMib, readsMs, writeMs };
 }

@@ -1,8 +1,6 @@
-import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { Command } from "commander";
 import { buildPrograms, linkS3Client } from "../../../support/test-runner/bundle-programs.ts";
 import { ChildProgram } from "../harness/child-program.ts";
@@ -10,9 +8,10 @@ import { removeDirectory, TemporaryDirectory } from "../harness/clean-up.ts";
 import { someOf, wholeNumber, wholeNumbers } from "../harness/flags.ts";
 import { secondsOf } from "../harness/process-usage.ts";
 import { prepareVersion } from "../harness/projects.ts";
+import { runProgram, syncDisk } from "../harness/servers.ts";
 import { formatCell, formatFigure, printTable, type Cell } from "../harness/table.ts";
 import { startCountedBucket, type CountedBucket } from "./counted-bucket.ts";
-import type { Order, Outcome } from "./instance.ts";
+import type { Instance } from "./instance.ts";
 import { measureTraffic, TRAFFIC_COLUMNS } from "./traffic.ts";
 import { FILE_SECONDS, writeHistory, type LastWrite } from "./two-days.ts";
 
@@ -80,7 +79,7 @@ async function measureOpen(run: Run, to: string, lastWrite: LastWrite, bucket?: 
     return [title, bucket === undefined ? "directory" : "bucket", seconds, traffic?.().requests.length];
   };
   const open = async (backups?: object) => (await openOnce(run, { directory, backups }, lastWrite)).seconds;
-  const list = () => promisify(execFile)(process.execPath, [program, "backup", "ls", to], { maxBuffer: Infinity });
+  const list = () => runProgram([process.execPath, program, "backup", "ls", to]);
   return [
     await rowOf("`aspen backup ls`", () => secondsOf(list)),
     await rowOf("`open` of an empty disk", () => open({ to, restore: "latest" })),
@@ -106,14 +105,14 @@ async function fillDirectory(run: Run, writesPerFile: number) {
     if (name.endsWith(".changes")) changeBytes += bytes.byteLength;
   });
   // Otherwise the first sync of the node would have to wait for these files.
-  await promisify(execFile)("sync", ["--file-system", to]);
+  await syncDisk(to);
   return { to, lastWrite, changeBytes };
 }
 
 /** Each `open` has a process of its own, as after a deploy. */
-async function openOnce({ project, secret }: Run, options: object, lastWrite?: LastWrite): Promise<Outcome> {
-  await using instance = new ChildProgram<Order, Outcome>(new URL("instance.ts", import.meta.url), [], {
+async function openOnce({ project, secret }: Run, options: object, lastWrite?: LastWrite) {
+  await using instance = new ChildProgram<Instance>(new URL("instance.ts", import.meta.url), [], {
     execArgv: ["--disable-warning=ASPEN_RESTORED"],
   });
-  return await instance.ask({ project, options: { ...options, secret }, lastWrite }, TASK_MS_MAX);
+  return await instance.callWithin(TASK_MS_MAX, "open", project, { ...options, secret }, lastWrite);
 }

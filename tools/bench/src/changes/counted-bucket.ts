@@ -1,9 +1,8 @@
 /** A mock of S3 in this process, which counts the requests that it gets and the bytes on its connections. */
-import { once } from "node:events";
-import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 import { startFakeS3 } from "../../../support/helpers/fake-s3.ts";
 import { startS3Proxy, type S3Request } from "../../../support/helpers/s3-proxy.ts";
 import { s3Variables } from "../../../support/helpers/s3-variables.ts";
+import { startRelay } from "../harness/relay.ts";
 import { HOST } from "../harness/servers.ts";
 
 export type CountedBucket = Awaited<ReturnType<typeof startCountedBucket>>;
@@ -23,17 +22,10 @@ export async function startCountedBucket() {
   const server = await startFakeS3(PAGE_ENTRIES);
   const proxy = await startS3Proxy(server.endpoint);
   const bytes = { uploadedBytes: 0, downloadedBytes: 0 };
-  const carry = (from: Socket, to: Socket, count: keyof typeof bytes): void => {
-    from.on("data", ({ length }) => (bytes[count] += length)).on("error", () => to.destroy());
-    from.pipe(to);
-  };
-  const relay = createServer({ noDelay: true }, (near) => {
-    const far = connect({ host: HOST, port: Number(new URL(proxy.endpoint).port), noDelay: true });
-    carry(near, far, "uploadedBytes");
-    carry(far, near, "downloadedBytes");
+  const relay = await startRelay(Number(new URL(proxy.endpoint).port), (from, to, direction) => {
+    from.on("data", ({ length }) => (bytes[`${direction}loadedBytes`] += length)).pipe(to);
   });
-  await once(relay.listen(0, HOST), "listening");
-  const variables = s3Variables(`http://${HOST}:${(relay.address() as AddressInfo).port}`);
+  const variables = s3Variables(`http://${HOST}:${relay.port}`);
   for (const [name, value] of Object.entries(variables)) {
     if (value === undefined) delete process.env[name];
     else process.env[name] = value;

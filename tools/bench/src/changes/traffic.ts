@@ -17,7 +17,7 @@ interface TrafficPlan {
 
 const RATE = 300;
 const STEP_MS_MAX = 300_000;
-/** The leader reads all small files once more at its next look after a backup, which is within 15 s. */
+/** The leader reads all small files once more at its next poll after a backup, which is within 15 s. */
 const SETTLE_MS = 20_000;
 
 export async function measureTraffic(bucket: CountedBucket, plan: TrafficPlan): Promise<Cell[][]> {
@@ -26,7 +26,7 @@ export async function measureTraffic(bucket: CountedBucket, plan: TrafficPlan): 
   await using cluster = await startLayout(project, "follower", { secret, backups });
   // The first write of a restored cluster causes a full backup, which removes the oldest one as an hourly backup does.
   const ofBackup = bucket.watch();
-  await cluster.prepare();
+  await cluster.service.call("prepare");
   const isRemoval = ({ operation, path }: Traffic["requests"][number]) =>
     operation === "delete" && path.endsWith(".changes");
   const isPruned = () => ofBackup().requests.filter(isRemoval).length >= FILES_AN_HOUR;

@@ -1,5 +1,6 @@
 /** The ratios to etcd as bars that start at 1, on a logarithmic scale. */
-import { median, ratiosOf, type Summary } from "./results.ts";
+import { averagedMedian } from "../harness/statistics.ts";
+import { ratiosOf, type Summary } from "./results.ts";
 import { PEERS } from "./rows.ts";
 import { formatValue, SUBJECT_NAMES } from "./tables.ts";
 
@@ -13,7 +14,10 @@ const INK = "#1f2328";
 /** Returns the chart as SVG. It has its own background, because an image cannot know the colours of the page. */
 export function renderChart(summaries: readonly Summary[]): string {
   const rows = summaries
-    .map((summary) => ({ title: summary.figure.title, ratios: PEERS.map((peer) => median(ratiosOf(summary, peer))) }))
+    .map((summary) => ({
+      title: summary.figure.title,
+      ratios: PEERS.map((peer) => averagedMedian(ratiosOf(summary, peer))),
+    }))
     .filter(({ ratios }) => ratios.some((ratio) => ratio !== undefined));
   const powers = rows.flatMap(({ ratios }) => ratios.map((ratio) => Math.log2(ratio ?? 1)));
   // The longest bar to the left leaves room for its number.

@@ -3,13 +3,15 @@
  * with the JIT-compiled code or the garbage that another has left.
  */
 import { randomBytes } from "node:crypto";
-import { answerOrders } from "../harness/child-program.ts";
+import { offer } from "../harness/child-program.ts";
 import { runClosedLoop, type LoopReport } from "../harness/closed-loop.ts";
 import { keys, pick, values } from "../harness/load.ts";
 import { connectorOf, withConnection, type Connection, type Target } from "./connections.ts";
 import type { Load } from "./rows.ts";
 
-export interface LoadOrder {
+export type LoadGenerator = { runLoad: typeof runLoad };
+
+interface LoadPlan {
   readonly target: Target;
   readonly serverPids: readonly number[];
   readonly load: Load;
@@ -36,7 +38,7 @@ function checkScan(count: number): void {
   if (count !== SCANNED_KEYS) throw new Error(`a scan found ${count} of ${SCANNED_KEYS} keys`);
 }
 
-async function runLoad({ target, serverPids, load, unitMs }: LoadOrder): Promise<LoopReport> {
+async function runLoad({ target, serverPids, load, unitMs }: LoadPlan): Promise<LoopReport> {
   const { operation, callers, intervalMs } = load;
   const connect = await connectorOf(target);
   const connections: Connection[] = [];
@@ -64,4 +66,4 @@ async function runLoad({ target, serverPids, load, unitMs }: LoadOrder): Promise
   }
 }
 
-answerOrders(runLoad);
+offer({ runLoad });

@@ -9,10 +9,10 @@ import { join } from "node:path";
 import { setImmediate as yieldToSignals } from "node:timers/promises";
 import { AspenCluster } from "../harness/aspen-cluster.ts";
 import { secondsOf } from "../harness/process-usage.ts";
-import { runProgram } from "../harness/servers.ts";
+import { runProgram, syncDisk } from "../harness/servers.ts";
 import { MIB } from "../harness/statistics.ts";
 import type { Figure } from "./rows.ts";
-import { attempt, untilResting, type Run } from "./run.ts";
+import { attempt, untilSettled, type Run } from "./run.ts";
 
 const FILES_IN_FOLDER = 1_000;
 const SETTLE_MS_MAX = 60_000;
@@ -86,6 +86,6 @@ async function measureSmallFiles(run: Run, cluster: AspenCluster): Promise<void>
 
 /** Waits until the nodes are idle and the disk is synced, so that no step pays for the work of the one before. */
 async function settle(cluster: AspenCluster): Promise<void> {
-  await untilResting(cluster.pids, SETTLE_MS_MAX);
-  await runProgram(["sync", "--file-system", cluster.processes.directory]);
+  await untilSettled(cluster.pids, SETTLE_MS_MAX);
+  await syncDisk(cluster.processes.directory);
 }

@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { averagedMedian } from "../harness/statistics.ts";
 import { renderChart } from "./chart.ts";
-import { median, ratiosOf, startRows, summarize } from "./results.ts";
+import { ratiosOf, startRows, summarize } from "./results.ts";
 import type { Results, Sample, Subject, Summary } from "./results.ts";
 import type { Figure, Row } from "./rows.ts";
 import { formatValue, renderResults, replaceBetweenMarks } from "./tables.ts";
@@ -22,7 +23,11 @@ function summaryOf(figure: Figure, values: Parameters<typeof samplesOf>[2]): Sum
 
 describe("results", () => {
   it("have the median of an odd and an even number of values", () => {
-    expect([median([100, 9, 20]), median([4, 1, 2, 30]), median([])]).toEqual([20, 3, undefined]);
+    expect([averagedMedian([100, 9, 20]), averagedMedian([4, 1, 2, 30]), averagedMedian([])]).toEqual([
+      20,
+      3,
+      undefined,
+    ]);
   });
 
   it("have ratios within a run, which are above 1 where Aspen is ahead", () => {

@@ -5,11 +5,11 @@ import { keys, pairAt } from "../harness/load.ts";
 import { costOf, residentMibOf } from "../harness/process-usage.ts";
 import { fill } from "./connections.ts";
 import { COLD, LOADED, PACED, type RequestRow, type SystemName } from "./rows.ts";
-import { attempt, RESTING_CORE_SHARE, untilResting, type Run } from "./run.ts";
+import { attempt, IDLE_CORE_SHARE, untilSettled, type Run } from "./run.ts";
 import { System } from "./system.ts";
 
 /** How long a cluster idles before its memory is measured. The durations here are multiples of `--seconds`. */
-const REST_DURATION = 12;
+const IDLE_DURATION = 12;
 const SETTLE_DURATION_MAX = 3;
 /**
  * The pause after Aspen's turn on a new cluster. Aspen flushes its memtable up to 10 s after a write, and that must not
@@ -32,7 +32,7 @@ export async function measureQuietClusters(run: Run): Promise<void> {
 }
 
 async function measureMemory(run: Run, systems: readonly System[]): Promise<void> {
-  const seconds = REST_DURATION * run.sizes.seconds;
+  const seconds = IDLE_DURATION * run.sizes.seconds;
   run.progress(`resting for ${seconds} s`);
   await sleep(seconds * 1_000);
   for (const { name, cluster } of systems) {
@@ -96,7 +96,7 @@ function takeTurn(run: Run, { row, load, figures }: RequestRow, system: System, 
       if (report.errors > 0) run.problem(row, system.name, `${report.errors} errors, first ${report.firstError}`);
       if (report.opsPerSecond === 0) throw new Error("no operation succeeded in time");
       const share = others.cpuUs / 1e6 / others.seconds;
-      if (share > RESTING_CORE_SHARE) {
+      if (share > IDLE_CORE_SHARE) {
         const message = `the other clusters used ${Math.round(share * 100)} % of a core`;
         if (turnsLeft > 0) {
           run.progress(`${row}, ${system.name}: again, because ${message}`);
@@ -118,5 +118,5 @@ function measuredOf(report: LoopReport, metric: RequestRow["figures"][number]["m
 
 function settle(run: Run, systems: readonly System[]): Promise<void> {
   const pids = systems.flatMap(({ cluster }) => cluster.pids);
-  return untilResting(pids, SETTLE_DURATION_MAX * run.sizes.seconds * 1_000);
+  return untilSettled(pids, SETTLE_DURATION_MAX * run.sizes.seconds * 1_000);
 }

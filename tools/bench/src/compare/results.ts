@@ -1,4 +1,4 @@
-/** The samples of all runs, and their medians and ratios. */
+/** The samples of all runs, and their ratios. */
 import { ROWS, type Figure, type Row, type SystemName } from "./rows.ts";
 
 /** What a sample was measured on. `disk` stands for the same work done on plain files, without a cluster. */
@@ -63,14 +63,6 @@ export function ratiosOf({ figure, samples }: Summary, peer: Subject): number[] 
 
 function isMoreBetter({ unit }: Figure): boolean {
   return unit.endsWith("/s");
-}
-
-/** Returns the median. Unlike `quantile`, it averages the two middle values, which matters with only two runs. */
-export function median(values: readonly number[]): number | undefined {
-  const sorted = values.toSorted((left, right) => left - right);
-  const lower = sorted[Math.floor((sorted.length - 1) / 2)];
-  const upper = sorted[Math.floor(sorted.length / 2)];
-  return lower === undefined || upper === undefined ? undefined : (lower + upper) / 2;
 }
 
 /** Returns the earlier results without the samples and problems of the rows that are about to be measured again. */

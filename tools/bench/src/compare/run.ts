@@ -1,6 +1,5 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import type { InstalledPrograms } from "../harness/installed-programs.ts";
-import { costOf } from "../harness/process-usage.ts";
+import { cpuUsOf, untilIdle } from "../harness/process-usage.ts";
 import type { Sample, Subject } from "./results.ts";
 import type { Figure, Row, SystemName } from "./rows.ts";
 
@@ -23,8 +22,8 @@ export interface Run {
 }
 
 /** Processes count as idle while together they use less than this share of one core. */
-export const RESTING_CORE_SHARE = 0.15;
-const REST_PROBE_MS = 400;
+export const IDLE_CORE_SHARE = 0.15;
+const IDLE_WINDOW_MS = 400;
 
 /** A step that fails becomes a problem of its row, so that the other rows are still measured. */
 export async function attempt(run: Run, row: Row, subject: Subject, step: () => Promise<void>): Promise<void> {
@@ -36,9 +35,7 @@ export async function attempt(run: Run, row: Row, subject: Subject, step: () => 
 }
 
 /** Waits, for a limited time, until the work that a load has left behind is done. */
-export async function untilResting(pids: readonly number[], waitMsMax: number): Promise<void> {
-  for (const endMs = performance.now() + waitMsMax; performance.now() < endMs;) {
-    const { cpuUs } = await costOf(pids, () => sleep(REST_PROBE_MS));
-    if (cpuUs < RESTING_CORE_SHARE * REST_PROBE_MS * 1_000) return;
-  }
+export function untilSettled(pids: readonly number[], waitMsMax: number): Promise<void> {
+  const idleness = { coreShare: IDLE_CORE_SHARE, windowMs: IDLE_WINDOW_MS, windowsMax: waitMsMax / IDLE_WINDOW_MS };
+  return untilIdle(() => cpuUsOf(pids), idleness);
 }

@@ -3,7 +3,7 @@ import { ChildProgram } from "../harness/child-program.ts";
 import type { LoopReport } from "../harness/closed-loop.ts";
 import { EtcdCluster } from "../etcd/cluster.ts";
 import { aspenTarget, etcdTarget, type Target } from "./connections.ts";
-import type { LoadOrder } from "./generator.ts";
+import type { LoadGenerator } from "./generator.ts";
 import type { Load, SystemName } from "./rows.ts";
 import type { Run } from "./run.ts";
 
@@ -13,14 +13,14 @@ interface Cluster {
   stop(): Promise<void>;
 }
 
-/** The time that a load may take beyond its warm-up and duration, for connecting and for the last answers. */
+/** The time that a load may take beyond its warm-up and duration, for connecting and for the last responses. */
 const LOAD_MARGIN_MS = 180_000;
 
 /** Three nodes of Aspen or of etcd, and the process that puts load on them. */
 export class System {
   readonly name: SystemName;
   readonly cluster: Cluster;
-  readonly #generator = new ChildProgram<LoadOrder, LoopReport>(new URL("./generator.ts", import.meta.url));
+  readonly #generator = new ChildProgram<LoadGenerator>(new URL("./generator.ts", import.meta.url));
 
   private constructor(name: SystemName, cluster: Cluster) {
     this.name = name;
@@ -43,8 +43,8 @@ export class System {
   }
 
   async measure(load: Load, unitMs: number): Promise<LoopReport> {
-    const order: LoadOrder = { target: await this.cluster.target(), serverPids: this.cluster.pids, load, unitMs };
-    return this.#generator.ask(order, (load.warmUp + load.duration) * unitMs + LOAD_MARGIN_MS);
+    const plan = { target: await this.cluster.target(), serverPids: this.cluster.pids, load, unitMs };
+    return this.#generator.callWithin((load.warmUp + load.duration) * unitMs + LOAD_MARGIN_MS, "runLoad", plan);
   }
 
   async stop(): Promise<void> {

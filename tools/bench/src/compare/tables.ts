@@ -1,5 +1,6 @@
+import { averagedMedian } from "../harness/statistics.ts";
 import { MISSING, renderTable } from "../harness/table.ts";
-import { median, ratiosOf, summarize, valuesOf } from "./results.ts";
+import { ratiosOf, summarize, valuesOf } from "./results.ts";
 import type { Results, Subject, Summary } from "./results.ts";
 import { PEERS, type Figure } from "./rows.ts";
 
@@ -73,12 +74,12 @@ function costTable(summaries: readonly Summary[], systems: readonly Subject[]): 
 }
 
 function valueCell(values: readonly number[], unit?: Figure["unit"]): string {
-  return formatValue(median(values), unit) + rangeOf(values, (value) => formatValue(value));
+  return formatValue(averagedMedian(values), unit) + rangeOf(values, (value) => formatValue(value));
 }
 
 function ratioCell(summary: Summary, peer: Subject): string {
   const ratios = ratiosOf(summary, peer);
-  return (median(ratios)?.toFixed(2) ?? MISSING) + rangeOf(ratios, (ratio) => ratio.toFixed(2));
+  return (averagedMedian(ratios)?.toFixed(2) ?? MISSING) + rangeOf(ratios, (ratio) => ratio.toFixed(2));
 }
 
 function rangeOf(values: readonly number[], format: (value: number) => string): string {

@@ -23,8 +23,8 @@ export async function startAspen(): Promise<System> {
 
 function lockerOf(client: AspenClient): Locker {
   return async (name) => {
-    const hold = await client.lock(name);
-    return () => hold.release();
+    const handle = await client.lock(name);
+    return () => handle.release();
   };
 }
 

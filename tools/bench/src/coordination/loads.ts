@@ -1,6 +1,6 @@
 /** The workloads of the coordination benchmark. Each returns its operations per second. */
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
-import { inBatches, repeat } from "../harness/callers.ts";
+import { callWhile, inBatches } from "../harness/callers.ts";
 import type { JobQueue, Locker } from "./system.ts";
 
 export const BATCH_JOBS = 1_000;
@@ -30,18 +30,21 @@ class Tally {
 }
 
 /**
- * Repeats the operations concurrently, and returns the rate per second.
- * @param operations one for each caller; each resolves to the number that it adds to the count
+ * Runs the callers in a closed loop, and returns the rate per second.
+ * @param operation adds what it has done to the tally
  */
-async function runLoops(operations: readonly (() => Promise<number>)[], durationMs: number): Promise<number> {
+async function rateOf(
+  callers: number,
+  durationMs: number,
+  operation: (tally: Tally, caller: number) => Promise<unknown>,
+): Promise<number> {
   const tally = new Tally();
-  const loops = operations.map(async (operation) => {
-    while (!tally.isOver) {
-      const count = await operation();
-      tally.count += count;
-    }
-  });
-  const [rate] = await Promise.all([tally.rate(durationMs), ...loops]);
+  const calling = callWhile(
+    callers,
+    () => !tally.isOver,
+    (_, caller) => operation(tally, caller),
+  );
+  const [rate] = await Promise.all([tally.rate(durationMs), calling]);
   return rate;
 }
 
@@ -51,10 +54,7 @@ export function call(
   durationMs: number,
   weight = 1,
 ): Promise<number> {
-  return runLoops(
-    repeat(callers, () => () => operation().then(() => weight)),
-    durationMs,
-  );
+  return rateOf(callers, durationMs, (tally) => operation().then(() => (tally.count += weight)));
 }
 
 export function fill(queue: JobQueue, jobCount: number, delayMs?: number): Promise<void> {
@@ -76,27 +76,25 @@ export async function work(
 }
 
 export function lockAndUnlock(lockers: readonly Locker[], name: string, durationMs: number): Promise<number> {
-  const operations = lockers.map((lock, caller) => async () => {
-    const unlock = await lock(`${name}-${caller}`);
+  return rateOf(lockers.length, durationMs, async (tally, caller) => {
+    const unlock = await (lockers[caller] as Locker)(`${name}-${caller}`);
     await unlock();
-    return 1;
+    tally.count += 1;
   });
-  return runLoops(operations, durationMs);
 }
 
 /** Measures how often one lock changes hands. It does not count if the same caller gets the lock again. */
 export function handOver(lockers: readonly Locker[], name: string, durationMs: number): Promise<number> {
   let holder: number | undefined;
   let lastHolder: number | undefined;
-  const operations = lockers.map((lock, caller) => async () => {
-    const unlock = await lock(name);
+  return rateOf(lockers.length, durationMs, async (tally, caller) => {
+    const unlock = await (lockers[caller] as Locker)(name);
     if (holder !== undefined) throw new Error(`callers ${holder} and ${caller} hold the lock together`);
     const count = caller === lastHolder ? 0 : 1;
     holder = lastHolder = caller;
     await nextTurn();
     holder = undefined;
     await unlock();
-    return count;
+    tally.count += count;
   });
-  return runLoops(operations, durationMs);
 }

@@ -5,7 +5,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { createRoute, startOnAspen } from "../instances/service.ts";
-import { mean, quantile, sum } from "../harness/statistics.ts";
+import { mean, median, sum } from "../harness/statistics.ts";
 import { printTable } from "../harness/table.ts";
 import { inTurns } from "../harness/turns.ts";
 import { watchBytes, watchCalls, type Count } from "./probes.ts";
@@ -45,7 +45,7 @@ async function countCluster(project: string): Promise<Record<string, number>> {
   const instances = [leader, follower, sender];
   const callWatches = await Promise.all(instances.map(watchCalls));
   const observe = async (task: () => Promise<void>): Promise<Window[]> => {
-    await leader.ask("lead");
+    await leader.call("lead");
     const windows: Window[] = [];
     while (windows.length < WINDOWS) {
       const byteWatches = await Promise.all(instances.map(watchBytes));
@@ -56,16 +56,13 @@ async function countCluster(project: string): Promise<Record<string, number>> {
   };
   const idle = await observe(() => sleep(IDLE_WINDOW_MS));
   const idleRateOf = (metric: keyof Window): number =>
-    quantile(
-      idle.map(({ [metric]: { amount, seconds } }) => amount / seconds),
-      0.5,
-    );
+    median(idle.map(({ [metric]: { amount, seconds } }) => amount / seconds));
   const figures = Object.fromEntries(METRICS.map((metric) => [`one idle second: ${metric}`, idleRateOf(metric)]));
   for (const { title, callers, waves } of LOADS) {
-    const windows = await observe(() => follower.ask("waves", callers, waves));
+    const windows = await observe(() => follower.call("waves", callers, waves));
     for (const metric of METRICS) {
       const amounts = windows.map(({ [metric]: { amount, seconds } }) => amount - seconds * idleRateOf(metric));
-      figures[`${title}: ${metric}`] = quantile(amounts, 0.5) / (callers * waves);
+      figures[`${title}: ${metric}`] = median(amounts) / (callers * waves);
     }
   }
   await stop();

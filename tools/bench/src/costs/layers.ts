@@ -63,10 +63,10 @@ async function profile(project: string, { callers, puts }: LayersPlan): Promise<
   console.error(`profiling: ${project}`);
   const { leader, follower, sender, pids, stop } = await startOnAspen(project, createRoute(undefined));
   const load = async (times: number): Promise<void> => {
-    for (let time = 0; time < times; time += 1) await follower.ask("sweep", "put", callers, puts);
+    for (let time = 0; time < times; time += 1) await follower.call("sweep", "put", callers, puts);
   };
   await load(WARM_UP_LOADS);
-  await leader.ask("lead");
+  await leader.call("lead");
   const used = watchUsage(pids);
   await load(MEASURED_LOADS);
   const putUs = used().nodeCpuUs / (MEASURED_LOADS * puts);

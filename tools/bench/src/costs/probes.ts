@@ -81,5 +81,5 @@ async function evaluate(instance: Instance, expression: string): Promise<unknown
 }
 
 function inspect<Result>(instance: Instance, method: string, parameters: object = {}): Promise<Result> {
-  return instance.ask("inspect", method, parameters) as Promise<Result>;
+  return instance.call("inspect", method, parameters) as Promise<Result>;
 }

@@ -1,11 +1,9 @@
 import { once } from "node:events";
-import { existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import { stripTypeScriptTypes } from "node:module";
-import { join, resolve } from "node:path";
-import { Command, program } from "commander";
-import { installFromGit } from "../../../packaging/git-installation.ts";
-import { TemporaryDirectory } from "../harness/clean-up.ts";
+import { fileURLToPath } from "node:url";
+import { Command } from "commander";
+import { bundleInto, REDIS_PROJECT } from "../harness/bundled-program.ts";
 import { someOf, wholeNumber, wholeNumbers } from "../harness/flags.ts";
+import { installedTree, requireAspen } from "../harness/projects.ts";
 import { requireRedis, startRedisServer } from "../harness/redis-server.ts";
 import { Servers } from "../harness/servers.ts";
 import { formatFigure, printTable } from "../harness/table.ts";
@@ -44,15 +42,12 @@ export const embeddedCommand = new Command("embedded")
   .option("--seconds <n>", "duration of each point; the other phases scale with it", wholeNumber, 2)
   .action(async ({ installed, release, tables, keys, seconds }: EmbeddedFlags) => {
     if (tables.includes("requests")) requireRedis();
-    const aspenIn = (project: string | undefined): RunHost =>
-      project !== undefined && existsSync(join(project, "node_modules/aspen"))
-        ? hostIn(project, seconds)
-        : program.error(`aspen is not installed in ${project ?? "the temporary project"}`);
-    const current = aspenIn(installed ?? (await installFromGit(new TemporaryDirectory().path)));
-    const versions = { current, ...(release !== undefined && { release: aspenIn(release) }) };
-    if (tables.includes("requests")) {
-      await compareRequests(current, hostIn(join(import.meta.dirname, "../.."), seconds));
-    }
+    const current = await hostIn(requireAspen(installed ?? (await installedTree())), seconds);
+    const versions = {
+      current,
+      ...(release !== undefined && { release: await hostIn(requireAspen(release), seconds) }),
+    };
+    if (tables.includes("requests")) await compareRequests(current, await hostIn(REDIS_PROJECT, seconds));
     if (tables.includes("state")) await measureStates(versions, keys);
   });
 
@@ -83,13 +78,11 @@ async function compareRequests(aspen: RunHost, ioredis: RunHost): Promise<void> 
 }
 
 /** Runs `host.ts` with the packages of a project. */
-function hostIn(project: string, seconds: number): RunHost {
+async function hostIn(project: string, seconds: number): Promise<RunHost> {
+  const script = fileURLToPath(await bundleInto(project, new URL("host.ts", import.meta.url)));
   const hosts = new Servers(process.execPath);
-  const code = stripTypeScriptTypes(readFileSync(new URL("host.ts", import.meta.url), "utf8"));
-  writeFileSync(join(hosts.directory, "host.mjs"), code);
-  symlinkSync(resolve(project, "node_modules"), join(hosts.directory, "node_modules"));
   return async (task) => {
-    const child = hosts.start(["host.mjs", JSON.stringify({ ...task, durationMs: seconds * 1_000 })]);
+    const child = hosts.start([script, JSON.stringify({ ...task, durationMs: seconds * 1_000 })]);
     let output = "";
     child.stdout?.on("data", (chunk: Buffer) => (output += chunk.toString()));
     child.stderr?.pipe(process.stderr);

@@ -2,10 +2,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { AspenCluster } from "../harness/aspen-cluster.ts";
 import { EtcdCluster } from "../etcd/cluster.ts";
-import { costOf, residentMibOf } from "../harness/process-usage.ts";
-import { quantile } from "../harness/statistics.ts";
+import { costOf, machineMs, residentMibOf } from "../harness/process-usage.ts";
+import { median } from "../harness/statistics.ts";
 import { MEMBER_PREFIX, SHARED_PREFIX, type Target } from "./members.ts";
-import type { Report } from "./worker.ts";
+import type { Fault } from "./worker.ts";
 import { Workers } from "./workers.ts";
 
 export interface FleetFlags {
@@ -33,7 +33,7 @@ export interface FleetReport {
    */
   readonly medianDelayMs: number;
   readonly lastDelayMs: number;
-  readonly faults: Report["faults"];
+  readonly faults: readonly Fault[];
   readonly failover?: {
     /** The time from killing the leader until every client has written its key and received a change. */
     readonly recoveryMs: number;
@@ -56,9 +56,6 @@ const WRITE_PAUSE_MS = 500;
 const SETTLE_STEP_MS = 3_000;
 const SETTLE_STEPS_MAX = 20;
 
-const nowMs = (): number => Number(process.hrtime.bigint()) / 1e6;
-const median = (values: readonly number[]): number => quantile(values, 0.5);
-
 export async function measureAspen(flags: FleetFlags): Promise<FleetReport> {
   await using cluster = await AspenCluster.start();
   await using workers = new Workers(flags.clients);
@@ -76,17 +73,17 @@ export async function measureAspen(flags: FleetFlags): Promise<FleetReport> {
     settle: () => untilStable(async () => (await Promise.all(followers.map((node) => node.socketCount()))).join()),
   };
   const report = await measureFleet(system, workers, flags);
-  const killedMs = nowMs();
+  const killedMs = machineMs();
   await leader.kill();
-  await Promise.all([workers.order({ kind: "register" }), system.write("failover")]);
+  await Promise.all([workers.register(), system.write("failover")]);
   await workers.awaitChange("failover");
-  const recoveryMs = nowMs() - killedMs;
+  const recoveryMs = machineMs() - killedMs;
   console.error(`all work again after ${Math.round(recoveryMs)} ms`);
   await sleep(flags.ttl * 1_000);
   let missingKeys = flags.clients;
   for await (const _entry of client.scanAll({ range: { kind: "prefix", prefix: MEMBER_PREFIX } })) missingKeys -= 1;
   const failover = { recoveryMs, elections: (await termOf()) - termBefore, missingKeys };
-  return { ...report, faults: (await workers.order({ kind: "report" })).faults, failover };
+  return { ...report, faults: await workers.faults(), failover };
 }
 
 /** Measures etcd without TLS. All clients connect to the leader, as those of Aspen do. */
@@ -105,23 +102,23 @@ export async function measureEtcd(flags: FleetFlags): Promise<FleetReport> {
 }
 
 async function measureFleet(system: System, workers: Workers, flags: FleetFlags): Promise<FleetReport> {
-  const startMs = nowMs();
+  const startMs = machineMs();
   await workers.join(system.target, flags.ttl, flags.concurrency);
-  const joinMs = nowMs() - startMs;
+  const joinMs = machineMs() - startMs;
   console.error(`${system.target.system}: all clients have joined after ${Math.round(joinMs)} ms`);
   await system.settle();
   const atRest = await Promise.all(system.pids.map((pid) => usageOf(pid, flags.seconds * 1_000)));
   console.error(`at rest: ${JSON.stringify(atRest)}`);
   const delays: (readonly number[])[] = [];
   for (let write = 0; write < flags.writes; write += 1) {
-    const calledMs = nowMs();
+    const calledMs = machineMs();
     await system.write(String(write));
     const delaysMs = (await workers.awaitChange(String(write))).map((arrivalMs) => arrivalMs - calledMs);
     delays.push(delaysMs);
     await sleep(WRITE_PAUSE_MS);
   }
   const lastDelaysMs = delays.map((delaysMs) => Math.round(Math.max(...delaysMs)));
-  const { faults } = await workers.order({ kind: "report" });
+  const faults = await workers.faults();
   console.error(`ms to the last watcher: ${lastDelaysMs.join(", ")}; faults so far: ${faults.length}`);
   return { joinMs, atRest, medianDelayMs: median(delays.map(median)), lastDelayMs: median(lastDelaysMs), faults };
 }

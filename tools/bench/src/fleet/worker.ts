@@ -1,31 +1,20 @@
-/** A process with a part of the fleet. It carries out the orders of `workers.ts`. */
-import { inParallel } from "../harness/callers.ts";
-import { answerOrders } from "../harness/child-program.ts";
+/** A process with a part of the fleet. `workers.ts` calls it. */
+import { callTimes } from "../harness/callers.ts";
+import { offer } from "../harness/child-program.ts";
+import { machineMs } from "../harness/process-usage.ts";
 import { join, type Register, type Target } from "./members.ts";
 
-export type Order =
-  | {
-      readonly kind: "join";
-      readonly target: Target;
-      readonly numbers: readonly number[];
-      readonly ttlSeconds: number;
-      readonly concurrency: number;
-    }
-  | { readonly kind: "register" }
-  | { readonly kind: "awaitChange"; readonly value: string }
-  | { readonly kind: "report" };
+export type FleetWorker = typeof functions;
 
-export interface Report {
-  /** When each member got the awaited change, by the monotonic clock of the machine. */
-  readonly arrivalsMs: readonly number[];
-  /** What has gone wrong since the start. */
-  readonly faults: readonly { readonly what: "lease" | "watch" | "write"; readonly message: string }[];
+export interface Fault {
+  readonly what: "lease" | "watch" | "write";
+  readonly message: string;
 }
 
 const CHANGE_MS_MAX = 60_000;
 
 const members: Register[] = [];
-const faults: Report["faults"][number][] = [];
+const faults: Fault[] = [];
 const changes = new Map<string, { readonly arrivalsMs: number[]; readonly all: PromiseWithResolvers<void> }>();
 
 function changeOf(value: string) {
@@ -36,35 +25,32 @@ function changeOf(value: string) {
 
 function onChange(value: string): void {
   const { arrivalsMs, all } = changeOf(value);
-  if (arrivalsMs.push(Number(process.hrtime.bigint()) / 1e6) === members.length) all.resolve();
+  if (arrivalsMs.push(machineMs()) === members.length) all.resolve();
 }
 
-function onFault(what: Report["faults"][number]["what"], error: unknown): void {
+function onFault(what: Fault["what"], error: unknown): void {
   faults.push({ what, message: String(error) });
 }
 
-async function carryOut(order: Order): Promise<readonly number[]> {
-  if (order.kind === "join") {
-    const { target, ttlSeconds, concurrency } = order;
-    const numbers = order.numbers.values();
-    const joinSome = async (): Promise<void> => {
-      for (const number of numbers) {
-        const register = await join(target, { number, ttlSeconds, onChange, onFault });
-        await register();
-        members.push(register);
-      }
-    };
-    await inParallel(concurrency, joinSome);
-  }
-  if (order.kind === "register") {
+const functions = {
+  join: (target: Target, numbers: readonly number[], ttlSeconds: number, concurrency: number) =>
+    callTimes(concurrency, numbers.length, async (position) => {
+      const register = await join(target, { number: Number(numbers[position]), ttlSeconds, onChange, onFault });
+      await register();
+      members.push(register);
+    }),
+  async register(): Promise<void> {
     await Promise.all(members.map((register) => register().catch((error: unknown) => onFault("write", error))));
-  }
-  if (order.kind !== "awaitChange") return [];
-  const { arrivalsMs, all } = changeOf(order.value);
-  const timer = setTimeout(all.resolve, CHANGE_MS_MAX);
-  await all.promise;
-  clearTimeout(timer);
-  return arrivalsMs;
-}
-
-answerOrders(async (order: Order): Promise<Report> => ({ arrivalsMs: await carryOut(order), faults }));
+  },
+  /** Returns when each member received the change, by `machineMs`. */
+  async awaitChange(value: string): Promise<readonly number[]> {
+    const { arrivalsMs, all } = changeOf(value);
+    const timer = setTimeout(all.resolve, CHANGE_MS_MAX);
+    await all.promise;
+    clearTimeout(timer);
+    return arrivalsMs;
+  },
+  /** Returns all faults since the start. */
+  faults: () => faults,
+};
+offer(functions);

@@ -1,7 +1,7 @@
 import { repeat } from "../harness/callers.ts";
 import { ChildProgram } from "../harness/child-program.ts";
 import type { Target } from "./members.ts";
-import type { Order, Report } from "./worker.ts";
+import type { Fault, FleetWorker } from "./worker.ts";
 
 /**
  * The clients are spread over processes, because a client of Aspen may connect to all three nodes, and many systems
@@ -12,7 +12,7 @@ const CLIENTS_PER_WORKER = 2_500;
 /** The processes that hold the clients. */
 export class Workers {
   readonly #clients: number;
-  readonly #children: readonly ChildProgram<Order, Report>[];
+  readonly #children: readonly ChildProgram<FleetWorker>[];
 
   constructor(clients: number) {
     this.#clients = clients;
@@ -26,22 +26,22 @@ export class Workers {
     const all = repeat(this.#clients, (number) => number);
     const joined = this.#children.map((child, position) => {
       const numbers = all.filter((number) => number % length === position);
-      return child.ask({ kind: "join", target, numbers, ttlSeconds, concurrency: Math.ceil(concurrency / length) });
+      return child.call("join", target, numbers, ttlSeconds, Math.ceil(concurrency / length));
     });
     await Promise.all(joined);
   }
 
-  async order(order: Order): Promise<Report> {
-    const reports = await Promise.all(this.#children.map((child) => child.ask(order)));
-    return {
-      arrivalsMs: reports.flatMap(({ arrivalsMs }) => arrivalsMs),
-      faults: reports.flatMap(({ faults }) => faults),
-    };
+  async register(): Promise<void> {
+    await Promise.all(this.#children.map((child) => child.call("register")));
+  }
+
+  async faults(): Promise<readonly Fault[]> {
+    return (await Promise.all(this.#children.map((child) => child.call("faults")))).flat();
   }
 
   /** @returns when each client got the change */
   async awaitChange(value: string): Promise<readonly number[]> {
-    const { arrivalsMs } = await this.order({ kind: "awaitChange", value });
+    const arrivalsMs = (await Promise.all(this.#children.map((child) => child.call("awaitChange", value)))).flat();
     if (arrivalsMs.length === this.#clients) return arrivalsMs;
     throw new Error(`a change has arrived ${arrivalsMs.length} times at ${this.#clients} clients`);
   }

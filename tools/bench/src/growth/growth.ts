@@ -3,11 +3,13 @@
  * them by SQL, and how long a node takes to start with them, after an orderly stop and after `kill -9`.
  */
 import { Command } from "commander";
+import { callFor } from "../harness/callers.ts";
 import { wholeNumber, wholeNumbers } from "../harness/flags.ts";
 import type { Mode } from "../harness/load.ts";
 import type { Cost } from "../harness/process-usage.ts";
 import { sum } from "../harness/statistics.ts";
 import { formatRatio, printTable } from "../harness/table.ts";
+import { inTurns } from "../harness/turns.ts";
 import { FEW_KEYS, SizedCluster } from "./sized-cluster.ts";
 
 interface GrowthFlags {
@@ -110,11 +112,7 @@ async function runImport(cluster: SizedCluster, keys: number): Promise<ImportRun
 }
 
 async function warmUpImport(cluster: SizedCluster): Promise<void> {
-  const endMs = performance.now() + WARM_UP_MS;
-  while (performance.now() < endMs) {
-    await cluster.import(FEW_KEYS);
-    await cluster.deleteAll();
-  }
+  await callFor(1, WARM_UP_MS, () => cluster.import(FEW_KEYS).then(() => cluster.deleteAll()));
 }
 
 /** Repeats a small import on a new cluster, because a single one is too short to be measured. */
@@ -164,10 +162,7 @@ async function runLoad(
   };
   const own = meterOf(cluster);
   const paired = small && meterOf(small);
-  for (let turn = 0; turn < turns; turn += 1) {
-    await paired?.runTurn();
-    await own.runTurn();
-  }
+  await inTurns(paired === undefined ? [own] : [paired, own], turns, ({ runTurn }) => runTurn(), "fixed");
   return { ...own.rate(), paired: paired?.rate() };
 }
 

@@ -1,7 +1,7 @@
 import type { AspenClient } from "@aspenjs/client";
 import { limits } from "@aspenjs/kv";
 import { AspenCluster } from "../harness/aspen-cluster.ts";
-import { inBatches, inParallel } from "../harness/callers.ts";
+import { callFor, inBatches } from "../harness/callers.ts";
 import type { Mode } from "../harness/load.ts";
 import { costOf, cpuUsOf, secondsOf, type Cost } from "../harness/process-usage.ts";
 
@@ -61,16 +61,12 @@ export class SizedCluster {
   /** @returns how many operations on random keys ended in time */
   async load(mode: Mode, callers: number, durationMs: number): Promise<number> {
     const { store } = this.#client;
-    const endMs = performance.now() + durationMs;
-    let count = 0;
-    await inParallel(callers, async () => {
-      while (performance.now() < endMs) {
-        const key = keyAt(Math.floor(Math.random() * this.#keys));
-        await (mode === "put" ? store.write({ kind: "set", key, value: VALUE }) : store.get({ key }));
-        if (performance.now() < endMs) count += 1;
-      }
+    const { count } = await callFor(callers, durationMs, () => {
+      const key = keyAt(Math.floor(Math.random() * this.#keys));
+      return mode === "put" ? store.write({ kind: "set", key, value: VALUE }) : store.get({ key });
     });
-    return count;
+    // The last operation of each caller ends after the time is over.
+    return count - callers;
   }
 
   /** Ends a node. @returns the time from its start until it answers from a state that has everything committed */

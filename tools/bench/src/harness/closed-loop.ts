@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { inParallel } from "./callers.ts";
+import { callWhile } from "./callers.ts";
 import { cpuUsOf, ownCpuUs } from "./process-usage.ts";
 import { latencyOf } from "./statistics.ts";
 
@@ -27,33 +27,31 @@ export interface LoopReport {
 /** A caller pauses after an error, so that an operation that fails at once cannot starve the event loop. */
 const PAUSE_AFTER_ERROR_MS = 20;
 
-/** Each caller sends its next operation when the last one is answered, or after a pause. */
+/** Runs callers in a closed loop, and reports their rate, latency and CPU time after a warm-up. Failures are counted. */
 export async function runClosedLoop(loop: Loop): Promise<LoopReport> {
   const startMs = performance.now() + loop.warmUpMs;
   const endMs = startMs + loop.durationMs;
   const latencies: number[] = [];
   let errors = 0;
   let firstError: string | undefined;
-  const runCaller = async (caller: number): Promise<void> => {
-    for (let sentMs = performance.now(); sentMs < endMs; sentMs = performance.now()) {
-      try {
-        await loop.operation(caller);
-      } catch (error) {
-        errors += 1;
-        firstError ??= String(error);
-        await sleep(PAUSE_AFTER_ERROR_MS);
-        continue;
-      }
-      const answeredMs = performance.now();
-      if (answeredMs >= startMs && answeredMs < endMs) latencies.push(answeredMs - sentMs);
-      if (loop.pauseMs !== undefined) await sleep(Math.max(0, loop.pauseMs(answeredMs - sentMs)));
+  const operate = async (_: number, caller: number): Promise<void> => {
+    const sentMs = performance.now();
+    try {
+      await loop.operation(caller);
+    } catch (error) {
+      errors += 1;
+      firstError ??= String(error);
+      return sleep(PAUSE_AFTER_ERROR_MS);
     }
+    const doneMs = performance.now();
+    if (doneMs >= startMs && doneMs < endMs) latencies.push(doneMs - sentMs);
+    if (loop.pauseMs !== undefined) await sleep(Math.max(0, loop.pauseMs(doneMs - sentMs)));
   };
   const cpuAt = async (atMs: number) => {
     await sleep(Math.max(0, atMs - performance.now()));
     return { clientUs: ownCpuUs(), serverUs: cpuUsOf(loop.serverPids) };
   };
-  const callers = inParallel(loop.callers, runCaller);
+  const callers = callWhile(loop.callers, () => performance.now() < endMs, operate);
   const [before, after] = await Promise.all([cpuAt(startMs), cpuAt(endMs), callers]);
   return {
     opsPerSecond: (latencies.length * 1_000) / loop.durationMs,

@@ -1,5 +1,5 @@
 /** Runs a node of an installed Aspen, of any version, in this process. */
-import { registerHooks } from "node:module";
+import { createRequire, registerHooks } from "node:module";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { AspenClient } from "@aspenjs/client";
@@ -16,6 +16,11 @@ export const PACKAGE = "aspen";
 export async function openInstalled(project: string, options: object): Promise<EmbeddedClient> {
   resolveFrom(project);
   return ((await import(PACKAGE)) as Library).open(options);
+}
+
+/** Loads the package that is installed in the project. Unlike `openInstalled`, it works for several projects at once. */
+export function requireInstalled(project: string): Library {
+  return createRequire(resolve(project, "main.js"))(PACKAGE) as Library;
 }
 
 /** Makes this node the leader. It rejects until the cluster is complete. */

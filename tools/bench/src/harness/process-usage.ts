@@ -1,6 +1,8 @@
-/** What Linux reports about a process. */
+/** The time, CPU time and memory that processes use. The figures of other processes come from Linux. */
 import { readdirSync, readFileSync } from "node:fs";
-import { sum } from "./statistics.ts";
+import { setTimeout as sleep } from "node:timers/promises";
+import { latencyMsOf } from "./callers.ts";
+import { MIB, sum } from "./statistics.ts";
 
 const CLOCK_TICK_US = 10_000;
 /** The name of the thread in which an embedded node runs. */
@@ -26,6 +28,47 @@ export function residentMibOf(pid: number): number {
   return Number(/VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]) / 1_024;
 }
 
+/** Returns the most memory that this process has used since its start. */
+export function ownPeakMib(): number {
+  return process.resourceUsage().maxRSS / 1_024;
+}
+
+/** Samples the memory of this process. The returned function stops that, and returns the first and the highest sample. */
+export function watchOwnMemory(sampleMs: number): () => { beforeMib: number; mostMib: number } {
+  const beforeMib = process.memoryUsage.rss() / MIB;
+  let mostMib = beforeMib;
+  const sampling = setInterval(() => (mostMib = Math.max(mostMib, process.memoryUsage.rss() / MIB)), sampleMs);
+  return () => {
+    clearInterval(sampling);
+    return { beforeMib, mostMib };
+  };
+}
+
+/** Reads the monotonic clock, which all processes of the machine share. */
+export function machineMs(): number {
+  return Number(process.hrtime.bigint()) / 1e6;
+}
+
+/** Processes are idle when together they use less than `coreShare` of one core during `windowMs`. */
+export interface Idleness {
+  readonly coreShare: number;
+  readonly windowMs: number;
+  /** The wait ends after this many windows, even if the processes are still busy. */
+  readonly windowsMax: number;
+}
+
+/**
+ * Waits until processes are idle, so that the work that one load has deferred does not slow down the next load.
+ * @param readCpuUs returns the CPU time that the processes have used so far
+ */
+export async function untilIdle(readCpuUs: () => number, { coreShare, windowMs, windowsMax }: Idleness): Promise<void> {
+  for (let window = 0; window < windowsMax; window += 1) {
+    const beforeUs = readCpuUs();
+    await sleep(windowMs);
+    if (readCpuUs() - beforeUs < coreShare * windowMs * 1_000) return;
+  }
+}
+
 export interface Cost {
   readonly seconds: number;
   /** The CPU time of all processes together. */
@@ -33,9 +76,7 @@ export interface Cost {
 }
 
 export async function secondsOf(task: () => Promise<unknown>): Promise<number> {
-  const startMs = performance.now();
-  await task();
-  return (performance.now() - startMs) / 1_000;
+  return (await latencyMsOf(task)) / 1_000;
 }
 
 /** How long the task takes, and what the processes use meanwhile. */

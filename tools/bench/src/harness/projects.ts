@@ -10,7 +10,7 @@ import {
   type EarlierRelease,
 } from "../../../suites/e2e/src/earlier-release.ts";
 import { buildProject } from "../../../packaging/built-project.ts";
-import { installCommit } from "../../../packaging/git-installation.ts";
+import { installCommit, installFromGit } from "../../../packaging/git-installation.ts";
 import { TemporaryDirectory } from "./clean-up.ts";
 
 const RELEASES = [RELEASE_0_5_0, RELEASE_0_6_0, LAST_RELEASE];
@@ -53,6 +53,11 @@ export async function prepareVersion(version: string): Promise<string> {
   if (version === "current") return builtTree();
   const release = RELEASES.find((known) => known.version === version);
   return release === undefined ? version : installedRelease(release);
+}
+
+/** Installs the working tree as a user would, which takes much longer than building it. Returns the project. */
+export async function installedTree(): Promise<string> {
+  return (await installFromGit(new TemporaryDirectory().path)) ?? program.error("aspen could not be installed");
 }
 
 /** Returns the project, or ends the program if Aspen is not installed in it. */

@@ -35,6 +35,11 @@ export async function runProgram(
   );
 }
 
+/** Writes the file system that contains the path to the disk, so that a later measurement does not pay for that. */
+export async function syncDisk(path: string): Promise<void> {
+  await runProgram(["sync", "--file-system", path]);
+}
+
 /** Repeats the probe, which may fail meanwhile, until it has a result. */
 export async function untilReady<Result>(
   server: { readonly isRunning: boolean; readonly log: string },

@@ -13,6 +13,16 @@ export function quantile(values: readonly number[], share: number): number {
   return quantileOfSorted(Float64Array.from(values).sort(), share);
 }
 
+/** Returns the middle value, or the higher of the two middle values: 3 for 1, 2, 3, 4. */
+export function median(values: readonly number[]): number {
+  return quantile(values, 0.5);
+}
+
+/** Like `median`, but averages the two middle values, which matters with only two runs: 2.5 for 1, 2, 3, 4. */
+export function averagedMedian(values: readonly number[]): number | undefined {
+  return values.length === 0 ? undefined : (median(values) - median(values.map((value) => -value))) / 2;
+}
+
 /** Returns the median, the 99th percentile and the maximum, rounded to two decimals. */
 export function latencyOf(latenciesMs: readonly number[]): { p50Ms: number; p99Ms: number; maxMs: number } {
   const sorted = Float64Array.from(latenciesMs).sort();

@@ -31,8 +31,8 @@ export async function openAspen(project: string, options: object): Promise<Backe
       return () => worker.close();
     },
     async lock() {
-      const hold = await aspen.lock("lock");
-      return () => hold.release();
+      const handle = await aspen.lock("lock");
+      return () => handle.release();
     },
     async sessionStore(disableTouch) {
       const { AspenStore } = (await import(`${PACKAGE}/adapters/express-session`)) as SessionAdapter;

@@ -1,11 +1,10 @@
 /**
  * A TCP proxy on loopback that holds all data back for the milliseconds in its argument. Unlike `tc netem`, it needs
- * neither root nor a kernel module. Each order names a port, and is answered with a port that leads to it.
+ * neither root nor a kernel module. `route` takes a port, and returns a port that leads to it.
  */
-import { once } from "node:events";
-import { connect, createServer, type AddressInfo, type Socket } from "node:net";
-import { answerOrders } from "../harness/child-program.ts";
-import { HOST } from "../harness/servers.ts";
+import type { Socket } from "node:net";
+import { offer } from "../harness/child-program.ts";
+import { startRelay } from "../harness/relay.ts";
 
 /** Timers are only exact to a millisecond, so the thread sleeps in steps of this length, and reads between them. */
 const SLEEP_MS_MAX = 0.2;
@@ -14,20 +13,13 @@ const delayMs = Number(process.argv[2]);
 const neverNotified = new Int32Array(new SharedArrayBuffer(4));
 const waiting: { readonly dueMs: number; readonly deliver: () => void }[] = [];
 
-answerOrders(async ({ port }: { port: number }) => {
-  const server = createServer({ noDelay: true }, (near) => {
-    const far = connect({ host: HOST, port, noDelay: true });
-    carry(near, far);
-    carry(far, near);
-  });
-  await once(server.listen(0, HOST), "listening");
-  return (server.address() as AddressInfo).port;
-});
+const functions = { route: async (port: number) => (await startRelay(port, carry)).port };
+export type DelayProxy = typeof functions;
+offer(functions);
 
 function carry(from: Socket, to: Socket): void {
   from.on("data", (bytes) => delay(() => to.write(bytes)));
   from.on("end", () => delay(() => to.end()));
-  from.on("error", () => to.destroy());
 }
 
 function delay(deliver: () => void): void {

@@ -3,8 +3,9 @@ import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import { inBatches, inParallel } from "../harness/callers.ts";
-import { answerOrders } from "../harness/child-program.ts";
+import { callFor, callTimes, inBatches } from "../harness/callers.ts";
+import { offer } from "../harness/child-program.ts";
+import { machineMs } from "../harness/process-usage.ts";
 import { HOST } from "../harness/servers.ts";
 import type { Backend, Stop } from "./backend.ts";
 import type { FloorOptions } from "./floor-node.ts";
@@ -16,8 +17,7 @@ export type Target =
   | { readonly kind: "redis"; readonly port: number };
 
 export type Call = keyof typeof CALLS;
-export type Orders = typeof ORDERS;
-export type Order = readonly [name: keyof Orders, ...parts: unknown[]];
+export type InstanceFunctions = typeof functions;
 
 const VALUE = randomBytes(128).toString("hex");
 const LARGE_VALUE = randomBytes(6_000).toString("hex");
@@ -25,7 +25,7 @@ const SESSION_MS = 86_400_000;
 
 const backend = await openBackend(JSON.parse(process.argv[2] ?? "") as Target);
 
-/** Ends the subscription, the worker or the hold of the lock, whichever this instance has begun last. */
+/** Closes the subscription or the worker, or releases the lock, whichever this instance has acquired last. */
 let stop: Stop = () => {};
 let inspect: Inspect | undefined;
 let arrival = Promise.withResolvers<number>();
@@ -38,29 +38,19 @@ const CALLS = {
   large: (key: string) => backend.put(`large/${key}`, LARGE_VALUE),
 };
 
-const ORDERS = {
+const functions = {
   ready: async () => {},
   lead: () => backend.lead(),
   /** Makes the call once for each key. */
-  sweep: (call: Call, callers: number, keys: number) =>
-    inBatches({ count: keys, size: 1, callers }, ([index = 0]) => CALLS[call](keyOf(index))),
+  sweep: (call: Call, callers: number, keys: number) => callTimes(callers, keys, (index) => CALLS[call](keyOf(index))),
   /** Starts a put for each caller at once, and waits for all of them before the next wave. */
   waves: (callers: number, waves: number) =>
     inBatches({ count: callers * waves, size: callers }, (indexes) =>
       Promise.all(indexes.map((index) => CALLS.put(keyOf(index)))),
     ),
-  async load(call: Call, callers: number, keys: number, durationMs: number) {
-    const fromMs = performance.now();
-    let count = 0;
-    await inParallel(callers, async () => {
-      for (; performance.now() < fromMs + durationMs; count += 1) {
-        await CALLS[call](keyOf(Math.floor(Math.random() * keys)));
-      }
-    });
-    return { count, rate: (1_000 * count) / (performance.now() - fromMs) };
-  },
-  now: async () => machineMs(),
-  /** Makes a put at each of these times, or as soon as the last one is answered. It returns their latencies. */
+  load: (call: Call, callers: number, keys: number, durationMs: number) =>
+    callFor(callers, durationMs, () => CALLS[call](keyOf(Math.floor(Math.random() * keys)))),
+  /** Makes a put at each of these times, or as soon as the previous put has completed. It returns their latencies. */
   async putAt(timesMs: readonly number[], keys: number) {
     const latenciesMs: number[] = [];
     for (const atMs of timesMs) {
@@ -92,7 +82,7 @@ const ORDERS = {
   },
 };
 
-answerOrders(([name, ...parts]: Order) => Reflect.apply(ORDERS[name], undefined, parts) as Promise<unknown>);
+offer(functions);
 
 async function openBackend(target: Target): Promise<Backend> {
   if (target.kind === "aspen") return (await import("./aspen-backend.ts")).openAspen(target.project, target.options);
@@ -102,11 +92,6 @@ async function openBackend(target: Target): Promise<Backend> {
 
 function keyOf(index: number): string {
   return `key/${String(index).padStart(7, "0")}`;
-}
-
-/** Reads the monotonic clock, which all processes of the machine share. */
-function machineMs(): number {
-  return Number(process.hrtime.bigint()) / 1e6;
 }
 
 /** Makes the call, and returns the time at which it began. */

@@ -1,34 +1,26 @@
 import { callbackify } from "node:util";
-import { Queue, Worker } from "bullmq";
 import session, { type SessionData } from "express-session";
-import { Redis } from "ioredis";
-import Redlock from "redlock";
-import { lockerOf } from "../coordination/redis.ts";
-import { HOST } from "../harness/servers.ts";
+import type { Redis } from "ioredis";
+import { connectRedis } from "../harness/redis-clients.ts";
 import type { Backend } from "./backend.ts";
 
 export function openRedis(port: number): Backend {
-  const connection = { host: HOST, port };
-  const redis = new Redis(connection);
-  const queue = new Queue("jobs", { connection, defaultJobOptions: { removeOnComplete: true } });
-  const locker = lockerOf(new Redlock([redis], { retryCount: 0 }));
+  const clients = connectRedis(port);
+  const { redis } = clients;
+  const queue = clients.queue("jobs");
   return {
     put: (key, value) => redis.set(key, value),
     get: (key) => redis.get(key),
     staleGet: (key) => redis.get(key),
     publish: () => redis.publish("topic", "message"),
     async subscribe(onMessage) {
-      const subscriber = new Redis(connection).on("message", onMessage);
+      const subscriber = redis.duplicate().on("message", onMessage);
       await subscriber.subscribe("topic");
       return () => subscriber.quit();
     },
     addJob: () => queue.add("job", "job"),
-    async work(onJob) {
-      const worker = new Worker("jobs", async () => onJob(), { connection });
-      await worker.waitUntilReady();
-      return () => worker.close();
-    },
-    lock: () => locker("lock"),
+    work: (onJob) => clients.work("jobs", 1, onJob),
+    lock: () => clients.lock("lock"),
     sessionStore: async (disableTouch) => new RedisStore(redis, disableTouch),
     async lead() {
       if (!(await redis.info("replication")).includes("state=online")) throw new Error("the replica is not online");

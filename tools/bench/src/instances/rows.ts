@@ -1,8 +1,8 @@
 /** The rows of the comparison of three instances, and how each is measured. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { repeat } from "../harness/callers.ts";
-import { watchUsage } from "../harness/process-usage.ts";
-import { latencyOf, quantile } from "../harness/statistics.ts";
+import { machineMs, untilIdle, watchUsage } from "../harness/process-usage.ts";
+import { latencyOf, median } from "../harness/statistics.ts";
 import { inTurns } from "../harness/turns.ts";
 import type { Call } from "./instance.ts";
 import type { Service } from "./service.ts";
@@ -33,11 +33,9 @@ const SAMPLE_MS = 100;
 /** The pauses between samples vary by the interval of heartbeats, so that samples do not fall in step with them. */
 const PAUSE_SPREAD_MS = 100;
 const PAUSE_MS_MIN = 20;
-/** The time in which a caller gets in line for a lock. */
-const LINE_UP_MS = 80;
-/** A service is at rest when it uses less than a tenth of a core for this long. */
-const REST_MS = 50;
-const REST_CHECKS_MAX = 100;
+/** The time that a caller needs to enter a lock's wait queue. */
+const ENQUEUE_MS = 80;
+const IDLE = { coreShare: 0.1, windowMs: 50, windowsMax: 100 };
 /** This outlasts the 10 s for which a node may put off a flush. */
 const FLUSH_MS = 12_000;
 const IDLE_WINDOW_MS = 2_000;
@@ -77,9 +75,9 @@ export const GROUPS = {
 } satisfies Record<string, { kinds: typeof READERS; measure: Measure }>;
 
 export async function fill(service: Service, { keys }: Plan): Promise<void> {
-  await service.follower.ask("sweep", "put", 256, keys);
-  if (service.kind !== "floor") await service.follower.ask("sweep", "get", 256, keys);
-  await untilAtRest(service);
+  await service.follower.call("sweep", "put", 256, keys);
+  if (service.kind !== "floor") await service.follower.call("sweep", "get", 256, keys);
+  await settle(service);
 }
 
 /** Gives each kind of turn to the services in rounds. A figure is the median of the samples of all rounds. */
@@ -88,16 +86,16 @@ function alternate(prepare: WarmUp, ...turns: readonly Turn[]): Measure {
     const rows: Row[] = [];
     for (const turn of turns) {
       await prepare(services, (service) => turn(service, plan));
-      await Promise.all(services.map(untilAtRest));
+      await Promise.all(services.map(settle));
       const taken = await inTurns(services, plan.rounds, async (service) => {
-        await service.leader.ask("lead");
+        await service.leader.call("lead");
         const samples = await turn(service, plan);
-        await untilAtRest(service);
+        await settle(service);
         return samples;
       });
       for (const title of Object.keys(taken[0]?.[0] ?? {})) {
         const samples = taken.map((rounds) => rounds.flatMap((round) => round[title] ?? []));
-        rows.push({ title, figures: samples.map((each) => (each.length === 0 ? undefined : quantile(each, 0.5))) });
+        rows.push({ title, figures: samples.map((each) => (each.length === 0 ? undefined : median(each))) });
       }
     }
     return rows;
@@ -122,17 +120,17 @@ function rateTitle(name: string, callers: number): string {
 
 function rate(name: string, call: Call, callers: number): Turn {
   return async ({ follower }, { keys, turnMs }) => ({
-    [rateTitle(name, callers)]: (await follower.ask("load", call, callers, keys, turnMs)).rate,
+    [rateTitle(name, callers)]: (await follower.call("load", call, callers, keys, turnMs)).perSecond,
   });
 }
 
 function rateAndCosts(call: "get" | "put"): Turn {
   return async ({ follower, pids }, { keys, turnMs }) => {
     const used = watchUsage(pids);
-    const load = await follower.ask("load", call, 1, keys, turnMs);
+    const load = await follower.call("load", call, 1, keys, turnMs);
     const { cpuUs, nodeCpuUs, wakeUps, writeCalls } = used();
     return {
-      [rateTitle(`${call}s`, 1)]: load.rate,
+      [rateTitle(`${call}s`, 1)]: load.perSecond,
       [`one ${call}: CPU µs`]: cpuUs / load.count,
       [`one ${call}: CPU µs of the nodes' threads`]: nodeCpuUs === 0 ? [] : nodeCpuUs / load.count,
       [`one ${call}: wake-ups`]: wakeUps / load.count,
@@ -143,22 +141,22 @@ function rateAndCosts(call: "get" | "put"): Turn {
 
 function delivery(title: string, place: "leader" | "follower", method: "subscribe" | "work"): Turn {
   return async ({ [place]: receiver, sender }, plan) => {
-    await receiver.ask("listen", method);
+    await receiver.call("listen", method);
     const delaysMs = await sampleDelays(plan, async () => {
-      const sent = pause().then(() => sender.ask("send", method === "work" ? "addJob" : "publish"));
-      return Promise.all([sent, receiver.ask("arrival")]);
+      const sent = pause().then(() => sender.call("send", method === "work" ? "addJob" : "publish"));
+      return Promise.all([sent, receiver.call("arrival")]);
     });
-    await receiver.ask("stop");
+    await receiver.call("stop");
     return { [title]: delaysMs };
   };
 }
 
 async function handOver({ follower, sender }: Service, plan: Plan): ReturnType<Turn> {
   const delaysMs = await sampleDelays(plan, async () => {
-    await sender.ask("lock");
-    const released = pause(LINE_UP_MS).then(() => sender.ask("stop"));
-    const timesMs = await Promise.all([released, follower.ask("lock")]);
-    await follower.ask("stop");
+    await sender.call("lock");
+    const released = pause(ENQUEUE_MS).then(() => sender.call("stop"));
+    const timesMs = await Promise.all([released, follower.call("lock")]);
+    await follower.call("stop");
     return timesMs;
   });
   return { "ms until a lock passes on": delaysMs };
@@ -179,13 +177,13 @@ function pause(shortestMs = PAUSE_MS_MIN): Promise<void> {
 
 /** All services get their puts during the same seconds. Each has its own part of the interval, so that they take turns. */
 async function paced(services: readonly Service[], { keys, pacedPuts }: Plan): Promise<Row[]> {
-  for (const { leader } of services) await leader.ask("lead");
-  const startMs = Number(await services[0]?.follower.ask("now")) + PACED_INTERVAL_MS;
+  for (const { leader } of services) await leader.call("lead");
+  const startMs = machineMs() + PACED_INTERVAL_MS;
   const results = await Promise.all(
     services.map(async ({ follower, pids }, place) => {
       const timesMs = repeat(pacedPuts, (put) => startMs + (put + place / services.length) * PACED_INTERVAL_MS);
       const used = watchUsage(pids);
-      const latency = latencyOf(await follower.ask("putAt", timesMs, keys));
+      const latency = latencyOf(await follower.call("putAt", timesMs, keys));
       return { ...latency, cpuMs: used().cpuUs / pacedPuts / 1_000 };
     }),
   );
@@ -200,8 +198,8 @@ async function express(services: readonly Service[], plan: Plan): Promise<Row[]>
   const sites = await Promise.all(
     services.map(async ({ follower }) => {
       const ports = {
-        sessions: await follower.ask("serve", false),
-        "`disableTouch`": await follower.ask("serve", true),
+        sessions: await follower.call("serve", false),
+        "`disableTouch`": await follower.call("serve", true),
       };
       return { ports, visit: await signIn(ports.sessions, plan.users) };
     }),
@@ -216,11 +214,11 @@ async function express(services: readonly Service[], plan: Plan): Promise<Row[]>
   return alternate(warmUp(1), ...turns)(services, plan);
 }
 
-/** Counts from one flush to another, because a node writes much of a value long after it has answered. */
+/** Counts from one flush to another, because a node writes much of a value long after it has acknowledged the put. */
 async function large(services: readonly Service[], plan: Plan): Promise<Row[]> {
   const keys = Math.min(plan.keys, LARGE_KEYS_MAX);
   const write = async (rounds: number): Promise<void> => {
-    await inTurns(services, rounds, ({ follower }) => follower.ask("sweep", "large", LARGE_CALLERS, keys));
+    await inTurns(services, rounds, ({ follower }) => follower.call("sweep", "large", LARGE_CALLERS, keys));
     await sleep(FLUSH_MS);
   };
   await write(1);
@@ -237,7 +235,7 @@ async function idle(services: readonly Service[], { rounds, rows }: Plan): Promi
   const figures = services.map(async ({ pids }) => {
     const percents: number[] = [];
     while (percents.length < rounds) percents.push(await corePercent(pids, IDLE_WINDOW_MS));
-    return quantile(percents, 0.5);
+    return median(percents);
   });
   return [{ title: "at rest: % of a core", figures: await Promise.all(figures) }];
 }
@@ -249,9 +247,7 @@ async function corePercent(pids: readonly number[], durationMs: number): Promise
   return cpuUs / elapsedMs / 10;
 }
 
-/** Waits for work that a service has put off, which must not slow down the turn of the next one. */
-async function untilAtRest({ pids }: Service): Promise<void> {
-  for (let check = 0; check < REST_CHECKS_MAX; check += 1) {
-    if ((await corePercent(pids, REST_MS)) < 10) return;
-  }
+function settle({ pids }: Service): Promise<void> {
+  const used = watchUsage(pids);
+  return untilIdle(() => used().cpuUs, IDLE);
 }

@@ -2,17 +2,14 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { freePort, freePorts } from "../../../support/helpers/free-ports.ts";
-import { ChildProgram } from "../harness/child-program.ts";
-import { cleanUpOnExit, TemporaryDirectory } from "../harness/clean-up.ts";
+import { ChildProgram, USES_INSTALLED } from "../harness/child-program.ts";
+import { TemporaryDirectory } from "../harness/clean-up.ts";
 import { startRedisServer } from "../harness/redis-server.ts";
 import { HOST, untilReady } from "../harness/servers.ts";
-import type { Order, Orders, Target } from "./instance.ts";
+import type { DelayProxy } from "./delay-proxy.ts";
+import type { InstanceFunctions, Target } from "./instance.ts";
 
-export interface Instance {
-  readonly pid: number;
-  stop(): Promise<void>;
-  ask<Name extends keyof Orders>(name: Name, ...parts: Parameters<Orders[Name]>): ReturnType<Orders[Name]>;
-}
+export type Instance = ChildProgram<InstanceFunctions>;
 
 /** On Redis, the three instances are equal clients of the primary. */
 export interface Service {
@@ -30,15 +27,14 @@ export interface Service {
 /** Returns the port through which other processes reach the given one. */
 type Route = (port: number) => Promise<number>;
 
-/** This limit should catch only a process that hangs. */
-const ORDER_MS_MAX = 180_000;
+const OPTIONS = { ...USES_INSTALLED, timeoutMs: 180_000 };
 
 export function createRoute(delayMs: number | undefined): Route {
   if (delayMs === undefined) return async (port) => port;
-  const proxy = startWorker<{ port: number }, number>(new URL("delay-proxy.ts", import.meta.url), String(delayMs));
-  // The proxy takes one order at a time.
+  const proxy = new ChildProgram<DelayProxy>(new URL("delay-proxy.ts", import.meta.url), [String(delayMs)], OPTIONS);
+  // The proxy takes one call at a time.
   let last = Promise.resolve(0);
-  return (port) => (last = last.then(() => proxy.ask({ port }, ORDER_MS_MAX)));
+  return (port) => (last = last.then(() => proxy.call("route", port)));
 }
 
 export async function startOnAspen(project: string, route: Route): Promise<Service> {
@@ -82,21 +78,17 @@ async function startService(
   start: (place: number) => Promise<Instance>,
 ): Promise<Service> {
   const [leader, follower, sender] = await Promise.all([start(0), start(1), start(2)]);
-  await untilReady({ isRunning: true, log: "" }, () => leader.ask("lead").then(() => true));
+  await untilReady({ isRunning: true, log: "" }, () => leader.call("lead").then(() => true));
   const stop = () => Promise.all([leader.stop(), follower.stop(), sender.stop()]);
   return { kind, leader, follower, sender, stop, pids: [...serverPids, leader.pid, follower.pid, sender.pid] };
 }
 
 async function startInstance(target: Target): Promise<Instance> {
-  const worker = startWorker<Order, unknown>(new URL("instance.ts", import.meta.url), JSON.stringify(target));
-  const ask = (...order: Order): Promise<unknown> => worker.ask(order, ORDER_MS_MAX);
-  await ask("ready");
-  return { pid: Number(worker.process.pid), stop: () => worker.stop(), ask: ask as Instance["ask"] };
-}
-
-function startWorker<Asked extends object, Answer>(script: URL, word: string): ChildProgram<Asked, Answer> {
-  // The child inherits no flags, because the source condition would make it look for TypeScript sources.
-  const worker = new ChildProgram<Asked, Answer>(script, [word], { execArgv: [] });
-  cleanUpOnExit(() => worker.process.kill("SIGKILL"));
-  return worker;
+  const instance: Instance = new ChildProgram(
+    new URL("instance.ts", import.meta.url),
+    [JSON.stringify(target)],
+    OPTIONS,
+  );
+  await instance.call("ready");
+  return instance;
 }

@@ -1,9 +1,7 @@
 import { globSync, statSync } from "node:fs";
-import { createRequire } from "node:module";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import type { AspenClient } from "@aspenjs/client";
 import { Command, program } from "commander";
-import { installFromGit } from "../../../packaging/git-installation.ts";
 import { freePorts } from "../../../support/helpers/free-ports.ts";
 import { repeat } from "../harness/callers.ts";
 import { TemporaryDirectory } from "../harness/clean-up.ts";
@@ -11,10 +9,13 @@ import { queueOf } from "../coordination/aspen.ts";
 import { fill, work } from "../coordination/loads.ts";
 import { JOB, type JobQueue } from "../coordination/system.ts";
 import { wholeNumber, wholeNumbers } from "../harness/flags.ts";
+import { requireInstalled } from "../harness/installed-aspen.ts";
+import { installedTree } from "../harness/projects.ts";
 import { requireRedis } from "../harness/redis-server.ts";
 import { HOST } from "../harness/servers.ts";
-import { MIB, quantile, sum } from "../harness/statistics.ts";
+import { median, MIB, sum } from "../harness/statistics.ts";
 import { formatRatio, printTable } from "../harness/table.ts";
+import { inTurns } from "../harness/turns.ts";
 import { measureBacklogs, measureSchedules, measureSleepers } from "./backlog.ts";
 
 interface JobsFlags {
@@ -56,9 +57,7 @@ export const jobsCommand = new Command("jobs")
       }
       if (retained === undefined && !usesLoneNodes) requireRedis();
       const directory = new TemporaryDirectory().path;
-      const projects = installed ?? [
-        (await installFromGit(directory)) ?? program.error("aspen could not be installed"),
-      ];
+      const projects = installed ?? [await installedTree()];
       if (backlog !== undefined) await measureBacklogs(projects, backlog);
       if (schedules !== undefined) await measureSchedules(projects, schedules);
       if (sleepers !== undefined) await measureSleepers(projects, sleepers, { sleepMs, hasStep: withStep });
@@ -77,9 +76,7 @@ export const jobsCommand = new Command("jobs")
 
 /** Opens embedded nodes in this process, and returns their clients, with the leader's first. */
 async function openNodes(project: string, root: string, count: number): Promise<AspenClient[]> {
-  const { open } = createRequire(resolve(project, "main.js"))("aspen") as {
-    open: (options: object) => Promise<AspenClient & { nodeId: number }>;
-  };
+  const { open } = requireInstalled(project);
   const peers = (await freePorts(count)).map((port) => `${HOST}:${port}`);
   const nodes = await Promise.all(
     peers.map((listen, place) =>
@@ -93,18 +90,21 @@ async function openNodes(project: string, root: string, count: number): Promise<
 /** The systems take turns, and each gets the median of its rounds. */
 async function compare(clients: readonly AspenClient[]): Promise<void> {
   const redis = await (await import("../coordination/redis.ts")).startRedis();
+  const sides = [
+    async () => (await redis.queue?.("jobs")) as JobQueue,
+    ...clients.map((aspen) => async () => queueOf(aspen, "jobs")),
+  ];
   const lines = [];
   for (const [concurrency, jobCount] of POINTS.toReversed()) {
-    const rates = repeat(clients.length + 1, (): number[] => []);
-    for (let round = 0; round < ROUNDS; round += 1) {
-      const queues = [(await redis.queue?.("jobs")) as JobQueue, ...clients.map((aspen) => queueOf(aspen, "jobs"))];
-      for (const [position, queue] of queues.entries()) {
-        await fill(queue, jobCount);
-        rates[position]?.push(await work(queue, jobCount, concurrency, POINT_MS));
-        await queue.close();
-      }
-    }
-    const [theirs = 0, ...ours] = rates.map((all) => quantile(all, 0.5));
+    const turn = async (openQueue: () => Promise<JobQueue>): Promise<number> => {
+      const queue = await openQueue();
+      await fill(queue, jobCount);
+      const rate = await work(queue, jobCount, concurrency, POINT_MS);
+      await queue.close();
+      return rate;
+    };
+    const rates = await inTurns(sides, ROUNDS, turn, "fixed");
+    const [theirs = 0, ...ours] = rates.map(median);
     lines.unshift([concurrency, theirs, ...ours.flatMap((rate) => [rate, formatRatio(rate, theirs)])]);
   }
   await redis.close();

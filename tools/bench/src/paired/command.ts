@@ -4,7 +4,7 @@ import { buildProject } from "../../../packaging/built-project.ts";
 import { someOf, wholeNumber, wholeNumbers } from "../harness/flags.ts";
 import { commandWithProjects, prepareProjects, type ProjectFlags } from "../harness/projects.ts";
 import { requireRedis } from "../harness/redis-server.ts";
-import { quantile } from "../harness/statistics.ts";
+import { median } from "../harness/statistics.ts";
 import { printTable } from "../harness/table.ts";
 import { GROUPS, measureRun, type MeasuredRow, type Plan } from "./rows.ts";
 import { aspenSide, redisSide, type Side } from "./sides.ts";
@@ -36,8 +36,9 @@ export const pairedCommand = commandWithProjects("paired")
   .action(async (flags: PairedFlags) => {
     if (flags.redis) requireRedis();
     const { current, release } = await prepareProjects(flags);
-    const sides = [aspenSide("current", current), aspenSide("release", release), ...(flags.redis ? [redisSide()] : [])];
-    if (flags.tracing) sides.push(aspenSide("traced", current, true));
+    const sides = [await aspenSide("current", current), await aspenSide("release", release)];
+    if (flags.redis) sides.push(await redisSide());
+    if (flags.tracing) sides.push(await aspenSide("traced", current, true));
     const runs: MeasuredRow[][] = [];
     for (let run = 1; run <= flags.runs; run += 1) {
       console.error(`run ${run} of ${flags.runs}`);
@@ -53,7 +54,7 @@ function report(sides: readonly Side[], runs: readonly (readonly MeasuredRow[])[
     const figures = sides.map((_, side) => runs.map((run) => run[row]?.figures[side] ?? []));
     const [ours = [], ...others] = figures;
     const comparisons = others.map((theirs) => compareFigures(ours, theirs, better));
-    const medians = figures.map((each) => quantile(each.flat(), 0.5));
+    const medians = figures.map((each) => median(each.flat()));
     const verdict = comparisons[0]?.verdict;
     return { title, verdict, cells: [title, ...medians, ...comparisons.map(ratioCell), verdict] };
   });

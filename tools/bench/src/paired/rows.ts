@@ -1,7 +1,8 @@
 /** The rows of the paired comparison, and how one run measures them. */
+import type { ChildProgram } from "../harness/child-program.ts";
 import { inTurns } from "../harness/turns.ts";
-import type { Side, Subject } from "./sides.ts";
-import type { Turn } from "./subject.ts";
+import type { Side } from "./sides.ts";
+import type { Subject, Turn } from "./subject.ts";
 
 export const GROUPS = ["start", "put", "get", "mix", "ttl", "memory", "job", "ttl-ratio"] as const;
 
@@ -37,11 +38,11 @@ export async function measureRun(sides: readonly Side[], plan: Plan): Promise<Me
   if (plan.rows.every((group) => group === "start") && plan.keys === undefined) return rows;
   const data = await Promise.all(sides.map((side) => side.createData()));
   const subjects = data.map((each) => each.start());
-  const fill = (keys: number) => Promise.all(subjects.map((subject) => subject.ask({ kind: "fill", keys })));
+  const fill = (keys: number) => Promise.all(subjects.map((subject) => subject.call("fill", keys)));
   await fill(CACHED_KEYS);
   for (const group of GROUPS.filter((each) => plan.rows.includes(each))) {
     if (group === "memory") {
-      const figures = await inTurns(subjects, 1, (subject) => subject.ask({ kind: "peak" }));
+      const figures = await inTurns(subjects, 1, (subject) => subject.call("peakMib"));
       rows.push({ title: "most MiB after the rows above", better: "less", figures });
     } else if (group === "ttl-ratio") {
       await fill(2 * CACHED_KEYS);
@@ -55,20 +56,20 @@ export async function measureRun(sides: readonly Side[], plan: Plan): Promise<Me
     const title = `gets of ${plan.keys.toLocaleString("en-US")} keys`;
     rows.push(...(await measureRates(subjects, plan, title, { kind: "get", keys: plan.keys })));
   }
-  await Promise.all(subjects.map((subject) => subject.close()));
+  await Promise.all(subjects.map(close));
   for (const each of data) each.remove();
   return rows;
 }
 
 async function measureRates(
-  subjects: readonly Subject[],
+  subjects: readonly ChildProgram<Subject>[],
   { callers: counts, rounds, turnMs }: Plan,
   name: string,
   load: Pick<Turn, "kind" | "keys">,
 ): Promise<MeasuredRow[]> {
   const rows: MeasuredRow[] = [];
   for (const callers of counts) {
-    const turn = (subject: Subject): Promise<number> => subject.ask({ ...load, callers, durationMs: turnMs });
+    const turn = (subject: ChildProgram<Subject>) => subject.call("rate", { ...load, callers, durationMs: turnMs });
     await inTurns(subjects, WARM_UP_TURNS, turn);
     const title = `${name} a second, ${callers} at a time`;
     rows.push({ title, better: "more", figures: await inTurns(subjects, rounds, turn) });
@@ -80,7 +81,7 @@ async function measureRates(
  * Each figure compares two turns of one process that follow each other, in changing order. The two kinds of puts have
  * keys of their own, because a plain put would otherwise have to remove a time to live.
  */
-async function measureTtlRatios(subjects: readonly Subject[], plan: Plan): Promise<MeasuredRow[]> {
+async function measureTtlRatios(subjects: readonly ChildProgram<Subject>[], plan: Plan): Promise<MeasuredRow[]> {
   const rows: MeasuredRow[] = [];
   for (const callers of plan.callers) {
     const common = { keys: CACHED_KEYS, callers, durationMs: plan.turnMs };
@@ -90,8 +91,8 @@ async function measureTtlRatios(subjects: readonly Subject[], plan: Plan): Promi
     ];
     const figures: number[][] = [];
     for (const subject of subjects) {
-      await inTurns(loads, WARM_UP_TURNS, (load) => subject.ask(load));
-      const [withTtl = [], plain = []] = await inTurns(loads, plan.rounds, (load) => subject.ask(load));
+      await inTurns(loads, WARM_UP_TURNS, (load) => subject.call("rate", load));
+      const [withTtl = [], plain = []] = await inTurns(loads, plan.rounds, (load) => subject.call("rate", load));
       figures.push(withTtl.map((rate, round) => (100 * rate) / (plain[round] ?? Number.NaN)));
     }
     rows.push({ title: `${TITLES.ttl} for 100 plain puts, ${callers} at a time`, better: "more", figures });
@@ -114,11 +115,16 @@ async function startTwice(side: Side): Promise<{ new: number; existing: number }
   const data = await side.createData();
   const start = async (): Promise<number> => {
     const subject = data.start();
-    const startMs = await subject.ask({ kind: "start" });
-    await subject.close();
+    const startMs = await subject.call("startMs");
+    await close(subject);
     return startMs;
   };
   const figures = { new: await start(), existing: await start() };
   data.remove();
   return figures;
+}
+
+async function close(subject: ChildProgram<Subject>): Promise<void> {
+  await subject.call("close");
+  await subject[Symbol.asyncDispose]();
 }

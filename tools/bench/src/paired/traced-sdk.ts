@@ -4,6 +4,6 @@ import { NodeTracerProvider } from "@opentelemetry/sdk-trace-node";
 const provider = new NodeTracerProvider();
 provider.register();
 
-export function inRequest(work: () => Promise<number>): Promise<number> {
+export function inRequest(work: () => Promise<unknown>): Promise<unknown> {
   return provider.getTracer("bench").startActiveSpan("request", (span) => work().finally(() => span.end()));
 }

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { TemporaryDirectory } from "../harness/clean-up.ts";
 import { compareFigures, ratioCell } from "../harness/verdict.ts";
 import { watchUsage } from "../harness/process-usage.ts";
-import { latencyOf, quantile, sum } from "../harness/statistics.ts";
+import { latencyOf, median, sum } from "../harness/statistics.ts";
 import { formatFigure, MISSING, type Cell } from "../harness/table.ts";
 import { inTurns } from "../harness/turns.ts";
 import { startLayout, WARM_UP_MS, type Cluster, type Layout, type Plan } from "./layout.ts";
@@ -27,7 +27,7 @@ export async function compareBackups(project: string, layout: Layout, plan: Plan
   const rows = Object.entries(FIGURES).map(([name, title]): Cell[] => {
     const [on = [], off = []] = figuresOf(name as keyof Turn);
     const comparison = compareFigures(on, off, "less");
-    const medians = [on, off].map((figures) => formatFigure(quantile(figures.flat(), 0.5)));
+    const medians = [on, off].map((figures) => formatFigure(median(figures.flat())));
     return [title, ...medians, ratioCell(comparison), comparison.verdict];
   });
   return [...rows, ["failed requests", ...figuresOf("failedCount").map((each) => sum(each.flat())), MISSING, MISSING]];
@@ -40,7 +40,7 @@ async function measureRun(project: string, layout: Layout, plan: Plan, rounds: n
   const clusters: Cluster[] = [];
   for (const backups of [{ to: plan.backupsTo ?? join(path, "backups"), restore: "none" }, undefined]) {
     const cluster = resources.use(await startLayout(project, layout, { backups }));
-    await cluster.prepare();
+    await cluster.service.call("prepare");
     await cluster.send({ disturbance: "none", perSecond: plan.rate, durationMs: WARM_UP_MS });
     clusters.push(cluster);
   }

@@ -13,7 +13,7 @@ export async function filledIn(folder: string, project: string, layout: Layout, 
   if (!existsSync(record)) {
     if (existsSync(path)) throw new Error(`${path} is incomplete: remove it`);
     await using cluster = await startLayout(project, layout, {});
-    const seconds = await secondsOf(() => cluster.fillSessions(keys));
+    const seconds = await secondsOf(() => cluster.service.call("fillSessions", keys));
     console.error(`${layout}: filled ${keys} keys in ${seconds.toFixed(1)} s`);
     await cluster.settle();
     await cluster.close();

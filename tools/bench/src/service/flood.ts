@@ -1,7 +1,7 @@
 /** The writer of `pnpm bench soak`. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AspenClient } from "@aspenjs/client";
-import { inParallel } from "../harness/callers.ts";
+import { callWhile } from "../harness/callers.ts";
 import { hashedKey, SESSION } from "./sessions.ts";
 
 export interface Flood {
@@ -28,22 +28,20 @@ const MARK_PERIOD_MS = 100;
  * @returns a function that takes a reading
  */
 export function startFlood(aspen: AspenClient, { ttlMs, callers }: Flood): () => Promise<Reading> {
-  let [sentCount, putCount, failedCount] = [0, 0, 0];
+  let [putCount, failedCount] = [0, 0];
   let last = { atMs: performance.now(), putCount: 0 };
   let marks = [last];
   const markNow = () => ({ atMs: performance.now(), putCount });
   setInterval(() => {
     marks = [...marks.filter(({ atMs }) => atMs > performance.now() - ttlMs), markNow()];
   }, MARK_PERIOD_MS);
-  void inParallel(callers, async () => {
-    while (process.connected) {
-      await aspen.put(hashedKey(PREFIX, sentCount++), SESSION, { ttlMs }).then(
-        () => (putCount += 1),
-        // The pause lets timers and orders run if the puts fail at once.
-        () => sleep(MARK_PERIOD_MS, (failedCount += 1)),
-      );
-    }
-  });
+  const put = (position: number) =>
+    aspen.put(hashedKey(PREFIX, position), SESSION, { ttlMs }).then(
+      () => (putCount += 1),
+      // The pause lets timers and the calls of the parent process run if the puts fail at once.
+      () => sleep(MARK_PERIOD_MS, (failedCount += 1)),
+    );
+  void callWhile(callers, () => process.connected, put);
   return async () => {
     const now = markNow();
     const perSecond = (1_000 * (now.putCount - last.putCount)) / (now.atMs - last.atMs);

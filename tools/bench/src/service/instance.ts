@@ -1,5 +1,5 @@
 /** A process with an embedded node. One instance runs the service, and any others only complete its cluster. */
-import { answerOrders } from "../harness/child-program.ts";
+import { offer } from "../harness/child-program.ts";
 import { leadThreeVoters, openInstalled } from "../harness/installed-aspen.ts";
 import { DISTURBANCES, fillCache, reportDeployed, type DisturbanceName, type Sessions } from "./disturbances.ts";
 import { startFlood, type Flood, type Reading } from "./flood.ts";
@@ -23,19 +23,7 @@ export interface Outcome {
   readonly backgroundFailures: readonly string[];
 }
 
-/** A load is answered with an outcome, and `gauge` with a reading. */
-export type Order =
-  | "open"
-  | "lead"
-  | "prepare"
-  | "fill"
-  | "deployed"
-  | "gauge"
-  | "close"
-  | { readonly sessionCount: number }
-  | { readonly flood: Flood }
-  | Load;
-export type Answer = Outcome | Reading | undefined;
+export type InstanceFunctions = typeof functions;
 
 /** The requests go on for a disturbance that outlasts the planned duration, but not for ever. */
 const OVERTIME_MS_MAX = 300_000;
@@ -46,21 +34,19 @@ const backgroundFailures: string[] = [];
 let requestCount = 0;
 let gauge: (() => Promise<Reading>) | undefined;
 
-answerOrders(async (order: Order): Promise<Answer> => {
-  const aspen = await opening;
-  if (typeof order === "object") {
-    if ("disturbance" in order) return measure(order);
-    if ("flood" in order) gauge = startFlood(aspen, order.flood);
-    else await fillSessions(aspen, order.sessionCount);
-  }
-  if (order === "gauge") return gauge?.();
-  if (order === "lead") await leadThreeVoters(aspen);
-  if (order === "prepare") await prepareRequests(aspen, (error) => backgroundFailures.push(failureOf(error)));
-  if (order === "fill") await fillCache(aspen);
-  if (order === "deployed") await reportDeployed(aspen);
-  if (order === "close") await aspen.close();
-  return undefined;
-});
+const functions = {
+  open: async () => void (await opening),
+  lead: async () => leadThreeVoters(await opening),
+  prepare: async () => prepareRequests(await opening, (error) => backgroundFailures.push(failureOf(error))),
+  fillCache: async () => fillCache(await opening),
+  fillSessions: async (count: number) => fillSessions(await opening, count),
+  reportDeployed: async () => reportDeployed(await opening),
+  flood: async (flood: Flood) => void (gauge = startFlood(await opening, flood)),
+  gauge: () => gauge?.() ?? Promise.reject(new Error("no flood has started")),
+  close: async () => (await opening).close(),
+  measure,
+};
+offer(functions);
 
 async function measure({ disturbance, perSecond, durationMs, sessions }: Load): Promise<Outcome> {
   const aspen = await opening;

@@ -42,12 +42,12 @@ export const soakCommand = new Command("soak")
 
 async function* soak(project: string, { layout, seconds, everySeconds, ttlMs, callers }: SoakFlags) {
   await using cluster = await startLayout(project, layout, {});
-  await cluster.flood({ ttlMs, callers });
+  await cluster.service.call("flood", { ttlMs, callers });
   const startMs = performance.now();
   for (let second = 0; second < seconds;) {
     second = Math.min(second + everySeconds, seconds);
     await sleep(startMs + 1_000 * second - performance.now());
-    const { perSecond, failedCount, storedCount, livingCount } = await cluster.gauge();
+    const { perSecond, failedCount, storedCount, livingCount } = await cluster.service.call("gauge");
     yield [second, Math.round(perSecond), failedCount, storedCount, livingCount, mebibytesIn(cluster.servicePath)];
   }
 }
