@@ -1,4 +1,4 @@
-import { program } from "commander";
+import { CommanderError, program } from "commander";
 import { setup as bundlePrograms } from "../../support/test-runner/bundle-programs.ts";
 import { backupsCommand } from "./backups/command.ts";
 import { browserCommand } from "./browser/command.ts";
@@ -24,7 +24,7 @@ import { throughputCommand } from "./throughput.ts";
 import { watchersCommand } from "./watchers.ts";
 
 exitOnSignals();
-await program
+program
   .name("bench")
   .description("Measures a real cluster on this machine. Compare only figures of the same run.")
   .addCommand(throughputCommand, { isDefault: true })
@@ -68,5 +68,16 @@ await program
     ].includes(command.name())
       ? undefined
       : bundlePrograms(),
-  )
-  .parseAsync();
+  );
+
+// After help or a wrong flag, the process ends by itself, because `process.exit` right after the start can hang on a
+// busy machine. `program.error` still exits, since a benchmark may have started servers by then.
+for (const command of [program, ...program.commands]) {
+  command.exitOverride((error) => {
+    if (error.code !== "commander.error") throw error;
+  });
+}
+await program.parseAsync().catch((error: unknown) => {
+  if (!(error instanceof CommanderError)) throw error;
+  process.exitCode = error.exitCode;
+});
