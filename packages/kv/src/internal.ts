@@ -4,7 +4,6 @@ export { amount, date, deletion, flag, valueShapes } from "./arguments/command-s
 export { request, SELECTION } from "./compat/ignored-fields.ts";
 export { invalid } from "./arguments/invalid.ts";
 export { assertKnownOptions, COMMON_OPTIONS } from "./arguments/known-options.ts";
-export { isFields } from "./arguments/shapes.ts";
 export { CALL_FIELDS, options, signature, wrongCall, type Signature } from "./arguments/signature.ts";
 export {
   LARGE_VALUE_METHODS,
