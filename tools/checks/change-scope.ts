@@ -14,6 +14,7 @@ const RULES = [
   ".oxlintrc.json",
   ".dependency-cruiser.mjs",
   "tools/checks/client-layers.mjs",
+  "tools/checks/cluster-layers.mjs",
   "tools/checks/lint-plugin.ts",
   "tools/checks/lint-rules/",
   "tsconfig.base.json",

@@ -19,6 +19,7 @@ function createWorkspace(): void {
     ".oxlintrc.json",
     ".dependency-cruiser.mjs",
     "tools/checks/client-layers.mjs",
+    "tools/checks/cluster-layers.mjs",
     "tools/checks/lint-plugin.ts",
     "tools/checks/lint-rules",
     "tsconfig.base.json",
