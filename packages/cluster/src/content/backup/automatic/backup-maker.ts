@@ -291,8 +291,9 @@ export class BackupMaker {
     }
     for (const { id, backups, heartbeats, secrets: secretFiles } of ofService) {
       const isUsedUp = backups.length === 0;
-      if (id === own.id || heartbeats.length > 0 || !(isUsedUp || id === backupOfName(ledger?.origin)?.seriesId))
+      if (id === own.id || heartbeats.length > 0 || !(isUsedUp || id === backupOfName(ledger?.origin)?.seriesId)) {
         continue;
+      }
       await destination.removeUnfinished(backupPrefix(id), signal);
       if (!isUsedUp) continue;
       for (const name of [recordName(id), ...secretFiles.map(secretFileName)]) await destination.remove(name, signal);

@@ -197,8 +197,9 @@ function planSeries(
   // Nodes without a leader do not count, because they are what a recovery leaves behind.
   const isServed = heartbeats.some((heartbeat) => heartbeat.state !== "leaderless" && !isUnchanged(heartbeat));
   if (role === "drill" || isServed) return store({ ...ledger, origin, role: "drill" });
-  if (heartbeats.some(isUnchanged) && logTimeMs - (watched?.logTimeMs ?? 0) < timing.silenceMs)
+  if (heartbeats.some(isUnchanged) && logTimeMs - (watched?.logTimeMs ?? 0) < timing.silenceMs) {
     return { kind: "watch" };
+  }
   const derivedId = seriesIdOfCluster(ledger.clusterId);
   // A copy of this directory may have begun that series already.
   const isTaken = all.some(({ id, record }) => id === derivedId || record?.replaces.includes(derivedId) === true);
