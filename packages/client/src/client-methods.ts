@@ -2,7 +2,15 @@
 import { DOCUMENT_ACCESSES, type ClusterController, type ReplicatedLog, type SqlStore } from "@aspenjs/kv";
 import { argumentChecks, type Signature } from "@aspenjs/kv/internal";
 import { TICKET_ACCESSES } from "@aspenjs/protocol";
-import { publicObject, sync, untimed, type MethodTable, type Tracer } from "@aspenjs/store-kit/internal";
+import {
+  publicObject,
+  sync,
+  passThrough,
+  type MethodTable,
+  type TextCalls,
+  type Tracer,
+} from "@aspenjs/store-kit/internal";
+import type { CoreClient } from "./aspen-client.ts";
 import type { BlobClient, BlobTags } from "./blobs/blob-client.ts";
 import type { ClusterDocument, DocumentClient } from "./documents/document-client.ts";
 
@@ -42,7 +50,7 @@ const ticketOptions = callOptions(
   ...TICKET_TOPICS,
 );
 
-export const CLIENT_METHODS = {
+export const CLIENT_METHODS: MethodTable<Omit<CoreClient, keyof TextCalls>> = {
   issueTicket: signature('issueTicket({ access: "read", keyPrefixes: ["a/"], ttlMs: 60_000 })', {
     options: is.allOf(is.object({}), ticketOptions),
   }),
@@ -56,14 +64,14 @@ export const CLIENT_METHODS = {
   listNodes: onlyOptions("listNodes"),
   activity: onlyOptions("activity"),
   checkState: signature("checkState({ withDetails: true })", { options: callOptions({ withDetails: flag }) }),
-  lease: untimed(1),
+  lease: passThrough(1),
   namespace: sync(1),
   // Without a path, `backup` returns a generator, so it checks its options itself, with `BACKUP_OPTIONS`.
   backup: sync(2),
   // Only the command line calls these.
-  describeBackups: { ...untimed(1), span: false as const },
-  requestBackup: { ...untimed(2), span: false as const },
-  resumeWrites: { ...untimed(1), span: false as const },
+  describeBackups: { ...passThrough(1), span: false },
+  requestBackup: { ...passThrough(2), span: false },
+  resumeWrites: { ...passThrough(1), span: false },
 };
 
 export const BACKUP_OPTIONS = signature("for await (const bytes of backup()) …", {

@@ -17,7 +17,7 @@ const range = { kind: "prefix", prefix: "" } as const;
 const absent = { kind: "absent" } as const;
 const hash = "0".repeat(64);
 
-/** Every asynchronous method of every part of a client. This file does not compile until a new method is added. */
+/** Every asynchronous method of every part of a client. Add a new method by hand, because tests are not type-checked. */
 const store: Calls<AspenClient["store"]> = {
   write: (client, options) => client.store.write(set, options),
   get: (client, options) => client.store.get({ key: "a" }, options),

@@ -1,6 +1,6 @@
 /** The tables of the primitives' public methods. `coordination.ts` applies them, which also checks them against the types. */
 import { assertNoSurplus } from "@aspenjs/kv/internal";
-import { sync, timed, untimed, type Method } from "@aspenjs/store-kit/internal";
+import { sync, timed, passThrough, type Method } from "@aspenjs/store-kit/internal";
 import { LockHandle } from "./locks/lock-handle.ts";
 
 /** Makes the span of a call that resolves with a lock handle, and gives the handle's `release` a span too. */
@@ -21,7 +21,7 @@ export const PRIMITIVES_METHODS = {
   tryLock: { ...timed(2), span: acquiringSpan },
   withLock: timed(3, { optionsIndex: 1 }),
   inspectLock: timed(2),
-  transact: untimed(2),
+  transact: passThrough(2),
   semaphore: sync(2),
   election: sync(1),
   barrier: sync(2),
@@ -43,7 +43,7 @@ export const SEMAPHORE_METHODS = {
 
 export const ELECTION_METHODS = {
   // A span would last as long as the leadership.
-  lead: { ...untimed(3), span: false as const },
+  lead: { ...passThrough(3), span: false as const },
   campaign: timed(2),
   leader: timed(1),
   observe: sync(1),
@@ -54,12 +54,12 @@ export const COUNTER_METHODS = {
   addWithTtl: timed(2),
   get: timed(1),
   // The `ttl` of the store, which it calls, makes the span.
-  ttl: { ...untimed(1), span: false as const },
+  ttl: { ...passThrough(1), span: false as const },
   reset: timed(1),
 };
 
 export const BARRIER_METHODS = { arrive: timed(1) };
-export const SERVICE_METHODS = { register: timed(3, { isLasting: true }), instances: untimed(1) };
+export const SERVICE_METHODS = { register: timed(3, { isLasting: true }), instances: passThrough(1) };
 export const PARTITIONS_METHODS = { run: timed(2, { isLasting: true }) };
 export const SEQUENCE_METHODS = { next: timed(1) };
 export const RATE_LIMIT_METHODS = { take: timed(2), peek: timed(2), reset: timed(2) };

@@ -15,7 +15,7 @@ type Calls<Target> = Record<Exclude<keyof Target & string, Exempt>, unknown[]>;
 /** Members that do not wait, or that pass their deadline on to the store. */
 type Exempt = "id" | "name" | "dead" | "close" | "work" | "observe" | "ttl" | "instances";
 
-/** The types demand a row for every method, so a new one cannot be forgotten. */
+/** Add a row for each new method by hand. An editor shows a missing row, but tests are not type-checked. */
 function rows<Target>(kind: string, open: (co: Coordination) => Target, calls: NoInfer<Calls<Awaited<Target>>>) {
   return Object.entries<unknown[]>(calls).map(([method, given]) => ({
     kind,

@@ -1,7 +1,7 @@
 import { assertNoSurplus } from "@aspenjs/kv/internal";
 import type { Machine, Replicated, ReplicateOptions } from "@aspenjs/replicate";
 import { outsideContext } from "@aspenjs/runtime/internal";
-import { publicClass, sync, untimed } from "@aspenjs/store-kit/internal";
+import { publicClass, sync, passThrough } from "@aspenjs/store-kit/internal";
 
 /**
  * Replicates a state machine of your own between the instances of an application. Resolves when this node is up to date and
@@ -18,6 +18,6 @@ export async function replicate<State, Command, Result = undefined>(
   const loaded = await outsideContext(() => import("@aspenjs/replicate"));
   const replicated = await loaded.replicate(machine, options);
   // The table is applied here and to the instance, so that `@aspenjs/replicate` alone does not depend on `store-kit`.
-  publicClass({ submit: untimed(2), read: untimed(2), readLocal: sync(1), changes: sync(2) }, replicated);
+  publicClass({ submit: passThrough(2), read: passThrough(2), readLocal: sync(1), changes: sync(2) }, replicated);
   return replicated;
 }

@@ -1,5 +1,5 @@
 /** The tables of a queue's public methods. `create-queue.ts` has their implementations. */
-import { sync, timed, untimed, type Method, type MethodTable } from "@aspenjs/store-kit/internal";
+import { sync, timed, passThrough, type Method, type MethodTable } from "@aspenjs/store-kit/internal";
 import type { Queue } from "./queue.ts";
 
 /** Makes the span of a producer, whose context is stored with the jobs. */
@@ -13,7 +13,7 @@ export const QUEUE_METHODS: MethodTable<Queue<unknown>> = {
   work: sync(2),
   get: timed(2),
   // The deadline and the span begin with the wait, which a job handler may put off: see `waitForResult`.
-  result: { ...untimed(2), span: false },
+  result: { ...passThrough(2), span: false },
   list: timed(2),
   count: timed(2),
   counts: timed(1),

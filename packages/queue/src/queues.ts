@@ -1,7 +1,7 @@
 import type { KeyValueStore } from "@aspenjs/kv";
 import { assertNoSurplus } from "@aspenjs/kv/internal";
 import type { CoordinationOptions } from "@aspenjs/store-kit";
-import { publicObject, sync, untimed } from "@aspenjs/store-kit/internal";
+import { publicObject, sync, passThrough } from "@aspenjs/store-kit/internal";
 import { acrossEpochs, Context, refusalOfOptions } from "@aspenjs/store-kit/internal/primitives";
 import { createQueue } from "./create-queue.ts";
 import type { Queue, QueueOptions } from "./queue.ts";
@@ -31,7 +31,7 @@ export function createQueues(store: KeyValueStore, options?: CoordinationOptions
   };
   const close = (...given: unknown[]): Promise<void> => refusalOfOptions("close", given) ?? context.close();
   return {
-    ...publicObject({ queue: sync(2), transact: untimed(2) }, calls, context.methodScope()),
+    ...publicObject({ queue: sync(2), transact: passThrough(2) }, calls, context.methodScope()),
     close,
     [Symbol.asyncDispose]: close,
   };

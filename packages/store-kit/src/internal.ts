@@ -24,7 +24,7 @@ export {
   publicObject,
   sync,
   timed,
-  untimed,
+  passThrough,
   type Method,
   type MethodTable,
 } from "./methods/method-table.ts";

@@ -3,7 +3,7 @@ import type { PeerAddress } from "@aspenjs/ports";
 import { SigningKey } from "@aspenjs/protocol";
 import { AspenError } from "@aspenjs/runtime";
 import { textByteLength, unlessAborted } from "@aspenjs/runtime/internal";
-import { publicClass, sync, untimed } from "@aspenjs/store-kit/internal";
+import { publicClass, sync, passThrough } from "@aspenjs/store-kit/internal";
 import { US_PER_MS, type EntryRefusal } from "../entries/entry-check.ts";
 import { ALL_IDS } from "../entries/entry-id.ts";
 import { signEntry, type Entry, type EntryContent, type SignedEntry } from "../entries/entry.ts";
@@ -89,16 +89,16 @@ export class SharedDocument {
         entries: sync(1),
         changes: sync(1),
         createTicket: sync(1),
-        put: untimed(2),
-        delete: untimed(1),
-        deletePrefix: untimed(1),
-        write: untimed(1),
-        read: untimed(1),
-        readText: untimed(1),
-        waitForContent: untimed(2),
-        revoke: untimed(2),
-        revokeTicket: untimed(1),
-        copyTo: untimed(1),
+        put: passThrough(2),
+        delete: passThrough(1),
+        deletePrefix: passThrough(1),
+        write: passThrough(1),
+        read: passThrough(1),
+        readText: passThrough(1),
+        waitForContent: passThrough(2),
+        revoke: passThrough(2),
+        revokeTicket: passThrough(1),
+        copyTo: passThrough(1),
       },
       this.prototype as Omit<SharedDocument, "writeAt">,
     );

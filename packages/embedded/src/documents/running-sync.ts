@@ -8,7 +8,7 @@ import { assertKnownOptions } from "@aspenjs/kv/internal";
 import type { PeerAddress, PeerEvent, PeerId, Transport } from "@aspenjs/ports";
 import { AspenError, type CancelTimer, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { unlessAborted } from "@aspenjs/runtime/internal";
-import { Notifier, publicClass, untimed } from "@aspenjs/store-kit/internal";
+import { Notifier, publicClass, passThrough } from "@aspenjs/store-kit/internal";
 import { limits } from "../limits.ts";
 import { Alarm } from "./alarm.ts";
 import { connectToAny } from "./connect-to-any.ts";
@@ -43,7 +43,7 @@ type ErrorState = Extract<SyncState, { readonly error: AspenError }>;
 
 export class RunningSync implements SyncHandle {
   static {
-    publicClass({ whenSynced: untimed(1) }, this.prototype);
+    publicClass({ whenSynced: passThrough(1) }, this.prototype);
   }
 
   readonly subscribe: SyncHandle["subscribe"];

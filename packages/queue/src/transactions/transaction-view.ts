@@ -1,7 +1,7 @@
 import { computedLifetime, epochMsOf } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { type Codec, json, namespacePrefix, text } from "@aspenjs/store-kit";
-import { publicClass, sync, untimed } from "@aspenjs/store-kit/internal";
+import { publicClass, sync, passThrough } from "@aspenjs/store-kit/internal";
 import {
   assertCodec,
   assertInteger,
@@ -26,8 +26,8 @@ class TransactionView<Value> implements Transaction<Value> {
   static {
     publicClass(
       {
-        get: untimed(1),
-        scan: untimed(2),
+        get: passThrough(1),
+        scan: passThrough(2),
         put: sync(3),
         delete: sync(1),
         add: sync(2),

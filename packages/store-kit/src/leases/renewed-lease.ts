@@ -14,7 +14,7 @@ import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
 import { abandonedError, bindToContext, onAbort, sleep, waitFor } from "@aspenjs/runtime/internal";
 import type { StoreEnvironment } from "../environment/environment.ts";
 import { isClusterReplaced, isOutage, pauseMs } from "../environment/retries.ts";
-import { publicClass, untimed } from "../methods/method-table.ts";
+import { publicClass, passThrough } from "../methods/method-table.ts";
 import { withDetails } from "../pipeline/call.ts";
 import { environmentOf, pin } from "../pipeline/keyspace.ts";
 import type { Lease } from "./lease.ts";
@@ -57,7 +57,7 @@ export interface Grant {
 
 export class RenewedLease implements Lease {
   static {
-    publicClass({ revoke: untimed(1) }, this.prototype as Omit<RenewedLease, "end">);
+    publicClass({ revoke: passThrough(1) }, this.prototype as Omit<RenewedLease, "end">);
   }
 
   readonly id: LeaseId;

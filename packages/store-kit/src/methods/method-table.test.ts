@@ -1,7 +1,7 @@
 import { is, signature } from "@aspenjs/kv/internal";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test, vi } from "vitest";
-import { publicClass, publicObject, sync, timed, untimed } from "./method-table.ts";
+import { publicClass, publicObject, sync, timed, passThrough } from "./method-table.ts";
 
 const echo = async (...given) => given;
 const KEY = signature('get("a")', { key: is.string, options: is.nullable(is.object({})) });
@@ -22,7 +22,7 @@ test("a wrong argument rejects, or throws if the row is synchronous, and the imp
 });
 
 test("an error that the implementation throws becomes a rejection", async () => {
-  const object = publicObject({ get: untimed(1) }, { get: () => expect.fail("broken") });
+  const object = publicObject({ get: passThrough(1) }, { get: () => expect.fail("broken") });
   await expect(object.get("a")).rejects.toThrow("broken");
 });
 
@@ -37,7 +37,7 @@ test("deadlineMs becomes a signal only in a timed row, at the position that the 
   const clock = createVirtualClock();
   const untilAborted = ({ signal }) =>
     new Promise((resolve) => signal.addEventListener("abort", () => resolve("late")));
-  const table = { first: timed(2, { optionsIndex: 0 }), own: untimed(1) };
+  const table = { first: timed(2, { optionsIndex: 0 }), own: passThrough(1) };
   const object = publicObject(table, { first: untilAborted, own: echo }, { clock });
   expect(await object.own({ deadlineMs: 5 })).toEqual([{ deadlineMs: 5 }]);
   expect(await clock.settle(object.first({ deadlineMs: 5 }, "second"))).toBe("late");
@@ -46,7 +46,7 @@ test("deadlineMs becomes a signal only in a timed row, at the position that the 
 
 test("each call makes a span, unless its row is synchronous or has span: false", async () => {
   const tracer = recordingTracer();
-  const table = { add: untimed(1), quiet: { ...untimed(1), span: false }, name: sync(1) };
+  const table = { add: passThrough(1), quiet: { ...passThrough(1), span: false }, name: sync(1) };
   const object = publicObject(table, { add: echo, quiet: echo, name: echo }, { tracer, group: "counter" });
   await Promise.all([object.add(1), object.quiet(1), object.name(1)]);
   expect(tracer.operations).toEqual(["counter.add"]);

@@ -71,7 +71,7 @@ export function sync<const Count extends number>(parameterCount: Count): Method<
 }
 
 /** Returns the row of a method whose implementation checks its own arguments, and applies `deadlineMs` itself. */
-export function untimed<const Count extends number>(parameterCount: Count): Method<Count> {
+export function passThrough<const Count extends number>(parameterCount: Count): Method<Count> {
   return { parameterCount };
 }
 

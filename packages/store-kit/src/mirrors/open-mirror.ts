@@ -23,7 +23,7 @@ import type { Codec } from "../codecs/codec.ts";
 import type { StoreEnvironment } from "../environment/environment.ts";
 import { warn } from "../environment/platform.ts";
 import { isOutage, pauseMs } from "../environment/retries.ts";
-import { publicClass, sync, untimed } from "../methods/method-table.ts";
+import { publicClass, sync, passThrough } from "../methods/method-table.ts";
 import { isHistoryGone } from "../one-revision/change-feed.ts";
 import { environmentOf, pin } from "../pipeline/keyspace.ts";
 import { frozenMap, GuardedMap } from "../subscriptions/frozen-map.ts";
@@ -68,7 +68,7 @@ interface Waiter {
 class LiveMap<Value> extends GuardedMap<Value> implements Mirror<Value> {
   static {
     const own = this.prototype as Omit<LiveMap<unknown>, keyof GuardedMap<unknown>>;
-    publicClass({ waitFor: untimed(2), sync: untimed(1), changes: sync(1) }, own);
+    publicClass({ waitFor: passThrough(2), sync: passThrough(1), changes: sync(1) }, own);
   }
 
   readonly #source: MirrorSource<Value>;

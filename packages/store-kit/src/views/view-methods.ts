@@ -16,7 +16,7 @@ import {
   type Signature,
 } from "@aspenjs/kv/internal";
 import type { PutOptions } from "../convenience/short-forms.ts";
-import { sync, untimed } from "../methods/method-table.ts";
+import { sync, passThrough } from "../methods/method-table.ts";
 
 const lease = is.where(
   "a lease or its id",
@@ -88,7 +88,7 @@ export const VIEW_METHODS = {
     }),
     STORE_METHODS.watch,
   ),
-  mirror: untimed(2),
+  mirror: passThrough(2),
   put: either(
     signature('put("key", value, { ttlMs: 60_000 }), or compareAndSwap("key", expected, value) for a condition', {
       key: is.string,

@@ -13,7 +13,7 @@ import { blobReaderOf, LARGE_VALUE_METHODS } from "@aspenjs/kv/internal";
 import type { ValueBlob } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
 import { concatBytes } from "@aspenjs/runtime/internal";
-import { publicObject, untimed, type MethodTable } from "../methods/method-table.ts";
+import { publicObject, passThrough, type MethodTable } from "../methods/method-table.ts";
 import { keyspaceOf } from "../pipeline/keyspace.ts";
 import { VIEW_SIGNATURES } from "./view-signatures.ts";
 
@@ -22,7 +22,7 @@ const NO_BYTES = new Uint8Array();
 type Streams = Omit<LargeValueStore, "readBlob">;
 
 /** The inner store checks the arguments of these methods. */
-const FORWARDED = untimed(2);
+const FORWARDED = passThrough(2);
 const METHODS: MethodTable<Streams> = {
   write: FORWARDED,
   get: FORWARDED,
