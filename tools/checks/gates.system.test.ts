@@ -178,11 +178,15 @@ const LINT_BREACHES: readonly (readonly [rule: string, code: string])[] = [
 /** A file, its content, and the project's own lint rules that it breaks. */
 type OwnRuleCase = readonly [path: string, code: string, rules: readonly string[]];
 
-const advice = (name: string, texts: readonly string[], rules: readonly string[]): OwnRuleCase[] =>
+/** Puts each expression into a file of its own. */
+const expressions = (name: string, texts: readonly string[], rules: readonly string[]): OwnRuleCase[] =>
   texts.map((text, index) => [`packages/raft/src/${name}-${index}.ts`, `export const text = ${text};`, rules]);
 
+const OLD_PEER_CODE = `// Release 0.4.0 is an earlier release.
+export const isOld = error.code === "invalid_request" && error.details.reason === "unknownRequest";`;
+
 const OWN_RULE_CASES: readonly OwnRuleCase[] = [
-  ...advice(
+  ...expressions(
     "silent-advice",
     [
       '"to join, start with an empty directory"',
@@ -198,11 +202,53 @@ const OWN_RULE_CASES: readonly OwnRuleCase[] = [
     ],
     ["destructive-advice"],
   ),
-  ...advice(
+  ...expressions(
     "allowed-advice",
     ['["delete the copy", "its changes are lost"]', 'assert(isEmpty, "delete the copy")', '"aspen cluster remove"'],
     [],
   ),
+  ...expressions(
+    "release",
+    [
+      '"0.4.0"',
+      "1 /* Since 0.10.2. */",
+      '"runs an older release"',
+      "1 /* Previous releases */",
+      "1 // earlier\n// releases\n",
+    ],
+    ["no-release-names"],
+  ),
+  ...expressions(
+    "old-peer",
+    [
+      'error.code === "invalid_request"',
+      'AspenError.isCode(error, "invalid_request")',
+      '["unsupported", "invalid_request"].includes(error.code)',
+      '() => { switch (error.code) { case "invalid_request": } }',
+    ],
+    ["no-bare-invalid-request"],
+  ),
+  ...expressions(
+    "old-peer-text",
+    ['error.message.startsWith("not a request of this protocol")', 'error.details.reason === "unknownRequest"'],
+    ["no-unknown-request-text"],
+  ),
+  ...expressions(
+    "no-release",
+    ['"/ip4/0.0.0.0/tcp/0 10.0.1.2 0.1.2.3"', 'new AspenError("invalid_request", "the key is empty")'],
+    [],
+  ),
+  ["packages/raft/src/compat/old-peer.ts", OLD_PEER_CODE, []],
+  ["packages/raft/src/sqlite/compat/old-peer.ts", OLD_PEER_CODE, []],
+  ["packages/raft/src/old-peer.test.ts", OLD_PEER_CODE, []],
+  ["packages/raft/src/deprecated.ts", "// Earlier releases exported these names.\nexport {};", []],
+  ["packages/client/src/tracing/scope-version.ts", 'export const SCOPE_VERSION = "0.8.0";', []],
+  ["apps/cli/src/exit-code.ts", 'export const isUsage = code === "invalid_request";', []],
+  [
+    "apps/node/src/program.ts",
+    "// This listed file no longer tests the code.\nexport {};",
+    ["no-bare-invalid-request"],
+  ],
   ["packages/raft/src/fs/move.ts", 'import { rename as move } from "node:fs/promises";', ["no-plain-rename"]],
   ["apps/cli/src/move.ts", 'import { renameSync } from "node:fs";', ["no-plain-rename"]],
   ["packages/runtime/src/fs/durable-file.ts", 'import { rename } from "node:fs/promises";', []],
