@@ -23,7 +23,6 @@ export type { BlobReader } from "./store/blob-reader.ts";
 export type {
   AddedBlob,
   AddOptions,
-  BlobSource,
   BlobStatus,
   BlobStoreOptions,
   BlobStoreParts,
@@ -38,3 +37,4 @@ export type { BlobTicket } from "./transfer/blob-ticket.ts";
 export type { BlobExchangeDeps, FetchOptions } from "./transfer/exchange-options.ts";
 export type { FetchedBlob, FetchProgress, ProviderOutcome, ProviderReport } from "./transfer/fetch-report.ts";
 export * from "./deprecated.ts";
+export type { BlobSource } from "./store/source-pieces.ts";

@@ -47,3 +47,4 @@ export { keepUnproxied } from "./keep-unproxied.ts";
 export { holdsTicket, secretsIn, shownAddress, withoutOwnSecrets, withoutSecrets } from "./errors/without-secrets.ts";
 export { withoutToken } from "./errors/without-token.ts";
 export { utf8ByteLength } from "./collections/utf8-length.ts";
+export { isBytes } from "./collections/is-bytes.ts";

@@ -1,6 +1,6 @@
 import { AspenError } from "@aspenjs/runtime";
 import { keepUnproxied, SerialQueue, throwIfAborted } from "@aspenjs/runtime/internal";
-import { Blake3, GROUP_BYTES, PIECE_BYTES } from "../blake3/blake3.ts";
+import { Blake3, GROUP_BYTES } from "../blake3/blake3.ts";
 import { decodeSequence } from "../collections/hash-sequence.ts";
 import { hashText, parseBlobHash, type BlobFormat, type BlobHash, type BlobReference } from "../hash/blob-hash.ts";
 import type { RequestedRange } from "../hash/byte-ranges.ts";
@@ -16,6 +16,7 @@ import { GroupCommit } from "./group-commit.ts";
 import { IncomingBlob } from "./incoming-blob.ts";
 import { assertPage, type PageRequest } from "./page.ts";
 import { Protections, type BlobHold } from "./protections.ts";
+import { assertPiece, piecesOf, type BlobSource } from "./source-pieces.ts";
 import { BlobTags } from "./tags.ts";
 
 /** What a backend provides to make a {@link BlobStore}: a catalog, and a place for content. */
@@ -35,9 +36,6 @@ export interface BlobStoreOptions {
   /** Lists the blobs that the application needs besides tags and holds. It is called once in each garbage collection. */
   readonly references?: () => AsyncIterable<BlobReference> | Iterable<BlobReference>;
 }
-
-/** Content to add: all at once, or in chunks of any size. */
-export type BlobSource = Uint8Array | AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
 /** How new content is protected from garbage collection, and how to follow or cancel adding it. */
 export interface AddOptions {
@@ -128,6 +126,7 @@ export class BlobStore {
       let addedBytes = 0;
       for await (const piece of piecesOf(source)) {
         throwIfAborted(signal);
+        assertPiece(piece);
         await staged.append(piece);
         addedBytes += piece.byteLength;
         onProgress?.(addedBytes);
@@ -484,12 +483,3 @@ function fileOf(record: Pick<BlobRecord, "place"> | undefined): string | undefin
 }
 
 /** Splits a large array into pieces, so that `add` can report progress and notice an aborted signal in between. */
-function* piecesOfBytes(bytes: Uint8Array): Generator<Uint8Array, undefined> {
-  for (let offset = 0; offset < bytes.byteLength; offset += PIECE_BYTES) {
-    yield bytes.subarray(offset, offset + PIECE_BYTES);
-  }
-}
-
-function piecesOf(source: BlobSource): AsyncIterable<Uint8Array> | Iterable<Uint8Array> {
-  return source instanceof Uint8Array ? piecesOfBytes(source) : source;
-}

@@ -80,6 +80,16 @@ export const contentCases = [
     await refusal(store.delete(EMPTY_HASH), "not_found");
     await refusal(store.read("../secret"), "invalid_request");
   }),
+  test("a source that is not bytes is refused, and leaves its tag unchanged", async (subject) => {
+    const store = await subject.open();
+    const { hash } = await store.add(sampleContent(10), { tag: "report" });
+    const mixed = [sampleContent(PIECE_BYTES + 1), "text"];
+    for (const source of ["text", "", ["text"], mixed, [1, 2], new Uint16Array(2), new ArrayBuffer(2), {}, undefined]) {
+      await refusal(store.add(source as never, { tag: "report" }), "invalid_request");
+    }
+    equal(store.tags.get("report")?.hash, hash);
+    equal(store.list().length, 1);
+  }),
   test("a source that fails, or is cancelled, leaves nothing", async (subject) => {
     const store = await subject.open();
     const failing = async function* (): AsyncGenerator<Uint8Array> {
