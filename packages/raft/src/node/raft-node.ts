@@ -28,6 +28,7 @@ import { confirmedByFollowers } from "./log/log-retention.ts";
 import { LatencyRecorder } from "./metrics/latency-recorder.ts";
 import { describeNode } from "./metrics/node-metrics.ts";
 import { NodeTicks } from "./node-ticks.ts";
+import { checkedCommand } from "./pending/checked-command.ts";
 import { LoneReads } from "./pending/lone-reads.ts";
 import { MembershipWaiters } from "./pending/membership-waiters.ts";
 import { ProposalQueue, type UnsealedCommand } from "./pending/proposal-queue.ts";
@@ -192,14 +193,15 @@ export class RaftNode<Result> {
   /**
    * Proposes a command. Resolves with the state machine's result once the command is committed and applied here.
    * @throws AspenError `not_leader`, `resource_exhausted`, `unavailable` (details.outcome says whether it may have taken
-   * effect), `shutting_down`
+   * effect), `shutting_down`, `invalid_request`, `value_too_large`
    */
   propose(command: Uint8Array | UnsealedCommand): Promise<Result> {
     try {
       this.assertApplying();
+      const checked = checkedCommand(command);
       const token = this.#nextToken();
-      const result = this.#proposals.add(token, command.byteLength);
-      this.#proposing.push(token, command);
+      const result = this.#proposals.add(token, checked.byteLength);
+      this.#proposing.push(token, checked);
       this.#steps.schedule(1);
       // The cast is safe, because the state machine returns a result for every command.
       return result as Promise<Result>;

@@ -7,7 +7,7 @@ import { limits } from "../limits.ts";
 export interface UnsealedCommand {
   /** The approximate size of the final bytes. */
   readonly byteLength: number;
-  /** Returns the command's final bytes. It must not throw. */
+  /** Returns the command's final bytes. It must not throw, and nothing may change those bytes afterwards. */
   readonly seal: () => Uint8Array;
   /**
    * Whether the command is large enough for a write of its own, and its sender sends more without waiting for the
