@@ -100,7 +100,7 @@ export const target = defineTarget<ClientRequest>({
     {
       name: "peer ids of any length",
       file: "packages/ports/src/membership/node-record.ts",
-      find: "if (!peerId.isWellFormed() || utf8ByteLength(peerId) > limits.peerIdBytesMax) {",
+      find: "if (!peerId.isWellFormed() || utf8ByteLength(peerId) > nodeLimits.peerIdBytesMax) {",
       replace: "if (peerId === 'none') {",
     },
     {

@@ -19,9 +19,6 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     parseHashArgument: "takes 64 hexadecimal digits, and nothing else",
     parseTagArgument: "refuses the empty text and hashes, and returns any other as it is",
   },
-  "packages/client": {
-    decodeResponse: "only calls decodeClientAnswer of protocol, which has a target",
-  },
   "packages/store-kit": {
     decodeWith: "only calls the codec of a user, and reads no byte itself",
   },
