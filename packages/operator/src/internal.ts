@@ -44,7 +44,7 @@ export { printable, printableAscii, printableLines, printableTable, safeJson } f
 export { formatBytes, formatCount, formatDuration, ratePerSecond } from "./text/quantity.ts";
 export { shellWord } from "./text/shell-word.ts";
 export { sqlCellJson, sqlRecords } from "./text/sql-json.ts";
-export { cutToWidth, padToWidth, textWidth, wrapWords } from "./text/text-width.ts";
+export { cutToWidth, padToWidth, terminalCell, textWidth, wrapWords } from "./text/text-width.ts";
 export {
   decodeBase64,
   decodeText,

@@ -140,7 +140,7 @@ export class Replica {
   }
 
   /**
-   * Whether several browser tabs share the store. Changes must then go through `withWriteLock` or `commit`, which wait for the
+   * Whether several browser tabs share the store. Changes must then go through `inTurn` or `commit`, which wait for the
    * tabs' lock.
    */
   get isShared(): boolean {
@@ -246,9 +246,9 @@ export class Replica {
     }
   }
 
-  /** Runs the work as `withWriteLock` does, and resolves only when its changes are durable. */
+  /** Runs the work as `inTurn` does, and resolves only when its changes are durable. */
   async commit<Result>(work: () => Result): Promise<Result> {
-    if (this.isShared) return await this.withWriteLock(work, { needsFingerprints: true });
+    if (this.isShared) return await this.inTurn(work, { needsFingerprints: true });
     const result = work();
     await this.flush();
     return result;
@@ -259,7 +259,7 @@ export class Replica {
    * which it holds the lock and has read the changes of the others (DI1). It may then run more than once, if its
    * changes are rolled back. With any other store, it runs at once.
    */
-  async withWriteLock<Result>(work: () => Result, { needsFingerprints = false } = {}): Promise<Result> {
+  async inTurn<Result>(work: () => Result, { needsFingerprints = false } = {}): Promise<Result> {
     const sharing = sharingOf(this.#store);
     if (sharing === undefined) return work();
     this.assertUsable();
@@ -272,7 +272,7 @@ export class Replica {
         return [{ error }, this.set.lastPosition];
       }
     };
-    const [outcome, position] = await sharing.withWriteLock(attempt, prepare);
+    const [outcome, position] = await sharing.inTurn(attempt, prepare);
     if (position > this.#durablePosition) this.#noteDurable(position);
     if ("error" in outcome) throw outcome.error;
     return outcome.result;
@@ -310,7 +310,7 @@ export class Replica {
     const position = this.set.lastPosition;
     if (position <= this.#durablePosition) return;
     if (this.isShared) {
-      await this.withWriteLock(() => {});
+      await this.inTurn(() => {});
       return;
     }
     try {
@@ -332,7 +332,7 @@ export class Replica {
     const sharing = sharingOf(this.#store);
     if (sharing === undefined) this.#savePositions();
     // This call queues behind the pending changes, so they finish first. They report their own failures.
-    else await sharing.withWriteLock(() => this.#savePositions()).catch(() => {});
+    else await sharing.inTurn(() => this.#savePositions()).catch(() => {});
     this.news.end();
     this.arrivals.end();
     this.#fault ??= new AspenError("shutting_down", "the document is closed");
@@ -372,7 +372,7 @@ export class Replica {
    * this tab does not hold the lock, the change is queued and its failure is ignored.
    */
   #soon(work: () => void): void {
-    if (sharingOf(this.#store)?.holdsLock === false) this.withWriteLock(work).catch(() => {});
+    if (sharingOf(this.#store)?.holdsLock === false) this.inTurn(work).catch(() => {});
     else work();
   }
 

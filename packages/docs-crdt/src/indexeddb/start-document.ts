@@ -8,7 +8,7 @@ export async function startDocument(store: LogStore, options: DocumentOptions): 
   await preloadOpening(store);
   let attempted: SharedDocument | undefined;
   // The document is created under the tabs' lock, so that two tabs that create it at once get the same keys.
-  const starting = store.withWriteLock(() => (attempted = new SharedDocument(store, options)));
+  const starting = store.inTurn(() => (attempted = new SharedDocument(store, options)));
   const document = await starting.catch((error: unknown) => {
     // An existing replica opens even if the storage is too full to save a newer ticket. The ticket works without being
     // stored, and may be the only way to get the replica's changes to its peers.

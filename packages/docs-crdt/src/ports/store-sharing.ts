@@ -6,7 +6,7 @@ export type ChangedRows = readonly Uint8Array[] | "all";
 
 /**
  * Is notified when a store that tabs share changes, so that it can refresh what it has cached. It is never called while
- * the work of `withWriteLock` runs.
+ * the work of `inTurn` runs.
  */
 export interface StoreListener {
   /** Is called when another tab has committed changes to these rows. This tab has no uncommitted changes then. */
@@ -25,7 +25,7 @@ export interface StoreSharing {
    * rejects.
    * @param prepare runs before the lock is taken, so that slow loading does not hold up other tabs
    */
-  withWriteLock<Result>(work: () => Result, prepare?: () => Promise<void>): Promise<Result>;
+  inTurn<Result>(work: () => Result, prepare?: () => Promise<void>): Promise<Result>;
   /**
    * Loads the rows from key `from` to key `to`, and the row before them, into the cache. It never rejects: the later
    * read reports a failure.

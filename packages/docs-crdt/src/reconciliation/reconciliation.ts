@@ -52,7 +52,7 @@ export async function reconcile(
     if (differences.isDelivered(replica)) other.noteEqual(position);
     if (redatedEntries > 0) return differences.describe(replica);
     const redate = (): number => redateEntries(replica, differences.heldThere(replica), differences.replacedUs);
-    if (differences.heldThere(replica).length > 0) redatedEntries = await replica.withWriteLock(redate);
+    if (differences.heldThere(replica).length > 0) redatedEntries = await replica.inTurn(redate);
     if (redatedEntries === 0) return differences.describe(replica);
     await replica.flush();
     return "again";
@@ -107,7 +107,7 @@ async function compare(
     const entries = hasNewsFirst ? other.takeAllNews(prefixes, lastPosition) : [];
     return { position: lastPosition, first: { entries, parts: reconciler().opening } };
   };
-  const { position, first } = await borrow(() => other.replica.withWriteLock(begin, { needsFingerprints: true }));
+  const { position, first } = await borrow(() => other.replica.inTurn(begin, { needsFingerprints: true }));
   let sentEntries = 0;
   let idleRoundTrips = 0;
   let isConfirmed = false;

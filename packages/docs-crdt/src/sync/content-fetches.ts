@@ -110,7 +110,7 @@ export class ContentFetches {
       }
       // Wait until the value is no longer marked as missing. If tabs share the replica, that needs their lock, and the
       // same value would be fetched again meanwhile.
-      await replica.withWriteLock(() => replica.setMissing(position, hash, false));
+      await replica.inTurn(() => replica.setMissing(position, hash, false));
       this.#pauseMs = limits.retryMsMin;
       if (replica.set.blobs.missingCount === 0) this.#hasWarned = false;
       // A successful retry renews the budget of retries, so that only failures lead to a pause. A successful first

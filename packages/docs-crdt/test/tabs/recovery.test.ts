@@ -54,7 +54,7 @@ test("DS3: news about an undone large value does not mark the entry that has got
   await peer.put("large", new Uint8Array(5_000));
   await synchronize(tab, peer);
   await tab.put("inline", "1");
-  await tab.replica.withWriteLock(() => {
+  await tab.replica.inTurn(() => {
     tab.replica.setMissing(position, hash, false);
     tab.replica.setMissing(position + 1, hash, true);
   });

@@ -118,7 +118,7 @@ export async function runRowHistory(seed: number): Promise<number> {
       for (const [key, value] of model.check(store).rows) mirror.set(key, value);
     };
     try {
-      await store.withWriteLock(work);
+      await store.inTurn(work);
       acknowledged.push(version);
     } catch (error) {
       if (AspenError.isCode(error, "disk_full")) refused.push(version);
@@ -179,7 +179,7 @@ export async function runDocumentHistory(seed: number): Promise<void> {
   };
   const open = async (): Promise<{ readonly store: LogStore; readonly document: SharedDocument }> => {
     const { store } = await browser.open(limits);
-    return { store, document: await store.withWriteLock(() => new SharedDocument(store, { random, wallMs })) };
+    return { store, document: await store.inTurn(() => new SharedDocument(store, { random, wallMs })) };
   };
   const tabs = await Promise.all(Array.from({ length: TAB_COUNT }, open));
   equal(new Set(tabs.map(({ document }) => document.id)).size, 1, "tabs have created different documents");

@@ -25,7 +25,7 @@ async function openTab(browser: SimulatedBrowser): Promise<SharedDocument> {
 
 async function fill(store: LogStore, end: number, start = 0): Promise<void> {
   for (let number = start; number < end; number += 1) {
-    await store.withWriteLock(() =>
+    await store.inTurn(() =>
       store.transaction(() => store.put(Buffer.from(`key ${number}`), Buffer.from(`${number}`))),
     );
   }

@@ -69,7 +69,7 @@ export class ValueChannel {
     }
     // If several tabs share the replica, a changed mark takes effect only when this tab next gets to write, so that
     // write is awaited.
-    if (missing.length < marked.length) await replica.withWriteLock(() => {});
+    if (missing.length < marked.length) await replica.inTurn(() => {});
     return missing;
   }
 
@@ -110,7 +110,7 @@ export class ValueChannel {
       if (values !== this.#arriving) await this.#store(values, await this.#arriving.read(hash));
     }
     this.#unfinished.delete(hash);
-    await replica.withWriteLock(() => replica.setMissing(position, hash, false));
+    await replica.inTurn(() => replica.setMissing(position, hash, false));
   }
 
   async #store(values: ValueStore, bytes: Uint8Array): Promise<void> {

@@ -29,7 +29,7 @@ export const target = defineTarget<string>({
   canaries: [
     {
       name: "a pair of surrogates has six bytes",
-      file: "packages/kv/src/entries/key.ts",
+      file: "packages/runtime/src/collections/utf8-length.ts",
       find: "    if (isHighSurrogate(unit) && isLowSurrogate(text.charCodeAt(index + 1))) index += 1;\n",
       replace: "",
     },

@@ -105,7 +105,7 @@ export class MemoryStateDisk {
   }
 
   /** Replaces the content of the disk with the state of a new cluster, as a restore does. @internal */
-  bootstrap(entries: readonly KeyValueEntry[], state: BootstrapState): void {
+  found(entries: readonly KeyValueEntry[], state: BootstrapState): void {
     this.replace(bytesOf({ entries, state: savedStateOf(state) }));
     this.snapshot = undefined;
     this.incoming = undefined;

@@ -29,7 +29,7 @@ export async function commitRows(block: Uint8Array): Promise<void> {
   const store = await (filling ??= openStore(databaseNameOf({ name: NAME })));
   const rows = decodeBlock(block, []).rows();
   const apply = (): void => rows.forEach(({ key, value }) => (value ? store.put(key, value) : store.delete(key)));
-  await store.withWriteLock(() => store.transaction(apply));
+  await store.inTurn(() => store.transaction(apply));
 }
 
 /** Completes Aspen's document and fills that of Yjs, which gets its best case: one author and a single update. */

@@ -80,7 +80,7 @@ export async function readBehind(): Promise<number[][]> {
   const writer = await openStore("aspen-document/behind", SMALL_LIMITS);
   const writeAll = async (value: number): Promise<void> => {
     const keys = Array.from({ length: 100 }, (_, key) => Uint8Array.of(key));
-    await writer.withWriteLock(() => keys.forEach((key) => writer.put(key, new Uint8Array(2_000).fill(value))));
+    await writer.inTurn(() => keys.forEach((key) => writer.put(key, new Uint8Array(2_000).fill(value))));
   };
   await writeAll(1);
   while ((await storedCounts("behind")).segments === 0);

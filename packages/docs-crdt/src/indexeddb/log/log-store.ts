@@ -95,7 +95,7 @@ export class LogStore implements SortedStore, StoreSharing {
   }
 
   /**
-   * Runs `run`, and rolls its changes back if it throws. If it is called outside of `withWriteLock` and its changes cannot be
+   * Runs `run`, and rolls its changes back if it throws. If it is called outside of `inTurn` and its changes cannot be
    * committed later, the whole store fails, because no caller is there to repeat them.
    */
   transaction<Result>(run: () => Result): Result {
@@ -111,7 +111,7 @@ export class LogStore implements SortedStore, StoreSharing {
 
   /** Commits this tab's changes. Afterwards, the store also has all that other tabs had committed before the call. */
   flush(): Promise<void> {
-    return this.withWriteLock(() => {});
+    return this.inTurn(() => {});
   }
 
   follow(listener: StoreListener): void {
@@ -122,7 +122,7 @@ export class LogStore implements SortedStore, StoreSharing {
     return this.#rows.preload(from, to);
   }
 
-  withWriteLock<Result>(work: () => Result, prepare?: () => Promise<void>): Promise<Result> {
+  inTurn<Result>(work: () => Result, prepare?: () => Promise<void>): Promise<Result> {
     const refusal = this.#fault ?? (this.#closing && closedError());
     if (refusal !== undefined) return Promise.reject(refusal);
     const { promise, resolve, reject } = Promise.withResolvers<Result>();
@@ -147,7 +147,7 @@ export class LogStore implements SortedStore, StoreSharing {
   async #close(): Promise<void> {
     try {
       await this.#idle();
-      // Changes that were made outside of `withWriteLock` may still be uncommitted, so commit them now.
+      // Changes that were made outside of `inTurn` may still be uncommitted, so commit them now.
       if (this.#rows.uncommittedCount > 0) await this.#update();
     } finally {
       await this.#idle();

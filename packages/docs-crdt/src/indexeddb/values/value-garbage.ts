@@ -18,8 +18,8 @@ export async function collectValueGarbage(
 ): Promise<void> {
   const { replica } = document;
   let cancel: CancelTimer | undefined = clock.setTimer(FIRST_DELAY_MS, () => void collect());
-  // `withWriteLock` sees what all tabs have committed, and resolves only if all that it has seen is durable.
-  const findNeeded = () => replica.withWriteLock(() => new Set(Array.from(document.references(), ({ hash }) => hash)));
+  // `inTurn` sees what all tabs have committed, and resolves only if all that it has seen is durable.
+  const findNeeded = () => replica.inTurn(() => new Set(Array.from(document.references(), ({ hash }) => hash)));
   const collect = async (): Promise<void> => {
     cancel = undefined;
     try {

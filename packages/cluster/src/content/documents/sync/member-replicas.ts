@@ -109,7 +109,7 @@ export class MemberReplicas {
       const question = { documentId: document.id, hash, prefix: entry.grant?.prefix ?? "" };
       if (!(await peers.hasDocumentContent(member.peerId, question).catch(ifUnknownRequest(false)))) return;
       await largeValues.fetch({ hash, byteLength });
-      await replica.withWriteLock(() => replica.setMissing(position, hash, false));
+      await replica.inTurn(() => replica.setMissing(position, hash, false));
     });
   }
 

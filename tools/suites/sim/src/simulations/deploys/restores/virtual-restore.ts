@@ -150,7 +150,7 @@ export async function unpack(
     machine.storage = storage;
     machine.membership = membership;
     machine.logDisk.copyFrom(log);
-    copy.stateDisk.bootstrap(restored, { lastApplied, membership, revision, logTimeMs, leases });
+    copy.stateDisk.found(restored, { lastApplied, membership, revision, logTimeMs, leases });
   };
   const missing = restored.filter((entry) => lacksContent(storage, entry)).map(({ key }) => key);
   return { entries: restored, leases, missing, isWhole: replay.outcome.problem === undefined, install };
