@@ -1,6 +1,8 @@
 /** Checks the installation from git for what `slim-libraries.ts` does: it stays small, and both libraries work. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { build } from "esbuild";
+import { INSTALLED_PACKAGES } from "./bundling/bundle-options.ts";
 import { check, PROGRAM_TIMEOUT_MS, record } from "./checks.ts";
 import { footprintOf } from "./footprint.ts";
 import { bundleForPage } from "./page-bundles.ts";
@@ -28,4 +30,8 @@ export async function checkSlimLibraries(project: string): Promise<void> {
   mkdirSync(options.cwd);
   writeFileSync(join(options.cwd, "main.mjs"), OVER_QUIC);
   await check("a node and a client over QUIC", "node", ["main.mjs", "data"], options);
+  // The project has no QUIC of its own, so the bundle must reach the copy in `aspen`.
+  const bundle = { entryPoints: ["main.mjs"], outfile: "bundle.mjs", absWorkingDir: options.cwd };
+  await build({ ...bundle, bundle: true, platform: "node", format: "esm", external: INSTALLED_PACKAGES });
+  await check("the same as a bundle", "node", ["bundle.mjs", "data-of-bundle"], options);
 }

@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/runtime";
-import type { QuicComponents } from "@chainsafe/libp2p-quic";
+import type { quic as createQuic, QuicComponents } from "@chainsafe/libp2p-quic";
 import { stop, transportSymbol, type Startable, type Transport } from "@libp2p/interface";
 import { transportKindOf } from "./addresses.ts";
 import type { TransportLimits } from "../limits.ts";
@@ -61,11 +61,25 @@ export function quicDialer(limits: TransportLimits): (components: QuicComponents
 async function loadQuic() {
   try {
     // Bundlers must not follow this import, because those of web frameworks fail on the library's native code.
-    return await import(/* webpackIgnore: true */ "@chainsafe/libp2p-quic");
+    return await import(/* webpackIgnore: true */ "@chainsafe/libp2p-quic").catch(importCopyInAspen);
   } catch (cause) {
     const advice =
       "QUIC cannot be loaded on this machine; leave out the addresses with /quic-v1, " +
       "or, in a systemd service, add AF_NETLINK to RestrictAddressFamilies";
     throw new AspenError("unavailable", advice, { cause });
+  }
+}
+
+/**
+ * The package `aspen` contains its own copy of the library, which a user's bundle can reach only through `aspen`.
+ * @throws the error of the first import, if there is no such copy
+ */
+async function importCopyInAspen(failure: unknown): Promise<{ readonly quic: typeof createQuic }> {
+  // The name is computed, so that bundlers do not follow it.
+  const name = ["aspen", "internal", "quic"].join("/");
+  try {
+    return (await import(/* webpackIgnore: true */ /* @vite-ignore */ name)) as { quic: typeof createQuic };
+  } catch {
+    throw failure;
   }
 }
