@@ -26,7 +26,6 @@ test("every difference is named", () => {
     'dependencies or devDependencies must have "hash": "1.2.3", as the packages do',
     'dependencies or devDependencies must have "log": "1.0.0", as the packages do',
     'dependencies must not have "old", which no package needs',
-    '"lint" belongs to checkout.devDependencies: the package is built without it',
-    '"tsup" must have one version in devDependencies and checkout.devDependencies',
+    '"lint" belongs to tools/package.json: the package is built without it',
   ]);
 });

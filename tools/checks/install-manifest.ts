@@ -29,8 +29,6 @@ export function installProblems(
   const missing = [...needed].filter(([name, version]) => (dependencies[name] ?? devDependencies[name]) !== version);
   const surplus = Object.keys(dependencies).filter((name) => !needed.has(name));
   const tools = Object.keys(devDependencies).filter((name) => !BUILD_TOOLS.includes(name) && !needed.has(name));
-  const checkoutTools = root.checkout?.devDependencies ?? {};
-  const otherTools = BUILD_TOOLS.filter((name) => devDependencies[name] !== checkoutTools[name]);
   const otherVersions = packages.filter(({ version }) => version !== root.version);
   return [
     ...otherVersions.map(({ name, version }) => `version is ${root.version}, but that of ${name} is ${version}`),
@@ -38,8 +36,7 @@ export function installProblems(
       ([name, version]) => `dependencies or devDependencies must have "${name}": "${version}", as the packages do`,
     ),
     ...surplus.map((name) => `dependencies must not have "${name}", which no package needs`),
-    ...tools.map((name) => `"${name}" belongs to checkout.devDependencies: the package is built without it`),
-    ...otherTools.map((name) => `"${name}" must have one version in devDependencies and checkout.devDependencies`),
+    ...tools.map((name) => `"${name}" belongs to tools/package.json: the package is built without it`),
   ];
 }
 

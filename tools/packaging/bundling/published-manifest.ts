@@ -26,7 +26,7 @@ export function publishedManifest({ scripts: _scripts, devDependencies: _tools, 
 }
 
 /** The fields of the root's manifest that serve only a clone. `private` keeps a clone from being published as it is. */
-const CLONE_FIELDS = new Set(["private", "scripts", "devDependencies", "checkout", "packageManager"]);
+const CLONE_FIELDS = new Set(["private", "scripts", "devDependencies", "packageManager"]);
 
 /** The manifest of the published `aspen`. */
 export function publishedRootManifest(root: Manifest): Manifest {

@@ -104,7 +104,7 @@ describe.skipIf(!hasNamespaces)("a release, in namespaces of Linux", () => {
       expect(output).toBe("signed in\n1\n");
       const manifest = readManifest(installed);
       expect(manifest).toMatchObject({ description: expect.any(String), keywords: expect.arrayContaining(["raft"]) });
-      for (const field of ["private", "scripts", "checkout", "devDependencies"]) {
+      for (const field of ["private", "scripts", "devDependencies"]) {
         expect(manifest).not.toHaveProperty(field);
       }
       for (const program of Object.keys(manifest.bin ?? {})) {

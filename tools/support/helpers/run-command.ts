@@ -64,10 +64,10 @@ export async function runCommand(
  */
 function windowsProgram(command: string): readonly [string, ...string[]] {
   if (command === "node") return [process.execPath];
-  const { devDependencies, checkout } = readToolManifest(ROOT_DIRECTORY);
-  for (const name of Object.keys({ ...devDependencies, ...checkout?.devDependencies })) {
+  const manifests = [ROOT_DIRECTORY, join(ROOT_DIRECTORY, "tools")].map(readToolManifest);
+  for (const name of manifests.flatMap(({ devDependencies = {} }) => Object.keys(devDependencies))) {
     const directory = join(ROOT_DIRECTORY, "node_modules", name);
-    // A checkout installs one of the two lists, and an installation from git the other.
+    // An installation from git has only the root's list.
     if (!existsSync(directory)) continue;
     const { bin } = readToolManifest(directory);
     const script = (typeof bin === "string" ? { [basename(name)]: bin } : bin)?.[command];
@@ -79,7 +79,6 @@ function windowsProgram(command: string): readonly [string, ...string[]] {
 interface ToolManifest {
   readonly bin?: string | Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;
-  readonly checkout?: ToolManifest;
 }
 
 function readToolManifest(directory: string): ToolManifest {

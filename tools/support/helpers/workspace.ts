@@ -18,8 +18,6 @@ export interface Manifest {
   readonly exports?: ExportsMap;
   readonly imports?: ExportsMap;
   readonly typesVersions?: object;
-  /** The tools for working on a clone. Only the root has this field, which `.pnpmfile.mjs` hands to pnpm. */
-  readonly checkout?: Pick<Manifest, "devDependencies">;
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;
   readonly optionalDependencies?: Readonly<Record<string, string>>;

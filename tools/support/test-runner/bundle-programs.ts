@@ -66,7 +66,7 @@ export async function buildPrograms(): Promise<string> {
   return kept;
 }
 
-/** Builds a program into `directory`, where it can resolve only its own dependencies and the other programs. */
+/** Builds a program into `directory`, and links its dependencies there. */
 async function install(program: Program, directory: string): Promise<void> {
   const source = join(ROOT_DIRECTORY, "apps", program);
   const manifest = publishedManifest(readManifest(source));
