@@ -27,7 +27,7 @@ const ENTRIES = {
   transport: ["", "/internal", "/memory"],
   client: [""],
   coordination: ["", "/internal"],
-  steps: ["", "/internal", "/internal/errors"],
+  steps: ["/internal", "/internal/errors"],
   queue: ["", "/internal"],
   blobs: ["", "/internal", "/memory", "/testing"],
   "docs-crdt": ["", "/indexeddb", "/internal", "/memory", "/testing", "/yjs"],
