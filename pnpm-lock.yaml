@@ -18,194 +18,30 @@ overrides:
   '@keyv/test-suite>sqlite3': '-'
   '@keyv/test-suite>vitest': '-'
 
-pnpmfileChecksum: sha256-eWhJxq5x8GpVGhxsesjwF3PHtm+LZZ4s8MPjVl54ELQ=
+pnpmfileChecksum: sha256-vTeNoMG2Hx6fpECu11j5f2MUq1qu5MR3DqTtnkw0lEA=
 
 importers:
 
   .:
-    dependencies:
-      '@aws-sdk/client-s3':
-        specifier: '*'
-        version: 3.1200.0
-      '@bull-board/api':
-        specifier: '*'
-        version: 9.10.1(@bull-board/ui@9.10.1(@typescript/typescript6@6.0.2)(bullmq@6.9.0(ioredis@6.2.0(supports-color@10.2.2))(redis@6.4.0(@opentelemetry/api@1.9.1))))(@typescript/typescript6@6.0.2)(bullmq@6.9.0(ioredis@6.2.0(supports-color@10.2.2))(redis@6.4.0(@opentelemetry/api@1.9.1)))
-      '@nestjs/common':
-        specifier: '*'
-        version: 12.8.0(reflect-metadata@0.2.2)(rxjs@7.8.2)(supports-color@10.2.2)
-      '@nestjs/core':
-        specifier: '*'
-        version: 12.8.0(@nestjs/common@12.8.0(reflect-metadata@0.2.2)(rxjs@7.8.2)(supports-color@10.2.2))(@nestjs/platform-express@12.8.0)(reflect-metadata@0.2.2)(rxjs@7.8.2)
-      '@number0/iroh':
-        specifier: '*'
-        version: 1.2.0
-      '@types/better-sqlite3':
-        specifier: 9.6.0
-        version: 9.6.0
-      better-sqlite3:
-        specifier: 13.2.0
-        version: 13.2.0
-      croner:
-        specifier: 11.2.0
-        version: 11.2.0
-      express-session:
-        specifier: '*'
-        version: 1.19.0(supports-color@10.2.2)
-      graphql-subscriptions:
-        specifier: '*'
-        version: 3.1.0(graphql@17.1.0)
-      lmdb:
-        specifier: 3.5.9
-        version: 3.5.9
-      mime-db:
-        specifier: 1.54.0
-        version: 1.54.0
-      multiformats:
-        specifier: 14.0.5
-        version: 14.0.5
-      rate-limiter-flexible:
-        specifier: '*'
-        version: 11.7.1
-      socket.io-adapter:
-        specifier: '*'
-        version: 2.5.9(supports-color@10.2.2)
-      string-width:
-        specifier: 9.0.0
-        version: 9.0.0
     devDependencies:
-      '@chainsafe/libp2p-quic':
-        specifier: 2.1.6
-        version: 2.1.6
-      '@libp2p/crypto':
-        specifier: 5.1.23
-        version: 5.1.23
-      '@libp2p/gossipsub':
-        specifier: 17.1.1
-        version: 17.1.1
-      '@libp2p/identify':
-        specifier: 4.1.14
-        version: 4.1.14
-      '@libp2p/interface':
-        specifier: 3.3.0
-        version: 3.3.0
-      '@libp2p/kad-dht':
-        specifier: 16.4.5
-        version: 16.4.5
-      '@libp2p/mdns':
-        specifier: 12.0.29
-        version: 12.0.29
-      '@libp2p/noise':
-        specifier: 17.0.3
-        version: 17.0.3
-      '@libp2p/ping':
-        specifier: 3.1.13
-        version: 3.1.13
-      '@libp2p/pnet':
-        specifier: 3.0.27
-        version: 3.0.27
-      '@libp2p/tcp':
-        specifier: 11.0.28
-        version: 11.0.28
-      '@libp2p/upnp-nat':
-        specifier: 4.0.28
-        version: 4.0.28
-      '@libp2p/utils':
-        specifier: 7.4.1
-        version: 7.4.1
-      '@libp2p/yamux':
-        specifier: 8.0.3
-        version: 8.0.3
-      '@multiformats/multiaddr':
-        specifier: 13.0.3
-        version: 13.0.3
-      '@noble/ciphers':
-        specifier: 2.4.0
-        version: 2.4.0
-      '@noble/curves':
-        specifier: 2.4.0
-        version: 2.4.0
-      '@noble/hashes':
-        specifier: 2.4.0
-        version: 2.4.0
       '@opentelemetry/api':
         specifier: 1.9.1
         version: 1.9.1
-      '@streamparser/json':
-        specifier: 0.0.26
-        version: 0.0.26
       '@types/node':
         specifier: 24.19.2
         version: 24.19.2
       '@typescript/native':
         specifier: npm:typescript@7.0.2
         version: typescript@7.0.2
-      commander:
-        specifier: 15.1.0
-        version: 15.1.0
-      csv-parse:
-        specifier: 7.0.3
-        version: 7.0.3
-      datastore-core:
-        specifier: 12.0.1
-        version: 12.0.1
-      dns-packet:
-        specifier: 5.6.1
-        version: 5.6.1
       esbuild:
         specifier: 0.28.2
         version: 0.28.2
-      hash-wasm:
-        specifier: 4.13.0
-        version: 4.13.0
-      interface-datastore:
-        specifier: 10.0.1
-        version: 10.0.1
-      leven:
-        specifier: 4.1.0
-        version: 4.1.0
-      libp2p:
-        specifier: 3.3.11
-        version: 3.3.11
-      pino:
-        specifier: 10.4.0
-        version: 10.4.0
-      toml-eslint-parser:
-        specifier: 1.0.3
-        version: 1.0.3
       tsup:
         specifier: 9.0.0
         version: 9.0.0(@typescript/typescript6@6.0.2)(jiti@2.7.0)(postcss@8.5.33)(yaml@2.9.1)
       typescript:
         specifier: npm:@typescript/typescript6@6.0.2
         version: '@typescript/typescript6@6.0.2'
-      uqr:
-        specifier: 0.1.3
-        version: 0.1.3
-      ws:
-        specifier: 8.23.3
-        version: 8.23.3
-    optionalDependencies:
-      '@chainsafe/libp2p-quic-darwin-arm64':
-        specifier: 2.1.6
-        version: 2.1.6
-      '@chainsafe/libp2p-quic-darwin-x64':
-        specifier: 2.1.6
-        version: 2.1.6
-      '@chainsafe/libp2p-quic-linux-arm64-gnu':
-        specifier: 2.1.6
-        version: 2.1.6
-      '@chainsafe/libp2p-quic-linux-arm64-musl':
-        specifier: 2.1.6
-        version: 2.1.6
-      '@chainsafe/libp2p-quic-linux-x64-gnu':
-        specifier: 2.1.6
-        version: 2.1.6
-      '@chainsafe/libp2p-quic-linux-x64-musl':
-        specifier: 2.1.6
-        version: 2.1.6
-      '@chainsafe/libp2p-quic-win32-x64-msvc':
-        specifier: 2.1.6
-        version: 2.1.6
 
   apps/cli:
     dependencies:
@@ -471,7 +307,7 @@ importers:
         version: 0.41.3
       '@auth/unstorage-adapter':
         specifier: 2.11.2
-        version: 2.11.2(unstorage@1.17.6(ioredis@6.2.0(supports-color@10.2.2)))
+        version: 2.11.2(unstorage@1.17.6)
       '@bull-board/api':
         specifier: 9.10.1
         version: 9.10.1(@bull-board/ui@9.10.1(@typescript/typescript6@6.0.2)(bullmq@6.9.0(ioredis@6.2.0(supports-color@10.2.2))(redis@6.4.0(@opentelemetry/api@1.9.1))))(@typescript/typescript6@6.0.2)(bullmq@6.9.0(ioredis@6.2.0(supports-color@10.2.2))(redis@6.4.0(@opentelemetry/api@1.9.1)))
@@ -552,7 +388,7 @@ importers:
         version: 4.13.28
       hono-rate-limiter:
         specifier: 0.5.4
-        version: 0.5.4(hono@4.13.28)(unstorage@1.17.6(ioredis@6.2.0(supports-color@10.2.2)))
+        version: 0.5.4(hono@4.13.28)(unstorage@1.17.6)
       keyv:
         specifier: 5.6.0
         version: 5.6.0
@@ -579,7 +415,7 @@ importers:
         version: 4.8.4(supports-color@10.2.2)
       unstorage:
         specifier: 1.17.6
-        version: 1.17.6(ioredis@6.2.0(supports-color@10.2.2))
+        version: 1.17.6
 
   packages/api:
     dependencies:
@@ -7631,10 +7467,10 @@ snapshots:
       preact: 10.24.3
       preact-render-to-string: 6.5.11(preact@10.24.3)
 
-  '@auth/unstorage-adapter@2.11.2(unstorage@1.17.6(ioredis@6.2.0(supports-color@10.2.2)))':
+  '@auth/unstorage-adapter@2.11.2(unstorage@1.17.6)':
     dependencies:
       '@auth/core': 0.41.2
-      unstorage: 1.17.6(ioredis@6.2.0(supports-color@10.2.2))
+      unstorage: 1.17.6
     transitivePeerDependencies:
       - '@simplewebauthn/browser'
       - '@simplewebauthn/server'
@@ -10881,11 +10717,11 @@ snapshots:
     dependencies:
       '@types/hast': 3.0.5
 
-  hono-rate-limiter@0.5.4(hono@4.13.28)(unstorage@1.17.6(ioredis@6.2.0(supports-color@10.2.2))):
+  hono-rate-limiter@0.5.4(hono@4.13.28)(unstorage@1.17.6):
     dependencies:
       hono: 4.13.28
     optionalDependencies:
-      unstorage: 1.17.6(ioredis@6.2.0(supports-color@10.2.2))
+      unstorage: 1.17.6
 
   hono@4.13.28: {}
 
@@ -12494,7 +12330,7 @@ snapshots:
 
   unpipe@1.0.0: {}
 
-  unstorage@1.17.6(ioredis@6.2.0(supports-color@10.2.2)):
+  unstorage@1.17.6:
     dependencies:
       anymatch: 3.1.3
       chokidar: 5.0.0
@@ -12504,8 +12340,6 @@ snapshots:
       node-fetch-native: 1.6.7
       ofetch: 1.5.1
       ufo: 1.6.4
-    optionalDependencies:
-      ioredis: 6.2.0(supports-color@10.2.2)
 
   uqr@0.1.3: {}
 
