@@ -48,3 +48,23 @@ export { holdsTicket, secretsIn, shownAddress, withoutOwnSecrets, withoutSecrets
 export { withoutToken } from "./errors/without-token.ts";
 export { utf8ByteLength } from "./collections/utf8-length.ts";
 export { isBytes } from "./collections/is-bytes.ts";
+export {
+  A_BOOLEAN,
+  A_CLOCK,
+  A_FUNCTION,
+  A_LOGGER,
+  A_RANDOM,
+  A_SIGNAL,
+  anArray,
+  anInteger,
+  anObject,
+  aNumber,
+  aText,
+  invalidArgument,
+  matching,
+  oneOf,
+  optional,
+  someBytes,
+  withMethods,
+  type ArgumentCheck,
+} from "./arguments/argument-checks.ts";
