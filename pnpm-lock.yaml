@@ -1695,6 +1695,42 @@ importers:
         specifier: 2.9.1
         version: 2.9.1
 
+  tools/suites/entries:
+    dependencies:
+      '@aspenjs/blobs':
+        specifier: workspace:^
+        version: link:../../../packages/blobs
+      '@aspenjs/discovery':
+        specifier: workspace:^
+        version: link:../../../packages/discovery
+      '@aspenjs/docs-crdt':
+        specifier: workspace:^
+        version: link:../../../packages/docs-crdt
+      '@aspenjs/kv':
+        specifier: workspace:^
+        version: link:../../../packages/kv
+      '@aspenjs/log-store':
+        specifier: workspace:^
+        version: link:../../../packages/log-store
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../../../packages/ports
+      '@aspenjs/raft':
+        specifier: workspace:^
+        version: link:../../../packages/raft
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../../../packages/runtime
+      '@aspenjs/state-machine':
+        specifier: workspace:^
+        version: link:../../../packages/state-machine
+      '@aspenjs/transport':
+        specifier: workspace:^
+        version: link:../../../packages/transport
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+
   tools/suites/fuzz:
     dependencies:
       '@aspenjs/canary':

@@ -43,6 +43,11 @@ const TOOLS = [
     ],
   },
   {
+    name: "entries",
+    purpose: "calls the public functions of the single packages with wrong arguments",
+    nodeArguments: ["--conditions=@aspenjs/source", "tools/suites/entries/src/main.ts"],
+  },
+  {
     name: "bit-flips",
     purpose: "starts nodes on data with flipped bits",
     nodeArguments: ["--conditions=@aspenjs/source", "tools/suites/e2e/src/bit-flips/main.ts"],

@@ -45,7 +45,7 @@ test.each([
   [oneOf("a", "b"), ["a"], 'x must be one of "a", "b", and was an array'],
   [anArray(A_FUNCTION), Object.assign([], { length: 1 }), "x[0] must be a function, and was undefined"],
   [anObject({ clock: A_CLOCK }), { clock: {} }, "x.clock must be a Clock, with a method nowMs, and was an object"],
-  [A_RANDOM, Math.random, "x must be a Random, and was a function"],
+  [A_RANDOM, () => 0, "x must be a Random, and was a function"],
   [A_LOGGER, Promise.resolve(), "x must be a Logger, with a method log, and was a promise; await it first"],
 ])("names the argument, the expectation and the value in row %#", (check, value, message) => {
   expect(() => check(value, "x")).toThrow(expect.objectContaining({ code: "invalid_request", message }));
