@@ -28,7 +28,9 @@ const layers = {
   raft: ["codec", "ports"],
   "log-store": ["codec", "ports"],
   "state-machine": ["codec", "kv", "kv-rules", "ports", "protocol"],
-  transport: ["codec", "ports"],
+  tls: ["codec", "ports"],
+  // tls has the sessions, and transport adds the other kinds of links
+  transport: ["codec", "ports", "tls"],
   discovery: ["codec", "kv", "ports", "protocol"],
   blobs: ["codec", "ports"],
   // blobs: see the rule documents-hash-values-in-pages-alone
@@ -146,10 +148,10 @@ const ADAPTER_FOLDERS = `(${Object.keys(adapters).join("|")}|dns|fs|http|segment
 const NATIVE_PACKAGE = "node_modules/(lmdb|better-sqlite3|libp2p|@libp2p/[^/]+|@chainsafe/libp2p-[^/]+)/";
 const NETWORK_MODULE = "^(node:)?(child_process|cluster|dgram|dns|http|http2|https|net|tls|worker_threads)(/|$)";
 const PORTABLE_PACKAGES =
-  "^packages/(runtime|ports|kv|store-kit|store-tests|kv-rules|codec|protocol|transport|client|coordination|queue|steps|blobs|docs-crdt)/src/";
+  "^packages/(runtime|ports|kv|store-kit|store-tests|kv-rules|codec|protocol|tls|transport|client|coordination|queue|steps|blobs|docs-crdt)/src/";
 /** The parts of those packages that only Node.js loads. `.oxlintrc.json` has the same list for the globals of Node.js. */
 const NODE_FOLDERS =
-  "^packages/([^/]+/src/(fs|libp2p|sqlite)|client/src/system|runtime/src/platform/node|transport/src/(links|system|testing|tls))/";
+  "^packages/([^/]+/src/(fs|libp2p|sqlite)|client/src/system|runtime/src/platform/node|(tls|transport)/src/(links|system|testing|tls))/";
 /** The build of runtime contains noble, so that it stays without dependencies. */
 const USERS_OF_NOBLE = "^packages/runtime/src/platform/portable/(crypto|ed25519|noise)\\.ts$";
 const TEST_FILES = "(\\.test\\.ts$|^(packages|apps|tools|tools/[^/]+)/[^/]+/test/)";
@@ -160,7 +162,7 @@ const YJS_SIMULATION = "^tools/suites/sim/src/simulations/yjs/";
 /** The protocol of iroh's relays runs over WebSockets. */
 const IROH_RELAY = "^packages/iroh/src/system/relay/";
 /** Entries for programs, which need adapters. The tests of `connect` and `embedded` check what those load at once. */
-const MAIN_ENTRY = "^packages/(connect|embedded|iroh|replicate|s3)/src/index\\.ts$";
+const MAIN_ENTRY = "^packages/(connect|embedded|iroh|replicate|s3|tls)/src/index\\.ts$";
 /** The packages that only re-export the names that earlier releases had there. */
 const OLD_PACKAGES = "^packages/(api|coordination-core)/";
 
@@ -240,7 +242,7 @@ export default {
       comment:
         "these work for any state machine, so they must not load or install the key-value store, however indirectly",
       severity: "error",
-      from: { path: "^packages/(ports|codec|raft|log-store|transport|blobs|s3)/src/", pathNot: TEST_FILES },
+      from: { path: "^packages/(ports|codec|raft|log-store|tls|transport|blobs|s3)/src/", pathNot: TEST_FILES },
       to: { path: "^packages/(kv|kv-rules|store-kit|store-tests)/", reachable: true },
     },
     {
@@ -345,7 +347,8 @@ export default {
     },
     {
       name: "tls-knows-no-libp2p",
-      comment: "a client that dials over TLS loads no part of libp2p; what both need is in src/links",
+      comment:
+        "a client that dials over TLS loads no part of libp2p; what both need is in the package tls, or in src/links",
       severity: "error",
       from: { path: "^packages/transport/src/(tls|links)/", pathNot: TEST_FILES },
       to: { path: "^packages/transport/src/libp2p/", reachable: true },

@@ -1225,6 +1225,18 @@ importers:
         specifier: workspace:^
         version: link:../kv-rules
 
+  packages/tls:
+    dependencies:
+      '@aspenjs/codec':
+        specifier: workspace:^
+        version: link:../codec
+      '@aspenjs/ports':
+        specifier: workspace:^
+        version: link:../ports
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
+
   packages/transport:
     dependencies:
       '@aspenjs/codec':
@@ -1236,6 +1248,9 @@ importers:
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
+      '@aspenjs/tls':
+        specifier: workspace:^
+        version: link:../tls
       '@chainsafe/libp2p-quic':
         specifier: 2.1.6
         version: 2.1.6

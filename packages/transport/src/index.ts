@@ -3,13 +3,13 @@
  * what all backends share; `./libp2p` and `./memory` are the backends.
  * @packageDocumentation
  */
-export { Endpoint } from "./endpoint.ts";
-export { limits } from "./limits.ts";
+export { Endpoint } from "@aspenjs/tls/internal";
+export { limits } from "@aspenjs/tls/internal";
 export { Relay } from "./relay.ts";
 
-export type { EndpointOptions } from "./endpoint.ts";
-export type { LinkReceiver, SessionLink } from "./session-backend.ts";
-export type { SessionBackend } from "./session-backend.ts";
-export type { SessionLoad } from "./sessions/serving-traffic.ts";
-export type { TransportLimits } from "./limits.ts";
+export type { EndpointOptions } from "@aspenjs/tls/internal";
+export type { LinkReceiver, SessionLink } from "@aspenjs/tls/internal";
+export type { SessionBackend } from "@aspenjs/tls/internal";
+export type { SessionLoad } from "@aspenjs/tls/internal";
+export type { TransportLimits } from "@aspenjs/tls/internal";
 export * from "./deprecated.ts";

@@ -2,7 +2,7 @@
 export { RELAY_PROTOCOL, RELAYED_PROTOCOL } from "./relay.ts";
 export { parseAllowedOrigins } from "./origins/allowed-origins.ts";
 export { onWake } from "./websocket/page-events.ts";
-export { sameIdentityError } from "./transport-error.ts";
+export { sameIdentityError } from "@aspenjs/tls/internal";
 export type { LocalRoute } from "./local-route.ts";
-export type { AuthenticatingHandlers } from "./protocols/protocol-registry.ts";
-export { decodeWireError, encodeWireError } from "./frames/wire-error.ts";
+export type { AuthenticatingHandlers } from "@aspenjs/tls/internal";
+export { decodeWireError, encodeWireError } from "@aspenjs/tls/internal";

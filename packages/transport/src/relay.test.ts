@@ -2,12 +2,11 @@ import type { PeerGate, TransportStream } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import { beforeEach, describe, expect, test } from "vitest";
-import type { Endpoint } from "./endpoint.ts";
-import { resolveLimits, type TransportLimits } from "./limits.ts";
-import { createMemoryNetwork, type MemoryNetwork } from "./memory/memory-network.ts";
+import { resolveLimits, type Endpoint, type TransportLimits } from "@aspenjs/tls/internal";
+import { createMemoryNetwork, type MemoryNetwork } from "@aspenjs/tls/internal/memory";
 import { RELAYED_PROTOCOL, RELAY_PROTOCOL, Relay, relayHeader } from "./relay.ts";
 
-import { OPEN_GATE, PROMPT, addressOf } from "./testing/transport-harness.ts";
+import { OPEN_GATE, PROMPT, addressOf } from "@aspenjs/tls/internal/testing";
 import { createVirtualClock, SeededRandom, type VirtualClock } from "@aspenjs/runtime/deterministic";
 
 const codeOf = (error: unknown) => (error instanceof AspenError ? error.code : error);

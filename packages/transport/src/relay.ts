@@ -5,8 +5,7 @@
  */
 import type { PeerId, Transport, TransportStream } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
-import type { TransportLimits } from "./limits.ts";
-import { queueFull } from "./transport-error.ts";
+import { queueFull, type TransportLimits } from "@aspenjs/tls/internal";
 
 /** A peer opens this stream to a relay. The header names the peer that it wants to reach. */
 export const RELAY_PROTOCOL = "/aspen/relay/1";

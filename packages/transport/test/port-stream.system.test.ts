@@ -6,7 +6,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { readLine } from "../src/system/local-streams.ts";
 import { connectLocal, serveLocal } from "../src/system/same-machine-sessions.ts";
 import { PortStream, portStream } from "../src/system/port-stream.ts";
-import { echo, ECHO, MIB, patternedBytes, PROMPT } from "../src/testing/transport-harness.ts";
+import { echo, ECHO, MIB, patternedBytes, PROMPT } from "@aspenjs/tls/internal/testing";
 
 /** A client and a node with these handlers, at the two ends of a port. */
 async function connectTo(handlers: ProtocolHandlers) {

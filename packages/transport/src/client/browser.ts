@@ -4,5 +4,5 @@
  */
 export { createPageTransport as createClientTransport } from "../websocket/create-page-transport.ts";
 
-export type { ClientTransportOptions } from "../links/transport-options.ts";
+export type { ClientTransportOptions } from "@aspenjs/tls/internal";
 export * from "./deprecated.ts";

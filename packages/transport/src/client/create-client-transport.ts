@@ -1,12 +1,10 @@
 import { AspenError } from "@aspenjs/runtime";
 import { WithIroh } from "../links/with-iroh.ts";
-import { Endpoint } from "../endpoint.ts";
+import { Endpoint, type ClientTransportOptions } from "@aspenjs/tls/internal";
 import { DeferredBackend } from "./deferred-backend.ts";
-import { createLinkParts } from "../links/link-parts.ts";
+import { createLinkParts, TlsConnections } from "@aspenjs/tls/internal/system";
 import { DirectBackend } from "../tls/direct-backend.ts";
 import { TcpPreference } from "../tls/tcp-preference.ts";
-import { TlsConnections } from "../tls/tls-connections.ts";
-import type { ClientTransportOptions } from "../links/transport-options.ts";
 
 /** Every address that the built-in transport can dial begins with a host. */
 const STARTS_WITH_HOST = /^\/(ip[46]|ip6zone|dns[46]?|dnsaddr)\//;

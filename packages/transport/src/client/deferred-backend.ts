@@ -1,7 +1,7 @@
 import type { PeerId } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
-import type { SessionBackend, SessionLink } from "../session-backend.ts";
-import { lastPeerIn } from "../links/tcp-address.ts";
+import type { SessionBackend, SessionLink } from "@aspenjs/tls/internal";
+import { lastPeerIn } from "@aspenjs/tls/internal/system";
 
 /** A backend that only dials, and loads the real backend lazily: `load` is called at the first dial, and not before. */
 export class DeferredBackend implements SessionBackend {

@@ -4,5 +4,5 @@
  */
 export { createClientTransport } from "./create-client-transport.ts";
 
-export type { ClientTransportOptions } from "../links/transport-options.ts";
+export type { ClientTransportOptions } from "@aspenjs/tls/internal";
 export * from "./deprecated.ts";

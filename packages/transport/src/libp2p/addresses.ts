@@ -1,9 +1,9 @@
 import type { PeerAddress, PeerId } from "@aspenjs/ports";
 import { isIrohAddress } from "@aspenjs/ports/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { lastPeerIn } from "../links/tcp-address.ts";
+import { lastPeerIn } from "@aspenjs/tls/internal/system";
 import { CODE_P2P, CODE_P2P_CIRCUIT, multiaddr, type Component, type Multiaddr } from "@multiformats/multiaddr";
-import { limits } from "../limits.ts";
+import { limits } from "@aspenjs/tls/internal";
 
 /** How the bytes of a connection travel. */
 type TransportKind = "tcp" | "quic" | "websocket" | "secure-websocket" | "relay";

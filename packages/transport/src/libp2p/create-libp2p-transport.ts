@@ -1,13 +1,12 @@
 import { isIrohAddress } from "@aspenjs/ports/internal";
 import { WithIroh } from "../links/with-iroh.ts";
-import { Endpoint } from "../endpoint.ts";
+import { Endpoint } from "@aspenjs/tls/internal";
 import { Relay } from "../relay.ts";
 import { assertListenAddresses, relaysAmong } from "./addresses.ts";
 import { createClientTransport } from "../client/create-client-transport.ts";
-import { createLinkParts } from "../links/link-parts.ts";
+import { createLinkParts, TlsConnections } from "@aspenjs/tls/internal/system";
 import { DirectBackend } from "../tls/direct-backend.ts";
 import { TcpPreference } from "../tls/tcp-preference.ts";
-import { TlsConnections } from "../tls/tls-connections.ts";
 import type { Libp2pTransportOptions } from "../links/transport-options.ts";
 
 /**

@@ -4,12 +4,15 @@ import { isError } from "@aspenjs/runtime/internal";
 import type { Connection, PeerId as Libp2pPeerId, Stream } from "@libp2p/interface";
 import type { Multiaddr } from "@multiformats/multiaddr";
 import type { Libp2p } from "libp2p";
-import type { TransportLimits } from "../limits.ts";
-import type { SessionBackend, SessionLink } from "../session-backend.ts";
-import { errorFrom, sameIdentityError } from "../transport-error.ts";
+import {
+  errorFrom,
+  sameIdentityError,
+  type TransportLimits,
+  type SessionBackend,
+  type SessionLink,
+} from "@aspenjs/tls/internal";
 import { addressOfPeer, peerIdOfAddress } from "./addresses.ts";
-import { dialError } from "../links/dial-error.ts";
-import type { HandshakeQueue } from "../links/handshake-queue.ts";
+import { dialError, type HandshakeQueue } from "@aspenjs/tls/internal/system";
 import { Libp2pLink } from "./libp2p-link.ts";
 import type { DirectDials } from "./workarounds/direct-dials.ts";
 import type { OwnAddresses } from "./workarounds/own-addresses.ts";

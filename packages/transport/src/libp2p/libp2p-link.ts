@@ -1,9 +1,14 @@
 import type { PeerId } from "@aspenjs/ports";
 import type { Connection, Stream, StreamMessageEvent } from "@libp2p/interface";
 import { assert } from "@aspenjs/runtime/internal";
-import type { LinkReceiver, SessionLink } from "../session-backend.ts";
-import { errorFrom } from "../transport-error.ts";
-import { CLOSE_TIMEOUT_MS, LINK_CLOSED, type LinkState } from "../links/link-state.ts";
+import {
+  errorFrom,
+  CLOSE_TIMEOUT_MS,
+  LINK_CLOSED,
+  type LinkReceiver,
+  type SessionLink,
+  type LinkState,
+} from "@aspenjs/tls/internal";
 import { reduceWindowUpdates } from "./workarounds/window-updates.ts";
 
 /** A libp2p connection with its one stream. Both end together. */

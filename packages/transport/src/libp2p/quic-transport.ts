@@ -2,7 +2,7 @@ import { AspenError } from "@aspenjs/runtime";
 import type { quic as createQuic, QuicComponents } from "@chainsafe/libp2p-quic";
 import { stop, transportSymbol, type Startable, type Transport } from "@libp2p/interface";
 import { transportKindOf } from "./addresses.ts";
-import type { TransportLimits } from "../limits.ts";
+import type { TransportLimits } from "@aspenjs/tls/internal";
 
 /**
  * With QUIC, no socket breaks when the peer's process is killed. So a connection ends after a silence of three lost

@@ -9,9 +9,8 @@ import type { PeerId } from "@aspenjs/ports";
 import type { Logger } from "@aspenjs/runtime";
 import { limitedLogger } from "@aspenjs/runtime/internal";
 import { createWebSocketStream, type WebSocket } from "ws";
-import type { Endpoint } from "../endpoint.ts";
-import type { LinkParts } from "../links/link-parts.ts";
-import { tcpAddressOf, type TcpAddress } from "../links/tcp-address.ts";
+import type { Endpoint } from "@aspenjs/tls/internal";
+import { tcpAddressOf, type LinkParts, type TcpAddress } from "@aspenjs/tls/internal/system";
 import { PEER_PROTOCOL_PREFIX } from "../websocket/web-socket-address.ts";
 
 interface Route {

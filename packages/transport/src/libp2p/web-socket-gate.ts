@@ -1,6 +1,6 @@
 /**
  * Guards the sockets of a WebSocket port from their first byte until libp2p's handshake. They wait in the same queue,
- * and count towards the same limits, as the sockets of a TCP port (TL5 and TL6 of SPEC.md). Pages from origins that are
+ * and count towards the same limits, as the sockets of a TCP port (TL5 and TL6 of tls/SPEC.md). Pages from origins that are
  * not allowed are refused (TO1).
  */
 import type { IncomingMessage } from "node:http";
@@ -8,8 +8,7 @@ import type { Socket } from "node:net";
 import type { Logger } from "@aspenjs/runtime";
 import type { WebSocket } from "ws";
 import { limitedLogger } from "@aspenjs/runtime/internal";
-import type { HandshakeQueue } from "../links/handshake-queue.ts";
-import type { LinkParts } from "../links/link-parts.ts";
+import type { HandshakeQueue, LinkParts } from "@aspenjs/tls/internal/system";
 import {
   ORIGIN_REFUSED_CODE,
   ORIGIN_REFUSED_REASON,

@@ -2,9 +2,8 @@ import type { PeerId } from "@aspenjs/ports";
 import { isIrohAddress } from "@aspenjs/ports/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { withoutToken } from "@aspenjs/runtime/internal";
-import type { SessionBackend, SessionLink } from "../session-backend.ts";
-import type { LinkParts } from "./link-parts.ts";
-import { lastPeerIn } from "./tcp-address.ts";
+import type { SessionBackend, SessionLink } from "@aspenjs/tls/internal";
+import { lastPeerIn, type LinkParts } from "@aspenjs/tls/internal/system";
 
 /**
  * The iroh addresses are listed after this many others, so that the first of them is among the first three. Only three

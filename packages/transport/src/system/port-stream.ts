@@ -7,8 +7,7 @@ import { Duplex } from "node:stream";
 import type { MessagePort } from "node:worker_threads";
 import type { PeerId } from "@aspenjs/ports";
 import { assert, expectDetachedBuffers } from "@aspenjs/runtime/internal";
-import { LINK_CLOSED, type LinkState } from "../links/link-state.ts";
-import type { LinkReceiver, SessionLink } from "../session-backend.ts";
+import { LINK_CLOSED, type LinkState, type LinkReceiver, type SessionLink } from "@aspenjs/tls/internal";
 
 /** Node.js delivers up to 1,000 messages in a row, also those that arrive meanwhile, before it runs any timer or I/O. */
 const MESSAGES_PER_TURN = 32;

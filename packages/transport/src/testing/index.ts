@@ -2,8 +2,8 @@
  * The acceptance suite for backends of the transport, which needs no test framework.
  * @packageDocumentation
  */
-export { transportCases } from "./transport-cases.ts";
-export { createSeededRandom } from "./transport-harness.ts";
+export { transportCases } from "@aspenjs/tls/internal/testing";
+export { createSeededRandom } from "@aspenjs/tls/internal/testing";
 
-export type { HarnessEndpointOptions, TransportHarness } from "./transport-harness.ts";
+export type { HarnessEndpointOptions, TransportHarness } from "@aspenjs/tls/internal/testing";
 export * from "./deprecated.ts";

@@ -1,13 +1,11 @@
 import type { PeerId } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
-import type { SessionBackend, SessionLink } from "../session-backend.ts";
-import { dialError } from "../links/dial-error.ts";
-import { tcpAddressOf, type TcpAddress } from "../links/tcp-address.ts";
-import type { TlsConnections } from "./tls-connections.ts";
+import type { SessionBackend, SessionLink } from "@aspenjs/tls/internal";
+import { dialError, tcpAddressOf, type TcpAddress, type TlsConnections } from "@aspenjs/tls/internal/system";
 
 /**
  * Links over TLS to peers that can be reached directly over TCP, and over libp2p to all others: through relays, over
- * WebSockets and QUIC, and to nodes that do not support TLS. Both listen on the same ports.
+ * WebSockets and QUIC, and to nodes that do not support TLS. Both listen on the same ports (TI2 and TI3 of SPEC.md).
  */
 export class DirectBackend implements SessionBackend {
   readonly #libp2p: SessionBackend;

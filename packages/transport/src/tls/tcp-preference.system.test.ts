@@ -3,8 +3,7 @@ import { createServer, type AddressInfo } from "node:net";
 import { AspenError } from "@aspenjs/runtime";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { expect, onTestFinished, test } from "vitest";
-import { limits } from "../limits.ts";
-import type { SessionBackend, SessionLink } from "../session-backend.ts";
+import { limits, type SessionBackend, type SessionLink } from "@aspenjs/tls/internal";
 import { TcpPreference } from "./tcp-preference.ts";
 
 const TCP = "/ip4/127.0.0.1/tcp/7600";

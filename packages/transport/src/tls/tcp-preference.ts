@@ -10,11 +10,8 @@ import { connect as connectTls } from "node:tls";
 import type { PeerId } from "@aspenjs/ports";
 import { isIrohAddress, isWebSocketAddress, webSocketPathOf } from "@aspenjs/ports/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { dialError } from "../links/dial-error.ts";
-import type { LinkParts } from "../links/link-parts.ts";
-import { tcpAddressOf, type TcpAddress } from "../links/tcp-address.ts";
-import type { SessionBackend, SessionLink } from "../session-backend.ts";
-import { deadlinePassed } from "../transport-error.ts";
+import { dialError, tcpAddressOf, type LinkParts, type TcpAddress } from "@aspenjs/tls/internal/system";
+import { deadlinePassed, type SessionBackend, type SessionLink } from "@aspenjs/tls/internal";
 
 const WEB_SOCKET_PART = /(\/tcp\/\d+)\/(wss?|tls\/ws)(?:\/http-path\/[^/]+)?/;
 /**

@@ -1,9 +1,12 @@
 import { AspenError } from "@aspenjs/runtime";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
-import { CallingEndpoint } from "../calling-endpoint.ts";
-import { Endpoint, type EndpointOptions } from "../endpoint.ts";
-import { limits as defaultLimits } from "../limits.ts";
-import type { ClientTransportOptions } from "../links/transport-options.ts";
+import {
+  CallingEndpoint,
+  Endpoint,
+  limits as defaultLimits,
+  type EndpointOptions,
+  type ClientTransportOptions,
+} from "@aspenjs/tls/internal";
 import { createCredentials } from "./identity-proof.ts";
 import { globalPageScope } from "./page-events.ts";
 import { WebSocketBackend } from "./web-socket-backend.ts";

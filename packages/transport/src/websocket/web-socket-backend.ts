@@ -2,8 +2,7 @@
 import type { PeerGate, PeerId } from "@aspenjs/ports";
 import { AspenError, type CancelTimer, type Clock, type Random } from "@aspenjs/runtime";
 import { ORIGIN_REFUSED_CODE } from "../origins/allowed-origins.ts";
-import type { SessionBackend, SessionLink } from "../session-backend.ts";
-import { callerGaveUp } from "../transport-error.ts";
+import { callerGaveUp, type SessionBackend, type SessionLink } from "@aspenjs/tls/internal";
 import { DialPauses } from "./dial-pauses.ts";
 import type { Credentials } from "./identity-proof.ts";
 import { KEY_BYTES, keyPairOf } from "./noise.ts";

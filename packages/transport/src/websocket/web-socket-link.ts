@@ -5,8 +5,7 @@
 import type { PeerId } from "@aspenjs/ports";
 import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
-import { CLOSE_TIMEOUT_MS } from "../links/link-state.ts";
-import type { LinkReceiver, SessionLink } from "../session-backend.ts";
+import { CLOSE_TIMEOUT_MS, type LinkReceiver, type SessionLink } from "@aspenjs/tls/internal";
 import { ByteReader } from "./byte-reader.ts";
 import { NoiseChannel, PLAINTEXT_BYTES_MAX, type NoiseChannelInit } from "./noise-channel.ts";
 import { ProtocolSelection } from "./protocol-selection.ts";

@@ -5,7 +5,7 @@
  *
  * Keeps the invariants TW3 and TW4 of SPEC.md.
  */
-import { violation, type ProtocolViolation } from "../transport-error.ts";
+import { violation, type ProtocolViolation } from "@aspenjs/tls/internal";
 import { ByteReader, viewOf } from "./byte-reader.ts";
 
 const HEADER_BYTES = 12;

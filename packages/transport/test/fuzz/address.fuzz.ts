@@ -2,14 +2,14 @@ import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { bytesOf, textOf } from "@aspenjs/fuzz/text-bytes";
 import { AspenError } from "@aspenjs/runtime";
 import { addressOfPeer, parseAddress, peerIdOfAddress, transportKindOf } from "../../src/libp2p/addresses.ts";
-import { tcpAddressOf } from "../../src/links/tcp-address.ts";
+import { tcpAddressOf } from "@aspenjs/tls/internal/system";
 
 const PEER = "12D3KooWGyWNaSeqmWSdx1rdeGKkWtnbAhwnFhnLkU2Wh9ZMRQKj";
 
 export const target = defineTarget<string>({
   name: "transport/address",
   decodes: "a multiaddr and the peer that it names",
-  covers: ["parseAddress", "tcpAddressOf"],
+  covers: ["parseAddress"],
   frameBytesMax: 512,
   seeds: () =>
     [
@@ -37,7 +37,7 @@ export const target = defineTarget<string>({
   canaries: [
     {
       name: "a WebSocket is dialled as a plain port",
-      file: "packages/transport/src/links/tcp-address.ts",
+      file: "packages/tls/src/links/tcp-address.ts",
       find: "))?$`",
       replace: "))?`",
     },

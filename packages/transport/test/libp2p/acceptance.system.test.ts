@@ -3,11 +3,9 @@
  * `link-kinds.search.test.ts` runs all cases over all kinds.
  */
 import { afterAll, beforeAll, describe, test } from "vitest";
-import type { Endpoint } from "../../src/endpoint.ts";
+import type { Endpoint } from "@aspenjs/tls/internal";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
-import { linkCases } from "../../src/testing/link-cases.ts";
-import { transportCases } from "../../src/testing/transport-cases.ts";
-import { OPEN_GATE } from "../../src/testing/transport-harness.ts";
+import { linkCases, transportCases, OPEN_GATE } from "@aspenjs/tls/internal/testing";
 import { LINK_KINDS, createLinkHarness, createRelayHarness } from "./link-kinds.ts";
 
 describe.each(Object.entries(LINK_KINDS))("the libp2p transport over %s", (kind, addressAt) => {

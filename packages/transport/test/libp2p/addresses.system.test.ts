@@ -5,13 +5,12 @@ import { contactOfFailure } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { multiaddr } from "@multiformats/multiaddr";
 import { afterEach, describe, expect, test } from "vitest";
-import type { Endpoint } from "../../src/endpoint.ts";
+import { limits, type Endpoint, type TransportLimits } from "@aspenjs/tls/internal";
 import { assertListenAddresses } from "../../src/libp2p/addresses.ts";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { OwnAddresses } from "../../src/libp2p/workarounds/own-addresses.ts";
-import { limits, type TransportLimits } from "../../src/limits.ts";
-import { OPEN_GATE, PROMPT } from "../../src/testing/transport-harness.ts";
+import { OPEN_GATE, PROMPT } from "@aspenjs/tls/internal/testing";
 
 const PEER_ID = "12D3KooWGyWNaSeqmWSdx1rdeGKkWtnbAhwnFhnLkU2Wh9ZMRQKj";
 const OTHER_PEER_ID = "12D3KooWGaF14VargCPvXrHSwnmmjzWJ7u1uraNo7UmpwF72Nh1A";

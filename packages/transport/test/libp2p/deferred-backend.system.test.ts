@@ -2,11 +2,11 @@ import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { Endpoint } from "../../src/endpoint.ts";
+import type { Endpoint } from "@aspenjs/tls/internal";
 import { createClientTransport } from "../../src/client/create-client-transport.ts";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
 import { DeferredBackend } from "../../src/client/deferred-backend.ts";
-import { OPEN_GATE, PROMPT } from "../../src/testing/transport-harness.ts";
+import { OPEN_GATE, PROMPT } from "@aspenjs/tls/internal/testing";
 
 let server: Endpoint;
 

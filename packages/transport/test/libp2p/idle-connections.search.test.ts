@@ -5,9 +5,9 @@ import { searchSeeds } from "@aspenjs/seeds";
 import { expect, test } from "vitest";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
 import { createSystemClock } from "@aspenjs/runtime/system";
-import { limits } from "../../src/limits.ts";
-import { waitingSocketsMaxOf } from "../../src/links/handshake-queue.ts";
-import { OPEN_GATE, PROMPT, addressOf, eventually } from "../../src/testing/transport-harness.ts";
+import { limits } from "@aspenjs/tls/internal";
+import { waitingSocketsMaxOf } from "@aspenjs/tls/internal/system";
+import { OPEN_GATE, PROMPT, addressOf, eventually } from "@aspenjs/tls/internal/testing";
 
 const CONNECTIONS = 10_000;
 const BATCH = 250;

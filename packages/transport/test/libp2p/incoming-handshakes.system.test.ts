@@ -2,8 +2,8 @@ import { connect, type Socket } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
 import { createSystemClock } from "@aspenjs/runtime/system";
-import { IncomingHandshakes } from "../../src/links/incoming-handshakes.ts";
-import { OPEN_GATE, PROMPT, addressOf, eventually } from "../../src/testing/transport-harness.ts";
+import { IncomingHandshakes } from "@aspenjs/tls/internal/system";
+import { OPEN_GATE, PROMPT, addressOf, eventually } from "@aspenjs/tls/internal/testing";
 
 /** Handshakes that end when the test settles them, or when their connection is aborted. */
 function createScene(handshakesMax: number) {

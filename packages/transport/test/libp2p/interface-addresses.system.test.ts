@@ -6,8 +6,8 @@ import { sleep } from "@aspenjs/runtime/internal";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
 import { createSystemClock } from "@aspenjs/runtime/system";
-import { InterfaceAddresses } from "../../src/links/interface-addresses.ts";
-import { ECHO, OPEN_GATE, PROMPT, echo } from "../../src/testing/transport-harness.ts";
+import { InterfaceAddresses } from "@aspenjs/tls/internal/system";
+import { ECHO, OPEN_GATE, PROMPT, echo } from "@aspenjs/tls/internal/testing";
 
 const clock = createSystemClock();
 const { networkInterfaces } = os;

@@ -3,8 +3,7 @@ import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { searchSeeds } from "@aspenjs/seeds";
 import { test } from "vitest";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
-import { transportCases } from "../../src/testing/transport-cases.ts";
-import { OPEN_GATE } from "../../src/testing/transport-harness.ts";
+import { transportCases, OPEN_GATE } from "@aspenjs/tls/internal/testing";
 import { LINK_KINDS, createLinkHarness, createRelayHarness } from "./link-kinds.ts";
 
 test("every acceptance case passes over every kind of link", async () => {

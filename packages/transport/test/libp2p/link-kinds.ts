@@ -1,10 +1,10 @@
 /** Harnesses for the acceptance cases over each kind of link that the libp2p transport has. */
-import type { Endpoint } from "../../src/endpoint.ts";
+import type { Endpoint } from "@aspenjs/tls/internal";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
-import { generateIdentity, type Identity } from "../../src/links/identity.ts";
+import { generateIdentity, type Identity } from "@aspenjs/tls/internal/system";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import type { Libp2pTransportOptions } from "../../src/links/transport-options.ts";
-import { OPEN_GATE, eventually, type TransportHarness } from "../../src/testing/transport-harness.ts";
+import { OPEN_GATE, eventually, type TransportHarness } from "@aspenjs/tls/internal/testing";
 
 type AddressAt = (port: string) => string;
 type CreateEndpoint = (options: Libp2pTransportOptions) => Promise<Endpoint>;

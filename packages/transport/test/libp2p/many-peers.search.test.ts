@@ -2,11 +2,10 @@
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { searchSeeds } from "@aspenjs/seeds";
 import { expect, test } from "vitest";
-import type { Endpoint } from "../../src/endpoint.ts";
+import { limits, type Endpoint } from "@aspenjs/tls/internal";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
 import { createSystemClock } from "@aspenjs/runtime/system";
-import { limits } from "../../src/limits.ts";
-import { OPEN_GATE, eventually } from "../../src/testing/transport-harness.ts";
+import { OPEN_GATE, eventually } from "@aspenjs/tls/internal/testing";
 
 const TCP = "/ip4/127.0.0.1/tcp/0";
 const WEB_SOCKET = `${TCP}/ws`;

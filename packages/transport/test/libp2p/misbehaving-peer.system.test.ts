@@ -7,15 +7,22 @@ import { multiaddr } from "@multiformats/multiaddr";
 import { createLibp2p, type Libp2p } from "libp2p";
 import type { Stream } from "@libp2p/interface";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import type { Endpoint } from "../../src/endpoint.ts";
-import { FRAME_KINDS } from "../../src/frames/frame-kind.ts";
-import { decodeWireError } from "../../src/frames/wire-error.ts";
+import { FRAME_KINDS, decodeWireError, type Endpoint } from "@aspenjs/tls/internal";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
 import { createSystemClock } from "@aspenjs/runtime/system";
-import { InterfaceAddresses } from "../../src/links/interface-addresses.ts";
+import { InterfaceAddresses } from "@aspenjs/tls/internal/system";
 import { webSocketTransport } from "../../src/libp2p/workarounds/web-sockets.ts";
-import { ECHO, OPEN_GATE, PROMPT, addressOf, echo, eventually } from "../../src/testing/transport-harness.ts";
-import { decodeFrames, frame, helloFrame } from "../scripted-link.ts";
+import {
+  ECHO,
+  OPEN_GATE,
+  PROMPT,
+  addressOf,
+  echo,
+  eventually,
+  framesIn,
+  frame,
+  helloFrame,
+} from "@aspenjs/tls/internal/testing";
 
 const SESSION_PROTOCOL = "/aspen/session/1";
 /** Short for tests that wait for it, and long enough for an honest peer on a busy machine. */
@@ -109,7 +116,7 @@ describe("an endpoint with a misbehaving peer", () => {
       const received = receive(stream);
       stream.send(utf8("GET / HTTP/1.1\r\n".repeat(20)));
       await received.closed;
-      const last = decodeFrames(received.bytes()).at(-1);
+      const last = framesIn(received.bytes()).at(-1);
       expect([last?.kind, decodeWireError(last?.body ?? utf8(""))?.code]).toEqual(["goodbye", "invalid_request"]);
     }
   });
@@ -128,7 +135,7 @@ describe("an endpoint with a misbehaving peer", () => {
     const received = receive(stream);
     stream.send(helloFrame(99));
     await received.closed;
-    const last = decodeFrames(received.bytes()).at(-1);
+    const last = framesIn(received.bytes()).at(-1);
     expect(decodeWireError(last?.body ?? utf8(""))).toMatchObject({ code: "unsupported" });
   });
 
@@ -152,7 +159,7 @@ describe("an endpoint with a misbehaving peer", () => {
     const second = await connection.newStream(SESSION_PROTOCOL).catch(() => undefined);
     await eventually(clock, () => second === undefined || second.status !== "open");
     stream.send(frame(FRAME_KINDS.ping, 1));
-    await eventually(clock, () => decodeFrames(received.bytes()).some(({ kind }) => kind === "pong"));
+    await eventually(clock, () => framesIn(received.bytes()).some(({ kind }) => kind === "pong"));
     expect(isConnected()).toBe(true);
   });
 
@@ -164,7 +171,7 @@ describe("an endpoint with a misbehaving peer", () => {
     const sending = setInterval(() => stream.status === "open" && stream.send(Uint8Array.of(0)), 50);
     await received.closed;
     clearInterval(sending);
-    expect(decodeFrames(received.bytes()).at(-1)?.kind).toBe("goodbye");
+    expect(framesIn(received.bytes()).at(-1)?.kind).toBe("goodbye");
   });
 
   test("refuses an oversized frame by its length alone (TF1)", async () => {

@@ -5,7 +5,7 @@ import { pipeline } from "node:stream";
 import { generateKeyPair, privateKeyToProtobuf } from "@libp2p/crypto/keys";
 import { expect, onTestFinished, test } from "vitest";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
-import { OPEN_GATE } from "../../src/testing/transport-harness.ts";
+import { OPEN_GATE } from "@aspenjs/tls/internal/testing";
 
 const hasIp6 = Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === "::1"));
 const DEADLINE = { deadlineMs: 20_000 };

@@ -5,11 +5,10 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { AspenError } from "@aspenjs/runtime";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { Endpoint } from "../../src/endpoint.ts";
+import { limits, type Endpoint } from "@aspenjs/tls/internal";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
 import { createSystemClock } from "@aspenjs/runtime/system";
-import { limits } from "../../src/limits.ts";
-import { ECHO, MIB, OPEN_GATE, PROMPT, addressOf, echo, eventually } from "../../src/testing/transport-harness.ts";
+import { ECHO, MIB, OPEN_GATE, PROMPT, addressOf, echo, eventually } from "@aspenjs/tls/internal/testing";
 
 const TCP = "/ip4/127.0.0.1/tcp/0";
 const QUIC = "/ip4/127.0.0.1/udp/0/quic-v1";

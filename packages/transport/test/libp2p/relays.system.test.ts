@@ -1,9 +1,9 @@
 import type { TransportStream } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { Endpoint } from "../../src/endpoint.ts";
+import type { Endpoint } from "@aspenjs/tls/internal";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
-import { generateIdentity, type Identity } from "../../src/links/identity.ts";
+import { generateIdentity, type Identity } from "@aspenjs/tls/internal/system";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import type { Libp2pTransportOptions } from "../../src/links/transport-options.ts";
 import { RELAYED_PROTOCOL, RELAY_PROTOCOL } from "../../src/relay.ts";
@@ -16,7 +16,7 @@ import {
   eventually,
   isConnected,
   patternedBytes,
-} from "../../src/testing/transport-harness.ts";
+} from "@aspenjs/tls/internal/testing";
 
 const TCP = "/ip4/127.0.0.1/tcp/0";
 const clock = createSystemClock();

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { createServer, type AddressInfo } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { withPair } from "../../src/testing/transport-harness.ts";
+import { withPair } from "@aspenjs/tls/internal/testing";
 import { LINK_KINDS, createLinkHarness } from "./link-kinds.ts";
 
 /** The native part of a TCP socket. */

@@ -7,14 +7,17 @@ import { yamux } from "@libp2p/yamux";
 import { multiaddr } from "@multiformats/multiaddr";
 import { createLibp2p, type Libp2p } from "libp2p";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import type { Endpoint } from "../../src/endpoint.ts";
-import { FRAME_KINDS } from "../../src/frames/frame-kind.ts";
+import { FRAME_KINDS, type Endpoint } from "@aspenjs/tls/internal";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
 import { createSystemClock } from "@aspenjs/runtime/system";
-import { decodeCertificate, type TlsIdentity } from "../../src/tls/certificate.ts";
-import { OPEN_GATE, PROMPT, addressOf, eventually } from "../../src/testing/transport-harness.ts";
-import { P256_IDENTITY, derOf, newTlsIdentity, validUntil } from "../certificates.ts";
-import { decodeFrames, frame, helloFrame } from "../scripted-link.ts";
+import {
+  createTlsIdentity,
+  decodeCertificate,
+  generateIdentityKey,
+  type TlsIdentity,
+} from "@aspenjs/tls/internal/system";
+import { OPEN_GATE, PROMPT, addressOf, eventually, framesIn, frame, helloFrame } from "@aspenjs/tls/internal/testing";
+import { P256_IDENTITY, derOf, validUntil } from "@aspenjs/helpers/certificates";
 
 const ALPN_PROTOCOL = "session/1";
 const LIBP2P_PROTOCOL = "/aspen/session/1";
@@ -27,7 +30,7 @@ let identity: TlsIdentity;
 let expired: TlsIdentity;
 
 beforeAll(async () => {
-  identity = await newTlsIdentity();
+  identity = createTlsIdentity(generateIdentityKey());
   expired = validUntil(identity, "20010101000000Z");
   endpoint = await createLibp2pTransport({
     listen: ["/ip4/127.0.0.1/tcp/0"],
@@ -64,7 +67,7 @@ describe("a peer that dials", () => {
   }
 
   test("is answered if its certificate has its Ed25519 key (TI1)", async () => {
-    expect(decodeFrames(await dial(identity)).map(({ kind }) => kind)).toEqual(["hello", "goodbye"]);
+    expect(framesIn(await dial(identity)).map(({ kind }) => kind)).toEqual(["hello", "goodbye"]);
   });
 
   test.each<[string, () => ConnectionOptions]>([
@@ -144,7 +147,7 @@ describe("a dialled port", () => {
 
   test("is refused if a peer other than the expected one answers (TI1)", async () => {
     const { address, received } = await listen(identity);
-    const other = decodeCertificate(derOf((await newTlsIdentity()).cert), clock.wallMs());
+    const other = decodeCertificate(derOf(createTlsIdentity(generateIdentityKey()).cert), clock.wallMs());
     await expect(endpoint.connect(`${address}/p2p/${other}`, PROMPT)).rejects.toMatchObject({ code: "unavailable" });
     expect(received).toEqual([]);
   });

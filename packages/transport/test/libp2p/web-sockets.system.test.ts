@@ -3,12 +3,12 @@ import { connect } from "node:net";
 import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { WebSocket } from "ws";
-import type { Endpoint } from "../../src/endpoint.ts";
+import type { Endpoint } from "@aspenjs/tls/internal";
 import { createClientTransport } from "../../src/client/create-client-transport.ts";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { MESSAGE_BYTES_MAX } from "../../src/libp2p/workarounds/web-sockets.ts";
-import { OPEN_GATE, addressOf } from "../../src/testing/transport-harness.ts";
+import { OPEN_GATE, addressOf } from "@aspenjs/tls/internal/testing";
 
 /** So long that a test would notice if it waited for it. */
 const HANDSHAKE_MS = 10_000;

@@ -1,11 +1,17 @@
 /** The transport of a page, on the WebSocket of Node.js, against the listener of a node. */
 import { describe, expect, onTestFinished, test } from "vitest";
-import { generateIdentity } from "../../src/links/identity.ts";
-import { linkCases } from "../../src/testing/link-cases.ts";
-import { messageCases } from "../../src/testing/message-cases.ts";
-import { requestCases } from "../../src/testing/request-cases.ts";
-import { streamCases } from "../../src/testing/stream-cases.ts";
-import { addressOf, OPEN_GATE, PROMPT, startEcho, type TransportHarness } from "../../src/testing/transport-harness.ts";
+import { generateIdentity } from "@aspenjs/tls/internal/system";
+import {
+  linkCases,
+  messageCases,
+  requestCases,
+  streamCases,
+  addressOf,
+  OPEN_GATE,
+  PROMPT,
+  startEcho,
+  type TransportHarness,
+} from "@aspenjs/tls/internal/testing";
 import { createPageTransport } from "../../src/websocket/create-page-transport.ts";
 import { createLinkHarness } from "../libp2p/link-kinds.ts";
 

@@ -3,7 +3,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { joinBytes } from "@aspenjs/runtime/internal";
 import { describe, expect, test } from "vitest";
-import { CLOSE_TIMEOUT_MS } from "../../src/links/link-state.ts";
+import { CLOSE_TIMEOUT_MS } from "@aspenjs/tls/internal";
 import { ORIGIN_REFUSED_CODE } from "../../src/origins/allowed-origins.ts";
 import { OFFLINE_PAUSE_MS, PAUSE_MS_MAX } from "../../src/websocket/dial-pauses.ts";
 import type { PageScope } from "../../src/websocket/page-events.ts";

@@ -10,7 +10,7 @@ import { promisify } from "node:util";
 import { decodeClientTicket } from "@aspenjs/protocol";
 import { AspenError } from "@aspenjs/runtime";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { P256_IDENTITY } from "../../../../packages/transport/test/certificates.ts";
+import { P256_IDENTITY } from "../../../support/helpers/certificates.ts";
 import { buildPrograms } from "../../../support/test-runner/bundle-programs.ts";
 import { freePort } from "../../../support/helpers/free-ports.ts";
 import { CommandRun } from "../src/command-run.ts";

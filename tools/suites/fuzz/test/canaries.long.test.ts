@@ -8,7 +8,7 @@ const SEED = 1;
 
 /** Kind of finding, target, and a part of the name of the planted bug. */
 const QUICK = [
-  ["crash", "transport/protocol-name"],
+  ["crash", "tls/protocol-name"],
   ["form", "protocol/base32"],
   ["hang", "operator/duration"],
   ["allocation", "protocol/admission-request"],

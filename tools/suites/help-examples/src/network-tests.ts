@@ -6,6 +6,8 @@ import { oldestNodeDirectory } from "./oldest-node.ts";
 
 /** The filters for Vitest, each a part of the paths of test files. */
 const NETWORK_TESTS = [
+  "packages/tls/src/links/stranded-sockets.",
+  "packages/tls/test/tls-transport.",
   "packages/transport/test/libp2p/",
   "packages/client/test/connect-over-libp2p.",
   "packages/discovery/test/",

@@ -189,7 +189,7 @@ export const CANARIES: readonly SimulationCanary[] = [
   {
     name: "redial-never",
     why: "nodes do not reconnect after a connection was lost",
-    file: "packages/transport/src/dialing/peer-supervisor.ts",
+    file: "packages/tls/src/dialing/peer-supervisor.ts",
     find: "    this.#scheduleDial(peer, this.#headStartMs(peerId) + this.#backOffMs(peer.failures));",
     replace: "    this.#scheduleDial(peer, 1e9);",
   },
@@ -211,7 +211,7 @@ export const CANARIES: readonly SimulationCanary[] = [
   {
     name: "queue-without-room",
     why: "the queue for a peer has no room for large messages",
-    file: "packages/transport/src/frames/outgoing-queue.ts",
+    file: "packages/tls/src/frames/outgoing-queue.ts",
     find: "this.queuedBytes + byteLength <= this.limits.outgoingBytesMax;",
     replace: "this.queuedBytes + byteLength <= this.limits.outgoingBytesMax / 1_000;",
   },

@@ -56,7 +56,7 @@ export const DEPLOY_CANARIES: readonly (Canary & { readonly why: string })[] = [
   {
     name: "clone-is-taken-for-this-node",
     why: "clones of one directory run side by side",
-    file: "packages/transport/src/transport-error.ts",
+    file: "packages/tls/src/transport-error.ts",
     find: "details: { isOwnAddress }",
     replace: "details: { isOwnAddress: true }",
   },

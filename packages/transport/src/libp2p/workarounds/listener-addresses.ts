@@ -7,7 +7,7 @@ import type { Transport } from "@libp2p/interface";
 import { getNetConfig, getThinWaistAddresses, ipPortToMultiaddr, isLinkLocalIp } from "@libp2p/utils";
 import type { Multiaddr } from "@multiformats/multiaddr";
 import { withAdaptedListeners } from "../adapted-listeners.ts";
-import type { InterfaceAddresses } from "../../links/interface-addresses.ts";
+import type { InterfaceAddresses } from "@aspenjs/tls/internal/system";
 
 /** Returns the addresses at which peers reach a port that listens on `address`: one per interface for a wildcard. */
 export function reachableAt(interfaces: InterfaceAddresses, address: Multiaddr, port: number): Multiaddr[] {

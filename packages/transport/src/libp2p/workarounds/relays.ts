@@ -2,7 +2,7 @@
  * `@libp2p/circuit-relay-v2` dials a relay only once, when the node starts. If the relay is down at that moment, the
  * node does not start or stays unreachable. It also needs a connection of its own to the relay, in addition to the
  * session. This is a transport of our own: two endpoints meet in a stream that a relay forwards between its sessions
- * (section 9 of SPEC.md), which then carries Noise and Yamux like any other connection.
+ * (section 2 of SPEC.md), which then carries Noise and Yamux like any other connection.
  */
 import type { TransportStream } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
@@ -22,9 +22,8 @@ import {
 import { AbstractMultiaddrConnection, type SendResult } from "@libp2p/utils";
 import { multiaddr, type Multiaddr } from "@multiformats/multiaddr";
 import { assert } from "@aspenjs/runtime/internal";
-import type { Endpoint } from "../../endpoint.ts";
+import { errorFrom, type Endpoint } from "@aspenjs/tls/internal";
 import { RELAYED_PROTOCOL, RELAY_PROTOCOL, relayHeader } from "../../relay.ts";
-import { errorFrom } from "../../transport-error.ts";
 import { relayedAddressOf } from "../addresses.ts";
 
 /** Remote address of an incoming relayed connection. The handshake tells which peer it is. */

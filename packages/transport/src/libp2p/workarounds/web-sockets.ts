@@ -26,8 +26,8 @@ import {
 import { AbstractMultiaddrConnection, getNetConfig, ipPortToMultiaddr, type SendResult } from "@libp2p/utils";
 import type { Multiaddr } from "@multiformats/multiaddr";
 import { WebSocket, WebSocketServer } from "ws";
-import type { InterfaceAddresses } from "../../links/interface-addresses.ts";
-import { errorFrom } from "../../transport-error.ts";
+import type { InterfaceAddresses } from "@aspenjs/tls/internal/system";
+import { errorFrom } from "@aspenjs/tls/internal";
 import { protocolsFor } from "../../websocket/web-socket-address.ts";
 import { peerIdOfAddress, transportKindOf } from "../addresses.ts";
 import type { WebSocketGate } from "../web-socket-gate.ts";

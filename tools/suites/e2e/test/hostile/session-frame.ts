@@ -1,5 +1,5 @@
 /**
- * Frames of the session protocol, version 1, from its specification (packages/transport/SPEC.md) and not from its
+ * Frames of the session protocol, version 1, from its specification (packages/tls/SPEC.md) and not from its
  * code, so that a change of the wire format shows here.
  */
 import { decodeRow, encodeRow } from "@aspenjs/codec";
