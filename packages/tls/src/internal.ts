@@ -5,6 +5,7 @@ export { FRAME_KINDS } from "./frames/frame-kind.ts";
 export { decodeWireError, encodeWireError } from "./frames/wire-error.ts";
 export { limits, resolveLimits } from "./limits.ts";
 export { CLOSE_TIMEOUT_MS, LINK_CLOSED } from "./link-state.ts";
+export { peerIdOfPublicKey } from "./peer-id.ts";
 export { callerGaveUp, deadlinePassed, errorFrom, queueFull, sameIdentityError, violation } from "./transport-error.ts";
 
 export type { EndpointOptions } from "./endpoint.ts";

@@ -4,7 +4,7 @@
  * @packageDocumentation
  */
 export { Endpoint } from "@aspenjs/tls/internal";
-export { limits } from "@aspenjs/tls/internal";
+export { limits, peerIdOfPublicKey } from "@aspenjs/tls/internal";
 export { Relay } from "./relay.ts";
 
 export type { EndpointOptions } from "@aspenjs/tls/internal";

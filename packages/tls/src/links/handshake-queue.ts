@@ -23,6 +23,11 @@ const RUNNING_SHARE = 1 / 4;
  * A handshake that takes longer than this stops counting as running, so that a slow peer does not hold up the queue.
  */
 export const SLOW_HANDSHAKE_MS = 500;
+/**
+ * The length of the operating system's queue of connections to accept. That queue is served oldest first, so with a
+ * longer one, a busy node would accept only peers that have already given up.
+ */
+export const LISTEN_BACKLOG = 512;
 
 type QueueLimits = Pick<TransportLimits, "connectionsMax" | "handshakesMax" | "handshakeTimeoutMs">;
 

@@ -1,6 +1,6 @@
 // For the other packages of Aspen. Any release may change or remove these names.
 export { dialError } from "../links/dial-error.ts";
-export { HandshakeQueue, waitingSocketsMaxOf } from "../links/handshake-queue.ts";
+export { HandshakeQueue, LISTEN_BACKLOG, waitingSocketsMaxOf } from "../links/handshake-queue.ts";
 export { generateIdentity, generateIdentityKey, readIdentity } from "../links/identity.ts";
 export { IncomingHandshakes } from "../links/incoming-handshakes.ts";
 export { InterfaceAddresses } from "../links/interface-addresses.ts";

@@ -8,6 +8,7 @@ import type { Socket } from "node:net";
 import { connect, createSecureContext, createServer, type Server, type TLSSocket } from "node:tls";
 import type { PeerId } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
+import { dialError } from "../links/dial-error.ts";
 import type { LinkParts } from "../links/link-parts.ts";
 import type { TcpAddress } from "../links/tcp-address.ts";
 import type { SessionLink } from "../session-backend.ts";
@@ -81,7 +82,19 @@ export class TlsConnections {
    * Dials a peer over TLS. Returns `undefined` if the other side accepts the connection but not this handshake: it may
    * be a node that speaks only libp2p (TI3).
    */
-  async dial(
+  async dial(target: TcpAddress, expected: PeerId | undefined, signal: AbortSignal): Promise<SessionLink | undefined> {
+    const peerId = target.peerId ?? expected;
+    if (expected !== undefined && peerId !== expected) {
+      throw new AspenError("invalid_request", "the address names another peer");
+    }
+    try {
+      return await this.#connect(target, peerId, signal);
+    } catch (error) {
+      throw dialError(error, signal);
+    }
+  }
+
+  async #connect(
     { host, port }: TcpAddress,
     expected: PeerId | undefined,
     signal: AbortSignal,
@@ -124,10 +137,10 @@ export class TlsConnections {
   }
 
   /**
-   * Takes a new socket of a listening port, and calls `toLibp2p` if the peer does not begin a TLS handshake. Silent and
+   * Takes a new socket of a listening port, and calls `onOtherProtocol` if the peer does not begin a TLS handshake. Silent and
    * slow peers are closed (TL5).
    */
-  async accept(socket: Socket, toLibp2p: () => void): Promise<void> {
+  async accept(socket: Socket, onOtherProtocol: () => void): Promise<void> {
     this.#track(socket, this.#handshaking);
     const { clock, limits, incomingHandshakes } = this.#options;
     const { remoteAddress } = socket;
@@ -143,7 +156,7 @@ export class TlsConnections {
     });
     cancelTimer();
     this.#handshaking.delete(socket);
-    if (!isTls && !socket.destroyed) toLibp2p();
+    if (!isTls && !socket.destroyed) onOtherProtocol();
   }
 
   /**

@@ -8,7 +8,13 @@ import { getNetConfig, isNetworkAddress } from "@libp2p/utils";
 import { yamux } from "@libp2p/yamux";
 import { createLibp2p, type Libp2p, type Libp2pOptions, type ServiceFactoryMap } from "libp2p";
 import type { Endpoint, TransportLimits, SessionBackend } from "@aspenjs/tls/internal";
-import { HandshakeQueue, waitingSocketsMaxOf, type LinkParts, type TlsConnections } from "@aspenjs/tls/internal/system";
+import {
+  HandshakeQueue,
+  LISTEN_BACKLOG,
+  waitingSocketsMaxOf,
+  type LinkParts,
+  type TlsConnections,
+} from "@aspenjs/tls/internal/system";
 import type { Libp2pTransportOptions } from "../links/transport-options.ts";
 import { parseAllowedOrigins } from "../origins/allowed-origins.ts";
 import { parseAddress, relaysAmong, transportKindOf } from "./addresses.ts";
@@ -34,11 +40,6 @@ const YAMUX_WINDOW_BYTES_MIN = 256 * KIB;
  * 10 MiB/s.
  */
 const YAMUX_WINDOW_BYTES_MAX = 512 * KIB;
-/**
- * The length of the operating system's queue of connections to accept. That queue is served oldest first, so with a
- * longer one, a busy node would accept only peers that have already given up.
- */
-const LISTEN_BACKLOG = 512;
 
 type NodeOptions = Pick<Libp2pTransportOptions, "listen" | "announce" | "allowedOrigins" | "isPortMapped" | "upgrades">;
 

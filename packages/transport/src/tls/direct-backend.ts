@@ -1,7 +1,6 @@
 import type { PeerId } from "@aspenjs/ports";
-import { AspenError } from "@aspenjs/runtime";
 import type { SessionBackend, SessionLink } from "@aspenjs/tls/internal";
-import { dialError, tcpAddressOf, type TcpAddress, type TlsConnections } from "@aspenjs/tls/internal/system";
+import { tcpAddressOf, type TlsConnections } from "@aspenjs/tls/internal/system";
 
 /**
  * Links over TLS to peers that can be reached directly over TCP, and over libp2p to all others: through relays, over
@@ -40,23 +39,7 @@ export class DirectBackend implements SessionBackend {
 
   async dial(address: string, expected: PeerId | undefined, signal: AbortSignal): Promise<SessionLink> {
     const target = tcpAddressOf(address);
-    const link = target === undefined ? undefined : await this.#dialDirectly(target, expected, signal);
+    const link = target === undefined ? undefined : await this.#connections.dial(target, expected, signal);
     return link ?? this.#libp2p.dial(address, expected, signal);
-  }
-
-  async #dialDirectly(
-    target: TcpAddress,
-    expected: PeerId | undefined,
-    signal: AbortSignal,
-  ): Promise<SessionLink | undefined> {
-    const peerId = target.peerId ?? expected;
-    if (expected !== undefined && peerId !== expected) {
-      throw new AspenError("invalid_request", "the address names another peer");
-    }
-    try {
-      return await this.#connections.dial(target, peerId, signal);
-    } catch (error) {
-      throw dialError(error, signal);
-    }
   }
 }
