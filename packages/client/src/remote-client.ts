@@ -9,6 +9,7 @@ import type {
   SqlStore,
   StateCheck,
 } from "@aspenjs/kv";
+import type { NodeSummary } from "@aspenjs/kv/internal";
 import { encodeClientCall, PROTOCOL_IDS, type AnswerOfKind, type SecretRotationStatus } from "@aspenjs/protocol";
 import { AspenError, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { bindCallbacks } from "@aspenjs/runtime/internal";
@@ -170,16 +171,18 @@ class RemoteClient extends TextCalls {
     if (options?.withDetails !== true) return check;
     // The result omits the details whose request the node does not know.
     const ifKnown = ifUnknownRequest(undefined);
-    const [state, backups] = await Promise.all([
+    const [state, backups, summary] = await Promise.all([
       this.#driver.call({ kind: "checkStateDetails" }, options).catch(ifKnown),
       this.#driver.call({ kind: "checkBackups" }, options).catch(ifKnown),
+      this.#driver.call({ kind: "describeNode" }, options).catch(ifKnown),
     ]);
     if (state === undefined) return check;
     const stored = backups?.backups && (await this.#driver.call({ kind: "checkChanges" }, options).catch(ifKnown));
-    const { nodeId, ...details } = { ...state, ...backups };
-    if ([check, state, stored].some((response) => response !== undefined && response.nodeId !== nodeId)) {
+    const { nodeId, ...found } = { ...state, ...backups };
+    if ([check, state, stored, summary].some((response) => response !== undefined && response.nodeId !== nodeId)) {
       throw new AspenError("unavailable", "the connection changed to another node during the call");
     }
+    const details = summary === undefined ? found : { ...found, node: withoutNodeId(summary) };
     if (details.backups === undefined || stored?.changes === undefined) return { ...check, details };
     return { ...check, details: { ...details, backups: { ...details.backups, changes: stored.changes } } };
   }
@@ -249,6 +252,10 @@ class RemoteClient extends TextCalls {
     await connections.close();
     if (ownsTransport) await transport.stop();
   }
+}
+
+function withoutNodeId({ nodeId: _nodeId, ...summary }: AnswerOfKind<"describeNode">): NodeSummary {
+  return summary;
 }
 
 /** Frees the session on the cluster early. Without this request it would expire after some time without writes. */

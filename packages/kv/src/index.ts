@@ -136,7 +136,7 @@ export {
   type PeerObservation,
 } from "./cluster/node-observation.ts";
 export type { LeaderChange, NodeActivity } from "./cluster/node-activity.ts";
-export type { BackupStatus, BlobRepairs, StateCheck, StateDetails } from "./cluster/state-check.ts";
+export type { BackupStatus, BlobRepairs, RequestDurations, StateCheck, StateDetails } from "./cluster/state-check.ts";
 export { PEER_CONTACTS, type PeerContact } from "./cluster/peer-contact.ts";
 export {
   REGISTERED_STATUSES,

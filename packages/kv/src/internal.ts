@@ -18,6 +18,7 @@ export { BLOB_SHARE_PREFIX, encodeValueBlob, VALUE_BLOB_START, withValueBlob } f
 export { blobReaderOf, withWholeValues, type ReadBlob } from "./blobs/whole-values.ts";
 export { ASK_NEAREST } from "./call-options.ts";
 export { contactOfFailure } from "./cluster/peer-contact.ts";
+export type { NodeSummary } from "./cluster/state-check.ts";
 export {
   assertDocumentName,
   DOCUMENT_NAME_BYTES_MAX,

@@ -11,11 +11,12 @@ export {
   memberFindings,
   nodeFindings,
   unreachableFinding,
+  verdictOf,
   type HealthBounds,
   type HealthFinding,
 } from "./health/health-finding.ts";
 export { backupAgeText, changesText, clusterBackupStatus } from "./health/backup-health.ts";
-export { healthText, IF_MAJORITY_LOST } from "./health/health-text.ts";
+export { healthText, IF_MAJORITY_LOST, namedHealthText } from "./health/health-text.ts";
 export { logEntryText } from "./log/log-entry-text.ts";
 export {
   membersOf,
@@ -24,8 +25,17 @@ export {
   type MemberStatus,
   type ProbedMember,
 } from "./members/member-status.ts";
-export { unreachableAfter, type Answered, type Probe, type StuckDocument, type Unreachable } from "./members/probe.ts";
-export { unreachableCause, unreachableCauseText } from "./members/unreachable-cause.ts";
+export { nodeLabel, placeOf } from "./members/node-label.ts";
+export {
+  absenceOf,
+  causeOfFailure,
+  unreachableAfter,
+  type Answered,
+  type Probe,
+  type StuckDocument,
+  type Unreachable,
+} from "./members/probe.ts";
+export { namedCauseText, unreachableCause, unreachableCauseText } from "./members/unreachable-cause.ts";
 export { replaceNode } from "./membership/replace-node.ts";
 export { assertReplaceable, replacementStep, type Replacement } from "./membership/replacement.ts";
 export { fittedHelp } from "./text/help-text.ts";

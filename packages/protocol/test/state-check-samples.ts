@@ -10,3 +10,17 @@ export const STATE_DETAILS = {
   lostKeys: ["a"],
   space: undefined,
 };
+
+export const NODE_SUMMARY = {
+  nodeId: 2,
+  hostName: "a",
+  peerHosts: [{ nodeId: 3, hostName: "b" }],
+  waitingFor: undefined,
+  clientCount: 4,
+  keyCount: 5,
+  dataBytes: 6,
+  memoryBytes: undefined,
+  readDurations: { count: 2, sumMs: 7, buckets: [{ upToMs: 0.1, count: 1 }] },
+  writeDurations: { count: 0, sumMs: 0, buckets: [] },
+};
+export const NODE_SUMMARY_BYTES = "8c01183e0261618182036162f6040506f6830207818218640183000080";

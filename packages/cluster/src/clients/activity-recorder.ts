@@ -1,11 +1,13 @@
 /** Counts what a node does for its clients, and remembers the latest changes of leader, for operators to inspect. */
 import type { NodeActivity } from "@aspenjs/kv";
+import type { NodeSummary } from "@aspenjs/kv/internal";
 import type { NodeId, Term } from "@aspenjs/ports";
 import { protocolLimits, type RequestKind } from "@aspenjs/protocol";
 import { operationOf } from "@aspenjs/protocol/internal";
 import { LatencyRecorder } from "@aspenjs/raft/internal";
 import type { Clock } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
+import { DurationHistogram } from "./duration-histogram.ts";
 
 export interface ActivityRecorderDeps {
   readonly nodeId: NodeId;
@@ -28,6 +30,8 @@ export class ActivityRecorder {
   readonly #startedAtMs: number;
   readonly #writes = new LatencyRecorder(limits.answerSamplesMax);
   readonly #reads = new LatencyRecorder(limits.answerSamplesMax);
+  readonly #writeDurations = new DurationHistogram();
+  readonly #readDurations = new DurationHistogram();
   /** The latest changes of leader, oldest first. */
   readonly #leaders: NotedLeader[] = [];
 
@@ -39,8 +43,13 @@ export class ActivityRecorder {
   /** @param keyCount how many keys a read has asked for. Each counts, because clients join their gets into one request. */
   noteResponse(kind: RequestKind, durationMs: number, keyCount = 1): void {
     const { countsAs } = operationOf(kind).routing;
-    if (countsAs === "writes") this.#writes.record(durationMs);
-    else if (countsAs === "reads") for (let count = 0; count < keyCount; count += 1) this.#reads.record(durationMs);
+    if (countsAs === "writes") {
+      this.#writes.record(durationMs);
+      this.#writeDurations.record(durationMs, 1);
+    } else if (countsAs === "reads") {
+      for (let count = 0; count < keyCount; count += 1) this.#reads.record(durationMs);
+      this.#readDurations.record(durationMs, keyCount);
+    }
   }
 
   /** Called whenever the node's role, term or leader changes. */
@@ -51,6 +60,14 @@ export class ActivityRecorder {
     if (latest?.leader === leader && (leader === undefined || latest?.term === term)) return;
     this.#leaders.push({ term, leader, atMs: this.#deps.clock.nowMs() });
     if (this.#leaders.length > protocolLimits.leaderChangesMax) this.#leaders.shift();
+  }
+
+  describeLoad(): Pick<NodeSummary, "memoryBytes" | "readDurations" | "writeDurations"> {
+    return {
+      memoryBytes: this.#deps.memoryBytes(),
+      readDurations: this.#readDurations.describe(),
+      writeDurations: this.#writeDurations.describe(),
+    };
   }
 
   describe(): NodeActivity {

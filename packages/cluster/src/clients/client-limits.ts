@@ -73,6 +73,10 @@ export class ConnectedClients {
     this.#isExempt = isExempt;
   }
 
+  get count(): number {
+    return this.#ticketIds.size;
+  }
+
   /**
    * Counts a client. A client that repeats its hello, even with another ticket, counts once.
    * @throws AspenError `resource_exhausted`

@@ -23,7 +23,7 @@ import { watchesFeature } from "../features/streams/watches-feature.ts";
 import { timeFeature } from "../features/time/time-feature.ts";
 import { writeLevelFeature } from "../features/write-level/write-level-feature.ts";
 import { merge, type Feature, type Needs } from "../foundation/feature.ts";
-import type { NodeFoundation } from "../foundation/node-parts.ts";
+import { isInitialized, type NodeFoundation } from "../foundation/node-parts.ts";
 import { NodeWarnings } from "../foundation/node-warnings.ts";
 import { membershipFeature } from "../membership/changes/membership-feature.ts";
 import { departureFeature } from "../membership/departure/departure-feature.ts";
@@ -54,7 +54,9 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
   const { documents, ...sharing } = documentsFeature(node, { largeValues });
   const { comparison, ...comparing } = comparisonFeature(node, () => references?.noteStateReplaced());
   const backups = (): AutomaticBackups | undefined => automaticBackups;
-  const observation = observationFeature(node, { clients, registry, largeValues, comparison, backups });
+  const waitingFor = (): string | undefined =>
+    formation.waitingFor ?? (isInitialized(node) ? undefined : (bootstrap?.waitingFor ?? node.peers.joinProblem));
+  const observation = observationFeature(node, { clients, registry, largeValues, comparison, backups, waitingFor });
   const { observe, observer } = observation;
   const membership = membershipFeature(node, { writeLevel, registry, largeValues, documents });
   const { controller, agreement, content } = membership;

@@ -46,6 +46,44 @@ export interface StateDetails {
   readonly failingTasks?: readonly { readonly task: string; readonly reason: string }[];
   /** The state of automatic backups. Left out if the node has no destination for them. */
   readonly backups?: BackupStatus;
+  /** Where the node runs, what it waits for, and its load. Left out by a node that does not report them. */
+  readonly node?: {
+    /** The name of the node's host, as its operating system gives it. It is for display, and need not be unique. */
+    readonly hostName: string | undefined;
+    /** The host names of the other members that this node has met since its start, even if they are down now. */
+    readonly peerHosts: readonly { readonly nodeId: NodeId; readonly hostName: string }[];
+    /**
+     * What the node waits for before it is a working member, such as an address that it cannot reach, or `undefined` if
+     * it does not wait. The text is empty for a ticket with key prefixes.
+     */
+    readonly waitingFor: string | undefined;
+    /** The connected clients that count towards the node's limit, which members and its own application do not. */
+    readonly clientCount: number;
+    /**
+     * The stored keys, including expired keys that are not deleted yet. It is `undefined` for a ticket with key
+     * prefixes. A node with much data may repeat an earlier count, as it may for `dataBytes`.
+     */
+    readonly keyCount: number | undefined;
+    /** The size of the keys, large values, blobs and documents, as a quota counts it. `undefined` without a disk. */
+    readonly dataBytes: number | undefined;
+    /** Memory of the process; `undefined` when unknown. */
+    readonly memoryBytes: number | undefined;
+    /** How long the node has taken for the reads that it has answered without an error. */
+    readonly readDurations: RequestDurations;
+    /** How long the node has taken for the writes that it has answered without an error. */
+    readonly writeDurations: RequestDurations;
+  };
+}
+
+export type NodeSummary = NonNullable<StateDetails["node"]>;
+
+/** A histogram of the durations of requests since the start of a node. */
+export interface RequestDurations {
+  readonly count: number;
+  /** The sum of all durations, in whole milliseconds. */
+  readonly sumMs: number;
+  /** How many requests took at most `upToMs`, in ascending order. Each count includes those before it. */
+  readonly buckets: readonly { readonly upToMs: number; readonly count: number }[];
 }
 
 /** What a node knows of the automatic backups of its cluster. */

@@ -6,18 +6,23 @@ import type { NodeObservation } from "@aspenjs/kv";
 import type { NodeId, NodeMetrics } from "@aspenjs/ports";
 import { OTHER_CLUSTER_TASK } from "@aspenjs/protocol/internal";
 import { withoutToken } from "@aspenjs/runtime/internal";
-import { voterSets, type MemberStatus } from "../members/member-status.ts";
-import type { Answered, StuckDocument, Unreachable } from "../members/probe.ts";
+import type { MemberStatus } from "../members/member-status.ts";
+import { absenceOf, type Answered, type StuckDocument, type Unreachable } from "../members/probe.ts";
 import type { UnreachableCause } from "../members/unreachable-cause.ts";
 import { backupAgeFindings, backupTaskFindings, clusterBackupStatus, type BackupFinding } from "./backup-health.ts";
+import { quorumFindings, type QuorumFinding } from "./quorum-health.ts";
 
 export type HealthFinding = { readonly severity: "fault" | "notice" } & (
   | { readonly kind: "unreachable"; readonly reason: string; readonly cause: UnreachableCause | undefined }
+  /** The node runs and has refused the ticket, so its health is not known. */
+  | { readonly kind: "ticketRefused"; readonly reason: string }
   /** The node is no longer a member, and serves no clients. */
   | { readonly kind: "removed" }
-  /** The node has never been a member of a cluster. */
-  | { readonly kind: "noCluster" }
-  | { readonly kind: "noLeader" }
+  /** The node has never been a member of a cluster. With `waitingFor`, it tries to become one by itself. */
+  | { readonly kind: "noCluster"; readonly waitingFor?: string }
+  | { readonly kind: "noLeader"; readonly waitingFor?: string }
+  /** The node has a leader, but is not ready yet, for example because it fetches large values. */
+  | { readonly kind: "waiting"; readonly waitingFor: string }
   /** The node is the leader, but has not heard from a quorum. */
   | { readonly kind: "quorumSilent"; readonly ageMs: number }
   /** The node has found its replica of the state damaged. */
@@ -44,13 +49,11 @@ export type HealthFinding = { readonly severity: "fault" | "notice" } & (
   | { readonly kind: "unreached"; readonly triedBy: NodeId; readonly addresses: readonly string[] }
   /** A positive offset means that the clock of `nodeId` is ahead. */
   | { readonly kind: "clockDrift"; readonly nodeId: NodeId; readonly besideNodeId: NodeId; readonly offsetMs: number }
-  | { readonly kind: "noQuorum"; readonly answering: number; readonly voters: number; readonly needed: number }
   /** The leader makes no progress in copying keys to a document, or from one. */
   | ({ readonly kind: "documentStuck" } & StuckDocument)
   /** The node's replica of a document, or that of a connected peer, holds back changes or lacks content. */
   | { readonly kind: "documentHeldBack"; readonly name: string; readonly reasons: readonly string[] }
-  /** A quorum of voters answers, but the loss of one more voter would leave too few. */
-  | { readonly kind: "noSpareVoter"; readonly answering: number; readonly voters: number }
+  | QuorumFinding
   | BackupFinding
 );
 
@@ -87,7 +90,7 @@ export function nodeFindings(probe: Answered, bounds: HealthBounds): readonly He
   const silent = silentPeers(metrics, bounds).filter(({ nodeId }) => away.every((peer) => peer.nodeId !== nodeId));
   return [
     ...damageFindings(probe),
-    ...leadershipFindings(metrics, bounds),
+    ...leadershipFindings(probe, bounds),
     ...lagFindings(metrics.committedIndex - metrics.appliedIndex, bounds),
     ...diskFindings(observation, bounds),
     ...documentFindings(probe),
@@ -108,7 +111,7 @@ export function memberFindings(
   if (probe.kind === "unreachable") return [unreachableFinding(probe, cause)];
   return [
     ...damageFindings(probe),
-    ...leadershipFindings(probe.metrics, bounds),
+    ...leadershipFindings(probe, bounds),
     ...lagFindings(lag, bounds),
     ...diskFindings(probe.observation, bounds),
     ...documentFindings(probe),
@@ -116,10 +119,9 @@ export function memberFindings(
   ];
 }
 
-export function unreachableFinding(
-  { code, reason, isRemoved }: Unreachable,
-  cause: UnreachableCause | undefined,
-): HealthFinding {
+export function unreachableFinding(failure: Unreachable, cause: UnreachableCause | undefined): HealthFinding {
+  const { code, reason, isRemoved } = failure;
+  if (absenceOf(failure) === "ticketRefused") return { severity: "fault", kind: "ticketRefused", reason };
   if (isRemoved) return { severity: "fault", kind: "removed" };
   if (code === "not_initialized") return { severity: "fault", kind: "noCluster" };
   return { severity: "fault", kind: "unreachable", reason, cause };
@@ -139,34 +141,42 @@ export function clusterFindings(members: readonly MemberStatus[], bounds: Health
   const drifts = probes
     .flatMap(({ observation }) => clockFindings(observation))
     .filter(({ nodeId, besideNodeId }) => besideNodeId < nodeId || !answered.has(nodeId));
-  return [...quorumFindings(members), ...silent, ...drifts, ...backupAgeFindings(clusterBackupStatus(members))];
+  const quorum = quorumFindings(members, (metrics) => hasWorkingLeader(metrics, bounds));
+  return [...quorum, ...silent, ...drifts, ...backupAgeFindings(clusterBackupStatus(members))];
 }
 
 export function isHealthy(findings: readonly HealthFinding[]): boolean {
   return findings.every(({ severity }) => severity !== "fault");
 }
 
-function quorumFindings(members: readonly MemberStatus[]): readonly HealthFinding[] {
-  const findings = voterSets(members).flatMap(majorityFindings);
-  const worst = findings.find(({ severity }) => severity === "fault") ?? findings[0];
-  return worst === undefined ? [] : [worst];
+/**
+ * Like `isHealthy`, but `unknown` if every fault is something that this machine could not see, such as a member that
+ * refuses the ticket.
+ */
+export function verdictOf(findings: readonly HealthFinding[]): "healthy" | "unhealthy" | "unknown" {
+  if (isHealthy(findings)) return "healthy";
+  const isBlind = findings.some(({ kind }) => kind === "quorumUnknown");
+  const isUnseen = (finding: HealthFinding): boolean => {
+    if (finding.kind !== "unreachable") return finding.kind === "ticketRefused" || finding.kind === "quorumUnknown";
+    // A silent member counts as seen if a quorum answers, and none of those nodes hears it either.
+    return finding.cause?.kind === "cutOff" || (isBlind && finding.cause?.kind !== "processGone");
+  };
+  return findings.every((finding) => finding.severity !== "fault" || isUnseen(finding)) ? "unknown" : "unhealthy";
 }
 
-function majorityFindings(allVoters: readonly MemberStatus[]): readonly HealthFinding[] {
-  const answering = allVoters.filter(({ probe }) => probe.kind === "answered").length;
-  const voters = allVoters.length;
-  const needed = Math.floor(voters / 2) + 1;
-  if (answering < needed) return [{ severity: "fault", kind: "noQuorum", answering, voters, needed }];
-  const hasSpare = answering > needed || answering === voters;
-  return hasSpare ? [] : [{ severity: "notice", kind: "noSpareVoter", answering, voters }];
+function hasWorkingLeader({ leader, role, quorumAckAgeMs = 0 }: NodeMetrics, { silenceMsMax }: HealthBounds): boolean {
+  return leader !== undefined && (role !== "leader" || quorumAckAgeMs <= silenceMsMax);
 }
 
-function leadershipFindings(metrics: NodeMetrics, { silenceMsMax }: HealthBounds): readonly HealthFinding[] {
-  const { lastLogId, leader, role, quorumAckAgeMs = 0 } = metrics;
-  if (lastLogId.index === 0 && leader === undefined) return [{ severity: "fault", kind: "noCluster" }];
-  if (leader === undefined) return [{ severity: "fault", kind: "noLeader" }];
-  const lacksQuorum = role === "leader" && quorumAckAgeMs > silenceMsMax;
-  return lacksQuorum ? [{ severity: "fault", kind: "quorumSilent", ageMs: quorumAckAgeMs }] : [];
+function leadershipFindings({ metrics, details }: Answered, bounds: HealthBounds): readonly HealthFinding[] {
+  const { lastLogId, leader, quorumAckAgeMs: ageMs = 0 } = metrics;
+  const waitingFor = details?.node?.waitingFor;
+  if (leader === undefined) {
+    const kind = lastLogId.index === 0 ? "noCluster" : "noLeader";
+    return [{ severity: "fault", kind, ...(waitingFor !== undefined && { waitingFor }) }];
+  }
+  if (!hasWorkingLeader(metrics, bounds)) return [{ severity: "fault", kind: "quorumSilent", ageMs }];
+  return waitingFor === undefined ? [] : [{ severity: "notice", kind: "waiting", waitingFor }];
 }
 
 function damageFindings({ metrics: { nodeId }, damage, details }: Answered): readonly HealthFinding[] {

@@ -1,6 +1,7 @@
+import type { NodeId } from "@aspenjs/ports";
 import { unreachable } from "@aspenjs/runtime/internal";
 import { formatBytes, formatCount, formatDuration } from "../text/quantity.ts";
-import { unreachableCauseText } from "../members/unreachable-cause.ts";
+import { namedCauseText, unreachableCauseText } from "../members/unreachable-cause.ts";
 import { backupFindingText } from "./backup-health.ts";
 import type { HealthFinding } from "./health-finding.ts";
 
@@ -32,26 +33,28 @@ const NO_CLUSTER: HealthText = {
 export const IF_MAJORITY_LOST =
   'if a majority of the voters is lost for good, see "aspen-node recover --help"; a recovery loses the writes that only they had';
 
+const NEW_TICKET =
+  'use another ticket, such as a new one from "aspen cluster ticket"; a refused ticket says nothing about the health of the cluster';
+
+type NameOf = (nodeId: NodeId) => string;
+
 export function healthText(finding: HealthFinding): HealthText {
+  return namedHealthText(finding, String);
+}
+
+/** Like `healthText`, but other nodes that the text mentions get the name that `nameOf` returns, and not their id alone. */
+export function namedHealthText(finding: HealthFinding, nameOf: NameOf): HealthText {
   switch (finding.kind) {
     case "unreachable":
-      return {
-        problem: `${finding.cause === undefined ? "does not answer" : unreachableCauseText(finding.cause)} (${finding.reason})`,
-        remedy:
-          "check whether the process runs, and read the end of its log; if it stopped because of its disk, " +
-          'check the data with "aspen doctor"',
-      };
+      return unreachableText(finding, nameOf);
+    case "ticketRefused":
+      return { problem: `${unreachableCauseText(finding)} (${finding.reason})`, remedy: NEW_TICKET };
     case "removed":
       return REMOVED;
     case "noCluster":
-      return NO_CLUSTER;
     case "noLeader":
-      return {
-        problem: "knows no leader: writes and linearizable reads fail",
-        remedy:
-          "wait a few seconds for an election; if none succeeds, make sure that a majority of the voters run and can reach " +
-          `each other: "aspen health --cluster" lists the ones that do not answer; ${IF_MAJORITY_LOST}`,
-      };
+    case "waiting":
+      return waitingText(finding);
     case "quorumSilent":
       return {
         problem: `is the leader, but has not heard from a quorum for ${formatDuration(finding.ageMs)}: writes fail`,
@@ -64,7 +67,7 @@ export function healthText(finding: HealthFinding): HealthText {
     case "otherCluster":
     case "valuesLost":
     case "spaceFull":
-      return dataText(finding);
+      return dataText(finding, nameOf);
     case "lagging":
       return {
         problem: `has ${formatCount(finding.lagEntries)} committed entries left to apply`,
@@ -84,33 +87,88 @@ export function healthText(finding: HealthFinding): HealthText {
       return heldBackText(finding);
     case "peerAway":
       return {
-        problem: `node ${finding.nodeId} ${unreachableCauseText({ kind: finding.contact === "refused" ? "processGone" : "silent" })}`,
+        problem: `node ${nameOf(finding.nodeId)} ${unreachableCauseText({ kind: finding.contact === "refused" ? "processGone" : "silent" })}`,
         remedy:
           'restart that node, or replace it with "aspen cluster replace", which loses what only it has; this node is not affected',
       };
+    case "quorumUnknown":
+      return unknownQuorumText(finding);
     case "unreached":
-      return unreachedText(finding);
+      return unreachedText(finding, nameOf);
     case "clockDrift":
     case "peerSilent":
     case "noQuorum":
     case "noSpareVoter":
-      return clusterText(finding);
+      return clusterText(finding, nameOf);
     default:
       return unreachable(finding);
   }
 }
 
-function clusterText(finding: FindingOf<"clockDrift" | "peerSilent" | "noQuorum" | "noSpareVoter">): HealthText {
+function unreachableText({ cause, reason }: FindingOf<"unreachable">, nameOf: NameOf): HealthText {
+  const problem = `${cause === undefined ? "does not answer" : namedCauseText(cause, nameOf)} (${reason})`;
+  if (cause?.kind === "cutOff") {
+    return { problem, remedy: "check the network and firewall between this machine and that node's addresses" };
+  }
+  if (cause?.kind === "full") return { problem, remedy: "use another ticket, close clients, or raise clients-max" };
+  return {
+    problem,
+    remedy:
+      "check whether the process runs, and read the end of its log; if it stopped because of its disk, " +
+      'check the data with "aspen doctor"',
+  };
+}
+
+/** A node that waits by itself gets no advice to run `init` or `add-learner`, which it may refuse. */
+function waitingText({ kind, waitingFor }: FindingOf<"noCluster" | "noLeader" | "waiting">): HealthText {
+  const reason = waitingFor === "" ? "only a ticket without key prefixes shows for what" : waitingFor;
+  if (kind === "noLeader") {
+    return {
+      problem: `knows no leader: writes and linearizable reads fail${reason === undefined ? "" : `; it waits: ${reason}`}`,
+      remedy:
+        "wait a few seconds for an election; if none succeeds, make sure that a majority of the voters run and can reach " +
+        `each other: "aspen health --cluster" lists the ones that do not answer; ${IF_MAJORITY_LOST}`,
+    };
+  }
+  if (reason === undefined) return NO_CLUSTER;
+  return {
+    problem: `${kind === "noCluster" ? NO_CLUSTER.problem : "is not ready yet"}, and waits: ${reason}`,
+    remedy:
+      "remove that cause: start a missing node, open the network to it, or correct the settings and restart; " +
+      "a node that waits for another continues by itself",
+  };
+}
+
+function unknownQuorumText({ answering, voters, refusing, hasLeader }: FindingOf<"quorumUnknown">): HealthText {
+  const unreached = voters - answering - refusing;
+  const seen = [
+    ...(refusing === 0 ? [] : [`${refusing} of ${voters} voters ${refusing === 1 ? "refuses" : "refuse"} the ticket`]),
+    ...(unreached === 0 ? [] : [`${unreached} of ${voters} voters ${unreached === 1 ? "was" : "were"} not reached`]),
+  ].join(", and ");
+  const state = hasLeader ? "a node that answers has a leader" : "the state of the cluster is not known";
+  return {
+    problem: `${seen}; ${state}`,
+    remedy:
+      refusing > 0
+        ? NEW_TICKET
+        : 'check the network between this machine and the voters, or run "aspen health" on their machines',
+  };
+}
+
+function clusterText(
+  finding: FindingOf<"clockDrift" | "peerSilent" | "noQuorum" | "noSpareVoter">,
+  nameOf: NameOf,
+): HealthText {
   switch (finding.kind) {
     case "clockDrift":
       return {
-        problem: clockText(finding),
+        problem: clockText(finding, nameOf),
         remedy:
           "check the time synchronization of both machines; wall clocks affect the expiry of tickets, not the safety of data",
       };
     case "peerSilent":
       return {
-        problem: `the leader has not heard from node ${finding.nodeId} for ${formatDuration(finding.ageMs)}`,
+        problem: `the leader has not heard from node ${nameOf(finding.nodeId)} for ${formatDuration(finding.ageMs)}`,
         remedy: "check whether that node runs, and the network between it and the leader",
       };
     case "noQuorum":
@@ -137,6 +195,7 @@ function dataText(
   finding: FindingOf<
     "damaged" | "stateDisputed" | "stateRepaired" | "taskFailing" | "otherCluster" | "valuesLost" | "spaceFull"
   >,
+  nameOf: NameOf,
 ): HealthText {
   switch (finding.kind) {
     case "damaged":
@@ -148,7 +207,7 @@ function dataText(
       };
     case "stateDisputed":
       return {
-        problem: `has different data than node ${finding.others.join(" and node ")}, and no majority shows which copy is right: reads may be wrong`,
+        problem: `has different data than node ${finding.others.map(nameOf).join(" and node ")}, and no majority shows which copy is right: reads may be wrong`,
         remedy:
           'start or upgrade the other voters, so that a majority can decide; or compare the copies with "aspen kv export --endpoint", ' +
           'remove the wrong node with "aspen cluster remove", and let it join again with an empty data directory; ' +
@@ -190,19 +249,19 @@ function dataText(
   }
 }
 
-function unreachedText({ triedBy, addresses }: FindingOf<"unreached">): HealthText {
+function unreachedText({ triedBy, addresses }: FindingOf<"unreached">, nameOf: NameOf): HealthText {
   return {
-    problem: `node ${triedBy} cannot connect to it at ${addresses.join(" or ")}`,
+    problem: `node ${nameOf(triedBy)} cannot connect to it at ${addresses.join(" or ")}`,
     remedy:
       "it stays connected only while it can connect to the other nodes itself; forward its port in the router (or start it " +
       "with --upnp), set --announce to its public address, or let it listen at a relay",
   };
 }
 
-function clockText({ nodeId, besideNodeId, offsetMs }: FindingOf<"clockDrift">): string {
+function clockText({ nodeId, besideNodeId, offsetMs }: FindingOf<"clockDrift">, nameOf: NameOf): string {
   const direction = offsetMs < 0 ? "behind" : "ahead of";
   const difference = formatDuration(Math.abs(offsetMs));
-  return `the wall clock of node ${nodeId} is ${difference} ${direction} that of node ${besideNodeId}`;
+  return `the wall clock of node ${nameOf(nodeId)} is ${difference} ${direction} that of node ${nameOf(besideNodeId)}`;
 }
 
 function diskText({ availableBytes }: FindingOf<"diskLow">): HealthText {

@@ -1,6 +1,6 @@
 import { findNodeRecord, memberIds, type ClusterState, type NodeId } from "@aspenjs/ports";
-import type { Probe } from "./probe.ts";
-import { unreachableCause, type ContactReport, type UnreachableCause } from "./unreachable-cause.ts";
+import { causeOfFailure, type Probe } from "./probe.ts";
+import type { ContactReport, UnreachableCause } from "./unreachable-cause.ts";
 
 export interface Member {
   readonly nodeId: NodeId;
@@ -25,6 +25,8 @@ export interface MemberStatus extends ProbedMember {
   readonly lag: number | undefined;
   /** Why the member did not answer; `undefined` if it did. */
   readonly unreachableCause: UnreachableCause | undefined;
+  /** The name of the member's host, as it says itself or as another member remembers it. */
+  readonly hostName?: string | undefined;
 }
 
 export function membersOf({ membership }: ClusterState): Member[] {
@@ -62,8 +64,16 @@ export function memberStatuses(probed: readonly ProbedMember[]): readonly Member
     // The nodes answered at different times, so one may have applied more than another one had committed.
     lag: probe.kind === "answered" ? Math.max(0, committed - probe.metrics.appliedIndex) : undefined,
     unreachableCause:
-      probe.kind === "unreachable" ? unreachableCause(probe.contact, contactReports(member.nodeId, probes)) : undefined,
+      probe.kind === "unreachable" ? causeOfFailure(probe, contactReports(member.nodeId, probes)) : undefined,
+    hostName: hostNameOf(member.nodeId, probes),
   }));
+}
+
+function hostNameOf(nodeId: NodeId, probes: readonly Probe[]): string | undefined {
+  const answers = probes.filter((probe) => probe.kind === "answered");
+  const own = answers.find(({ metrics }) => metrics.nodeId === nodeId)?.details?.node?.hostName;
+  const remembered = answers.flatMap(({ details }) => details?.node?.peerHosts ?? []);
+  return own ?? remembered.find((host) => host.nodeId === nodeId)?.hostName;
 }
 
 function contactReports(nodeId: NodeId, probes: readonly Probe[]): readonly ContactReport[] {

@@ -4,6 +4,7 @@ import type { NodeMetrics } from "@aspenjs/ports";
 import { deniesMembership } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { isError } from "@aspenjs/runtime/internal";
+import { unreachableCause, type ContactReport, type UnreachableCause } from "./unreachable-cause.ts";
 
 /** The result of a request for the metrics of one node. */
 export type Probe =
@@ -49,6 +50,17 @@ export function unreachableAfter(error: AspenError): Unreachable {
     contact: contactOfFailure(error),
     isRemoved: root instanceof AspenError && deniesMembership(root),
   };
+}
+
+/** Tells a node that has answered and refused the ticket from one that has given no answer. */
+export function absenceOf({ code, isRemoved }: Unreachable): "ticketRefused" | "notReached" {
+  return !isRemoved && (code === "unauthorized" || code === "forbidden") ? "ticketRefused" : "notReached";
+}
+
+/** Explains a failed probe by the node's own response if it gave one, and otherwise by what other nodes have seen. */
+export function causeOfFailure(failure: Unreachable, reports: readonly ContactReport[] = []): UnreachableCause {
+  if (absenceOf(failure) === "ticketRefused") return { kind: "ticketRefused" };
+  return failure.code === "resource_exhausted" ? { kind: "full" } : unreachableCause(failure.contact, reports);
 }
 
 const CAUSES_MAX = 10;

@@ -10,6 +10,10 @@ export type UnreachableCause =
   | { readonly kind: "cutOff"; readonly heardBy: readonly NodeId[] }
   /** The member's machine refuses the connection, so no process listens there. */
   | { readonly kind: "processGone" }
+  /** The member has answered, and refused the ticket. That says nothing about its health. */
+  | { readonly kind: "ticketRefused" }
+  /** The member has answered that it serves as many clients as it may. */
+  | { readonly kind: "full" }
   | { readonly kind: "silent" }
   | { readonly kind: "unclear" };
 
@@ -27,13 +31,27 @@ export function unreachableCause(ownContact: PeerContact, reports: readonly Cont
   return { kind: contacts.includes("silent") ? "silent" : "unclear" };
 }
 
+/** Whether the cause shows that the member runs, although this machine has got no status from it. */
+export function showsRunning({ kind }: UnreachableCause): boolean {
+  return kind === "cutOff" || kind === "ticketRefused" || kind === "full";
+}
+
 /** Describes the cause in words that complete a sentence starting with "node 3". */
 export function unreachableCauseText(cause: UnreachableCause): string {
+  return namedCauseText(cause, String);
+}
+
+/** Like `unreachableCauseText`, with the names that `nameOf` gives to other nodes. */
+export function namedCauseText(cause: UnreachableCause, nameOf: (nodeId: NodeId) => string): string {
   switch (cause.kind) {
     case "cutOff":
-      return `answers node ${cause.heardBy.join(", ")}, but not this machine: the network between them is cut`;
+      return `answers node ${cause.heardBy.map(nameOf).join(", ")}, but not this machine: the network between them is cut`;
     case "processGone":
       return "is not running: its machine refuses the connection";
+    case "ticketRefused":
+      return "runs, but refuses the ticket";
+    case "full":
+      return "runs, but accepts no more clients";
     case "silent":
       return "is silent: its machine is off or unreachable, or its process is frozen";
     case "unclear":

@@ -96,6 +96,7 @@ const GOLDEN: readonly (readonly [string, ClusterMessage, string])[] = [
   ["announceClosing", { kind: "announceClosing" }, "820115"],
   ["describeFounding", { kind: "describeFounding" }, "820116"],
   ["endOverdue", { kind: "endOverdue", leaseIds: [3, 4] }, "830117820304"],
+  ["getHostName", { kind: "getHostName" }, "82011818"],
 ];
 
 const message: fc.Arbitrary<ClusterMessage> = fc.oneof(

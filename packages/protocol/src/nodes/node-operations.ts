@@ -22,6 +22,7 @@ import { NODE_ACTIVITY } from "./node-activity.ts";
 import { CLUSTER_ID, FEATURES, NODE_RECORDS } from "./node-fields.ts";
 import { nodeObservation } from "./node-observation.ts";
 import { readRegisteredNodes, registeredNodesCell } from "./node-registry.ts";
+import { NODE_SUMMARY } from "./node-summary.ts";
 
 const STATE_CHECK: Field<StateCheck> = fields({
   nodeId: ID,
@@ -111,5 +112,12 @@ export const NODE_OPERATIONS = [
     answer: fields({ nodeId: ID, changes: optional(record({ unstoredMs: optional(COUNT), hasBase: BOOLEAN })) }),
     tag: 61,
     ...ABOUT_NODE,
+  }),
+  operation({
+    request: message("describeNode"),
+    answer: NODE_SUMMARY,
+    tag: 62,
+    ...ABOUT_NODE,
+    scope: () => "filteredByHandler",
   }),
 ];

@@ -37,6 +37,7 @@ import { readLegalMembership } from "./cluster-state.ts";
 import { markable, markableMessage } from "../compat/learner-mark.ts";
 import { ADDRESSES, CLUSTER_ID, CLUSTER_STATE, FEATURES, NODE_RECORD } from "./node-fields.ts";
 import { readSoftware, softwareRow } from "./node-registry.ts";
+import { HOST_NAME } from "./node-summary.ts";
 
 export type PrepareInitAnswer =
   | { readonly kind: "accepted" }
@@ -212,6 +213,8 @@ export const PEER_EXCHANGES = [
   // Asks the leader to end those of these leases that belong to overdue keys. It responds with its log
   // time when it has applied that. A member sends it without leases before its first read in a term.
   { request: message("endOverdue", { leaseIds: list(protocolLimits.leaseBatchMax, ID) }), answer: NUMBER, tag: 23 },
+  // Asks a member for the name of its host, so that operators still see that name while the member is down.
+  { request: message("getHostName"), answer: optional(HOST_NAME), tag: 24 },
 ] as const;
 
 function checksumAnswerCells(answer: ChecksumAnswer): Row {

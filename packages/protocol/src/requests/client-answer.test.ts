@@ -22,7 +22,7 @@ import {
   scanResult,
 } from "../../test/values/message-values.ts";
 import { decodeClientAnswer, encodeClientAnswer } from "./client-answer.ts";
-import { STATE_CHECK, STATE_DETAILS } from "../../test/state-check-samples.ts";
+import { NODE_SUMMARY, NODE_SUMMARY_BYTES, STATE_CHECK, STATE_DETAILS } from "../../test/state-check-samples.ts";
 import { REQUEST_KINDS, type AnswerOfKind, type RequestKind } from "../operations/operation-table.ts";
 
 const documentId = "ab".repeat(32);
@@ -250,6 +250,7 @@ const GOLDEN: readonly Golden[] = [
   golden("checkState", "checkState", STATE_CHECK, "8601181c02626e6f0301"),
   golden("checkState of whole data", "checkState", { nodeId: 2, damage: undefined, ...whole }, "8601181c02f60000"),
   golden("checkStateDetails", "checkStateDetails", STATE_DETAILS, "8a01183002030101810401816161f6"),
+  golden("describeNode", "describeNode", NODE_SUMMARY, NODE_SUMMARY_BYTES),
   ...BACKUP_ANSWERS,
   golden("triggerSnapshot", "triggerSnapshot", { term: 2, index: 40 }, "83010e82021828"),
   golden("getLeader", "getLeader", { nodeId: 2, addresses: ["/a"] }, "83010f820281622f61"),

@@ -173,6 +173,7 @@ const GOLDEN: readonly (readonly [string, number, ClientRequest, string])[] = [
   ["getTime", 100, { kind: "getTime" }, "830118331864"],
   ["checkBackups", 100, { kind: "checkBackups" }, "830118391864"],
   ["checkChanges", 100, { kind: "checkChanges" }, "8301183d1864"],
+  ["describeNode", 100, { kind: "describeNode" }, "8301183e1864"],
   ["describeBackups", 100, { kind: "describeBackups" }, "8301183b1864"],
   ["requestBackup", 100, { kind: "requestBackup", after: "a" }, "8401183c18646161"],
   ["resumeWrites", 100, { kind: "resumeWrites" }, "8301183a1864"],

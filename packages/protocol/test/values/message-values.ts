@@ -407,6 +407,7 @@ const requestByKind: { readonly [Kind in RequestKind]: fc.Arbitrary<Omit<Request
   checkStateDetails: fc.constant({}),
   checkBackups: fc.constant({}),
   checkChanges: fc.constant({}),
+  describeNode: fc.constant({}),
   resumeWrites: fc.constant({}),
   describeBackups: fc.constant({}),
   requestBackup: fc.record({ after: fc.option(fc.string({ maxLength: 20 }), { nil: undefined }) }, plain),

@@ -222,7 +222,7 @@ describe("health --cluster", () => {
   });
 
   test("reports a missing quorum", async () => {
-    const run = await (await hostWith({ 2: DOWN, 3: DOWN })).run("health", "--cluster");
+    const run = await (await hostWith({ 1: { quorumAckAgeMs: 10_000 }, 2: DOWN, 3: DOWN })).run("health", "--cluster");
     expect(run.exitCode).toBe(1);
     expect(run.output).toContain("1 of 3 voters answer, and 2 are needed: writes fail");
   });

@@ -6,6 +6,7 @@ import { PROTOCOL_IDS, type ClusterSecret } from "@aspenjs/protocol";
 import {
   decodeClusterMessageAnswer,
   encodeClusterMessage,
+  shortAddress,
   type AdmittedNode,
   type ClusterMessage,
   type ClusterMessageAnswerOf,
@@ -42,6 +43,8 @@ export interface PeerClientDeps {
  * cluster secret to each other.
  */
 export class PeerClient {
+  /** Why the latest `joinAsLearner` has not succeeded so far, for operators. */
+  joinProblem: string | undefined;
   readonly #deps: PeerClientDeps;
 
   constructor(deps: PeerClientDeps) {
@@ -164,17 +167,23 @@ export class PeerClient {
     const { transport, admission } = this.#deps;
     let failure: unknown;
     let refusal: AspenError | undefined;
+    const asked = addresses.map((address) => shortAddress(address.replace(/\/p2p\/[^/]+$/, ""))).join(", ");
+    this.joinProblem ??= `no member at ${asked} has answered its request to join yet`;
     for (const dial of dialInTurn(addresses, (address) => transport.connect(address, { deadlineMs: limits.dialMs }))) {
       try {
         const peerId = await dial;
         await admission.admit(peerId);
         await this.request(peerId, { kind: "joinAsLearner", node: self }, limits.callMsDefault);
+        this.joinProblem = "it was added to a cluster, and waits to hear from the leader";
         return;
       } catch (error) {
         if (error instanceof AspenError && !error.retryable) refusal ??= error;
         failure = error;
       }
     }
+    const reason = refusal?.message ?? (failure instanceof Error ? failure.message : "no address is known");
+    const outcome = refusal === undefined ? "has not succeeded" : "was refused";
+    this.joinProblem = `its request to join at ${asked} ${outcome} (${reason})`;
     if (refusal !== undefined) throw refusal;
     throw new AspenError("unavailable", "no member could add this node", { cause: failure });
   }

@@ -37,6 +37,7 @@ function createCluster(clock: VirtualClock) {
         if (message.kind === "tryAddresses") {
           return encodeClusterMessageAnswer("tryAddresses", await prober.probe(peerId, message.addresses));
         }
+        if (message.kind === "getHostName") return encodeClusterMessageAnswer("getHostName", `host-${nodeId}`);
         const nowMs = clock.wallMs() + (aheadMs.get(nodeId) ?? 0);
         return encodeClusterMessageAnswer("compareClocks", { receivedAtMs: nowMs, answeredAtMs: nowMs });
       },
@@ -126,6 +127,13 @@ describe("a node observes that", () => {
     await clock.advance(SOME_TIME_MS);
     await clock.settle(cluster.network.crash("peer-2"));
     expect((await cluster.observer.observe()).peers.map(({ contact }) => contact)).toEqual(["unknown", "answering"]);
+  });
+
+  test("the others have host names, and keeps the name of one that is down", async () => {
+    await clock.advance(SOME_TIME_MS);
+    await clock.settle(cluster.network.crash("peer-2"));
+    await clock.advance(2 * limits.reachPeriodMs);
+    expect(cluster.observer.peerHosts).toEqual([2, 3].map((nodeId) => ({ nodeId, hostName: `host-${nodeId}` })));
   });
 
   test("a node is no longer a member", async () => {

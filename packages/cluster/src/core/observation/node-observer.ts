@@ -10,7 +10,7 @@
  */
 import { DecodeError } from "@aspenjs/codec";
 import type { ClockStanding, NodeObservation, PeerContact, PeerObservation } from "@aspenjs/kv";
-import { contactOfFailure } from "@aspenjs/kv/internal";
+import { contactOfFailure, type NodeSummary } from "@aspenjs/kv/internal";
 import type { NodeId, NodeRecord, PeerId, Transport } from "@aspenjs/ports";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import { decodeClusterMessageAnswer, encodeClusterMessage } from "@aspenjs/protocol/internal";
@@ -46,6 +46,9 @@ interface ObservedPeer {
   isBeingContacted: boolean;
   /** A member that is not connected is not dialled before this time. */
   dialAgainAtMs: number;
+  /** The name that the member gave last. It is kept while the member is down. */
+  hostName: string | undefined;
+  askHostAgainAtMs: number;
 }
 
 const LEVELS = { steady: "info", drifting: "warn", alarming: "error" } as const;
@@ -84,6 +87,10 @@ export class NodeObserver {
     return [...this.#peers.values()].flatMap(({ peerId, contact }) => (contact === "silent" ? peerId : []));
   }
 
+  get peerHosts(): NodeSummary["peerHosts"] {
+    return [...this.#peers.values()].flatMap(({ nodeId, hostName }) => (hostName ? { nodeId, hostName } : []));
+  }
+
   #contactAll(): void {
     const { members, nodeId, clock } = this.#deps;
     const others = members().filter((record) => record.nodeId !== nodeId);
@@ -104,6 +111,7 @@ export class NodeObserver {
   async #contact(peer: ObservedPeer, record: NodeRecord): Promise<void> {
     const { transport, clock } = this.#deps;
     if (!transport.connectedPeers.includes(record.peerId)) {
+      peer.askHostAgainAtMs = 0;
       if (clock.nowMs() < peer.dialAgainAtMs) return;
       peer.dialAgainAtMs = clock.nowMs() + limits.absentPeerPeriodMs;
       const contact = await this.#dial(record);
@@ -111,6 +119,23 @@ export class NodeObserver {
     }
     peer.dialAgainAtMs = 0;
     this.#note(peer, await this.#compareClocks(peer, record));
+    if (peer.contact === "answering" && clock.nowMs() >= peer.askHostAgainAtMs) await this.#askHostName(peer);
+  }
+
+  /** Asks again from time to time, because a member may move to another host between two checks. */
+  async #askHostName(peer: ObservedPeer): Promise<void> {
+    const { transport, clock, logger } = this.#deps;
+    peer.askHostAgainAtMs = clock.nowMs() + limits.reachPeriodMs;
+    try {
+      const body = encodeClusterMessage({ kind: "getHostName" });
+      const options = { deadlineMs: limits.observationStepMs };
+      const response = await transport.request(peer.peerId, PROTOCOL_IDS.cluster, body, options);
+      peer.hostName = decodeClusterMessageAnswer("getHostName", response);
+    } catch (error) {
+      if (!(error instanceof AspenError || error instanceof DecodeError)) throw error;
+      // The member may not know the request. Operators then see its address.
+      logger.log("debug", "a member has not told its host name", { nodeId: peer.nodeId, reason: error.message });
+    }
   }
 
   /**
@@ -195,5 +220,7 @@ function newPeer({ nodeId, peerId }: NodeRecord, nowMs: number): ObservedPeer {
     standing: "steady",
     isBeingContacted: false,
     dialAgainAtMs: 0,
+    hostName: undefined,
+    askHostAgainAtMs: 0,
   };
 }

@@ -6,6 +6,7 @@ import {
   budgetOf,
   isDiskLow,
   isLow,
+  keyBytesOf,
   spaceOf,
   type Budget,
   type DiskUsage,
@@ -87,6 +88,14 @@ export class OwnSpace {
     await this.refresh();
   }
 
+  /** Returns the size of the data as a quota counts it, or `undefined` while the state is being replaced. */
+  async dataBytes(): Promise<number | undefined> {
+    const { stateMachine, measureDocuments } = this.#deps;
+    const state = stateMachine.space;
+    if (state === undefined) return undefined;
+    return Math.round(keyBytesOf(state) + (await this.#blobBytes()) + ((await measureDocuments())?.usedBytes ?? 0));
+  }
+
   async stop(): Promise<void> {
     this.#isStopped = true;
     await this.#reclaiming;
@@ -103,7 +112,7 @@ export class OwnSpace {
     const { stateMachine, ledger, config, logger, measureDisk } = this.#deps;
     const reclaimed = this.#reclaimed;
     try {
-      const blobBytes = await this.#blobBytes();
+      const blobBytes = config.quotaBytes === undefined ? 0 : await this.#blobBytes();
       // Read the state's size before the disk's, so that a flush in between is counted twice rather than not at all.
       const appliedIndex = stateMachine.appliedState.lastApplied.index;
       const state = stateMachine.space ?? NO_STATE;
@@ -162,13 +171,10 @@ export class OwnSpace {
     await this.#measure();
   }
 
-  /**
-   * Returns the bytes of all blobs, which are counted only if there is a quota. Content that arrived since the last
-   * count is estimated.
-   */
+  /** Returns the bytes of all blobs. Content that arrived since the last count is estimated. */
   async #blobBytes(): Promise<number> {
-    const { blobStore, config, clock, ledger } = this.#deps;
-    if (blobStore === undefined || config.quotaBytes === undefined) return 0;
+    const { blobStore, clock, ledger } = this.#deps;
+    if (blobStore === undefined) return 0;
     const startMs = clock.nowMs();
     if (startMs >= this.#blobs.countAgainAtMs) {
       const { fileBytes } = ledger;

@@ -128,6 +128,10 @@ export class SpaceGuard {
     await this.#own?.recount();
   }
 
+  async dataBytes(): Promise<number | undefined> {
+    return await this.#own?.dataBytes();
+  }
+
   describe(): NodeSpace | undefined {
     return this.#own?.reading?.space;
   }

@@ -1,5 +1,5 @@
 import type { BackupStatus, BlobRepairs, NodeObservation, StateDetails } from "@aspenjs/kv";
-import { writeLevelFeatures, writeLevelOfFeatures } from "@aspenjs/kv/internal";
+import { writeLevelFeatures, writeLevelOfFeatures, type NodeSummary } from "@aspenjs/kv/internal";
 import type { NodeId } from "@aspenjs/ports";
 import { BACKUP_TASKS, backupLimits, LARGE_VALUES, WITNESSED_READS, WRITE_BATCHES } from "@aspenjs/protocol/internal";
 import type { Logger } from "@aspenjs/runtime";
@@ -13,6 +13,7 @@ import type { Handlers } from "../../foundation/request-handlers.ts";
 import type { RegistryKeeper } from "../../membership/registry/registry-keeper.ts";
 import type { BackgroundFaults } from "../../tasks/background-faults.ts";
 import type { StateComparison } from "../comparison/state-comparison.ts";
+import type { DataGauge } from "./data-gauge.ts";
 
 /** What a node reports about its large values. */
 interface LargeValueStatus {
@@ -45,6 +46,9 @@ export interface NodeHandlerDeps {
   readonly space: SpaceGuard;
   /** Returns `undefined` on a node without a destination for backups. */
   readonly backups: () => NodeBackups | undefined;
+  readonly hosts: () => Pick<NodeSummary, "hostName" | "peerHosts">;
+  readonly waitingFor: () => string | undefined;
+  readonly data: Pick<DataGauge, "read">;
 }
 
 const BACKUP_TASK_NAMES: ReadonlySet<string> = new Set(Object.values(BACKUP_TASKS));
@@ -79,6 +83,23 @@ export function nodeHandlers(deps: NodeHandlerDeps): Handlers<"nodes"> {
     checkStateDetails: (_request, { ticket }) => ({ nodeId, ...stateDetails(deps, ticket.keyPrefixes) }),
     checkBackups: (_request, { ticket }) => ({ nodeId, ...backupDetails(deps, ticket.keyPrefixes) }),
     checkChanges: () => ({ nodeId, changes: deps.backups()?.changeStatus }),
+    describeNode: async (_request, { ticket }) => ({ nodeId, ...(await nodeSummary(deps, ticket.keyPrefixes)) }),
+  };
+}
+
+/** A ticket with prefixes learns neither of other keys, nor of the destination of backups that a reason may name. */
+async function nodeSummary(deps: NodeHandlerDeps, keyPrefixes: readonly string[]): Promise<NodeSummary> {
+  const { clients, hosts, data } = deps;
+  const isLimited = keyPrefixes.length > 0;
+  const { keyCount, dataBytes } = await data.read();
+  const waitingFor = deps.waitingFor();
+  return {
+    ...hosts(),
+    ...clients.activity.describeLoad(),
+    waitingFor: isLimited && waitingFor !== undefined ? "" : waitingFor,
+    clientCount: clients.connected.count,
+    keyCount: isLimited ? undefined : keyCount,
+    dataBytes,
   };
 }
 

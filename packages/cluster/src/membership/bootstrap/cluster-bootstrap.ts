@@ -1,6 +1,6 @@
 import type { ClusterController } from "@aspenjs/kv";
 import type { NodeRecord, PeerAddress } from "@aspenjs/ports";
-import type { NodeDescription } from "@aspenjs/protocol/internal";
+import { shortAddress, type NodeDescription } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import type { PeerClient } from "../../core/network/peer-client.ts";
 import { limits } from "../../limits.ts";
@@ -16,7 +16,7 @@ export interface ClusterBootstrapDeps {
   readonly blockingReason?: () => string | undefined;
   readonly guard?: BootstrapGuard | undefined;
   readonly knownPeers?: Pick<KnownPeers, "own"> | undefined;
-  readonly peers: Pick<PeerClient, "describe" | "joinAsLearner">;
+  readonly peers: Pick<PeerClient, "describe" | "joinAsLearner" | "joinProblem">;
   readonly controller: Pick<ClusterController, "init">;
   readonly self: () => NodeRecord;
   readonly isInitialized: () => boolean;
@@ -29,6 +29,8 @@ export interface ClusterBootstrapDeps {
  * before the first leader has reached it, and be rejected.
  */
 const QUIET_FAILURES_MS = 10_000;
+/** Discovery may find many peers of other clusters, so `waitingFor` names only this many that do not count. */
+const UNCOUNTED_MAX = 8;
 
 /**
  * Brings a node that knows only the cluster secret into a cluster: asks the discovered peers who they are, and joins
@@ -36,6 +38,8 @@ const QUIET_FAILURES_MS = 10_000;
  * met (KB1 to KB3). It ends as soon as the node belongs to a cluster.
  */
 export class ClusterBootstrap {
+  /** What the latest round has waited for or failed at, for operators. It is `undefined` before `start`. */
+  waitingFor: string | undefined;
   readonly #deps: ClusterBootstrapDeps;
   readonly #rounds = new RepeatingTask();
   #hasStarted = false;
@@ -55,6 +59,7 @@ export class ClusterBootstrap {
   start(foundingNodeCount: number | undefined): void {
     if (this.#hasStarted) return;
     this.#hasStarted = true;
+    this.waitingFor = "it searches for other nodes";
     if (foundingNodeCount !== undefined) this.#deps.guard?.start(() => this.#role);
     this.#rounds.start(this.#deps.clock, limits.bootstrapPeriodMs, () => this.#try(foundingNodeCount));
   }
@@ -66,7 +71,8 @@ export class ClusterBootstrap {
   async #try(foundingNodeCount: number | undefined): Promise<void> {
     const { isInitialized, discoveredPeers, self, clock, logger } = this.#deps;
     if (isInitialized()) return this.stop();
-    const descriptions = await Promise.all(discoveredPeers().map((peer) => this.#describe(peer)));
+    const uncounted: string[] = [];
+    const descriptions = await Promise.all(discoveredPeers().map((peer) => this.#describe(peer, uncounted)));
     const others = descriptions.filter((description) => typeof description === "object");
     const refusals = descriptions.filter((description) => typeof description === "string");
     const unguarded = planBootstrap({
@@ -80,11 +86,17 @@ export class ClusterBootstrap {
     const reason = unguarded.kind === "bootstrap" ? this.#deps.guard?.blockingReason : undefined;
     const plan: BootstrapPlan = reason === undefined ? unguarded : { kind: "wait", reason };
     const settledMs = this.#note(plan);
+    if (plan.kind === "wait") {
+      this.waitingFor = [this.#plan.text, ...uncounted.toSorted().slice(0, UNCOUNTED_MAX)].join("; ");
+    }
     try {
       await this.#follow(plan, settledMs);
+      if (plan.kind !== "wait") this.waitingFor = "it has found the other nodes, and waits to hear from the leader";
       this.#failingSinceMs = undefined;
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
+      const problem = plan.kind === "join" ? this.#deps.peers.joinProblem : undefined;
+      this.waitingFor = problem ?? `the cluster is not founded yet: ${error.message}`;
       this.#failingSinceMs ??= clock.nowMs();
       const level = clock.nowMs() - this.#failingSinceMs < QUIET_FAILURES_MS ? "info" : "warn";
       logger.log(level, "this node is in no cluster yet, and tries again", {
@@ -106,14 +118,17 @@ export class ClusterBootstrap {
 
   /**
    * Asks a peer to describe itself. Returns the reason as a string if the peer has the secret but rejects this node,
-   * and `undefined` if it cannot be reached or lacks the secret.
+   * and `undefined` if it cannot be reached or lacks the secret, which it then adds to `uncounted`.
    */
-  async #describe(peer: PeerAddress): Promise<NodeDescription | string | undefined> {
+  async #describe(peer: PeerAddress, uncounted: string[]): Promise<NodeDescription | string | undefined> {
     try {
       return await this.#deps.peers.describe(peer);
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
       if (error.code === "forbidden") return error.message;
+      const place = peer.addresses.map((address) => shortAddress(address.replace(/\/p2p\/[^/]+$/, ""))).join(" or ");
+      const problem = error.code === "unauthorized" ? "has another secret" : `cannot be reached (${error.message})`;
+      uncounted.push(`${place || peer.peerId} ${problem}`);
       const fields = { peerId: peer.peerId, reason: error.message };
       this.#deps.logger.log("debug", "a discovered peer is not counted", fields);
       return undefined;

@@ -81,6 +81,16 @@ export class ClusterFormation {
     return this.#isForming && this.state?.kind !== "ready" && this.state?.kind !== "confirming";
   }
 
+  /** What keeps this node from being ready, or `undefined` if it is ready, or `run` was not called. */
+  get waitingFor(): string | undefined {
+    const { state } = this;
+    if (state === undefined) return this.#isForming ? "it has only just started" : undefined;
+    if (state.kind === "ready") return undefined;
+    if (state.kind !== "refused") return state.reason;
+    // A refusal is final for `run`, but an operator may have made the node a member since.
+    return this.#deps.view().membership === undefined ? state.error.message : undefined;
+  }
+
   /** Resolves when the node can be used. Only the first call starts anything. */
   run(onWaiting: (reason: string) => void): Promise<void> {
     this.#isForming = true;

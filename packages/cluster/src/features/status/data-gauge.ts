@@ -1,0 +1,60 @@
+/**
+ * Measures how many keys and bytes a node stores, when an operator asks.
+ *
+ * Invariant
+ * KDG1  Measuring takes at most a hundredth of a node's time, however often it is asked, and delays a response by at
+ *       most `WAIT_MS`. In between, the node reports its last figures.
+ */
+import type { KeyValueStateMachine } from "@aspenjs/kv";
+import { AspenError, type Clock } from "@aspenjs/runtime";
+import { waitAtMost } from "@aspenjs/runtime/internal";
+
+export interface DataGaugeDeps {
+  readonly state: { readonly machine: Pick<KeyValueStateMachine, "scan"> };
+  readonly space: { dataBytes(): Promise<number | undefined> };
+  readonly clock: Clock;
+}
+
+interface DataFigures {
+  readonly keyCount: number | undefined;
+  readonly dataBytes: number | undefined;
+}
+
+const PAUSE_FACTOR = 100;
+const WAIT_MS = 250;
+/** The state counts a range from its totals for blocks of keys, and reads no entry. */
+const ALL_KEYS = { range: { kind: "prefix", prefix: "" }, limit: 0, reverse: false, keysOnly: true } as const;
+
+export class DataGauge {
+  readonly #deps: DataGaugeDeps;
+  #figures: DataFigures = { keyCount: undefined, dataBytes: undefined };
+  #measuring: Promise<void> | undefined;
+  #measureAgainAtMs = -Infinity;
+
+  constructor(deps: DataGaugeDeps) {
+    this.#deps = deps;
+  }
+
+  async read(): Promise<DataFigures> {
+    const { clock } = this.#deps;
+    if (clock.nowMs() >= this.#measureAgainAtMs) {
+      this.#measuring ??= this.#measure().finally(() => (this.#measuring = undefined));
+      await waitAtMost(clock, WAIT_MS, this.#measuring);
+    }
+    return this.#figures;
+  }
+
+  async #measure(): Promise<void> {
+    const { state, space, clock } = this.#deps;
+    const startMs = clock.nowMs();
+    try {
+      this.#figures = { ...this.#figures, keyCount: state.machine.scan({ ...ALL_KEYS, after: undefined }).count };
+      this.#figures = { keyCount: this.#figures.keyCount, dataBytes: await space.dataBytes() };
+    } catch (error) {
+      // A state that is damaged or being replaced has no figures. `checkState` reports the damage.
+      if (!(error instanceof AspenError)) throw error;
+      this.#figures = { keyCount: undefined, dataBytes: undefined };
+    }
+    this.#measureAgainAtMs = startMs + (clock.nowMs() - startMs) * PAUSE_FACTOR;
+  }
+}
