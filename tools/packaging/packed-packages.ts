@@ -3,6 +3,7 @@ import { globSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "n
 import { basename, dirname, join } from "node:path";
 import { publint } from "publint";
 import { formatMessage } from "publint/utils";
+import { amount } from "../support/helpers/amount.ts";
 import { requireCommand } from "../support/helpers/run-command.ts";
 import { startTrialCluster } from "../support/helpers/trial-cluster.ts";
 import { entryPoints, listFiles, readManifest, readWorkspace, ROOT_DIRECTORY } from "../support/helpers/workspace.ts";
@@ -46,8 +47,13 @@ export async function installSmall(fromGit: string, name: keyof typeof LIMITS): 
 /** Installs all packages and their peers, checks them, and returns the project. */
 export async function installAll(fromGit: string): Promise<string> {
   const names = readWorkspace().map(({ manifest }) => manifest.name ?? "");
-  const peers = readWorkspace().flatMap(({ manifest }) => Object.entries(manifest.peerDependencies ?? {}));
-  const others = peers.filter(([name]) => !names.includes(name)).map((peer) => peer.join("@"));
+  // The peers have the versions that the tests use, so that a new release of one does not change the verdict on a commit.
+  // `pnpm test:all` installs the newest that the ranges allow.
+  const others = readWorkspace().flatMap(({ manifest }) =>
+    Object.entries(manifest.peerDependencies ?? {})
+      .filter(([name]) => !names.includes(name))
+      .map(([name, range]) => `${name}@${amount({ small: manifest.devDependencies?.[name] ?? range, large: range })}`),
+  );
   const project = await install(fromGit, ["aspen-pack", ...names], others);
   for (const name of names) record(`files of ${name}`, await fileProblems(join(project, "node_modules", name)));
   await checkEntryPoints(project, "node");
