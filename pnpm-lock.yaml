@@ -309,8 +309,8 @@ importers:
         specifier: 2.11.2
         version: 2.11.2(unstorage@1.17.6)
       '@bull-board/api':
-        specifier: 9.15.3
-        version: 9.15.3(@bull-board/ui@9.15.3(@typescript/typescript6@6.0.2)(bullmq@6.9.0(ioredis@6.2.0(supports-color@10.2.2))(redis@6.4.0(@opentelemetry/api@1.9.1))))(@typescript/typescript6@6.0.2)(bullmq@6.9.0(ioredis@6.2.0(supports-color@10.2.2))(redis@6.4.0(@opentelemetry/api@1.9.1)))
+        specifier: 9.10.1
+        version: 9.10.1(@bull-board/ui@9.10.1(@typescript/typescript6@6.0.2)(bullmq@6.9.0(ioredis@6.2.0(supports-color@10.2.2))(redis@6.4.0(@opentelemetry/api@1.9.1))))(@typescript/typescript6@6.0.2)(bullmq@6.9.0(ioredis@6.2.0(supports-color@10.2.2))(redis@6.4.0(@opentelemetry/api@1.9.1)))
       '@bull-board/express':
         specifier: 9.10.1
         version: 9.10.1(@typescript/typescript6@6.0.2)(bullmq@6.9.0(ioredis@6.2.0(supports-color@10.2.2))(redis@6.4.0(@opentelemetry/api@1.9.1)))(supports-color@10.2.2)
@@ -2166,26 +2166,11 @@ packages:
       bullmq:
         optional: true
 
-  '@bull-board/api@9.15.3':
-    resolution: {integrity: sha512-4P4ZVukQ4ogf2pMAdNa1UhfEjL4+wnoeTqJim35AAuzzzgni9OmM9F0a/0DCS8TpSk1N7QRWAgXR60wKpeAqYQ==}
-    peerDependencies:
-      '@bull-board/ui': 9.15.3
-      bull: ^4.16.5
-      bullmq: ^5.56.0 || ^6.0.0
-    peerDependenciesMeta:
-      bull:
-        optional: true
-      bullmq:
-        optional: true
-
   '@bull-board/express@9.10.1':
     resolution: {integrity: sha512-sUXrFAwbllDNGyieB51Xr7bFa+f7uPdWWPMcArROYlAXsZqrG0HyRPf81bpCX8ZnBGTUcbsEq9jSdRpEfbqm7g==}
 
   '@bull-board/ui@9.10.1':
     resolution: {integrity: sha512-1E0zbLaljf+Zhx3nDUotzsG2Dz7/4i72nWCxKkFwxfz65MKXfObo2mXWMuIDoXAeWSa3sm7hlPj3h3scts4DaQ==}
-
-  '@bull-board/ui@9.15.3':
-    resolution: {integrity: sha512-5rK6cI0xFrAk9p1AU1NSEQ6MILYDBmhdSH2Noc4kAswuLCcqvudWUh4AJZVAwGj1NBil9Xq+huELMAW5gXSZuA==}
 
   '@cacheable/utils@2.5.2':
     resolution: {integrity: sha512-tg+/fHidqcD3cDa1n3CzrGjCVL9UzxP4UORvMgNtR1qSa3k95v8qkD3JfigHJwkoyec3ewI4pDlSIvWbs709pQ==}
@@ -7786,16 +7771,6 @@ snapshots:
     transitivePeerDependencies:
       - typescript
 
-  '@bull-board/api@9.15.3(@bull-board/ui@9.15.3(@typescript/typescript6@6.0.2)(bullmq@6.9.0(ioredis@6.2.0(supports-color@10.2.2))(redis@6.4.0(@opentelemetry/api@1.9.1))))(@typescript/typescript6@6.0.2)(bullmq@6.9.0(ioredis@6.2.0(supports-color@10.2.2))(redis@6.4.0(@opentelemetry/api@1.9.1)))':
-    dependencies:
-      '@bull-board/ui': 9.15.3(@typescript/typescript6@6.0.2)(bullmq@6.9.0(ioredis@6.2.0(supports-color@10.2.2))(redis@6.4.0(@opentelemetry/api@1.9.1)))
-      redis-info: 3.1.0
-      valibot: 1.6.0(@typescript/typescript6@6.0.2)
-    optionalDependencies:
-      bullmq: 6.9.0(ioredis@6.2.0(supports-color@10.2.2))(redis@6.4.0(@opentelemetry/api@1.9.1))
-    transitivePeerDependencies:
-      - typescript
-
   '@bull-board/express@9.10.1(@typescript/typescript6@6.0.2)(bullmq@6.9.0(ioredis@6.2.0(supports-color@10.2.2))(redis@6.4.0(@opentelemetry/api@1.9.1)))(supports-color@10.2.2)':
     dependencies:
       '@bull-board/api': 9.10.1(@bull-board/ui@9.10.1(@typescript/typescript6@6.0.2)(bullmq@6.9.0(ioredis@6.2.0(supports-color@10.2.2))(redis@6.4.0(@opentelemetry/api@1.9.1))))(@typescript/typescript6@6.0.2)(bullmq@6.9.0(ioredis@6.2.0(supports-color@10.2.2))(redis@6.4.0(@opentelemetry/api@1.9.1)))
@@ -7811,14 +7786,6 @@ snapshots:
   '@bull-board/ui@9.10.1(@typescript/typescript6@6.0.2)(bullmq@6.9.0(ioredis@6.2.0(supports-color@10.2.2))(redis@6.4.0(@opentelemetry/api@1.9.1)))':
     dependencies:
       '@bull-board/api': 9.10.1(@bull-board/ui@9.10.1(@typescript/typescript6@6.0.2)(bullmq@6.9.0(ioredis@6.2.0(supports-color@10.2.2))(redis@6.4.0(@opentelemetry/api@1.9.1))))(@typescript/typescript6@6.0.2)(bullmq@6.9.0(ioredis@6.2.0(supports-color@10.2.2))(redis@6.4.0(@opentelemetry/api@1.9.1)))
-    transitivePeerDependencies:
-      - bull
-      - bullmq
-      - typescript
-
-  '@bull-board/ui@9.15.3(@typescript/typescript6@6.0.2)(bullmq@6.9.0(ioredis@6.2.0(supports-color@10.2.2))(redis@6.4.0(@opentelemetry/api@1.9.1)))':
-    dependencies:
-      '@bull-board/api': 9.15.3(@bull-board/ui@9.15.3(@typescript/typescript6@6.0.2)(bullmq@6.9.0(ioredis@6.2.0(supports-color@10.2.2))(redis@6.4.0(@opentelemetry/api@1.9.1))))(@typescript/typescript6@6.0.2)(bullmq@6.9.0(ioredis@6.2.0(supports-color@10.2.2))(redis@6.4.0(@opentelemetry/api@1.9.1)))
     transitivePeerDependencies:
       - bull
       - bullmq

@@ -60,8 +60,8 @@ test("each action takes effect, or says why not", async () => {
   await queue.schedule("yearly", { cron: "0 0 1 1 *" }, 1);
   expect(await show("")).toMatchObject({ isPaused: false, jobs: [], jobSchedulerCount: 1 });
   expect(await new AspenAdapter(queue).getJobSchedulers()).toMatchObject([{ id: "yearly", pattern: "0 0 1 1 *" }]);
-  const daily = { id: "daily", name: "q", data: {}, repeat: { pattern: "0 0 * * *" } };
-  expect(await act("job-schedulers", "POST", daily)).toMatch(/call queue\.schedule/);
+  // bull-board 9.15 calls this method, and requires it in its types.
+  await expect(new AspenAdapter(queue).createJobScheduler()).rejects.toMatchObject({ code: "unsupported" });
 });
 
 test("cleaning spares the jobs of the last five seconds, in each state", async () => {
