@@ -26,7 +26,19 @@ const USAGE = `Usage: aspen-pack NAME... [--out FOLDER]
 
 Writes the tarballs of these packages of Aspen, and of those that they need, into FOLDER (default: aspen-packages).
 Prints the command that installs them. Keep the folder with your project, whose package.json will refer to it.
-Packages that the project already has as tarballs are packed again, so that all are of the same build.`;
+Packages that the project already has as tarballs are packed again, so that all are of the same build.
+
+The command also installs the native drivers of the packages that you name. To leave out a driver, name only the entry
+point that you use: log-store/segments does not need lmdb.`;
+/** The drivers that only one entry point of their package needs. */
+const ENTRY_OF_DRIVER: Readonly<Record<string, string>> = { lmdb: "lmdb", "better-sqlite3": "fs" };
+
+interface Wanted {
+  /** The name of a package, with its scope. */
+  readonly name: string;
+  /** The entry point, such as `segments`. Without one, the whole package is wanted. */
+  readonly entry: string | undefined;
+}
 
 /**
  * @param modules has the built packages, as `copyPackages` leaves them
@@ -43,10 +55,9 @@ export function runPack(modules: string, isInProject: boolean): void {
       options: { out: { type: "string", default: "aspen-packages" }, help: { type: "boolean", short: "h" } },
     });
     if (values.help === true) return console.log(help);
-    const names = positionals.map((name) => SCOPE + name.replace(/^(@aspenjs|aspen)\//, ""));
-    const unknown = names.find((name) => !packages.has(name));
+    const wanted = positionals.map((word) => wantedBy(word, packages));
+    const names = wanted.map(({ name }) => name);
     if (names.length === 0) throw new Error("name at least one package");
-    if (unknown !== undefined) throw new Error(`there is no package ${unknown}`);
     exitCode = 1;
     const out = resolve(values.out);
     const project = isInProject ? process.cwd() : out;
@@ -55,14 +66,31 @@ export function runPack(modules: string, isInProject: boolean): void {
     const written = writeTarballs(manifests, modules, out);
     const tarballs = installer === "yarn add" ? written.map(nameByContent) : written;
     const paths = tarballs.map((path) => (isInProject ? `./${relative(project, path)}` : path).replaceAll(sep, "/"));
-    const named = manifests.filter(({ name = "" }) => names.includes(name));
-    const drivers = new Set(named.flatMap(driversOf).map((driver) => driver.join("@")));
+    const drivers = new Set(wanted.flatMap((each) => driversFor(each, manifests)));
     console.error(`The tarballs are in ${out}. Install them in your project with:`);
     console.log(installer, ...paths.map((path) => (/^[\w@./:-]+$/.test(path) ? path : `"${path}"`)), ...drivers);
   } catch (error) {
     console.error(`aspen-pack: ${(error as Error).message}${exitCode === 2 ? `\n\n${help}` : ""}`);
     process.exitCode = exitCode;
   }
+}
+
+function wantedBy(word: string, packages: ReadonlyMap<string, Manifest>): Wanted {
+  const [, folder, entry] = /^(?:@aspenjs\/|aspen\/)?([^/]*)(?:\/(.+))?/.exec(word) ?? [];
+  const name = SCOPE + folder;
+  const manifest = packages.get(name);
+  if (manifest === undefined) throw new Error(`there is no package ${name}`);
+  if (entry !== undefined && !(`./${entry}` in (manifest.exports ?? {}))) {
+    throw new Error(`${name} has no entry point ${entry}`);
+  }
+  return { name, entry };
+}
+
+function driversFor({ name, entry }: Wanted, manifests: readonly Manifest[]): string[] {
+  const drivers = manifests.filter((manifest) => manifest.name === name).flatMap(driversOf);
+  return drivers
+    .filter(([driver]) => entry === undefined || (ENTRY_OF_DRIVER[driver] ?? entry) === entry)
+    .map((driver) => driver.join("@"));
 }
 
 function manifestsFor(
