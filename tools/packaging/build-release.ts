@@ -23,7 +23,8 @@ for (const { directory, manifest } of readWorkspace()) {
   const dependencies = forRegistry(published.dependencies);
   const peerDependencies = forRegistry(published.peerDependencies);
   const copy = join(RELEASE, basename(directory));
-  copyPackage(directory, manifest.files ?? [], { ...published, dependencies, peerDependencies }, copy);
+  const released = { ...published, dependencies, peerDependencies };
+  copyPackage(directory, manifest.files ?? [], released, copy);
 }
 
 /** Replaces the versions that only the workspace understands. The root repeats each version of the catalog. */

@@ -9,6 +9,7 @@ import { startTrialCluster } from "../support/helpers/trial-cluster.ts";
 import { entryPoints, listFiles, readManifest, readWorkspace, ROOT_DIRECTORY } from "../support/helpers/workspace.ts";
 import { check, NPM_FLAGS, PROGRAM_TIMEOUT_MS, record } from "./checks.ts";
 import { footprintOf, footprintProblems } from "./footprint.ts";
+import { linkedFiles } from "./packed-pages.ts";
 import { checkClientSize } from "./page-bundles.ts";
 
 /**
@@ -63,7 +64,9 @@ export async function installAll(fromGit: string): Promise<string> {
 
 async function fileProblems(pkgDir: string): Promise<string[]> {
   const files = [...listFiles(pkgDir), ...listFiles(join(pkgDir, "dist")).map((path) => `dist/${path}`)];
-  const missing = ["README.md", "LICENSE"].filter((path) => !files.includes(path));
+  const pages = files.filter((path) => path.endsWith(".md"));
+  const linked = pages.flatMap((page) => linkedFiles(page, readFileSync(join(pkgDir, page), "utf8")));
+  const missing = ["README.md", "LICENSE", ...linked].filter((path) => !files.includes(path));
   const surplus = files.filter((path) => /\.test\.|^src\/|^test\/|tsconfig/.test(path));
   const inlined = globSync("dist/inlined/@aspenjs/*", { cwd: pkgDir });
   if (!pkgDir.endsWith("connect")) {
