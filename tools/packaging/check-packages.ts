@@ -5,8 +5,9 @@
  * makes the light client, and uses both clients on Node.js, Bun and Deno. It builds `examples/notes` with Vite and
  * esbuild, and opens it in Chromium.
  *
- * The single packages: packs them from that installation, judges them with publint, imports every entry point and runs the
- * examples of earlier releases. `test/release.long.test.ts` publishes them, and installs each alone.
+ * The single packages: packs them from that installation, judges them with publint, imports every entry point, calls
+ * their public functions with wrong arguments (`tools/suites/entries`), and runs the examples of earlier releases.
+ * `test/release.long.test.ts` publishes them, and installs each alone.
  *
  * In both it does what the main README tells a newcomer to do, and measures the bundles of web pages.
  *
@@ -29,6 +30,7 @@ import { checkNotesExample } from "./notes-application.ts";
 import { installAll, installSmall } from "./packed-packages.ts";
 import { checkClientSize, checkDocumentsSize } from "./page-bundles.ts";
 import { checkClients, checkEmbedded } from "./runtimes.ts";
+import { checkFirstSteps, checkPublicFunctions } from "./single-packages.ts";
 import { checkSlimLibraries } from "./slim-library-checks.ts";
 
 const scratch = mkdtempSync(join(tmpdir(), "aspen-packages-"));
@@ -50,7 +52,9 @@ process.exitCode = failedChecks() === 0 ? 0 : 1;
 
 async function checkPackages(fromGit: string): Promise<void> {
   await installSmall(fromGit, "raft");
+  await checkFirstSteps(fromGit);
   const project = await installAll(fromGit);
+  await checkPublicFunctions(project);
   await checkClientSize(project, "@aspenjs/embedded");
   await checkDocumentsSize(project, "@aspenjs/embedded", "@aspenjs/docs-crdt");
   await onEachNode("newcomer with packages", (nodeDirectory) =>

@@ -50,7 +50,8 @@ async function raiseVersion(): Promise<void> {
   const version = readWorkspace()[0]?.manifest.version;
   if (version === undefined) throw new Error("the workspace has no package with a version");
   rewrite("package.json", (text) => text.replace(/"version": "[^"]+"/, `"version": "${version}"`));
-  for (const page of ["README.md", "docs/operations/install.md", "docs/operations/deploy.md"]) {
+  const readmes = readWorkspace().map(({ folder }) => `${folder}/README.md`);
+  for (const page of ["README.md", "docs/operations/install.md", "docs/operations/deploy.md", ...readmes]) {
     rewrite(page, (text) => text.replaceAll(/(?<=\baspen-|\baspen-node:)\d+\.\d+\.\d+/g, version));
   }
   rewrite("packages/client/src/tracing/scope-version.ts", (text) => text.replace(/(?<= = ")[^"]+/, version));

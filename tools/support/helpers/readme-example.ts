@@ -13,10 +13,14 @@ export function fencedBlocks(readme: string): readonly FencedBlock[] {
   }));
 }
 
-/** The packages that the first `npm install` of a README names. */
+/** The packages that a README installs: those that it gives to `aspen-pack`, and those of its first `npm install`. */
 export function readmeInstallation(readme: string): string[] {
   const words = /^npm install ([^#\r\n]+)/m.exec(readme)?.[1]?.trim().split(/ +/) ?? [];
-  return words.filter((word) => !word.startsWith("-"));
+  const packed = /^npx .* aspen-pack ([^#\r\n]+)/m.exec(readme)?.[1]?.trim().split(/ +/) ?? [];
+  return [
+    ...packed.map((word) => `@aspenjs/${word.replace(/\/.*/, "")}`),
+    ...words.filter((word) => !word.startsWith("-") && !word.startsWith("./")),
+  ];
 }
 
 /** The first fenced `ts` block of a README: the example that a reader pastes first, and that therefore must run. */
