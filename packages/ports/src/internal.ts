@@ -19,4 +19,5 @@ export { assertNodeRecord, compareNodeIds, isNodeId } from "./membership/node-re
 export { dialInTurn } from "./network/dial-in-turn.ts";
 export { isWebSocketAddress, selectAddresses, selectAddressesOfNodes } from "./network/node-addresses.ts";
 export { irohAddressOf, irohRelaysOf, isIrohAddress, relayNodeOf } from "./network/relay-addresses.ts";
+export { responderAt, type Responder } from "./network/responder-address.ts";
 export { addressOfUrl, webSocketPathOf } from "./network/web-socket-urls.ts";

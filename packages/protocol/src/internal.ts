@@ -182,7 +182,7 @@ export {
   type WatchStreamEvent,
   type WatchStreamRequest,
 } from "./streams/watch-stream.ts";
-export { allows } from "./tickets/client-ticket.ts";
+export { allows, readSignedTicket } from "./tickets/client-ticket.ts";
 export { decodeDocumentIssuers, documentIssuersKey, encodeDocumentIssuers } from "./tickets/document-issuers.ts";
 export { decodeLeaseOwner, encodeLeaseOwner, leaseOwnerKey } from "./tickets/lease-owner.ts";
 export {
@@ -193,6 +193,14 @@ export {
   type Revocation,
 } from "./tickets/revocation-list.ts";
 export { decodeSessionKey, encodeSessionKey, SESSION_KEY_KEY } from "./tickets/session-key.ts";
+export {
+  claimsOf,
+  foundingFeatures,
+  foundingIdOfFeatures,
+  proveClaims,
+  ticketProof,
+  withRelayToken,
+} from "./tickets/ticket-proof.ts";
 export { isOfOtherCluster } from "./tickets/ticket-text.ts";
 export {
   discoveryOptionsOf,

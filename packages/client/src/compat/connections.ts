@@ -1,6 +1,6 @@
 /** The differences between releases in how a client connects to a node. */
 import { DecodeError } from "@aspenjs/codec";
-import type { NodeId } from "@aspenjs/ports";
+import type { NodeId, PeerId } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
 
 /**
@@ -17,6 +17,14 @@ export function sendsFeaturesWithHello(transport: { readonly isLocal?: boolean |
  */
 export function meansNoFeatures(error: unknown): boolean {
   return error instanceof AspenError ? !error.retryable : error instanceof DecodeError;
+}
+
+/** The error for a peer that does not know the request to prove a ticket, as a node up to 0.7.0 does not. */
+export function noTicketProofError(peerId: PeerId): AspenError {
+  const message =
+    "another peer has answered, which runs release 0.7.0 or earlier, and so cannot prove that it belongs to the " +
+    "ticket's cluster. Upgrade the nodes, or get a new ticket";
+  return new AspenError("unavailable", message, { details: { answeredBy: peerId, reason: "cannotProve" } });
 }
 
 /** The error for a node that does not list the feature for reads with witnesses. */

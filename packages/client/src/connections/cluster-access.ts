@@ -1,7 +1,7 @@
-import { irohRelaysOf } from "@aspenjs/ports/internal";
 import { clientTicketBytes, decodeClientTicket, ticketError, ticketKindOf, type ClientTicket } from "@aspenjs/protocol";
+import { withRelayToken } from "@aspenjs/protocol/internal";
 import { AspenError, type Random } from "@aspenjs/runtime";
-import { assert, withoutToken } from "@aspenjs/runtime/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import type { ClientTransport } from "./client-transport.ts";
 import { EndpointSelector } from "./endpoint-selector.ts";
 
@@ -49,7 +49,8 @@ export class ClusterAccess {
     const { transport, endpoint } = this.#options;
     const read = readTicket(typeof text === "string" ? text : text());
     const known = nearest === undefined ? read.ticket.addresses : [nearest, ...read.ticket.addresses];
-    const addresses = endpoint === undefined ? known : [withTokenOf(known, endpoint)];
+    // Users copy endpoints from reports, which omit the token of a relay.
+    const addresses = endpoint === undefined ? known : [withRelayToken(known, endpoint)];
     this.endpoints.learnSeeds(dialableAmong(addresses, transport), nearest);
     this.#inUse = { ...read, text };
   }
@@ -75,15 +76,6 @@ export class ClusterAccess {
     assert(this.#inUse !== undefined, "a client has its ticket before it dials");
     return this.#inUse;
   }
-}
-
-/**
- * Adds the relay's access token from the ticket to an endpoint. Users copy endpoints from reports, which omit the
- * token.
- */
-function withTokenOf(known: readonly string[], endpoint: string): string {
-  const relay = irohRelaysOf(known).find((each) => endpoint.startsWith(`${withoutToken(each)}/p2p/`));
-  return relay === undefined ? endpoint : endpoint.replace(withoutToken(relay), relay);
 }
 
 /** Returns the addresses that the transport can dial. @throws AspenError if there is none */

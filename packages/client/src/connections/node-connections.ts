@@ -2,22 +2,25 @@
  * Open connections to nodes that accepted the ticket.
  *
  * CC1  The first request on every new connection is a hello with the ticket.
- * CC2  A client ticket is a bearer token. It is sent only to the peer that the membership names, or to the peer at an
- *      address in the ticket, and to the node that such an address names as its relay.
+ * CC2  A client ticket is a bearer token. It is sent only to the peer that the membership or an address in the ticket
+ *      names, to the node that such an address names as its relay, and to a peer there that has proven the ticket (CC6).
+ *      An address without a peer id names whichever peer answers.
  * CC3  A node of another cluster gets no further request.
  */
 import { mustDecode } from "@aspenjs/codec/internal";
 import { limits as apiLimits } from "@aspenjs/kv";
 import { COMMAND_LEVEL_MAX, writeLevelFeatures, writeLevelOfFeatures } from "@aspenjs/kv/internal";
 import type { NodeId, PeerId } from "@aspenjs/ports";
-import { relayNodeOf } from "@aspenjs/ports/internal";
+import { relayNodeOf, responderAt, type Responder } from "@aspenjs/ports/internal";
 import { decodeClientAnswer, encodeClientCall, PROTOCOL_IDS, ticketError } from "@aspenjs/protocol";
 import { isOfOtherCluster, LARGE_VALUES, WRITE_BATCHES, type HelloAnswer } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock, type ErrorDetails, type Logger, type Random } from "@aspenjs/runtime";
 import { outsideContext, withoutToken } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
+import { readResponse } from "../sending/read-response.ts";
 import { isUndialable, type ClientTransport } from "./client-transport.ts";
 import type { Endpoint, EndpointSelector } from "./endpoint-selector.ts";
+import { NodeTrust } from "./node-trust.ts";
 import { ReplacedClusterDetector } from "./replaced-cluster-detector.ts";
 import { MANY_CLIENTS, StandbyConnections } from "./standby-connections.ts";
 import { meansNoFeatures, sendsFeaturesWithHello } from "../compat/connections.ts";
@@ -64,6 +67,7 @@ export class NodeConnections {
   readonly #ownPeers = new Set<PeerId>();
   readonly #stopListening: () => void;
   readonly #standby: StandbyConnections;
+  readonly #trust: NodeTrust;
   readonly #replacedCluster = new ReplacedClusterDetector();
   #hasManyClients = false;
   /**
@@ -79,6 +83,7 @@ export class NodeConnections {
 
   constructor(options: NodeConnectionsOptions) {
     this.#options = options;
+    this.#trust = new NodeTrust(options);
     this.#standby = new StandbyConnections({
       ...options,
       missing: () => options.endpoints.members.filter((member) => this.find(member) === undefined),
@@ -182,7 +187,11 @@ export class NodeConnections {
     const { endpoints, clock, logger } = this.#options;
     let failure: DialOutcome | undefined;
     for (const address of endpoint.addresses) {
-      const outcome = await this.#dialAddress(endpoint, address);
+      let outcome = await this.#dialAddress(endpoint, address);
+      if (outcome.kind === "unreachable") {
+        const responder = this.#unknownResponderAt(address, outcome.error);
+        if (responder !== undefined) outcome = await this.#dialResponder(endpoint, responder, outcome);
+      }
       if (this.#byNode.size > 0) this.#replacedCluster.noteMember();
       if (outcome.kind === "open") return outcome;
       const isForeignNode = this.#isForeignNode(outcome.error);
@@ -214,7 +223,39 @@ export class NodeConnections {
     if (this.#byNode.size > 0) return false;
     const { answeredBy } = error.details;
     if (answeredBy === undefined) return isOfOtherCluster(error);
-    return !this.#options.endpoints.members.some(({ node }) => node?.peerId === answeredBy);
+    return !this.#isMember(answeredBy);
+  }
+
+  #isMember(peerId: unknown): boolean {
+    return this.#options.endpoints.members.some(({ node }) => node?.peerId === peerId);
+  }
+
+  /**
+   * Returns the peer that has answered in place of the expected one, if it may be a new member. A pinned address asks
+   * for exactly one peer, and a local client gets the members from its own node.
+   */
+  #unknownResponderAt(address: string, error: AspenError): Responder | undefined {
+    const { endpoints, transport } = this.#options;
+    const responder = endpoints.isPinned || transport.isLocal === true ? undefined : responderAt(address, error);
+    return responder === undefined || this.#isMember(responder.peerId) ? undefined : responder;
+  }
+
+  /**
+   * Connects to a peer that nothing names, and learns the members from it once it has proven the ticket. The dial of a
+   * member still fails, because that member is gone.
+   */
+  async #dialResponder(endpoint: Endpoint, { peerId, address }: Responder, failure: DialFailure): Promise<DialOutcome> {
+    const { endpoints, transport } = this.#options;
+    // The reason why connecting has failed is dropped, because it may come from the peer (CC6).
+    if ((await this.#connect(address).catch(dialFailureOf)) !== peerId) return failure;
+    const outcome = this.#byPeer.get(peerId) ?? (await this.#sendHello(peerId, false).catch(dialFailureOf));
+    if (outcome.kind !== "open") {
+      if (!this.#byPeer.has(peerId) && this.#ownPeers.delete(peerId)) await transport.disconnect(peerId);
+      return outcome;
+    }
+    const reached = endpoint.node === undefined ? endpoint : endpoints.nodeEndpoint(outcome.nodeId);
+    if (reached !== undefined) endpoints.markConnected(reached, outcome.nodeId);
+    return reached === endpoint ? outcome : failure;
   }
 
   async #dialAddress(endpoint: Endpoint, address: string): Promise<DialOutcome> {
@@ -265,10 +306,14 @@ export class NodeConnections {
     throw new AspenError("shutting_down", "the client is closed");
   }
 
-  async #sendHello(peerId: PeerId): Promise<DialOutcome> {
-    const { transport, endpoints, ticket, clusterId, logger } = this.#options;
+  /** @param isNamed whether the client has dialed this very peer, and not another one at its address */
+  async #sendHello(peerId: PeerId, isNamed = true): Promise<DialOutcome> {
+    const { transport, endpoints, clusterId, logger } = this.#options;
+    // The ticket is read once, because a ticket function may return another one after the proof.
+    const ticket = this.#options.ticket();
+    if (!isNamed || !this.#trust.trustsNamesFor(ticket)) await this.#trust.verify(peerId, ticket);
     const deadlineMs = limits.helloTimeoutMs;
-    const body = encodeClientCall({ deadlineMs, request: { kind: "hello", ticket: ticket() } });
+    const body = encodeClientCall({ deadlineMs, request: { kind: "hello", ticket } });
     const greeted = transport.request(peerId, PROTOCOL_IDS.client, body, { deadlineMs });
     // `#learnFeatures` handles a failure of this request, unless the hello has failed too.
     const announced = sendsFeaturesWithHello(transport) ? this.#announceFeatures(peerId) : undefined;
@@ -276,6 +321,10 @@ export class NodeConnections {
     const hello = readHello(await greeted);
     if (hello.clusterId !== undefined && hello.clusterId !== clusterId()) {
       return { kind: "ticketRefused", error: ticketError("otherCluster") };
+    }
+    if (!isNamed) {
+      const features = async () => readResponse("exchangeFeatures", await this.#announceFeatures(peerId)).features;
+      await this.#trust.assertContinues(peerId, hello.nodes, features);
     }
     if (!transport.connectedPeers.includes(peerId)) return unreachable("the connection was lost");
     const features = this.#learnFeatures(peerId, announced);
@@ -320,6 +369,7 @@ export class NodeConnections {
         connection.hasBatches = features.includes(WRITE_BATCHES);
         connection.writeLevel = writeLevelOfFeatures(features);
       }
+      this.#trust.noteFeatures(features);
       this.#hasManyClients ||= features.includes(MANY_CLIENTS);
       this.#planStandby();
       return features;

@@ -10,6 +10,8 @@ export interface Authentication {
   /** A rate-limited logger, for messages that unauthenticated peers can cause. */
   readonly peerLogger: Logger;
   readonly keyring: Keyring;
+  /** Tells apart clusters that were bootstrapped with the same secret. */
+  readonly foundingId: { readonly value: string | undefined };
   readonly revoked: RevokedTickets;
   readonly tickets: TicketChecker;
   readonly unauthenticated: UnauthenticatedPeers;

@@ -25,12 +25,13 @@ export function createAuthentication(foundation: NodeFoundation & Pick<PeerRecor
     logger: peerLogger,
     disconnect: (peerId) => void transport.disconnect(peerId),
   });
+  const foundingId = new FoundingId(state, random);
   const admission = new AdmissionService({
     transport,
     directory,
     identity,
     keyring,
-    foundingId: new FoundingId(state, random),
+    foundingId,
     random,
     logger: peerLogger.child({ part: "admission" }),
     onAdmitted: (peerId) => unauthenticated.remove(peerId),
@@ -78,7 +79,7 @@ export function createAuthentication(foundation: NodeFoundation & Pick<PeerRecor
       return identity.clusterId;
     },
   });
-  return { peerLogger, keyring, revoked, unauthenticated, admission, tickets, connections, peers };
+  return { peerLogger, keyring, revoked, unauthenticated, admission, foundingId, tickets, connections, peers };
 }
 
 /**

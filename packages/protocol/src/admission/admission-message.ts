@@ -4,6 +4,7 @@ import { assert, unreachable } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import { readClusterId } from "../fields/node-identity.ts";
 import { protocolLimits } from "../limits.ts";
+import { readTicketCells, ticketCells, type ClientTicket } from "../tickets/client-ticket.ts";
 
 /** The sender of a message. A node discloses this only to a peer whose proof it has accepted. */
 export interface AdmittedNode {
@@ -18,20 +19,27 @@ export type AdmissionRequest =
   /** The dialer holds no secret that fits the responder's proofs. The responder sends `unauthorized`. */
   | { readonly kind: "decline" }
   /** A client with the secret sends this in place of `prove`, to learn the node's cluster. It is not admitted. */
-  | { readonly kind: "identify"; readonly proof: Uint8Array };
+  | { readonly kind: "identify"; readonly proof: Uint8Array }
+  /** A client asks a node that its ticket does not name to prove that it belongs to the ticket's cluster. */
+  | { readonly kind: "proveTicket"; readonly nonce: Uint8Array; readonly claims: ClientTicket };
 
 export type AdmissionAnswer =
   /** One proof for each secret that the responder accepts: two during a secret rotation. */
   | { readonly kind: "challenge"; readonly nonce: Uint8Array; readonly proofs: readonly Uint8Array[] }
   | { readonly kind: "prove"; readonly node: AdmittedNode }
-  | { readonly kind: "identify"; readonly clusterId: string; readonly foundingId: string | undefined };
+  | { readonly kind: "identify"; readonly clusterId: string; readonly foundingId: string | undefined }
+  /** One proof for each secret that the node accepts. */
+  | { readonly kind: "proveTicket"; readonly proofs: readonly Uint8Array[] };
 
 const VERSION = 1;
 const CHALLENGE = 0;
 const PROVE = 1;
 const DECLINE = 2;
 const IDENTIFY = 3;
+const PROVE_TICKET = 4;
 const FOUNDING_ID_BYTES_MAX = 64;
+/** The size of the largest message, which contains the claims of the largest ticket. */
+export const ADMISSION_BYTES_MAX = protocolLimits.admissionMessageBytesMax + protocolLimits.ticketBytesMax;
 
 export function encodeAdmissionRequest(request: AdmissionRequest): Uint8Array {
   switch (request.kind) {
@@ -45,6 +53,8 @@ export function encodeAdmissionRequest(request: AdmissionRequest): Uint8Array {
       return encodeRow([VERSION, DECLINE]);
     case "identify":
       return encodeRow([VERSION, IDENTIFY, proofCell(request.proof)]);
+    case "proveTicket":
+      return encodeRow([VERSION, PROVE_TICKET, nonceCell(request.nonce), ...ticketCells(request.claims)]);
     default:
       return unreachable(request);
   }
@@ -66,6 +76,8 @@ function readRequest(row: RowReader, kind: number): AdmissionRequest {
       return { kind: "prove", proof: readProof(row), node: readNode(row) };
     case IDENTIFY:
       return { kind: "identify", proof: readProof(row) };
+    case PROVE_TICKET:
+      return { kind: "proveTicket", nonce: readNonce(row), claims: readClaims(row) };
     default:
       return { kind: "decline" };
   }
@@ -73,6 +85,7 @@ function readRequest(row: RowReader, kind: number): AdmissionRequest {
 
 export function encodeAdmissionAnswer(answer: AdmissionAnswer): Uint8Array {
   if (answer.kind === "identify") return encodeRow([VERSION, IDENTIFY, answer.clusterId, answer.foundingId ?? null]);
+  if (answer.kind === "proveTicket") return encodeRow([VERSION, PROVE_TICKET, ...proofCells(answer.proofs)]);
   return answer.kind === "challenge"
     ? encodeRow([VERSION, CHALLENGE, nonceCell(answer.nonce), ...proofCells(answer.proofs)])
     : encodeRow([VERSION, PROVE, answer.node.nodeId, answer.node.clusterId ?? null]);
@@ -98,19 +111,27 @@ function readAnswer(row: RowReader, kind: number): AdmissionAnswer {
         clusterId: readClusterId(row),
         foundingId: row.optional((cells) => cells.text("foundingId", FOUNDING_ID_BYTES_MAX)),
       };
+    case PROVE_TICKET:
+      return { kind: "proveTicket", proofs: readProofs(row) };
     default:
       throw new DecodeError("a decline has no answer");
   }
 }
 
 function open(bytes: Uint8Array): { readonly row: RowReader; readonly kind: number } {
-  const row = decodeRow(bytes, protocolLimits.admissionMessageBytesMax);
+  const row = decodeRow(bytes, ADMISSION_BYTES_MAX);
   row.integer("version", VERSION, VERSION);
-  return { row, kind: row.integer("kind", CHALLENGE, IDENTIFY) };
+  return { row, kind: row.integer("kind", CHALLENGE, PROVE_TICKET) };
 }
 
 function readNode(row: RowReader): AdmittedNode {
   return { nodeId: row.integer("nodeId", 1), clusterId: row.optional((cells) => readClusterId(cells)) };
+}
+
+function readClaims(row: RowReader): ClientTicket {
+  const read = readTicketCells(row);
+  if (read.kind === "refused") throw new DecodeError(`the claims are not those of a ticket: ${read.reason}`);
+  return read.ticket;
 }
 
 function readNonce(row: RowReader): Uint8Array {

@@ -79,17 +79,23 @@ export function allows(granted: TicketAccess, needed: TicketAccess): boolean {
 
 export function readSignedTicket(bytes: Uint8Array): TicketOutcome<SignedTicket> {
   return readTicket(bytes, (row) => {
-    const id = encodeHex(row.fixedBytes("id", protocolLimits.ticketIdBytes));
-    const clusterId = readClusterId(row);
-    const addresses = readTicketAddresses(row);
-    if (addresses.length > protocolLimits.ticketAddressesMax) return { kind: "refused", reason: "tooManyAddresses" };
-    const access = row.word("access", TICKET_ACCESSES);
-    const keyPrefixes = readKeyPrefixes(row);
-    const expiresAtMs = row.optional((cells) => cells.integer("expiresAtMs"));
+    const read = readTicketCells(row);
+    if (read.kind === "refused") return read;
     const signature = row.fixedBytes("signature", SIGNATURE_BYTES);
-    const ticket: ClientTicket = { id, clusterId, addresses, access, keyPrefixes, expiresAtMs };
-    return { kind: "accepted", ticket: { ticket, signature } };
+    return { kind: "accepted", ticket: { ticket: read.ticket, signature } };
   });
+}
+
+/** Reads what `ticketCells` writes. @throws DecodeError */
+export function readTicketCells(row: RowReader): TicketOutcome<ClientTicket> {
+  const id = encodeHex(row.fixedBytes("id", protocolLimits.ticketIdBytes));
+  const clusterId = readClusterId(row);
+  const addresses = readTicketAddresses(row);
+  if (addresses.length > protocolLimits.ticketAddressesMax) return { kind: "refused", reason: "tooManyAddresses" };
+  const access = row.word("access", TICKET_ACCESSES);
+  const keyPrefixes = readKeyPrefixes(row);
+  const expiresAtMs = row.optional((cells) => cells.integer("expiresAtMs"));
+  return { kind: "accepted", ticket: { id, clusterId, addresses, access, keyPrefixes, expiresAtMs } };
 }
 
 /** @throws DecodeError */
@@ -105,7 +111,7 @@ export function ticketSignature(ticket: ClientTicket, ticketKey: KeyObject): Uin
   return hmacSha256(ticketKey, statement);
 }
 
-function ticketCells({ id, clusterId, addresses, access, keyPrefixes, expiresAtMs }: ClientTicket): Row {
+export function ticketCells({ id, clusterId, addresses, access, keyPrefixes, expiresAtMs }: ClientTicket): Row {
   return [ticketIdCell(id), clusterId, addresses, access, keyPrefixes, expiresAtMs ?? null];
 }
 

@@ -19,6 +19,7 @@ import { AspenError, type Logger, type Random } from "@aspenjs/runtime";
 import type { AuthenticatingHandlers } from "@aspenjs/transport/internal";
 import type { PeerDirectory } from "../../core/network/peer-directory.ts";
 import type { Keyring, KeyringSecret } from "../../core/secrets/keyring.ts";
+import { proveTicket } from "../../core/tickets/prove-ticket.ts";
 import { limits } from "../../limits.ts";
 
 export interface AdmissionDeps {
@@ -196,6 +197,7 @@ export class AdmissionService {
     const { keyring, logger, identity, foundingId } = this.#deps;
     const request = mustDecodeRequest("admission", decodeAdmissionRequest, body);
     if (request.kind === "challenge") return this.#answerChallenge(peerId, request.nonce);
+    if (request.kind === "proveTicket") return encodeAdmissionAnswer(proveTicket(this.#deps, request));
     if (request.kind === "decline") {
       this.#challenges.delete(peerId);
       logger.log("warn", "a peer with another cluster secret was refused", { peerId });

@@ -1,0 +1,34 @@
+import type { NodeIdentity } from "@aspenjs/data-directory";
+import type { Transport } from "@aspenjs/ports";
+import { ticketError } from "@aspenjs/protocol";
+import { proveClaims, type AdmissionAnswer, type AdmissionRequest } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
+import type { PeerDirectory } from "../network/peer-directory.ts";
+import type { Keyring } from "../secrets/keyring.ts";
+
+export interface ProveTicketDeps {
+  readonly transport: Pick<Transport, "localPeerId" | "addresses">;
+  readonly directory: Pick<PeerDirectory, "isMember" | "members">;
+  readonly identity: Pick<NodeIdentity, "clusterId">;
+  readonly keyring: Pick<Keyring, "refresh" | "accepted">;
+}
+
+/**
+ * Proves to a client that this node is a member of the cluster that has signed its ticket. Expiry and revocation are
+ * not checked, so the response tells an unauthenticated peer nothing about them. The client learns them from its hello.
+ * @throws AspenError `unauthorized` for a ticket of another cluster; `unavailable` if this node is not a member
+ */
+export function proveTicket(
+  { transport, directory, identity, keyring }: ProveTicketDeps,
+  { claims, nonce }: Extract<AdmissionRequest, { readonly kind: "proveTicket" }>,
+): AdmissionAnswer {
+  if (claims.clusterId !== identity.clusterId) throw ticketError("otherCluster");
+  keyring.refresh();
+  if (!directory.isMember(transport.localPeerId) || keyring.accepted.length === 0) {
+    throw new AspenError("unavailable", "this node is not a member of its cluster");
+  }
+  const known = [...transport.addresses, ...directory.members.flatMap(({ addresses }) => addresses)];
+  const challenge = { nodePeerId: transport.localPeerId, nonce };
+  const proofs = keyring.accepted.map(({ ticketKey }) => proveClaims(claims, known, ticketKey, challenge));
+  return { kind: "proveTicket", proofs };
+}
