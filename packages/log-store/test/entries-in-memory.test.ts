@@ -9,7 +9,7 @@ test.each([
   ["few of those that are committed and were read stay", 20, 20, 10],
   ["all that are not committed stay", 20, 8, 12],
 ])("%s", async (_name, readThrough, committed, keptCount) => {
-  const store = storeOf(await createMemoryLogStore({ storeId: "a" }));
+  const store = storeOf(await createMemoryLogStore({ storeId: "a", isCallerTrusted: true }));
   const entries = Array.from({ length: 20 }, (_, position) => commandEntry(1, position + 1, 12_500));
   await store.append({ entries, committed });
   store.read(1, readThrough + 1, Infinity);

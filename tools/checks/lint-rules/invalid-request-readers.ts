@@ -21,6 +21,7 @@ export const INVALID_REQUEST_READERS: Readonly<Record<string, string>> = {
   "packages/discovery/src/testing/discovery-cases.ts": "expects that a wrong address is rejected",
   "packages/docs-crdt/src/sync/document-server.ts": "chooses the local errors that a peer may see",
   "packages/embedded/src/documents/running-sync.ts": "lists the errors that a quick retry would repeat",
+  "packages/log-store/src/testing/cases/log-assertions.ts": "expects that a wrong call is rejected",
   "packages/protocol/src/secrets/secret-option.ts": "recognizes a text that is not an encoded secret",
   "packages/queue/src/queue-parts.ts": "adds advice to the error of a wrong option",
   "packages/queue/src/schedules/scheduler.ts": "keeps one invalid schedule from stopping the others",

@@ -16,7 +16,7 @@ import {
   writeFile,
 } from "@aspenjs/runtime/internal/fs";
 import type { ChainHasher } from "../rows/chain-hasher.ts";
-import { openLogStore, type LogStoreIdentity } from "../store/open-log-store.ts";
+import { openRowDisk, type LogStoreIdentity } from "../store/open-log-store.ts";
 import { DATABASE_FILE } from "./database-file.ts";
 import { LmdbDisk } from "./lmdb-disk.ts";
 import { LOCK_SUFFIX, openRowDatabase } from "./lmdb-environment.ts";
@@ -95,7 +95,7 @@ async function fillDatabase(file: string, options: NewDatabase): Promise<Storage
   const { hasher, mapBytes } = options;
   const database = openRowDatabase(file, mapBytes);
   const disk = new LmdbDisk({ database, file, hasher, logger: SILENT_LOGGER, onClosed: () => {} });
-  const outcome = await openLogStore(hasher, disk, options);
+  const outcome = await openRowDisk(hasher, disk, options);
   await (outcome.kind === "fault" ? disk : outcome.store).close();
   return outcome.kind === "fault" ? outcome.fault : undefined;
 }

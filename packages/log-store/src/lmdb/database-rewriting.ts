@@ -14,7 +14,7 @@ import type { ChainHasher } from "../rows/chain-hasher.ts";
 import { decodeHeader, type LogHeader } from "../rows/log-header.ts";
 import type { RowDisk, RowRead } from "../rows/row-disk.ts";
 import type { StoredRow } from "../rows/stored-row.ts";
-import { openLogStore } from "../store/open-log-store.ts";
+import { openRowDisk } from "../store/open-log-store.ts";
 import { corruptFault } from "../store/storage-faults.ts";
 import { removeStaged, requireRoom, stagedPath } from "./database-creation.ts";
 import { DATABASE_FILE } from "./database-file.ts";
@@ -84,7 +84,7 @@ async function writeCopy(
   const disk = new LmdbDisk({ database, file, hasher, logger: SILENT_LOGGER, onClosed: () => {} });
   const copied = await copyRows(source, disk, header, options);
   // Opening the copy verifies each of its entries and their hash chain.
-  const outcome = copied.kind === "fault" ? copied : await openLogStore(hasher, disk, { storeId: header.storeId });
+  const outcome = copied.kind === "fault" ? copied : await openRowDisk(hasher, disk, { storeId: header.storeId });
   await (outcome.kind === "fault" ? disk : outcome.store).close();
   return outcome.kind === "fault" ? outcome.fault : undefined;
 }

@@ -2,17 +2,14 @@ import { realpath, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { STORAGE_DONE, type LogStore, type StorageFault, type StorageOutcome } from "@aspenjs/ports";
 import { SILENT_LOGGER, type Logger } from "@aspenjs/runtime";
+import { A_FUNCTION, anInteger, anObject, optional } from "@aspenjs/runtime/internal";
 import { isPresent, makeDirectory } from "@aspenjs/runtime/internal/fs";
 import { lockDirectory } from "@aspenjs/runtime/internal/locks";
 import { limits } from "../limits.ts";
 import { loadChainHasher, type ChainHasher } from "../rows/chain-hasher.ts";
 import type { ChainedLogStore } from "../store/chained-log-store.ts";
-import {
-  assertStoreIdentity,
-  openLogStore,
-  type LogStoreIdentity,
-  type OpenLogStoreOutcome,
-} from "../store/open-log-store.ts";
+import { openRowDisk, type LogStoreIdentity, type OpenLogStoreOutcome } from "../store/open-log-store.ts";
+import { DIRECTORY_FIELDS } from "../store/log-options.ts";
 import { corruptFault } from "../store/storage-faults.ts";
 import { claimDatabase, claimedFault, fileIds } from "./database-claim.ts";
 import { createDatabaseFile, removeStagedFiles } from "./database-creation.ts";
@@ -35,6 +32,14 @@ export interface LmdbLogStoreOptions extends LogStoreIdentity {
   readonly mapBytes?: number;
 }
 
+const LMDB_FIELDS = { ...DIRECTORY_FIELDS, mapBytes: optional(anInteger()) };
+const checkOptions = anObject(LMDB_FIELDS);
+const checkCompactOptions = anObject({
+  ...LMDB_FIELDS,
+  prepare: optional(A_FUNCTION),
+  onProgress: optional(A_FUNCTION),
+});
+
 /** About what one row takes in the file besides its encoded entry: its hash, its key and LMDB's own fields. */
 const ROW_OVERHEAD_BYTES = 64;
 
@@ -46,6 +51,7 @@ const LOCK_TIMEOUT_MS = 1_900;
  * store, or is open in another process is a fault, and stays unchanged. A file that is mostly free is rewritten.
  */
 export async function openLmdbLogStore(options: LmdbLogStoreOptions): Promise<OpenLogStoreOutcome> {
+  checkOptions(options, "options");
   const opened = await openFile(options);
   if (opened.kind === "fault") return opened;
   const { store, disk, rewriting } = opened;
@@ -81,6 +87,7 @@ export type CompactLmdbLogOutcome =
 
 /** Rewrites the file of a log that no store has open, without its free space. A kill at any instant loses nothing. */
 export async function compactLmdbLog(options: CompactLmdbLogOptions): Promise<CompactLmdbLogOutcome> {
+  checkCompactOptions(options, "options");
   const opened = await openFile({ ...options, mustExist: true });
   if (opened.kind === "fault") return opened;
   const { store, disk, rewriting } = opened;
@@ -118,7 +125,6 @@ function usedBytes(store: ChainedLogStore): number {
 }
 
 async function openFile(options: LmdbLogStoreOptions): Promise<OpenedFile | { kind: "fault"; fault: StorageFault }> {
-  assertStoreIdentity(options);
   const hasher = await loadChainHasher();
   let directory: string;
   let isNew: boolean;
@@ -146,7 +152,7 @@ async function openFile(options: LmdbLogStoreOptions): Promise<OpenedFile | { ki
   }
   const file = join(directory, DATABASE_FILE);
   const disk = new LmdbDisk({ database, file, hasher, logger: options.logger ?? SILENT_LOGGER, onClosed: release });
-  const outcome = await openLogStore(hasher, disk, options);
+  const outcome = await openRowDisk(hasher, disk, options);
   if (outcome.kind === "opened") return { ...outcome, disk, rewriting: { directory, mapBytes, hasher } };
   await disk.close();
   return outcome;

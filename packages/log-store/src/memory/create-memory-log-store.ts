@@ -1,10 +1,7 @@
+import { anObject, optional, withMethods } from "@aspenjs/runtime/internal";
 import { loadChainHasher } from "../rows/chain-hasher.ts";
-import {
-  assertStoreIdentity,
-  openLogStore,
-  type LogStoreIdentity,
-  type OpenLogStoreOutcome,
-} from "../store/open-log-store.ts";
+import { openRowDisk, type LogStoreIdentity, type OpenLogStoreOutcome } from "../store/open-log-store.ts";
+import { IDENTITY_FIELDS } from "../store/log-options.ts";
 import { MemoryDisk } from "./memory-disk.ts";
 
 /** The disk of an in-memory log, and which node it belongs to. */
@@ -13,15 +10,17 @@ export interface MemoryLogStoreOptions extends LogStoreIdentity {
   readonly disk?: MemoryDisk;
 }
 
+const checkOptions = anObject({ ...IDENTITY_FIELDS, disk: optional(withMethods("a MemoryDisk", "openOwnSession")) });
+
 /** Opens the log on a memory disk, or creates it. Rows, checks and faults are those of the stores on disks. */
 export async function createMemoryLogStore(options: MemoryLogStoreOptions): Promise<OpenLogStoreOutcome> {
-  assertStoreIdentity(options);
+  checkOptions(options, "options");
   const hasher = await loadChainHasher();
-  const session = (options.disk ?? new MemoryDisk()).openSession(hasher);
+  const session = (options.disk ?? new MemoryDisk()).openOwnSession(hasher);
   if (session === undefined) {
     return { kind: "fault", fault: { code: "in_use", message: "another store has this disk open" } };
   }
-  const outcome = await openLogStore(hasher, session, options);
+  const outcome = await openRowDisk(hasher, session, options);
   if (outcome.kind === "fault") await session.close();
   return outcome;
 }

@@ -3,11 +3,21 @@
  * damaged on command. It is deterministic, and has no timers.
  */
 import { STORAGE_DONE, type LogIndex, type StorageFault, type StorageOutcome } from "@aspenjs/ports";
-import { assert } from "@aspenjs/runtime/internal";
-import type { ChainHasher } from "../rows/chain-hasher.ts";
+import {
+  A_BOOLEAN,
+  A_FUNCTION,
+  anInteger,
+  anObject,
+  assert,
+  invalidArgument,
+  oneOf,
+  optional,
+} from "@aspenjs/runtime/internal";
+import { checkHasher, type ChainHasher } from "../rows/chain-hasher.ts";
 import { isLive, type LogChange } from "../rows/log-change.ts";
 import { encodeHeader } from "../rows/log-header.ts";
 import type { RowDisk, RowRead } from "../rows/row-disk.ts";
+import { checkedSession } from "./checked-session.ts";
 
 /** Whether writes to a {@link MemoryDisk} are durable at once, or when the test says so. */
 export interface MemoryDiskOptions {
@@ -42,6 +52,12 @@ interface Transaction {
   readonly resolve: (outcome: StorageOutcome) => void;
 }
 
+const checkMode = oneOf("immediate", "manual");
+const checkOptions = anObject({ sync: optional(checkMode), onTransaction: optional(A_FUNCTION) });
+const checkCode = oneOf("disk_full", "io_failed");
+const checkCrash = anObject({ keptBatches: optional(anInteger()), isTorn: optional(A_BOOLEAN) });
+const checkIndex = anInteger();
+
 /** A deterministic disk that outlives its store, and crashes, fails or gets damaged when a test says so. */
 export class MemoryDisk {
   #syncMode: "immediate" | "manual";
@@ -54,6 +70,7 @@ export class MemoryDisk {
   #syncCount = 0;
 
   constructor(options: MemoryDiskOptions = {}) {
+    checkOptions(options, "options");
     this.#syncMode = options.sync ?? "immediate";
     this.#onTransaction = options.onTransaction ?? (() => {});
   }
@@ -78,6 +95,7 @@ export class MemoryDisk {
    * transaction.
    */
   setSync(mode: "immediate" | "manual"): void {
+    checkMode(mode, "mode");
     this.#syncMode = mode;
   }
 
@@ -92,6 +110,7 @@ export class MemoryDisk {
 
   /** Makes the transaction under way, or else the next one, fail as a whole. */
   failNextSync(code: "disk_full" | "io_failed"): void {
+    checkCode(code, "code");
     this.#nextFault = { code, message: `the memory disk was told to fail with ${code}` };
   }
 
@@ -101,8 +120,9 @@ export class MemoryDisk {
    * the disk open never resolve.
    */
   crash(options: CrashOptions = {}): void {
+    checkCrash(options, "options");
     const { keptBatches = 0, isTorn = false } = options;
-    assert(keptBatches <= this.unsyncedBatchCount, `only ${this.unsyncedBatchCount} batches are unsynced`);
+    anInteger({ max: this.unsyncedBatchCount })(keptBatches, "options.keptBatches");
     const steps = this.#underWay?.steps ?? [];
     this.#apply(steps.slice(0, keptBatches));
     if (isTorn) this.#tear(steps[keptBatches]);
@@ -130,17 +150,18 @@ export class MemoryDisk {
    */
   flipEntryBit(index: LogIndex, bit: number): void {
     const row = this.#rows.get(index);
-    assert(row !== undefined, `no row is stored at ${index}`);
+    if (row === undefined) throw invalidArgument("index", "the index of a stored row", index);
     this.#rows.set(index, withFlippedBit(row, bit));
   }
 
   flipHeaderBit(bit: number): void {
-    assert(this.#header !== undefined, "no header is stored");
+    if (this.#header === undefined) throw invalidArgument("bit", "a bit of the header, which this disk lacks", bit);
     this.#header = withFlippedBit(this.#header, bit);
   }
 
   /** Returns the size of an entry's stored row, or `undefined` if there is none. */
   rowByteLength(index: LogIndex): number | undefined {
+    checkIndex(index, "index");
     return this.#rows.get(index)?.byteLength;
   }
 
@@ -157,6 +178,13 @@ export class MemoryDisk {
    * Gives a store that is opening its access to this disk. Returns `undefined` while another store has the disk open.
    */
   openSession(hasher: ChainHasher): RowDisk | undefined {
+    checkHasher(hasher, "hasher");
+    const session = this.openOwnSession(hasher);
+    return session === undefined ? undefined : checkedSession(session);
+  }
+
+  /** The same for the store of this package, which changes no row. @internal */
+  openOwnSession(hasher: ChainHasher): RowDisk | undefined {
     if (this.#session !== undefined) return undefined;
     const session = Symbol("session");
     this.#session = session;
@@ -236,8 +264,8 @@ function toRowRead(bytes: Uint8Array | undefined): RowRead {
 }
 
 function withFlippedBit(bytes: Uint8Array, bit: number): Uint8Array {
+  anInteger({ max: 8 * bytes.byteLength - 1 })(bit, "bit");
   const position = bit >> 3;
-  assert(position < bytes.byteLength, `bit ${bit} is beyond ${bytes.byteLength} bytes`);
   const flipped = bytes.slice();
   flipped[position] = (flipped[position] ?? 0) ^ (1 << (bit & 7));
   return flipped;

@@ -1,6 +1,11 @@
+import { someBytes, withMethods } from "@aspenjs/runtime/internal";
 import { createBLAKE3, type IHasher } from "hash-wasm";
 
 export const HASH_BYTES = 32;
+
+const checkBytes = someBytes();
+const checkBlake3 = withMethods("a hasher of hash-wasm", "init", "update", "digest");
+export const checkHasher = withMethods("a ChainHasher, as `loadChainHasher` returns it", "digest", "link");
 
 /** The chain hash before the first entry. */
 export const CHAIN_GENESIS: Uint8Array = new Uint8Array(HASH_BYTES);
@@ -12,15 +17,19 @@ export class ChainHasher {
   readonly #blake3: IHasher;
 
   constructor(blake3: IHasher) {
+    checkBlake3(blake3, "blake3");
     this.#blake3 = blake3;
   }
 
   digest(bytes: Uint8Array): Uint8Array {
+    if (!(bytes instanceof Uint8Array)) checkBytes(bytes, "bytes");
     return this.#blake3.init().update(bytes).digest("binary");
   }
 
   /** `BLAKE3(previous || encoded)`: the hash of an entry covers every entry before it. */
   link(previous: Uint8Array, encoded: Uint8Array): Uint8Array {
+    if (!(previous instanceof Uint8Array)) checkBytes(previous, "previous");
+    if (!(encoded instanceof Uint8Array)) checkBytes(encoded, "encoded");
     return this.#blake3.init().update(previous).update(encoded).digest("binary");
   }
 }

@@ -19,6 +19,8 @@ const ENTRY_HEAD_BYTES = 1;
 const COMMAND_CELLS = 4;
 /** The bytes that a command's row takes for its list head and for its kind. */
 const COMMAND_HEAD_BYTES = 2;
+/** The largest command that fits an entry at any position: term and index take 9 bytes each, and its length 5. */
+export const COMMAND_BYTES_MAX = limits.entryBytesMax - (ENTRY_HEAD_BYTES + COMMAND_HEAD_BYTES + 9 + 9 + 5);
 const writer = new CellWriter();
 
 /**

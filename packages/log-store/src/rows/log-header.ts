@@ -9,10 +9,12 @@
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
 import { SlabAllocator } from "@aspenjs/codec/internal";
 import { LOG_ID_ZERO, HARD_STATE_ZERO, type LogState } from "@aspenjs/ports";
-import { CHAIN_GENESIS, HASH_BYTES, isSameHash, type ChainHasher } from "./chain-hasher.ts";
+import { someBytes } from "@aspenjs/runtime/internal";
+import { CHAIN_GENESIS, checkHasher, HASH_BYTES, isSameHash, type ChainHasher } from "./chain-hasher.ts";
 import { limits } from "../limits.ts";
 
 const HEADER_VERSION = 1;
+const checkBytes = someBytes();
 const slabs = new SlabAllocator(8_192);
 
 /** What a disk keeps besides the rows. It is written in the same transaction as they are. */
@@ -58,6 +60,8 @@ export function encodeHeader(hasher: ChainHasher, header: LogHeader): Uint8Array
  * @throws DecodeError when the checksum, the version or the order of the log ids is wrong
  */
 export function decodeHeader(hasher: ChainHasher, bytes: Uint8Array): LogHeader {
+  checkHasher(hasher, "hasher");
+  checkBytes(bytes, "bytes");
   const bodyBytes = bytes.byteLength - HASH_BYTES;
   if (bodyBytes < 1) throw new DecodeError("header: too short");
   const body = bytes.subarray(0, bodyBytes);

@@ -1,6 +1,7 @@
 import { stat } from "node:fs/promises";
 import { STORAGE_DONE, type LogStore, type StorageFault, type StorageOutcome } from "@aspenjs/ports";
-import { openSegmentLogStore, type SegmentLogStoreOptions } from "./open-segment-log-store.ts";
+import { A_FUNCTION, anObject, optional } from "@aspenjs/runtime/internal";
+import { openSegmentLogStore, SEGMENT_FIELDS, type SegmentLogStoreOptions } from "./open-segment-log-store.ts";
 import { findSegments } from "./segment-log.ts";
 
 /** Which closed log to compact, and what to purge from it. */
@@ -14,14 +15,21 @@ export type CompactSegmentLogOutcome =
   | { readonly kind: "compacted"; readonly bytesBefore: number; readonly bytesAfter: number }
   | { readonly kind: "fault"; readonly fault: StorageFault };
 
+const checkOptions = anObject({ ...SEGMENT_FIELDS, prepare: optional(A_FUNCTION) });
+
 /** Opens a stopped node's log, lets `prepare` purge it, and removes the files that then have no entries left. */
 export async function compactSegmentLog(options: CompactSegmentLogOptions): Promise<CompactSegmentLogOutcome> {
+  checkOptions(options, "options");
   const opened = await openSegmentLogStore({ ...options, mustExist: true });
   if (opened.kind === "fault") return opened;
-  const bytesBefore = await segmentBytesIn(options.directory);
-  const prepared = (await options.prepare?.(opened.store)) ?? STORAGE_DONE;
-  await opened.store.close();
-  if (prepared.kind === "fault") return prepared;
+  let bytesBefore: number;
+  try {
+    bytesBefore = await segmentBytesIn(options.directory);
+    const prepared = (await options.prepare?.(opened.store)) ?? STORAGE_DONE;
+    if (prepared.kind === "fault") return prepared;
+  } finally {
+    await opened.store.close();
+  }
   return { kind: "compacted", bytesBefore, bytesAfter: await segmentBytesIn(options.directory) };
 }
 

@@ -9,17 +9,17 @@ import { loadChainHasher, type ChainHasher } from "../rows/chain-hasher.ts";
 import { decodeHeader, type LogHeader } from "../rows/log-header.ts";
 import type { RowDisk } from "../rows/row-disk.ts";
 import { PROGRESS_ENTRIES, type ExamineLogOptions, type LogExamination } from "../store/log-examination.ts";
-import { openLogStore } from "../store/open-log-store.ts";
+import { checkExamineOptions } from "../store/log-options.ts";
+import { openRowDisk } from "../store/open-log-store.ts";
 import { problemOf } from "../store/storage-faults.ts";
 import { openSegments } from "./open-segments.ts";
 import { readSegmentLog, type SegmentLog } from "./segment-log.ts";
 import { SegmentRows } from "./segment-rows.ts";
 
 /** Verifies the log of a node that is not running, and changes nothing. */
-export async function examineSegmentLog({
-  directory,
-  onProgress = () => {},
-}: ExamineLogOptions): Promise<LogExamination> {
+export async function examineSegmentLog(options: ExamineLogOptions): Promise<LogExamination> {
+  checkExamineOptions(options, "options");
+  const { directory, onProgress = () => {} } = options;
   try {
     const hasher = await loadChainHasher();
     const read = await readSegmentLog(hasher, directory);
@@ -40,7 +40,7 @@ async function verify(
   const headerRead = files.read(log.header);
   assert(headerRead.kind === "row", "the header has been read before");
   const header = decodeHeader(hasher, headerRead.bytes);
-  const outcome = await openLogStore(hasher, readOnlyDisk(log, files, header, onProgress), header);
+  const outcome = await openRowDisk(hasher, readOnlyDisk(log, files, header, onProgress), header);
   if (outcome.kind === "fault") {
     for (const segment of segments) await segment.close();
     return examinationOf(outcome.fault);

@@ -2,16 +2,13 @@ import { realpath } from "node:fs/promises";
 import { crc32 } from "node:zlib";
 import type { StorageFault } from "@aspenjs/ports";
 import { SILENT_LOGGER, type Logger } from "@aspenjs/runtime";
+import { anObject, matching, optional } from "@aspenjs/runtime/internal";
 import { ifPresent, makeDirectory } from "@aspenjs/runtime/internal/fs";
 import { lockDirectory } from "@aspenjs/runtime/internal/locks";
 import { limits } from "../limits.ts";
 import { loadChainHasher, type ChainHasher } from "../rows/chain-hasher.ts";
-import {
-  assertStoreIdentity,
-  openLogStore,
-  type LogStoreIdentity,
-  type OpenLogStoreOutcome,
-} from "../store/open-log-store.ts";
+import { openRowDisk, type LogStoreIdentity, type OpenLogStoreOutcome } from "../store/open-log-store.ts";
+import { DIRECTORY_FIELDS } from "../store/log-options.ts";
 import { corruptFault } from "../store/storage-faults.ts";
 import { isLmdbNameTaken } from "./compat/lmdb-stand-in.ts";
 import { openSegments } from "./open-segments.ts";
@@ -33,6 +30,13 @@ export interface SegmentLogStoreOptions extends LogStoreIdentity {
   readonly segmentBytes?: number;
 }
 
+const checkSegmentBytes = matching(
+  "a positive integer",
+  (value) => value === Infinity || (Number.isSafeInteger(value) && Number(value) > 0),
+);
+export const SEGMENT_FIELDS = { ...DIRECTORY_FIELDS, segmentBytes: optional(checkSegmentBytes) };
+const checkOptions = anObject(SEGMENT_FIELDS);
+
 /**
  * Opens the log of one node, or creates it. It first reads and verifies the whole log. A log that is damaged, belongs
  * to another store, or is open in another process is a fault, and stays unchanged.
@@ -41,7 +45,7 @@ export interface SegmentLogStoreOptions extends LogStoreIdentity {
  * if (opened.kind === "fault") throw new Error(opened.fault.message);
  */
 export async function openSegmentLogStore(options: SegmentLogStoreOptions): Promise<OpenLogStoreOutcome> {
-  assertStoreIdentity(options);
+  checkOptions(options, "options");
   let release: (() => Promise<void>) | undefined;
   try {
     if (options.mustExist === true && !(await hasSegmentLog(options.directory))) {
@@ -62,6 +66,7 @@ export async function openSegmentLogStore(options: SegmentLogStoreOptions): Prom
 
 /** Whether the directory has a log in segment files. */
 export async function hasSegmentLog(directory: string): Promise<boolean> {
+  DIRECTORY_FIELDS.directory(directory, "directory");
   return ((await ifPresent(findSegments(directory))) ?? []).length > 0;
 }
 
@@ -84,7 +89,7 @@ async function openClaimed(
     onClosed: release,
   };
   const disk = new SegmentDisk(diskOptions, log, segments);
-  const outcome = await openLogStore(hasher, disk, options);
+  const outcome = await openRowDisk(hasher, disk, options);
   if (outcome.kind === "fault") {
     await disk.close();
     return outcome;

@@ -81,6 +81,16 @@ export class ChainedLogStore implements LogStore {
     return this.#image.header.tip.slice();
   }
 
+  /** @internal */
+  protected get isClosed(): boolean {
+    return this.#closing !== undefined;
+  }
+
+  /** Whether the store is open and has had no fault. @internal */
+  protected get isWritable(): boolean {
+    return this.#refusal() === undefined;
+  }
+
   append(batch: LogWriteBatch): Promise<StorageOutcome> {
     const refusal = this.#refusal();
     if (refusal !== undefined) return Promise.resolve(refusal);

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { CHAIN_GENESIS, loadChainHasher } from "../rows/chain-hasher.ts";
 import { emptyHeader, encodeHeader } from "../rows/log-header.ts";
 import { createMemoryLogStore } from "../memory/create-memory-log-store.ts";
-import { openLogStore } from "./open-log-store.ts";
+import { openLogStore } from "./checked-parts.ts";
 import type { RowDisk } from "../rows/row-disk.ts";
 import { sealRows } from "../rows/stored-row.ts";
 import { commandEntries, commandEntry } from "../testing/sample-entries.ts";
@@ -71,6 +71,6 @@ test.each([
   });
 });
 
-test.each(["", "\ud800", "x".repeat(300)])("the store id %j is a bug of the caller", async (storeId) => {
-  await expect(createMemoryLogStore({ storeId })).rejects.toThrow("a store id");
+test.each(["", "\ud800", "x".repeat(300)])("the store id %j is refused", async (storeId) => {
+  await expect(createMemoryLogStore({ storeId })).rejects.toThrow("options.storeId");
 });

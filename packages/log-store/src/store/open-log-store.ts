@@ -1,9 +1,9 @@
 import { DecodeError } from "@aspenjs/codec";
 import type { StorageFault } from "@aspenjs/ports";
-import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { isSameHash, type ChainHasher } from "../rows/chain-hasher.ts";
 import { ChainWalk } from "../rows/chain-walk.ts";
 import { ChainedLogStore } from "./chained-log-store.ts";
+import { CheckedLogStore } from "./checked-log-store.ts";
 import { LogImage } from "./log-image.ts";
 import { decodeHeader, emptyHeader, type LogHeader } from "../rows/log-header.ts";
 import { limits } from "../limits.ts";
@@ -22,6 +22,12 @@ export interface LogStoreIdentity {
    * its log must not return under the same identity.
    */
   readonly mustExist?: boolean;
+  /**
+   * The caller is Aspen's own Raft, which passes only valid calls and changes no entry. The store then neither checks
+   * types nor copies.
+   * @internal
+   */
+  readonly isCallerTrusted?: boolean;
 }
 
 /** An open log, or the fault for which it was refused. */
@@ -33,14 +39,8 @@ type HeaderOutcome =
   | { readonly kind: "header"; readonly header: LogHeader }
   | { readonly kind: "fault"; readonly fault: StorageFault };
 
-export function assertStoreIdentity(identity: LogStoreIdentity): void {
-  const { storeId } = identity;
-  assert(storeId.isWellFormed() && storeId.length > 0, "a store id is text that is not empty");
-  assert(utf8ByteLength(storeId) <= limits.storeIdBytesMax, `a store id has at most ${limits.storeIdBytesMax} bytes`);
-}
-
 /** Verifies the whole log on `disk` before it opens it. After a fault the caller closes the disk. */
-export async function openLogStore(
+export async function openRowDisk(
   hasher: ChainHasher,
   disk: RowDisk,
   identity: LogStoreIdentity,
@@ -56,7 +56,8 @@ export async function openLogStore(
   const fault = await restoreEntries(hasher, disk, image);
   if (fault !== undefined) return { kind: "fault", fault };
   disk.adopt(header);
-  return { kind: "opened", store: new ChainedLogStore(hasher, image, disk) };
+  const Store = identity.isCallerTrusted === true ? ChainedLogStore : CheckedLogStore;
+  return { kind: "opened", store: new Store(hasher, image, disk) };
 }
 
 async function readOrCreateHeader(

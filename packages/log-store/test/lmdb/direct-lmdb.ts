@@ -7,7 +7,7 @@ import { DATABASE_FILE } from "../../src/lmdb/database-file.ts";
 import { openRowDatabase, type RowDatabase } from "../../src/lmdb/lmdb-environment.ts";
 import { loadChainHasher } from "../../src/rows/chain-hasher.ts";
 import type { ChainedLogStore } from "../../src/store/chained-log-store.ts";
-import { openLogStore } from "../../src/store/open-log-store.ts";
+import { openRowDisk } from "../../src/store/open-log-store.ts";
 import { STORE_ID, storeOf } from "../temporary-log.ts";
 
 const MAP_BYTES = 256 * 1_048_576;
@@ -40,5 +40,5 @@ export async function openLmdbDirectly(directory: string): Promise<ChainedLogSto
   const hasher = await loadChainHasher();
   const database = openRowDatabase(file, MAP_BYTES);
   const disk = new DirectDisk({ database, file, hasher, logger: SILENT_LOGGER, onClosed: () => {} });
-  return storeOf(await openLogStore(hasher, disk, { storeId: STORE_ID }));
+  return storeOf(await openRowDisk(hasher, disk, { storeId: STORE_ID }));
 }

@@ -233,6 +233,7 @@ export class SimulatedNode {
       storeId: this.peerId,
       disk: this.logDisk,
       mustExist: this.#hasStored,
+      isCallerTrusted: true,
     });
     if (!process.isAlive) return;
     if (opened.kind === "fault") return this.#refuseStart(process, opened.fault);

@@ -26,7 +26,7 @@ export class VirtualStateDisk implements StateDisk {
   }
 
   open(): Promise<KeyValueStateMachine> {
-    return Promise.resolve(createMemoryStateMachine({ disk: this.disk }));
+    return Promise.resolve(createMemoryStateMachine({ disk: this.disk, isCallerTrusted: true }));
   }
 
   kill(): void {

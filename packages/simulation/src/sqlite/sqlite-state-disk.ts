@@ -34,7 +34,13 @@ export class SqliteStateDisk implements StateDisk {
     mkdirSync(directory, { recursive: true });
     this.#current = directory;
     const opened = await time.hold(
-      openSqliteStateMachine({ directory, log, maintenance: "inline", flushBounds: FLUSH_BOUNDS }),
+      openSqliteStateMachine({
+        directory,
+        log,
+        maintenance: "inline",
+        flushBounds: FLUSH_BOUNDS,
+        isCallerTrusted: true,
+      }),
     );
     if (opened.kind === "fault") throw new AspenError("internal", opened.fault.message);
     this.#machine = inRealTime(opened.machine, time);

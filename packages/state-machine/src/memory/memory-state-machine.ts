@@ -35,6 +35,12 @@ import { MemoryStateDisk } from "./memory-state-disk.ts";
 export interface MemoryStateMachineOptions {
   /** The disk of an earlier machine, which was closed or killed or lost its power. */
   readonly disk?: MemoryStateDisk;
+  /**
+   * The caller is Aspen's own node, which passes only valid calls and changes no entry or result. The machine then neither
+   * checks types nor copies.
+   * @internal
+   */
+  readonly isCallerTrusted?: boolean;
 }
 
 const CLOSED: StorageFault = { code: "closed", message: "the state machine is closed" };

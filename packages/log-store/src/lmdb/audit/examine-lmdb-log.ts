@@ -13,6 +13,7 @@ import { isLive } from "../../rows/log-change.ts";
 import { decodeHeader, type LogHeader } from "../../rows/log-header.ts";
 import type { RowRead } from "../../rows/row-disk.ts";
 import { PROGRESS_ENTRIES, type ExamineLogOptions, type LogExamination } from "../../store/log-examination.ts";
+import { checkExamineOptions } from "../../store/log-options.ts";
 import { DATABASE_FILE } from "../database-file.ts";
 import { HEADER_KEY } from "../lmdb-environment.ts";
 import { auditPages } from "./page-audit.ts";
@@ -25,10 +26,9 @@ export type ExamineLmdbLogOptions = ExamineLogOptions;
  * Verifies the LMDB log of a stopped node, and changes nothing. It blocks the calling thread until the whole file is
  * read.
  */
-export async function examineLmdbLog({
-  directory,
-  onProgress = () => {},
-}: ExamineLmdbLogOptions): Promise<LogExamination> {
+export async function examineLmdbLog(options: ExamineLmdbLogOptions): Promise<LogExamination> {
+  checkExamineOptions(options, "options");
+  const { directory, onProgress = () => {} } = options;
   const file = join(directory, DATABASE_FILE);
   const rows = new RowExaminer(await loadChainHasher(), onProgress);
   try {

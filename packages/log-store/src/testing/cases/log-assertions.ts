@@ -1,7 +1,7 @@
 import { deepEqual, equal, fail } from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import type { LogEntry, LogIndex, LogReadOutcome, LogStore, StorageOutcome } from "@aspenjs/ports";
-import { AssertionFailure } from "@aspenjs/runtime";
+import { AspenError, AssertionFailure } from "@aspenjs/runtime";
 import { readWholeLog } from "../log-workload.ts";
 import type { ModelLog } from "../model-log.ts";
 
@@ -72,7 +72,7 @@ export async function assertIntact(store: LogStore, entryCount: number): Promise
   deepEqual(await store.verify(), { kind: "intact", entryCount });
 }
 
-/** Asserts that an illegal call fails with an assertion, at once or through its promise, and changes nothing. */
+/** Asserts that an illegal call fails with `invalid_request` or an assertion, at once or through its promise, and changes nothing. */
 export async function assertRefused(store: LogStore, call: () => unknown): Promise<void> {
   const before = store.state;
   let failure: unknown;
@@ -81,6 +81,7 @@ export async function assertRefused(store: LogStore, call: () => unknown): Promi
   } catch (error) {
     failure = error;
   }
-  equal(failure instanceof AssertionFailure, true, `expected an assertion, got ${String(failure)}`);
+  const isRefusal = failure instanceof AssertionFailure || AspenError.isCode(failure, "invalid_request");
+  equal(isRefusal, true, `expected a refusal, got ${String(failure)}`);
   deepEqual(store.state, before);
 }
