@@ -15,6 +15,7 @@ import {
 import { AspenError, type Clock } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import { limits } from "../../limits.ts";
+import { connectToMember } from "./connect-to-member.ts";
 
 const RELAY_RETRY_MS = 250;
 
@@ -164,12 +165,12 @@ export class PeerClient {
    * @throws AspenError a refusal that would be the same the next time; else `unavailable`
    */
   async joinAsLearner(self: NodeRecord, addresses: readonly string[]): Promise<void> {
-    const { transport, admission } = this.#deps;
+    const { admission } = this.#deps;
     let failure: unknown;
     let refusal: AspenError | undefined;
     const asked = addresses.map((address) => shortAddress(address.replace(/\/p2p\/[^/]+$/, ""))).join(", ");
     this.joinProblem ??= `no member at ${asked} has answered its request to join yet`;
-    for (const dial of dialInTurn(addresses, (address) => transport.connect(address, { deadlineMs: limits.dialMs }))) {
+    for (const dial of dialInTurn(addresses, (address) => connectToMember(this.#deps, address))) {
       try {
         const peerId = await dial;
         await admission.admit(peerId);

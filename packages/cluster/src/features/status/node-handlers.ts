@@ -1,7 +1,14 @@
 import type { BackupStatus, BlobRepairs, NodeObservation, StateDetails } from "@aspenjs/kv";
 import { writeLevelFeatures, writeLevelOfFeatures, type NodeSummary } from "@aspenjs/kv/internal";
 import type { NodeId } from "@aspenjs/ports";
-import { BACKUP_TASKS, backupLimits, LARGE_VALUES, WITNESSED_READS, WRITE_BATCHES } from "@aspenjs/protocol/internal";
+import {
+  BACKUP_TASKS,
+  backupLimits,
+  foundingFeatures,
+  LARGE_VALUES,
+  WITNESSED_READS,
+  WRITE_BATCHES,
+} from "@aspenjs/protocol/internal";
 import type { Logger } from "@aspenjs/runtime";
 import type { ClientEntrance } from "../../clients/client-entrance.ts";
 import { highestLevelOf, MANY_CLIENTS } from "../../core/network/features.ts";
@@ -35,6 +42,7 @@ export interface NodeHandlerDeps {
   readonly config: NodeConfig;
   readonly state: ConsensusGateway;
   readonly tickets: TicketChecker;
+  readonly foundingId: { readonly value: string | undefined };
   /** `undefined` on a node that stores no large values. */
   readonly largeValues: LargeValueStatus | undefined;
   readonly observe: () => Promise<NodeObservation>;
@@ -66,8 +74,9 @@ export function nodeHandlers(deps: NodeHandlerDeps): Handlers<"nodes"> {
       tickets.noteFeatures(incoming.peerId, { knowsLargeValues, writeLevel: writeLevelOfFeatures(features) });
       const writes = writeLevelFeatures(highestLevelOf(state.machine));
       const advice = clients.connected.isOneOfMany(incoming.peerId) ? [MANY_CLIENTS] : [];
+      const founding = foundingFeatures(deps.foundingId.value);
       return {
-        features: [...(largeValues?.features ?? []), WITNESSED_READS, WRITE_BATCHES, ...writes, ...advice],
+        features: [...(largeValues?.features ?? []), WITNESSED_READS, WRITE_BATCHES, ...writes, ...advice, ...founding],
         inlineValueBytesMax,
       };
     },

@@ -8,7 +8,7 @@ import { serviceOf } from "../../tasks/service.ts";
 import { DataGauge } from "./data-gauge.ts";
 import { nodeHandlers, type NodeHandlerDeps } from "./node-handlers.ts";
 
-type ObservationNeeds = Needs<"observation" | "space" | "faults" | "tickets"> &
+type ObservationNeeds = Needs<"observation" | "space" | "faults" | "tickets" | "foundingId"> &
   Needs<"nodeId" | "state" | "transport" | "directory" | "config" | "clock" | "logger">;
 
 export function observationFeature(
