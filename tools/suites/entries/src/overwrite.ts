@@ -1,5 +1,5 @@
 /** Does to a value what a careless caller could do. */
-import { hasParts, isWhole } from "./table.ts";
+import { hasParts, isWhole } from "./parts.ts";
 
 /** Inverts all bytes in the value. With `"all data"`, it also changes numbers and texts, and empties arrays and maps. */
 export function overwrite(value: unknown, what: "bytes" | "all data", seen = new Set<object>()): void {

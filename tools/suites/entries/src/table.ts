@@ -1,6 +1,8 @@
 /** How a package's table describes its public calls. The README has an example. */
 import type { Kind } from "./wrong-values.ts";
 
+export { whole } from "./parts.ts";
+
 export interface Call<World> {
   /** Returns valid arguments. They are new each time, because the test overwrites their bytes. */
   args(world: World): readonly unknown[] | Promise<readonly unknown[]>;
@@ -39,22 +41,4 @@ export interface Table {
 /** Lets the compiler infer the type of the world from `setUp`. */
 export function subject<World>(description: Subject<World>): Subject<World> {
   return description;
-}
-
-const WHOLE = new WeakSet<object>();
-
-/** Marks an object or array that the test replaces only as a whole, and does not overwrite, such as a clock. */
-export function whole<Value extends object>(value: Value): Value {
-  WHOLE.add(value);
-  return value;
-}
-
-/** Whether the value is an array or a plain object whose parts the test may replace. */
-export function hasParts(value: unknown): value is Record<string, unknown> {
-  if (typeof value !== "object" || value === null || WHOLE.has(value)) return false;
-  return Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype;
-}
-
-export function isWhole(value: object): boolean {
-  return WHOLE.has(value);
 }

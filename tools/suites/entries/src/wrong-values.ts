@@ -1,6 +1,6 @@
 /** The values that take the place of a valid argument, and the places where they go. */
 import fc from "fast-check";
-import { hasParts } from "./table.ts";
+import { hasParts } from "./parts.ts";
 
 const VALUES = {
   undefined: fc.constant(undefined),
