@@ -1,4 +1,5 @@
 /** `connect` in a page, against node processes. */
+import { encodeClientTicket } from "@aspenjs/protocol";
 import { generateIdentity } from "@aspenjs/transport/libp2p";
 import { expect } from "vitest";
 import { browserTest } from "./browser-test.ts";
@@ -20,8 +21,10 @@ browserTest("a page and a worker have the whole client, and refusals say what to
   await expect(tab.call("start", tcp)).rejects.toMatchObject(refusal("unsupported", "only over WebSockets"));
   await expect(tab.call("start", undefined)).rejects.toMatchObject(refusal("invalid_request", "no default ticket"));
   const { peerId } = await generateIdentity();
-  const impostor = processes.ticket(cluster.addresses.map((address) => address.replace(/[^/]+$/, peerId)));
-  await expect(tab.call("start", impostor, 3_000)).rejects.toMatchObject(refusal("unavailable", "another identity"));
+  const addresses = cluster.addresses.map((address) => address.replace(/[^/]+$/, peerId));
+  const claims = { id: "00".repeat(16), clusterId: "other", addresses, keyPrefixes: [], expiresAtMs: undefined };
+  const ofOthers = encodeClientTicket({ ...claims, access: "read" }, processes.secret.ticketKey());
+  await expect(tab.call("start", ofOthers, 3_000)).rejects.toMatchObject(refusal("unavailable", "has not proven"));
   const expired = await client.issueTicket({ access: "read", ttlMs: 1 });
   await expect(tab.call("start", expired)).rejects.toMatchObject(refusal("unauthorized", "issue a new one"));
   expect(await tab.call("startNodes")).toEqual(Array(3).fill(expect.stringContaining("needs Node.js")));
