@@ -1,7 +1,9 @@
+import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { setImmediate } from "node:timers/promises";
+import type { LogStoreContext } from "aspen/cluster/default";
 import { encodeHeader, loadChainHasher, openLogStore } from "aspen/log-store";
-import type { LogStoreIdentity, RowDisk, RowRead } from "aspen/log-store";
+import type { RowDisk, RowRead } from "aspen/log-store";
 
 const HEADER = 0; // entries start at 1
 const hasher = await loadChainHasher();
@@ -46,9 +48,9 @@ function openDisk(file: string): RowDisk {
   };
 }
 
-export async function openLog(file: string, identity: LogStoreIdentity) {
-  const disk = openDisk(file);
-  const outcome = await openLogStore(hasher, disk, identity);
+export async function logStore({ dataDirectory, storeId, mustExist }: Omit<LogStoreContext, "logger">) {
+  const disk = openDisk(join(dataDirectory, "log.sqlite"));
+  const outcome = await openLogStore(hasher, disk, { storeId, mustExist });
   if (outcome.kind === "opened") return outcome.store;
   await disk.close();
   throw new Error(outcome.fault.message);

@@ -2,6 +2,7 @@ import { isAbsolute, resolve } from "node:path";
 import { NODE_CONFIG_DEFAULTS, type DriftBounds, type NodeConfig } from "@aspenjs/cluster";
 import type { DiscoveryOptions, NodeBackupOptions } from "@aspenjs/cluster/default";
 import { driftBoundsProblem, resolveNodeConfig } from "@aspenjs/cluster/internal";
+import { loadBackends, type OwnBackends } from "@aspenjs/cluster/internal/default";
 import { destinationAddressOf } from "@aspenjs/data-directory/internal/fs";
 import { addressOfUrl, irohAddressOf } from "@aspenjs/ports/internal";
 import { ClusterSecret } from "@aspenjs/protocol";
@@ -38,6 +39,8 @@ export interface BackupOptions extends Pick<NodeBackupOptions, "everyMs" | "keep
 
 export interface NodeOptions extends FileSettings, PlainSettings {
   readonly dataDirectory: string;
+  /** The parts that the module in the setting `backends` replaces. */
+  readonly backends: OwnBackends | undefined;
   readonly listen: readonly string[];
   readonly isListenDefault: boolean;
   /** The addresses of iroh relays, through which the node listens too. */
@@ -57,31 +60,45 @@ export interface NodeOptions extends FileSettings, PlainSettings {
   readonly bootstrap: { readonly foundingNodeCount: number | undefined } | undefined;
 }
 
+/** Loads the module that the setting `backends` names, if it is set. @throws AspenError `invalid_request` */
+export async function backendsOf(configuration: Configuration): Promise<OwnBackends | undefined> {
+  const { values, origins } = configuration;
+  if (values.backends === undefined) return undefined;
+  const given = values.backends;
+  const path = withOrigin(configuration, "backends", () => absolutePathOf(given));
+  const backends = await loadBackends(path).catch((error: unknown) =>
+    withOrigin(configuration, "backends", () => {
+      throw error;
+    }),
+  );
+  if (backends.logStore === undefined || values.logStore === undefined) return backends;
+  const places = `${originText(origins.logStore)} and the logStore of ${path}`;
+  throw new AspenError("invalid_request", `${places} both choose the log; give only one of them`);
+}
+
 /**
  * Converts the configuration, and validates it before any file or socket is opened.
  * @throws AspenError `invalid_request`, with the origins of the invalid settings
  */
-export function nodeOptionsOf(configuration: Configuration): NodeOptions {
+export function nodeOptionsOf(configuration: Configuration, backends?: OwnBackends): NodeOptions {
   const { values } = configuration;
   const { secret, announce, secretFile, joinTicketFile, clusterId, nodeId, logStore, logLevel, readyFile } = values;
-  const listen = withOrigin(configuration, "listen", () => values.listen.map(listenAddressOf));
-  const peers = withOrigin(configuration, "peers", () => values.peers?.flatMap(peerAddressesOf));
-  withOrigin(configuration, "listen", () => assertListenAddresses(listen));
+  const hasOwnTransport = backends?.transport !== undefined;
+  const { listen, peers, isListOfMembers } = addressesOf(configuration, hasOwnTransport);
   // One flag may hold a comma-separated list, as an environment variable does.
   const allowedOrigins = values.allowedOrigins?.flatMap((text) => text.split(","));
   withOrigin(configuration, "allowedOrigins", () => parseAllowedOrigins(allowedOrigins ?? []));
-  withOrigin(configuration, "announce", () => announce?.map(addressOfUrl).map(peerIdOfAddress));
   const dht = withOrigin(configuration, "dht", () => values.dht?.map(listenAddressOf));
   const dhtPeers = withOrigin(configuration, "dhtPeers", () => values.dhtPeers?.map(dhtPeerAddressOf));
   withOrigin(configuration, "dht", () => dht?.map(peerIdOfAddress));
   withOrigin(configuration, "dhtPeers", () => dhtPeers?.map(peerIdOfAddress));
-  const isListOfMembers = withOrigin(configuration, "peers", () => peers?.map(peerIdOfAddress).includes(undefined));
-  assertLearnerHasList(configuration, isListOfMembers === true);
+  assertLearnerHasList(configuration, isListOfMembers);
   assertOneSecret(configuration);
   assertDhtAddress(configuration);
   assertConsistent(configuration);
   return {
     dataDirectory: values.dataDir,
+    backends,
     listen: withIp6(listen, [], values.listen, hasIp6()),
     allowedOrigins,
     announce,
@@ -102,12 +119,35 @@ export function nodeOptionsOf(configuration: Configuration): NodeOptions {
     config: nodeConfigOf(values),
     discovery: {
       ...discoveryOptionsOf({ ...values, dht, dhtPeers }),
-      ...(peers && (isListOfMembers === true ? { members: peers } : { peers })),
+      ...(peers && (isListOfMembers ? { members: peers } : { peers })),
     },
     driftBounds: driftBoundsOf(values),
     backups: backupOptionsOf(configuration),
     bootstrap: bootstrapOf(values),
   };
+}
+
+/**
+ * Converts the addresses of the transport. A transport of the user checks its addresses itself, and chooses where it
+ * listens unless `listen` is set.
+ */
+function addressesOf(configuration: Configuration, hasOwnTransport: boolean) {
+  const { values, origins } = configuration;
+  const given = hasOwnTransport && origins.listen.kind === "default" ? [] : values.listen;
+  const listen = withOrigin(configuration, "listen", () => given.map(listenAddressOf));
+  const peers = withOrigin(configuration, "peers", () =>
+    values.peers?.flatMap((text) => peerAddressesOf(text, hasOwnTransport)),
+  );
+  if (hasOwnTransport) return { listen, peers, isListOfMembers: peers?.every(endsWithPeerId) === false };
+  withOrigin(configuration, "listen", () => assertListenAddresses(listen));
+  withOrigin(configuration, "announce", () => values.announce?.map(addressOfUrl).map(peerIdOfAddress));
+  const peerIds = withOrigin(configuration, "peers", () => peers?.map(peerIdOfAddress));
+  return { listen, peers, isListOfMembers: peerIds?.includes(undefined) === true };
+}
+
+/** Whether the address of a transport of the user names its peer. */
+export function endsWithPeerId(address: string): boolean {
+  return /\/p2p\/\w+$/.test(address);
 }
 
 /**
@@ -123,9 +163,10 @@ function dhtPeerAddressOf(text: string): string {
 }
 
 /** Parses one value of `peers`, which may be a comma-separated list, as in an environment variable. */
-function peerAddressesOf(text: string): string[] {
+function peerAddressesOf(text: string, hasOwnTransport: boolean): string[] {
   const addresses = text.split(",").map((address) => address.trim());
-  return addresses.map((address) => (isUncheckedMultiaddr(address) ? address : parseNodeAddress(address)));
+  const isUnchecked = (address: string) => (hasOwnTransport ? address.startsWith("/") : isUncheckedMultiaddr(address));
+  return addresses.map((address) => (isUnchecked(address) ? address : parseNodeAddress(address)));
 }
 
 function driftBoundsOf({ clockDriftWarnMs, clockDriftAlertMs }: SettingValues): DriftBounds {
@@ -225,8 +266,11 @@ export function backupOptionsOf(configuration: Configuration): BackupOptions | u
 }
 
 function locationOf(to: string): string {
-  if (destinationAddressOf(to).kind !== "directory") return to;
-  const problem = isAbsolute(to) ? undefined : workingDirectoryProblem();
+  return destinationAddressOf(to).kind === "directory" ? absolutePathOf(to) : to;
+}
+
+function absolutePathOf(path: string): string {
+  const problem = isAbsolute(path) ? undefined : workingDirectoryProblem();
   if (problem !== undefined) throw new AspenError("invalid_request", problem);
-  return resolve(to);
+  return resolve(path);
 }

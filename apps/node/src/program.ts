@@ -16,7 +16,7 @@ import { errorMessage } from "./failures/error-message.ts";
 import { createLevelLogger } from "./log/logger.ts";
 import type { LogOutput } from "./log/log-output.ts";
 import { takeOverStderr } from "./log/standard-error.ts";
-import { backupOptionsOf, nodeOptionsOf, type NodeOptions } from "./node-options.ts";
+import { backendsOf, backupOptionsOf, nodeOptionsOf, type NodeOptions } from "./node-options.ts";
 import { configurationSchema } from "./print-config/config-schema.ts";
 import { configurationRecord, formatConfiguration } from "./print-config/config-text.ts";
 import { onParentExit } from "./parent-process.ts";
@@ -108,7 +108,7 @@ async function readTask(errors: LogOutput): Promise<Task | undefined> {
   }
   const configuration = await reread();
   errors.hideSecretsOf(Object.values(configuration.values).map(String));
-  const options = nodeOptionsOf(configuration);
+  const options = nodeOptionsOf(configuration, await backendsOf(configuration));
   if (commandLine.print === undefined) {
     const problem = isAbsolute(options.dataDirectory) ? undefined : workingDirectoryProblem();
     if (problem !== undefined) throw new AspenError("invalid_request", problem);

@@ -18,6 +18,7 @@ import {
   chooseBackups,
   destinationAddressOf,
   meansChanges,
+  moveRestoredLog,
   withBackupCatalog,
   type BackupCatalog,
 } from "@aspenjs/data-directory/internal/fs";
@@ -27,6 +28,7 @@ import { amendLedger } from "@aspenjs/protocol/internal";
 import { RestoredPauses } from "@aspenjs/queue/internal";
 import { readSecretFile, restoreBackup, type RestoredNode } from "@aspenjs/data-directory/fs";
 import { AspenError } from "@aspenjs/runtime";
+import { realDirectory } from "@aspenjs/runtime/internal/fs";
 import type { OfflineCommand } from "./offline-command.ts";
 import { IGNORED_CLUSTER_ID } from "./recover.ts";
 import { interruptionSignal } from "./interruption.ts";
@@ -224,6 +226,14 @@ async function restoreFrom(
         }),
     }),
   );
+  const ownLog = options.backends?.logStore;
+  if (ownLog !== undefined) {
+    await moveRestoredLog(realDirectory(dataDirectory), ownLog, logger).catch((cause: unknown) => {
+      const problem = `the restored node has no log, because ${cause instanceof Error ? cause.message : String(cause)}`;
+      const remedy = "Nothing is lost, because the backup is unchanged: restore it again into an empty directory";
+      throw new AspenError("unavailable", `${problem}. ${remedy}`, { cause });
+    });
+  }
   for (const line of resultLines(restored, changes?.replay.outcome, { source, dataDirectory })) write(line);
   for (const line of pauses === undefined ? [] : pauseLines(pauses)) write(line);
   if (task.isDrill) write("drill:    this cluster makes automatic backups only if it gets an empty destination");

@@ -5,7 +5,8 @@ import { writeFirstTickets } from "./first-tickets.ts";
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { AspenNode } from "@aspenjs/cluster";
-import { openDefaultNode, readSecretFile, type DiscoveryOptions } from "@aspenjs/cluster/default";
+import { NodeBuilder, readSecretFile, type DiscoveryOptions } from "@aspenjs/cluster/default";
+import { withBackends } from "@aspenjs/cluster/internal/default";
 import { readOrCreateOwnSecret } from "@aspenjs/data-directory/fs";
 import { faultError } from "@aspenjs/data-directory/internal";
 import { closeToGroup, writeNodeFile } from "@aspenjs/data-directory/internal/fs";
@@ -16,9 +17,10 @@ import { createSystemRandom } from "@aspenjs/runtime/system";
 import { peerIdOfAddress } from "@aspenjs/transport/libp2p";
 import { assertWritable } from "./data-access.ts";
 import { setEngineFlags } from "./engine-flags.ts";
-import type { NodeOptions } from "./node-options.ts";
+import { endsWithPeerId, type NodeOptions } from "./node-options.ts";
 import { onceQuiet, shrinkYoungGeneration } from "./process-memory.ts";
 import { restoreVoters } from "./restored-voters.ts";
+import { serveDirectory } from "./service/local-socket.ts";
 import { keepReadyFile, resetReadyFile } from "./service/ready-file.ts";
 import { notifyReady } from "./service/supervisor-notice.ts";
 import { createStepTracer } from "./trace-steps.ts";
@@ -80,13 +82,13 @@ async function runOnce(run: Run): Promise<NodeExit | "restart"> {
     fault ??= error instanceof AspenError ? error : new AspenError("internal", String(error), { cause: error });
     ended.resolve("failed");
   };
-  const node = await openDefaultNode({
+  const builder = new NodeBuilder({
     ...options,
     ...run.tracing,
     listen: listenOf(options, ticket),
     secret,
     logger,
-    discovery: mayInitialize(options) ? withTicketPeers(ticket, options.discovery) : options.discovery,
+    discovery: mayInitialize(options) ? withTicketPeers(ticket, options) : options.discovery,
     // The ticket's cluster id wins, because the setting may be left over from the cluster before a restore or a recovery.
     clusterId: ticket?.clusterId ?? options.clusterId,
     backups: options.backups && { ...options.backups, onRestartNeeded: () => ended.resolve("restart") },
@@ -95,12 +97,16 @@ async function runOnce(run: Run): Promise<NodeExit | "restart"> {
       ended.resolve("failed");
     },
   });
+  const node = await withBackends(builder, options.backends ?? {}).open();
+  let closeSocket: (() => Promise<void>) | undefined;
   try {
     await node.start();
+    if (options.backends !== undefined) closeSocket = await serveDirectory(node, options.dataDirectory, logger);
     await node.followAddresses(() => writeNodeFile(options.dataDirectory, node));
     if (!run.isRestart) notifyReady(logger);
     onceQuiet(() => node.metrics().appliedIndex, shrinkYoungGeneration);
   } catch (error) {
+    await closeSocket?.();
     await node.stop();
     throw error;
   }
@@ -115,7 +121,7 @@ async function runOnce(run: Run): Promise<NodeExit | "restart"> {
     options.readyFile === undefined ? undefined : keepReadyFile(options.readyFile, node, logger, signal);
   const exit = await Promise.race([ended.promise, run.stopped]);
   ending.abort();
-  await Promise.all([readiness, tickets]);
+  await Promise.all([readiness, tickets, closeSocket?.()]);
   await node.stop();
   if (fault !== undefined) throw fault;
   return exit;
@@ -226,8 +232,10 @@ function mayInitialize({ bootstrap }: NodeOptions): boolean {
   return bootstrap?.foundingNodeCount !== undefined;
 }
 
-function withTicketPeers(ticket: JoinTicket | undefined, discovery: DiscoveryOptions): DiscoveryOptions {
-  const addresses = (ticket?.addresses ?? []).filter((address) => peerIdOfAddress(address) !== undefined);
+function withTicketPeers(ticket: JoinTicket | undefined, { discovery, backends }: NodeOptions): DiscoveryOptions {
+  const addresses = (ticket?.addresses ?? []).filter((address) =>
+    backends?.transport === undefined ? peerIdOfAddress(address) !== undefined : endsWithPeerId(address),
+  );
   return { ...discovery, peers: [...(discovery.peers ?? []), ...addresses] };
 }
 

@@ -1,9 +1,10 @@
-import { mkdtemp, readdir, rm } from "node:fs/promises";
+import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect, connectLazily } from "@aspenjs/client/libp2p";
 import { compactDataDirectory, prepareRecovery, undoRecovery } from "@aspenjs/data-directory/fs";
 import { examine, openNodeLog } from "@aspenjs/data-directory/internal/fs";
+import { createMemoryLogStore } from "@aspenjs/log-store/memory";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { createMemoryStateMachine } from "@aspenjs/state-machine/memory";
@@ -88,6 +89,53 @@ test("built-in stores take over from a wrapper, and a rejected foreign log is no
   await run([]);
   await expect(run(["log"])).rejects.toMatchObject({ code: "corrupt" });
   expect(await findings()).toEqual([]);
+});
+
+/** Opens a node whose log store ignores `mustExist`, and is empty at each start. */
+function openWithForgetfulLog(): Promise<AspenNode> {
+  return new NodeBuilder({ dataDirectory: directory, secret, listen: ["/ip4/127.0.0.1/tcp/0"] })
+    .withLogStore(async ({ storeId }) => {
+      const outcome = await createMemoryLogStore({ storeId });
+      if (outcome.kind === "fault") throw new Error(outcome.fault.message);
+      return outcome.store;
+    })
+    .open();
+}
+
+const EMPTY_LOG = { code: "corrupt", message: expect.stringContaining("the log that was opened now is empty") };
+
+test.for([
+  { name: "a built-in log", parts: [] },
+  { name: "another foreign log", parts: ["log"] },
+])("KOL1: an empty log is rejected in place of $name, which then still starts", async ({ parts }) => {
+  await run(parts);
+  await expect(openWithForgetfulLog()).rejects.toMatchObject(EMPTY_LOG);
+  await run(parts);
+});
+
+test("KOL1: a foreign log may be empty at a start until the node has written to it", async () => {
+  await (await openWithForgetfulLog()).stop();
+  const node = await openWithForgetfulLog();
+  await node.start();
+  await node.controller.init([node.record]);
+  await node.stop();
+  await expect(openWithForgetfulLog()).rejects.toMatchObject(EMPTY_LOG);
+});
+
+test("KOL1: a built-in log that stayed empty does not take over from the foreign log that followed it", async () => {
+  await (await new NodeBuilder({ dataDirectory: directory, secret, listen: ["/ip4/127.0.0.1/tcp/0"] }).open()).stop();
+  const node = await openWithForgetfulLog();
+  await node.start();
+  await node.controller.init([node.record]);
+  await node.stop();
+  await expect(run([])).rejects.toMatchObject(EMPTY_LOG);
+});
+
+test("KOL1: a marker that does not record the content gets that record at the next start", async () => {
+  await run(["log"]);
+  await writeFile(join(directory, "log.foreign"), "");
+  await run(["log"]);
+  await expect(openWithForgetfulLog()).rejects.toMatchObject(EMPTY_LOG);
 });
 
 test.for([connect, connectLazily])("$name needs the node's transport, and says so", async (open) => {

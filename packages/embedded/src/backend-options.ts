@@ -16,7 +16,10 @@ import type { OpenOptions } from "./open-options-type.ts";
  * The checked options for the log store and for discovery. Addresses are multiaddrs, empty lists are omitted, and all
  * is valid JSON.
  */
-export interface Backends extends DiscoverySettings, Pick<OpenOptions, "logStore" | "foundingNodes"> {}
+export interface Backends extends DiscoverySettings, Pick<OpenOptions, "logStore" | "foundingNodes"> {
+  /** The module of the user's backends: a path or the text of a URL, and in a node's settings an absolute path. */
+  readonly backends?: string | undefined;
+}
 
 /** The network options of `open`, against which the discovery options are checked. */
 interface Network {
@@ -39,6 +42,10 @@ const nameList = textsLike("a name of the DNS, without a port", /^[\p{L}\p{N}_][
 
 export const BACKEND_SHAPES: Record<Exclude<keyof Backends, "foundingNodes">, typeof argumentChecks.is.anything> = {
   logStore: is.satisfying('"segments" or "lmdb"', (value) => value === "segments" || value === "lmdb"),
+  backends: is.satisfying('the path or file URL of a module, such as "./backends.js"', (value) => {
+    const text = value instanceof URL ? value.href : value;
+    return typeof text === "string" && /^[^\0]+$/.test(text) && (text === value || text.startsWith("file:"));
+  }),
   mdns: is.boolean,
   libp2pMdns: is.boolean,
   dnsNames: nameList,
@@ -58,8 +65,9 @@ export const BACKEND_SHAPES: Record<Exclude<keyof Backends, "foundingNodes">, ty
  * @throws AspenError `invalid_request`
  */
 export function backendsOf(options: Pick<OpenOptions, keyof Backends>): Backends {
-  const { logStore, foundingNodes, mdns, libp2pMdns, dhtGossip, documentGossip } = options;
+  const { backends, logStore, foundingNodes, mdns, libp2pMdns, dhtGossip, documentGossip } = options;
   return {
+    backends: typeof backends === "object" ? backends.href : backends,
     logStore,
     foundingNodes,
     mdns,
@@ -110,7 +118,9 @@ function problemOf(backends: Backends, source: string | undefined, network: Netw
   }
   if (source === undefined) return undefined;
   if (!network.hasSecret) return `options.secret is missing: ${source} needs it. ${SECRET_ADVICE}`;
-  return network.listen.length === 0 ? `options.listen is missing: ${source} needs it` : undefined;
+  return network.listen.length === 0 && backends.backends === undefined
+    ? `options.listen is missing: ${source} needs it`
+    : undefined;
 }
 
 /**

@@ -59,6 +59,13 @@ export interface OpenOptions {
    * the other one.
    */
   readonly logStore?: "segments" | "lmdb" | undefined;
+  /**
+   * A module that exports `logStore`, `transport` or both: the functions that `NodeBuilder` takes for a log store and a
+   * transport of your own. Give its path, absolute or from the working directory, or its `file:` URL. The node loads it
+   * in its own thread. Such a transport gets the addresses in `listen`, `peers` and `announce` that begin with `/` as
+   * they are.
+   */
+  readonly backends?: string | URL | undefined;
   /** Finds the other instances on the local network by multicast DNS, so that `peers` is not needed. Needs `secret`. */
   readonly mdns?: boolean | undefined;
   /** Like `mdns`, but with libp2p's mDNS protocol, so that other libp2p applications find this node too. */

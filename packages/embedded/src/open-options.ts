@@ -91,13 +91,18 @@ export function checkOptions(
     options.iroh === undefined
       ? irohRelaysOf(ticket?.addresses ?? [])
       : addressesOf("iroh", options.iroh, irohAddressOf);
-  const listen = [...addressesOf("listen", options.listen, parseListenAddress), ...relays];
-  const peers = addressesOf("peers", options.peers ?? peersOf(ticket), parseNodeAddress);
+  // Only the node's thread learns whether the module has a transport. If it has none, the thread repeats these checks.
+  const mayHaveTransport = options.backends !== undefined;
+  const unlessOwn = (parse: (text: string) => string) => (text: string) =>
+    mayHaveTransport && text.startsWith("/") ? text : parse(text);
+  const listen = [...addressesOf("listen", options.listen, unlessOwn(parseListenAddress)), ...relays];
+  const peers = addressesOf("peers", options.peers ?? peersOf(ticket), unlessOwn(parseNodeAddress));
   const announce = addressesOf("announce", options.announce, (text) =>
-    addressOfUrl(text) === text ? parseNodeAddress(text) : text,
+    addressOfUrl(text) === text ? unlessOwn(parseNodeAddress)(text) : text,
   );
   readOption("allowedOrigins", EXAMPLE, () => parseAllowedOrigins(options.allowedOrigins ?? []));
-  if (listen.length === 0 && (peers.length > 0 || !announce.map(addressOfUrl).every(isWebSocketAddress))) {
+  const needsListen = peers.length > 0 || !announce.map(addressOfUrl).every(isWebSocketAddress);
+  if (listen.length === 0 && needsListen && !mayHaveTransport) {
     throw wrongOpenCall(`options.listen is missing: ${peers.length > 0 ? "peers" : "announce"} needs it`);
   }
   if (peers.length > 0 && options.secret === undefined && ticket === undefined) {

@@ -72,6 +72,13 @@ export const SETTINGS = {
     unset: "random",
     help: "ID of this node; cannot change after the first start",
   },
+  backends: {
+    kind: "path",
+    section: "top",
+    default: undefined,
+    unset: "the built-in log store and transport",
+    help: "module that exports logStore, transport or both; the node then also serves commands that name its --data-dir",
+  },
   logLevel: {
     kind: "choice",
     section: "top",

@@ -39,7 +39,7 @@ async function keySet(directory: string, { deadlineMs = limits.deadlineMsDefault
     const socket = await dialDirectory(directory, dialing, silence);
     if (socket !== undefined) return socket;
     const remedy =
-      "A node of aspen-node or NodeBuilder may be running there, but it can only be reached with a ticket. " +
+      "A node of NodeBuilder, or of aspen-node without backends, may be running there, but it can only be reached with a ticket. " +
       "Use one, start the program, or name the directory of a running instance";
     throw new AspenError("unavailable", `no program has opened ${directory} with open(), or it has stopped. ${remedy}`);
   };

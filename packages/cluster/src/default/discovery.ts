@@ -27,7 +27,8 @@ export interface DiscoveryOptions {
   readonly peers?: readonly string[];
   /**
    * The addresses of all members, for `formCluster`: `host:port`, or multiaddrs that need no peer id. The node's own
-   * address may be among them. A name stands for all its addresses.
+   * address may be among them. A name stands for all its addresses. A transport of your own gets each address that
+   * begins with `/` as it is.
    */
   readonly members?: readonly string[];
   /** DNS names with `dnsaddr` text records. `dnsServices` takes the names of SRV records. */
@@ -73,10 +74,16 @@ export interface DiscoveryContext {
 }
 
 /** @throws AspenError `invalid_request`, naming the invalid address or name */
-export async function openDiscovery(options: DiscoveryOptions, context: DiscoveryContext): Promise<NodeDiscovery> {
+export async function openDiscovery(
+  options: DiscoveryOptions,
+  context: DiscoveryContext,
+  hasOwnTransport = false,
+): Promise<NodeDiscovery> {
   const { directory, transport, privateKey, dataDirectory } = context;
   const { localPeerId: peerId } = transport;
-  const members = options.members?.map((address) => parseNodeAddress(address));
+  const members = options.members?.map((address) =>
+    hasOwnTransport && address.startsWith("/") ? address : parseNodeAddress(address),
+  );
   const key = SigningKey.fromIdentity(privateKey);
   const file = await PeerBookFile.open({
     ...context,

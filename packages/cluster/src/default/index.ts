@@ -4,13 +4,12 @@
  */
 export { NodeBuilder, openDefaultNode } from "./open-parts.ts";
 export type { NodeBackupOptions } from "./open-backups.ts";
+export type { LogStoreContext, OpenLogStore } from "./open-log.ts";
 export type { DiscoveryOptions } from "./discovery.ts";
 export type {
   CreateTransport,
   DefaultNodeOptions,
-  LogStoreContext,
   NodeBuilderOptions,
-  OpenLogStore,
   OpenStateMachine,
   StateMachineContext,
   TransportContext,

@@ -39,11 +39,12 @@ export async function openBackups(
   const { to, ...settings } = options;
   const problem = backupOptionsShape(true)(options);
   if (problem !== undefined) throw new AspenError("invalid_request", `backups${problem}`);
-  if (settings.restore === "latest" && (onRestartNeeded === undefined || context.hasOwnStores)) {
-    throw new AspenError(
-      "invalid_request",
-      'backups.restore: "latest" needs backups.onRestartNeeded, and the built-in log store and state machine',
-    );
+  if (settings.restore === "latest" && context.hasOwnStores) {
+    const problem = 'backups.restore: "latest" needs the built-in log store and state machine';
+    throw new AspenError("invalid_request", `${problem}; leave the setting out`);
+  }
+  if (settings.restore === "latest" && onRestartNeeded === undefined) {
+    throw new AspenError("invalid_request", 'backups.restore: "latest" needs backups.onRestartNeeded');
   }
   const undoneClusterIds = await readUndoneClusterIds(context.directory, context.logger);
   const destination = typeof to === "string" ? await openBackupDestination(to) : to;

@@ -10,7 +10,6 @@ import {
   availableBytes,
   IdentityFile,
   lockDataDirectory,
-  openNodeLog,
   recordPart,
   SecretStoreFile,
   upgradeDirectory,
@@ -38,6 +37,7 @@ import { measureDataDirectory } from "./disk-usage.ts";
 import { DocumentDirectory } from "./documents/document-directory.ts";
 import { clientsWithin, readFilesMax } from "./file-limit.ts";
 import { openBackups, type NodeBackupOptions } from "./open-backups.ts";
+import { openLog, type OpenLogStore } from "./open-log.ts";
 import { openSqliteState } from "./open-state.ts";
 import manifest from "@aspenjs/cluster/package.json" with { type: "json" };
 
@@ -110,16 +110,6 @@ export interface NodeBuilderOptions extends Omit<DefaultNodeOptions, "listen"> {
   readonly search?: InstanceSearch | undefined;
 }
 
-/** What a node tells a log store of your own when it opens it. */
-export interface LogStoreContext {
-  readonly dataDirectory: string;
-  /** Identifies the log of this node. Another log must be rejected. */
-  readonly storeId: string;
-  /** Whether this node has had a log before. If so, a missing log was lost, and the store must refuse to open. */
-  readonly mustExist: boolean;
-  readonly logger: Logger;
-}
-
 /** What a node tells a state machine of your own when it opens it. */
 export interface StateMachineContext {
   readonly dataDirectory: string;
@@ -149,8 +139,6 @@ export interface TransportContext {
   readonly logger: Logger;
 }
 
-/** Opens a log store of your own for `NodeBuilder.withLogStore`. */
-export type OpenLogStore = (context: LogStoreContext) => Promise<LogStore>;
 /** Opens a state machine of your own for `NodeBuilder.withStateMachine`. */
 export type OpenStateMachine = (context: StateMachineContext) => Promise<KeyValueStateMachine>;
 /** Creates a transport of your own for `NodeBuilder.withTransport`. */
@@ -255,7 +243,7 @@ export class NodeBuilder {
         observation: this.#observationParts(),
         measureDisk: () => measureDataDirectory(dataDirectory),
         software: { release: manifest.version, dataVersion: identityStore.version },
-        relayIds: relaysAmong(listen).map(({ peerId }) => peerId),
+        relayIds: relayIdsOf(listen),
         ...(onFailed === undefined ? {} : { onFailed }),
         onClosed: () => lock.release(),
         isTakeover: this.#options.isTakeover,
@@ -290,14 +278,10 @@ export class NodeBuilder {
   async #openStores(identityStore: IdentityFile, closers: Closer[]) {
     const { dataDirectory, config } = this.#options;
     const { compactionBytes } = { ...NODE_CONFIG_DEFAULTS, ...config };
-    const { version, identity, isLogExpected, logStore: kind } = identityStore;
-    const log = { storeId: identity.storeId, mustExist: isLogExpected, logger: this.#logger.child({ part: "log" }) };
-    const logStore = await (this.#openLogStore === undefined
-      ? openNodeLog({ ...log, logStore: kind, compactionBytes, directory: dataPaths(dataDirectory).log })
-      : this.#openLogStore({ ...log, dataDirectory }));
+    const { version } = identityStore;
+    const log = { dataDirectory, compactionBytes, logger: this.#logger.child({ part: "log" }) };
+    const logStore = await openLog(identityStore, { ...log, openOwn: this.#openLogStore });
     closers.push(() => logStore.close());
-    await recordPart(dataDirectory, "log", this.#openLogStore !== undefined);
-    await identityStore.recordLogMade();
     // A log that is complete from its first entry can rebuild the state in any backend.
     if (this.#openStateMachine === undefined && logStore.state.purged.index > 0) {
       await assertBuiltInMayOpen(dataDirectory, "state");
@@ -377,7 +361,12 @@ export class NodeBuilder {
   async #openDiscovery(context: DiscoveryContext): Promise<DiscoveryWithSettings | undefined> {
     const { discovery, search } = this.#options;
     if (discovery === undefined) return undefined;
-    const opened = await openDiscovery(discovery, { ...context, logger: context.logger.child({ part: "discovery" }) });
+    const logger = context.logger.child({ part: "discovery" });
+    const opened = await openDiscovery(
+      discovery,
+      { ...context, logger },
+      this.#createTransport !== createDefaultTransport,
+    );
     return { ...opened, search, ownSettings: ownSettingsOf(discovery, this.#options) };
   }
 }
@@ -400,6 +389,11 @@ export function openDefaultNode(options: DefaultNodeOptions): Promise<AspenNode>
 async function forgetWrongStart(identityStore: IdentityFile, log: LogStore, clusterId: string): Promise<void> {
   const isNew = log.state.last.index === 0 && identityStore.canLearnClusterId;
   if (isNew && identityStore.identity.clusterId !== clusterId) await identityStore.replaceClusterId(clusterId);
+}
+
+/** Only the addresses with a relay are parsed, because the others may be those of a transport of the user. */
+function relayIdsOf(listen: readonly string[]): readonly string[] {
+  return relaysAmong(listen.filter((address) => address.includes("/p2p-circuit"))).map(({ peerId }) => peerId);
 }
 
 async function createDefaultTransport(context: TransportContext): Promise<Transport> {

@@ -7,6 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { NODE_CONFIG_DEFAULTS, type AspenNode, type NodeConfig } from "@aspenjs/cluster";
 import { NodeBuilder, type NodeBuilderOptions } from "@aspenjs/cluster/default";
 import { cacheBytesOf, resolveNodeConfig } from "@aspenjs/cluster/internal";
+import { withBackends } from "@aspenjs/cluster/internal/default";
 import { dataPaths } from "@aspenjs/data-directory";
 import { readOrCreateOwnSecret } from "@aspenjs/data-directory/fs";
 import { faultError } from "@aspenjs/data-directory/internal";
@@ -21,6 +22,7 @@ import { createSystemRandom } from "@aspenjs/runtime/system";
 import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
 import { wrongOpenCall } from "../open-options.ts";
 import { EMBEDDED_MEMORY_BYTES } from "./node-memory.ts";
+import type { NodeStart } from "./own-backends.ts";
 import type { ThreadStart } from "./thread-messages.ts";
 
 /**
@@ -34,7 +36,7 @@ const KEEP_CODE_AFTER_MS = 1_000;
  * @throws AspenError, or an error of the system
  */
 export async function openWithSettings(
-  { directory, settings, isTakeover }: ThreadStart,
+  { directory, settings, isTakeover, own, isListening }: NodeStart,
   logger: Logger,
   onFailed: (error: AspenError) => void,
   {
@@ -80,7 +82,7 @@ export async function openWithSettings(
     },
   });
   // Without `listen`, the node gets a transport that opens no port.
-  return (listen.length === 0 ? builder.withTransport(createLibp2pTransport) : builder).open();
+  return withBackends(isListening ? builder : builder.withTransport(createLibp2pTransport), own).open();
 }
 
 /**
@@ -97,11 +99,8 @@ export function keepCompiledCode(stopping: Promise<unknown>): void {
  * Refuses to run a member of a larger cluster without `listen`, because it could become a leader that no client can
  * reach.
  */
-export async function assertAloneOrListening(
-  node: AspenNode,
-  { directory, settings: { listen } }: ThreadStart,
-): Promise<void> {
-  if (listen.length > 0 || !node.isInitialized) return;
+export async function assertAloneOrListening(node: AspenNode, { directory, isListening }: NodeStart): Promise<void> {
+  if (isListening || !node.isInitialized) return;
   const { nodes } = (await node.controller.currentState()).membership;
   if (nodes.every(({ nodeId }) => nodeId === node.identity.nodeId)) return;
   const remedy =
@@ -134,18 +133,20 @@ function configOf(given: Partial<NodeConfig>): NodeConfig {
  */
 export async function writeAccessFiles(
   node: AspenNode,
-  { directory, settings: { listen, secret } }: ThreadStart,
+  { directory, isListening, settings: { listen, secret } }: NodeStart,
 ): Promise<void> {
   if (secret !== undefined) await replaceFile(dataPaths(directory).ownSecret, `${secret}\n`);
-  if (listen.length === 0) return;
+  if (!isListening) return;
   // `node.json` is written again, because the node may have learned the id of its cluster since it started.
   await writeNodeFile(directory, node);
   if (listen.some(isIrohAddress)) await replaceFile(join(directory, "join.ticket"), `${node.joinTicket()}\n`);
   await replaceFile(join(directory, TICKET_FILE_NAME), `${node.issueTicket({ access: "admin" })}\n`);
 }
 
-function damageAdvice({ directory, settings: { listen } }: ThreadStart): string {
-  if (listen.length > 0) return `. Run "npx aspen doctor --data ${directory}", which prints the steps to repair it`;
+function damageAdvice({ directory, settings: { listen, backends } }: ThreadStart): string {
+  if (listen.length > 0 || backends !== undefined) {
+    return `. Run "npx aspen doctor --data ${directory}", which prints the steps to repair it`;
+  }
   const command = `npx aspen-node recover --new-cluster --data-dir ${directory}`;
   return `. Run "${command}": it saves all that is readable, keeps the original files, and lists what is lost`;
 }

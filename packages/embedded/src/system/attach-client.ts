@@ -3,10 +3,11 @@
  * It also ties their lifetimes together: closing the client releases the node, and a failed node ends the client.
  */
 import { resolve } from "node:path";
+import { fileURLToPath } from "node:url";
 import { createClient, type AspenClient } from "@aspenjs/client";
 import type { StartContext } from "@aspenjs/client/internal/lazy";
 import { looksLikeUrl } from "@aspenjs/protocol/internal";
-import type { AspenError, Clock } from "@aspenjs/runtime";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { assertFilesCanSync, assertNodeIsPermitted, assertSqliteCanRun } from "@aspenjs/runtime/internal/fs";
 import { writePrivateOutput } from "@aspenjs/runtime/internal/output";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
@@ -203,6 +204,7 @@ function threadStartOf(options: CheckedOptions, directory: string): ThreadStart 
     directory,
     settings: {
       ...options.backends,
+      backends: options.backends.backends && modulePathOf(options.backends.backends),
       listen: listen.length > 0 && hasIp6() ? options.dualStackListen : listen,
       peers,
       announce,
@@ -217,6 +219,21 @@ function threadStartOf(options: CheckedOptions, directory: string): ThreadStart 
     isTakeover: false,
     hasLogger: options.logger !== undefined,
   };
+}
+
+/**
+ * Makes the path of the module of backends absolute, so that a process with another working directory can take the node
+ * over. The permission is checked here, because the node's thread is outside `--permission`.
+ */
+function modulePathOf(given: string): string {
+  let path: string;
+  try {
+    path = given.startsWith("file:") ? fileURLToPath(given) : resolve(given);
+  } catch (error) {
+    throw wrongOpenCall(`options.backends names no file of this machine: ${String(error)}`);
+  }
+  if (!("permission" in process) || process.permission.has("fs.read", path)) return path;
+  throw new AspenError("forbidden", `under --permission, options.backends needs --allow-fs-read=${path}`);
 }
 
 /** Makes a directory absolute. A URL, or text with a leading space, stays as it is for the node's thread to check. */

@@ -1,4 +1,4 @@
-/** `examples/own-backends` and the guides to own backends, as users run them. */
+/** The guides to own backends, as users run them. `backends-module.system.test.ts` runs the example's cluster. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -33,20 +33,23 @@ test("the guide and the example have the same parts, which pass the suites and t
   expect(await shell.run(`${node} backend.ts test`)).toContain("acknowledgedCount");
 });
 
-test("the guide's node runs twice, and the doctor says what it cannot check", SLOW, async () => {
-  expect(await shell.run(`${node} backend.ts`)).toContain("run 1");
-  const report = await shell.run(`${aspen} doctor --data node || echo "exit $?"`);
+test("the guide's application runs twice, and the doctor says what it cannot check", SLOW, async () => {
+  const guide = readFileSync(join(ROOT_DIRECTORY, "docs/guides/own-backend.md"), "utf8");
+  writeFileSync(join(directory, "main.ts"), /```text\n(.*?)```/s.exec(guide)?.[1] ?? "");
+  // The shipped thread runs without the flag that lets the module import the sources of packages.
+  const main = `ASPEN_TEST_SCRIPTS=sources ${node} main.ts`;
+  expect(await shell.run(main)).toContain("run 1");
+  const report = await shell.run(`${aspen} doctor --data data || echo "exit $?"`);
   expect(report).toContain("not examined: the log is in a backend of your own");
   expect(report).toContain("exit 3");
-  expect(await shell.run(`${node} backend.ts`)).toContain("run 2");
+  expect(await shell.run(main)).toContain("run 2");
+});
+
+test("the guide's node of NodeBuilder serves a client with the same transport", SLOW, async () => {
+  expect(await shell.run(`${node} backend.ts build`)).toContain("hello");
 });
 
 test("the guide's snapshot reaches the follower's disk in each of two runs", SLOW, async () => {
   writeFileSync(join(directory, "counter.ts"), programsOf("own-state-machine.md").at(-1) ?? "");
   expect(await shell.run(`${node} counter.ts && ${node} counter.ts`)).toContain("5\n10");
-});
-
-test("each two of three log stores commit a write, also after a restart of all", SLOW, async () => {
-  expect(await shell.run(`${node} cluster.ts`)).toContain("write 3 without sqlite");
-  expect(await shell.run(`${node} cluster.ts`)).toContain("write 6 without sqlite");
 });

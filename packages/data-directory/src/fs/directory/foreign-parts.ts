@@ -1,16 +1,18 @@
 /**
- * A part of a node is foreign if the user's own code stores it (`withLogStore` and `withStateMachine` of `NodeBuilder`).
- * The offline tools cannot read such a part, and must not take it for lost.
+ * A part of a node is foreign if the user's own code stores it (`withLogStore` and `withStateMachine` of `NodeBuilder`,
+ * or `logStore` of a module of backends). The offline tools cannot read such a part, and must not take it for
+ * lost.
  *
- * An empty marker file, such as `log.foreign`, records each foreign part. A field of `identity.json` would not do: a
+ * A marker file, such as `log.foreign`, records each foreign part. A field of `identity.json` would not do: a
  * recovery needs this fact even if the identity is lost, and a release that does not know the field would drop it when
- * it rewrites that file.
+ * it rewrites that file. A marker is empty, except that `log.foreign` gets a line when the log gets its first content.
  */
+import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/runtime";
-import { isPresent, replaceFile, rm, syncDirectory } from "@aspenjs/runtime/internal/fs";
+import { ifPresent, isPresent, replaceFile, rm, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import { dataPaths, type DataPaths } from "../../data-paths.ts";
-import { logFileNames } from "./node-log.ts";
+import { isEmptyLog, logFileNames, openNodeLog, type NodeLogOptions } from "./node-log.ts";
 
 export type ForeignPart = "log" | "state";
 type PartPaths = Pick<DataPaths, ForeignPart>;
@@ -36,6 +38,31 @@ export async function recordPart(directory: string, part: ForeignPart, isForeign
   await syncDirectory(directory);
 }
 
+/** Records that a foreign log has a term or entries, so that an empty log in its place is known to be wrong. */
+export function recordForeignLogWritten(directory: string): Promise<void> {
+  return replaceFile(markerOf(dataPaths(directory), "log"), "written\n");
+}
+
+export async function isForeignLogWritten(directory: string): Promise<boolean> {
+  return ((await ifPresent(stat(markerOf(dataPaths(directory), "log"))))?.size ?? 0) > 0;
+}
+
+/**
+ * Whether the node has last run with a built-in store, and may have written to it. A log that is missing or cannot be
+ * read counts as written.
+ */
+export async function mayHaveBuiltInLog(directory: string, log: NodeLogOptions): Promise<boolean> {
+  if (log.mustExist !== true || (await isPresent(markerOf(dataPaths(directory), "log")))) return false;
+  if ((await logFileNames(log.directory)).length === 0) return true;
+  const store = await openNodeLog(log).catch((error: unknown) => {
+    if (!(error instanceof AspenError)) throw error;
+  });
+  if (store === undefined) return true;
+  const isEmpty = isEmptyLog(store);
+  await store.close();
+  return !isEmpty;
+}
+
 /**
  * Refuses an offline command that has to read or replace both the log and the state.
  * @throws AspenError `unsupported` if one of them is foreign
@@ -59,7 +86,7 @@ export async function assertBuiltInMayOpen(directory: string, part: ForeignPart)
   const hasFiles =
     part === "log" ? (await logFileNames(paths.log)).length > 0 : await isPresent(join(paths.state, "state.sqlite"));
   if (hasFiles) return;
-  const remedy = "start it with the program that gives this part to NodeBuilder";
+  const remedy = `start it with ${part === "log" ? "the same backends as before, or " : ""}the program that gives this part to NodeBuilder`;
   throw new AspenError("invalid_request", `${describe(directory, [part])}; ${remedy}`);
 }
 

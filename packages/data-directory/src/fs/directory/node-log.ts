@@ -51,6 +51,11 @@ export async function openNodeLog(options: OpenNodeLogOptions): Promise<LogStore
   return outcome.store;
 }
 
+/** Whether a log has neither a term nor entries, as at the first start of a node. */
+export function isEmptyLog({ state }: LogStore): boolean {
+  return state.hardState.term === 0 && state.last.index === 0;
+}
+
 function importLmdb() {
   return import("@aspenjs/log-store/lmdb").catch((error: unknown) => {
     throw nativeCodeError("lmdb", error);

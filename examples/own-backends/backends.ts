@@ -1,0 +1,2 @@
+export { logStore } from "./sqlite-log.ts";
+export { transport } from "./unix-transport.ts";
