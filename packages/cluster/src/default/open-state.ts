@@ -38,6 +38,7 @@ export async function openSqliteState(
     logger,
     log,
     format,
+    isCallerTrusted: true,
     ...cache,
     mayOutgrowCache: config.memoryBytesMax === undefined,
     findLoss: storageGuard.findLoss,

@@ -26,7 +26,7 @@ export interface MemoryNodeParts {
  */
 export async function createMemoryNode({ network, ...parts }: MemoryNodeParts): Promise<AspenNode> {
   const stored = new MemoryStorage(1, NODE_PEER_ID, ClusterSecret.generate(parts.random)).open(parts.clock);
-  const log = await createMemoryLogStore({ storeId: NODE_PEER_ID });
+  const log = await createMemoryLogStore({ storeId: NODE_PEER_ID, isCallerTrusted: true });
   assert(log.kind === "opened", "a new log in memory opens");
   const created = await createAspenNode({
     ...stored,
@@ -44,7 +44,7 @@ export async function createMemoryNode({ network, ...parts }: MemoryNodeParts): 
 /** Creates a state machine in memory that also answers SQL. SQLite is loaded only at the first query. */
 export function createStateMachine(): KeyValueStateMachine {
   const disk = new MemoryStateDisk();
-  const machine = createMemoryStateMachine({ disk });
+  const machine = createMemoryStateMachine({ disk, isCallerTrusted: true });
   const closeMachine = machine.close.bind(machine);
   let queries: MemoryQueries | undefined;
   const added: Pick<KeyValueStateMachine, "sql" | "close"> = {

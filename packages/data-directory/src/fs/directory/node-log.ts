@@ -43,7 +43,8 @@ export interface OpenNodeLogOptions extends NodeLogOptions {
 
 /** Opens the log in the given store. @throws AspenError */
 export async function openNodeLog(options: OpenNodeLogOptions): Promise<LogStore> {
-  const { logStore, compactionBytes = Infinity, ...others } = options;
+  const { logStore, compactionBytes = Infinity, ...given } = options;
+  const others = { ...given, isCallerTrusted: true };
   const fileBytes = Math.max(FILE_BYTES_MIN, Math.floor(compactionBytes / FILES_PER_COMPACTION));
   const segmentBytes = Math.min(limits.segmentBytes, fileBytes);
   const outcome = await (logStore === "lmdb" ? openLmdbLog(others) : openSegmentLogStore({ ...others, segmentBytes }));

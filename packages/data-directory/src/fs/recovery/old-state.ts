@@ -79,6 +79,7 @@ export async function withOldState<Result>(
     try {
       const state = await openSqliteStateMachine({
         directory: copies.state,
+        isCallerTrusted: true,
         ...(log && replay === "exact" && { log }),
       });
       if (state.kind === "fault") throw faultError(state.fault);
