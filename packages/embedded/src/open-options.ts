@@ -131,7 +131,17 @@ function joinTicketOf(text: string | undefined): JoinTicket | undefined {
  */
 function peersOf(ticket: JoinTicket | undefined): string[] {
   const nodes = Map.groupBy(ticket?.addresses ?? [], (address) => address.split("/p2p/").at(-1));
-  return [...nodes.values()].flatMap((addresses) => addresses.find(isIrohAddress) ?? addresses.slice(0, 1));
+  return [...nodes.values()].flatMap(
+    (addresses) => addresses.find(isIrohAddress) ?? addresses.slice(0, 1).map(withoutPeerId),
+  );
+}
+
+/**
+ * Drops the peer id, because the node at this address may have got a new disk. An address through a relay or a `dnsaddr`
+ * record keeps it, because only the id says which node is meant.
+ */
+function withoutPeerId(address: string): string {
+  return /\/p2p-circuit|^\/dnsaddr\//.test(address) ? address : address.replace(/\/p2p\/[^/]+$/, "");
 }
 
 function addressesOf(name: string, given: OpenOptions["listen"], parse: (text: string) => string): string[] {
