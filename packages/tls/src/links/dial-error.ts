@@ -1,6 +1,8 @@
 import { AspenError } from "@aspenjs/runtime";
 import { isError } from "@aspenjs/runtime/internal";
 
+const ANOTHER_PEER = /identity key (\w+) does not match expected|Dialed peer \w+ but connected to (\w+)/;
+
 /** Converts the cause of a failed dial into the `AspenError` that the dial rejects with. */
 export function dialError(error: unknown, signal: AbortSignal): AspenError {
   if (signal.reason instanceof AspenError) return signal.reason;
@@ -11,8 +13,9 @@ export function dialError(error: unknown, signal: AbortSignal): AspenError {
     return new AspenError("forbidden", "this peer may not be connected", { cause: error });
   }
   // The id of the peer that answered must be parsed from the text, because libp2p keeps only the message of Noise's
-  // error.
-  const [, answeredBy] = /identity key (\w+) does not match expected/.exec(String(error)) ?? [];
+  // error, and QUIC's error has no field for the id.
+  const [, ofNoise, ofQuic] = ANOTHER_PEER.exec(String(error)) ?? [];
+  const answeredBy = ofNoise ?? ofQuic;
   if (answeredBy !== undefined) {
     return new AspenError("unavailable", "another peer has answered", { details: { answeredBy }, cause: error });
   }
