@@ -4,9 +4,9 @@
  * @packageDocumentation
  */
 export { RAFT_CONFIG_DEFAULTS } from "./core/config.ts";
-export { RaftCore } from "./core/raft-core.ts";
-export { createRaftNode, RaftNode } from "./node/raft-node.ts";
-export { decodeMessage, encodeMessage } from "./wire/message-codec.ts";
+export { RaftCore } from "./guards/checked-core.ts";
+export { createRaftNode, RaftNode } from "./guards/checked-node.ts";
+export { decodeMessage, encodeMessage } from "./guards/messages.ts";
 
 export type { RaftConfig } from "./core/config.ts";
 export type { Effect, LogOperation, RefusalReason } from "./core/effect.ts";
@@ -18,7 +18,7 @@ export type { RoleKind } from "./core/roles/role.ts";
 export type { LeaderView, PeerView, RaftView } from "./core/view.ts";
 export type { CommittedRead } from "./node/log/committed-log.ts";
 export type { RaftFailure, RaftListener, RaftNodeDeps, RaftNodeOptions, RaftPeers } from "./node/raft-node-options.ts";
-export type { CreateRaftNodeOutcome } from "./node/raft-node.ts";
+export type { CreateRaftNodeOutcome } from "./guards/checked-node.ts";
 export type { ReadMode } from "./node/pending/read-table.ts";
 export type { UnsealedCommand } from "./node/pending/proposal-queue.ts";
 export * from "./deprecated.ts";

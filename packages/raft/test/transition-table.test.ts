@@ -257,12 +257,12 @@ describe("SPEC.md lists the names in the code", () => {
     expect([...named("Effects:")].sort()).toEqual([...effects].sort());
   });
 
-  test("invariants R1 to R15 and duties RS1 to RS8", () => {
+  test("invariants R1 to R15 and duties RS1 to RS10", () => {
     expect([...spec.matchAll(/^\| (R\d+)/gmu)].map(([, id]) => id)).toEqual(
       Array.from({ length: 15 }, (_, n) => `R${n + 1}`),
     );
-    expect([...spec.matchAll(/^- \*\*(RS\d)\*\*/gmu)].map(([, id]) => id)).toEqual(
-      Array.from({ length: 8 }, (_, n) => `RS${n + 1}`),
+    expect([...spec.matchAll(/^- \*\*(RS\d+)\*\*/gmu)].map(([, id]) => id)).toEqual(
+      Array.from({ length: 10 }, (_, n) => `RS${n + 1}`),
     );
   });
 });

@@ -2,11 +2,12 @@
 import { types } from "node:util";
 import type { CallOptions } from "@aspenjs/kv";
 import { assertKnownOptions, wrongCall } from "@aspenjs/kv/internal";
+import { reasonOf } from "@aspenjs/raft/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { TIMER_MS_MAX, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { limits } from "./limits.ts";
 import { valueToJson } from "./machine/json.ts";
-import { reasonOf, saveChecked, type AnyMachine } from "./machine/user-state.ts";
+import { saveChecked, type AnyMachine } from "./machine/user-state.ts";
 import type { SubmitOptions } from "./replicated.ts";
 import type { Submission } from "./wire/entry.ts";
 

@@ -42,7 +42,6 @@ export const limits = {
    * since the last save.
    */
   unsavedCharactersMax: 256 * MIB,
-  snapshotBytesMax: 1_024 * MIB,
   peersMax: 16,
   callDeadlineMs: 30_000,
   /** The deadline of one request to a peer, and (`retryMs`) the pause between two attempts. */

@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import type { CallOptions } from "@aspenjs/kv";
 import type { LogStore, StorageFault } from "@aspenjs/ports";
-import { createRaftNode, type RaftFailure, type RaftNode, type RaftNodeOptions } from "@aspenjs/raft";
+import type { RaftFailure, RaftNode, RaftNodeOptions } from "@aspenjs/raft";
+import { createUncheckedNode, reasonOf } from "@aspenjs/raft/internal";
 import { AspenError, type Logger } from "@aspenjs/runtime";
 import { bindToContext, onAbort, outsideContext, sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import { readArguments, submissionOf } from "./arguments.ts";
@@ -14,7 +15,6 @@ import { Group, type GroupDeps } from "./group/group.ts";
 import { nodeIdOf } from "./group/node-id.ts";
 import { limits } from "./limits.ts";
 import { Replica, type ReplicaDeps } from "./machine/replica.ts";
-import { reasonOf } from "./machine/user-state.ts";
 import type { Replicated, SubmitOptions } from "./replicated.ts";
 import { encodeEntry } from "./wire/entry.ts";
 
@@ -214,7 +214,7 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
       deps.snapshot,
     );
     const group = new Group({ ...deps, ...this.#calls, onFailed });
-    const created = await createRaftNode(
+    const created = await createUncheckedNode(
       {
         ...deps,
         stateMachine: replica,
@@ -319,7 +319,9 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
       await this.#parts?.raft.stop();
       await this.#deps.transport.stop();
       await this.#parts?.group.stop();
-      await (this.#failure === undefined ? this.#parts?.replica.close() : this.#parts?.replica.abandon());
+      // With a final snapshot, the next start has no commands to replay, and may use another version of `apply`.
+      if (this.#failure === undefined) await this.#parts?.replica.takeSnapshot();
+      await this.#parts?.replica.close();
     } finally {
       await this.#deps.release();
     }

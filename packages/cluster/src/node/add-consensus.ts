@@ -2,7 +2,8 @@
 // the clock of the log and the guard of disk space. `default/open-parts.ts` is step 1, and `add-features.ts` is next.
 import type { CommandResult } from "@aspenjs/kv";
 import type { StorageFault } from "@aspenjs/ports";
-import { createRaftNode, type RaftListener } from "@aspenjs/raft";
+import type { RaftListener } from "@aspenjs/raft";
+import { createUncheckedNode } from "@aspenjs/raft/internal";
 import { ReferencedBlobs } from "../content/blobs/referenced-blobs.ts";
 import { ClientLoad } from "../core/network/client-load.ts";
 import { ComparisonPoint } from "../core/replication/comparison-point.ts";
@@ -72,7 +73,7 @@ export async function createAspenNode(
   const clientLoad = new ClientLoad(transport);
   const background = new BackgroundShare(clock);
   const traced = new WriteTrace(parts.traceStep);
-  const created = await createRaftNode<CommandResult>(
+  const created = await createUncheckedNode<CommandResult>(
     {
       logStore: traced.logStore(logStore),
       stateMachine: traced.stateMachine(comparisonPoint.observe(blobs?.observe() ?? stateMachine)),

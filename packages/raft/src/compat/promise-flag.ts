@@ -7,6 +7,9 @@ import type { Message } from "../core/message.ts";
  */
 const PROMISE_WANTED = 2 ** 50;
 
+/** A higher round would be read as one with the flag. */
+export const ROUND_MAX = PROMISE_WANTED - 1;
+
 /** Returns the number that stands for the round on the wire, with the flag if the message asks for a promise. */
 export function roundCell({ round, isPromiseWanted }: Extract<Message, { readonly round: number }>): number {
   return isPromiseWanted === true ? PROMISE_WANTED + round : round;

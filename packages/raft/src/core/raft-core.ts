@@ -33,9 +33,9 @@ const REQUESTS: ReadonlySet<RaftEventKind> = new Set([
  * Their results arrive as events, and requests to them leave as effects.
  *
  * The code that runs it (the "shell") has the duties RS1 to RS8 in SPEC.md. The invariants R1 to R13 in SPEC.md are
- * asserted after every step.
+ * asserted after every step. This class trusts its arguments and shares memory with its caller; `RaftCore` does not.
  */
-export class RaftCore {
+export class UncheckedCore {
   readonly #raft: Raft;
   #isInStep = false;
   /** The cached result of `view`. Only a step invalidates it, and a node reads it for each request. */
@@ -53,6 +53,12 @@ export class RaftCore {
   /** Whether the cluster has no other member. @internal */
   get isAlone(): boolean {
     return this.#raft.membership.nodes.length === 1;
+  }
+
+  /** What decides whether the events of the next step are possible. @internal */
+  get expected(): Record<"nodeId" | "applying" | "sequence" | "durableSequence", number> {
+    const { nodeId, applying, writes } = this.#raft;
+    return { nodeId, applying, ...writes.progress };
   }
 
   /** The number of ticks, at least 1, after which a timeout makes this node act, unless an event comes first. */

@@ -76,7 +76,7 @@ export interface HandOver {
 
 /**
  * The state of one node, and the changes that several parts of the algorithm share. The parts are functions over this
- * state, in one folder each. `RaftCore` is the entry point.
+ * state, in one folder each. `UncheckedCore` is the entry point.
  */
 export class Raft {
   readonly config: RaftConfig;

@@ -29,7 +29,7 @@ import type { Candidate, Follower, Leader, PreCandidate, Role, RoleKind } from "
 import { onSnapshotSending, onSnapshotSent } from "./snapshots/snapshot-transfer.ts";
 import { tickCandidate, tickFollower, tickLeader } from "./timeouts.ts";
 
-/** Events whose handling depends on the role. `RaftCore` handles the others itself. */
+/** Events whose handling depends on the role. `UncheckedCore` handles the others itself. */
 export type RoleEventKind = Extract<
   RaftEventKind,
   | "tick"

@@ -127,8 +127,10 @@ export interface RaftTiming {
 
 /** Names what is wrong with options; `undefined` when a node can be created with them. */
 export function raftOptionsProblem(options: RaftNodeOptions): string | undefined {
-  const { tickMs, compactionEntries, compactionBytes, retained, proposalsMax, readsMax, core } =
-    resolveOptions(options);
+  const timing = resolveOptions(options);
+  const { tickMs, compactionEntries, compactionBytes, retained, proposalsMax, readsMax, core } = timing;
+  const { messageProtocol, snapshotProtocol } = timing;
+  if (messageProtocol === snapshotProtocol) return "messages and snapshots have different protocols";
   if (tickMs < 1) return "a tick is at least a millisecond";
   if (compactionEntries < 1 || compactionBytes < 1) return "a compaction is of at least one entry and one byte";
   if (retained.entries < 0 || retained.bytes < 0) return "the entries that stay in the log are not negative";

@@ -1,193 +1,66 @@
-import { DecodeError } from "@aspenjs/codec";
-import {
-  compareLogIds,
-  type LogId,
-  type LogIndex,
-  type Membership,
-  type NodeId,
-  type NodeMetrics,
-  type PeerId,
-  type SnapshotMeta,
-  type StorageFault,
-} from "@aspenjs/ports";
+import type { LogId, LogIndex, Membership, NodeId, NodeMetrics, StorageFault } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
-import { assert, unreachable } from "@aspenjs/runtime/internal";
-import type { Effect } from "../core/effect.ts";
-import type { MembershipTarget, RaftEvent, Token } from "../core/event.ts";
-import { RaftCore } from "../core/raft-core.ts";
-import type { RaftStart } from "../core/raft.ts";
+import { assert } from "@aspenjs/runtime/internal";
+import type { MembershipTarget } from "../core/event.ts";
 import type { RaftView } from "../core/view.ts";
-import { decodeMessage } from "../wire/message-codec.ts";
-import { CommitNotices } from "./commit-notices.ts";
-import { limits } from "./limits.ts";
-import { Applier } from "./log/applier.ts";
 import { readCommittedEntries, type CommittedRead } from "./log/committed-log.ts";
-import { Compactor } from "./log/compactor.ts";
-import { LogPipeline } from "./log/log-pipeline.ts";
-import { confirmedByFollowers } from "./log/log-retention.ts";
-import { LatencyRecorder } from "./metrics/latency-recorder.ts";
 import { describeNode } from "./metrics/node-metrics.ts";
-import { NodeTicks } from "./node-ticks.ts";
-import { checkedCommand } from "./pending/checked-command.ts";
-import { LoneReads } from "./pending/lone-reads.ts";
-import { MembershipWaiters } from "./pending/membership-waiters.ts";
-import { ProposalQueue, type UnsealedCommand } from "./pending/proposal-queue.ts";
-import { ProposalTable } from "./pending/proposal-table.ts";
-import { ReadTable, type ReadMode } from "./pending/read-table.ts";
-import { refusalError, unknownOutcomeError } from "./pending/refusal-error.ts";
-import { TransferTable } from "./pending/transfer-table.ts";
-import {
-  raftOptionsProblem,
-  resolveOptions,
-  type RaftFailure,
-  type RaftNodeDeps,
-  type RaftNodeOptions,
-  type RaftTiming,
-} from "./raft-node-options.ts";
+import { assertCommandFits } from "./pending/command-size.ts";
+import type { UnsealedCommand } from "./pending/proposal-queue.ts";
+import type { ReadMode } from "./pending/read-table.ts";
+import { raftOptionsProblem, resolveOptions, type RaftNodeDeps, type RaftNodeOptions } from "./raft-node-options.ts";
+import { RaftShell } from "./raft-shell.ts";
 import { recover } from "./recovery.ts";
-import { sendMessage } from "./send-message.ts";
-import { serveSnapshots, type SnapshotService } from "./snapshots/snapshot-service.ts";
-import { loneDamageError, StateDamage, stuckStateError } from "./state-damage.ts";
-import { StepScheduler } from "./step-scheduler.ts";
+import { loneDamageError, stuckStateError } from "./state-damage.ts";
 
-/** A node that is ready to be started, or the fault of storage that prevented creating it. */
-export type CreateRaftNodeOutcome<Result> =
-  | { readonly kind: "created"; readonly node: RaftNode<Result> }
-  | { readonly kind: "fault"; readonly fault: StorageFault };
+type Failed = { readonly kind: "fault"; readonly fault: StorageFault };
 
-/** Reads the stores and creates a node. Call it before the transport starts, and `start` afterwards. */
-export async function createRaftNode<Result>(
+/** Reads the stores, and creates the shell of a node. */
+export async function openShell<Result>(
   deps: RaftNodeDeps<Result>,
   options: RaftNodeOptions,
-): Promise<CreateRaftNodeOutcome<Result>> {
+): Promise<{ readonly kind: "opened"; readonly shell: RaftShell<Result> } | Failed> {
   const problem = raftOptionsProblem(options);
   assert(problem === undefined, problem ?? "options are sound");
   const recovery = await recover(deps.logStore, deps.stateMachine);
   if (recovery.kind === "fault") return recovery;
-  return { kind: "created", node: new RaftNode(deps, resolveOptions(options), recovery.start) };
+  return { kind: "opened", shell: new RaftShell(deps, resolveOptions(options), recovery.start) };
+}
+
+/** Like `createRaftNode`, for callers that never change what they have passed to the node or got from it. */
+export async function createUncheckedNode<Result>(
+  deps: RaftNodeDeps<Result>,
+  options: RaftNodeOptions,
+): Promise<{ readonly kind: "created"; readonly node: UncheckedNode<Result> } | Failed> {
+  const opened = await openShell(deps, options);
+  return opened.kind === "fault" ? opened : { kind: "created", node: new UncheckedNode(opened.shell) };
 }
 
 /**
- * Runs the Raft core over a log store, a state machine and a transport. It passes what has arrived to the core as one
- * step, and carries out the effects. It takes no decision of consensus. Its duties are RS1 to RS8 of SPEC.md.
+ * The calls of a node, which `RaftShell` carries out. They trust their arguments, and share memory with the log and the
+ * core. `RaftNode` adds the checks and copies for users.
  */
-export class RaftNode<Result> {
-  readonly #deps: RaftNodeDeps<Result>;
-  readonly #timing: RaftTiming;
-  readonly #core: RaftCore;
-  readonly #pipeline: LogPipeline;
-  readonly #notices: CommitNotices;
-  readonly #applier: Applier<Result>;
-  readonly #compactor: Compactor;
-  readonly #snapshots: SnapshotService;
+export class UncheckedNode<Result> {
+  readonly #shell: RaftShell<Result>;
   /** Whether a snapshot is being received or installed. @internal */
-  readonly isReceivingSnapshot = (): boolean => this.#snapshots.receiver.isBusy;
-  readonly #proposing: ProposalQueue;
-  readonly #proposals: ProposalTable<Result>;
-  readonly #reads: ReadTable;
-  readonly #loneReads: LoneReads;
-  readonly #memberships = new MembershipWaiters();
-  readonly #transfers = new TransferTable();
-  readonly #damage: StateDamage;
-  readonly #ticks: NodeTicks;
-  readonly #steps: StepScheduler;
-  readonly #onPlaced = new Map<Token, (logId: LogId) => void>();
-  readonly #logWriteLatency = new LatencyRecorder(limits.latencySamplesMax);
-  readonly #applyLatency = new LatencyRecorder(limits.latencySamplesMax);
-  #inbox: RaftEvent[] = [];
-  #tokens = 0;
-  #state: "created" | "running" | "stopping" | "failed" = "created";
-  #isLeading = false;
-  #unsubscribe: () => void = () => {};
+  readonly isReceivingSnapshot = (): boolean => this.#shell.snapshots.receiver.isBusy;
 
   /** @internal */
-  constructor(deps: RaftNodeDeps<Result>, timing: RaftTiming, start: RaftStart) {
-    this.#deps = deps;
-    this.#timing = timing;
-    this.#core = new RaftCore(timing.core, deps.random, start);
-    this.#damage = new StateDamage(deps.stateMachine, deps.logger, () => this.#applier.isBehindLog);
-    const stepWhileRunning = () => {
-      if (this.#state === "running") this.#steps.scheduleAfterInput();
-    };
-    this.#ticks = new NodeTicks(deps.clock, timing.tickMs, stepWhileRunning);
-    this.#steps = new StepScheduler(deps.clock, this.#ticks, () => this.#runStep());
-    this.#proposing = new ProposalQueue(deps.clock, stepWhileRunning, () => this.#pipeline.slowSyncMs);
-    this.#proposals = new ProposalTable(timing.proposalsMax);
-    this.#reads = new ReadTable(timing.readsMax, deps.clock);
-    this.#loneReads = new LoneReads(deps.stateMachine);
-    this.#notices = new CommitNotices(deps.clock, (send) => this.#transmit(send));
-    this.#pipeline = new LogPipeline({
-      ...deps,
-      latency: this.#logWriteLatency,
-      onPersisted: (sequence) => this.#enqueue({ kind: "persisted", sequence }, this.#core.isAwaitingWrite),
-      onSend: (send) => this.#notices.send(send),
-      onFault: (fault) => this.#fail({ kind: "storage", fault }),
-    });
-    this.#applier = new Applier({
-      logStore: deps.logStore,
-      stateMachine: deps.stateMachine,
-      clock: deps.clock,
-      latency: this.#applyLatency,
-      onResults: (entries, results) => this.#proposals.settle(entries, results),
-      onApplied: (through) => this.#noteApplied(through),
-      onFault: (fault) => this.#fail({ kind: "storage", fault }),
-      refusals: {
-        isAllowed: (index) => {
-          const { logId, membership } = this.#core.view.membership;
-          const isAlone = membership.nodes.length === 1 && logId.index < index && this.#onPlaced.size === 0;
-          return isAlone && this.#proposals.isAwaited(index);
-        },
-        onRefused: (index) => this.#proposals.reject(index, loneDamageError("this write needs the damaged part")),
-      },
-      // A node that cannot apply entries fails its waiting calls, but still votes and keeps the log.
-      onStuck: () => {
-        this.#proposals.rejectAll(unknownOutcomeError());
-        this.#reads.rejectAll(stuckStateError(this.#core.view.membership.membership));
-      },
-    });
-    this.#compactor = new Compactor({
-      ...deps,
-      ...timing,
-      confirmed: () => confirmedByFollowers(this.#core.view, timing.core.electionTicksMax),
-      onPurgeable: (through) => this.#enqueue({ kind: "stateDurable", through }),
-      onFault: (fault) => this.#fail({ kind: "storage", fault }),
-    });
-    this.#snapshots = serveSnapshots(deps, {
-      protocol: timing.snapshotProtocol,
-      applier: this.#applier,
-      isOvertaken: (meta) => this.#compactor.isOvertaken(meta),
-      nextToken: this.#nextToken,
-      onEvent: (event) => this.#enqueue(event),
-      onInstalled: (meta) => this.#noteSnapshotInstalled(meta),
-      onRepaired: ({ lastIncluded }) => this.#noteApplied(lastIncluded.index),
-      onFault: (fault) => this.#fail({ kind: "storage", fault }),
-    });
-    deps.transport.handle(timing.messageProtocol, { onMessage: (peerId, body) => this.#receive(peerId, body) });
+  constructor(shell: RaftShell<Result>) {
+    this.#shell = shell;
   }
 
   get view(): RaftView {
-    return this.#core.view;
+    return this.#shell.core.view;
   }
 
   start(): void {
-    if (this.#state !== "created") return;
-    this.#state = "running";
-    this.#ticks.start();
-    this.#unsubscribe = this.#deps.transport.onPeerEvent((event) => {
-      const nodeId = this.#deps.peers.nodeIdOf(event.peerId);
-      if (event.kind === "disconnected" && nodeId !== undefined) this.#enqueue({ kind: "peerDisconnected", nodeId });
-    });
-    this.#deps.listener?.onMembershipChanged?.(this.#core.view.membership);
-    // Take a first step, so that entries committed before the restart are applied without waiting for a leader.
-    this.#steps.scheduleAfterInput();
+    this.#shell.start();
   }
 
   /** Rejects waiting calls with `shutting_down`. Resolves when the ports are idle; does not close them. */
-  async stop(): Promise<void> {
-    if (this.#state === "stopping") return;
-    if (this.#state !== "failed") this.#quiesce("stopping", new AspenError("shutting_down", "this node stops"));
-    await this.#pipeline.idle();
-    await this.#applier.stop();
+  stop(): Promise<void> {
+    return this.#shell.stop();
   }
 
   /**
@@ -198,11 +71,11 @@ export class RaftNode<Result> {
   propose(command: Uint8Array | UnsealedCommand): Promise<Result> {
     try {
       this.assertApplying();
-      const checked = checkedCommand(command);
-      const token = this.#nextToken();
-      const result = this.#proposals.add(token, checked.byteLength);
-      this.#proposing.push(token, checked);
-      this.#steps.schedule(1);
+      assertCommandFits(command.byteLength);
+      const token = this.#shell.nextToken();
+      const result = this.#shell.proposals.add(token, command.byteLength);
+      this.#shell.proposing.push(token, command);
+      this.#shell.steps.schedule(1);
       // The cast is safe, because the state machine returns a result for every command.
       return result as Promise<Result>;
     } catch (error) {
@@ -214,10 +87,10 @@ export class RaftNode<Result> {
   readIndex(mode: ReadMode): Promise<void> {
     try {
       this.assertApplying();
-      if (this.#loneReads.admit(this.#core.view, this.#applier.applied)) return Promise.resolve();
-      const ready = this.#reads.add(mode);
-      if (this.#loneReads.mustYield) this.#steps.scheduleAfterInput();
-      else this.#steps.schedule(1);
+      if (this.#shell.loneReads.admit(this.#shell.core.view, this.#shell.applier.applied)) return Promise.resolve();
+      const ready = this.#shell.reads.add(mode);
+      if (this.#shell.loneReads.mustYield) this.#shell.steps.scheduleAfterInput();
+      else this.#shell.steps.schedule(1);
       return ready;
     } catch (error) {
       return Promise.reject(error);
@@ -226,28 +99,29 @@ export class RaftNode<Result> {
 
   /** Bootstraps a cluster with this membership. @throws AspenError `already_initialized`, `invalid_request` */
   async bootstrap(membership: Membership): Promise<void> {
-    this.#assertRunning();
-    const token = this.#nextToken();
-    const placed = this.#proposals.add(token, 0);
-    this.#enqueue({ kind: "bootstrap", token, membership });
+    this.#shell.assertRunning();
+    const token = this.#shell.nextToken();
+    const placed = this.#shell.proposals.add(token, 0);
+    this.#shell.enqueue({ kind: "bootstrap", token, membership });
     await placed;
   }
 
   /** Resolves with the new membership when the change is committed, including its joint phase. */
   async changeMembership(target: MembershipTarget): Promise<Membership> {
-    this.#assertRunning();
-    if (target.nodes.length > 1 && this.#deps.stateMachine.damage?.isFinal) throw loneDamageError("no node can join");
-    const token = this.#nextToken();
-    const placed = this.#proposals.add(token, 0);
+    this.#shell.assertRunning();
+    if (target.nodes.length > 1 && this.#shell.deps.stateMachine.damage?.isFinal)
+      throw loneDamageError("no node can join");
+    const token = this.#shell.nextToken();
+    const placed = this.#shell.proposals.add(token, 0);
     const committed = new Promise<Membership>((resolve, reject) => {
-      this.#onPlaced.set(token, (logId) => {
-        this.#memberships.wait(logId.index).then(resolve, reject);
+      this.#shell.onPlaced.set(token, (logId) => {
+        this.#shell.memberships.wait(logId.index).then(resolve, reject);
       });
       // The change fails if its first entry is refused or lost. Success needs the final membership too.
       placed.catch(reject);
     });
-    this.#enqueue({ kind: "changeMembership", token, target });
-    return committed.finally(() => this.#onPlaced.delete(token));
+    this.#shell.enqueue({ kind: "changeMembership", token, target });
+    return committed.finally(() => this.#shell.onPlaced.delete(token));
   }
 
   /**
@@ -255,31 +129,31 @@ export class RaftNode<Result> {
    * @throws AspenError `unavailable` when the target did not take over, `invalid_request`, `not_leader`
    */
   async transferLeadership(target: NodeId | undefined): Promise<NodeId> {
-    this.#assertRunning();
-    const transferred = this.#transfers.add(target);
-    this.#steps.schedule(1);
+    this.#shell.assertRunning();
+    const transferred = this.#shell.transfers.add(target);
+    this.#shell.steps.schedule(1);
     return transferred;
   }
 
   /** Compacts the log now, without a snapshot. Besides what followers still need, at most `retainedBytes` stay. */
-  compactLog(retainedBytes: number): Promise<void> {
-    this.#assertRunning();
-    return this.#compactor.flush(this.#applier.applied, retainedBytes);
+  async compactLog(retainedBytes: number): Promise<void> {
+    this.#shell.assertRunning();
+    await this.#shell.compactor.flush(this.#shell.applier.applied, retainedBytes);
   }
 
   /** Writes a snapshot now, and compacts the log. */
   async takeSnapshot(): Promise<LogId> {
-    this.#assertRunning();
-    const outcome = await this.#deps.stateMachine.takeSnapshot();
+    this.#shell.assertRunning();
+    const outcome = await this.#shell.deps.stateMachine.takeSnapshot();
     if (outcome.kind === "fault") {
       const { fault } = outcome;
       // A full disk fails only this call and not the node, because the state itself is unharmed.
       if (fault.code === "disk_full") throw new AspenError("disk_full", fault.message);
-      const isDamaged = this.#deps.stateMachine.damage !== undefined;
-      if (!isDamaged) this.#fail({ kind: "storage", fault });
+      const isDamaged = this.#shell.deps.stateMachine.damage !== undefined;
+      if (!isDamaged) this.#shell.fail({ kind: "storage", fault });
       throw new AspenError(isDamaged ? "corrupt" : "internal", fault.message, { cause: fault });
     }
-    await this.#compactor.flush(this.#applier.applied);
+    await this.#shell.compactor.flush(this.#shell.applier.applied);
     return outcome.meta.lastIncluded;
   }
 
@@ -289,8 +163,8 @@ export class RaftNode<Result> {
    * @throws AspenError if the state was not replaced
    */
   async replaceState(source: NodeId, indexMin: LogIndex, signal: AbortSignal): Promise<void> {
-    this.#assertRunning();
-    await this.#snapshots.repair.replaceState(source, indexMin, signal);
+    this.#shell.assertRunning();
+    await this.#shell.snapshots.repair.replaceState(source, indexMin, signal);
   }
 
   /**
@@ -299,202 +173,31 @@ export class RaftNode<Result> {
    * @throws AspenError `shutting_down`, `internal` (the log cannot be read: the node has failed)
    */
   readCommitted(fromIndex: LogIndex, bytesMax: number): CommittedRead {
-    this.#assertRunning();
-    const { committed } = this.#core.view;
-    const range = { fromIndex, committed, applied: this.#applier.applied };
-    const outcome = readCommittedEntries(this.#deps.logStore, range, bytesMax);
+    this.#shell.assertRunning();
+    const { committed } = this.#shell.core.view;
+    const range = { fromIndex, committed, applied: this.#shell.applier.applied };
+    const outcome = readCommittedEntries(this.#shell.deps.logStore, range, bytesMax);
     if (outcome.kind !== "fault") return outcome;
-    this.#fail({ kind: "storage", fault: outcome.fault });
+    this.#shell.fail({ kind: "storage", fault: outcome.fault });
     throw new AspenError("internal", outcome.fault.message, { cause: outcome.fault });
   }
 
   /** Asserts that the node runs and applies entries. @throws AspenError `unavailable`, `corrupt`, `shutting_down` */
   assertApplying(): void {
-    this.#assertRunning();
-    if (this.#applier.isStuck) throw stuckStateError(this.#core.view.membership.membership);
+    this.#shell.assertRunning();
+    if (this.#shell.applier.isStuck) throw stuckStateError(this.#shell.core.view.membership.membership);
   }
 
   metrics(): NodeMetrics {
     return describeNode({
-      view: { ...this.#core.view, applied: this.#applier.applied },
-      tickMs: this.#timing.tickMs,
-      untoldTicks: this.#ticks.elapsed,
-      snapshot: this.#deps.stateMachine.latestSnapshot?.lastIncluded,
-      proposalsInFlight: this.#proposals.size,
-      readsWaiting: this.#reads.size,
-      applyLatency: this.#applyLatency.summary(),
-      logWriteLatency: this.#logWriteLatency.summary(),
+      view: { ...this.#shell.core.view, applied: this.#shell.applier.applied },
+      tickMs: this.#shell.timing.tickMs,
+      untoldTicks: this.#shell.ticks.elapsed,
+      snapshot: this.#shell.deps.stateMachine.latestSnapshot?.lastIncluded,
+      proposalsInFlight: this.#shell.proposals.size,
+      readsWaiting: this.#shell.reads.size,
+      applyLatency: this.#shell.applyLatency.summary(),
+      logWriteLatency: this.#shell.logWriteLatency.summary(),
     });
-  }
-
-  #receive(peerId: PeerId, body: Uint8Array): void {
-    const from = this.#deps.peers.nodeIdOf(peerId);
-    if (from === undefined || from === this.#timing.core.nodeId) return;
-    try {
-      const message = decodeMessage(body, true);
-      const hasEntries = message.kind === "appendRequest" && message.entries.length > 0;
-      if (hasEntries && this.#deps.room?.admitEntries(body.byteLength) === false) return;
-      if (message.kind === "readIndexRequest") this.#deps.onForwardedRead?.();
-      this.#enqueue({ kind: "receive", from, peerId, message }, this.#core.isAwaiting(from, message));
-    } catch (error) {
-      if (!(error instanceof DecodeError)) throw error;
-      this.#deps.logger.log("warn", "undecodable message dropped", { from, reason: error.message });
-    }
-  }
-
-  /** Queues an event for the core. Unless `isUrgent`, it triggers no step, and waits for the next event. */
-  #enqueue(event: RaftEvent, isUrgent = true): void {
-    if (this.#state !== "running") return;
-    this.#inbox.push(event);
-    if (isUrgent) this.#steps.schedule(event.kind === "receive" && event.message.kind === "appendRequest" ? 1 : 0);
-  }
-
-  /** Passes everything that has arrived to the core as one step, which gives one write and one message per follower. */
-  #runStep(): void {
-    if (this.#state !== "running") return;
-    const { fault } = this.#deps.stateMachine;
-    if (fault !== undefined) return this.#fail({ kind: "storage", fault });
-    this.#loneReads.noteStep();
-    try {
-      for (const effect of this.#core.step(this.#takeEvents())) this.#perform(effect);
-      // Reads need the committed entries, and must not wait for the sync of later ones.
-      if (this.#reads.size > 0) this.#pipeline.releaseTask();
-      if (this.#state === "running") this.#ticks.arm(this.#core.ticksUntilDue);
-    } catch (error) {
-      this.#fail({ kind: "bug", error });
-    }
-  }
-
-  /** Collects a step's events: elapsed time first (RS5), then events in order of arrival, then new requests. */
-  #takeEvents(): readonly RaftEvent[] {
-    const events = this.#inbox;
-    this.#inbox = [];
-    const elapsedTicks = this.#ticks.take();
-    if (elapsedTicks > 0) {
-      const graceTicks = Math.round((this.#deps.electionGraceMs?.() ?? 0) / this.#timing.tickMs);
-      events.unshift({ kind: "tick", elapsedTicks, graceTicks });
-      this.#compactor.noteElapsed(elapsedTicks * this.#timing.tickMs, this.#applier.applied);
-    }
-    this.#damage.addEvent(events, this.#core);
-    if (!this.#proposing.isEmpty) {
-      const proposals = this.#proposing.take(this.#applier.applied, this.#core.isAlone);
-      if (proposals.length > 0) events.push({ kind: "propose", proposals });
-    }
-    if (this.#reads.size > 0) {
-      for (const mode of ["quorum", "lease"] as const) {
-        const token = this.#reads.ask(mode, this.#nextToken);
-        if (token !== undefined) events.push({ kind: "readIndex", token, mode });
-      }
-    }
-    if (this.#transfers.hasNew) events.push(...this.#transfers.takeEvents(this.#nextToken));
-    return events;
-  }
-
-  #perform(effect: Effect): void {
-    switch (effect.kind) {
-      case "persist":
-        return this.#pipeline.persist(effect, { isAlone: this.#core.isAlone, isBusy: this.#proposing.isPipelining });
-      case "send":
-        return this.#pipeline.send(effect);
-      case "apply":
-        // A follower confirms entries before it applies any, because the leader's clients wait for the confirmation.
-        return this.#pipeline.afterMessages(() => this.#applier.applyThrough(effect.through));
-      case "proposed":
-        this.#onPlaced.get(effect.token)?.(effect.logId);
-        this.#proposing.notePlaced(effect.logId.index);
-        return this.#proposals.place(effect.token, effect.logId);
-      case "refused":
-        return this.#refuse(effect);
-      case "readReady":
-        return this.#reads.ready(effect.token, effect.readIndex, this.#applier.applied);
-      case "decideSnapshot":
-        return this.#snapshots.receiver.decide(effect.token, effect);
-      case "sendSnapshot":
-        return this.#snapshots.sender.send(effect);
-      case "roleChanged":
-        return this.#noteRole(effect);
-      case "membershipChanged":
-        return this.#deps.listener?.onMembershipChanged?.(effect.membership);
-      case "membershipCommitted":
-        return this.#memberships.noteCommitted(effect.membership);
-      case "peerLostData":
-        return this.#deps.logger.log(
-          "error",
-          "a follower lost entries that it had confirmed; remove it from the cluster and let it join again as a new node. " +
-            "Move its directory aside and keep it: whatever no other node has is lost without it",
-          { nodeId: effect.nodeId, acknowledged: effect.acknowledged },
-        );
-      case "halt":
-        return this.#fail({ kind: "storage", fault: effect.fault });
-      default:
-        return unreachable(effect);
-    }
-  }
-
-  #transmit({ to, message }: Extract<Effect, { readonly kind: "send" }>): void {
-    const outcome = sendMessage(this.#deps, this.#timing.messageProtocol, to, message);
-    if (outcome !== "queued" && message.kind === "appendRequest") this.#enqueue({ kind: "sendDropped", nodeId: to });
-  }
-
-  #refuse(refused: Extract<Effect, { readonly kind: "refused" }>): void {
-    const error = refusalError(refused);
-    if (this.#proposals.refuse(refused.token, error) || this.#reads.refuse(refused.token, error)) return;
-    this.#transfers.refuse(refused.token, error);
-  }
-
-  #noteRole({ role, term, leader }: Extract<Effect, { readonly kind: "roleChanged" }>): void {
-    this.#deps.logger.log("info", "role changed", { role, term, leader });
-    if (this.#isLeading && role !== "leader") {
-      this.#snapshots.sender.abortAll();
-      this.#proposals.abandonBehind(this.#core.view.committed);
-      this.#proposing.noteLeadershipLost();
-      this.#notices.clear();
-    }
-    this.#isLeading = role === "leader";
-    if (leader !== undefined) this.#transfers.noteLeader(leader, this.#timing.core.nodeId);
-    this.#deps.listener?.onRoleChanged?.(role, term, leader);
-  }
-
-  #noteApplied(through: LogIndex): void {
-    this.#proposing.noteApplied(through);
-    this.#enqueue({ kind: "applied", index: through }, !this.#proposing.isEmpty);
-    this.#reads.noteApplied(through);
-    this.#compactor.noteApplied(through);
-    this.#deps.listener?.onApplied?.(through);
-  }
-
-  #fail(failure: RaftFailure): void {
-    if (this.#state === "failed" || this.#state === "stopping") return;
-    this.#quiesce("failed", new AspenError("shutting_down", "this node has failed and stops"));
-    this.#deps.listener?.onFailed?.(failure);
-  }
-
-  #quiesce(state: "stopping" | "failed", error: AspenError): void {
-    this.#state = state;
-    this.#ticks.stop();
-    this.#unsubscribe();
-    this.#inbox = [];
-    this.#proposing.clear();
-    this.#pipeline.stop();
-    this.#notices.clear();
-    this.#snapshots.sender.abortAll();
-    this.#snapshots.receiver.abort();
-    this.#proposals.rejectAll(error);
-    this.#reads.rejectAll(error);
-    this.#memberships.rejectAll(error);
-    this.#transfers.rejectAll(error);
-  }
-
-  readonly #nextToken = (): Token => (this.#tokens += 1);
-
-  #assertRunning(): void {
-    if (this.#state !== "running") throw new AspenError("shutting_down", "this node does not run");
-  }
-
-  #noteSnapshotInstalled({ lastIncluded, membership }: SnapshotMeta): void {
-    if (compareLogIds(lastIncluded, this.#deps.stateMachine.appliedState.lastApplied) !== 0) return;
-    this.#enqueue({ kind: "snapshotInstalled", lastIncluded, membership });
-    this.#proposals.skipThrough(lastIncluded.index);
-    this.#reads.noteApplied(lastIncluded.index);
   }
 }

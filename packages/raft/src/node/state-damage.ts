@@ -1,7 +1,7 @@
 import type { Membership, StateMachine } from "@aspenjs/ports";
 import { AspenError, type Logger } from "@aspenjs/runtime";
 import type { RaftEvent } from "../core/event.ts";
-import type { RaftCore } from "../core/raft-core.ts";
+import type { UncheckedCore } from "../core/raft-core.ts";
 
 /** Tells the core when the state machine has found its state damaged, and when a snapshot has replaced that state. */
 export class StateDamage {
@@ -16,7 +16,7 @@ export class StateDamage {
     this.#logger = logger;
   }
 
-  addEvent(events: RaftEvent[], core: Pick<RaftCore, "view">): void {
+  addEvent(events: RaftEvent[], core: Pick<UncheckedCore, "view">): void {
     const { damage } = this.#stateMachine;
     const isDamaged = damage !== undefined;
     if (isDamaged === this.#isReported) return;

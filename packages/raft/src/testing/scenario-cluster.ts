@@ -5,7 +5,7 @@ import { RAFT_CONFIG_DEFAULTS, type RaftConfig } from "../core/config.ts";
 import type { Effect } from "../core/effect.ts";
 import type { RaftEvent, SnapshotTransferId } from "../core/event.ts";
 import { isCommitNotice, type Message } from "../core/message.ts";
-import { RaftCore } from "../core/raft-core.ts";
+import { UncheckedCore } from "../core/raft-core.ts";
 import { ScenarioDisk, type ScenarioSnapshot } from "./scenario-disk.ts";
 
 /** A message that is under way in a scenario, until the scenario delivers or drops it. */
@@ -28,7 +28,7 @@ export interface ScenarioNode {
   readonly random: Random;
   disk: ScenarioDisk;
   /** The node's running core, or `undefined` while the node is down. */
-  core: RaftCore | undefined;
+  core: UncheckedCore | undefined;
   /** Whether the disk is stalled: it accepts writes and finishes none, not even during `settle`. */
   isStalled: boolean;
   syncedSequence: number;
@@ -131,7 +131,7 @@ export class ScenarioCluster {
   start(nodeId: NodeId): void {
     const node = this.node(nodeId);
     assert(node.core === undefined, "only a node that is down starts");
-    node.core = new RaftCore(node.config, node.random, node.disk.start());
+    node.core = new UncheckedCore(node.config, node.random, node.disk.start());
     node.syncedSequence = 0;
     node.applyThrough = node.disk.applied.index;
     node.isHalted = false;

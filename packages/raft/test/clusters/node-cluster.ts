@@ -7,8 +7,8 @@ import { createMemoryLogStore, MemoryDisk } from "@aspenjs/log-store/memory";
 import { encodeLogCommand } from "@aspenjs/protocol/internal";
 import { createMemoryStateMachine, MemoryStateDisk } from "@aspenjs/state-machine/memory";
 import { createMemoryNetwork, type MemoryNetwork } from "@aspenjs/transport/memory";
-import type { RaftFailure, RaftNodeOptions } from "../../src/node/raft-node-options.ts";
-import { createRaftNode, type RaftNode } from "../../src/node/raft-node.ts";
+import type { RaftFailure, RaftListener, RaftNodeOptions } from "../../src/node/raft-node-options.ts";
+import { createRaftNode, type RaftNode } from "../../src/guards/checked-node.ts";
 
 export interface ClusterNode {
   readonly nodeId: NodeId;
@@ -29,6 +29,10 @@ export class NodeCluster {
   readonly #stateDisks = new Map<NodeId, MemoryStateDisk>();
   readonly #options: Partial<RaftNodeOptions>;
   readonly #seed: number;
+
+  /** Without this, each node has a key-value state in memory. */
+  createMachine: ((nodeId: NodeId) => KeyValueStateMachine) | undefined;
+  listener: RaftListener = {};
 
   constructor(seed: number, options: Partial<RaftNodeOptions> = {}) {
     this.#seed = seed;
@@ -55,7 +59,7 @@ export class NodeCluster {
     assert(opened.kind === "opened", "a memory log store opens");
     const stateDisk = this.#stateDisks.get(nodeId) ?? new MemoryStateDisk();
     this.#stateDisks.set(nodeId, stateDisk);
-    const machine = createMemoryStateMachine({ disk: stateDisk });
+    const machine = this.createMachine?.(nodeId) ?? createMemoryStateMachine({ disk: stateDisk });
     const transport = this.network.createTransport(`peer-${nodeId}`, { gate: OPEN_GATE });
     const failures: RaftFailure[] = [];
     const created = await createRaftNode(
@@ -69,8 +73,10 @@ export class NodeCluster {
         logger: SILENT_LOGGER,
         listener: {
           onFailed: (failure) => failures.push(failure),
-          onMembershipChanged: ({ membership }) => {
-            transport.setDesiredPeers(membership.nodes.filter((record) => record.nodeId !== nodeId));
+          onMembershipChanged: (stored) => {
+            const others = stored.membership.nodes.filter((record) => record.nodeId !== nodeId);
+            transport.setDesiredPeers(structuredClone(others));
+            this.listener.onMembershipChanged?.(stored);
           },
         },
       },

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual, types } from "node:util";
 import { crc32 } from "node:zlib";
+import { reasonOf } from "@aspenjs/raft/internal";
 import { utf8ByteLength } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { Machine } from "../replicated.ts";
@@ -153,12 +154,4 @@ function load(machine: AnyMachine, saved: Saved): unknown {
 
 function bytesOf(saved: Saved): Uint8Array {
   return typeof saved === "string" ? Buffer.from(saved) : saved;
-}
-
-/** Returns a bounded, well-formed message for any value that user code may throw. */
-export function reasonOf(thrown: unknown): string {
-  const message: unknown = typeof thrown === "object" && thrown !== null ? Reflect.get(thrown, "message") : thrown;
-  return typeof message === "string"
-    ? message.slice(0, 1_000).toWellFormed()
-    : "a value that is not an Error was thrown";
 }

@@ -10,12 +10,12 @@ import {
   secretOf,
   withIp6,
 } from "@aspenjs/protocol/internal";
+import { reasonOf } from "@aspenjs/raft/internal";
 import type { Logger } from "@aspenjs/runtime";
 import { hasIp6, withIpAddress } from "@aspenjs/transport/internal/system";
 import { assertOptions, invalid } from "../arguments.ts";
 import { sharedNameError, type PeerEntry } from "../group/group.ts";
 import { limits } from "../limits.ts";
-import { reasonOf } from "../machine/user-state.ts";
 import type { ReplicateOptions } from "../replicated.ts";
 
 const { is } = argumentChecks;

@@ -1,6 +1,7 @@
 import { createRequire } from "node:module";
 import { assertNoSurplus } from "@aspenjs/kv/internal";
 import { ClusterSecret } from "@aspenjs/protocol";
+import { reasonOf } from "@aspenjs/raft/internal";
 import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
 import { bindCallbacks, bindToContext, outsideContext } from "@aspenjs/runtime/internal";
 import { realDirectory, systemErrorCode } from "@aspenjs/runtime/internal/fs";
@@ -10,7 +11,7 @@ import { invalid, saveInitial } from "../arguments.ts";
 import { openDirectory } from "../fs/directory.ts";
 import { AdmissionGate } from "../group/admission.ts";
 import { limits } from "../limits.ts";
-import { reasonOf, type AnyMachine } from "../machine/user-state.ts";
+import type { AnyMachine } from "../machine/user-state.ts";
 import { startNode, type NodeDeps } from "../node.ts";
 import type { Machine, Replicated, ReplicateOptions } from "../replicated.ts";
 import { networkOf } from "./options.ts";

@@ -1,9 +1,8 @@
 /** A snapshot, as it is stored and sent: the SHA-256 of a row, and that row. */
-import { createHash } from "node:crypto";
-import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
+import { decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import { logIdToRow, readLogId, readStoredMembership, storedMembershipToRow } from "@aspenjs/codec/internal";
-import type { AppliedState, SnapshotMeta } from "@aspenjs/ports";
-import { concatBytes } from "@aspenjs/runtime/internal";
+import type { AppliedState } from "@aspenjs/ports";
+import { SNAPSHOT_BYTES_MAX, snapshotContent, withSnapshotDigest } from "@aspenjs/raft/internal";
 import { limits } from "../limits.ts";
 import { SESSION_BYTES_MAX } from "./entry.ts";
 
@@ -39,7 +38,6 @@ export interface Snapshot extends AppliedState {
   readonly ids: readonly (readonly [id: string, Remembered])[];
 }
 
-const DIGEST_BYTES = 32;
 const SESSIONS_MAX = 4 * limits.peersMax;
 const CELLS_MAX = 20 * (limits.idsMax + SESSIONS_MAX * limits.batchCommandsMax);
 
@@ -52,31 +50,20 @@ export function encodeSnapshot({ lastApplied, membership, saved, isChecked, sess
     sessions.map(([nodeId, { session, sequence, outcomes }]) => [nodeId, session, sequence, outcomes.map(outcomeRow)]),
     ids.map(([id, { checksum, outcome }]) => [id, checksum, outcomeRow(outcome)]),
   ]);
-  return concatBytes([digestOf(row), row]);
+  return withSnapshotDigest(row);
 }
 
 /** @throws DecodeError */
 export function decodeSnapshot(bytes: Uint8Array): Snapshot {
-  const content = bytes.subarray(DIGEST_BYTES);
-  if (!digestOf(content).equals(bytes.subarray(0, DIGEST_BYTES))) throw new DecodeError("its checksum does not match");
-  const row = decodeRow(content, limits.snapshotBytesMax, CELLS_MAX);
+  const row = decodeRow(snapshotContent(bytes), SNAPSHOT_BYTES_MAX, CELLS_MAX);
   return whole(row, () => ({
     lastApplied: readLogId(row.row("lastApplied")),
     membership: readStoredMembership(row.row("membership")),
-    saved: row.optional((cells) => cells.bytes("saved", limits.snapshotBytesMax)),
+    saved: row.optional((cells) => cells.bytes("saved", SNAPSHOT_BYTES_MAX)),
     isChecked: row.boolean("isChecked"),
     sessions: row.list("sessions", SESSIONS_MAX, (items) => whole(items.row("session"), readSession)),
     ids: row.list("ids", limits.idsMax, (items) => whole(items.row("id"), readId)),
   }));
-}
-
-export function metaOf({ lastApplied, membership }: AppliedState, bytes: Uint8Array): SnapshotMeta {
-  const { byteLength } = bytes;
-  return { lastIncluded: lastApplied, membership, byteLength, digest: bytes.subarray(0, DIGEST_BYTES) };
-}
-
-function digestOf(bytes: Uint8Array): Buffer {
-  return createHash("sha256").update(bytes).digest();
 }
 
 function outcomeRow({ kind, text }: Outcome): Row {

@@ -32,6 +32,11 @@ export class WriteQueue {
     this.log = log;
   }
 
+  /** The sequence numbers of the last write that was handed out, and of the last one that is durable. */
+  get progress(): { readonly sequence: number; readonly durableSequence: number } {
+    return { sequence: this.sequence, durableSequence: this.durableSequence };
+  }
+
   get hasOutstanding(): boolean {
     return this.outstanding.length > 0;
   }

@@ -7,11 +7,14 @@ import {
   type NodeId,
   type NodeRecord,
 } from "@aspenjs/ports";
-import { assertMembership, compareNodeIds, membershipProblem } from "@aspenjs/ports/internal";
+import { assertMembership, compareNodeIds, membershipProblem, nodeLimits } from "@aspenjs/ports/internal";
 import type { MembershipTarget, Token } from "../event.ts";
 import type { Raft } from "../raft.ts";
 import { createProgress } from "../roles/progress.ts";
 import type { Leader } from "../roles/role.ts";
+
+/** The most nodes of a membership that the log and the messages can hold, including the outgoing voters. */
+export const MEMBERS_MAX = 2 * nodeLimits.peersMax;
 
 /**
  * Starts a change to any other membership. Voters change through a joint phase (section 4.3), learners at once. Only one
@@ -30,7 +33,8 @@ export function changeMembership(raft: Raft, leader: Leader, token: Token, targe
     return raft.refuse(token, "change_in_progress", "an earlier change is not finished");
   }
   const next = nextMembership(present.membership, target);
-  const problem = membershipProblem(next);
+  const isTooLarge = next.nodes.length > MEMBERS_MAX;
+  const problem = isTooLarge ? `the old and new members are at most ${MEMBERS_MAX} nodes` : membershipProblem(next);
   if (problem !== undefined) return raft.refuse(token, "invalid_membership", problem);
   const logId = raft.append({ kind: "membership", membership: next });
   trackMembers(raft, leader);

@@ -1,5 +1,5 @@
 import type { LogIndex } from "@aspenjs/ports";
-import type { CancelTimer, Clock } from "@aspenjs/runtime";
+import type { AspenError, CancelTimer, Clock } from "@aspenjs/runtime";
 import type { Proposal, Token } from "../../core/event.ts";
 import { limits } from "../limits.ts";
 
@@ -7,7 +7,7 @@ import { limits } from "../limits.ts";
 export interface UnsealedCommand {
   /** The approximate size of the final bytes. */
   readonly byteLength: number;
-  /** Returns the command's final bytes. It must not throw, and nothing may change those bytes afterwards. */
+  /** Returns the command's final bytes. If it throws, `propose` rejects. */
   readonly seal: () => Uint8Array;
   /**
    * Whether the command is large enough for a write of its own, and its sender sends more without waiting for the
@@ -16,9 +16,17 @@ export interface UnsealedCommand {
   readonly isPipelined?: boolean;
 }
 
+/**
+ * An unsealed command as the queue takes it. `seal` returns an error to refuse the command. It must not throw, and
+ * nothing may change the bytes that it returns.
+ */
+export interface RefusableCommand extends Omit<UnsealedCommand, "seal"> {
+  readonly seal: () => Uint8Array | AspenError;
+}
+
 interface WaitingCommand {
   readonly token: Token;
-  readonly command: Uint8Array | UnsealedCommand;
+  readonly command: Uint8Array | RefusableCommand;
 }
 
 /** The callers of a write are prompt if their next commands arrive within this share of a slow sync. */
@@ -105,7 +113,7 @@ export class ProposalQueue {
     return this.writesSincePipelined <= 2;
   }
 
-  push(token: Token, command: Uint8Array | UnsealedCommand): void {
+  push(token: Token, command: Uint8Array | RefusableCommand): void {
     const nowMs = this.clock.nowMs();
     const isPipelined = "seal" in command && command.isPipelined === true;
     const unappliedCount = Math.max(0, this.lastIndex - this.appliedIndex) + this.waiting.length + 1;
@@ -119,8 +127,9 @@ export class ProposalQueue {
   /**
    * Returns the commands to propose in the core's next step, or none if they should wait for more.
    * @param isAlone whether the cluster has no other member
+   * @param onRefused called for each command whose `seal` returns an error
    */
-  take(applied: LogIndex, isAlone = false): readonly Proposal[] {
+  take(applied: LogIndex, isAlone: boolean, onRefused: (token: Token, error: AspenError) => void): readonly Proposal[] {
     if (this.isEmpty) return [];
     const nowMs = this.clock.nowMs();
     const dueMs = this.dueMs(applied, isAlone);
@@ -135,10 +144,13 @@ export class ProposalQueue {
     this.expectedCount = 0;
     const taken = this.waiting;
     this.clear();
-    return taken.map(({ token, command }) => ({
-      token,
-      payload: { kind: "command", command: "seal" in command ? command.seal() : command },
-    }));
+    const proposals: Proposal[] = [];
+    for (const { token, command } of taken) {
+      const sealed = "seal" in command ? command.seal() : command;
+      if (ArrayBuffer.isView(sealed)) proposals.push({ token, payload: { kind: "command", command: sealed } });
+      else onRefused(token, sealed);
+    }
+    return proposals;
   }
 
   notePlaced(index: LogIndex): void {
