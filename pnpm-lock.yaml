@@ -1733,6 +1733,9 @@ importers:
       '@aspenjs/raft':
         specifier: workspace:^
         version: link:../../../packages/raft
+      '@aspenjs/replicate':
+        specifier: workspace:^
+        version: link:../../../packages/replicate
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../../../packages/runtime

@@ -34,9 +34,9 @@ test.each([1, 2, 3, 4])(
     let down: number | undefined;
     for (let round = 0; round < 20; round += 1) {
       const { raft } = await cluster.leader();
-      for (const next of upTo(8).map(() => (item += 1))) {
+      for (const added of upTo(8).map(() => (item += 1))) {
         const isLost = (error) => expect(["shutting_down", "unavailable", "not_leader"]).toContain(error.code);
-        void raft.propose(Uint8Array.of(next)).then(() => acknowledged.push(next), isLost);
+        void raft.propose(Uint8Array.of(added)).then(() => acknowledged.push(added), isLost);
         await cluster.clock.advance(random.below(20));
       }
       expect([...cluster.nodes.values()].flatMap(({ failures }) => failures)).toEqual([]);

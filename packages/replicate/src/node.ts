@@ -46,10 +46,8 @@ interface Parts {
 /**
  * Starts a node with the given transport and stores, and resolves when it is usable. If it rejects, it has closed them.
  */
-export async function startNode(deps: NodeDeps, options: CallOptions): Promise<Replicated<unknown, unknown, unknown>> {
-  const node = new ReplicatedNode(deps);
-  await node.start(options);
-  return node;
+export function startNode(deps: NodeDeps, options: CallOptions): Promise<Replicated<unknown, unknown, unknown>> {
+  return ReplicatedNode.start(deps, options);
 }
 
 export function faultError({ code, message, cause }: StorageFault): AspenError {
@@ -91,7 +89,14 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
     return !this.#calls.stopped.aborted && this.#running.proposer.isLeading;
   }
 
-  async start(options: CallOptions): Promise<void> {
+  /** This method is static, so that users do not get a `start` that would assemble the node a second time. */
+  static async start(deps: NodeDeps, options: CallOptions): Promise<ReplicatedNode> {
+    const node = new ReplicatedNode(deps);
+    await node.#start(options);
+    return node;
+  }
+
+  async #start(options: CallOptions): Promise<void> {
     const { transport, clock, onWaiting } = this.#deps;
     const obstacle = () => this.#parts?.group.obstacle() ?? "";
     const reportAfter = (waitedMs: number): void => {

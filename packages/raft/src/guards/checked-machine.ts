@@ -35,7 +35,13 @@ export function checkedMachine<Result>(
       return source && checkedSource(source);
     },
     receiveSnapshot: async (meta) => checkedSink(await machine.receiveSnapshot(snapshotMeta(meta, "meta"))),
-    close: () => machine.close().finally(release),
+    close: async () => {
+      try {
+        await machine.close();
+      } finally {
+        await release();
+      }
+    },
   };
 }
 

@@ -181,8 +181,9 @@ export abstract class SnapshotMachine<Result> implements StateMachine<Result> {
     const read = this.readSnapshot(bytes);
     if (read.kind === "rejected") return read;
     const { index } = read.applied.lastApplied;
-    if (index !== meta.lastIncluded.index)
+    if (index !== meta.lastIncluded.index) {
       return { kind: "rejected", reason: "it is not the snapshot that was offered" };
+    }
     if (index < this.appliedState.lastApplied.index) return { kind: "rejected", reason: "it is older than the state" };
     if ((this.fault ?? (await this.#store(metaOf(read.applied, bytes), bytes))) === undefined) read.replaceState();
     return this.fault === undefined ? { kind: "installed" } : { kind: "fault", fault: this.fault };

@@ -109,8 +109,9 @@ export class UncheckedNode<Result> {
   /** Resolves with the new membership when the change is committed, including its joint phase. */
   async changeMembership(target: MembershipTarget): Promise<Membership> {
     this.#shell.assertRunning();
-    if (target.nodes.length > 1 && this.#shell.deps.stateMachine.damage?.isFinal)
+    if (target.nodes.length > 1 && this.#shell.deps.stateMachine.damage?.isFinal) {
       throw loneDamageError("no node can join");
+    }
     const token = this.#shell.nextToken();
     const placed = this.#shell.proposals.add(token, 0);
     const committed = new Promise<Membership>((resolve, reject) => {

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual, types } from "node:util";
 import { crc32 } from "node:zlib";
 import { reasonOf } from "@aspenjs/raft/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { utf8ByteLength } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { Machine } from "../replicated.ts";
@@ -95,7 +96,13 @@ export class UserState {
     // With a custom format, the copy is made by `save` and `load`, because `structuredClone` would lose the user's
     // classes.
     if (select === undefined && machine.save !== undefined) return load(machine, machine.save(this.#state));
-    return structuredClone(select === undefined ? this.#state : select(this.#state));
+    const part = select === undefined ? this.#state : select(this.#state);
+    try {
+      return structuredClone(part);
+    } catch (cause) {
+      const remedy = select === undefined ? "Keep only JSON values in the state" : "Select data, without await";
+      throw new AspenError("invalid_request", `the result cannot be copied: ${reasonOf(cause)} ${remedy}`, { cause });
+    }
   }
 
   #rollBack(): void {

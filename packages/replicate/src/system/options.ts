@@ -41,6 +41,8 @@ export async function networkOf(options: ReplicateOptions): Promise<Network> {
   assertOptions(options, SHAPES, EXAMPLE);
   const { directory, listen, peers = [], secret } = options;
   if (!directory) throw invalid('replicate needs a directory, as in { directory: "data" }');
+  // Files are named in UTF-8, in which all lone surrogates become the same character.
+  if (!directory.isWellFormed()) throw invalid("options.directory must be a path without a lone surrogate");
   if (peers.length === 0) {
     // `listen` or `secret` without peers is refused, because an environment variable that is missing on one machine
     // must not make that instance a group of its own.

@@ -29,11 +29,11 @@ export class LatencyRecorder {
   }
 
   summary(): LatencySummary {
-    if (this.latest.count < this.count) this.latest = this.summarize();
+    if (this.latest.count < this.count) this.latest = this.#summarize();
     return this.latest;
   }
 
-  private summarize(): LatencySummary {
+  #summarize(): LatencySummary {
     const sorted = this.samples.slice(0, this.count).sort();
     const quantile = (share: number): number =>
       sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? 0;
