@@ -34,6 +34,7 @@ export function errorMessage(error: unknown, ticketSource: string | undefined): 
       '  connect to a member instead: use its --endpoint, or a ticket that "aspen cluster ticket" makes there',
     );
   }
+  if (code === "not_initialized") lines.push('  "aspen health" says what the node waits for');
   if (ticketSource !== undefined && error instanceof AspenError && TICKET_RELATED.has(code)) {
     lines.push(`  the ticket is from ${printable(ticketSource)}`);
   }

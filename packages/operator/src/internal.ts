@@ -17,6 +17,7 @@ export {
 } from "./health/health-finding.ts";
 export { backupAgeText, changesText, clusterBackupStatus } from "./health/backup-health.ts";
 export { healthText, IF_MAJORITY_LOST, namedHealthText } from "./health/health-text.ts";
+export { ticketFindings } from "./health/ticket-health.ts";
 export { logEntryText } from "./log/log-entry-text.ts";
 export {
   membersOf,
@@ -35,7 +36,7 @@ export {
   type StuckDocument,
   type Unreachable,
 } from "./members/probe.ts";
-export { namedCauseText, unreachableCause, unreachableCauseText } from "./members/unreachable-cause.ts";
+export { namedCauseText, showsRunning, unreachableCause, unreachableCauseText } from "./members/unreachable-cause.ts";
 export { replaceNode } from "./membership/replace-node.ts";
 export { assertReplaceable, replacementStep, type Replacement } from "./membership/replacement.ts";
 export { fittedHelp } from "./text/help-text.ts";

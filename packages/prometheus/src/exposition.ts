@@ -2,12 +2,12 @@
 import { assert } from "@aspenjs/runtime/internal";
 
 /** The types of Prometheus metrics that Aspen reports. */
-export type MetricType = "counter" | "gauge" | "summary";
+export type MetricType = "counter" | "gauge" | "histogram" | "summary";
 
 /** One value of a metric, identified by its labels. */
 export interface MetricSample {
-  /** A suffix for the name of the metric family. Only the samples of summaries have one. */
-  readonly suffix?: "_count";
+  /** A suffix for the name of the metric family. Only the samples of summaries and histograms have one. */
+  readonly suffix?: "_bucket" | "_count" | "_sum";
   readonly labels: Readonly<Record<string, string>>;
   readonly value: number;
 }

@@ -88,8 +88,12 @@ class Scraper {
   async #readNode(): Promise<NodeReading | undefined> {
     const client = this.#client;
     const options = { deadlineMs: SCRAPE_WAIT_MS, [ASK_NEAREST]: true };
+    let isTicketRefused = false;
     const [metrics, observed, checked] = await Promise.all([
-      client.cluster.getMetrics(options).catch(this.#leaveOut("warn")),
+      client.cluster.getMetrics(options).catch((error: unknown) => {
+        isTicketRefused = AspenError.isCode(error, "unauthorized");
+        return this.#leaveOut("warn")(error);
+      }),
       // A healthy node rejects these two if its release or the client's ticket does not allow them.
       client.observe(options).catch(this.#leaveOut("debug")),
       client.checkState({ ...options, withDetails: true }).catch(this.#leaveOut("debug")),
@@ -98,7 +102,8 @@ class Scraper {
     if (nodeId === undefined) return undefined;
     const observation = observed?.nodeId === nodeId ? observed : undefined;
     const check = checked?.nodeId === nodeId ? checked : undefined;
-    return { nodeId, metrics, observation, blobRepairs: check, damage: check?.damage, details: check?.details };
+    const { damage, details } = check ?? {};
+    return { nodeId, metrics, isTicketRefused, observation, blobRepairs: check, damage, details };
   }
 
   #leaveOut(level: "warn" | "debug"): (error: unknown) => undefined {

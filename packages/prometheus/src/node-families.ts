@@ -2,7 +2,7 @@
  * Defines all metrics: their names, types and help texts, and how each value is computed. The manual lists them.
  * Released names must not change, because dashboards and alerts use them.
  */
-import type { BlobRepairs, NodeObservation, PeerObservation, StateDetails } from "@aspenjs/kv";
+import type { BlobRepairs, NodeObservation, PeerObservation, RequestDurations, StateDetails } from "@aspenjs/kv";
 import { NODE_ROLES, type LatencySummary, type NodeId, type NodeMetrics } from "@aspenjs/ports";
 import type { MetricFamily, MetricSample, MetricType } from "./exposition.ts";
 
@@ -11,6 +11,8 @@ export interface NodeReading {
   readonly nodeId: NodeId;
   /** The node's metrics, or `undefined` if it did not respond. */
   readonly metrics: NodeMetrics | undefined;
+  /** Whether the node has given no metrics because it refused the ticket. */
+  readonly isTicketRefused?: boolean | undefined;
   /** What the node observes of its peers and its disk, if it does. */
   readonly observation?: NodeObservation | undefined;
   /** The damage that the node has found in its blobs, if it reports that. */
@@ -34,6 +36,20 @@ const MS_PER_SECOND = 1_000;
 
 const RULES: readonly FamilyRule[] = [
   gauge("aspen_node_up", "1 if the node answered, 0 if not.", ({ metrics }) => (metrics === undefined ? 0 : 1)),
+  gauge(
+    "aspen_node_ticket_refused",
+    "1 if the node runs but refused the ticket, 0 if it accepted it.",
+    ({ metrics, isTicketRefused }) => (isTicketRefused === true ? 1 : metrics && 0),
+  ),
+  {
+    name: "aspen_node_info",
+    type: "gauge",
+    help: "Always 1. The label host has the name of the node's host.",
+    samples: ({ details }) => {
+      const host = details?.node?.hostName;
+      return host === undefined ? [] : [{ labels: { host }, value: 1 }];
+    },
+  },
   {
     name: "aspen_node_role",
     type: "gauge",
@@ -78,6 +94,27 @@ const RULES: readonly FamilyRule[] = [
     "Index of the last entry removed by compaction.",
     ({ metrics }) => metrics?.purgedLogId.index,
   ),
+  {
+    name: "aspen_request_duration_seconds",
+    type: "histogram",
+    help: "Time that the node took for successful requests, by kind: read or write.",
+    samples: ({ details }) => [
+      ...durationSamples("read", details?.node?.readDurations),
+      ...durationSamples("write", details?.node?.writeDurations),
+    ],
+  },
+  gauge(
+    "aspen_clients",
+    "Connected clients that count towards clients-max.",
+    ({ details }) => details?.node?.clientCount,
+  ),
+  gauge("aspen_keys", "Keys in the node's state.", ({ details }) => details?.node?.keyCount),
+  gauge(
+    "aspen_data_bytes",
+    "Size of the keys, large values, blobs and documents.",
+    ({ details }) => details?.node?.dataBytes,
+  ),
+  gauge("aspen_memory_bytes", "Resident memory of the node's process.", ({ details }) => details?.node?.memoryBytes),
   latency(
     "aspen_log_write_duration_seconds",
     "Duration of the latest synced writes to the log.",
@@ -246,6 +283,17 @@ function latency(name: string, help: string, read: (metrics: NodeMetrics) => Lat
     ];
   };
   return { name, type: "summary", help, samples };
+}
+
+function durationSamples(kind: string, durations: RequestDurations | undefined): readonly MetricSample[] {
+  if (durations === undefined) return [];
+  const bucket = (le: string, value: number): MetricSample => ({ suffix: "_bucket", labels: { kind, le }, value });
+  return [
+    ...durations.buckets.map(({ upToMs, count }) => bucket(String(upToMs / MS_PER_SECOND), count)),
+    bucket("+Inf", durations.count),
+    { suffix: "_sum", labels: { kind }, value: durations.sumMs / MS_PER_SECOND },
+    { suffix: "_count", labels: { kind }, value: durations.count },
+  ];
 }
 
 function seconds(ms: number | undefined): number | undefined {

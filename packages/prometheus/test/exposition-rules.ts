@@ -45,6 +45,7 @@ export function expositionProblems(text: string): readonly string[] {
       if (names.includes("quantile") !== (present.type === "summary" && name === present.name)) {
         report("only the quantiles of summaries have the label quantile");
       }
+      if (names.includes("le") !== name.endsWith("_bucket")) report("only the buckets of histograms have the label le");
       const key = `${name}${JSON.stringify([...(pairs ?? [])].map(String).sort())}`;
       if (series.has(key)) report("duplicate series");
       series.add(key);
@@ -65,6 +66,7 @@ function namingProblems(name: string, type: string): readonly string[] {
 }
 
 function namesOf({ name, type }: { readonly name: string; readonly type: string }): readonly string[] {
+  if (type === "histogram") return [`${name}_bucket`, `${name}_sum`, `${name}_count`];
   return type === "summary" ? [name, `${name}_sum`, `${name}_count`] : [name];
 }
 

@@ -3,6 +3,7 @@
  * whatever state the nodes are in.
  */
 import {
+  absenceOf,
   membersOf,
   memberStatuses,
   unreachableAfter,
@@ -74,7 +75,7 @@ function timedOut(deadlineMs: number): Unreachable {
 }
 
 function assertTicketAccepted(failure: Unreachable): Unreachable {
-  if (failure.code !== "unauthorized" && failure.code !== "forbidden") return failure;
+  if (absenceOf(failure) !== "ticketRefused") return failure;
   throw new UsageError(`the node rejects the ticket: ${failure.reason}`);
 }
 

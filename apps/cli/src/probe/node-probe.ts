@@ -1,6 +1,8 @@
 import type { CallOptions, DocumentStatus, NodeObservation } from "@aspenjs/kv";
 import {
   attemptAddresses,
+  causeOfFailure,
+  showsRunning,
   unreachableAfter,
   type Member,
   type Probe,
@@ -93,7 +95,7 @@ export async function observationOf(
  * Turns an `AspenError` into `undefined`, for optional requests: a node refuses those that its release does not know,
  * and those that the ticket does not allow.
  */
-function ignoreRefusal(error: unknown): undefined {
+export function ignoreRefusal(error: unknown): undefined {
   if (!(error instanceof AspenError)) throw error;
 }
 
@@ -105,9 +107,12 @@ function stuckAmong(documents: readonly DocumentStatus[]): readonly StuckDocumen
 }
 
 /**
- * Picks the failure that tells the user most: a refused connection, then an address that stayed silent, then any other.
+ * Picks the failure that tells the user most: a node's own refusal, because it shows that the node runs, then a refused
+ * connection, then an address that stayed silent, then any other.
  */
 function mostSpecific(failures: readonly Unreachable[]): Unreachable {
+  const refusal = failures.find((failure) => failure.isRemoved || showsRunning(causeOfFailure(failure)));
+  if (refusal !== undefined) return refusal;
   const found = (["refused", "silent"] as const).map((kind) => failures.find(({ contact }) => contact === kind));
   return found.find((failure) => failure !== undefined) ?? failures[0] ?? unreachable("no address was tried");
 }

@@ -11,6 +11,7 @@ import { absenceOf, type Answered, type StuckDocument, type Unreachable } from "
 import type { UnreachableCause } from "../members/unreachable-cause.ts";
 import { backupAgeFindings, backupTaskFindings, clusterBackupStatus, type BackupFinding } from "./backup-health.ts";
 import { quorumFindings, type QuorumFinding } from "./quorum-health.ts";
+import type { TicketFinding } from "./ticket-health.ts";
 
 export type HealthFinding = { readonly severity: "fault" | "notice" } & (
   | { readonly kind: "unreachable"; readonly reason: string; readonly cause: UnreachableCause | undefined }
@@ -53,7 +54,10 @@ export type HealthFinding = { readonly severity: "fault" | "notice" } & (
   | ({ readonly kind: "documentStuck" } & StuckDocument)
   /** The node's replica of a document, or that of a connected peer, holds back changes or lacks content. */
   | { readonly kind: "documentHeldBack"; readonly name: string; readonly reasons: readonly string[] }
+  /** No node has told who the members are, so none of them was checked. */
+  | { readonly kind: "membersUnknown" }
   | QuorumFinding
+  | TicketFinding
   | BackupFinding
 );
 
@@ -155,6 +159,7 @@ export function isHealthy(findings: readonly HealthFinding[]): boolean {
  */
 export function verdictOf(findings: readonly HealthFinding[]): "healthy" | "unhealthy" | "unknown" {
   if (isHealthy(findings)) return "healthy";
+  if (findings.some(({ kind }) => kind === "membersUnknown")) return "unknown";
   const isBlind = findings.some(({ kind }) => kind === "quorumUnknown");
   const isUnseen = (finding: HealthFinding): boolean => {
     if (finding.kind !== "unreachable") return finding.kind === "ticketRefused" || finding.kind === "quorumUnknown";

@@ -26,6 +26,11 @@ const NO_CLUSTER: HealthText = {
   remedy: 'create a cluster with "aspen cluster init", or add the node to one with "aspen cluster add-learner"',
 };
 
+const MEMBERS_UNKNOWN: HealthText = {
+  problem: "no node has told who the members are, so the others were not checked",
+  remedy: 'ask another member with --endpoint; "aspen cluster ticket --decode" shows the addresses of the ticket',
+};
+
 /**
  * The advice for a lost majority. It is conditional, because only an operator can tell whether the voters are lost for
  * good.
@@ -93,6 +98,10 @@ export function namedHealthText(finding: HealthFinding, nameOf: NameOf): HealthT
       };
     case "quorumUnknown":
       return unknownQuorumText(finding);
+    case "membersUnknown":
+      return MEMBERS_UNKNOWN;
+    case "ticketOutdated":
+      return outdatedTicketText(finding);
     case "unreached":
       return unreachedText(finding, nameOf);
     case "clockDrift":
@@ -127,15 +136,15 @@ function waitingText({ kind, waitingFor }: FindingOf<"noCluster" | "noLeader" | 
       problem: `knows no leader: writes and linearizable reads fail${reason === undefined ? "" : `; it waits: ${reason}`}`,
       remedy:
         "wait a few seconds for an election; if none succeeds, make sure that a majority of the voters run and can reach " +
-        `each other: "aspen health --cluster" lists the ones that do not answer; ${IF_MAJORITY_LOST}`,
+        'each other: "aspen health --cluster" lists the ones that do not answer',
     };
   }
   if (reason === undefined) return NO_CLUSTER;
   return {
     problem: `${kind === "noCluster" ? NO_CLUSTER.problem : "is not ready yet"}, and waits: ${reason}`,
     remedy:
-      "remove that cause: start a missing node, open the network to it, or correct the settings and restart; " +
-      "a node that waits for another continues by itself",
+      "the node continues by itself when that is resolved; start a node that is missing, open the network to it, or correct " +
+      "a setting that is wrong",
   };
 }
 
@@ -152,6 +161,13 @@ function unknownQuorumText({ answering, voters, refusing, hasLeader }: FindingOf
       refusing > 0
         ? NEW_TICKET
         : 'check the network between this machine and the voters, or run "aspen health" on their machines',
+  };
+}
+
+function outdatedTicketText({ reachable, named }: FindingOf<"ticketOutdated">): HealthText {
+  return {
+    problem: `this ticket leads to only ${reachable} of the ${named} nodes that it names, because the others were replaced behind a relay or have left their addresses`,
+    remedy: 'tickets of the same age stop working when none is left; issue new ones with "aspen cluster ticket"',
   };
 }
 

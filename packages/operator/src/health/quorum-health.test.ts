@@ -56,7 +56,9 @@ test.each([
 });
 
 test("a voter without a leader shows no lost majority while the others refuse the ticket", () => {
-  expect(judge([answer(1, undefined), EXPIRED, EXPIRED]).kinds).toEqual(["quorumUnknown"]);
+  const { kinds, text } = judge([answer(1, undefined), EXPIRED, EXPIRED]);
+  expect(kinds).toEqual(["quorumUnknown"]);
+  expect(text).not.toContain("recover");
 });
 
 test.each([

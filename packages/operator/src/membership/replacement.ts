@@ -10,6 +10,7 @@
 import { isMember, isVoter, type Membership, type NodeId } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
 import { voterSets, type MemberStatus } from "../members/member-status.ts";
+import { showsRunning } from "../members/unreachable-cause.ts";
 
 export interface Replacement {
   readonly failed: NodeId;
@@ -63,7 +64,10 @@ export function assertReplaceable(
 ): void {
   for (const voters of voterSets(members)) assertMajority(voters, failed);
   const status = members.find(({ member }) => member.nodeId === failed && member.kind !== "learner");
-  if (status?.probe.kind === "answered" && !mayBeAlive) {
+  const cause = status?.unreachableCause;
+  // A node that refuses the ticket, or that only this machine cannot reach, has not failed.
+  const isRunning = status?.probe.kind === "answered" || (cause !== undefined && showsRunning(cause));
+  if (isRunning && !mayBeAlive) {
     throw new AspenError("conflict", `node ${failed} is running; use --alive to replace it anyway`);
   }
 }
@@ -72,17 +76,17 @@ function assertMajority(voters: readonly MemberStatus[], failed: NodeId): void {
   const answering = voters.filter(({ probe }) => probe.kind === "answered");
   const needed = Math.floor(voters.length / 2) + 1;
   const others = answering.filter(({ member }) => member.nodeId !== failed);
+  const isUnseen = voters.some(({ unreachableCause: cause }) => cause !== undefined && showsRunning(cause));
+  const remedy = isUnseen
+    ? 'others run, but do not answer this machine or its ticket, as "aspen health --cluster" shows'
+    : "start the other voters first";
   if (answering.length < needed) {
     throw new AspenError(
       "unavailable",
-      `${answering.length} of ${voters.length} voters answer, and ${needed} must agree to any change; ` +
-        "start the other voters first",
+      `${answering.length} of ${voters.length} voters answer, and ${needed} must agree to any change; ${remedy}`,
     );
   }
   if (others.length + 1 < needed) {
-    throw new AspenError(
-      "conflict",
-      `without node ${failed} too few voters would answer; start the other voters first`,
-    );
+    throw new AspenError("conflict", `without node ${failed} too few voters would answer; ${remedy}`);
   }
 }

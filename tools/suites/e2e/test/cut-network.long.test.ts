@@ -27,12 +27,12 @@ describe.skipIf(problem !== undefined)("a cut network", () => {
       const words = ["health", "--endpoint", formed.node(observer).address];
       const { exitCode, output } = await new CommandRun(words, { ticket }).ended();
       expect(exitCode).toBe(0);
-      expect(output).toContain(`notice: node ${cut} is silent`);
+      expect(output).toMatch(new RegExp(`notice: node ${cut}( \\(.+\\))? is silent`));
     }, WAIT);
     const wrapper = namespaces.wrapper(observer);
     await vi.waitFor(async () => {
       const { output } = await new CommandRun(["cluster", "status"], { ticket, wrapper }).ended();
-      expect(output).toContain(
+      expect(output.replaceAll(/ \(\S+\)/g, "")).toContain(
         `node ${cut} answers node ${leader}, but not this machine: the network between them is cut`,
       );
     }, WAIT);

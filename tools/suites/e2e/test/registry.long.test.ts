@@ -48,7 +48,9 @@ test("lists all nodes, one that is killed, all of them after a restart, and wher
   expect(offline?.lastSeenWallMs).toBeLessThan(killedAtMs + 1_000);
   const run = await new CommandRun(["cluster", "nodes"], { ticket: formed.ticket() }).ended();
   expect(run).toMatchObject({ exitCode: 0, errors: "" });
-  expect(run.output).toMatch(new RegExp(`^3 +offline +[\\d.]+ +5 +\\d{4}-\\S+ \\S+Z +${three.listen ?? ""}$`, "m"));
+  expect(run.output).toMatch(
+    new RegExp(`^3 +\\S+ +offline +[\\d.]+ +5 +\\d{4}-\\S+ \\S+Z +${three.listen ?? ""}$`, "m"),
+  );
 
   await Promise.all([one.kill(), two.kill()]);
   await Promise.all([one.start(), two.start()]);

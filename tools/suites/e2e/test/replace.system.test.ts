@@ -31,7 +31,7 @@ test("a killed voter is replaced, interrupted half-way and continued; every key 
   await formed.node(2).kill();
   await vi.waitFor(async () => {
     const { output } = await aspen(formed, "cluster", "status").ended();
-    expect(output).toContain("node 2 is not running");
+    expect(output).toMatch(/node 2 \(.+\) is not running/);
   }, WAIT);
 
   // The new node joins and is then stopped: it cannot catch up, and the command waits for it.

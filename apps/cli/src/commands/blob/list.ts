@@ -36,10 +36,12 @@ unless it belongs to a directory.
           countMax,
         );
         const tags = await tagsByHash(blobs);
-        await invocation.print(listReport(found.items, tags));
+        await invocation.print(listReport(found, tags ?? new Map()));
+        if (tags === undefined) invocation.hint("tags are not shown, because the ticket does not reach them");
         const more = found.isTruncated ? "; there are more, use --all or a larger --limit" : "";
         const count = found.items.length;
-        if (invocation.options.output !== "table") return;
+        // Other formats have no summary, but a limit that the user has not chosen must not pass unnoticed.
+        if (invocation.options.output !== "table" && !(found.isTruncated && limit === limits.blobPageItems)) return;
         invocation.hint(`${formatCount(count)} ${count === 1 ? "blob" : "blobs"}${more}`);
       }),
     );
@@ -63,7 +65,7 @@ async function readList<Item>(
   }
 }
 
-async function tagsByHash({ tags }: BlobClient): Promise<TagsByHash> {
+async function tagsByHash({ tags }: BlobClient): Promise<TagsByHash | undefined> {
   const byHash = new Map<string, string[]>();
   try {
     const readPage = (after: { readonly after?: string }, limit: number) => tags.list({ ...after, limit });
@@ -72,16 +74,17 @@ async function tagsByHash({ tags }: BlobClient): Promise<TagsByHash> {
   } catch (error) {
     // The ticket may not allow reading the keys that store the tags. The blobs are then listed without tags.
     if (!AspenError.isCode(error, "forbidden")) throw error;
+    return undefined;
   }
   return byHash;
 }
 
-function listReport(blobs: readonly StoredBlob[], tags: TagsByHash): Report {
+function listReport({ items: blobs, isTruncated }: BlobList<StoredBlob>, tags: TagsByHash): Report {
   const lines = blobs.map(({ hash, byteLength, keyCount, state }) => {
     return { hash, byteLength, keyCount, state, tags: tags.get(hash) ?? [] };
   });
   return {
-    json: { blobs: lines },
+    json: { blobs: lines, isTruncated },
     jsonLines: lines,
     table: (view) =>
       itemTable(lines, view, {

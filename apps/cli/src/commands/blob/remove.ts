@@ -5,6 +5,7 @@ import { argParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Report } from "../../output/report.ts";
 import { itemTable, right } from "../../output/table.ts";
+import { hostColumn, labelOf, readLabels, type HostNames } from "../../probe/host-names.ts";
 import { parseHashArgument } from "./blob-arguments.ts";
 
 export function blobRemoveCommand(): AspenCommand {
@@ -39,12 +40,18 @@ export function blobCollectCommand(): AspenCommand {
     .option("--dry-run", "only print what would be removed")
     .examples("aspen blob gc --dry-run")
     .run(async (invocation, { dryRun = false }: { readonly dryRun?: boolean }) => {
-      const collections = await invocation.withClient(({ blobs }) => blobs.collect({ isDryRun: dryRun }));
-      await invocation.print(collectReport(collections, dryRun));
+      const [collections, { names, records }] = await invocation.withClient((client) =>
+        Promise.all([client.blobs.collect({ isDryRun: dryRun }), readLabels(client)]),
+      );
+      await invocation.print(collectReport(collections, names, dryRun));
+      for (const { nodeId } of records) {
+        if (collections.some((collection) => collection.nodeId === nodeId)) continue;
+        invocation.hint(`node ${labelOf(nodeId, names, records)} has not answered, so its blobs are not counted`);
+      }
     });
 }
 
-function collectReport(collections: readonly BlobCollection[], isDryRun: boolean): Report {
+function collectReport(collections: readonly BlobCollection[], names: HostNames, isDryRun: boolean): Report {
   const lines = collections.map(({ nodeId, ...counts }) => ({ nodeId: String(nodeId), ...counts }));
   return {
     json: { isDryRun, nodes: lines },
@@ -52,6 +59,7 @@ function collectReport(collections: readonly BlobCollection[], isDryRun: boolean
     table: (view) =>
       itemTable(lines, view, {
         NODE: ({ nodeId }) => nodeId,
+        ...hostColumn(names),
         [isDryRun ? "REMOVABLE" : "REMOVED"]: right(({ removedBlobs }) => formatCount(removedBlobs)),
         SIZE: right(({ removedBytes }) => formatBytes(removedBytes)),
         KEPT: right(({ keptBlobs }) => formatCount(keptBlobs)),

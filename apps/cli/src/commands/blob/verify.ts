@@ -7,6 +7,7 @@ import type { Invocation } from "../../invocation/invocation.ts";
 import { limits } from "../../limits.ts";
 import type { Report } from "../../output/report.ts";
 import { itemTable, right } from "../../output/table.ts";
+import { hostColumn, readHostNames, type HostNames } from "../../probe/host-names.ts";
 import { showBytes } from "../../output/transfer-progress.ts";
 import { watchForInterruption } from "../../terminal/interruption.ts";
 
@@ -27,7 +28,8 @@ export function blobVerifyCommand(): AspenCommand {
 async function verify(invocation: Invocation): Promise<ExitCode> {
   const { host } = invocation;
   using interruption = watchForInterruption(host);
-  return await invocation.withClient(async ({ blobs }) => {
+  return await invocation.withClient(async (client) => {
+    const { blobs } = client;
     const seenBytes = new Map<NodeId, number>();
     let members = await blobs.startVerification();
     const status = showBytes(host, () => sumOf(members, "verifiedBytes"), {
@@ -46,7 +48,7 @@ async function verify(invocation: Invocation): Promise<ExitCode> {
       invocation.hint("aspen: interrupted: the members continue; the same command shows their progress");
       return EXIT_CODES.failed;
     }
-    await invocation.print(verificationReport(members));
+    await invocation.print(verificationReport(members, await readHostNames(client)));
     if (sumOf(members, "damagedBlobs") > 0) return EXIT_CODES.failed;
     return members.every(({ verification }) => verification !== undefined) ? EXIT_CODES.ok : EXIT_CODES.unavailable;
   });
@@ -71,7 +73,7 @@ function sumOf(members: Members, field: Exclude<keyof BlobVerification, "isRunni
   return members.reduce((sum, { verification }) => sum + (verification?.[field] ?? 0), 0);
 }
 
-function verificationReport(members: Members): Report {
+function verificationReport(members: Members, names: HostNames): Report {
   const lines = members.map(({ nodeId, verification }) => ({
     nodeId: String(nodeId),
     verifiedBytes: verification?.verifiedBytes ?? null,
@@ -83,6 +85,7 @@ function verificationReport(members: Members): Report {
     table: (view) =>
       itemTable(lines, view, {
         NODE: ({ nodeId }) => nodeId,
+        ...hostColumn(names),
         COMPARED: right(({ verifiedBytes }) => (verifiedBytes === null ? "no answer" : formatBytes(verifiedBytes))),
         "DAMAGED BLOBS": right(({ damagedBlobs }) => (damagedBlobs === null ? "-" : formatCount(damagedBlobs))),
       }),

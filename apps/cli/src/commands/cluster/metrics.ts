@@ -5,6 +5,7 @@ import { withoutToken } from "@aspenjs/runtime/internal";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { JsonValue, Report, TableView } from "../../output/report.ts";
 import { formatFields, itemTable, right } from "../../output/table.ts";
+import { hostColumn, labelOf, readHostNames, type HostNames } from "../../probe/host-names.ts";
 import { observationOf } from "../../probe/node-probe.ts";
 import { logIdJson } from "./state-report.ts";
 
@@ -19,21 +20,21 @@ export function clusterMetricsCommand(): AspenCommand {
     .run(async (invocation) => {
       const report = await invocation.withClient(async (client) => {
         const metrics = await client.cluster.getMetrics();
-        return metricsReport(metrics, await observationOf(client, metrics.nodeId));
+        return metricsReport(metrics, await observationOf(client, metrics.nodeId), await readHostNames(client));
       });
       await invocation.print(report);
     });
 }
 
-function metricsReport(metrics: NodeMetrics, observation: NodeObservation | undefined): Report {
+function metricsReport(metrics: NodeMetrics, observation: NodeObservation | undefined, names: HostNames): Report {
   const fields = metricsFields(metrics);
   return {
     json: { ...metricsJson(metrics), observation: observation === undefined ? null : observationJson(observation) },
     table: (view) =>
       [
-        formatFields(fields, view.style),
-        ...replicationTable(metrics, view),
-        ...(observation === undefined ? [] : observationTexts(observation, view)),
+        formatFields([["node", labelOf(metrics.nodeId, names)], ...fields.slice(1)], view.style),
+        ...replicationTable(metrics, names, view),
+        ...(observation === undefined ? [] : observationTexts(observation, names, view)),
       ].join("\n\n"),
     raw: () => fields.map(([name, value]) => `${name.replaceAll(" ", "_")} ${value}\n`).join(""),
   };
@@ -110,10 +111,11 @@ function metricsFields(metrics: NodeMetrics): readonly (readonly [string, string
 }
 
 /** Returns the table of each follower's replication progress, or nothing if the node is not the leader. */
-function replicationTable({ peers }: NodeMetrics, view: TableView): readonly string[] {
+function replicationTable({ peers }: NodeMetrics, names: HostNames, view: TableView): readonly string[] {
   if (peers.length === 0) return [];
   const table = itemTable(peers, view, {
     PEER: ({ nodeId }) => nodeId,
+    ...hostColumn(names),
     MATCHED: right(({ matchIndex }) => matchIndex),
     REPLICATION: ({ replication }) => replication,
     "LAST CONTACT": ({ lastContactMs }) => (lastContactMs === undefined ? "never" : millisecondsText(lastContactMs)),
@@ -121,9 +123,14 @@ function replicationTable({ peers }: NodeMetrics, view: TableView): readonly str
   return [table];
 }
 
-function observationTexts({ diskAvailableBytes, peers, reach }: NodeObservation, view: TableView): readonly string[] {
+function observationTexts(
+  { diskAvailableBytes, peers, reach }: NodeObservation,
+  names: HostNames,
+  view: TableView,
+): readonly string[] {
   const peerTable = itemTable(peers, view, {
     MEMBER: ({ nodeId }) => nodeId,
+    ...hostColumn(names),
     SEEN: ({ contact }) => contact,
     "ROUND TRIP": right(({ clock }) => (clock === undefined ? "-" : `${clock.roundTripMs.toFixed(1)} ms`)),
     "CLOCK AHEAD": right(({ clock }) => (clock === undefined ? "-" : `${clock.offsetMs.toFixed(1)} ms`)),

@@ -40,6 +40,7 @@ test("in JSON, unknown fields are null and IDs are text", async () => {
   const lines = [
     {
       nodeId: "1",
+      hostName: null,
       status: "online",
       peerId: "peer-1",
       release: "1.4.0",
@@ -49,6 +50,7 @@ test("in JSON, unknown fields are null and IDs are text", async () => {
     },
     {
       nodeId: "9007199254740991",
+      hostName: null,
       status: "starting",
       peerId: "peer-2",
       release: null,

@@ -4,6 +4,7 @@ import { withoutToken } from "@aspenjs/runtime/internal";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { JsonValue, Report, Style, TableView } from "../../output/report.ts";
 import { itemTable, right } from "../../output/table.ts";
+import { hostColumn, readHostNames, type HostNames } from "../../probe/host-names.ts";
 import { addressText } from "./state-report.ts";
 
 export function clusterNodesCommand(): AspenCommand {
@@ -20,24 +21,27 @@ export function clusterNodesCommand(): AspenCommand {
     )
     .examples("aspen cluster nodes", ["aspen cluster nodes -o jsonl", "one node per line, with peer IDs"])
     .run(async (invocation) => {
-      const nodes = await invocation.withClient((client) => client.listNodes());
-      await invocation.print(nodesReport(nodes));
+      const [nodes, names] = await invocation.withClient((client) =>
+        Promise.all([client.listNodes(), readHostNames(client)]),
+      );
+      await invocation.print(nodesReport(nodes, names));
     });
 }
 
-function nodesReport(nodes: readonly RegisteredNode[]): Report {
-  const lines = nodes.map(nodeJson);
+function nodesReport(nodes: readonly RegisteredNode[], names: HostNames): Report {
+  const lines = nodes.map((node) => nodeJson(node, names));
   return {
     json: { nodes: lines },
     jsonLines: lines,
-    table: (view) => nodeTable(nodes, view),
+    table: (view) => nodeTable(nodes, names, view),
     raw: () => nodes.map(({ nodeId, status }) => `${nodeId} ${status}\n`).join(""),
   };
 }
 
-function nodeTable(nodes: readonly RegisteredNode[], view: TableView): string {
+function nodeTable(nodes: readonly RegisteredNode[], names: HostNames, view: TableView): string {
   return itemTable(nodes, view, {
     ID: ({ nodeId }) => nodeId,
+    ...hostColumn(names),
     STATUS: ({ status }) => statusCell(status, view.style),
     RELEASE: ({ software }) => printable(software?.release ?? "-"),
     DATA: right(({ software }) => software?.dataVersion ?? "-"),
@@ -51,9 +55,13 @@ function statusCell(status: RegisteredStatus, style: Style): string {
   return status === "online" ? style.good(status) : status;
 }
 
-function nodeJson({ nodeId, status, peerId, software, lastSeenWallMs, addresses }: RegisteredNode): JsonValue {
+function nodeJson(
+  { nodeId, status, peerId, software, lastSeenWallMs, addresses }: RegisteredNode,
+  names: HostNames,
+): JsonValue {
   return {
     nodeId: String(nodeId),
+    hostName: names.get(nodeId) ?? null,
     status,
     peerId,
     release: software?.release ?? null,

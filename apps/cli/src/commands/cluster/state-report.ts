@@ -3,13 +3,18 @@ import type { ClusterState, LogId } from "@aspenjs/ports";
 import { withoutToken } from "@aspenjs/runtime/internal";
 import type { JsonValue, Report, TableView } from "../../output/report.ts";
 import { itemTable } from "../../output/table.ts";
+import { hostColumn, type HostNames } from "../../probe/host-names.ts";
 
-/** Reports the members and the leader. Every command that changes the membership prints this report. */
-export function stateReport(state: ClusterState): Report {
+/**
+ * Reports the members and the leader. Every command that changes the membership prints this report.
+ * @param outcome a line below the table that confirms the change
+ */
+export function stateReport(state: ClusterState, names: HostNames = new Map(), outcome?: string): Report {
   const members = membersOf(state);
   const leader = state.leader === undefined ? null : String(state.leader);
   const memberLines = members.map(({ nodeId, kind, peerId, addresses }) => ({
     nodeId: String(nodeId),
+    hostName: names.get(nodeId) ?? null,
     kind,
     isLeader: nodeId === state.leader,
     peerId,
@@ -19,14 +24,20 @@ export function stateReport(state: ClusterState): Report {
   return {
     json: { clusterId, term, leader, membershipLogId: logIdJson(membershipLogId), members: memberLines },
     jsonLines: memberLines,
-    table: (view) => `${memberTable(state, members, view)}\n\ncluster ${clusterId}, term ${term}`,
+    table: (view) =>
+      [
+        memberTable(state, members, names, view),
+        ...(outcome === undefined ? [] : [outcome]),
+        `cluster ${clusterId}, term ${term}`,
+      ].join("\n\n"),
     raw: () => members.map(({ nodeId }) => `${nodeId}\n`).join(""),
   };
 }
 
-function memberTable(state: ClusterState, members: readonly Member[], view: TableView): string {
+function memberTable(state: ClusterState, members: readonly Member[], names: HostNames, view: TableView): string {
   return itemTable(members, view, {
     ID: ({ nodeId }) => nodeId,
+    ...hostColumn(names),
     KIND: ({ nodeId, kind }) => (nodeId === state.leader ? `${kind}, leader` : kind),
     PEER: ({ peerId }) => peerId,
     ADDRESSES: ({ addresses }) => addressText(addresses),

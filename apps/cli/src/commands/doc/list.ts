@@ -44,7 +44,7 @@ export function docListCommand(): AspenCommand {
       const { values, isTruncated } = await withDocument(invocation, document, (opened) =>
         readValues(opened, prefix, limit ?? limits.documentPageValues),
       );
-      await invocation.print(valuesReport(values));
+      await invocation.print(valuesReport(values, isTruncated));
       if (isTruncated) invocation.hint("there are more keys; use a larger --limit");
       return undefined;
     });
@@ -62,10 +62,10 @@ async function readValues(document: ClusterDocument, prefix: string, countMax: n
   }
 }
 
-function valuesReport(values: readonly DocumentValue[]): Report {
+function valuesReport(values: readonly DocumentValue[], isTruncated: boolean): Report {
   const lines = values.map(valueJson);
   return {
-    json: { values: lines },
+    json: { values: lines, isTruncated },
     jsonLines: lines,
     table: (view) =>
       itemTable(values, view, {

@@ -1,19 +1,22 @@
 import {
+  causeOfFailure,
   clusterBackupStatus,
   clusterFindings,
   HEALTH_BOUNDS_DEFAULT,
   memberFindings,
   nodeFindings,
-  unreachableCause,
+  ticketFindings,
   unreachableFinding,
   type HealthBounds,
   type Unreachable,
 } from "@aspenjs/operator/internal";
+import { decodeClientTicket } from "@aspenjs/protocol";
 import { countParser } from "../../arguments/arg-parser.ts";
 import type { ExitCode } from "../../exit-code.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import { probeCluster, probeNode } from "../../probe/cluster-probe.ts";
+import { hostNamesIn, hostNamesOf } from "../../probe/host-names.ts";
 import type { ConnectOptions, Host } from "../../terminal/host.ts";
 import { healthExitCode, healthReport, type Health } from "./health-report.ts";
 
@@ -67,8 +70,9 @@ async function checkNode(host: Host, options: ConnectOptions, bounds: HealthBoun
   if (probe.kind === "unreachable") return unreachableHealth(probe);
   const { nodeId, role } = probe.metrics;
   return {
-    nodes: [{ nodeId: String(nodeId), role, findings: nodeFindings(probe, bounds) }],
+    nodes: [{ nodeId, role, findings: nodeFindings(probe, bounds) }],
     findings: [],
+    hostNames: hostNamesIn(nodeId, probe.details),
     backups: probe.details?.backups,
   };
 }
@@ -78,18 +82,37 @@ async function checkNode(host: Host, options: ConnectOptions, bounds: HealthBoun
  * @throws UsageError if a node rejects the ticket
  */
 async function checkCluster(host: Host, options: ConnectOptions, bounds: HealthBounds): Promise<Health> {
+  const endMs = host.nowMs() + options.deadlineMs;
   const probe = await probeCluster(host, options);
-  if (probe.kind === "unreachable") return unreachableHealth(probe);
+  if (probe.kind === "unreachable") {
+    if (probe.code !== "not_initialized") {
+      return { ...unreachableHealth(probe), findings: [{ severity: "notice", kind: "membersUnknown" }] };
+    }
+    // There are no members yet, but the node itself may know what it waits for.
+    const deadlineMs = Math.max(1, Math.floor(endMs - host.nowMs()));
+    const own = await checkNode(host, { ...options, deadlineMs }, bounds);
+    const isWaiting = own.nodes.some(({ findings }) => findings.some(({ kind }) => kind === "noCluster"));
+    return isWaiting ? own : unreachableHealth(probe);
+  }
   const nodes = probe.members.map((status) => ({
-    nodeId: String(status.member.nodeId),
+    nodeId: status.member.nodeId,
     role: status.probe.kind === "answered" ? status.probe.metrics.role : undefined,
     findings: memberFindings(status, bounds),
   }));
-  return { nodes, findings: clusterFindings(probe.members, bounds), backups: clusterBackupStatus(probe.members) };
+  const members = probe.members.map(({ member }) => member);
+  const decoded = decodeClientTicket(options.ticket);
+  const outdated = decoded.kind === "refused" ? [] : ticketFindings(decoded.ticket.addresses, members);
+  return {
+    nodes,
+    findings: [...clusterFindings(probe.members, bounds), ...outdated],
+    hostNames: hostNamesOf(probe.members),
+    members,
+    backups: clusterBackupStatus(probe.members),
+  };
 }
 
 /** Returns the result for a check that no node answered: one unreachable node, whose ID is unknown. */
 function unreachableHealth(probe: Unreachable): Health {
-  const finding = unreachableFinding(probe, unreachableCause(probe.contact, []));
-  return { nodes: [{ nodeId: undefined, role: undefined, findings: [finding] }], findings: [] };
+  const finding = unreachableFinding(probe, causeOfFailure(probe));
+  return { nodes: [{ nodeId: undefined, role: undefined, findings: [finding] }], findings: [], hostNames: new Map() };
 }

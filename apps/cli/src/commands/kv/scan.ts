@@ -110,6 +110,11 @@ export async function scan(
   // One stale page makes the whole result stale.
   const label = stale ?? last;
   await printer.end({ count, isTruncated: last.isTruncated, label });
+  // These formats have no summary, but a limit that the user has not chosen must not pass unnoticed.
+  const isSilent = invocation.options.output === "raw" || invocation.options.output === "jsonl";
+  if (last.isTruncated && isSilent && countMax === limits.scanPageEntries) {
+    invocation.hint(`these are the first ${formatCount(count)} keys; there are more, use --all or a larger --limit`);
+  }
   if (count === 0 && range.kind === "prefix" && range.prefix.endsWith("*")) {
     invocation.hint("a prefix has no wildcards: omit the * at its end");
   }

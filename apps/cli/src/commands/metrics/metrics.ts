@@ -1,3 +1,4 @@
+import { absenceOf } from "@aspenjs/operator/internal";
 import type { MetricFamily, NodeReading } from "@aspenjs/prometheus";
 import { AspenError } from "@aspenjs/runtime";
 import { countParser } from "../../arguments/arg-parser.ts";
@@ -73,7 +74,9 @@ async function readNodes(host: Host, options: ConnectOptions, isCluster: boolean
       return [{ ...probe, nodeId: probe.metrics.nodeId }];
     case "members":
       return probe.members.map(({ member: { nodeId }, probe: result }) =>
-        result.kind === "answered" ? { ...result, nodeId } : { nodeId, metrics: undefined },
+        result.kind === "answered"
+          ? { ...result, nodeId }
+          : { nodeId, metrics: undefined, isTicketRefused: absenceOf(result) === "ticketRefused" },
       );
     case "unreachable":
       throw new AspenError("unavailable", probe.reason);

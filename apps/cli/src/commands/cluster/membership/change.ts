@@ -1,11 +1,31 @@
 /** The commands that make one membership change, or move leadership. */
+import type { ClusterController } from "@aspenjs/kv";
 import { parseMember, parseNodeId, parseNodeIds } from "@aspenjs/operator/internal";
 import { readNodeArgument } from "@aspenjs/operator/internal/fs";
-import type { NodeId, NodeRecord } from "@aspenjs/ports";
+import type { ClusterState, NodeId, NodeRecord } from "@aspenjs/ports";
 import { argParser } from "../../../arguments/arg-parser.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";
 import { AspenCommand } from "../../../invocation/aspen-command.ts";
+import type { Invocation } from "../../../invocation/invocation.ts";
+import { labelOf, readLabels } from "../../../probe/host-names.ts";
 import { stateReport } from "../state-report.ts";
+
+type NameOf = (nodeId: NodeId) => string;
+
+/** Makes a change, and prints the members with a line that says what has happened to which node. */
+async function changeAndPrint(
+  invocation: Invocation,
+  change: (cluster: ClusterController) => Promise<ClusterState>,
+  outcomeText: (nameOf: NameOf) => string,
+): Promise<void> {
+  const report = await invocation.withClient(async (client) => {
+    const { names, records } = await readLabels(client);
+    const state = await change(client.cluster);
+    const nameOf: NameOf = (nodeId) => labelOf(nodeId, names, [...records, ...state.membership.nodes]);
+    return stateReport(state, names, outcomeText(nameOf));
+  });
+  await invocation.print(report);
+}
 
 interface AddLearnerOptions {
   readonly nodeFile?: string;
@@ -25,8 +45,11 @@ export function clusterAddLearnerCommand(): AspenCommand {
     .run(async (invocation, member: NodeRecord | undefined, options: AddLearnerOptions) => {
       const node = await readNodeArgument(member, options.nodeFile, invocation.host.workingDirectory);
       const waitForCatchUp = options.wait === true;
-      const state = await invocation.withClient(({ cluster }) => cluster.addLearner(node, { waitForCatchUp }));
-      await invocation.print(stateReport(state));
+      await changeAndPrint(
+        invocation,
+        (cluster) => cluster.addLearner(node, { waitForCatchUp }),
+        (nameOf) => `node ${nameOf(node.nodeId)} is a member`,
+      );
     });
 }
 
@@ -45,8 +68,12 @@ export function clusterPromoteCommand(): AspenCommand {
     .examples("aspen cluster promote 4", "aspen cluster promote 4 --replace 2")
     .run(async (invocation, nodeId: NodeId, { replace, force = false }: PromoteOptions) => {
       const options = replace === undefined ? { force } : { force, replace };
-      const state = await invocation.withClient(({ cluster }) => cluster.promoteLearner(nodeId, options));
-      await invocation.print(stateReport(state));
+      await changeAndPrint(
+        invocation,
+        (cluster) => cluster.promoteLearner(nodeId, options),
+        (nameOf) =>
+          `node ${nameOf(nodeId)} is a voter${replace === undefined ? "" : ` in place of node ${nameOf(replace)}`}`,
+      );
     });
 }
 
@@ -68,8 +95,11 @@ export function clusterChangeMembershipCommand(): AspenCommand {
     .examples("aspen cluster change-membership --voters 1,2,4 --retain-removed")
     .run(async (invocation, { voters, retainRemoved = false }: ChangeMembershipOptions) => {
       const options = { retainRemovedAsLearners: retainRemoved };
-      const state = await invocation.withClient(({ cluster }) => cluster.changeMembership(voters, options));
-      await invocation.print(stateReport(state));
+      await changeAndPrint(
+        invocation,
+        (cluster) => cluster.changeMembership(voters, options),
+        (nameOf) => `the voters are ${voters.map(nameOf).join(", ")}`,
+      );
     });
 }
 
@@ -83,8 +113,11 @@ export function clusterRemoveCommand(): AspenCommand {
     .argument("<id>", "ID of the node", argParser(parseNodeId))
     .examples("aspen cluster remove 3")
     .run(async (invocation, nodeId: NodeId) => {
-      const state = await invocation.withClient(({ cluster }) => cluster.removeNode(nodeId));
-      await invocation.print(stateReport(state));
+      await changeAndPrint(
+        invocation,
+        (cluster) => cluster.removeNode(nodeId),
+        (nameOf) => `node ${nameOf(nodeId)} is removed`,
+      );
     });
 }
 
@@ -95,10 +128,14 @@ export function clusterTransferLeaderCommand(): AspenCommand {
     .argument("[id]", "ID of the next leader", argParser(parseNodeId))
     .examples("aspen cluster transfer-leader", "aspen cluster transfer-leader 2")
     .run(async (invocation, nodeId: NodeId | undefined) => {
-      const leader = String(await invocation.withClient(({ cluster }) => cluster.transferLeadership(nodeId)));
+      const { leader, label } = await invocation.withClient(async (client) => {
+        const { names, records } = await readLabels(client);
+        const leaderId = await client.cluster.transferLeadership(nodeId);
+        return { leader: String(leaderId), label: labelOf(leaderId, names, records) };
+      });
       await invocation.print({
         json: { leader },
-        table: () => `node ${leader} is the leader`,
+        table: () => `node ${label} is the leader`,
         raw: () => `${leader}\n`,
       });
     });

@@ -17,8 +17,10 @@ import { EXIT_CODES, type ExitCode } from "../../../exit-code.ts";
 import { AspenCommand } from "../../../invocation/aspen-command.ts";
 import type { Invocation } from "../../../invocation/invocation.ts";
 import { limits } from "../../../limits.ts";
+import type { Report } from "../../../output/report.ts";
 import { StepStatus } from "../../../output/status-line.ts";
 import { probeCluster } from "../../../probe/cluster-probe.ts";
+import { labelOf, readLabels } from "../../../probe/host-names.ts";
 import { probeMember } from "../../../probe/node-probe.ts";
 import { Interruption, watchForInterruption } from "../../../terminal/interruption.ts";
 import { stateReport } from "../state-report.ts";
@@ -77,8 +79,7 @@ async function replaceAndPrint(invocation: Invocation, request: Request): Promis
   const onStep = (text: string): void => status.show(text);
   try {
     const replacing = checkAndReplace(invocation, request, onStep, interruption.signal);
-    const state = await interruption.guard(replacing).finally(() => status.end());
-    await invocation.print(stateReport(state));
+    await invocation.print(await interruption.guard(replacing).finally(() => status.end()));
     return EXIT_CODES.ok;
   } catch (error) {
     if (!(error instanceof Interruption)) throw error;
@@ -92,15 +93,23 @@ function checkAndReplace(
   { replacement, record, mayBeAlive }: Request,
   onStep: (text: string) => void,
   signal: AbortSignal,
-): Promise<ClusterState> {
+): Promise<Report> {
   const { host } = invocation;
   const isSuccessorAlive = (state: ClusterState) => isAnswering(invocation, state, replacement.successor);
-  return invocation.withClient(async ({ cluster }) => {
+  return invocation.withClient(async (client) => {
+    const { cluster } = client;
+    const { names, records } = await readLabels(client);
     const { membership } = await cluster.currentState();
     if (replacementStep(membership, replacement) !== "done") {
       await assertQuorumStays(invocation, replacement, mayBeAlive);
     }
-    return replaceNode({ host, cluster, replacement, record, isSuccessorAlive, onStep, signal });
+    const state = await replaceNode({ host, cluster, replacement, record, isSuccessorAlive, onStep, signal });
+    const nameOf = (nodeId: NodeId): string => labelOf(nodeId, names, [...records, ...state.membership.nodes]);
+    return stateReport(
+      state,
+      names,
+      `node ${nameOf(replacement.successor)} is a voter in place of node ${nameOf(replacement.failed)}`,
+    );
   });
 }
 
