@@ -17,6 +17,7 @@ import {
   type Screens,
 } from "./state/dashboard-model.ts";
 import { valuesOf, withProblem, withReview, type ActionResult, type OpenDialog } from "./state/dialog.ts";
+import { problemText } from "./state/ticket-scope.ts";
 import { frameText } from "./view/frame.ts";
 
 export interface DashboardDeps {
@@ -135,6 +136,7 @@ export class Dashboard {
 
   async #run({ screen, effect }: RunRequest): Promise<void> {
     const slot = `${screen} ${effect.slot}`;
+    if (effect.isPeriodic === true && this.#effects.has(slot)) return;
     this.#effects.get(slot)?.abort();
     const running = new AbortController();
     this.#effects.set(slot, running);
@@ -152,7 +154,7 @@ export class Dashboard {
       const problem = problemOf(error);
       // A failure without a connection is not reported, because the screen reloads once the connection is back.
       const isExpected = this.#model.cluster.connection.kind !== "connected";
-      if (!signal.aborted && !isExpected) this.#showProblem(problem);
+      if (!signal.aborted && !isExpected) this.dispatch({ kind: "effectFailed", problem: this.#textOf(problem) });
     }
     if (this.#effects.get(slot) === running) this.#effects.delete(slot);
   }
@@ -216,11 +218,16 @@ export class Dashboard {
 
   #resources(signal: AbortSignal): Resources {
     const { cluster, host } = this.#deps;
-    return { cluster, host, signal, options: { deadlineMs: limits.callDeadlineMs, signal } };
+    const currentView = () => this.#model.cluster;
+    return { cluster, host, currentView, signal, options: { deadlineMs: limits.callDeadlineMs, signal } };
   }
 
   #showProblem(problem: Error): void {
-    this.dispatch({ kind: "noticed", notice: { text: problem.message, tone: "bad" } });
+    this.dispatch({ kind: "noticed", notice: { text: this.#textOf(problem), tone: "bad" } });
+  }
+
+  #textOf(problem: Error): string {
+    return problemText(problem, this.#model.cluster.ticket);
   }
 }
 

@@ -48,6 +48,8 @@ export const limits = {
   rateWindowMs: 10_000,
   jobPageRows: 500,
   documentPageRows: 1_000,
+  /** A filter stops reading further pages of a list once it has found this many rows. */
+  filterRowsMax: 500,
   /** How many earlier screens are remembered for Esc to return to. */
   trailScreens: 100,
   leasePageRows: 1_000,

@@ -2,12 +2,13 @@
 import { execFile, spawn, type ChildProcess } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { freeClusterPort } from "@aspenjs/helpers/free-ports";
 import type { NodeId } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
 import { isMissingFile } from "@aspenjs/runtime/internal/fs";
@@ -46,7 +47,8 @@ export class LocalCluster {
 
   static async start(): Promise<LocalCluster> {
     const directory = await mkdtemp(join(tmpdir(), "aspen-tui-"));
-    const up = startProgram(CLI, ["up"], directory);
+    await mkdir(join(directory, "elsewhere"));
+    const up = startProgram(CLI, ["up", "--port", String(await freeClusterPort())], directory);
     let output = "";
     up.stdout?.setEncoding("utf8").on("data", (text: string) => (output += text));
     while (!/^ready;/m.test(output)) {
@@ -55,6 +57,11 @@ export class LocalCluster {
     }
     const ticket = await readFile(join(directory, ".aspen/ticket"), "utf8");
     return new LocalCluster(directory, await connect(ticket, { deadlineMs: 60_000 }), up);
+  }
+
+  /** A working directory in which the dashboard does not find the cluster's files. */
+  get elsewhere(): string {
+    return join(this.directory, "elsewhere");
   }
 
   /** Starts a node that belongs to no cluster yet. @returns the path of its node.json */
@@ -111,8 +118,29 @@ export class LocalCluster {
 
   /** With SIGKILL. `aspen up` starts the node again. */
   async kill(nodeId: NodeId): Promise<void> {
+    await this.#signal(nodeId, "SIGKILL");
+  }
+
+  /** Freezes the three nodes or lets them continue. To a client, frozen nodes look like a cut network. */
+  async signalNodes(signal: "SIGSTOP" | "SIGCONT"): Promise<void> {
+    for (const nodeId of [1, 2, 3]) await this.#signal(nodeId, signal);
+  }
+
+  /** Replaces the cluster secret and retires the old one, which ends all earlier tickets. */
+  async rotateSecret(): Promise<void> {
+    const secretName = (await this.client.rotateSecret({ step: "look" })).rotation.current;
+    let { rotation } = await this.client.rotateSecret({ step: "begin", secretName });
+    for (let attempt = 0; rotation.phase === "offered" && attempt < 1_000; attempt += 1) {
+      await delay(POLL_MS);
+      ({ rotation } = await this.client.rotateSecret({ step: "begin", secretName }));
+    }
+    await using client = await connect(await this.client.issueTicket({ access: "admin" }));
+    await client.rotateSecret({ step: "finish", secretName: rotation.current });
+  }
+
+  async #signal(nodeId: NodeId, signal: NodeJS.Signals): Promise<void> {
     const text = await readFile(join(this.directory, ".aspen", String(nodeId), "node.json"), "utf8");
-    process.kill((JSON.parse(text) as { readonly pid: number }).pid, "SIGKILL");
+    process.kill((JSON.parse(text) as { readonly pid: number }).pid, signal);
   }
 
   async #writeAndRead(): Promise<void> {

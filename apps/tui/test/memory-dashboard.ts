@@ -21,6 +21,8 @@ export interface MemoryDashboardOptions {
   readonly edit?: Host["edit"];
   readonly upDirectory?: string;
   readonly keyPrefixes?: readonly string[];
+  /** The ids of the three members. */
+  readonly nodeIds?: readonly number[];
 }
 
 const NODE_IDS = [1, 2, 3];
@@ -52,7 +54,7 @@ const NO_DOCUMENTS: AspenClient["documents"] = {
 };
 
 export function nodeRecord(nodeId: number): NodeRecord {
-  return { nodeId, peerId: `peer-${nodeId}`, addresses: [`/ip4/127.0.0.1/tcp/${7_000 + nodeId}`] };
+  return { nodeId, peerId: `peer-${nodeId}`, addresses: [`/ip4/127.0.0.1/tcp/${7_000 + (nodeId % 10)}`] };
 }
 
 /** The dashboard with a cluster in memory and a clock that the test moves. */
@@ -79,27 +81,31 @@ export class MemoryDashboard {
       },
     };
     const model = initialModel(SCREENS, { columns, rows, appearance, nowMs: 0 });
-    this.dashboard = new Dashboard(model, {
-      screens: SCREENS,
-      cluster: {
-        keyPrefixes: options.keyPrefixes ?? [],
-        client: this.client,
-        clientOf: () => this.client,
-        refresh: () => {},
-        useTicket: () => {},
+    const ticket = { access: "admin", keyPrefixes: options.keyPrefixes ?? [] } as const;
+    this.dashboard = new Dashboard(
+      { ...model, cluster: { ...model.cluster, ticket } },
+      {
+        screens: SCREENS,
+        cluster: {
+          ticket,
+          client: this.client,
+          clientOf: () => this.client,
+          refresh: () => {},
+          useTicket: () => {},
+        },
+        host,
+        onQuit: () => (this.hasQuit = true),
+        onRedraw: () => {},
       },
-      host,
-      onQuit: () => (this.hasQuit = true),
-      onRedraw: () => {},
-    });
+    );
   }
 
   /** Connected to three healthy nodes. Node 1 leads. */
   static async start(options: MemoryDashboardOptions = {}): Promise<MemoryDashboard> {
     const memory = new MemoryDashboard(options);
-    await memory.controller.init(NODE_IDS.map(nodeRecord));
+    await memory.controller.init((options.nodeIds ?? NODE_IDS).map(nodeRecord));
     memory.dashboard.start();
-    await memory.poll();
+    await memory.poll(options.nodeIds);
     return memory;
   }
 
@@ -110,7 +116,8 @@ export class MemoryDashboard {
     this.dashboard.dispatch({ kind: "clusterChanged", update: (view) => withState(view, state) });
     for (const nodeId of nodeIds) {
       const own = nodeId === metrics.nodeId ? metrics : { ...metrics, nodeId, role: "follower" as const, peers: [] };
-      const answer = { kind: "answered", metrics: own, observation: undefined, damage: undefined } as const;
+      const details = { disputedWith: [], node: { hostName: `db-${nodeId % 10}`, peerHosts: [] } };
+      const answer = { kind: "answered", metrics: own, observation: undefined, damage: undefined, details } as const;
       const given = { answer, activity: activityOf(nodeId) };
       this.dashboard.dispatch({
         kind: "clusterChanged",

@@ -87,6 +87,19 @@ export class TmuxTerminal {
     return performance.now() - startMs;
   }
 
+  /** Waits until this text starts a selected part of the screen, such as a tab. */
+  async showsSelected(text: string, timeoutMs = 30_000): Promise<void> {
+    const startMs = performance.now();
+    const plain = (): string =>
+      this.#tmux("capture-pane", "-p", "-e")
+        .replaceAll(/\u001b\[(?:\d+;)*7(?:;\d+)*m/g, "<selected>")
+        .replaceAll(/\u001b\[[\d;]*m/g, "");
+    while (!plain().includes(`<selected>${text}`)) {
+      if (performance.now() - startMs > timeoutMs) throw new Error(`${text} is not selected:\n${this.text}`);
+      await delay(POLL_MS);
+    }
+  }
+
   close(): void {
     spawnSync("tmux", ["-L", this.#socket, "kill-server"]);
   }

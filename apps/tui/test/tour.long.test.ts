@@ -13,7 +13,7 @@ const START_MS = 120_000;
 const NEW_LEADER_MS = 10_000;
 
 const SCREENS = [
-  ["1", /^ID ROLE/m],
+  ["1", /^ID HOST +ROLE/m],
   ["2", /Write latency p50/],
   ["3", /all keys .* revision/],
   ["4", /sql>/],
@@ -77,7 +77,7 @@ test.skipIf(TMUX_PROBLEM !== undefined).each([
     expectWhole(terminal);
   }
   terminal.press("1");
-  await terminal.shows(/^ID ROLE/m);
+  await terminal.shows(/^ID HOST +ROLE/m);
   const before = terminal.output.length;
   terminal.resize(columns + 20, rows + 5);
   await terminal.shows(new RegExp(`^aspen .{${columns}}.*\\(w\\)$`, "m"));
@@ -153,7 +153,7 @@ test.skipIf(TMUX_PROBLEM !== undefined)(`keys, leases, queries and the log, ${na
   await act(["6"], /following/);
   await act(["g", "1", "Enter"], /^ *1 +0 +membership/m);
   await act(["7"], /^\d\d:\d\d:\d\d \d info /m);
-  await act(["8"], /node 1 +complete/);
+  await act(["8"], /complete 1 \(/);
   await act(["u"], /Delete a tag/);
   await act(["Enter"], /Deletes the tag films\/1/);
   await act(["y"], /no key names it/);
@@ -172,20 +172,20 @@ test.skipIf(TMUX_PROBLEM !== undefined)(`every change of the cluster, ${name}`, 
   await act(["a"], /Add a learner/);
   terminal.type(fourth);
   await act(["Enter"], /Node 4 at .* becomes a learner/);
-  await act(["y"], /^4 +learner/m);
-  await act(["End", "p"], /Node 4 becomes a voter/);
-  await act(["y"], /node 4 is a voter/);
-  await act(["t"], /Node 4 becomes the leader/);
-  await act(["y"], /node 4 leads/);
+  await act(["y"], /^4 +\S+ +learner/m);
+  await act(["End", "p"], /Node 4 \(.*\).* becomes a voter/);
+  await act(["y"], /node 4 \(.*\) is a voter/);
+  await act(["t"], /Node 4 \(.*\) at \S+ becomes the leader/);
+  await act(["y"], /node 4 \(.*\) leads/);
   await act(["s"], /writes a copy of its state/);
   await act(["y"], /has a snapshot up to/);
   await act(["r"], /Replace node 4/);
   terminal.type(fifth);
   await act(["Enter"], /takes the vote of node 4/);
-  await act(["4", "Enter"], /node 5 has replaced node 4/);
-  await terminal.shows(/^5 +follower/m);
-  await act(["End", "x"], /Node 5 leaves the cluster/);
-  await act(["5", "Enter"], /node 5 is no longer a member/);
+  await act(["4", "Enter"], /node 5 has replaced node 4 \(/);
+  await terminal.shows(/^5 +\S+ +follower/m);
+  await act(["End", "x"], /Node 5 \(.*\).* leaves the cluster/);
+  await act(["5", "Enter"], /node 5 \(.*\) is no longer a member/);
   await act(["T"], /Issue a ticket/);
   await act(["Enter", "Enter", "Enter"], /gets read access to every key/);
   await act(["y"], /aspenclient/);
@@ -210,7 +210,7 @@ test.skipIf(TMUX_PROBLEM !== undefined)(`a new cluster, ${name}`, async () => {
   await terminal.shows(/Create a cluster/);
   terminal.type(nodeFile);
   terminal.press("Enter");
-  await terminal.shows(/Node 1 becomes a new cluster/);
+  await terminal.shows(/Node 1 at \S+ becomes a new cluster/);
   terminal.press("y");
-  await terminal.shows(/^1 +leader/m, START_MS);
+  await terminal.shows(/^1 +\S+ +leader/m, START_MS);
 });

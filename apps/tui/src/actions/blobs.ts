@@ -2,6 +2,7 @@
 import { formatBytes, formatCount, UsageError } from "@aspenjs/operator/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
+import { labelOf, type ClusterView } from "../state/cluster-view.ts";
 import type { Dialog } from "../state/dialog.ts";
 
 const UNNAMED = "A blob that no tag and no key names is removed after a few minutes.";
@@ -64,14 +65,14 @@ export function deleteBlobDialog(hash: string): Dialog {
   };
 }
 
-export function collectBlobsDialog(): Dialog {
+export function collectBlobsDialog(view: ClusterView): Dialog {
   return {
     title: "Collect garbage",
     review: async (_values, { cluster, options }) => {
       const nodes = await cluster.client.blobs.collect({ isDryRun: true }, options);
       const lines = nodes.map(
         ({ nodeId, removedBlobs, removedBytes }) =>
-          `Node ${nodeId} removes ${formatCount(removedBlobs)} ${removedBlobs === 1 ? "blob" : "blobs"}, ${formatBytes(removedBytes)}.`,
+          `Node ${labelOf(view, nodeId)} removes ${formatCount(removedBlobs)} ${removedBlobs === 1 ? "blob" : "blobs"}, ${formatBytes(removedBytes)}.`,
       );
       return { lines: [...lines, "No tag and no key has named them for a few minutes."] };
     },

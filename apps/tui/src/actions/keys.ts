@@ -104,6 +104,8 @@ function deletedText(count: number) {
 
 export type EditOutcome =
   | { readonly kind: "saved" | "unchanged" | "gone" }
+  /** The write has failed, for example because the ticket expired meanwhile. The user's text is in a file. */
+  | { readonly kind: "failed"; readonly problem: string }
   /**
    * The key changed while it was being edited. The user's text is in a file, and the dialog offers to write it anyway.
    */
@@ -124,9 +126,14 @@ export async function editKey(key: string, { cluster, host, options }: Resources
   const before = entry.blob === undefined ? entry.value : await store.readBlob(entry.blob, options);
   const value = withoutAddedLineEnd(before, await host.edit(before, key));
   if (Buffer.from(value).equals(before)) return { kind: "unchanged" };
-  if (await setKeepingLease(cluster.client, { entry, value }, options)) return { kind: "saved" };
-  const path = await host.createFile(join(temporaryFolder(), `aspen-edit-${host.clock.wallMs()}`), value);
-  return { kind: "conflict", dialog: overwriteDialog(key, value, path) };
+  const keep = () => host.createFile(join(temporaryFolder(), `aspen-edit-${host.clock.wallMs()}`), value);
+  try {
+    if (await setKeepingLease(cluster.client, { entry, value }, options)) return { kind: "saved" };
+  } catch (error) {
+    if (!(error instanceof AspenError)) throw error;
+    return { kind: "failed", problem: `your text is in ${await keep()}; the write has failed: ${error.message}` };
+  }
+  return { kind: "conflict", dialog: overwriteDialog(key, value, await keep()) };
 }
 
 function overwriteDialog(key: string, value: Uint8Array, path: string): Dialog {
@@ -185,7 +192,11 @@ async function setKeepingLease(
   // A lease that was made for one key's time to live cannot be named in a write, so the new value gets a time to live
   // of its own, for the time that is left.
   const { lease } = await client.store.getLease({ leaseId }, options);
-  if (lease === undefined) return false;
+  if (lease === undefined) {
+    const [present] = (await client.store.getMulti({ keys: [key], omitLargeValues: true }, options)).entries;
+    if (present?.modRevision !== expected) return false;
+    throw new AspenError("forbidden", "the key's lease also has keys that this ticket cannot read");
+  }
   const ttlMs = Math.max(limits.leaseRestMsMin, Math.floor(lease.remainingMs));
   return setIfUnchanged(client, { key, value, binding: { ttlMs }, expected }, options);
 }

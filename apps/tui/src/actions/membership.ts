@@ -14,12 +14,20 @@ import type { ClusterState, NodeId, NodeRecord } from "@aspenjs/ports";
 import { sleep, withoutToken } from "@aspenjs/runtime/internal";
 import type { Host, Resources } from "../cluster/resources.ts";
 import { limits } from "../limits.ts";
-import { statusesOf, withState, type ClusterView } from "../state/cluster-view.ts";
+import { CLUSTER_UNKNOWN, labelOf, statusesOf, withState, type ClusterView } from "../state/cluster-view.ts";
 import type { Dialog } from "../state/dialog.ts";
+import { mainAddress } from "../view/short-text.ts";
 import { reviewQuorum, type QuorumReview } from "./quorum.ts";
 
 const NODE_HINT = "the path of its node.json, or ID=PEERID@ADDRESS";
 const deadlineMs = limits.changeDeadlineMs;
+
+/** Names a member by its id, its host and its address, because several nodes may share a host. */
+function describe({ nodeId, addresses }: Pick<Member, "nodeId" | "addresses">, view: ClusterView): string {
+  const label = labelOf(view, nodeId);
+  const address = mainAddress(addresses);
+  return address === undefined || label.includes(address) ? label : `${label} at ${address}`;
+}
 
 export function addLearnerDialog(): Dialog {
   return {
@@ -42,30 +50,35 @@ export function addLearnerDialog(): Dialog {
   };
 }
 
-export function promoteDialog({ nodeId }: Member, view: ClusterView): Dialog {
+export function promoteDialog(member: Member, view: ClusterView): Dialog {
+  const { nodeId } = member;
   return {
-    title: `Promote node ${nodeId}`,
+    title: `Promote node ${labelOf(view, nodeId)}`,
     review: async (_values, resources) => {
-      const { voters, quorumAfter } = await readVoters(nodeId, view, resources);
+      const { voters, quorumAfter } = await readVoters(nodeId, resources);
       const { text, isSafe } = quorumAfter([...voters.filter((voter) => voter !== nodeId), nodeId], nodeId);
-      const lines = [`Node ${nodeId} becomes a voter. The leader refuses if it has not caught up.`, text];
+      const lines = [
+        `Node ${describe(member, view)} becomes a voter. The leader refuses if it has not caught up.`,
+        text,
+      ];
       return isSafe ? { lines } : { lines, proof: String(nodeId) };
     },
     act: async (_values, { cluster, signal }) => {
       await cluster.client.cluster.promoteLearner(nodeId, { deadlineMs, signal });
-      return { kind: "done", text: `node ${nodeId} is a voter` };
+      return { kind: "done", text: `node ${labelOf(view, nodeId)} is a voter` };
     },
   };
 }
 
-export function removeDialog({ nodeId }: Member, view: ClusterView): Dialog {
+export function removeDialog(member: Member, view: ClusterView): Dialog {
+  const { nodeId } = member;
   const removal =
-    `Node ${nodeId} leaves the cluster. Its data stays on its disk, and it must not join again with it. ` +
+    `Node ${describe(member, view)} leaves the cluster. Its data stays on its disk, and it must not join again with it. ` +
     "Large values and changes of documents that only it has are lost to the cluster.";
   return {
-    title: `Remove node ${nodeId}`,
+    title: `Remove node ${labelOf(view, nodeId)}`,
     review: async (_values, resources) => {
-      const { voters, quorumAfter } = await readVoters(nodeId, view, resources);
+      const { voters, quorumAfter } = await readVoters(nodeId, resources);
       if (!voters.includes(nodeId)) return { lines: [removal, "It has no vote: the quorum does not change."] };
       return {
         lines: [removal, quorumAfter(voters.filter((voter) => voter !== nodeId)).text],
@@ -74,12 +87,13 @@ export function removeDialog({ nodeId }: Member, view: ClusterView): Dialog {
     },
     act: async (_values, { cluster, signal }) => {
       await cluster.client.cluster.removeNode(nodeId, { deadlineMs, signal });
-      return { kind: "done", text: `node ${nodeId} is no longer a member` };
+      return { kind: "done", text: `node ${labelOf(view, nodeId)} is no longer a member` };
     },
   };
 }
 
-export function replaceDialog({ nodeId: failed }: Member, view: ClusterView): Dialog {
+export function replaceDialog(member: Member, view: ClusterView): Dialog {
+  const failed = member.nodeId;
   const readSuccessor = async (
     text: string,
     host: Host,
@@ -90,15 +104,19 @@ export function replaceDialog({ nodeId: failed }: Member, view: ClusterView): Di
     return { nodeId, record };
   };
   return {
-    title: `Replace node ${failed}`,
+    title: `Replace node ${labelOf(view, failed)}`,
     fields: [{ name: "node", label: "New node", hint: `${NODE_HINT}, or the ID of a learner` }],
     review: async ({ node = "" }, resources) => {
-      const { nodeId } = await readSuccessor(node, resources.host);
-      const { voters, statuses, quorumAfter } = await readVoters(failed, view, resources);
+      const { nodeId, record } = await readSuccessor(node, resources.host);
+      const known = record ?? view.nodes.find((other) => other.member.nodeId === nodeId)?.member;
+      const { voters, statuses, quorumAfter } = await readVoters(failed, resources);
+      if (voters.some((voter) => statuses.every((status) => status.member.nodeId !== voter))) {
+        throw new UsageError("not all voters have answered yet; press Enter again");
+      }
       assertReplaceable(statuses, { failed, successor: nodeId }, true);
       return {
         lines: [
-          `Node ${nodeId} receives all data. When it has caught up, it takes the vote of node ${failed}, which leaves.`,
+          `Node ${describe(known ?? { nodeId, addresses: [] }, view)} receives all data. When it has caught up, it takes the vote of node ${describe(member, view)}, which leaves.`,
           `Large values and changes of documents that only node ${failed} has are lost to the cluster.`,
           quorumAfter(
             voters.map((voter) => (voter === failed ? nodeId : voter)),
@@ -120,10 +138,10 @@ export function replaceDialog({ nodeId: failed }: Member, view: ClusterView): Di
         onStep: report,
         signal,
       });
-      return { kind: "done", text: `node ${successor} has replaced node ${failed}` };
+      return { kind: "done", text: `node ${labelOf(view, successor)} has replaced node ${labelOf(view, failed)}` };
 
       async function answers(nodeId: NodeId, { membership }: ClusterState): Promise<boolean> {
-        if (!membership.nodes.some((member) => member.nodeId === nodeId)) return false;
+        if (!membership.nodes.some((other) => other.nodeId === nodeId)) return false;
         const metrics = await cluster
           .clientOf(nodeId)
           .cluster.getMetrics({ deadlineMs: limits.pollDeadlineMs, signal });
@@ -133,28 +151,32 @@ export function replaceDialog({ nodeId: failed }: Member, view: ClusterView): Di
   };
 }
 
-export function transferDialog({ nodeId }: Member): Dialog {
+export function transferDialog(member: Member, view: ClusterView): Dialog {
+  const { nodeId } = member;
   return {
-    title: `Transfer leadership to node ${nodeId}`,
+    title: `Transfer leadership to node ${labelOf(view, nodeId)}`,
     review: () => ({
-      lines: [`Node ${nodeId} becomes the leader. Writes wait for a moment until it has taken over.`],
+      lines: [`Node ${describe(member, view)} becomes the leader. Writes wait for a moment until it has taken over.`],
     }),
     act: async (_values, { cluster, signal }) => {
       const leader = await cluster.client.cluster.transferLeadership(nodeId, { deadlineMs, signal });
-      return { kind: "done", text: `node ${leader} leads` };
+      return { kind: "done", text: `node ${labelOf(view, leader)} leads` };
     },
   };
 }
 
-export function snapshotDialog({ nodeId }: Member): Dialog {
+export function snapshotDialog(member: Member, view: ClusterView): Dialog {
+  const { nodeId } = member;
   return {
-    title: `Take a snapshot on node ${nodeId}`,
+    title: `Take a snapshot on node ${labelOf(view, nodeId)}`,
     review: () => ({
-      lines: [`Node ${nodeId} writes a copy of its state to its disk. It needs as much space as the state has.`],
+      lines: [
+        `Node ${describe(member, view)} writes a copy of its state to its disk. It needs as much space as the state has.`,
+      ],
     }),
     act: async (_values, { cluster, signal }) => {
       const { index } = await cluster.clientOf(nodeId).cluster.triggerSnapshot({ deadlineMs, signal });
-      return { kind: "done", text: `node ${nodeId} has a snapshot up to index ${index}` };
+      return { kind: "done", text: `node ${labelOf(view, nodeId)} has a snapshot up to index ${index}` };
     },
   };
 }
@@ -171,7 +193,7 @@ export function initDialog(): Dialog {
     ],
     review: async ({ nodes = "" }, { host }) => {
       const records = await readNodes(nodes, host);
-      const names = records.map(({ nodeId }) => nodeId).join(", ");
+      const names = records.map((record) => describe(record, CLUSTER_UNKNOWN)).join(", ");
       return {
         lines: [
           `${records.length === 1 ? `Node ${names} becomes` : `Nodes ${names} become`} a new cluster, and all of them vote.`,
@@ -197,13 +219,13 @@ interface Voters {
  * voters decide whether a change risks the quorum, in which case the user must type the node's ID to confirm (UD2).
  * @throws UsageError if the node to change is no longer a member
  */
-async function readVoters(changed: NodeId, view: ClusterView, { cluster, host, signal }: Resources): Promise<Voters> {
+async function readVoters(changed: NodeId, { cluster, host, currentView, signal }: Resources): Promise<Voters> {
   const state = await cluster.client.cluster.currentState({ deadlineMs, signal });
   if (!state.membership.nodes.some(({ nodeId }) => nodeId === changed)) {
     throw new UsageError(`node ${changed} is no longer a member`);
   }
   const nowMs = host.clock.nowMs();
-  const current = withState(view, state);
+  const current = withState(currentView(), state);
   return {
     voters: state.membership.voters,
     statuses: statusesOf(current, nowMs),

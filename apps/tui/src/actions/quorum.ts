@@ -1,6 +1,6 @@
 /** What a change of the voters means for the failures that a cluster survives. */
 import type { NodeId } from "@aspenjs/ports";
-import { isFresh, type ClusterView } from "../state/cluster-view.ts";
+import { isFresh, labelOf, type ClusterView } from "../state/cluster-view.ts";
 
 export interface QuorumReview {
   readonly text: string;
@@ -25,12 +25,14 @@ export function reviewQuorum(
   }).length;
   const needed = Math.floor(voters.length / 2) + 1;
   const spare = answering - needed;
-  const names = voters.join(", ");
+  const names = voters.map((nodeId) => labelOf(cluster, nodeId)).join(", ");
   const afterwards = `Afterwards ${voters.length === 1 ? `node ${names} votes` : `nodes ${names} vote`}`;
   return { text: `${afterwards}${consequence()}`, isSafe: spare > 0 };
 
   function consequence(): string {
-    if (spare < 0) return `. Only ${answering} of them answer and ${needed} are needed: the cluster would stop!`;
+    if (spare < 0) {
+      return `. Only ${answering} of them answer the dashboard, and ${needed} are needed: unless more run, the cluster would stop!`;
+    }
     if (spare === 0) return ", and writes fail if one of those that answer stops.";
     return `, and writes continue if ${spare} of them ${spare === 1 ? "stops" : "stop"}.`;
   }

@@ -4,13 +4,14 @@
  */
 import { AspenError } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
+import { labelOf, type ClusterView } from "../state/cluster-view.ts";
 import type { ActionContext, Dialog } from "../state/dialog.ts";
 import { ticketCodeLines } from "../view/qr-code.ts";
 
 const POLL_MS = 500;
 const KEPT = 'Tickets of documents do not depend on the secret, and stay valid: "aspen doc revoke" ends them.';
 
-export function rotateSecretDialog(): Dialog {
+export function rotateSecretDialog(view: ClusterView): Dialog {
   return {
     title: "Rotate the cluster secret",
     review: async (_values, { cluster, options }) => {
@@ -36,7 +37,7 @@ export function rotateSecretDialog(): Dialog {
       const { client } = context.cluster;
       const { rotation } = await client.rotateSecret({ step: "look" }, context.options);
       if (rotation.phase === "shared") return retire(context, rotation.current);
-      await share(context, rotation.current);
+      await share(context, rotation.current, view);
       return {
         kind: "done",
         text: "both secrets are valid; issue new tickets (T), then rotate again to retire the old one",
@@ -49,11 +50,16 @@ export function rotateSecretDialog(): Dialog {
  * Asks the cluster to begin the rotation until every member has stored the new secret. The request is repeated because
  * the leader that made the secret may fail before the others have it.
  */
-async function share({ cluster, host, signal, options, report }: ActionContext, secretName: string): Promise<void> {
+async function share(
+  { cluster, host, signal, options, report }: ActionContext,
+  secretName: string,
+  view: ClusterView,
+): Promise<void> {
   while (!signal.aborted) {
     const { rotation, missing } = await cluster.client.rotateSecret({ step: "begin", secretName }, options);
     if (rotation.phase !== "offered") return;
-    report(`waiting for ${missing.length === 1 ? "node" : "nodes"} ${missing.join(", ")} to store the new secret`);
+    const names = missing.map((nodeId) => labelOf(view, nodeId));
+    report(`waiting for ${missing.length === 1 ? "node" : "nodes"} ${names.join(", ")} to store the new secret`);
     await sleep(host.clock, POLL_MS, signal);
   }
   throw new AspenError("timeout", "the rotation continues in the cluster", { retryable: false });

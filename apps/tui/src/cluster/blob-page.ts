@@ -6,6 +6,8 @@ import type { ClusterClient } from "./resources.ts";
 
 export interface BlobRow extends StoredBlob {
   readonly tags: readonly string[];
+  /** Whether all tags of the cluster were read. If not, the blob may have more tags than `tags`. */
+  readonly hasAllTags: boolean;
 }
 
 /** Reads one page of blobs with their tags. `start` is the hash of the last blob of the previous page, or empty. */
@@ -14,11 +16,11 @@ export async function readBlobPage(
   { start, rows: limit }: { readonly start: string; readonly rows: number },
   options: CallOptions,
 ): Promise<ListPage<BlobRow>> {
-  const [page, tags] = await Promise.all([
+  const [page, { byHash, hasAllTags }] = await Promise.all([
     blobs.list({ limit, ...(start === "" ? {} : { after: start }) }, options),
     tagsByHash(blobs, options),
   ]);
-  const rows = page.items.map((blob) => ({ ...blob, tags: tags.get(blob.hash) ?? [] }));
+  const rows = page.items.map((blob) => ({ ...blob, tags: byHash.get(blob.hash) ?? [], hasAllTags }));
   const last = rows.at(-1);
   return { rows, next: page.isTruncated && last !== undefined ? last.hash : undefined };
 }
@@ -26,14 +28,15 @@ export async function readBlobPage(
 async function tagsByHash(
   { tags }: ClusterClient["blobs"],
   options: CallOptions,
-): Promise<ReadonlyMap<string, readonly string[]>> {
+): Promise<{ readonly byHash: ReadonlyMap<string, readonly string[]>; readonly hasAllTags: boolean }> {
   const byHash = new Map<string, string[]>();
   try {
-    const { items } = await tags.list({ limit: limits.blobTagsRead }, options);
+    const { items, isTruncated } = await tags.list({ limit: limits.blobTagsRead }, options);
     for (const { name, hash } of items) byHash.set(hash, [...(byHash.get(hash) ?? []), name]);
+    return { byHash, hasAllTags: !isTruncated };
   } catch (error) {
-    // The ticket may not allow reading the keys that store the tags. The blobs are then shown without tags.
+    // The ticket may not allow reading the keys that store the tags.
     if (!(error instanceof AspenError)) throw error;
+    return { byHash, hasAllTags: false };
   }
-  return byHash;
 }

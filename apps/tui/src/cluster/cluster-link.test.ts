@@ -81,7 +81,8 @@ test("UC1: the loss of a node is seen by its age, and the others are still shown
 test("UC2: a ticket that is refused is read again", async () => {
   refusedTicket = "first";
   await clock.advance(3_000);
-  expect(view.connection).toEqual({ kind: "connecting", problem: "the secret of the ticket is retired" });
+  expect(view.connection).toEqual({ kind: "refused", problem: "the secret of the ticket is retired" });
+  expect(view.nodes).toEqual([]);
   ticket = "second";
   await clock.advance(3_000);
   expect(view.connection).toEqual({ kind: "connected" });

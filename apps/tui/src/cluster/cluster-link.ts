@@ -2,7 +2,8 @@
  * The connection of the dashboard: one client that finds the leader, and one for each member, whose metrics are read.
  *
  * UC1  While a node answers, what is shown comes from it within two periods, even when others fail.
- * UC2  A ticket that is refused is read again: `aspen up` writes a new one when the cluster secret was replaced.
+ * UC2  A ticket that is refused is read again: `aspen up` writes a new one when the cluster secret was replaced. Until
+ *      then, nothing is claimed about the nodes.
  */
 import { membersOf, UsageError, type Member } from "@aspenjs/operator/internal";
 import type { FoundTicket } from "@aspenjs/operator/internal/fs";
@@ -11,7 +12,8 @@ import { decodeClientTicket } from "@aspenjs/protocol";
 import { AspenError, type Clock } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
-import { withAnswer, withFailure, withState, type ClusterView } from "../state/cluster-view.ts";
+import { withAnswer, withFailure, withRefusal, withState, type ClusterView } from "../state/cluster-view.ts";
+import { FULL_SCOPE, type TicketScope } from "../state/ticket-scope.ts";
 import { NodePoller, type NodeConnectOptions, type NodePollerDeps } from "./node-poller.ts";
 import type { ClusterAccess, ClusterClient } from "./resources.ts";
 
@@ -51,9 +53,11 @@ export class ClusterLink implements ClusterAccess {
     throw new AspenError("unavailable", "there is no connection to the cluster yet");
   }
 
-  get keyPrefixes(): readonly string[] {
+  get ticket(): TicketScope {
     const outcome = decodeClientTicket(this.#ticket.trim());
-    return outcome.kind === "accepted" ? outcome.ticket.keyPrefixes : [];
+    if (outcome.kind !== "accepted") return FULL_SCOPE;
+    const { access, keyPrefixes } = outcome.ticket;
+    return { access, keyPrefixes };
   }
 
   clientOf(nodeId: NodeId): ClusterClient {
@@ -92,9 +96,14 @@ export class ClusterLink implements ClusterAccess {
       } catch (error) {
         if (!(error instanceof AspenError || error instanceof UsageError)) throw error;
         const problem = error.message;
-        if (!signal.aborted) updateView((view) => ({ ...view, connection: { kind: "connecting", problem } }));
+        const isRefused = AspenError.isCode(error, "unauthorized");
         // After a ticket is refused, the next attempt reads the ticket again from its usual source (UC2).
-        if (AspenError.isCode(error, "unauthorized")) this.#newTicket = undefined;
+        if (isRefused) this.#newTicket = undefined;
+        if (!signal.aborted) {
+          updateView((view) =>
+            isRefused ? withRefusal(view, problem) : { ...view, connection: { kind: "connecting", problem } },
+          );
+        }
       }
       await this.#disconnect();
       if (!this.#reconnecting.signal.aborted) await sleep(clock, limits.reconnectMs, this.#stopping.signal);
@@ -105,7 +114,7 @@ export class ClusterLink implements ClusterAccess {
     const { findTicket, connect, updateView } = this.#deps;
     const found = await findTicket();
     this.#ticket = this.#newTicket ?? found.text;
-    updateView((view) => ({ ...view, ticketSource: found.source }));
+    updateView((view) => ({ ...view, ticketSource: found.source, ticket: this.ticket }));
     this.#client = await connect({ ticket: this.#ticket, deadlineMs: limits.callDeadlineMs, signal });
   }
 
@@ -126,12 +135,21 @@ export class ClusterLink implements ClusterAccess {
       } catch (error) {
         if (!(error instanceof AspenError) || error.code === "unauthorized") throw error;
         if (error.code === "not_initialized") {
-          updateView((view) => ({ ...view, clusterId: client.clusterId, connection: { kind: "noCluster" } }));
+          const waitingFor = await waitingReasonOf(client, signal);
+          updateView((view) => ({
+            ...view,
+            clusterId: client.clusterId,
+            connection: { kind: "noCluster", waitingFor },
+          }));
         } else if (error.details["silentPid"] !== undefined) {
           // The process that has the data directory open does not answer. The other nodes may be healthy, but the
           // dashboard reaches them only through that process.
           const problem = `process ${error.details["silentPid"]} has the directory and does not answer`;
           updateView((view) => ({ ...view, connection: { kind: "connecting", problem } }));
+        } else if (!signal.aborted) {
+          // Once the members are known, their pollers report what fails.
+          const connection = { kind: "connecting", problem: error.message } as const;
+          updateView((view) => (view.connection.kind === "connected" ? view : { ...view, connection }));
         }
       }
       await sleep(clock, limits.statePollMs, waiting);
@@ -171,6 +189,17 @@ export class ClusterLink implements ClusterAccess {
     this.#pollers.clear();
     this.#client = undefined;
     await Promise.all([client?.close(), ...pollers.map((poller) => poller.stop())]);
+  }
+}
+
+/** Returns what a node waits for before it forms or joins a cluster, or `undefined` if it does not say. */
+async function waitingReasonOf(client: ClusterClient, signal: AbortSignal): Promise<string | undefined> {
+  try {
+    const { details } = await client.checkState({ deadlineMs: limits.pollDeadlineMs, signal, withDetails: true });
+    return details?.node?.waitingFor;
+  } catch (error) {
+    if (!(error instanceof AspenError)) throw error;
+    return undefined;
   }
 }
 

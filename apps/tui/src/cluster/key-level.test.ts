@@ -2,7 +2,8 @@ import { compareKeys, type KeyValueStore, type ScanRequest } from "@aspenjs/kv";
 import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { parentOf, readLevel } from "./key-level.ts";
+import { parentOf, readLevel, startBefore } from "./key-level.ts";
+import type { KeySource } from "./key-scan.ts";
 
 async function storeWith(keys: readonly string[]): Promise<KeyValueStore> {
   const store = createMemoryKeyValueStore();
@@ -10,11 +11,11 @@ async function storeWith(keys: readonly string[]): Promise<KeyValueStore> {
   return store;
 }
 
-async function levelOf(store: KeyValueStore, folder: string, rows: number): Promise<readonly string[]> {
+async function levelOf(source: KeySource, folder: string, rows: number): Promise<readonly string[]> {
   const found: string[] = [];
   let start: string | undefined = "";
   while (start !== undefined) {
-    const page = await readLevel(store, { folder, start, rows }, {});
+    const page = await readLevel(source, { folder, start, rows }, {});
     expect(page.next === undefined || page.rows.length === rows).toBe(true);
     found.push(...page.rows.map(({ key }) => key));
     start = page.next;
@@ -22,27 +23,38 @@ async function levelOf(store: KeyValueStore, folder: string, rows: number): Prom
   return found;
 }
 
-test("a level has each key and each folder once, in order, in pages of any size", async () => {
+test("a level has each key and each folder that the ticket reaches once, in order, in pages of any size", async () => {
   const name = fc.array(fc.constantFrom("a", "b", "0", "/", ".", "木", "😀", "\uffff"), { minLength: 1, maxLength: 5 });
   const anyKeys = fc.uniqueArray(
     name.map((parts) => parts.join("")),
     { maxLength: 30 },
   );
+  const anyPrefixes = fc.array(
+    name.map((parts) => parts.slice(0, 2).join("")),
+    { maxLength: 4 },
+  );
   await fc.assert(
-    fc.asyncProperty(anyKeys, fc.integer({ min: 1, max: 5 }), async (keys, rows) => {
+    fc.asyncProperty(anyKeys, fc.integer({ min: 1, max: 5 }), anyPrefixes, async (keys, rows, keyPrefixes) => {
       const store = await storeWith(keys);
+      const reaches = (key: string) => keyPrefixes.length === 0 || keyPrefixes.some((prefix) => key.startsWith(prefix));
       for (const folder of new Set(["", ...keys.map(parentOf)])) {
         const children = keys
+          .filter(reaches)
           .filter((key) => key.startsWith(folder))
           .map((key) => {
             const slash = key.indexOf("/", folder.length);
             return slash < 0 ? key : key.slice(0, slash + 1);
           });
-        expect(await levelOf(store, folder, rows)).toEqual([...new Set(children)].sort(compareKeys));
+        expect(await levelOf({ store, keyPrefixes }, folder, rows)).toEqual([...new Set(children)].sort(compareKeys));
       }
     }),
-    { numRuns: 60 },
+    { numRuns: 150 },
   );
+});
+
+test("a listing around a key starts among the keys of an earlier prefix of the ticket", async () => {
+  const store = await storeWith([...Array.from({ length: 200 }, (_, at) => `a${1_000 + at}`), "b1", "c1", "c2"]);
+  expect(await startBefore({ store, keyPrefixes: ["c", "a"] }, { folder: "", key: "c2" }, {})).toBe("a1101");
 });
 
 test("a folder costs a few keys, however many it holds", async () => {
@@ -58,7 +70,7 @@ test("a folder costs a few keys, however many it holds", async () => {
       return page;
     },
   };
-  const { rows } = await readLevel(counting, { folder: "", start: "", rows: 50 }, {});
+  const { rows } = await readLevel({ store: counting, keyPrefixes: [] }, { folder: "", start: "", rows: 50 }, {});
   expect(rows.map(({ key }) => key)).toEqual(["big/", "next/"]);
   expect(keysRead).toBeLessThan(200);
 });

@@ -6,9 +6,10 @@
  * one or two small scans, however many keys it holds.
  */
 import type { CallOptions, ReadLabel, Revision } from "@aspenjs/kv";
-import type { CheckedEntry, CheckedStore } from "@aspenjs/operator/internal";
+import type { CheckedEntry } from "@aspenjs/operator/internal";
 import { limits } from "../limits.ts";
 import type { ListPage } from "../state/paged-list.ts";
+import { endOfPrefix, scanKeys, type KeySource } from "./key-scan.ts";
 
 export type KeyRow =
   /** A folder, whose `key` is the prefix that its keys share and ends with a slash. */
@@ -27,27 +28,19 @@ export interface LevelRequest {
   readonly rows: number;
 }
 
-/** A key that sorts after every key in practical use. It ends the range of the top level. */
-const LAST = "\u{10ffff}\u{10ffff}";
-/** The character that follows the slash in sort order. */
-const AFTER_SLASH = "0";
-
 export async function readLevel(
-  store: Pick<CheckedStore, "scan">,
+  source: KeySource,
   { folder, start, rows: rowsMax }: LevelRequest,
   options: CallOptions,
 ): Promise<LevelPage> {
-  const end = endOfFolder(folder);
+  const end = endOfPrefix(folder);
   const rows: KeyRow[] = [];
   let label: ReadLabel | undefined;
   let from = start === "" ? folder : start;
   let limit: number = limits.levelScanKeys;
   for (;;) {
-    const page = await store.scan(
-      { range: { kind: "range", start: from, end }, limit, keysOnly: true, fallback: "local" },
-      options,
-    );
-    label = page;
+    const page = await scanKeys(source, { start: from, end, limit }, options);
+    label = page.label ?? label;
     const before = rows.length;
     for (const entry of page.entries) {
       const row = rowOf(entry, folder);
@@ -59,7 +52,7 @@ export async function readLevel(
     if (!page.isTruncated) return { rows, next: undefined, label };
     const latest = rows.at(-1);
     const last = page.entries.at(-1)?.key ?? from;
-    from = latest?.kind === "folder" ? behindFolder(latest.key) : `${last}\u0000`;
+    from = latest?.kind === "folder" ? endOfPrefix(latest.key) : `${last}\u0000`;
     // A large folder fills a whole scan with keys that are not shown. After a scan that added at most one row, the next
     // one reads only two keys, which is enough to tell whether another large folder follows.
     limit = rows.length - before > 1 ? limits.levelScanKeys : 2;
@@ -71,13 +64,11 @@ export async function readLevel(
  * folder.
  */
 export async function startBefore(
-  store: Pick<CheckedStore, "scan">,
+  source: KeySource,
   { folder, key }: { readonly folder: string; readonly key: string },
   options: CallOptions,
 ): Promise<string> {
-  const range = { kind: "range", start: folder, end: key } as const;
-  const limit = limits.levelScanKeys;
-  const page = await store.scan({ range, limit, reverse: true, keysOnly: true, fallback: "local" }, options);
+  const page = await scanKeys(source, { start: folder, end: key, limit: limits.levelScanKeys, reverse: true }, options);
   const first = page.entries.at(-1);
   return first === undefined || !page.isTruncated ? "" : rowOf(first, folder).key;
 }
@@ -87,15 +78,6 @@ function rowOf({ key, modRevision, version }: CheckedEntry, folder: string): Key
   return slash < 0 || key === folder
     ? { kind: "key", key, modRevision, version }
     : { kind: "folder", key: key.slice(0, slash + 1) };
-}
-
-export function endOfFolder(folder: string): string {
-  return folder === "" ? LAST : behindFolder(folder);
-}
-
-/** Returns the first key that sorts after all keys of the folder. */
-function behindFolder(folder: string): string {
-  return folder.slice(0, -1) + AFTER_SLASH;
 }
 
 /** The folder that a key or folder is in. */

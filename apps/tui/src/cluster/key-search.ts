@@ -1,8 +1,8 @@
 /** Finds keys by a part of them: first those that start with the text, then those that contain it. */
 import type { CallOptions } from "@aspenjs/kv";
-import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
-import { endOfFolder, type KeyRow } from "./key-level.ts";
+import type { KeyRow } from "./key-level.ts";
+import { endOfPrefix, scanKeys, type KeySource } from "./key-scan.ts";
 import type { ClusterClient } from "./resources.ts";
 
 export interface KeySearch {
@@ -17,12 +17,12 @@ const STATEMENT = `SELECT key, mod_revision, version FROM kv
  * Finds the keys of the folder that start with the text. This is a range scan, so it is fast among millions of keys.
  */
 export async function searchByPrefix(
-  { store }: ClusterClient,
+  source: KeySource,
   { folder, text }: KeySearch,
   options: CallOptions,
 ): Promise<readonly KeyRow[]> {
-  const range = { kind: "prefix", prefix: folder + text } as const;
-  const { entries } = await store.scan({ range, limit: limits.searchRows, keysOnly: true, fallback: "local" }, options);
+  const start = folder + text;
+  const { entries } = await scanKeys(source, { start, end: endOfPrefix(start), limit: limits.searchRows }, options);
   return entries.map(({ key, modRevision, version }) => ({ kind: "key", key, modRevision, version }));
 }
 
@@ -35,15 +35,9 @@ export async function searchAnywhere(
   { folder, text }: KeySearch,
   options: CallOptions,
 ): Promise<readonly KeyRow[]> {
-  const parameters = [folder, endOfFolder(folder), text, limits.searchRows];
-  try {
-    const { rows } = await sql.query({ sql: STATEMENT, parameters, consistency: "stale" }, options);
-    return rows.flatMap(([key, modRevision, version]): readonly KeyRow[] =>
-      typeof key !== "string" ? [] : [{ kind: "key", key, modRevision: Number(modRevision), version: Number(version) }],
-    );
-  } catch (error) {
-    // A node without SQL cannot search inside keys, so the user gets only the matches by prefix.
-    if (AspenError.isCode(error, "unsupported")) return [];
-    throw error;
-  }
+  const parameters = [folder, endOfPrefix(folder), text, limits.searchRows];
+  const { rows } = await sql.query({ sql: STATEMENT, parameters, consistency: "stale" }, options);
+  return rows.flatMap(([key, modRevision, version]): readonly KeyRow[] =>
+    typeof key !== "string" ? [] : [{ kind: "key", key, modRevision: Number(modRevision), version: Number(version) }],
+  );
 }

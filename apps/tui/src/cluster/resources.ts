@@ -4,6 +4,8 @@ import type { CallOptions } from "@aspenjs/kv";
 import type { CheckedStore } from "@aspenjs/operator/internal";
 import type { NodeId } from "@aspenjs/ports";
 import type { Clock } from "@aspenjs/runtime";
+import type { ClusterView } from "../state/cluster-view.ts";
+import type { TicketScope } from "../state/ticket-scope.ts";
 
 /**
  * A client whose entry types have a `value` only if the value is stored inline, so that code cannot mistake a large
@@ -19,8 +21,7 @@ export interface ClusterAccess {
    * @throws AspenError `unavailable` while there is no connection
    */
   readonly client: ClusterClient;
-  /** The key prefixes that the ticket is limited to. The list is empty if the ticket covers all keys. */
-  readonly keyPrefixes: readonly string[];
+  readonly ticket: TicketScope;
   /**
    * Returns a client that talks to this node only.
    * @throws AspenError `unavailable` while there is no connection to the node
@@ -49,6 +50,8 @@ export interface Host {
 export interface Resources {
   readonly cluster: ClusterAccess;
   readonly host: Host;
+  /** Returns what is known of the cluster now. The view with which a dialog was opened ages while the user types. */
+  readonly currentView: () => ClusterView;
   readonly signal: AbortSignal;
   /** The default options for a call to the cluster: the usual deadline, and `signal`. */
   readonly options: CallOptions;

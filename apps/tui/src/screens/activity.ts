@@ -1,6 +1,6 @@
 /** Charts of the last minutes: requests, latencies, queues, memory. */
 import { limits } from "../limits.ts";
-import type { Percentiles, Sample } from "../state/cluster-view.ts";
+import { labelOf, type ClusterView, type Percentiles, type Sample } from "../state/cluster-view.ts";
 import { chartLines, type ChartSeries } from "../view/chart.ts";
 import { fitLine, toned, type Line } from "../view/line.ts";
 import { shortBytes, shortCount, shortLatency } from "../view/short-text.ts";
@@ -14,7 +14,7 @@ interface Chart {
   /** Formats a value with its unit, for the label of the vertical axis. */
   readonly unit: (value: number) => string;
   /** Formats the latest sample for the heading of the chart. */
-  readonly text: (sample: Sample) => string;
+  readonly text: (sample: Sample, cluster: ClusterView) => string;
 }
 
 const CHARTS: readonly Chart[] = [
@@ -49,10 +49,11 @@ const CHARTS: readonly Chart[] = [
       const nodes = Object.values(memoryBytes);
       return nodes.length === 0 ? undefined : Math.max(...nodes);
     },
-    text: ({ memoryBytes }) =>
+    text: ({ memoryBytes }, cluster) =>
       Object.entries(memoryBytes)
-        .map(([nodeId, byteLength]) => `${nodeId}:${shortBytes(byteLength)}`)
-        .join(" ") || "-",
+        .toSorted(([, left], [, right]) => right - left)
+        .map(([nodeId, byteLength]) => `${shortBytes(byteLength)} ${labelOf(cluster, Number(nodeId))}`)
+        .join(", ") || "-",
   },
 ];
 
@@ -111,7 +112,7 @@ function rateText(perSecond: number | undefined): string {
 function chartBlock(
   { title, values, peaks, text, unit }: Chart,
   samples: readonly (Sample | undefined)[],
-  { columns, rows, appearance }: ScreenContext,
+  { columns, rows, appearance, cluster }: ScreenContext,
 ): readonly Line[] {
   const latest = samples.at(-1);
   const seriesOf = (read: Chart["values"]) =>
@@ -120,7 +121,7 @@ function chartBlock(
     values: seriesOf(values),
     ...(peaks === undefined ? {} : { peaks: seriesOf(peaks) }),
   };
-  const heading: Line = [toned("strong", title), " ", latest === undefined ? "" : text(latest)];
+  const heading: Line = [toned("strong", title), " ", latest === undefined ? "" : text(latest, cluster)];
   const drawn = chartLines(series, { columns: columns - SCALE_WIDTH - 1, rows: rows - 1, isAscii: appearance.isAscii });
   const highest = Math.max(0, ...[...series.values, ...(series.peaks ?? [])].map((value) => value ?? 0));
   const lines = drawn.map((line, row): Line => {

@@ -57,8 +57,8 @@ function memoryBlobs(): AspenClient["blobs"] {
 test("blobs are shown with their copies, tagged, deleted and collected after a question", async () => {
   const memory = await MemoryDashboard.start({ client: { blobs: memoryBlobs() } });
   await memory.press("8");
-  expect(memory.text).toMatch(/^a{12} 5\.0M +0 +2 .*│ a{29}$/m);
-  expect(memory.text).toContain("node 3  does not answer");
+  expect(memory.text).toMatch(/^a{12} 5\.0M +0 +2\+\? .*│ a{29}$/m);
+  expect(memory.text).toContain("no answer 3 (db-3)");
   await memory.press("enter");
   expect(memory.text).toMatch(/5\.0 MiB, of which.*\nOnce upon a time/);
   await memory.press("esc", "t");
@@ -68,7 +68,7 @@ test("blobs are shown with their copies, tagged, deleted and collected after a q
   await memory.press("enter");
   expect(memory.text).toContain("films/1 names blob aaaaaaaaaaaa, which stays");
   await memory.press("y");
-  expect(memory.text).toMatch(/^a{12} 5\.0M +1 +2 films\/1/m);
+  expect(memory.text).toMatch(/^a{12} 5\.0M +1 +2\+\? films\/1/m);
   await memory.press("x");
   expect(memory.text).toContain("tags or keys name this blob");
   await memory.press("down", "x");
@@ -76,7 +76,7 @@ test("blobs are shown with their copies, tagged, deleted and collected after a q
   await memory.press("y");
   expect(memory.text).not.toMatch(/^b{12}/m);
   await memory.press("c");
-  expect(memory.text).toContain("Node 1 removes 1 blob, 5.0 MiB.");
+  expect(memory.text).toContain("Node 1 (db-1) removes 1 blob, 5.0 MiB.");
   await memory.press("y");
   expect(memory.text).not.toMatch(/^c{12}/m);
   await memory.press("home", "u", "enter", "y");

@@ -4,6 +4,7 @@ import { formatBytes } from "@aspenjs/operator/internal";
 import { collectBlobsDialog, deleteBlobDialog, deleteTagDialog, tagBlobDialog } from "../actions/blobs.ts";
 import { readBlobPage, type BlobRow } from "../cluster/blob-page.ts";
 import { limits } from "../limits.ts";
+import { labelOf, type ClusterView } from "../state/cluster-view.ts";
 import { LIST_START, moveInList, MOVES, selectRow, type ListPosition } from "../state/list-position.ts";
 import {
   emptyList,
@@ -24,12 +25,14 @@ import {
   callEffect,
   DELETE_KEYS,
   listRowsOf,
+  periodic,
   rowActions,
   type Effect,
   type Screen,
   type ScreenContext,
   type Step,
 } from "./screen.ts";
+import { noneText, unreadLines } from "./unread.ts";
 
 type Statuses = ReadonlyMap<string, StoredBlobStatus>;
 
@@ -84,17 +87,17 @@ export const blobsScreen: Screen<BlobsState> = {
       ["c"],
       "collect garbage: remove all blobs that no tag and no key names",
       "collect garbage",
-      collectBlobsDialog,
+      (_state, { cluster }) => collectBlobsDialog(cluster),
     ),
   ],
   opened: (state, _context, target) => {
-    const start = target === undefined ? undefined : hashBefore(target);
-    if (start === undefined) return { state, effects: [readPageEffect(state, selectedPage(state))] };
-    // A blob was asked for by its hash, so the list is read anew, with that blob as its first row.
+    if (target === undefined) return { state, effects: [readPageEffect(state, selectedPage(state))] };
+    // The list is read anew. If a blob was asked for by its hash, it is the first row.
+    const start = hashBefore(target) ?? "";
     const next = { ...state, list: emptyList<BlobRow>(limits.blobPageRows, start), position: LIST_START };
     return { state: next, effects: [readPageEffect(next, 0)] };
   },
-  ticked: (state) => ({ state, effects: [readPageEffect(state, selectedPage(state))] }),
+  ticked: (state) => ({ state, effects: [periodic(readPageEffect(state, selectedPage(state)))] }),
   lines: blobLines,
 };
 
@@ -162,7 +165,9 @@ function blobLines(state: BlobsState, context: ScreenContext): readonly Line[] {
   const { columns, rows, appearance } = context;
   const { list, position, statuses } = state;
   if (list.count === 0) {
-    return [[toned("faint", list.isComplete ? 'no blobs; "aspen blob add FILE" stores one' : "reading")]];
+    if (!list.isComplete) return unreadLines(context);
+    const none = noneText("blobs", '"aspen blob add FILE" stores one', context);
+    return [[toned("faint", list.starts[0] === "" ? none : 'no blob from that hash on; ":blobs all" lists all')]];
   }
   const cells = shownRows(state, listRowsOf(context)).map((row) => (row === undefined ? [] : blobCells(row, statuses)));
   const leftWidth = Math.floor(columns * LIST_SHARE);
@@ -171,25 +176,28 @@ function blobLines(state: BlobsState, context: ScreenContext): readonly Line[] {
   const right =
     selected === undefined
       ? []
-      : detailLines(selected, statuses.get(selected.hash), columns - leftWidth - SEPARATOR_WIDTH);
+      : detailLines(selected, statuses.get(selected.hash), columns - leftWidth - SEPARATOR_WIDTH, context.cluster);
   return besideLines(tableLines(COLUMNS, cells, view), right, { leftWidth, rows, appearance });
 }
 
-function blobCells({ hash, byteLength, keyCount, tags }: BlobRow, statuses: Statuses): readonly Part[] {
-  const replicaCount = statuses.get(hash)?.copies.filter(({ state }) => state === "complete").length;
+function blobCells({ hash, byteLength, keyCount, tags, hasAllTags }: BlobRow, statuses: Statuses): readonly Part[] {
+  const copies = statuses.get(hash)?.copies;
+  // A member that does not answer may have a copy too.
+  const unseen = copies?.some(({ state }) => state === undefined) === true ? "+?" : "";
   return [
     hash.slice(0, HASH_DIGITS_SHOWN),
     shortBytes(byteLength),
     keyCount === 0 ? toned("warning", "0") : shortCount(keyCount),
-    replicaCount === undefined ? "-" : String(replicaCount),
-    tags.join(", "),
+    copies === undefined ? "-" : `${copies.filter(({ state }) => state === "complete").length}${unseen}`,
+    [...tags, ...(hasAllTags ? [] : ["?"])].join(", "),
   ];
 }
 
 function detailLines(
-  { hash, byteLength, keyCount, tags }: BlobRow,
+  { hash, byteLength, keyCount, tags, hasAllTags }: BlobRow,
   status: StoredBlobStatus | undefined,
   width: number,
+  cluster: ClusterView,
 ): readonly Line[] {
   const hashLines = hash.match(new RegExp(`.{1,${Math.max(1, width)}}`, "g")) ?? [];
   return [
@@ -197,15 +205,15 @@ function detailLines(
     [`${formatBytes(byteLength)}, ${keyCount === 1 ? "1 key" : `${keyCount} keys`}`],
     ...(keyCount === 0 ? [[toned("warning", "no key names it: it will be removed")]] : []),
     [],
-    ...(status?.copies ?? []).map(replicaLine),
+    ...(status?.copies ?? []).map((copy) => replicaLine(copy, cluster)),
     [],
     ...tags.map((tag): Line => [toned("faint", "tag "), tag]),
+    ...(hasAllTags ? [] : [[toned("faint", "not all tags were read")]]),
   ];
 }
 
-function replicaLine({ nodeId, state }: BlobCopy): Line {
-  return [
-    `node ${nodeId}  `,
-    state === undefined ? toned("bad", "does not answer") : toned(REPLICA_TONES[state], state),
-  ];
+/** The state comes first, so that a long name does not push it off the screen. */
+function replicaLine({ nodeId, state }: BlobCopy, cluster: ClusterView): Line {
+  const part = state === undefined ? toned("bad", "no answer") : toned(REPLICA_TONES[state], state.padEnd(8));
+  return [part, ` ${labelOf(cluster, nodeId)}`];
 }

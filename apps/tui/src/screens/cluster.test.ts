@@ -6,10 +6,10 @@ import { withAnswer, withFailure } from "../state/cluster-view.ts";
 
 test("a healthy cluster has a line for each node, and its last elections", async () => {
   const memory = await MemoryDashboard.start();
-  expect(memory.text).toMatch(/^1 +leader +1 .* 127\.0\.0\.1:7001$/m);
-  expect(memory.text).toMatch(/^3 +follower/m);
+  expect(memory.text).toMatch(/^1 +db-1 +leader +1 .* 127\.0\.0\.1:7001$/m);
+  expect(memory.text).toMatch(/^3 +db-3 +follower/m);
   expect(memory.text).toContain("all members are healthy");
-  expect(memory.text).toContain("term 1  node 1");
+  expect(memory.text).toContain("term 1  node 1 (db-1)");
 });
 
 test("a node that is gone is shown with its age, why it does not answer, and what to do", async () => {
@@ -21,28 +21,59 @@ test("a node that is gone is shown with its age, why it does not answer, and wha
     await memory.clock.advance(700);
     await memory.poll([1, 2]);
   }
-  expect(memory.text).toMatch(/^3 +gone \d+s/m);
-  expect(memory.text).toContain("node 3 is not running: its machine refuses the connection");
+  expect(memory.text).toMatch(/^3 +db-3 +gone \d+s/m);
+  expect(memory.text).toContain("node 3 (db-3) is not running: its machine refuses the connection");
   expect(memory.text).toContain("aspen doctor");
   expect(memory.lines[0]).toContain("1 fault");
+});
+
+test("at 80 columns, long ids leave room for the verdict, hosts and addresses, also while writes are allowed", async () => {
+  const nodeIds = [1, 2, 3].map((last) => 8_123_456_789_012_340 + last);
+  const memory = await MemoryDashboard.start({ nodeIds });
+  await memory.press("w");
+  expect(memory.lines[0]).toMatch(/ healthy +leader 8123456789012341 \(db-1\).* WRITES ALLOWED \(w\)$/);
+  expect(memory.text).toMatch(/^8123456789012342 db-2 +follower .* 127\.0\.0\.1:7002$/m);
+  for (const key of ["t", "p", "d", "s"]) {
+    await memory.press("home", "down", key);
+    expect(memory.text).toContain("Node 8123456789012342 (db-2) at 127.0.0.1:7002");
+    await memory.press("esc");
+  }
+  await memory.press("r", ...Array.from("4=peer-4@/ip4/127.0.0.1/tcp/7004"));
+  // The typing has taken longer than an answer stays fresh, so the review needs the next answers.
+  await memory.press("enter");
+  expect(memory.text).toContain("not all voters have answered yet");
+  await memory.poll(nodeIds);
+  await memory.press("enter");
+  expect(memory.text.replaceAll(/\s+/g, " ")).toMatch(
+    /Node 4 at \S+:7004 .* node 8123456789012342 \(db-2\) at \S+:7002/,
+  );
+});
+
+test("a node that waits for a peer says for which, and is not advised to create a cluster", async () => {
+  const memory = new MemoryDashboard();
+  const connection = { kind: "noCluster", waitingFor: "10.0.0.3:7600 does not answer" } as const;
+  memory.dashboard.dispatch({ kind: "clusterChanged", update: (view) => ({ ...view, connection }) });
+  await memory.settle();
+  expect(memory.text).toContain("10.0.0.3:7600");
+  expect(memory.text).not.toMatch(/press i|create one/);
 });
 
 test("what may cost the quorum needs the ID of the node", async () => {
   const memory = await MemoryDashboard.start();
   await memory.press("w", "down", "x");
-  expect(memory.text).toContain("Afterwards nodes 1, 3 vote");
+  expect(memory.text).toContain("Afterwards nodes 1 (db-1), 3 (db-3) vote");
   await memory.press("y", "enter");
   expect(memory.text).toContain("that is not 2");
   expect((await memory.controller.currentState()).membership.voters).toEqual([1, 2, 3]);
   await memory.press("backspace", "2", "enter");
   expect((await memory.controller.currentState()).membership.voters).toEqual([1, 3]);
-  expect(memory.text).toContain("node 2 is no longer a member");
+  expect(memory.text).toContain("node 2 (db-2) is no longer a member");
 });
 
 test("leadership is transferred to the selected node after a question", async () => {
   const memory = await MemoryDashboard.start();
   await memory.press("w", "down", "t");
-  expect(memory.text).toContain("Node 2 becomes the leader");
+  expect(memory.text).toContain("Node 2 (db-2) at 127.0.0.1:7002 becomes the leader");
   await memory.press("n");
   expect((await memory.controller.getLeader())?.nodeId).toBe(1);
   await memory.press("t", "y");
@@ -88,7 +119,7 @@ test("nodes without a cluster become one", async () => {
   await memory.settle();
   expect(memory.text).toContain("do not belong to a cluster yet");
   await memory.press("w", "i", ...Array.from("1=peer-1@/ip4/127.0.0.1/tcp/7001"), "enter");
-  expect(memory.text).toContain("Node 1 becomes a new cluster");
+  expect(memory.text).toContain("Node 1 at 127.0.0.1:7001 becomes a new cluster");
   await memory.press("y");
   expect((await memory.controller.currentState()).membership.voters).toEqual([1]);
 });

@@ -7,6 +7,8 @@ import {
   formatDuration,
   healthText,
   linksText,
+  namedHealthText,
+  placeOf,
   type Member,
 } from "@aspenjs/operator/internal";
 import { isIrohAddress, relayNodeOf } from "@aspenjs/ports/internal";
@@ -24,35 +26,41 @@ import { issueTicketDialog, revokeTicketDialog } from "../actions/tickets.ts";
 import {
   findingsOf,
   isFresh,
+  labelOf,
   leaderReading,
   statusesOf,
+  unaskedNodes,
   type ClusterView,
   type NodeFinding,
   type NodeView,
 } from "../state/cluster-view.ts";
 import { LIST_START, moveInList, selectRow, type ListPosition } from "../state/list-position.ts";
 import { toned, wrapText, type Line, type Part, type Tone } from "../view/line.ts";
-import { shortAddress, shortAge, shortBytes } from "../view/short-text.ts";
+import { mainAddress, shortAge, shortBytes } from "../view/short-text.ts";
 import { tableLines, type TableColumn } from "../view/table.ts";
 import { action, DELETE_KEYS, rowActions, type Screen, type ScreenContext } from "./screen.ts";
+import { textLines } from "./unread.ts";
 
 export interface ClusterScreenState {
   readonly list: ListPosition;
 }
 
+/** The address is dropped and never cut, because the addresses of a cluster often differ only at their ends. */
 const COLUMNS: readonly TableColumn[] = [
   { heading: "ID" },
+  { heading: "HOST", widthMin: 24 },
   { heading: "ROLE" },
-  { heading: "TERM", align: "right" },
-  { heading: "APPLIED", align: "right" },
+  { heading: "TERM", align: "right", dropOrder: 5 },
+  { heading: "APPLIED", align: "right", dropOrder: 3 },
   { heading: "LAG", align: "right" },
-  { heading: "BEAT", align: "right" },
-  { heading: "CLOCK", align: "right", dropOrder: 2 },
-  { heading: "DISK", align: "right", dropOrder: 3 },
-  { heading: "UP", align: "right", dropOrder: 4 },
-  { heading: "RELEASE", dropOrder: 1 },
-  { heading: "ADDRESS", widthMin: 10 },
+  { heading: "BEAT", align: "right", dropOrder: 1 },
+  { heading: "CLOCK", align: "right", dropOrder: 6 },
+  { heading: "DISK", align: "right", dropOrder: 7 },
+  { heading: "UP", align: "right", dropOrder: 8 },
+  { heading: "RELEASE", dropOrder: 4 },
+  { heading: "ADDRESS", dropOrder: 2 },
 ];
+const ROLE_COLUMN = 2;
 
 const ELECTIONS_SHOWN = 5;
 const CLOCK_STEP_MS = 10;
@@ -62,6 +70,7 @@ export const clusterScreen: Screen<ClusterScreenState> = {
   name: "cluster",
   aliases: ["nodes", "members"],
   title: "Cluster",
+  writeAccess: "admin",
   initial: { list: LIST_START },
   bindings: [
     {
@@ -91,7 +100,7 @@ export const clusterScreen: Screen<ClusterScreenState> = {
     nodeAction(["s"], "take a snapshot on the node", "snapshot", snapshotDialog),
     action(["T"], "issue a ticket", "ticket", issueTicketDialog),
     action(["V"], "revoke a ticket", undefined, revokeTicketDialog),
-    action(["S"], "rotate the cluster secret", undefined, rotateSecretDialog),
+    action(["S"], "rotate the cluster secret", undefined, (_state, { cluster }) => rotateSecretDialog(cluster)),
     action(["i"], "create a cluster of new nodes", undefined, initDialog),
   ],
   lines: (state, context) => {
@@ -125,6 +134,15 @@ function selectedMember({ list }: ClusterScreenState, { cluster: { nodes } }: Sc
 
 function unconnectedLines({ connection, ticketSource }: ClusterView, columns: number): readonly Line[] {
   if (connection.kind === "noCluster") {
+    const { waitingFor } = connection;
+    if (waitingFor !== undefined) {
+      const { problem, remedy } = healthText({ severity: "fault", kind: "noCluster", waitingFor });
+      return [
+        [],
+        ...textLines(`The node ${problem}`, "warning", { columns }),
+        ...textLines(remedy, "faint", { columns }),
+      ];
+    }
     return [[], ["The nodes run, and do not belong to a cluster yet. Press w and then i to create one."]];
   }
   const problem = connection.kind === "connecting" ? connection.problem : undefined;
@@ -132,27 +150,27 @@ function unconnectedLines({ connection, ticketSource }: ClusterView, columns: nu
   return [
     [],
     ...wrapText(problem, columns).map((line): Line => [toned("bad", line)]),
-    [`The ticket is from ${ticketSource}. The dashboard tries again every second.`],
+    ...textLines(`The ticket is from ${ticketSource}. The dashboard tries again every second.`, undefined, { columns }),
   ];
 }
 
-function nodeCells({ member, reading, failure }: NodeView, context: ScreenContext): readonly Part[] {
+function nodeCells(node: NodeView, context: ScreenContext): readonly Part[] {
+  const { member, reading } = node;
   const { nowMs, cluster } = context;
   const { nodeId, addresses } = member;
-  const release = cluster.registry.find((node) => node.nodeId === nodeId)?.software?.release ?? "-";
-  const address = shortAddress(addresses.find((candidate) => candidate.includes("/tcp/")) ?? addresses[0] ?? "-");
-  const id = String(nodeId);
+  const release = cluster.registry.find((known) => known.nodeId === nodeId)?.software?.release ?? "-";
+  const address = mainAddress(addresses) ?? "-";
+  const names = [String(nodeId), placeOf(node) ?? "-"];
   if (reading === undefined) {
-    const role = failure === undefined ? toned("faint", "asking") : toned("bad", "no answer");
-    return [id, role, "-", "-", "-", "-", "-", "-", "-", release, address];
+    return [...names, absencePart(node, context), "-", "-", "-", "-", "-", "-", "-", release, address];
   }
   const isOld = !isFresh(reading, nowMs);
   const { metrics, observation } = reading.answer;
-  const committed = Math.max(...cluster.nodes.map((node) => node.reading?.answer.metrics.committedIndex ?? 0));
+  const committed = Math.max(...cluster.nodes.map((other) => other.reading?.answer.metrics.committedIndex ?? 0));
   const disk = observation?.diskAvailableBytes;
   const cells: readonly Part[] = [
-    id,
-    isOld ? toned("bad", `gone ${shortAge(nowMs - reading.atMs)}`) : rolePart(metrics.role),
+    ...names,
+    isOld ? absencePart(node, context) : rolePart(metrics.role),
     String(metrics.term),
     String(metrics.appliedIndex),
     String(Math.max(0, committed - metrics.appliedIndex)),
@@ -164,7 +182,25 @@ function nodeCells({ member, reading, failure }: NodeView, context: ScreenContex
     address,
   ];
   // The numbers of a node that no longer answers are dimmed. Its role cell stays bright, because it shows their age.
-  return isOld ? cells.map((cell, at) => (at === 1 || typeof cell !== "string" ? cell : toned("faint", cell))) : cells;
+  return isOld
+    ? cells.map((cell, at) => (at === ROLE_COLUMN || typeof cell !== "string" ? cell : toned("faint", cell)))
+    : cells;
+}
+
+/**
+ * Says what was seen of a node that has no recent answer, and for how long. Only a node whose machine refuses the
+ * connection is known to be gone.
+ */
+function absencePart({ member, reading, failure }: NodeView, { cluster, nowMs }: ScreenContext): Part {
+  const age = reading === undefined ? "" : ` ${shortAge(nowMs - reading.atMs)}`;
+  if (failure === undefined) return toned("faint", `asking${age}`);
+  if (failure.isRemoved) return toned("bad", "removed");
+  const status = statusesOf(cluster, nowMs).find((other) => other.member.nodeId === member.nodeId);
+  const cause = status?.unreachableCause?.kind;
+  if (cause === "processGone") return toned("bad", `gone${age}`);
+  if (cause === "ticketRefused") return toned("warning", "refuses ticket");
+  if (cause === "full") return toned("warning", "full of clients");
+  return toned("warning", `not reached${age}`);
 }
 
 function rolePart(role: string): Part {
@@ -205,11 +241,12 @@ function offsetText(offsetMs: number): string {
 /**
  * Returns the lines that say how each node reaches the others, or none unless a member has an iroh or relay address.
  */
-function linkLines({ nodes }: ClusterView): readonly Line[] {
+function linkLines(cluster: ClusterView): readonly Line[] {
+  const { nodes } = cluster;
   const addresses = nodes.flatMap(({ member }) => member.addresses);
   if (!addresses.some((address) => isIrohAddress(address) || relayNodeOf(address) !== undefined)) return [];
   const lines = nodes.map(({ member, reading, failure }) => [
-    `  node ${member.nodeId}  ${linksText(failure === undefined ? reading?.answer.observation : undefined)}`,
+    `  node ${labelOf(cluster, member.nodeId)}  ${linksText(failure === undefined ? reading?.answer.observation : undefined)}`,
   ]);
   return [[toned("strong", "Links")], ...lines, []];
 }
@@ -223,14 +260,20 @@ function backupLines({ cluster, nowMs }: ScreenContext): readonly Line[] {
 
 function healthLines(context: ScreenContext): readonly Line[] {
   const findings = findingsOf(context.cluster, context.nowMs);
-  if (findings.length === 0) return [[toned("strong", "Health  "), toned("good", "all members are healthy")]];
-  return [[toned("strong", "Health")], ...findings.flatMap((found) => findingLines(found, context.columns))];
+  if (findings.length > 0) {
+    return [[toned("strong", "Health")], ...findings.flatMap((found) => findingLines(found, context))];
+  }
+  const isKnown = unaskedNodes(context.cluster, context.nowMs).length === 0;
+  const verdict = isKnown
+    ? toned("good", "all members are healthy")
+    : toned("faint", "not all members have answered yet");
+  return [[toned("strong", "Health  "), verdict]];
 }
 
-function findingLines({ nodeId, finding }: NodeFinding, columns: number): readonly Line[] {
-  const { problem, remedy } = healthText(finding);
+function findingLines({ nodeId, finding }: NodeFinding, { cluster, columns }: ScreenContext): readonly Line[] {
+  const { problem, remedy } = namedHealthText(finding, (other) => labelOf(cluster, other));
   const tone = finding.severity === "fault" ? "bad" : "warning";
-  const subject = nodeId === undefined ? "" : `node ${nodeId} `;
+  const subject = nodeId === undefined ? "" : `node ${labelOf(cluster, nodeId)} `;
   const [first = "", ...more] = wrapText(`${subject}${problem}`, columns - 10);
   return [
     ["  ", toned(tone, finding.severity.padEnd(8)), first],
@@ -250,7 +293,7 @@ function electionLines({ cluster, nowMs }: ScreenContext): readonly Line[] {
     [toned("strong", "Elections")],
     ...elections.slice(0, ELECTIONS_SHOWN).map(({ term, leader, ageMs, gapMs }): Line => {
       const gap = gapMs === undefined ? "" : `, after ${formatDuration(gapMs)} without a leader`;
-      return [`  term ${term}  node ${leader}  `, toned("faint", `${shortAge(ageMs)} ago${gap}`)];
+      return [`  term ${term}  node ${labelOf(cluster, leader)}  `, toned("faint", `${shortAge(ageMs)} ago${gap}`)];
     }),
   ];
 }

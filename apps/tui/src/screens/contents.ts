@@ -2,12 +2,14 @@
 import type { DocumentValue } from "@aspenjs/kv";
 import { formatBytes, printableValue } from "@aspenjs/operator/internal";
 import { AspenError } from "@aspenjs/runtime";
+import { documentPrefixOf } from "../cluster/document-reach.ts";
 import { limits } from "../limits.ts";
 import type { Dialog } from "../state/dialog.ts";
 import { toned } from "../view/line.ts";
 import { shortBytes } from "../view/short-text.ts";
 import type { TableColumn } from "../view/table.ts";
 import { valuePage, type Page, type Row } from "./pages/page.ts";
+import { readPagedRows } from "./pages/paged-rows.ts";
 import { pagesScreen, rowBinding } from "./pages/pages-screen.ts";
 import { DELETE_KEYS } from "./screen.ts";
 
@@ -68,13 +70,23 @@ function withoutLastCharacter(bytes: Uint8Array): Uint8Array {
 function documentPage(name: string, after?: string): Page {
   return {
     title: `document ${name}`,
-    read: async ({ cluster, options }) => {
-      const request = { limit: limits.documentPageRows, ...(after === undefined ? {} : { after }) };
-      const { values, isTruncated } = await cluster.client.documents.open(name).list(request, options);
-      const rows = values.map((value) => valueRow(name, value));
-      const open = (): Page => documentPage(name, values.at(-1)?.key);
-      if (isTruncated) rows.push({ id: "", text: "", cells: [toned("accent", "Enter: the next page")], open });
-      return { kind: "table", columns: VALUE_COLUMNS, rows, empty: "no values" };
+    read: async (request) => {
+      const { cluster, options } = request;
+      const prefix = documentPrefixOf(name, cluster.ticket);
+      const paged = await readPagedRows(request, {
+        after,
+        read: async (start) => {
+          const asked = { prefix, limit: limits.documentPageRows, ...(start === undefined ? {} : { after: start }) };
+          const { values, isTruncated } = await cluster.client.documents.open(name).list(asked, options);
+          return {
+            rows: values.map((value) => valueRow(name, value)),
+            next: isTruncated ? values.at(-1)?.key : undefined,
+          };
+        },
+        pageAfter: (next) => documentPage(name, next),
+      });
+      const empty = prefix === "" ? "no values" : "no values that this ticket reaches";
+      return { kind: "table", columns: VALUE_COLUMNS, ...paged, empty };
     },
   };
 }

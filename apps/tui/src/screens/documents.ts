@@ -2,14 +2,17 @@
 import type { AspenClient } from "@aspenjs/client";
 import type { CallOptions, DocumentStatus, DocumentValue, KeyTransfer } from "@aspenjs/kv";
 import { formatDuration, printable, printableValue } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import {
   createDocumentDialog,
   removeDocumentDialog,
   shareDocumentDialog,
   toggleImportDialog,
 } from "../actions/documents.ts";
+import { documentPrefixOf } from "../cluster/document-reach.ts";
 import { limits } from "../limits.ts";
 import { LIST_START, moveInList, MOVES, selectRow, type ListPosition } from "../state/list-position.ts";
+import { problemText } from "../state/ticket-scope.ts";
 import { besideLines, SEPARATOR_WIDTH, toned, type Line, type Part } from "../view/line.ts";
 import { shortCount } from "../view/short-text.ts";
 import { tableLines, type TableColumn } from "../view/table.ts";
@@ -18,18 +21,27 @@ import {
   callEffect,
   DELETE_KEYS,
   listRowsOf,
+  periodic,
   rowActions,
   type Effect,
   type Screen,
   type ScreenContext,
 } from "./screen.ts";
+import { noneText, textLines, unreadLines } from "./unread.ts";
 
 export interface DocumentsState {
   /** The documents of the cluster, or `undefined` until they have been read. */
   readonly documents: readonly DocumentStatus[] | undefined;
   readonly position: ListPosition;
   /** The name of the selected document and its first values, for the preview. */
-  readonly values: { readonly name: string; readonly first: readonly DocumentValue[] };
+  readonly values: Preview;
+}
+
+interface Preview {
+  readonly name: string;
+  readonly first: readonly DocumentValue[];
+  /** Why the values could not be read. */
+  readonly problem?: string;
 }
 
 const COLUMNS: readonly TableColumn[] = [
@@ -72,7 +84,7 @@ export const documentsScreen: Screen<DocumentsState> = {
     documentAction(DELETE_KEYS, "remove the document from all nodes", "remove", removeDocumentDialog),
   ],
   opened: (state, _context, target) => ({ state, effects: [readEffect(state, target)] }),
-  ticked: (state) => ({ state, effects: [readEffect(state)] }),
+  ticked: (state) => ({ state, effects: [periodic(readEffect(state))] }),
   lines: documentLines,
 };
 
@@ -101,21 +113,26 @@ async function readAround(
 function readEffect(state: DocumentsState, target = selectedOf(state)?.name): Effect<DocumentsState> {
   return callEffect(
     "documents",
-    async ({ cluster, options }) => {
+    async ({ cluster, options }): Promise<{ documents: readonly DocumentStatus[]; values: Preview }> => {
       const documents = await readAround(cluster.client, state, target, options);
       const name = (documents.find((document) => document.name === target) ?? documents[0])?.name;
-      if (name === undefined) return { documents, name: "", first: [] };
-      const request = { limit: limits.documentValuesShown };
-      const { values } = await cluster.client.documents.open(name).list(request, options);
-      return { documents, name, first: values };
+      if (name === undefined) return { documents, values: { name: "", first: [] } };
+      const request = { prefix: documentPrefixOf(name, cluster.ticket), limit: limits.documentValuesShown };
+      try {
+        const { values } = await cluster.client.documents.open(name).list(request, options);
+        return { documents, values: { name, first: values } };
+      } catch (error) {
+        if (!(error instanceof AspenError)) throw error;
+        return { documents, values: { name, first: [], problem: problemText(error, cluster.ticket) } };
+      }
     },
-    (current, { documents, name, first }, context) => {
+    (current, { documents, values }, context) => {
       const selected = Math.max(
         0,
-        documents.findIndex((document) => document.name === name),
+        documents.findIndex((document) => document.name === values.name),
       );
       const position = selectRow(current.position, selected, { count: documents.length, rows: listRowsOf(context) });
-      return { state: { documents, position, values: { name, first } } };
+      return { state: { documents, position, values } };
     },
   );
 }
@@ -124,12 +141,14 @@ function documentLines(state: DocumentsState, context: ScreenContext): readonly 
   const { columns, rows, appearance } = context;
   const { documents, position, values } = state;
   const selected = selectedOf(state);
-  if (documents === undefined) return [[toned("faint", "reading")]];
-  if (selected === undefined) return [[toned("faint", 'no documents; "aspen doc create NAME" creates one')]];
+  if (documents === undefined) return unreadLines(context);
+  if (selected === undefined) {
+    return [[toned("faint", noneText("documents", '"aspen doc create NAME" creates one', context))]];
+  }
   const cells = documents.slice(position.top, position.top + listRowsOf(context)).map(documentCells);
   const leftWidth = Math.floor(columns * LIST_SHARE);
   const view = { columns: leftWidth, appearance, selected: position.selected - position.top };
-  const shown = values.name === selected.name ? values.first : [];
+  const shown = values.name === selected.name ? values : { name: selected.name, first: [] };
   const right = detailLines(selected, shown, columns - leftWidth - SEPARATOR_WIDTH);
   return besideLines(tableLines(COLUMNS, cells, view), right, { leftWidth, rows, appearance });
 }
@@ -141,7 +160,7 @@ function documentCells({ name, entryCount, peerCount, exportedPrefixes, imported
 
 function detailLines(
   { name, documentId, exportedPrefixes, imported, transfer, heldBack = [] }: DocumentStatus,
-  values: readonly DocumentValue[],
+  { first, problem }: Preview,
   width: number,
 ): readonly Line[] {
   const exported = exportedPrefixes.length === 0 ? [] : [[`exports ${exportedPrefixes.map(printable).join(" ")}`]];
@@ -154,7 +173,8 @@ function detailLines(
     ...(transfer === undefined ? [] : [transferLine(transfer)]),
     ...heldBack.map((reason): Line => [toned("warning", printable(reason))]),
     [],
-    ...values.map((value): Line => {
+    ...(problem === undefined ? [] : textLines(`not read: ${problem}`, "warning", { columns: width })),
+    ...first.map((value): Line => {
       const text = value.value === undefined ? "(large)" : printableValue(value.value, width);
       return [toned("faint", `${printable(value.key)} `), text];
     }),

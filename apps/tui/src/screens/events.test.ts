@@ -56,13 +56,16 @@ test("connections neither bury other events nor push them out", async () => {
 test("Enter on a node leads to its log", async () => {
   const memory = await MemoryDashboard.start({ upDirectory: directory });
   await memory.press("down", "enter");
-  await shows(memory, /node 2, info and above[^]*started 2/);
+  await shows(memory, /node 2 \(db-2\), info and above[^]*started 2/);
   await memory.press("esc");
-  expect(memory.text).toMatch(/^1 +leader/m);
+  expect(memory.text).toMatch(/^1 +db-1 +leader/m);
 });
 
-test("the logs of other machines are not here, and it says where to look", async () => {
+test("without local logs, it shows what the nodes report, and says where their logs are", async () => {
   const memory = await MemoryDashboard.start();
   await memory.press("7");
   expect(memory.text).toContain("journalctl");
+  expect(memory.text).toMatch(/ 1 \(db-1\) info +leads +term=1[^]* 2 \(db-2\) info +follows 1 \(db-1\)/);
+  await memory.press("/", "x", "y");
+  expect(memory.text).toContain("nothing matches among the last 6 events");
 });

@@ -1,4 +1,8 @@
-/** The logs of the nodes, where this machine has them: filtered by level, node and text. */
+/**
+ * The logs of the nodes where this machine has them, and otherwise the events that the nodes report. Both are filtered by
+ * level, node and text.
+ */
+import { formatCount } from "@aspenjs/operator/internal";
 import { sleep } from "@aspenjs/runtime/internal";
 import {
   clusterIdIn,
@@ -8,17 +12,20 @@ import {
   type LogOffsets,
   type NodeEvent,
 } from "../cluster/node-logs.ts";
+import { reportedEvents } from "../cluster/reported-events.ts";
 import { limits } from "../limits.ts";
+import { labelOf } from "../state/cluster-view.ts";
 import { LIST_START, moveInList, selectRow, type ListPosition } from "../state/list-position.ts";
 import { editField, EMPTY_FIELD, fieldLine, pasteText, type TextField } from "../state/text-field.ts";
 import { selectedLine, toned, wrapText, type Line, type Tone } from "../view/line.ts";
 import { listRowsOf, type Effect, type Screen, type ScreenContext, type Step } from "./screen.ts";
+import { textLines, unreadLines } from "./unread.ts";
 
 export interface EventsState {
   /** The log lines of all nodes, oldest first, or `undefined` before the first read. */
   readonly events: readonly NodeEvent[] | undefined;
-  /** Why there are no logs to read. */
-  readonly problem: string | undefined;
+  /** Whether the events are those that the nodes report, because their logs cannot be read from here. */
+  readonly isReported: boolean;
   readonly offsets: LogOffsets;
   readonly levelMin: LogLevelName;
   readonly nodeId: number | undefined;
@@ -42,8 +49,8 @@ const LEVEL_TONES: Readonly<Record<LogLevelName, Tone | undefined>> = {
   error: "bad",
 };
 const ELSEWHERE =
-  'The logs of these nodes are not on this machine. "aspen up" keeps those of its nodes in its directory; on other ' +
-  "machines, look at the output of aspen-node, for example with journalctl -u aspen-node.";
+  "Only starts and changes of leader are shown. The whole log of a node is the output of its process: see journalctl " +
+  "-u aspen-node, or kubectl logs.";
 
 export const eventsScreen: Screen<EventsState> = {
   name: "events",
@@ -51,7 +58,7 @@ export const eventsScreen: Screen<EventsState> = {
   title: "Events",
   initial: {
     events: undefined,
-    problem: undefined,
+    isReported: false,
     offsets: {},
     levelMin: "info",
     nodeId: undefined,
@@ -123,7 +130,17 @@ function followEffect(known: LogOffsets): Effect<EventsState> {
     run: async ({ cluster, host, signal, apply }) => {
       const directory = host.upDirectory;
       const isOwn = directory !== undefined && (await clusterIdIn(directory)) === cluster.client.clusterId;
-      if (!isOwn) return apply((state) => ({ state: { ...state, problem: ELSEWHERE } }));
+      if (!isOwn) {
+        const wallOffsetMs = host.clock.wallMs() - host.clock.nowMs();
+        while (!signal.aborted) {
+          apply((state, context) => {
+            const events = reportedEvents(context.cluster, wallOffsetMs);
+            return { state: { ...state, events: events.length === 0 ? undefined : events, isReported: true } };
+          });
+          await sleep(host.clock, limits.eventPollMs, signal);
+        }
+        return;
+      }
       let offsets = known;
       while (!signal.aborted) {
         const reading = await readNodeLogs(directory, offsets);
@@ -144,7 +161,7 @@ function withEvents(state: EventsState, arrived: readonly NodeEvent[], offsets: 
     ...all.filter((event) => !isConnection(event)).slice(0, -limits.eventsMax),
   ]);
   const events = all.filter((event) => !dropped.has(event));
-  return { ...state, events, offsets, problem: undefined };
+  return { ...state, events, offsets, isReported: false };
 }
 
 function isConnection({ level, message }: NodeEvent): boolean {
@@ -164,7 +181,7 @@ function shownEvents({ events = [], levelMin, nodeId, text, showsConnections }: 
 }
 
 function move(state: EventsState, context: ScreenContext, press: string): Step<EventsState> {
-  const extent = { count: shownEvents(state).length, rows: listRowsOf(context) };
+  const extent = { count: shownEvents(state).length, rows: eventRowsOf(state, context) };
   const position = state.position ?? selectRow(LIST_START, extent.count - 1, extent);
   return { state: { ...state, position: moveInList(position, press, extent) ?? position } };
 }
@@ -183,33 +200,44 @@ function escape(state: EventsState): Step<EventsState> {
   return { state: { ...state, position: undefined } };
 }
 
+function noteLines({ isReported }: EventsState, context: ScreenContext): readonly Line[] {
+  return isReported ? textLines(ELSEWHERE, "faint", context) : [];
+}
+
+function eventRowsOf(state: EventsState, context: ScreenContext): number {
+  return Math.max(1, listRowsOf(context) - noteLines(state, context).length);
+}
+
 function eventLines(state: EventsState, context: ScreenContext): readonly Line[] {
-  const { columns } = context;
-  if (state.problem !== undefined) return wrapText(state.problem, columns).map((line): Line => [line]);
-  if (state.events === undefined) return [[toned("faint", "reading")]];
+  if (state.events === undefined) return [...noteLines(state, context), ...unreadLines(context)];
   const events = shownEvents(state);
-  const rows = listRowsOf(context);
+  const rows = eventRowsOf(state, context);
   const { position } = state;
   const selected = position === undefined ? undefined : events[position.selected];
-  if (state.isOpen && selected !== undefined) return detailLines(selected, columns);
+  if (state.isOpen && selected !== undefined) return detailLines(selected, context);
   const top = position?.top ?? Math.max(0, events.length - rows);
   return [
-    filterLine(state, columns),
+    ...noteLines(state, context),
+    filterLine(state, context),
+    ...(events.length > 0
+      ? []
+      : [[toned("faint", `nothing matches among the last ${formatCount(state.events.length)} events`)]]),
     ...events.slice(top, top + rows).map((event, at): Line => {
-      const line = eventLine(event);
+      // The nodes whose logs are read all run on this machine, so their ids are enough.
+      const line = eventLine(event, state.isReported ? labelOf(context.cluster, event.nodeId) : String(event.nodeId));
       return top + at === position?.selected ? selectedLine(line) : line;
     }),
   ];
 }
 
-function filterLine(state: EventsState, columns: number): Line {
+function filterLine(state: EventsState, { columns, cluster }: ScreenContext): Line {
   const { levelMin, nodeId, text, isTyping, position, showsConnections } = state;
-  const node = nodeId === undefined ? "all nodes" : `node ${nodeId}`;
+  const node = nodeId === undefined ? "all nodes" : `node ${labelOf(cluster, nodeId)}`;
   const filter: Line = isTyping ? fieldLine(text, columns) : [text.text === "" ? "" : text.text];
   const mode = position === undefined ? toned("good", "following") : toned("warning", "stopped; Esc follows again");
   return [
     toned("strong", `${node}, ${levelMin} and above`),
-    toned("faint", showsConnections || text.text !== "" ? "" : ", without connections"),
+    toned("faint", showsConnections || state.isReported || text.text !== "" ? "" : ", without connections"),
     "  ",
     ...(isTyping || text.text !== "" ? [toned("accent", "/")] : []),
     ...filter,
@@ -218,22 +246,22 @@ function filterLine(state: EventsState, columns: number): Line {
   ];
 }
 
-function eventLine({ nodeId, wallMs, level, message, fields }: NodeEvent): Line {
+function eventLine({ wallMs, level, message, fields }: NodeEvent, node: string): Line {
   const time = wallMs === undefined ? "        " : new Date(wallMs).toISOString().slice(11, 19);
   const tone = LEVEL_TONES[level];
   return [
     toned("faint", `${time} `),
-    `${nodeId} `,
+    `${node} `,
     { text: level.padEnd(5), ...(tone === undefined ? {} : { tone }) },
     ` ${message}  `,
     toned("faint", fields),
   ];
 }
 
-function detailLines(event: NodeEvent, columns: number): readonly Line[] {
+function detailLines(event: NodeEvent, { columns, cluster }: ScreenContext): readonly Line[] {
   const time = event.wallMs === undefined ? "" : new Date(event.wallMs).toISOString();
   return [
-    [toned("strong", `node ${event.nodeId}, ${event.level}`), `  ${time}`],
+    [toned("strong", `node ${labelOf(cluster, event.nodeId)}, ${event.level}`), `  ${time}`],
     [],
     ...wrapText(event.message, columns).map((line): Line => [line]),
     [],

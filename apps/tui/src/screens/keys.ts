@@ -5,6 +5,7 @@ import type { Dialog } from "../state/dialog.ts";
 import { LIST_START, moveInList, MOVES } from "../state/list-position.ts";
 import { rowAt } from "../state/paged-list.ts";
 import { editField, EMPTY_FIELD, pasteText, type TextField } from "../state/text-field.ts";
+import { narrowed } from "../state/ticket-scope.ts";
 import { VALUE_FORMS } from "../view/value-lines.ts";
 import {
   countOf,
@@ -19,6 +20,7 @@ import {
   selectedRow,
   settle,
   withPosition,
+  type FollowState,
   type KeysState,
 } from "./keys/keys-state.ts";
 import { keysLines, valueRowsOf } from "./keys/keys-view.ts";
@@ -27,6 +29,7 @@ import {
   callEffect,
   DELETE_KEYS,
   listRowsOf,
+  periodic,
   type Notice,
   type Screen,
   type ScreenContext,
@@ -75,7 +78,16 @@ export const keysScreen: Screen<KeysState> = {
       return { ...step, state: { ...step.state, entrance: step.state.folder } };
     }
     const settled = settle({ ...state, counts: new Map() }, context);
-    return { state: settled.state, effects: [reloadPage(state), ...(settled.effects ?? [])] };
+    // Leaving the screen has ended its watch and any unfinished search, so they start again.
+    const { search, follow: followed } = state;
+    const isUnfinished = search !== undefined && search.field.text !== "" && search.progress.kind !== "complete";
+    const effects = [
+      reloadPage(state),
+      ...(settled.effects ?? []),
+      ...(isUnfinished ? [searchEffect(state, search.field.text)] : []),
+      ...(followed === undefined ? [] : [followEffect(followed)]),
+    ];
+    return { state: { ...settled.state, follow: followed && newFollow(followed.key, followed.isFolder) }, effects };
   },
   back: escape,
   ticked: (state, context) => {
@@ -85,7 +97,7 @@ export const keysScreen: Screen<KeysState> = {
     const isCurrent = state.label !== undefined && applied <= state.label.appliedIndex;
     return isCurrent || state.search !== undefined || state.follow !== undefined
       ? countShownFolders(state, context)
-      : { state, effects: [reloadPage(state)] };
+      : { state, effects: [periodic(reloadPage(state))] };
   },
   isTyping: ({ search }) => search?.isTyping === true,
   typed: (state, press) => {
@@ -99,7 +111,7 @@ export const keysScreen: Screen<KeysState> = {
 };
 
 function newSearch(field: TextField): NonNullable<KeysState["search"]> {
-  return { field, isTyping: true, rows: [], isComplete: false, position: LIST_START };
+  return { field, isTyping: true, rows: [], progress: { kind: "searching" }, position: LIST_START };
 }
 
 function searchFor(state: KeysState, field: TextField): Step<KeysState> {
@@ -172,21 +184,29 @@ function escape(state: KeysState, context: ScreenContext): Step<KeysState> | und
     : goToKey({ ...state, search: undefined }, row.key);
 }
 
-function follow(state: KeysState): Step<KeysState> {
+function follow(state: KeysState, context: ScreenContext): Step<KeysState> {
   const row = selectedRow(state);
-  return row === undefined ? { state } : startFollowing(state, row.key, row.kind === "folder");
+  if (row === undefined) return { state };
+  return startFollowing(state, row.kind === "folder" ? folderFollow(row.key, context) : newFollow(row.key, false));
 }
 
-function followFolder(state: KeysState): Step<KeysState> {
-  return startFollowing(state, state.folder, true);
+function followFolder(state: KeysState, context: ScreenContext): Step<KeysState> {
+  return startFollowing(state, folderFollow(state.folder, context));
 }
 
-function startFollowing(state: KeysState, key: string, isFolder: boolean): Step<KeysState> {
-  const followed = { key, isFolder, isOpen: false, changes: [], problem: undefined };
+function folderFollow(folder: string, { cluster }: ScreenContext): FollowState {
+  return newFollow(narrowed(folder, cluster.ticket.keyPrefixes), true);
+}
+
+function newFollow(key: string, isFolder: boolean): FollowState {
+  return { key, isFolder, isOpen: false, changes: [], problem: undefined };
+}
+
+function startFollowing(state: KeysState, followed: FollowState): Step<KeysState> {
   return { state: { ...state, follow: followed }, effects: [followEffect(followed)] };
 }
 
-const EDIT_NOTICES: Readonly<Record<Exclude<EditOutcome["kind"], "conflict">, Notice>> = {
+const EDIT_NOTICES: Readonly<Record<Exclude<EditOutcome["kind"], "conflict" | "failed">, Notice>> = {
   saved: { text: "saved", tone: "good" },
   unchanged: { text: "nothing was changed", tone: "good" },
   gone: { text: "the key was deleted", tone: "warning" },
@@ -201,6 +221,7 @@ function edit(state: KeysState): Step<KeysState> {
     (resources) => editKey(key, resources),
     (present, outcome) => {
       if (outcome.kind === "conflict") return { state: present, dialog: outcome.dialog };
+      if (outcome.kind === "failed") return { state: present, notice: { text: outcome.problem, tone: "bad" } };
       return { state: present, notice: EDIT_NOTICES[outcome.kind], effects: [reloadPage(present)] };
     },
   );

@@ -4,6 +4,7 @@ import { formatDuration } from "@aspenjs/operator/internal";
 import { grantLeaseDialog, revokeLeaseDialog } from "../actions/leases.ts";
 import { readLeasePage, type LeaseRow } from "../cluster/lease-page.ts";
 import { limits } from "../limits.ts";
+import { labelOf } from "../state/cluster-view.ts";
 import { LIST_START, moveInList, MOVES, selectRow, type ListPosition } from "../state/list-position.ts";
 import {
   emptyList,
@@ -15,9 +16,20 @@ import {
   type ListPage,
   type PagedList,
 } from "../state/paged-list.ts";
+import { hasPrefixes } from "../state/ticket-scope.ts";
 import { besideLines, toned, type Line, type Part } from "../view/line.ts";
 import { tableLines, type TableColumn } from "../view/table.ts";
-import { action, callEffect, DELETE_KEYS, type Effect, type Screen, type ScreenContext, type Step } from "./screen.ts";
+import {
+  action,
+  callEffect,
+  DELETE_KEYS,
+  periodic,
+  type Effect,
+  type Screen,
+  type ScreenContext,
+  type Step,
+} from "./screen.ts";
+import { textLines, unreadLines } from "./unread.ts";
 
 export interface LeasesState {
   readonly list: PagedList<LeaseRow & { readonly readAtMs: number }>;
@@ -37,12 +49,16 @@ const COLUMNS: readonly TableColumn[] = [
 /** The rows that are not part of the list: the column headings, and the line about watches. */
 const FRAME_ROWS = 2;
 const LIST_WIDTH_MAX = 50;
+const NOT_LISTED =
+  "A ticket with key prefixes may not list leases. The screen Keys shows the lease of each key. To list them all, " +
+  'start the dashboard with a ticket without prefixes, from "aspen cluster ticket --access read".';
+const LEASES_START: LeasesState = { list: emptyList(limits.leasePageRows), position: LIST_START, keys: undefined };
 
 export const leasesScreen: Screen<LeasesState> = {
   name: "leases",
   aliases: ["lease", "watches"],
   title: "Leases",
-  initial: { list: emptyList(limits.leasePageRows), position: LIST_START, keys: undefined },
+  initial: LEASES_START,
   bindings: [
     {
       keys: MOVES,
@@ -66,15 +82,20 @@ export const leasesScreen: Screen<LeasesState> = {
     }),
     action(["n"], "grant a lease", "new", grantLeaseDialog),
   ],
-  opened: (state, _context, target) => {
+  opened: (state, { cluster }, target) => {
+    if (hasPrefixes(cluster.ticket)) return { state: LEASES_START };
     const leaseId = Number(target);
-    if (target === undefined || !Number.isSafeInteger(leaseId)) return { state, effects: [readPageEffect(state, 0)] };
+    if (target === undefined) return { state, effects: [readPageEffect(state, 0)] };
+    if (!Number.isSafeInteger(leaseId)) return { state: LEASES_START, effects: [readPageEffect(LEASES_START, 0)] };
     // A lease was asked for by its ID, so the list is read anew, with that lease as its first row.
     const list = { ...emptyList<LeaseRow & { readAtMs: number }>(limits.leasePageRows), starts: [String(leaseId - 1)] };
     const next: LeasesState = { ...state, list, position: LIST_START };
     return { state: next, effects: [readPageEffect(next, 0)] };
   },
-  ticked: (state) => ({ state, effects: [readPageEffect(state, selectedPage(state))] }),
+  ticked: (state, { cluster }) =>
+    hasPrefixes(cluster.ticket)
+      ? { state }
+      : { state, effects: [periodic(readPageEffect(state, selectedPage(state)))] },
   lines: leaseLines,
 };
 
@@ -150,8 +171,13 @@ function leaseLines(state: LeasesState, context: ScreenContext): readonly Line[]
   const { columns, rows, nowMs, appearance } = context;
   const { list, position, keys } = state;
   const watches = watchLine(context);
+  if (hasPrefixes(context.cluster.ticket)) return [watches, ...textLines(NOT_LISTED, "warning", context)];
   if (list.count === 0) {
-    const text = list.isComplete ? "no leases; press w, then n to grant one" : "reading";
+    if (!list.isComplete) return [watches, ...unreadLines(context)];
+    const text =
+      list.starts[0] === ""
+        ? "no leases; press w, then n to grant one"
+        : 'no lease from that ID on; ":leases all" lists all';
     return [watches, [toned("faint", text)]];
   }
   const shown = shownRows(state, listRowsOf(context)).map((lease) => (lease ? leaseCells(lease, nowMs) : []));
@@ -174,10 +200,14 @@ function leaseCells(lease: LeaseRow & { readonly readAtMs: number }, nowMs: numb
   ];
 }
 
-/** Returns the line with the number of open watches on each node. Nodes do not report which clients own them. */
+/** Returns the line with the number of open watches, in all and on each node. Nodes do not report which clients own them. */
 function watchLine({ cluster }: ScreenContext): Line {
-  const counts = cluster.nodes.flatMap(({ member, reading }) =>
-    reading?.activity === undefined ? [] : [`node ${member.nodeId}: ${reading.activity.watchCount}`],
+  const counts = cluster.nodes.flatMap(({ member: { nodeId }, reading }) =>
+    reading?.activity === undefined ? [] : [{ nodeId, count: reading.activity.watchCount }],
   );
-  return [toned("strong", "Open watches  "), counts.length === 0 ? "-" : counts.join("  ")];
+  const busy = counts.filter(({ count }) => count > 0).toSorted((left, right) => right.count - left.count);
+  const total = busy.reduce((sum, { count }) => sum + count, 0);
+  const unseen = counts.length === 0 || counts.length < cluster.nodes.length ? "+?" : "";
+  const shares = busy.map(({ nodeId, count }) => `${count} on ${labelOf(cluster, nodeId)}`);
+  return [toned("strong", "Open watches  "), `${total}${unseen}  `, toned("faint", shares.join(", "))];
 }

@@ -3,17 +3,21 @@ import type { LogAction } from "@aspenjs/kv";
 import { isWrite, keySetOfWrite } from "@aspenjs/kv/internal";
 import { logEntryText } from "@aspenjs/operator/internal";
 import type { LogIndex } from "@aspenjs/ports";
+import { AspenError } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import { readLogPage, type LogPage, type ShownRecord } from "../cluster/log-page.ts";
 import { limits } from "../limits.ts";
 import { editField, EMPTY_FIELD, fieldLine, type TextField } from "../state/text-field.ts";
 import { selectedLine, toned, type Line } from "../view/line.ts";
 import { callEffect, listRowsOf, type Effect, type Screen, type ScreenContext, type Step } from "./screen.ts";
+import { unreadLines } from "./unread.ts";
 
 export interface LogState {
   /** The loaded entries of the log, in order, without those that the ticket may not see. */
   readonly records: readonly ShownRecord[];
   readonly committedIndex: LogIndex;
+  /** Why the last poll for new entries has failed. */
+  readonly problem: string | undefined;
   /** The index of the selected entry, or `undefined` while the screen follows the newest entries. */
   readonly selected: LogIndex | undefined;
   /** The text field in which the user is typing a log index to jump to, or `undefined` if it is closed. */
@@ -24,7 +28,7 @@ export const logScreen: Screen<LogState> = {
   name: "log",
   aliases: ["entries"],
   title: "Log",
-  initial: { records: [], committedIndex: 0, selected: undefined, jump: undefined },
+  initial: { records: [], committedIndex: 0, problem: undefined, selected: undefined, jump: undefined },
   bindings: [
     {
       keys: ["up", "down", "k", "j", "pageup", "pagedown", "home"],
@@ -57,12 +61,19 @@ function followEffect(): Effect<LogState> {
     run: async ({ cluster, host, signal, options, apply }) => {
       let committed = 0;
       while (!signal.aborted) {
-        const { committedIndex } = await cluster.client.cluster.getMetrics(options);
-        if (committedIndex > committed) {
-          committed = committedIndex;
-          const from = committedIndex - limits.logPageEntries + 1;
-          const page = await readLogPage(cluster.client, { from, count: limits.logPageEntries }, options);
-          apply((state) => ({ state: takePage(state, page) }));
+        try {
+          const { committedIndex } = await cluster.client.cluster.getMetrics(options);
+          if (committedIndex > committed) {
+            const from = committedIndex - limits.logPageEntries + 1;
+            const page = await readLogPage(cluster.client, { from, count: limits.logPageEntries }, options);
+            committed = committedIndex;
+            apply((state) => ({ state: takePage(state, page) }));
+          }
+        } catch (error) {
+          if (!(error instanceof AspenError)) throw error;
+          // The next poll that succeeds reads the page again, which clears the problem.
+          committed = 0;
+          apply((state) => ({ state: { ...state, problem: error.message } }));
         }
         await sleep(host.clock, limits.logPollMs, signal);
       }
@@ -71,7 +82,7 @@ function followEffect(): Effect<LogState> {
 }
 
 function takePage(state: LogState, { records, committedIndex }: LogPage): LogState {
-  return { ...state, records, committedIndex };
+  return { ...state, records, committedIndex, problem: undefined };
 }
 
 /** Selects the log entry at `index`, and loads a page that has it in the middle. */
@@ -132,13 +143,21 @@ function keyOf(action: LogAction): string | undefined {
 }
 
 function logLines(state: LogState, context: ScreenContext): readonly Line[] {
-  const { records, committedIndex, selected, jump } = state;
+  const { records, committedIndex, selected, jump, problem } = state;
+  if (committedIndex === 0 && jump === undefined) return unreadLines({ ...context, problem });
   const rows = listRowsOf(context);
-  const mode = selected === undefined ? toned("good", "following") : toned("warning", "stopped; Esc follows again");
+  const following = problem === undefined ? toned("good", "following") : toned("warning", `not read: ${problem}`);
+  const mode = selected === undefined ? following : toned("warning", "stopped; Esc follows again");
   const head: Line =
     jump === undefined
       ? [toned("strong", `committed ${committedIndex}`), "  ", mode]
       : [toned("accent", "index: "), ...fieldLine(jump, context.columns)];
+  if (records.length === 0 && jump === undefined) {
+    return [
+      head,
+      [toned("faint", `none of the ${limits.logPageEntries} entries that were read is shown to this ticket`)],
+    ];
+  }
   const at = selected === undefined ? -1 : records.findIndex(({ index }) => index >= selected);
   const top =
     at < 0

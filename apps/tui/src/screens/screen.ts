@@ -2,6 +2,7 @@
  * A screen: its state, its keys, and its lines as functions of both. Everything that needs the cluster or a file is an
  * effect, which the dashboard runs and whose result comes back as an update of the state.
  */
+import type { TicketAccess } from "@aspenjs/protocol";
 import type { Resources } from "../cluster/resources.ts";
 import type { Dialog } from "../state/dialog.ts";
 import type { KeyPress } from "../state/key-press.ts";
@@ -17,6 +18,8 @@ export interface ScreenContext {
   readonly rows: number;
   readonly appearance: Appearance;
   readonly cluster: ClusterView;
+  /** Why the last effect of the screen has failed, until the screen gets data or a key is pressed. */
+  readonly problem: string | undefined;
 }
 
 export interface Notice {
@@ -51,6 +54,8 @@ export interface EffectContext<State> extends Resources {
 export interface Effect<State> {
   /** Names the kind of work. Starting an effect cancels the screen's running effect that has the same slot. */
   readonly slot: string;
+  /** Whether the effect is dropped if its slot is busy, instead of cancelling the running effect. */
+  readonly isPeriodic?: boolean;
   /** Does the work. If it rejects with an `AspenError`, the message is shown as a notice. */
   run(context: EffectContext<State>): Promise<void>;
 }
@@ -76,6 +81,8 @@ export interface Screen<State> {
    * For a detail screen, which has no tab of its own: the name of the screen that opens it, whose tab stays selected.
    */
   readonly partOf?: string;
+  /** The access that a ticket needs for the bindings that write. The default is `write`. */
+  readonly writeAccess?: TicketAccess;
   readonly initial: State;
   readonly bindings: readonly KeyBinding<State>[];
   /** Called when the screen is opened, also after an action has changed the cluster. */
@@ -117,6 +124,14 @@ export function callEffect<State, Result>(
       context.apply((state, screen) => update(state, result, screen));
     },
   };
+}
+
+/**
+ * Marks an effect that a tick starts. If it cancelled the previous one, a read that takes longer than a tick would never
+ * deliver its data or its error.
+ */
+export function periodic<State>(effect: Effect<State>): Effect<State> {
+  return { ...effect, isPeriodic: true };
 }
 
 /** A key that opens a dialog, if writes are allowed and there is something to act on. */

@@ -9,6 +9,8 @@ import {
   memberFindings,
   membersOf,
   memberStatuses,
+  nodeLabel,
+  placeOf,
   type Answered,
   type HealthFinding,
   type Member,
@@ -18,6 +20,7 @@ import {
 } from "@aspenjs/operator/internal";
 import type { ClusterState, NodeId, Term } from "@aspenjs/ports";
 import { limits } from "../limits.ts";
+import { FULL_SCOPE, type TicketScope } from "./ticket-scope.ts";
 
 /** The last answer of a node. */
 export interface NodeReading {
@@ -32,6 +35,8 @@ export interface NodeReading {
 
 export interface NodeView {
   readonly member: Member;
+  /** The name of the node's host, as it was last reported. It is kept while no node answers. */
+  readonly hostName: string | undefined;
   readonly reading: NodeReading | undefined;
   /** Why the last poll of the node got no answer, or `undefined` if it got one. */
   readonly failure: Unreachable | undefined;
@@ -58,14 +63,17 @@ export interface Percentiles {
 export type Connection =
   | { readonly kind: "connecting"; readonly problem: string | undefined }
   | { readonly kind: "connected" }
-  /** The nodes answer, and do not belong to a cluster yet. */
-  | { readonly kind: "noCluster" };
+  /** The nodes refuse the ticket: it has expired or was revoked, or its secret was retired. */
+  | { readonly kind: "refused"; readonly problem: string }
+  /** The nodes answer, and do not belong to a cluster yet. With `waitingFor`, they try to form one by themselves. */
+  | { readonly kind: "noCluster"; readonly waitingFor?: string | undefined };
 
 export interface ClusterView {
   readonly connection: Connection;
   readonly clusterId: string | undefined;
   /** Where the ticket was found, such as a file or a variable, to name in messages. */
   readonly ticketSource: string;
+  readonly ticket: TicketScope;
   readonly nodes: readonly NodeView[];
   /** The registered nodes: members and former members. The list is empty if the cluster's release keeps no registry. */
   readonly registry: readonly RegisteredNode[];
@@ -77,6 +85,7 @@ export const CLUSTER_UNKNOWN: ClusterView = {
   connection: { kind: "connecting", problem: undefined },
   clusterId: undefined,
   ticketSource: "",
+  ticket: FULL_SCOPE,
   nodes: [],
   registry: [],
   samples: [],
@@ -85,9 +94,14 @@ export const CLUSTER_UNKNOWN: ClusterView = {
 export function withState(view: ClusterView, state: ClusterState): ClusterView {
   const nodes = membersOf(state).map((member) => {
     const known = view.nodes.find((node) => node.member.nodeId === member.nodeId);
-    return { reading: known?.reading, failure: known?.failure, member };
+    return { hostName: known?.hostName, reading: known?.reading, failure: known?.failure, member };
   });
   return { ...view, connection: { kind: "connected" }, clusterId: state.clusterId, nodes };
+}
+
+/** Notes that the ticket is refused. The members are forgotten, because their last answers would only grow old. */
+export function withRefusal(view: ClusterView, problem: string): ClusterView {
+  return { ...view, connection: { kind: "refused", problem }, nodes: [] };
 }
 
 export interface NodeAnswer {
@@ -96,7 +110,7 @@ export interface NodeAnswer {
 }
 
 export function withAnswer(view: ClusterView, nodeId: NodeId, given: NodeAnswer, nowMs: number): ClusterView {
-  return updateNode(view, nodeId, (node) => {
+  const answered = updateNode(view, nodeId, (node) => {
     const { reading } = node;
     const elapsedMs = nowMs - (reading?.atMs ?? nowMs);
     const rate = (now: number | undefined, before: number | undefined): number | undefined => {
@@ -115,6 +129,18 @@ export function withAnswer(view: ClusterView, nodeId: NodeId, given: NodeAnswer,
       },
     };
   });
+  const statuses = statusesOf(answered, nowMs);
+  const nodes = answered.nodes.map((node) => {
+    const status = statuses.find(({ member }) => member.nodeId === node.member.nodeId);
+    return { ...node, hostName: status?.hostName ?? node.hostName };
+  });
+  return { ...answered, nodes };
+}
+
+/** Names a node by its id and its host, as in `1234 (db-1)`. A node that is no member has only its id. */
+export function labelOf({ nodes }: ClusterView, nodeId: NodeId): string {
+  const node = nodes.find(({ member }) => member.nodeId === nodeId);
+  return nodeLabel(nodeId, node && placeOf(node));
 }
 
 export function withFailure(view: ClusterView, nodeId: NodeId, failure: Unreachable): ClusterView {
@@ -126,12 +152,18 @@ function updateNode(view: ClusterView, nodeId: NodeId, update: (node: NodeView) 
 }
 
 /** Returns the last answer of each node that has answered recently. */
-function freshReadings({ nodes }: ClusterView, nowMs: number): readonly NodeReading[] {
+export function freshReadings({ nodes }: ClusterView, nowMs: number): readonly NodeReading[] {
   return nodes.flatMap(({ reading }) => (reading !== undefined && isFresh(reading, nowMs) ? [reading] : []));
 }
 
 export function isFresh({ atMs }: NodeReading, nowMs: number): boolean {
   return nowMs - atMs <= limits.freshMs;
+}
+
+/** Whether members have been asked, and none has answered recently. */
+export function isCutOff(view: ClusterView, nowMs: number): boolean {
+  const isAsked = view.nodes.every(({ reading, failure }) => reading !== undefined || failure !== undefined);
+  return view.nodes.length > 0 && isAsked && freshReadings(view, nowMs).length === 0;
 }
 
 export interface Leadership {
@@ -207,11 +239,20 @@ export function statusesOf({ nodes }: ClusterView, nowMs: number): readonly Memb
   return memberStatuses(probed);
 }
 
+/** Returns the members whose poll is still under way: they have neither answered recently nor failed. */
+export function unaskedNodes({ nodes }: ClusterView, nowMs: number): readonly NodeView[] {
+  return nodes.filter(
+    ({ reading, failure }) => failure === undefined && !(reading !== undefined && isFresh(reading, nowMs)),
+  );
+}
+
 /** What `aspen health --cluster` would say, faults first. */
 export function findingsOf(view: ClusterView, nowMs: number): readonly NodeFinding[] {
   const statuses = statusesOf(view, nowMs);
+  // The quorum of a part of the members says nothing about the cluster.
+  const whole = statuses.length === view.nodes.length ? clusterFindings(statuses, HEALTH_BOUNDS_DEFAULT) : [];
   const findings = [
-    ...clusterFindings(statuses, HEALTH_BOUNDS_DEFAULT).map((finding) => ({ nodeId: undefined, finding })),
+    ...whole.map((finding) => ({ nodeId: undefined, finding })),
     ...statuses.flatMap((status) =>
       memberFindings(status, HEALTH_BOUNDS_DEFAULT).map((finding) => ({ nodeId: status.member.nodeId, finding })),
     ),

@@ -2,7 +2,7 @@
  * The state of the whole dashboard, and what each event does to it. Screens know nothing of each other.
  *
  * US1  A key goes to one place: the open dialog, else the help or the command bar, else the screen, else the dashboard.
- * US2  Bindings that write are refused until the user has allowed writes.
+ * US2  Bindings that write are refused until the user has allowed writes, and if the ticket lacks the access.
  * US3  Esc closes what is open on the screen, and then leads to the screen before, however this one was reached.
  */
 import { wrapWords } from "@aspenjs/operator/internal";
@@ -22,6 +22,7 @@ import {
 import { typedCharacter, type KeyPress } from "./key-press.ts";
 import { moveInList } from "./list-position.ts";
 import { editField, EMPTY_FIELD, pasteText, type TextField } from "./text-field.ts";
+import { hasPrefixes, missingAccessText } from "./ticket-scope.ts";
 
 /** What is open on top of the screen: nothing, the help, the command bar or a dialog. */
 export type Layer =
@@ -47,6 +48,8 @@ export interface DashboardModel {
   readonly states: Readonly<Record<string, unknown>>;
   readonly layer: Layer;
   readonly notice: (Notice & { readonly untilMs: number }) | undefined;
+  /** Why the last effect of the screen has failed. */
+  readonly problem: string | undefined;
 }
 
 export type DashboardEvent =
@@ -60,6 +63,7 @@ export type DashboardEvent =
       readonly screen: string;
       readonly update: (state: unknown, context: ScreenContext) => Step<unknown>;
     }
+  | { readonly kind: "effectFailed"; readonly problem: string }
   | { readonly kind: "dialogChanged"; readonly update: (open: OpenDialog) => OpenDialog | undefined }
   /** A dialog's action has ended and may have changed the cluster, so the screen reloads. */
   | { readonly kind: "acted" }
@@ -101,6 +105,7 @@ export function initialModel(
     states: Object.fromEntries(screens.map(({ name, initial }) => [name, initial])),
     layer: { kind: "none" },
     notice: undefined,
+    problem: undefined,
   };
 }
 
@@ -113,9 +118,14 @@ export function tabRowsOf({ tabs, columns, rows }: DashboardModel, selected = ""
 }
 
 export function contextOf(model: DashboardModel): ScreenContext {
-  const { columns, nowMs, appearance, cluster } = model;
-  const rows = Math.max(1, model.rows - FRAME_ROWS - tabRowsOf(model).length);
-  return { columns, rows, nowMs, appearance, cluster };
+  const { columns, nowMs, appearance, cluster, problem } = model;
+  const rows = Math.max(1, model.rows - FRAME_ROWS - tabRowsOf(model).length - (showsPrefixes(model) ? 1 : 0));
+  return { columns, rows, nowMs, appearance, cluster, problem };
+}
+
+/** Whether a row below the tabs says which keys the ticket reaches, because the screens leave all others out. */
+export function showsPrefixes({ cluster }: DashboardModel): boolean {
+  return cluster.connection.kind === "connected" && hasPrefixes(cluster.ticket);
 }
 
 export function updateDashboard(model: DashboardModel, event: DashboardEvent, screens: Screens): Transition {
@@ -134,8 +144,12 @@ export function updateDashboard(model: DashboardModel, event: DashboardEvent, sc
       // Once connected, the screen is reopened so that it loads what it could not read without a connection.
       return isNowConnected ? reopen({ ...model, cluster }, screens, undefined) : only({ ...model, cluster });
     }
-    case "screenChanged":
-      return takeStep(model, event.screen, event.update(model.states[event.screen], contextOf(model)), screens);
+    case "screenChanged": {
+      const step = event.update(model.states[event.screen], contextOf(model));
+      return takeStep({ ...model, problem: undefined }, event.screen, step, screens);
+    }
+    case "effectFailed":
+      return only(withNotice({ ...model, problem: event.problem }, { text: event.problem, tone: "bad" }));
     case "dialogChanged": {
       if (model.layer.kind !== "dialog") return only(model);
       const open = event.update(model.layer.open);
@@ -192,7 +206,7 @@ function press(model: DashboardModel, key: KeyPress, screens: Screens): Transiti
     case "command":
       return pressInCommand(model, model.layer.field, key, screens);
     case "none":
-      return pressInScreen({ ...model, notice: undefined }, key, screens);
+      return pressInScreen({ ...model, notice: undefined, problem: undefined }, key, screens);
   }
 }
 
@@ -213,7 +227,10 @@ function pressInHelp(model: DashboardModel, top: number, key: KeyPress, screens:
 
 function pressInScreen(model: DashboardModel, key: KeyPress, screens: Screens): Transition {
   const screen = screenNamed(screens, model.screen);
-  if (screen === undefined) return only(model);
+  // While the ticket is refused the screen is hidden, so it gets no keys.
+  if (screen === undefined || model.cluster.connection.kind === "refused") {
+    return pressGlobal(model, key, screens) ?? only(model);
+  }
   const state = model.states[screen.name];
   const context = contextOf(model);
   if (key === "esc") {
@@ -251,8 +268,10 @@ interface BoundPress {
 
 /** Runs the binding of a key, but refuses one that writes until the user has allowed writes (US2). */
 function runBinding(model: DashboardModel, { screen, binding, key }: BoundPress, screens: Screens): Transition {
-  if (binding.isWrite === true && !model.mayWrite) {
-    return only(withNotice(model, { text: "read-only: press w to allow writes", tone: "warning" }));
+  if (binding.isWrite === true) {
+    const locked = model.mayWrite ? undefined : "read-only: press w to allow writes";
+    const text = missingAccessText(model.cluster.ticket, screen.writeAccess ?? "write") ?? locked;
+    if (text !== undefined) return only(withNotice(model, { text, tone: "warning" }));
   }
   return takeStep(model, screen.name, binding.run(model.states[screen.name], contextOf(model), key), screens);
 }
@@ -272,6 +291,8 @@ function pressGlobal(model: DashboardModel, key: KeyPress, screens: Screens): Tr
       return only({ ...model, layer: { kind: "help", top: 0 } });
     case "w": {
       const mayWrite = !model.mayWrite;
+      const missing = mayWrite ? missingAccessText(model.cluster.ticket, "write") : undefined;
+      if (missing !== undefined) return only(withNotice(model, { text: missing, tone: "warning" }));
       const text = mayWrite ? "writes are allowed; press w to forbid them again" : "read-only again";
       return only(withNotice({ ...model, mayWrite }, { text, tone: mayWrite ? "warning" : "good" }));
     }
@@ -322,6 +343,7 @@ function paste(model: DashboardModel, text: string, screens: Screens): Transitio
       const state = model.states[model.screen];
       // Text that is pasted outside a text field is ignored, because each of its characters would act as a key press.
       if (screen?.isTyping?.(state, text.slice(0, 1)) !== true) return only(model);
+      if (model.cluster.connection.kind === "refused") return only(model);
       const step = screen.pasted?.(state, text, contextOf(model));
       return step === undefined ? only(model) : takeStep(model, screen.name, step, screens);
     }
@@ -339,6 +361,7 @@ function open(model: DashboardModel, to: Destination, screens: Screens, trail = 
     ...model,
     screen: to.screen,
     trail,
+    problem: undefined,
     previous: before === to.screen ? model.previous : before,
   };
   const { model: next, requests } = reopen(opened, screens, to.target);

@@ -228,7 +228,13 @@ export function dialogLines(open: OpenDialog, size: DialogSize): readonly Line[]
       return [title, [], ...wrapped(lines), [], ...problemLines(stage.problem, width), ...question];
     }
     case "acting":
-      return [title, [], [stage.progress === "" ? "working" : stage.progress], [], keyLine("Esc stops waiting")];
+      return [
+        title,
+        [],
+        ...wrapped([stage.progress === "" ? "working" : stage.progress]),
+        [],
+        keyLine("Esc stops waiting"),
+      ];
     case "page":
       return [
         title,

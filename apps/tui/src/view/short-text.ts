@@ -40,8 +40,14 @@ export function shortLatency(durationMs: number): string {
   return `${durationMs < 10 ? durationMs.toFixed(1) : Math.round(durationMs)} ms`;
 }
 
+/** Returns the address by which a user knows a node best: its first TCP address, or else its first address. */
+export function mainAddress(addresses: readonly string[]): string | undefined {
+  const address = addresses.find((candidate) => candidate.includes("/tcp/")) ?? addresses[0];
+  return address === undefined ? undefined : shortAddress(address);
+}
+
 /** Shortens a TCP multiaddr to the form `10.0.0.1:7600`. Any other address only loses its peer ID or its iroh token. */
-export function shortAddress(address: string): string {
+function shortAddress(address: string): string {
   const [, host, port] = /^\/(?:ip4|ip6|dns|dns4|dns6)\/([^/]+)\/tcp\/(\d+)(?:\/p2p\/[^/]+)?$/.exec(address) ?? [];
   if (host === undefined) return address.replace(/(?<=\/iroh)\/token\/.*|\/p2p\/[^/]+$/, "");
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;

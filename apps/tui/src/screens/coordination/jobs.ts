@@ -13,12 +13,8 @@ import { jobActions, type QueueAddress, withQueue } from "./queue-actions.ts";
 const TIME_HEADINGS: Partial<Record<JobState, string>> = { waiting: "DUE", delayed: "DUE", active: "STARTED" };
 const DETAIL_HEADINGS: Partial<Record<JobState, string>> = { active: "PROGRESS", completed: "RESULT" };
 
-export function jobTable(
-  address: QueueAddress,
-  state: JobState,
-  jobs: readonly JobInfo<string>[],
-  wallMs: number,
-): TableContent {
+/** The columns of the jobs in a state, and the text for a table without jobs. */
+export function jobTable(state: JobState): Omit<TableContent, "rows"> {
   const columns: readonly TableColumn[] = [
     { heading: "ID", widthMin: 27 },
     { heading: "TRIES", align: "right", dropOrder: 3 },
@@ -27,7 +23,17 @@ export function jobTable(
     { heading: "JOB", widthMin: 12 },
     { heading: DETAIL_HEADINGS[state] ?? "ERROR", widthMin: 22, dropOrder: 1 },
   ];
-  const rows = jobs.map((info): Row => {
+  const advice = state === "completed" || state === "cancelled" ? "; the queue option keep.completed keeps them" : "";
+  return { kind: "table", columns, empty: `no ${state} jobs${advice}` };
+}
+
+export function jobRows(
+  address: QueueAddress,
+  state: JobState,
+  jobs: readonly JobInfo<string>[],
+  wallMs: number,
+): readonly Row[] {
+  return jobs.map((info): Row => {
     const { id, job = "(lost)", attempts, error, result, progress } = info;
     const detail = (state === "active" ? JSON.stringify(progress) : (error?.message ?? JSON.stringify(result))) ?? "";
     const wait = state === "delayed" ? [waitText(info)] : [];
@@ -39,8 +45,6 @@ export function jobTable(
       ...jobActions(address, info, wallMs),
     };
   });
-  const advice = state === "completed" || state === "cancelled" ? "; the queue option keep.completed keeps them" : "";
-  return { kind: "table", columns, rows, empty: `no ${state} jobs${advice}` };
 }
 
 /**

@@ -20,7 +20,7 @@ export type GivenPrefix = string | undefined;
 export function placeOf({ cluster }: Resources, given: GivenPrefix): Place {
   // Locks, queues and services handle large values themselves, so they take the plain store type, without its checks.
   const store = cluster.client.store as unknown as KeyValueStore;
-  return { store, prefix: given ?? coordinationPrefixOf(cluster.keyPrefixes) };
+  return { store, prefix: given ?? coordinationPrefixOf(cluster.ticket.keyPrefixes) };
 }
 
 /**

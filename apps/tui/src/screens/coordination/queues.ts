@@ -7,9 +7,10 @@ import { type Line, type Part, toned } from "../../view/line.ts";
 import { shortAge, shortCount } from "../../view/short-text.ts";
 import type { TableColumn } from "../../view/table.ts";
 import { type Page, type PageRequest, type Row, valuePage } from "../pages/page.ts";
+import { readPagedRows } from "../pages/paged-rows.ts";
 import { pageBinding, pagesScreen, rowBinding } from "../pages/pages-screen.ts";
 import { DELETE_KEYS } from "../screen.ts";
-import { jobTable } from "./jobs.ts";
+import { jobRows, jobTable } from "./jobs.ts";
 import { type GivenPrefix, namesOf, type Place, placedPage, processCells, startAt } from "./place.ts";
 import { clearAction, queueActions, type QueueAddress, withQueue } from "./queue-actions.ts";
 import { schedulesPage } from "./schedules.ts";
@@ -148,13 +149,16 @@ function queuePage(address: QueueAddress, earlier: Samples = [], chosen?: JobSta
     const listing = samples.at(-1)?.queue;
     assert(listing !== undefined, "a reading adds a sample");
     const state = (shown ??= ["dead" as const, ...JOB_STATES].find((each) => listing[each] > 0) ?? "waiting");
-    const { jobs, next } = await withQueue(address, request, (queue, options) =>
-      queue.list(state, { ...options, limit: limits.jobPageRows, after }),
+    const paged = await withQueue(address, request, (queue, options) =>
+      readPagedRows(request, {
+        after,
+        read: async (start) => {
+          const { jobs, next } = await queue.list(state, { ...options, limit: limits.jobPageRows, after: start });
+          return { rows: jobRows(address, state, jobs, request.host.clock.wallMs()), next };
+        },
+        pageAfter: (next) => queuePage(address, samples, state, next),
+      }),
     );
-    const table = jobTable(address, state, jobs, request.host.clock.wallMs());
-    const open = (): Page => queuePage(address, samples, state, next);
-    const more =
-      next === undefined ? [] : [{ id: "", text: "", cells: [toned("accent", "Enter: the next page")], open }];
     const beside = (step: number) => () =>
       queuePage(address, samples, JOB_STATES.at((JOB_STATES.indexOf(state) + step) % JOB_STATES.length));
     const actions = {
@@ -165,7 +169,7 @@ function queuePage(address: QueueAddress, earlier: Samples = [], chosen?: JobSta
       next: beside(1),
       previous: beside(-1),
     };
-    return { ...table, head: summary(listing, samples, state), rows: [...table.rows, ...more], actions };
+    return { ...jobTable(state), ...paged, head: summary(listing, samples, state), actions };
   });
 }
 

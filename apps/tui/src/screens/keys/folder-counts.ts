@@ -1,6 +1,7 @@
 /** Counts the keys of the folders on the screen. Counting loads the node, so a slow count is repeated less often. */
 import type { Revision } from "@aspenjs/kv";
 import { sleep } from "@aspenjs/runtime/internal";
+import { endOfPrefix, keySourceOf, scanKeys } from "../../cluster/key-scan.ts";
 import { limits } from "../../limits.ts";
 import type { Effect, Step } from "../screen.ts";
 
@@ -48,8 +49,8 @@ export function countFolders<State extends { readonly counts: FolderCounts }>(
       for (const prefix of wanted) {
         if (signal.aborted) return;
         const startMs = host.clock.nowMs();
-        const request = { range: { kind: "prefix", prefix }, limit: 0, fallback: "local" } as const;
-        const { count } = await cluster.client.store.scan(request, options);
+        const request = { start: prefix, end: endOfPrefix(prefix), limit: 0 };
+        const { count } = await scanKeys(keySourceOf(cluster), request, options);
         const endMs = host.clock.nowMs();
         const pauseMs = Math.max(limits.freshMs, (endMs - startMs) * limits.refreshPauseFactor * folders.length);
         const counted = { count, revision, dueAtMs: endMs + Math.min(limits.refreshPauseMsMax, pauseMs) };

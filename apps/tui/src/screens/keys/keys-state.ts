@@ -4,6 +4,7 @@ import type { Checked, CheckedEntry } from "@aspenjs/operator/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import { parentOf, readLevel, startBefore, type KeyRow, type LevelPage } from "../../cluster/key-level.ts";
+import { keySourceOf } from "../../cluster/key-scan.ts";
 import { searchAnywhere, searchByPrefix } from "../../cluster/key-search.ts";
 import { limits } from "../../limits.ts";
 import { LIST_START, selectRow, type ListPosition } from "../../state/list-position.ts";
@@ -17,6 +18,7 @@ import {
   type PagedList,
 } from "../../state/paged-list.ts";
 import type { TextField } from "../../state/text-field.ts";
+import { problemText } from "../../state/ticket-scope.ts";
 import type { ValueForm } from "../../view/value-lines.ts";
 import { callEffect, listRowsOf, type Effect, type ScreenContext, type Step } from "../screen.ts";
 import { countFolders, type FolderCounts } from "./folder-counts.ts";
@@ -30,12 +32,16 @@ export interface ReadValue {
   readonly atMs: number;
 }
 
+/** Until the search inside all keys is `complete`, the rows are at most the keys that start with the text. */
+export type SearchProgress =
+  | { readonly kind: "searching" | "complete" }
+  | { readonly kind: "failed"; readonly problem: string };
+
 export interface KeySearchState {
   readonly field: TextField;
   readonly isTyping: boolean;
   readonly rows: readonly KeyRow[];
-  /** Whether the search inside all keys has finished. Until then, `rows` has only the keys that start with the text. */
-  readonly isComplete: boolean;
+  readonly progress: SearchProgress;
   readonly position: ListPosition;
 }
 
@@ -152,9 +158,9 @@ function readAroundEffect(folder: string, selected: string): Effect<KeysState> {
   return callEffect(
     "page",
     async ({ cluster, options }) => {
-      const { store } = cluster.client;
-      const start = await startBefore(store, { folder, key: selected }, options);
-      return { start, result: await readLevel(store, { folder, start, rows: limits.levelPageRows }, options) };
+      const source = keySourceOf(cluster);
+      const start = await startBefore(source, { folder, key: selected }, options);
+      return { start, result: await readLevel(source, { folder, start, rows: limits.levelPageRows }, options) };
     },
     (state, { start, result }, context) => {
       if (state.folder !== folder) return { state };
@@ -177,7 +183,7 @@ function readPageEffect({ folder, list }: KeysState, page: number): Effect<KeysS
   const request = { folder, start: list.starts[page] ?? "", rows: list.pageRows };
   return callEffect(
     "page",
-    ({ cluster, options }) => readLevel(cluster.client.store, request, options),
+    ({ cluster, options }) => readLevel(keySourceOf(cluster), request, options),
     (state, result, context) =>
       state.folder === folder ? takePage(state, { page, result, selected: undefined }, context) : { state },
   );
@@ -226,12 +232,18 @@ export function searchEffect({ folder }: KeysState, text: string): Effect<KeysSt
     run: async ({ cluster, host, signal, options, apply }) => {
       await sleep(host.clock, limits.searchDelayMs, signal);
       if (signal.aborted) return;
-      const first = await searchByPrefix(cluster.client, { folder, text }, options);
-      apply((state, context) => takeResults(state, first, false, context));
-      const others = await searchAnywhere(cluster.client, { folder, text }, options);
-      const known = new Set(first.map(({ key }) => key));
-      const rows = [...first, ...others.filter(({ key }) => !known.has(key))].slice(0, limits.searchRows);
-      apply((state, context) => takeResults(state, rows, true, context));
+      let first: readonly KeyRow[] = [];
+      try {
+        first = await searchByPrefix(keySourceOf(cluster), { folder, text }, options);
+        apply((state, context) => takeResults(state, first, { kind: "searching" }, context));
+        const others = await searchAnywhere(cluster.client, { folder, text }, options);
+        const known = new Set(first.map(({ key }) => key));
+        const rows = [...first, ...others.filter(({ key }) => !known.has(key))].slice(0, limits.searchRows);
+        apply((state, context) => takeResults(state, rows, { kind: "complete" }, context));
+      } catch (error) {
+        if (!(error instanceof AspenError)) throw error;
+        apply((state, context) => takeResults(state, first, { kind: "failed", problem: error.message }, context));
+      }
     },
   };
 }
@@ -239,7 +251,7 @@ export function searchEffect({ folder }: KeysState, text: string): Effect<KeysSt
 function takeResults(
   state: KeysState,
   rows: readonly KeyRow[],
-  isComplete: boolean,
+  progress: SearchProgress,
   context: ScreenContext,
 ): Step<KeysState> {
   if (state.search === undefined) return { state };
@@ -247,7 +259,7 @@ function takeResults(
     count: rows.length,
     rows: listRowsOf(context),
   });
-  return settle({ ...state, search: { ...state.search, rows, isComplete, position } }, context);
+  return settle({ ...state, search: { ...state.search, rows, progress, position } }, context);
 }
 
 export function goToKey(state: KeysState, key: string): Step<KeysState> {
@@ -283,7 +295,7 @@ export function followEffect({ key, isFolder }: Pick<FollowState, "key" | "isFol
         }
       } catch (error) {
         if (signal.aborted || !(error instanceof AspenError)) throw error;
-        update({ problem: error.message });
+        update({ problem: problemText(error, cluster.ticket) });
       }
     },
   };

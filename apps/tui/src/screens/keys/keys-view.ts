@@ -3,35 +3,57 @@ import { formatCount, formatDuration, printableEntryValue } from "@aspenjs/opera
 import { limits } from "../../limits.ts";
 import { rowAt } from "../../state/paged-list.ts";
 import { fieldLine } from "../../state/text-field.ts";
+import { hasPrefixes, reachIn } from "../../state/ticket-scope.ts";
 import { besideLines, selectedLine, SEPARATOR_WIDTH, toned, type Line, type Part } from "../../view/line.ts";
 import { shortAge, shortBytes, shortCount } from "../../view/short-text.ts";
 import { valueLines } from "../../view/value-lines.ts";
 import { listRowsOf, type ScreenContext } from "../screen.ts";
-import { selectedRow, type FollowState, type KeysState, type ReadValue } from "./keys-state.ts";
+import { noneText, textLines, unreadLines } from "../unread.ts";
+import { selectedRow, type FollowState, type KeySearchState, type KeysState, type ReadValue } from "./keys-state.ts";
 
 const LIST_SHARE = 0.45;
 
 export function keysLines(state: KeysState, context: ScreenContext): readonly Line[] {
   const { columns, appearance } = context;
   if (state.follow !== undefined) return followLines(state.follow, context);
+  if (reachIn(state.folder, context.cluster.ticket.keyPrefixes).length === 0) {
+    const text =
+      'The ticket does not reach this folder. Left leads to the keys that it reaches, and "aspen cluster ticket" issues another ticket.';
+    return [[toned("strong", state.folder)], ...textLines(text, "warning", context)];
+  }
+  if (state.readAtMs === undefined && state.search === undefined) {
+    return [headLine(state, context), ...unreadLines(context)];
+  }
   const rows = listRowsOf(context);
   if (state.isZoomed) return [headLine(state, context), ...valuePane(state, columns, rows, context)];
   const leftWidth = Math.floor((columns - SEPARATOR_WIDTH) * LIST_SHARE);
   const right = valuePane(state, columns - SEPARATOR_WIDTH - leftWidth, rows, context);
+  const progress = state.search?.progress;
+  const failure = progress?.kind === "failed" ? `not all keys were searched: ${progress.problem}` : undefined;
   return [
     headLine(state, context),
-    ...besideLines(listWaitQueues(state, rows), right, { leftWidth, rows, appearance }),
+    ...(failure === undefined ? [] : textLines(failure, "warning", context)),
+    ...besideLines(listLines(state, context), right, { leftWidth, rows, appearance }),
   ];
 }
 
-function headLine({ folder, search, list, label, readAtMs }: KeysState, { nowMs, columns }: ScreenContext): Line {
-  const place = toned("strong", folder === "" ? "all keys" : folder);
+function progressText({ rows, progress }: KeySearchState): string {
+  if (progress.kind === "searching") return "searching";
+  if (progress.kind === "failed") return `${rows.length} start with it`;
+  return rows.length < limits.searchRows ? `${rows.length} found` : `the first ${rows.length} found`;
+}
+
+function headLine(
+  { folder, search, list, label, readAtMs }: KeysState,
+  { nowMs, columns, cluster }: ScreenContext,
+): Line {
+  const top = hasPrefixes(cluster.ticket) ? "keys of this ticket" : "all keys";
+  const place = toned("strong", folder === "" ? top : folder);
   if (search !== undefined) {
-    const progress = search.isComplete ? `${search.rows.length} found` : "searching";
     const field = search.isTyping ? fieldLine(search.field, columns) : [search.field.text];
-    return [toned("accent", "/"), ...field, "  ", toned("faint", `${progress} in `), place];
+    return [toned("accent", "/"), ...field, "  ", toned("faint", `${progressText(search)} in `), place];
   }
-  if (readAtMs === undefined) return [place, toned("faint", "  reading")];
+  if (readAtMs === undefined) return [place];
   const isStale = label?.consistency === "stale";
   const ageMs = nowMs - readAtMs;
   const parts: Part[] = [
@@ -43,15 +65,24 @@ function headLine({ folder, search, list, label, readAtMs }: KeysState, { nowMs,
   return parts;
 }
 
-function listWaitQueues(state: KeysState, rows: number): readonly Line[] {
+function listLines(state: KeysState, context: ScreenContext): readonly Line[] {
   const { search, list, position, folder } = state;
   const { top, selected } = search?.position ?? position;
   const isEmpty =
-    search === undefined ? list.isComplete && list.count === 0 : search.isComplete && search.rows.length === 0;
+    search === undefined
+      ? list.isComplete && list.count === 0
+      : search.progress.kind === "complete" && search.rows.length === 0;
   if (isEmpty) {
-    return [[toned("faint", search === undefined ? "no keys; press w, then n to create one" : "nothing found")]];
+    return [
+      [
+        toned(
+          "faint",
+          search === undefined ? noneText("keys", "press w, then n to create one", context) : "nothing found",
+        ),
+      ],
+    ];
   }
-  return Array.from({ length: rows }, (_, at): Line => {
+  return Array.from({ length: listRowsOf(context) }, (_, at): Line => {
     const row = search === undefined ? rowAt(list, top + at) : search.rows[top + at];
     if (row === undefined) return [];
     const name = row.key.slice(folder.length);
@@ -80,12 +111,14 @@ function valuePane(state: KeysState, columns: number, rows: number, context: Scr
   return [...head, ...lines.slice(top, top + room).map((line): Line => [line])];
 }
 
-function entryLines({ key, entry, lease, atMs }: ReadValue, { nowMs }: ScreenContext): readonly Line[] {
+function entryLines({ key, entry, lease, atMs }: ReadValue, { nowMs, cluster }: ScreenContext): readonly Line[] {
   if (entry === undefined) return [];
   const { byteLength } = entry.blob === undefined ? entry.value : entry.blob;
   const { version, createRevision, modRevision, leaseId } = entry;
   const remainingMs = lease === undefined ? 0 : Math.max(0, lease.remainingMs - (nowMs - atMs));
-  const left = lease === undefined ? "has ended" : `${formatDuration(Math.floor(remainingMs / 1_000) * 1_000)} left`;
+  // To a ticket with key prefixes, a lease that also has other keys looks like one that has ended.
+  const absent = hasPrefixes(cluster.ticket) ? "ended, or hidden from this ticket" : "has ended";
+  const left = lease === undefined ? absent : `${formatDuration(Math.floor(remainingMs / 1_000) * 1_000)} left`;
   return [
     [toned("strong", key)],
     [
@@ -112,12 +145,10 @@ function followLines(
   const what = isFolder ? (key === "" ? "all keys" : `keys with prefix ${key}`) : key;
   const shown = changes.slice(-Math.max(1, rows - 2));
   const waiting = isOpen ? "waiting for a change" : "connecting";
-  const status: Line =
-    problem === undefined
-      ? [toned("faint", changes.length === 0 ? `${waiting}; Esc ends` : "Esc ends")]
-      : [toned("bad", `ended: ${problem}`)];
+  const status = changes.length === 0 ? `${waiting}; Esc ends` : "Esc ends";
   return [
-    [toned("strong", `Changes of ${what}`), "  ", ...status],
+    [toned("strong", `Changes of ${what}`), "  ", toned("faint", problem === undefined ? status : "")],
+    ...(problem === undefined ? [] : textLines(`ended: ${problem}`, "bad", { columns })),
     ...shown.map(({ revision, change }): Line => {
       const number = toned("faint", `${String(revision).padStart(8)}  `);
       if (change.kind === "delete") return [number, toned("bad", "delete  "), change.key];

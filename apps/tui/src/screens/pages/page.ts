@@ -23,12 +23,29 @@ export interface Row extends RowActions {
   readonly cells: readonly Part[] | undefined;
 }
 
+/** The id of the row that opens the next page of a list. */
+export const NEXT_PAGE_ID = "";
+
+export function matches({ text }: Row, filter: string): boolean {
+  return text.toLowerCase().includes(filter.toLowerCase());
+}
+
+/** How much of a long list was read, and for which filter. */
+export interface RowSearch {
+  readonly filter: string;
+  readonly searched: number;
+  /** Whether the whole list was read. */
+  readonly isComplete: boolean;
+}
+
 export interface TableContent {
   readonly kind: "table";
   /** Lines above the table. */
   readonly head?: readonly Line[];
   readonly columns: readonly TableColumn[];
   readonly rows: readonly Row[];
+  /** Set for a list that is read in pages. The page is then read again when its filter changes. */
+  readonly search?: RowSearch;
   /** Shown when there are no rows. */
   readonly empty: string;
   /** The actions of the page as a whole. A key press uses one if the selected row has no action of that name. */
@@ -47,6 +64,9 @@ export type Content = TableContent | ValueContent;
 export interface PageRequest extends Resources {
   /** Whether to read everything again. If `false`, only the visible rows that have no cells yet need to be loaded. */
   readonly isRefresh: boolean;
+  readonly filter: string;
+  /** Shows how many rows a filter has searched so far. */
+  readonly report: (searched: number) => void;
   /** Returns those of the given rows that would be visible with the current filter and scroll position. */
   readonly shownOf: (rows: readonly Row[]) => readonly Row[];
 }

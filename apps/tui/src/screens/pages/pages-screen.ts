@@ -7,10 +7,12 @@ import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../../limits.ts";
 import { LIST_START, moveInList, MOVES } from "../../state/list-position.ts";
 import { editField, EMPTY_FIELD, fieldWith, pasteText, type TextField } from "../../state/text-field.ts";
+import { problemText } from "../../state/ticket-scope.ts";
 import type { Effect, KeyBinding, Screen, ScreenContext, Step } from "../screen.ts";
 import {
   extentOf,
   matchingRows,
+  needsSearch,
   openPage,
   pageLines,
   positionAmong,
@@ -140,7 +142,12 @@ function withFilter(pages: Pages, filter: TextField, context: ScreenContext): St
   if (top === undefined) return { state: pages };
   // When the filter is cleared, the row that the user has found with it stays selected.
   const position = filter.text === "" ? positionAmong(top, matchingRows({ ...top, filter }), context) : LIST_START;
-  return settle(withTop(pages, { filter, position }), context);
+  const next = withTop(pages, { filter, position });
+  // A running read is for the previous filter, and its result would be of no use.
+  const isOutdated = filter.text !== top.filter.text && (top.isReading || needsSearch({ ...top, filter }));
+  return isOutdated && top.content?.kind === "table" && top.content.search !== undefined
+    ? read(withTop(next, { problem: undefined }), context, true)
+    : settle(next, context);
 }
 
 /** Reads the page again if rows whose cells are not loaded have scrolled into view. */
@@ -160,15 +167,21 @@ function read(pages: Pages, context: ScreenContext, isRefresh: boolean): Step<Pa
       const startMs = resources.host.clock.nowMs();
       let outcome: Content | string;
       try {
-        outcome = await top.page.read({ ...resources, isRefresh, shownOf: (rows) => shownRowsOf(top, context, rows) });
+        outcome = await top.page.read({
+          ...resources,
+          isRefresh,
+          filter: top.filter.text,
+          report: (searched) => apply((current) => ({ state: withTop(current, { searched }) })),
+          shownOf: (rows) => shownRowsOf(top, context, rows),
+        });
       } catch (error) {
         if (!(error instanceof AspenError)) throw error;
-        outcome = error.message;
+        outcome = problemText(error, resources.cluster.ticket);
       }
       apply((current, now) => take(current, { outcome, startMs, isRefresh }, now));
     },
   };
-  return { state: withTop(pages, { isReading: true }), effects: [effect] };
+  return { state: withTop(pages, { isReading: true, searched: 0 }), effects: [effect] };
 }
 
 interface Reading {
