@@ -2,8 +2,8 @@
  * Measures how many keys and bytes a node stores, when an operator asks.
  *
  * Invariant
- * KDG1  Measuring takes at most a hundredth of a node's time, however often it is asked, and delays a response by at
- *       most `WAIT_MS`. In between, the node reports its last figures.
+ * KDG1  A measurement that is not quick is reused for a hundred times as long as it took, and for a minute at most. So
+ *       frequent requests cannot keep a node with much data busy. None delays a response by more than `WAIT_MS`.
  */
 import type { KeyValueStateMachine } from "@aspenjs/kv";
 import { AspenError, type Clock } from "@aspenjs/runtime";
@@ -20,7 +20,9 @@ interface DataFigures {
   readonly dataBytes: number | undefined;
 }
 
+const QUICK_MS = 20;
 const PAUSE_FACTOR = 100;
+const PAUSE_MS_MAX = 60_000;
 const WAIT_MS = 250;
 /** The state counts a range from its totals for blocks of keys, and reads no entry. */
 const ALL_KEYS = { range: { kind: "prefix", prefix: "" }, limit: 0, reverse: false, keysOnly: true } as const;
@@ -55,6 +57,7 @@ export class DataGauge {
       if (!(error instanceof AspenError)) throw error;
       this.#figures = { keyCount: undefined, dataBytes: undefined };
     }
-    this.#measureAgainAtMs = startMs + (clock.nowMs() - startMs) * PAUSE_FACTOR;
+    const tookMs = clock.nowMs() - startMs;
+    if (tookMs > QUICK_MS) this.#measureAgainAtMs = startMs + Math.min(tookMs * PAUSE_FACTOR, PAUSE_MS_MAX);
   }
 }
