@@ -137,6 +137,8 @@ export class BlobExchange {
       for (const hash of question.hashes) {
         statuses.push((await mayRead(peerId, hash)) ? await served.status(hash) : { kind: "absent" });
       }
+      // The peer may rely on `complete`, and the record of a blob that has just arrived may not be synced yet.
+      if (statuses.some(({ kind }) => kind === "complete")) await store.catalog.flush();
       return encodeStatuses(statuses);
     }
     if (question.kind === "doubt") {

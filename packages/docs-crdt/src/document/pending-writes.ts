@@ -11,8 +11,15 @@ export class PendingWrites {
   onChange: ((change: "added" | "removed") => void) | undefined;
   readonly #byKey = new Map<string, PendingChange>();
   readonly #prefixDeletions = new Set<PendingChange>();
+  readonly #writing = new Map<readonly PendingChange[], Promise<void>>();
 
-  add(changes: readonly PendingChange[]): void {
+  /** Resolves when the writes that are pending now have succeeded or failed. */
+  get settled(): Promise<unknown> {
+    return Promise.allSettled(this.#writing.values());
+  }
+
+  add(changes: readonly PendingChange[], writing: Promise<void>): void {
+    this.#writing.set(changes, writing);
     for (const change of changes) {
       if (change.kind === "deletePrefix") {
         this.#prefixDeletions.add(change);
@@ -26,6 +33,7 @@ export class PendingWrites {
   }
 
   remove(changes: readonly PendingChange[]): void {
+    this.#writing.delete(changes);
     for (const change of changes) {
       this.#prefixDeletions.delete(change);
       if (this.#byKey.get(change.key) === change) this.#byKey.delete(change.key);

@@ -174,7 +174,7 @@ export class SharedDocument {
     const own = changes.map((change) => ({ ...change }));
     // This write takes its place in the order before `pending.add` notifies views, whose listeners may write too.
     const writing = this.writeAt(undefined, own);
-    this.pending.add(own);
+    this.pending.add(own, writing);
     try {
       await writing;
     } finally {

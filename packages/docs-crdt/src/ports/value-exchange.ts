@@ -1,4 +1,4 @@
-import type { PeerAddress } from "@aspenjs/ports";
+import type { PeerAddress, PeerId } from "@aspenjs/ports";
 
 /** Says from which peers to fetch a large value, and which entry refers to it. */
 export interface ValueFetchOptions {
@@ -15,4 +15,9 @@ export interface ValueFetchOptions {
 export interface ValueExchange {
   /** Resolves when the value is durable in the store of this node. */
   fetch(hash: string, options: ValueFetchOptions): Promise<{ readonly byteLength: number }>;
+  /**
+   * Asks a connected peer about up to 1,000 values. The `kind` of a value that the peer has stored is `complete`. Without
+   * this method, `whenSynced` waits for entries alone.
+   */
+  ask?(peerId: PeerId, hashes: readonly string[]): Promise<readonly { readonly kind: string }[]>;
 }

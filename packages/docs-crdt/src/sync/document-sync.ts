@@ -4,7 +4,7 @@
  */
 import type { PeerAddress, PeerId, Transport } from "@aspenjs/ports";
 import { AspenError, SILENT_LOGGER, type CancelTimer, type Clock, type Logger, type Random } from "@aspenjs/runtime";
-import { assert, bindCallbacks, unlessAborted } from "@aspenjs/runtime/internal";
+import { assert, bindCallbacks } from "@aspenjs/runtime/internal";
 import { News } from "../document/news.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import type { KeyId } from "../keys/key-id.ts";
@@ -15,6 +15,7 @@ import { PeerPresence } from "../presence/peer-presence.ts";
 import { RemoteProgress } from "../reconciliation/remote-progress.ts";
 import type { ReconciliationReport } from "../reconciliation/reconciliation.ts";
 import { ContentFetches } from "./content-fetches.ts";
+import { whenDelivered } from "./delivery.ts";
 import { ReplicaQueue, type PeerStatus } from "./replica-queue.ts";
 import { DocumentServer, type WithDocument } from "./document-server.ts";
 import { GossipedChanges } from "./gossiped-changes.ts";
@@ -70,6 +71,7 @@ export class DocumentSync {
   readonly #server: DocumentServer;
   readonly #presence: PeerPresence;
   readonly #stopListening: () => void;
+  /** Announces the end of each comparison and connection. */
   readonly #meetings = new News();
   #cancelRound: CancelTimer;
   #cancelNews: CancelTimer | undefined;
@@ -88,7 +90,13 @@ export class DocumentSync {
       clock,
       onResponse: (...response) => this.#presence.noteProof(...response),
     };
-    this.#queue = new ReplicaQueue({ ...deps, ...replicaDeps, logger, onMet: (document) => this.#onMet(document) });
+    this.#queue = new ReplicaQueue({
+      ...deps,
+      ...replicaDeps,
+      logger,
+      onMet: (document) => this.#fetches.get(document)?.retry(),
+      onEnded: () => this.#meetings.announce(),
+    });
     this.#server = new DocumentServer({
       localPeerId: transport.localPeerId,
       withDocument: deps.withDocument,
@@ -180,14 +188,18 @@ export class DocumentSync {
     return await this.#queue.run(this.#queue.replicaOf(peerId, document));
   }
 
-  /** Resolves once the document has been found equal to the replica of at least one connected peer. */
-  async whenSynced(document: SharedDocument, { signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
-    for (;;) {
-      const { next } = this.#meetings;
-      if (this.#isClosed) throw new AspenError("shutting_down", "the documents are not synchronized any more");
-      if (this.statusOf(document).some(({ equalAtMs }) => equalAtMs !== undefined)) return;
-      await unlessAborted(next, signal);
-    }
+  /**
+   * Resolves when a connected peer has durably stored all earlier writes, with the content of large values, and this
+   * replica has the entries that the peer had. It waits while no connected peer has the document.
+   * @throws AspenError `conflict` if entries are held back, `forbidden` for a revoked ticket, `not_found` for an expired
+   * one, or `unsupported` for large values without an `exchange`, unless another peer stores the writes; `shutting_down`
+   * after `close`; `timeout` if the signal is aborted
+   */
+  async whenSynced(document: SharedDocument, options: { readonly signal?: AbortSignal } = {}): Promise<void> {
+    const { clock, exchange } = this.#deps;
+    const peersToAsk = (each: SharedDocument): readonly PeerId[] => this.#peersToAsk(each);
+    const deps = { clock, exchange, queue: this.#queue, changes: this.#meetings, peersToAsk };
+    await whenDelivered(deps, document, options.signal);
   }
 
   /** Returns the status of each connected peer that has the document, or was asked for it. */
@@ -217,9 +229,14 @@ export class DocumentSync {
     this.#meetings.end();
   }
 
-  #onMet(document: SharedDocument): void {
-    this.#fetches.get(document)?.retry();
-    this.#meetings.announce();
+  /** Returns the peers that `mayAsk` allows, and those that have shown that they may read the document. */
+  #peersToAsk(document: SharedDocument): readonly PeerId[] {
+    if (this.#documents.get(document.id) !== document) return [];
+    const { transport, mayShare = () => true } = this.#deps;
+    const readers = this.#queue.replicasOf(document).flatMap(({ peerId, isMember }) => (isMember ? [peerId] : []));
+    return transport.connectedPeers.filter(
+      (peerId) => this.#mayAsk(peerId, document.id) || (readers.includes(peerId) && mayShare(peerId, document.id)),
+    );
   }
 
   #onProof(peerId: PeerId, document: SharedDocument, proof: PeerProof): void {
@@ -259,6 +276,7 @@ export class DocumentSync {
   #onDisconnected(peerId: PeerId): void {
     this.#queue.forget((peerReplica) => peerReplica.peerId === peerId);
     this.#presence.removePeer(peerId);
+    this.#meetings.announce();
   }
 
   async #follow(document: SharedDocument): Promise<void> {

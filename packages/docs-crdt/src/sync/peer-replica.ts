@@ -31,6 +31,10 @@ export class PeerReplica {
   readonly #deps: PeerReplicaDeps;
   /** Tracks which local entries the peer is believed to have. */
   readonly other: RemoteProgress;
+  /** The local position up to which the peer has said that it has the content of large values. */
+  contentPosition = 0;
+  #stored: { readonly position: number; readonly prefixes: readonly string[] } | undefined;
+  #failedRequest: unknown;
   #proof: PeerProof | undefined;
   #equalAtMs: number | undefined;
   #heldBack: readonly string[] | undefined;
@@ -62,6 +66,20 @@ export class PeerReplica {
   /** Whether a comparison has come to its end in this connection, with or without differences. */
   get hasMet(): boolean {
     return this.#equalAtMs !== undefined || this.#heldBack !== undefined;
+  }
+
+  /**
+   * The local position up to which the peer has made the entries below `prefixes` durable, as a comparison that this side
+   * began has shown in this connection (DY8).
+   */
+  get stored(): { readonly position: number; readonly prefixes: readonly string[] } | undefined {
+    return this.#stored;
+  }
+
+  /** Whether the peer has rejected the local ticket with this error. The same codes arise here for the peer's ticket. */
+  isRefusal(error: unknown): error is AspenError {
+    if (error !== this.#failedRequest || !(error instanceof AspenError)) return false;
+    return error.code === "forbidden" || error.details["reason"] === "expired";
   }
 
   /** Whether the local replica has entries that the peer may lack. */
@@ -125,12 +143,17 @@ export class PeerReplica {
     for (;;) {
       const prefixes = this.prefixes ?? this.document.replica.prefixes;
       const exchange = (message: SyncMessage): Promise<SyncMessage> => this.#exchange(prefixes, message);
+      const position = this.document.replica.durablePosition;
       try {
         const report = await reconcile(this.other, prefixes, exchange, { hasNewsFirst: this.isMember, borrow });
         if (report.heldBack === undefined) this.noteEqual();
-        else this.#heldBack = report.heldBack;
+        else this.#heldBack = [...report.heldBack];
+        this.#stored = report.heldBack === undefined ? { position, prefixes } : undefined;
         return report;
       } catch (error) {
+        // The peer may come back with another replica or another ticket.
+        this.#stored = undefined;
+        this.contentPosition = 0;
         if (!(error instanceof OtherPrefixes)) throw error;
       }
     }
@@ -145,7 +168,8 @@ export class PeerReplica {
       await transport
         .request(peerId, DOCUMENTS_PROTOCOL, request, { deadlineMs: limits.answerTimeoutMs })
         .catch((error: unknown) => {
-          throw this.#explained(error);
+          this.#failedRequest = this.#explained(error);
+          throw this.#failedRequest;
         }),
     );
     const isKnown = this.#proof !== undefined;

@@ -18,6 +18,15 @@ export interface PeerStatus {
   readonly heldBack?: readonly string[];
 }
 
+/** How the comparisons that this node begins with one peer are going. */
+export interface PeerProgress {
+  readonly peerReplica: PeerReplica;
+  /** Whether a comparison is running or queued. */
+  readonly isBusy: boolean;
+  /** Why the last comparison failed. */
+  readonly problem: unknown;
+}
+
 export interface ReplicaQueueDeps {
   readonly transport: Transport;
   readonly clock: Clock;
@@ -25,6 +34,8 @@ export interface ReplicaQueueDeps {
   readonly logger: Logger;
   /** Is called after a comparison with a peer whose replica had not yet been equal during the current connection. */
   readonly onMet: (document: SharedDocument) => void;
+  /** Is called after every comparison, whether or not it has succeeded. */
+  readonly onEnded: () => void;
 }
 
 interface Place {
@@ -66,7 +77,20 @@ export class ReplicaQueue {
       const { peerId, equalAtMs, isBehind, heldBack } = peerReplica;
       const difference = heldBack && new AspenError("conflict", heldBack.join("; "));
       const isEqual = equalAtMs !== undefined && !isBehind && difference === undefined;
-      return { peerId, isEqual, equalAtMs, problem: problem ?? difference, ...(heldBack && { heldBack }) };
+      return {
+        peerId,
+        isEqual,
+        equalAtMs,
+        problem: problem ?? difference,
+        ...(heldBack && { heldBack: [...heldBack] }),
+      };
+    });
+  }
+
+  progressOf(document: SharedDocument): readonly PeerProgress[] {
+    return this.#placesOf(document).map((place) => {
+      const { peerReplica, problem, running } = place;
+      return { peerReplica, problem, isBusy: running !== undefined || this.#waiting.has(place) };
     });
   }
 
@@ -94,6 +118,7 @@ export class ReplicaQueue {
       place.running = undefined;
       this.#running.delete(place);
       this.#startWaiting();
+      this.#deps.onEnded();
     });
     return await place.running;
   }
