@@ -5,5 +5,6 @@ export { visibleChanges, visibleValue } from "./document/visible-changes.ts";
 export { hasOwnerKey } from "./document/membership.ts";
 export { mergeReplica } from "./document/merge-replica.ts";
 export { Table } from "./rows/table.ts";
+export { connectToIssuer } from "./sync/connect-to-issuer.ts";
 export { documentNotFound, readablePrefixes, type PeerProof } from "./sync/peer-proof.ts";
 export { placeOf } from "./snapshots/spans.ts";

@@ -12,6 +12,7 @@ import { limits } from "../limits.ts";
 import type { RemoteProgress } from "../reconciliation/remote-progress.ts";
 import { Reconciler } from "../reconciliation/reconciler.ts";
 import { checkAhead } from "./check-ahead.ts";
+import { issuerResponse } from "./connect-to-issuer.ts";
 import { decodePeerMessage, encodePeerMessage, type PeerMessage } from "./peer-message.ts";
 import { documentNotFound, provePeer, readablePrefixes, type PeerProof } from "./peer-proof.ts";
 
@@ -85,6 +86,8 @@ export class DocumentServer {
     if (document === undefined) throw documentNotFound();
     const { replica } = document;
     const readable = readablePrefixes(replica, request.proof, peerId, localPeerId, clock.wallMs());
+    const issuer = issuerResponse(replica, request, localPeerId, peerId);
+    if (issuer !== undefined) return issuer;
     const prefixes = sharedPrefixes(replica.prefixes, readable);
     if (prefixes.length === 0) throw documentNotFound();
     onProof(peerId, document, request.proof);
