@@ -1,9 +1,12 @@
+import { throwIfAborted } from "@aspenjs/runtime/internal";
+import { A_STORE, ADD_OPTIONS } from "../arguments/store-arguments.ts";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import { limits } from "../limits.ts";
 import type { StagedContent } from "../ports/content-files.ts";
 import type { AddedBlob, AddOptions, BlobStore } from "../store/blob-store.ts";
 import { PENDING_INLINE_MAX, PendingAdditions } from "../store/pending-additions.ts";
 import type { BlobHold } from "../store/protections.ts";
+import { assertPiece, piecesOf } from "../store/source-pieces.ts";
 import { encodeFiles } from "./collection-names.ts";
 import { DirectorySplitter } from "./directory-stream.ts";
 import { encodeSequence } from "./hash-sequence.ts";
@@ -17,6 +20,8 @@ export async function addDirectoryStream(
   source: AsyncIterable<Uint8Array>,
   options: AddOptions = {},
 ): Promise<AddedBlob> {
+  A_STORE(store, "store");
+  ADD_OPTIONS(options, "options");
   const hold = store.hold();
   try {
     return await addWithHold(store, source, options, hold);
@@ -41,7 +46,9 @@ async function addWithHold(
   let staged: StagedContent | undefined;
   let stagedBytes = 0;
   try {
-    for await (const piece of source) {
+    for await (const piece of piecesOf(source)) {
+      throwIfAborted(options.signal);
+      assertPiece(piece);
       for (const { position, bytes, isEnd } of splitter.push(piece)) {
         staged ??= store.files.stage();
         await staged.append(bytes);

@@ -1,4 +1,6 @@
 import { AspenError } from "@aspenjs/runtime";
+import { anArray, anObject } from "@aspenjs/runtime/internal";
+import { A_STORE, A_TEXT, ADD_OPTIONS } from "../arguments/store-arguments.ts";
 import { parseBlobHash, type BlobHash } from "../hash/blob-hash.ts";
 import type { AddedBlob, AddOptions, BlobStore } from "../store/blob-store.ts";
 import { assertChildName, decodeMeta, encodeNames } from "./collection-names.ts";
@@ -11,12 +13,17 @@ export interface CollectionChild {
   readonly hash: BlobHash;
 }
 
+const CHILDREN = anArray(anObject({ name: A_TEXT, hash: A_TEXT }));
+
 /** Adds a collection of blobs that the store has. Its hash covers the names, the order and the content of all. */
 export async function addCollection(
   store: BlobStore,
   children: readonly CollectionChild[],
   options: AddOptions = {},
 ): Promise<AddedBlob> {
+  A_STORE(store, "store");
+  CHILDREN(children, "children");
+  ADD_OPTIONS(options, "options");
   const names = new Set<string>();
   const hashes: BlobHash[] = [];
   for (const { name, hash } of children) {
@@ -39,6 +46,7 @@ export async function addCollection(
  * @throws AspenError `corrupt` if the blob is not a collection, and `not_found` if the store lacks it
  */
 export async function readCollection(store: BlobStore, hash: BlobHash): Promise<readonly CollectionChild[]> {
+  A_STORE(store, "store");
   const [meta, ...children] = decodeSequence(await store.read(hash));
   if (meta === undefined) throw new AspenError("corrupt", `blob ${hash} is not a collection: it has no names`);
   const { names } = decodeMeta(await store.read(meta));

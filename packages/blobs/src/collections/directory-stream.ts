@@ -3,7 +3,7 @@
  * order. A store turns such a stream into a collection whose children are the files.
  */
 import { AspenError } from "@aspenjs/runtime";
-import { joinBytes } from "@aspenjs/runtime/internal";
+import { invalidArgument, isBytes, joinBytes } from "@aspenjs/runtime/internal";
 import type { Blake3 } from "../blake3/blake3.ts";
 import { hashBytes, hashText, type BlobHash } from "../hash/blob-hash.ts";
 import { limits } from "../limits.ts";
@@ -68,7 +68,8 @@ export class DirectorySplitter {
   /** Collects the bytes of the index line and parses it once it is complete. Returns the rest of the piece. */
   #readIndex(piece: Uint8Array): Uint8Array {
     const end = piece.indexOf(LINE_FEED) + 1 || piece.byteLength;
-    this.#line.push(piece.slice(0, end));
+    // The bytes are copied because the source may reuse its memory. `slice` would not copy a `Buffer`.
+    this.#line.push(new Uint8Array(piece.subarray(0, end)));
     this.#lineBytes += end;
     if (this.#lineBytes > limits.directoryIndexBytesMax) throw tooLarge(`an index of ${this.#lineBytes} bytes`);
     if (piece[end - 1] !== LINE_FEED) return piece.subarray(end);
@@ -92,6 +93,7 @@ export class DirectoryHasher {
   }
 
   update(piece: Uint8Array): void {
+    if (!isBytes(piece)) throw invalidArgument("piece", "a Uint8Array", piece);
     for (const { bytes, isEnd } of this.#splitter.push(piece)) {
       this.#hasher.update(bytes);
       if (!isEnd) continue;

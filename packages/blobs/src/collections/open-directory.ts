@@ -1,6 +1,7 @@
 import { AspenError } from "@aspenjs/runtime";
+import { anInteger, withMethods } from "@aspenjs/runtime/internal";
 import { HASH_BYTES } from "../blake3/blake3.ts";
-import { hashText, type BlobHash } from "../hash/blob-hash.ts";
+import { hashText, parseBlobHash, type BlobHash } from "../hash/blob-hash.ts";
 import type { ByteRange } from "../hash/byte-ranges.ts";
 import { limits } from "../limits.ts";
 import { decodeMeta, type CollectionMeta } from "./collection-names.ts";
@@ -33,6 +34,9 @@ type CollectedFile = IndexedFile & SizedBlob;
 const AHEAD_FILES = 8;
 const AHEAD_BYTES_MAX = 262_144;
 
+const READS = /* @__PURE__ */ withMethods("BlobReads", "sizeOf", "read");
+const AN_OFFSET = /* @__PURE__ */ anInteger();
+
 /**
  * Reads a collection as the stream that `addDirectoryStream` takes, from any byte on.
  * @returns `undefined` if the blob is not a collection
@@ -42,7 +46,9 @@ export async function openDirectory(
   hash: BlobHash,
   start = 0,
 ): Promise<DirectoryContent | undefined> {
-  const files = await findFiles(reads, hash);
+  READS(reads, "reads");
+  AN_OFFSET(start, "start");
+  const files = await findFiles(reads, parseBlobHash(hash));
   if (files === undefined) return undefined;
   const index = encodeDirectoryIndex(files);
   const byteLength = files.reduce((sum, file) => sum + file.byteLength, index.byteLength);

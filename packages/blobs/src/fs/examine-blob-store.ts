@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/runtime";
+import { A_FUNCTION, anObject, optional } from "@aspenjs/runtime/internal";
 import {
   copyFile,
   diskSpace,
@@ -7,6 +8,7 @@ import {
   isHeldFile,
   isPresent,
   isShortage,
+  realDirectory,
   systemErrorCode,
 } from "@aspenjs/runtime/internal/fs";
 import type { BlobHash } from "../hash/blob-hash.ts";
@@ -14,6 +16,7 @@ import { SqliteCatalog } from "../sqlite/sqlite-catalog.ts";
 import { BlobStore, type ListedBlob } from "../store/blob-store.ts";
 import { FsContentFiles } from "./fs-content-files.ts";
 import { CATALOG_FILE, CONTENT_FOLDER } from "./open-blob-store.ts";
+import { A_PATH } from "./path-arguments.ts";
 import { storageError } from "./storage-error.ts";
 import { StoreThreads } from "./workers/store-threads.ts";
 
@@ -40,9 +43,15 @@ export type BlobStoreExamination =
   /** The temporary copy of the catalog does not fit into the scratch directory. */
   | { readonly kind: "noRoom"; readonly neededBytes: number; readonly availableBytes: number };
 
+const OPTIONS = anObject({ directory: A_PATH, scratchDirectory: A_PATH, onProgress: optional(A_FUNCTION) });
+
 /** Compares all complete blobs with their hashes. Changes nothing in the directory. */
 export async function examineBlobStore(options: ExamineBlobStoreOptions): Promise<BlobStoreExamination> {
+  OPTIONS(options, "options");
   const { directory, scratchDirectory } = options;
+  if (realDirectory(directory) === realDirectory(scratchDirectory)) {
+    throw new AspenError("invalid_request", "options.scratchDirectory must not be the directory of the store");
+  }
   const original = join(directory, CATALOG_FILE);
   const copy = join(scratchDirectory, CATALOG_FILE);
   const [catalogBytes, logBytes] = await Promise.all([fileLength(original), fileLength(`${original}-wal`)]);

@@ -1,9 +1,12 @@
 import { join } from "node:path";
+import { anObject } from "@aspenjs/runtime/internal";
 import { makeDirectory, realDirectory } from "@aspenjs/runtime/internal/fs";
+import { STORE_FIELDS } from "../arguments/store-arguments.ts";
 import { lockStore } from "../sqlite/lock-store.ts";
 import { SqliteCatalog } from "../sqlite/sqlite-catalog.ts";
 import { BlobStore, type BlobStoreOptions } from "../store/blob-store.ts";
 import { FsContentFiles } from "./fs-content-files.ts";
+import { A_PATH } from "./path-arguments.ts";
 import { StoreThreads } from "./workers/store-threads.ts";
 import { storageError } from "./storage-error.ts";
 
@@ -11,6 +14,7 @@ const GRACE_MS_DEFAULT = 300_000;
 export const CATALOG_FILE = "catalog.sqlite";
 const LOCK_FILE = "blobs.lock";
 export const CONTENT_FOLDER = "content";
+const OPTIONS = anObject({ ...STORE_FIELDS, directory: A_PATH });
 
 /** Where a blob store keeps its files, and what protects blobs from garbage collection. */
 export interface FsBlobStoreOptions extends Partial<BlobStoreOptions> {
@@ -25,9 +29,11 @@ export interface FsBlobStoreOptions extends Partial<BlobStoreOptions> {
  * const store = await openBlobStore({ directory });
  * const { hash } = await store.add(bytes, { tag: "greeting" });
  */
-export async function openBlobStore({ directory: given, ...options }: FsBlobStoreOptions): Promise<BlobStore> {
+export async function openBlobStore(given: FsBlobStoreOptions): Promise<BlobStore> {
+  OPTIONS(given, "options");
+  const { directory: named, graceMs = GRACE_MS_DEFAULT, ...options } = given;
   try {
-    const directory = realDirectory(given);
+    const directory = realDirectory(named);
     const contentDirectory = join(directory, CONTENT_FOLDER);
     await makeDirectory(contentDirectory);
     const unlock = await lockStore(join(directory, LOCK_FILE));
@@ -39,7 +45,7 @@ export async function openBlobStore({ directory: given, ...options }: FsBlobStor
         catalog,
         files: new FsContentFiles(contentDirectory, threads),
         wallMs: () => Date.now(),
-        options: { graceMs: GRACE_MS_DEFAULT, ...options },
+        options: { graceMs, ...options },
         onClose: unlock,
       });
     } catch (error) {

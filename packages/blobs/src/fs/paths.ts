@@ -2,13 +2,16 @@ import { stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { AspenError } from "@aspenjs/runtime";
 import { fileSource, listFiles, type OmittedFile } from "@aspenjs/runtime/fs";
+import { A_BOOLEAN, A_FUNCTION, anObject, optional } from "@aspenjs/runtime/internal";
 import { isMissingFile, makeDirectory, systemErrorCode, writeFile } from "@aspenjs/runtime/internal/fs";
 import { stageOutputDirectory, writeOutputFile, type OutputFile } from "@aspenjs/runtime/internal/output";
+import { A_STORE, ADD_FIELDS } from "../arguments/store-arguments.ts";
 import { PIECE_BYTES } from "../blake3/blake3.ts";
 import { assertChildName } from "../collections/collection-names.ts";
 import { addCollection, readCollection, type CollectionChild } from "../collections/collections.ts";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import type { AddedBlob, AddOptions, BlobStore } from "../store/blob-store.ts";
+import { A_PATH, filePath } from "./path-arguments.ts";
 import { storageError } from "./storage-error.ts";
 
 /** Whether a file is copied into the store or referenced where it is. */
@@ -29,15 +32,22 @@ export interface AddDirectoryOptions extends AddPathOptions {
   readonly onOmitted?: (file: OmittedFile) => void;
 }
 
+const PATH_FIELDS = { ...ADD_FIELDS, isReferenced: optional(A_BOOLEAN) };
+const FILE_OPTIONS = anObject(PATH_FIELDS);
+const DIRECTORY_OPTIONS = anObject({ ...PATH_FIELDS, onOmitted: optional(A_FUNCTION) });
+
 /** Adds a regular file. @throws AspenError `conflict` if it changes while it is read */
 export async function addFile(store: BlobStore, path: string, options: AddPathOptions = {}): Promise<AddedBlob> {
-  const { size } = await statExisting(path);
+  A_STORE(store, "store");
+  FILE_OPTIONS(options, "options");
+  const file = filePath(path);
+  const { size } = await statExisting(file);
   const { files } = store;
   // A small file is simply read and added, because cloning it and hashing it on a thread would cost more.
   if (size <= PIECE_BYTES || files.stagePath === undefined) {
-    return await store.add(fileSource(path), options);
+    return await store.add(fileSource(file), options);
   }
-  return await store.addFinished(await files.stagePath(path, options.isReferenced === true), options);
+  return await store.addFinished(await files.stagePath(file, options.isReferenced === true), options);
 }
 
 /** Adds all regular files below a directory as one collection. Their names are their paths in it. */
@@ -46,6 +56,9 @@ export async function addDirectory(
   path: string,
   options: AddDirectoryOptions = {},
 ): Promise<AddedBlob> {
+  A_STORE(store, "store");
+  A_PATH(path, "path");
+  DIRECTORY_OPTIONS(options, "options");
   using hold = store.hold();
   const children: CollectionChild[] = [];
   const { signal, isReferenced = false, onOmitted } = options;
@@ -70,12 +83,14 @@ export async function addDirectory(
 
 /** Writes a blob to a path. A regular file at that path is replaced only when the whole blob has been written. */
 export async function exportFile(store: BlobStore, hash: BlobHash, path: string): Promise<void> {
+  A_STORE(store, "store");
+  const target = filePath(path);
   await using reader = await store.open(hash);
   const fill = async (file: OutputFile): Promise<void> => {
     for await (const piece of reader.stream()) await file.write(piece);
   };
-  await writeOutputFile(path, fill).catch((error: unknown) => {
-    throw exportError(path, error);
+  await writeOutputFile(target, fill).catch((error: unknown) => {
+    throw exportError(target, error);
   });
 }
 
@@ -85,6 +100,7 @@ export async function exportFile(store: BlobStore, hash: BlobHash, path: string)
  * are rejected. A symbolic link in the directory is not followed.
  */
 export async function exportCollection(store: BlobStore, hash: BlobHash, directory: string): Promise<void> {
+  A_PATH(directory, "directory");
   const children = await readCollection(store, hash);
   for (const { name } of children) assertChildName(name);
   await makeDirectory(dirname(resolve(directory)));

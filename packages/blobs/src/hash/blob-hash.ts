@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/runtime";
-import { assert, bytesToHex, hexToBytes } from "@aspenjs/runtime/internal";
+import { assert, bytesToHex, hexToBytes, invalidArgument } from "@aspenjs/runtime/internal";
 import { HASH_BYTES } from "../blake3/blake3.ts";
 
 /** The BLAKE3 hash of content: 64 lower-case hexadecimal digits, as `b3sum` prints them. */
@@ -47,6 +47,7 @@ export function hashBytes(hash: BlobHash): Uint8Array {
  * @throws AspenError `invalid_request`
  */
 export function parseBlobHash(text: string): BlobHash {
+  if (typeof text !== "string") throw invalidArgument("the hash of a blob", "a string", text);
   const lower = text.toLowerCase();
   if (text.length === HEX_DIGITS && /^[0-9a-f]+$/.test(lower)) return lower;
   if (text.length === BASE32_DIGITS) {
@@ -62,8 +63,9 @@ export function parseBlobHash(text: string): BlobHash {
  * Returns the version 1 content identifier (CID) of a blob, by which other content-addressed systems name it.
  * @throws AspenError `invalid_request`
  */
-export function blobCid({ hash, format }: BlobReference): string {
-  if (!BLOB_FORMATS.includes(format) || !/^[0-9a-f]{64}$/i.test(hash)) {
+export function blobCid(reference: BlobReference): string {
+  const { hash, format } = Object(reference) as BlobReference;
+  if (!BLOB_FORMATS.includes(format) || typeof hash !== "string" || !/^[0-9a-f]{64}$/i.test(hash)) {
     throw new AspenError("invalid_request", 'a CID needs a hash of 64 digits and the format "raw" or "sequence"');
   }
   const hex = CID_HEADS[format] + hash;
@@ -77,6 +79,7 @@ export function blobCid({ hash, format }: BlobReference): string {
  * @throws AspenError `invalid_request`
  */
 export function parseBlobCid(text: string): BlobReference {
+  if (typeof text !== "string") throw invalidArgument("the CID of a blob", "a string", text);
   const reference = decodeCid(text);
   if (reference !== undefined) return reference;
   throw new AspenError("invalid_request", "not the CID of a blob: expected raw content or a sequence under BLAKE3");

@@ -1,4 +1,5 @@
 import { AspenError } from "@aspenjs/runtime";
+import { anArray, anInteger, anObject, optional } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 
 /** The bytes from `start` up to, but not including, `end`. */
@@ -14,8 +15,9 @@ export interface RequestedRange {
 }
 
 /** @throws AspenError `invalid_request` if the range is not inside the blob */
-export function resolveRange({ start = 0, end }: RequestedRange, byteLength: number): ByteRange {
-  assertRange({ start, end });
+export function resolveRange(range: RequestedRange, byteLength: number): ByteRange {
+  assertRange(range, "range");
+  const { start = 0, end } = range;
   const last = end ?? byteLength;
   if (start > byteLength || last > byteLength) {
     throw new AspenError(
@@ -33,13 +35,14 @@ export function resolveRange({ start = 0, end }: RequestedRange, byteLength: num
  * Checks that the byte ranges are valid, in increasing order, and do not overlap.
  * @throws AspenError `invalid_request`
  */
-export function assertRanges(ranges: readonly RequestedRange[]): void {
+export function assertRanges(given: unknown, name = "ranges"): void {
+  RANGES(given, name);
+  const ranges = given as readonly RequestedRange[];
   if (ranges.length > limits.rangesMax) {
     throw new AspenError("invalid_request", `${ranges.length} ranges exceed the maximum of ${limits.rangesMax}`);
   }
   let previousEnd = 0;
   for (const { start = 0, end } of ranges) {
-    assertRange({ start, end });
     if (start < previousEnd) {
       throw new AspenError("invalid_request", `the range from ${start} overlaps the one before it, or is out of order`);
     }
@@ -47,10 +50,12 @@ export function assertRanges(ranges: readonly RequestedRange[]): void {
   }
 }
 
-function assertRange({ start, end }: { readonly start: number; readonly end: number | undefined }): void {
-  const isValid =
-    Number.isSafeInteger(start) && start >= 0 && (end === undefined || (Number.isSafeInteger(end) && end >= start));
-  if (!isValid) {
-    throw new AspenError("invalid_request", `a range has whole numbers in order, not ${start} to ${end ?? "the end"}`);
-  }
+const BOUNDS = /* @__PURE__ */ anObject({ start: optional(anInteger()), end: optional(anInteger()) });
+const RANGES = /* @__PURE__ */ anArray(assertRange);
+
+/** @throws AspenError `invalid_request` */
+export function assertRange(range: unknown, name: string): void {
+  BOUNDS(range, name);
+  const { start = 0, end = start } = range as RequestedRange;
+  if (end < start) throw new AspenError("invalid_request", `${name} ends at ${end}, before its start at ${start}`);
 }

@@ -1,4 +1,6 @@
 import type { Clock } from "@aspenjs/runtime";
+import { anObject, optional, withMethods } from "@aspenjs/runtime/internal";
+import { STORE_FIELDS } from "../arguments/store-arguments.ts";
 import { BlobStore, type BlobStoreOptions } from "../store/blob-store.ts";
 import { MemoryCatalog } from "./memory-catalog.ts";
 import { MemoryContentFiles } from "./memory-content-files.ts";
@@ -9,12 +11,16 @@ export interface MemoryBlobStoreOptions extends Partial<BlobStoreOptions> {
   readonly clock?: Clock;
 }
 
+const OPTIONS = anObject({ ...STORE_FIELDS, clock: optional(withMethods("a Clock", "wallMs")) });
+
 /** Creates a blob store in memory, for tests and simulations. */
-export function createMemoryBlobStore({ clock, ...options }: MemoryBlobStoreOptions = {}): BlobStore {
+export function createMemoryBlobStore(given: MemoryBlobStoreOptions = {}): BlobStore {
+  OPTIONS(given, "options");
+  const { clock, graceMs = 0, ...options } = given;
   return new BlobStore({
     catalog: new MemoryCatalog(),
     files: new MemoryContentFiles(),
     wallMs: () => clock?.wallMs() ?? 0,
-    options: { graceMs: 0, ...options },
+    options: { graceMs, ...options },
   });
 }

@@ -1,5 +1,6 @@
 import { AspenError } from "@aspenjs/runtime";
 import { keepUnproxied, SerialQueue, throwIfAborted } from "@aspenjs/runtime/internal";
+import * as check from "../arguments/store-arguments.ts";
 import { Blake3, GROUP_BYTES } from "../blake3/blake3.ts";
 import { decodeSequence } from "../collections/hash-sequence.ts";
 import { hashText, parseBlobHash, type BlobFormat, type BlobHash, type BlobReference } from "../hash/blob-hash.ts";
@@ -111,6 +112,7 @@ export class BlobStore {
   readonly #collecting = new SerialQueue();
 
   constructor(parts: BlobStoreParts) {
+    check.STORE_PARTS(parts, "parts");
     this.#parts = parts;
     this.catalog = parts.catalog;
     this.files = parts.files;
@@ -120,6 +122,7 @@ export class BlobStore {
   }
 
   async add(source: BlobSource, options: AddOptions = {}): Promise<AddedBlob> {
+    check.ADD_OPTIONS(options, "options");
     const { signal, onProgress } = options;
     const staged = this.files.stage();
     try {
@@ -159,6 +162,7 @@ export class BlobStore {
    */
   async addFinished(finished: FinishedContent, options: AddOptions = {}): Promise<AddedBlob> {
     const { byteLength, place, content } = finished;
+    check.assertFitsFormat(byteLength, options.format);
     const hash = hashText(finished.hash);
     const addition = { record: { hash, byteLength, place, addedMs: this.#parts.wallMs() }, options, content };
     // Small additions share a transaction, unless they set a tag: a rejected tag must not fail other callers.
@@ -254,6 +258,7 @@ export class BlobStore {
    * hash tree was damaged, which is then rebuilt
    */
   async verify(hash: BlobHash, options: VerifyOptions = {}): Promise<number> {
+    check.VERIFY_OPTIONS(options, "options");
     const record = this.catalog.find(parseBlobHash(hash));
     if (record === undefined || record.place.kind === "partial") return 0;
     const { byteLength, place } = record;
@@ -304,7 +309,9 @@ export class BlobStore {
   }
 
   /** Removes the unprotected blobs that are older than the grace period. Concurrent calls run one after another. */
-  async collectGarbage({ isDryRun = false }: { readonly isDryRun?: boolean } = {}): Promise<GarbageReport> {
+  async collectGarbage(options: { readonly isDryRun?: boolean } = {}): Promise<GarbageReport> {
+    check.COLLECTION_OPTIONS(options, "options");
+    const { isDryRun = false } = options;
     const newestMs = this.#parts.wallMs() - this.#parts.options.graceMs;
     const report = await this.#sweep({ isDryRun, mayRemove: ({ addedMs }) => addedMs <= newestMs });
     if (!isDryRun) await this.files.removeOrphans((file) => this.catalog.hasFile(file));
@@ -469,7 +476,7 @@ export class BlobStore {
    * @throws AspenError `corrupt`
    */
   async childrenOf(hash: BlobHash): Promise<readonly BlobHash[]> {
-    const place = this.catalog.find(hash)?.place;
+    const place = this.catalog.find(parseBlobHash(hash))?.place;
     return place === undefined || place.kind === "partial" ? [] : decodeSequence(await this.read(hash));
   }
 }

@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/runtime";
+import { anInteger, anObject, aText, optional } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { CatalogPage } from "../ports/catalog.ts";
 
@@ -10,10 +10,10 @@ export interface PageRequest {
   readonly limit?: number;
 }
 
+const PAGE = anObject({ after: optional(aText()), limit: optional(anInteger({ min: 1, max: limits.pageItemsMax })) });
+
 /** @throws AspenError `invalid_request` */
-export function assertPage({ after, limit = limits.pageItemsMax }: PageRequest): CatalogPage {
-  if (!Number.isInteger(limit) || limit < 1 || limit > limits.pageItemsMax) {
-    throw new AspenError("invalid_request", `a page has 1 to ${limits.pageItemsMax} items, not ${limit}`);
-  }
-  return { after, count: limit };
+export function assertPage(page: PageRequest): CatalogPage {
+  PAGE(page, "page");
+  return { after: page.after, count: page.limit ?? limits.pageItemsMax };
 }

@@ -1,3 +1,4 @@
+import { parseReference } from "../arguments/store-arguments.ts";
 import type { BlobReference } from "../hash/blob-hash.ts";
 
 /** Protects blobs from garbage collection until it is released. A hold is not stored, so it ends with the process. */
@@ -38,7 +39,8 @@ class Hold implements BlobHold {
     this.#onReleased = onReleased;
   }
 
-  protect(reference: BlobReference): void {
+  protect(given: BlobReference): void {
+    const reference = parseReference(given, "reference");
     this.references.push(reference);
     this.#onProtected(reference);
   }

@@ -1,8 +1,6 @@
 import { AspenError } from "@aspenjs/runtime";
-import { utf8ByteLength } from "@aspenjs/runtime/internal";
-import { parseBlobHash, type BlobReference } from "../hash/blob-hash.ts";
-import { HASH_BYTES } from "../blake3/blake3.ts";
-import { limits } from "../limits.ts";
+import { A_TAG, A_TEXT, assertFitsFormat, parseReference } from "../arguments/store-arguments.ts";
+import type { BlobReference } from "../hash/blob-hash.ts";
 import type { BlobCatalog, BlobTag, CatalogChange } from "../ports/catalog.ts";
 import { assertPage, type PageRequest } from "./page.ts";
 
@@ -20,30 +18,38 @@ export class BlobTags {
 
   /** Creates or moves a tag. @throws AspenError `not_found` if the store does not have the blob */
   async set(name: string, reference: BlobReference): Promise<void> {
-    const hash = parseBlobHash(reference.hash);
+    A_TAG(name, "name");
+    const { hash, format } = parseReference(reference, "reference");
     const record = this.#catalog.find(hash);
     if (record === undefined) throw new AspenError("not_found", `blob ${hash} is not in this store`);
-    if (reference.format === "sequence" && record.byteLength % HASH_BYTES !== 0) {
-      throw new AspenError("invalid_request", `blob ${hash} is not a sequence of hashes`);
-    }
-    this.#catalog.write([this.changeFor(name, { hash, format: reference.format })]);
+    assertFitsFormat(record.byteLength, format);
+    this.#catalog.write([this.changeFor(name, { hash, format })]);
     await this.#catalog.flush();
   }
 
   get(name: string): BlobReference | undefined {
-    return this.#catalog.findTag(name)?.reference;
+    A_TEXT(name, "name");
+    const tag = this.#catalog.findTag(name);
+    return tag && { ...tag.reference };
   }
 
   /** Returns one page of the tags that start with `prefix`, sorted by the UTF-8 bytes of their names. */
-  list({ prefix = "", ...page }: PageRequest & { readonly prefix?: string } = {}): readonly BlobTag[] {
-    return this.#catalog.listTags(prefix, assertPage(page));
+  list(page: PageRequest & { readonly prefix?: string } = {}): readonly BlobTag[] {
+    const bounds = assertPage(page);
+    const { prefix = "" } = page;
+    A_TEXT(prefix, "page.prefix");
+    return this.#catalog.listTags(prefix, bounds).map(({ name, reference }) => ({ name, reference: { ...reference } }));
   }
 
   /** @throws AspenError `not_found` if there is no tag `from`, and `conflict` if there is one called `to` */
   async rename(from: string, to: string): Promise<void> {
+    A_TAG(to, "to");
     const tag = this.#existing(from);
     if (this.#catalog.findTag(to) !== undefined) throw new AspenError("conflict", `there is a tag ${to} already`);
-    this.#catalog.write([this.changeFor(to, tag.reference), { kind: "untag", name: from }]);
+    this.#catalog.write([
+      this.changeFor(to, { hash: tag.reference.hash, format: formatOf(tag) }),
+      { kind: "untag", name: from },
+    ]);
     await this.#catalog.flush();
   }
 
@@ -58,17 +64,22 @@ export class BlobTags {
    * Returns the catalog change that sets a tag, for the caller to write together with others. A running garbage
    * collection is told of the blob at once.
    */
-  changeFor(name: string, reference: BlobReference): CatalogChange {
-    if (name === "" || !name.isWellFormed() || utf8ByteLength(name) > limits.tagBytesMax) {
-      throw new AspenError("invalid_request", `the name of a tag has 1 to ${limits.tagBytesMax} bytes of valid text`);
-    }
+  changeFor(name: string, given: BlobReference): CatalogChange {
+    A_TAG(name, "name");
+    const reference = parseReference(given, "reference");
     this.#onProtected(reference);
     return { kind: "tag", tag: { name, reference } };
   }
 
   #existing(name: string): BlobTag {
+    A_TEXT(name, "the name of a tag");
     const tag = this.#catalog.findTag(name);
     if (tag === undefined) throw new AspenError("not_found", `there is no tag ${name}`);
     return tag;
   }
+}
+
+/** A stored tag may lack its format, and then protects the blob alone. */
+function formatOf({ reference }: BlobTag): BlobReference["format"] {
+  return reference.format === "sequence" ? "sequence" : "raw";
 }

@@ -1,9 +1,18 @@
 import type { IncomingRequest, PeerId } from "@aspenjs/ports";
 import { AspenError, type Random } from "@aspenjs/runtime";
-import { bindCallbacks } from "@aspenjs/runtime/internal";
+import { A_SIGNAL, bindCallbacks } from "@aspenjs/runtime/internal";
+import {
+  A_PEER_ID,
+  A_SAMPLER,
+  ASKED_HASHES,
+  CHALLENGE_OPTIONS,
+  CHALLENGED_BLOB,
+  EXCHANGE_DEPS,
+  FETCH_OPTIONS,
+} from "../arguments/exchange-arguments.ts";
+import { parseReference } from "../arguments/store-arguments.ts";
 import { decodeSequence } from "../collections/hash-sequence.ts";
 import { parseBlobHash, type BlobHash, type BlobReference } from "../hash/blob-hash.ts";
-import { assertRanges } from "../hash/byte-ranges.ts";
 import { limits } from "../limits.ts";
 import type { BlobStatus } from "../store/blob-store.ts";
 import { PENDING_INLINE_MAX, PendingAdditions } from "../store/pending-additions.ts";
@@ -35,6 +44,7 @@ export class BlobExchange {
   readonly #pushed = new Set<string>();
 
   constructor(given: BlobExchangeDeps) {
+    EXCHANGE_DEPS(given, "options");
     const deps = bindCallbacks(given);
     this.#deps = deps;
     const { store, served = store, transport, mayRead = () => true } = deps;
@@ -53,16 +63,9 @@ export class BlobExchange {
    * @throws AspenError `unavailable` if no provider has the rest. What has arrived stays, and the next call continues
    */
   async fetch(target: BlobReference | BlobHash, options: FetchOptions): Promise<FetchedBlob> {
-    const { hash, format } = typeof target === "string" ? { hash: target, format: "raw" as const } : target;
-    const reference = { hash: parseBlobHash(hash), format };
-    const { providers, ranges = [], priority = 0, signal, tag, hold } = options;
-    assertRanges(ranges);
-    if (providers.length > limits.providersMax) {
-      throw new AspenError(
-        "invalid_request",
-        `${providers.length} providers exceed the maximum of ${limits.providersMax}`,
-      );
-    }
+    const reference = parseReference(typeof target === "string" ? { hash: target } : target, "target");
+    FETCH_OPTIONS(options, "options");
+    const { priority = 0, signal, tag, hold } = options;
     const ownHold = this.#deps.store.hold();
     try {
       ownHold.protect(reference);
@@ -70,7 +73,7 @@ export class BlobExchange {
       return await this.#queue.run(priority, signal, async () => {
         try {
           await this.#fetchOne(download, { hash: reference.hash, ranges: options.ranges });
-          if (format === "sequence") await this.#fetchChildren(download, reference.hash, ownHold);
+          if (reference.format === "sequence") await this.#fetchChildren(download, reference.hash, ownHold);
           // The fetch is skipped for a blob that another call has just recorded, and that record may not be synced yet.
           // Content must be durable before this call returns (WS1).
           await this.#deps.store.catalog.flush();
@@ -92,10 +95,14 @@ export class BlobExchange {
    * @throws AspenError `unavailable` if no provider passes the check
    */
   async challenge(
-    { hash, byteLength }: { readonly hash: BlobHash; readonly byteLength: number },
+    blob: { readonly hash: BlobHash; readonly byteLength: number },
     options: Pick<FetchOptions, "providers" | "signal">,
     random: Pick<Random, "below">,
   ): Promise<void> {
+    CHALLENGED_BLOB(blob, "blob");
+    CHALLENGE_OPTIONS(options, "options");
+    A_SAMPLER(random, "random");
+    const { hash, byteLength } = blob;
     const download = new Download(this.#deps, options);
     try {
       await download.challenge(parseBlobHash(hash), sampleOfGroups(groupCountOf(byteLength), random));
@@ -106,6 +113,8 @@ export class BlobExchange {
 
   /** Asks a connected peer whether it has each of these blobs completely, partly or not at all. */
   async ask(peerId: PeerId, hashes: readonly BlobHash[]): Promise<readonly BlobStatus[]> {
+    A_PEER_ID(peerId, "peerId");
+    ASKED_HASHES(hashes, "hashes");
     const question = encodeQuestion({ kind: "status", hashes: hashes.map(parseBlobHash) });
     const response = await this.#deps.transport.request(peerId, BLOBS_PROTOCOL, question, {
       deadlineMs: limits.openTimeoutMs,
@@ -116,12 +125,14 @@ export class BlobExchange {
   /** Makes a connected peer fetch a blob from here. Resolves when the peer has it. The peer must allow it. */
   async push(peerId: PeerId, reference: BlobReference, signal?: AbortSignal): Promise<void> {
     const { store, transport } = this.#deps;
-    const hash = parseBlobHash(reference.hash);
-    const children = reference.format === "sequence" ? decodeSequence(await store.read(hash)) : [];
+    A_PEER_ID(peerId, "peerId");
+    const { hash, format } = parseReference(reference, "reference");
+    if (signal !== undefined) A_SIGNAL(signal, "signal");
+    const children = format === "sequence" ? decodeSequence(await store.read(hash)) : [];
     const pushed = [hash, ...children].map((each) => `${peerId} ${each}`);
     for (const each of pushed) this.#pushed.add(each);
     try {
-      const question = encodeQuestion({ kind: "push", reference: { ...reference, hash } });
+      const question = encodeQuestion({ kind: "push", reference: { hash, format } });
       const options = { deadlineMs: PUSH_DEADLINE_MS, ...(signal === undefined ? {} : { signal }) };
       await transport.request(peerId, BLOBS_PROTOCOL, question, options);
     } finally {

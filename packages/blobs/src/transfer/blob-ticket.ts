@@ -2,9 +2,11 @@ import { decodeRow, DecodeError, encodeRow } from "@aspenjs/codec";
 import type { PeerAddress } from "@aspenjs/ports";
 import { nodeLimits } from "@aspenjs/ports/internal";
 import { AspenError } from "@aspenjs/runtime";
+import { anArray, anObject, aText, someBytes } from "@aspenjs/runtime/internal";
 import { base32 } from "multiformats/bases/base32";
+import { A_FORMAT, A_TEXT } from "../arguments/store-arguments.ts";
 import { HASH_BYTES } from "../blake3/blake3.ts";
-import { BLOB_FORMATS, hashBytes, hashText, type BlobReference } from "../hash/blob-hash.ts";
+import { BLOB_FORMATS, hashBytes, hashText, parseBlobHash, type BlobReference } from "../hash/blob-hash.ts";
 import { limits } from "../limits.ts";
 
 /** Names a blob and peers that have it. It is not a secret and grants nothing. */
@@ -16,10 +18,28 @@ const KIND = "aspenblob";
 const VERSION = 1;
 const TICKET_BYTES_MAX = 65_536;
 
+/** The limits are those of `decodeBlobTicket`, so that every ticket that is written can be read. */
+const TICKET = anObject({
+  format: A_FORMAT,
+  providers: anArray(
+    anObject({
+      peerId: aText({ bytesMax: nodeLimits.peerIdBytesMax }),
+      addresses: anArray(aText({ bytesMax: nodeLimits.addressBytesMax }), { itemsMax: nodeLimits.nodeAddressesMax }),
+    }),
+    { itemsMax: limits.providersMax },
+  ),
+});
+
+const TICKET_BYTES = someBytes({ bytesMax: TICKET_BYTES_MAX });
+
 /** Writes a ticket as text that can be passed to someone who is to fetch the blob. */
-export function encodeBlobTicket({ hash, format, providers }: BlobTicket): string {
+export function encodeBlobTicket(ticket: BlobTicket): string {
+  TICKET(ticket, "ticket");
+  const { hash, format, providers } = ticket;
   const cells = providers.map(({ peerId, addresses }) => [peerId, addresses]);
-  return KIND + base32.baseEncode(encodeRow([VERSION, hashBytes(hash), format, cells]));
+  const bytes = encodeRow([VERSION, hashBytes(parseBlobHash(hash)), format, cells]);
+  TICKET_BYTES(bytes, "the ticket");
+  return KIND + base32.baseEncode(bytes);
 }
 
 /**
@@ -27,6 +47,7 @@ export function encodeBlobTicket({ hash, format, providers }: BlobTicket): strin
  * @throws AspenError `invalid_request`, or `unsupported` for a ticket of a later version
  */
 export function decodeBlobTicket(text: string): BlobTicket {
+  A_TEXT(text, "the ticket");
   if (!text.startsWith(KIND) || text.length > 2 * TICKET_BYTES_MAX) throw refused("it does not begin with aspenblob");
   try {
     const row = decodeRow(base32.baseDecode(text.slice(KIND.length)), TICKET_BYTES_MAX);

@@ -1,4 +1,4 @@
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, invalidArgument, isBytes } from "@aspenjs/runtime/internal";
 import { type Blake3, GROUP_BYTES, HASH_BYTES, PAIR_BYTES } from "../blake3/blake3.ts";
 import { outboardBytesOf } from "./geometry.ts";
 import { hashSpan, joinSpans, SPAN_BYTES, SPAN_GROUPS, type HashedSpan } from "./span.ts";
@@ -26,6 +26,7 @@ export class BlobHasher {
   }
 
   update(bytes: Uint8Array): void {
+    if (!isBytes(bytes)) throw invalidArgument("bytes", "a Uint8Array", bytes);
     let offset = 0;
     while (offset < bytes.byteLength) {
       // A full group is hashed only once more bytes follow, because an only group must be hashed as the root instead.
