@@ -34,10 +34,39 @@ test.each<() => unknown>([
   () => new YjsProvider(wrong("wss://example.com"), "text", new Doc()),
   () => new YjsProvider(notes, wrong(new Doc()), wrong()),
   () => new YjsProvider(notes, "text", wrong(new Doc().getText())),
+  () => new YjsProvider(notes, "\uD83C", new Doc()),
+  () => new YjsProvider(notes, "text", new Doc(), wrong([])),
   () => new YjsProvider(notes, "text", new Doc(), { initialContent: wrong("Welcome") }),
   () => new YjsProvider(notes, "text", new Doc(), { initialContent: (doc) => void doc.getMap().set("id", doc.guid) }),
 ])("wrong call %# shows the right one, and changes nothing", async (call) => {
   const refusal = { code: "invalid_request", message: expect.stringContaining("Example") };
   await expect(Promise.resolve().then(call)).rejects.toMatchObject(refusal);
   expect(notes.list()).toEqual([]);
+});
+
+test("a text that begins with a byte order mark is read as it was written", async () => {
+  const document = createMemoryDocument();
+  await document.put("table", "\uFEFFitem,count");
+  expect(await document.readText("table")).toBe("\uFEFFitem,count");
+});
+
+test.each([Number.NaN, -1, new Date(5), 1e18])("a wall clock that returns %s fails only that write", async (time) => {
+  let timeMs: unknown = time;
+  const document = createMemoryDocument({ wallMs: () => wrong(timeMs) });
+  await expect(document.put("a", "1")).rejects.toMatchObject({ code: "invalid_request" });
+  timeMs = 5;
+  await document.put("a", "2");
+  expect(document.list()).toMatchObject([{ key: "a", timeUs: 5_000 }]);
+});
+
+test("the peers of a replica's ticket stay as they are when the caller changes the list", () => {
+  const peers = [{ peerId: "office", addresses: ["address"] }];
+  const document = createMemoryDocument({ ticket: notes.createTicket({ peers }) });
+  document.peers[0].addresses.pop();
+  expect(document.peers).toEqual(peers);
+});
+
+test("a provider rejects an awareness without methods", () => {
+  const refusal = expect.objectContaining({ code: "invalid_request" });
+  expect(() => new YjsProvider(notes, "text", new Doc(), { awareness: wrong({}) })).toThrow(refusal);
 });

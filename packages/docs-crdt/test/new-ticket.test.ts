@@ -9,7 +9,6 @@ import { SharedDocument, type DocumentOptions, type GrantTerms } from "../src/do
 import { startDocument } from "../src/indexeddb/start-document.ts";
 import { createMemoryDocument } from "../src/memory/create-memory-document.ts";
 import { MemoryStore } from "../src/memory/memory-store.ts";
-import type { ValueStore } from "../src/ports/value-store.ts";
 import { synchronize } from "../src/reconciliation/reconciliation.ts";
 import { openDocument } from "../src/sqlite/open-document.ts";
 import { YjsProvider } from "../src/yjs/yjs-provider.ts";
@@ -56,7 +55,11 @@ describe.each(Object.entries(STORES))("in %s", (_, newStore) => {
     onTestFinished(() => copy?.close());
     const renew = async (grant: GrantTerms = { access: "write" }) => {
       await copy?.close();
-      return (copy = await open({ wallMs, values: {} as ValueStore, ticket: owner.createTicket({ grants: [grant] }) }));
+      return (copy = await open({
+        wallMs,
+        values: { add: () => expect.unreachable(), read: () => expect.unreachable() },
+        ticket: owner.createTicket({ grants: [grant] }),
+      }));
     };
     return { owner, renew, wallMs, clock };
   }

@@ -115,7 +115,7 @@ test("waits for writes that were not awaited, and for edits of Yjs that are not 
   await writer.synced();
   writer.sync.close();
   await new YjsProvider(reader.document, "text", copy).whenSynced;
-  expect(copy.getText().toString()).toBe("oak");
+  expect(copy.getText().toJSON()).toBe("oak");
 });
 
 test("resolves although later writes never stop", async () => {

@@ -1,7 +1,7 @@
 import { headBytes, headOf, shortName } from "../entries/entry-head.ts";
 import type { IdRange } from "../entries/entry-id.ts";
 import { FingerprintIndex } from "../fingerprints/fingerprint-index.ts";
-import { MemoryStore } from "../memory/memory-store.ts";
+import { MemoryRows } from "../memory/memory-rows.ts";
 import { Table } from "../rows/table.ts";
 
 /** This many entries take about 10 MB. The peer sends any further ones again in every reconciliation. */
@@ -13,7 +13,7 @@ const LEFTOVERS_MAX = 20_000;
  * of SPEC.md).
  */
 export class Leftovers {
-  readonly #store = new MemoryStore();
+  readonly #store = new MemoryRows();
   readonly #heads = new Table(this.#store, "e");
   readonly fingerprints = new FingerprintIndex(this.#heads, new Table(this.#store, "b"));
   count = 0;

@@ -1,7 +1,7 @@
 import { AspenError } from "@aspenjs/runtime";
 import { compareBytes, joinBytes } from "@aspenjs/runtime/internal";
 import { isValueId, keyOfId, keyRange, prefixRange, type IdRange } from "../entries/entry-id.ts";
-import type { Entry } from "../entries/entry.ts";
+import { copyEntry, type Entry } from "../entries/entry.ts";
 import { assertKeyId, type KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";
 import { assertOptions } from "./arguments.ts";
@@ -47,7 +47,7 @@ export function readValue(set: EntrySet, key: string): Entry | undefined {
   const head = set.deciding(key);
   if (head === undefined) return undefined;
   const { entry } = set.read(head);
-  return entry.content.kind === "put" || entry.content.kind === "blob" ? entry : undefined;
+  return entry.content.kind === "put" || entry.content.kind === "blob" ? copyEntry(entry) : undefined;
 }
 
 /** Lists the last entry of each author for each key, including deletions. */
@@ -63,7 +63,7 @@ export function listEntries(set: EntrySet, query: EntryQuery): readonly Entry[] 
   const entries: Entry[] = [];
   for (const { head } of heads) {
     if (entries.length >= limit) break;
-    entries.push(set.read(head).entry);
+    entries.push(copyEntry(set.read(head).entry));
   }
   return entries;
 }

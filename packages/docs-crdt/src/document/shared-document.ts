@@ -1,12 +1,11 @@
-import { assertKnownOptions } from "@aspenjs/kv/internal";
 import type { PeerAddress } from "@aspenjs/ports";
 import { SigningKey } from "@aspenjs/protocol";
 import { AspenError } from "@aspenjs/runtime";
-import { textByteLength, unlessAborted } from "@aspenjs/runtime/internal";
+import { bytesToText, textByteLength, unlessAborted } from "@aspenjs/runtime/internal";
 import { publicClass, sync, passThrough } from "@aspenjs/store-kit/internal";
 import { US_PER_MS, type EntryRefusal } from "../entries/entry-check.ts";
 import { ALL_IDS } from "../entries/entry-id.ts";
-import { signEntry, type Entry, type EntryContent, type SignedEntry } from "../entries/entry.ts";
+import { copyEntry, signEntry, type Entry, type EntryContent, type SignedEntry } from "../entries/entry.ts";
 import { assertGrantPrefix, issueGrant, type Grant, type GrantAccess } from "../grants/grant.ts";
 import { assertKeyId, keyText, type KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";
@@ -15,7 +14,8 @@ import type { SortedStore } from "../ports/sorted-store.ts";
 import { sharingOf } from "../ports/store-sharing.ts";
 import type { ValueStore } from "../ports/value-store.ts";
 import { decodeDocumentTicket, encodeDocumentTicket } from "../tickets/document-ticket.ts";
-import { assertOptions, assertText, assertTicketOptions, assertWrites } from "./arguments.ts";
+import { assertOptionNames, assertOptions, assertText, assertTicketOptions, assertWrites } from "./arguments.ts";
+import { A_STORE, DOCUMENT_OPTIONS, ownOptions } from "./document-options.ts";
 import { datedCount, expiryText, waitingHereText } from "./held-back.ts";
 import { encodeMembership } from "./membership.ts";
 import { PendingWrites } from "./pending-writes.ts";
@@ -119,8 +119,11 @@ export class SharedDocument {
   readonly #store: SortedStore & { readonly usedBytes?: number };
   readonly #order = new WriteOrder();
 
-  constructor(store: SortedStore, { values, room, ...options }: DocumentOptions = {}) {
-    this.replica = new Replica(store, options);
+  constructor(store: SortedStore, given: DocumentOptions = {}) {
+    A_STORE(store, "store");
+    DOCUMENT_OPTIONS(given, "options");
+    const { values, room, ...options } = given;
+    this.replica = new Replica(store, ownOptions(options));
     this.room = room;
     this.#store = store;
     this.values = values;
@@ -139,7 +142,7 @@ export class SharedDocument {
 
   /** Peers that have the document, as the ticket of this replica names them. */
   get peers(): readonly PeerAddress[] {
-    return this.replica.peers;
+    return this.replica.peers.map(({ peerId, addresses }) => ({ peerId, addresses: [...addresses] }));
   }
 
   /**
@@ -222,7 +225,7 @@ export class SharedDocument {
 
   async readText(key: string): Promise<string | undefined> {
     const value = await this.read(key);
-    return value === undefined ? undefined : new TextDecoder().decode(value);
+    return value === undefined ? undefined : bytesToText(value);
   }
 
   /**
@@ -232,7 +235,7 @@ export class SharedDocument {
   async waitForContent(key: string, options: { readonly signal?: AbortSignal } = {}): Promise<void> {
     const example = 'await document.waitForContent("photo", { signal })';
     assertText("the key", key, example);
-    assertKnownOptions(options, ["signal"], example);
+    assertOptionNames(options, ["signal"], example);
     for (;;) {
       this.replica.assertUsable();
       const { news, arrivals, set } = this.replica;
@@ -277,7 +280,7 @@ export class SharedDocument {
    * the meantime are left out. Ends when the document is closed.
    */
   async *changes(options: ChangesOptions = {}): AsyncGenerator<DocumentChange, void> {
-    assertKnownOptions(options, ["after", "signal"], "document.changes({ after: position, signal })");
+    assertOptionNames(options, ["after", "signal"], "document.changes({ after: position, signal })");
     const { after = 0, signal } = options;
     if (!Number.isSafeInteger(after) || after < 0) {
       throw new AspenError("invalid_request", "`after` is the position of a change, or 0");
@@ -291,7 +294,7 @@ export class SharedDocument {
       for (const change of this.replica.isTentative ? [] : set.entriesAfter(position)) {
         if (change.position > this.replica.durablePosition) break;
         position = change.position;
-        yield { position, entry: change.signed.entry };
+        yield { position, entry: copyEntry(change.signed.entry) };
         if (news.isOver) return;
         if (this.replica.isTentative) break;
       }
@@ -358,7 +361,7 @@ export class SharedDocument {
 
   /** How many entries from peers were refused since this replica was opened, for each reason. */
   get refusals(): Readonly<Partial<Record<EntryRefusal, number>>> {
-    return this.replica.incoming.refusals;
+    return { ...this.replica.incoming.refusals };
   }
 
   /**
@@ -425,11 +428,7 @@ export class SharedDocument {
 
   #blobOf({ hash, byteLength }: Omit<BlobContent, "kind">): BlobContent {
     this.#valueStore();
-    if (/^[0-9a-f]{64}$/.test(hash) && byteLength > limits.inlineBytesMax && byteLength <= limits.blobBytesMax) {
-      return { kind: "blob", hash, byteLength };
-    }
-    const message = `a blob has a hash of 64 hexadecimal digits, and more than ${limits.inlineBytesMax} bytes`;
-    throw new AspenError("invalid_request", message);
+    return { kind: "blob", hash, byteLength };
   }
 
   async #readBlob(key: string, { hash, byteLength }: BlobContent): Promise<Uint8Array> {

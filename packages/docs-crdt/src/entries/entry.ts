@@ -9,7 +9,7 @@ import { SIGNATURE_BYTES } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { bytesToHex, hexToBytes, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { sha256 } from "@aspenjs/runtime/internal/crypto";
-import { grantCell, readGrant, type Grant } from "../grants/grant.ts";
+import { copyGrant, grantCell, readGrant, type Grant } from "../grants/grant.ts";
 import { isKeyId, KEY_BYTES, keyBytes, keyText, type KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";
 
@@ -63,6 +63,18 @@ export function signedRow(document: KeyId, body: EntryBody): Row {
 export function toSigned(entry: Entry): SignedEntry {
   const bytes = encodeEntry(entry);
   return { entry, bytes, hash: hashEntry(bytes) };
+}
+
+/** Returns an entry that shares no bytes with a store, so that the caller may change it. */
+export function copyEntry({ author, key, timeUs, content, grant, signature }: Entry): Entry {
+  return {
+    author,
+    key,
+    timeUs,
+    content: content.kind === "put" ? { kind: "put", value: new Uint8Array(content.value) } : content,
+    grant: grant && copyGrant(grant),
+    signature: new Uint8Array(signature),
+  };
 }
 
 export function hashEntry(bytes: Uint8Array): Uint8Array {

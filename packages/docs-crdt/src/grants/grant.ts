@@ -38,6 +38,10 @@ export function issueGrant(document: SigningKey, terms: Omit<Grant, "signature">
   return { ...terms, signature: document.sign(signedRow(document.id, terms)) };
 }
 
+export function copyGrant(grant: Grant): Grant {
+  return { ...grant, signature: new Uint8Array(grant.signature) };
+}
+
 export function isGrantGenuine(checker: SignatureChecker, document: KeyId, grant: Grant): boolean {
   return checker.isValidAgain(document, signedRow(document, grant), grant.signature);
 }

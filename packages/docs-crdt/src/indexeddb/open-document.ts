@@ -1,12 +1,12 @@
 import { assertNoSurplus } from "@aspenjs/kv/internal";
 import { createSystemClock } from "@aspenjs/runtime/system";
+import { OPENING_OPTIONS } from "../document/document-options.ts";
 import { preloadOpening } from "../document/preloading.ts";
 import { firstTicket } from "../document/replica.ts";
 import type { DocumentOptions, SharedDocument } from "../document/shared-document.ts";
 import { setMarked } from "../pages/replica-marks.ts";
 import { removeRescuedEdits } from "../pages/rescued-edits.ts";
 import { STORAGE_NAMES } from "../pages/storage-names.ts";
-import { decodeDocumentTicket } from "../tickets/document-ticket.ts";
 import { deleteDatabase } from "./database.ts";
 import { databaseNameOf, openStore } from "./open-store.ts";
 import { startDocument } from "./start-document.ts";
@@ -37,16 +37,16 @@ export async function openDocument(
 ): Promise<SharedDocument> {
   assertNoSurplus<typeof openDocument>("openDocument", 1, arguments);
   const databaseName = databaseNameOf(options);
+  OPENING_OPTIONS(options, "options");
   const { ticket, ...others } = options;
-  // The ticket is validated first, so that a damaged one does not leave an empty database behind.
-  if (ticket !== undefined && typeof ticket !== "function") decodeDocumentTicket(ticket);
   const store = await openStore(databaseName);
   try {
     const clock = createSystemClock();
     const values = options.values ?? new IndexedDbValues(databaseName);
+    const { wallMs = () => clock.wallMs() } = others;
     await preloadOpening(store);
     const first = await firstTicket(store, ticket, clock);
-    const document = await startDocument(store, { wallMs: () => clock.wallMs(), ...others, ...first, values });
+    const document = await startDocument(store, { ...others, wallMs, ...first, values });
     if (typeof ticket === "function") document.replica.renewWith(ticket, clock);
     if (values instanceof IndexedDbValues) void collectValueGarbage(values, document, clock);
     STORAGE_NAMES.set(document, databaseName);

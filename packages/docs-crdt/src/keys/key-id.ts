@@ -20,5 +20,7 @@ export function isKeyId(text: string): boolean {
 
 /** @throws AspenError `invalid_request` */
 export function assertKeyId(text: string): void {
-  if (!isKeyId(text)) throw new AspenError("invalid_request", "the id of an author has 64 hexadecimal digits");
+  if (typeof text !== "string" || !isKeyId(text)) {
+    throw new AspenError("invalid_request", "the id of an author has 64 hexadecimal digits");
+  }
 }

@@ -1,5 +1,6 @@
 /** Spreads the changes of documents over the gossipsub service of a libp2p node. */
 import type { PeerId } from "@aspenjs/ports";
+import { A_FUNCTION, aText, someBytes, withMethods } from "@aspenjs/runtime/internal";
 import {
   gossipsub,
   StrictNoSign,
@@ -24,7 +25,14 @@ const RESULTS: Readonly<Record<GossipVerdict, TopicValidatorResult>> = {
   invalid: TopicValidatorResult.Reject,
 };
 
-const topicOf = (document: KeyId): string => `/aspen/documents/${document}/1`;
+const A_SERVICE = withMethods("the gossipsub service of a libp2p node", "subscribe", "publish");
+export const A_DOCUMENT_ID = aText();
+export const A_MESSAGE = someBytes({ bytesMax: limits.gossipMessageBytesMax });
+
+function topicOf(document: KeyId): string {
+  A_DOCUMENT_ID(document, "document");
+  return `/aspen/documents/${document}/1`;
+}
 
 /** Gossipsub as a service of libp2p, with bounds that suit documents. */
 export function documentGossipsub(): (components: GossipSubComponents) => GossipSub {
@@ -58,10 +66,12 @@ export class DocumentGossip implements EntryGossip {
 
   /** @param service of a started node, such as `node.services.gossip` */
   constructor(service: GossipSub) {
+    A_SERVICE(service, "service");
     this.#service = service;
   }
 
   join(document: KeyId, onMessage: GossipListener): () => void {
+    A_FUNCTION(onMessage, "onMessage");
     const topic = topicOf(document);
     this.#service.topicValidators.set(
       topic,
@@ -76,8 +86,10 @@ export class DocumentGossip implements EntryGossip {
   }
 
   publish(document: KeyId, message: Uint8Array): void {
-    // A failure is ignored, because peers that miss the message get the change at their next synchronization.
-    this.#service.publish(topicOf(document), message).catch(() => {});
+    A_MESSAGE(message, "message");
+    // A failure is ignored, because peers that miss the message get the change at their next synchronization. The
+    // message is copied, because gossipsub keeps it for peers that ask for it later.
+    this.#service.publish(topicOf(document), new Uint8Array(message)).catch(() => {});
   }
 
   peersOf(document: KeyId): readonly PeerId[] {

@@ -1,10 +1,11 @@
 /** A gossip that sends changes only to admitted peers, and ignores the messages of all others (DY7 of SPEC.md). */
 import { hash } from "node:crypto";
 import type { PeerId } from "@aspenjs/ports";
+import { A_FUNCTION } from "@aspenjs/runtime/internal";
 import type { GossipSub, GossipSubComponents } from "@libp2p/gossipsub";
 import type { KeyId } from "../keys/key-id.ts";
 import type { EntryGossip, GossipListener } from "../ports/entry-gossip.ts";
-import { createGossipsub, DocumentGossip } from "./document-gossip.ts";
+import { A_DOCUMENT_ID, A_MESSAGE, createGossipsub, DocumentGossip } from "./document-gossip.ts";
 
 /** The private gossip has its own protocol id, so that it can run next to another gossipsub in one node. */
 const PROTOCOL = "/aspen/document-gossip/1";
@@ -16,7 +17,10 @@ const PROTOCOL = "/aspen/document-gossip/1";
 const OUTSIDER_SCORE = -60;
 
 /** Topics contain the hash of a document's id instead of the id, because all peers can see them. */
-const hidden = (document: KeyId): string => hash("sha256", document);
+function hidden(document: KeyId): string {
+  A_DOCUMENT_ID(document, "document");
+  return hash("sha256", document);
+}
 
 /** Gossip among some peers of a libp2p network. The others get no changes, and their messages are ignored. */
 export class PrivateDocumentGossip implements EntryGossip {
@@ -25,6 +29,7 @@ export class PrivateDocumentGossip implements EntryGossip {
 
   /** @param mayTakePart whether a peer may read all documents. A change of its result takes effect within seconds. */
   constructor(mayTakePart: (peerId: PeerId) => boolean) {
+    A_FUNCTION(mayTakePart, "mayTakePart");
     this.#mayTakePart = mayTakePart;
   }
 
@@ -42,16 +47,21 @@ export class PrivateDocumentGossip implements EntryGossip {
   };
 
   join(document: KeyId, onMessage: GossipListener): () => void {
+    A_FUNCTION(onMessage, "onMessage");
+    const topic = hidden(document);
     const listener: GossipListener = (message, from = "") =>
       this.#mayTakePart(from) ? onMessage(message, from) : "known";
-    return this.#running?.join(hidden(document), listener) ?? (() => {});
+    return this.#running?.join(topic, listener) ?? (() => {});
   }
 
   publish(document: KeyId, message: Uint8Array): void {
-    this.#running?.publish(hidden(document), message);
+    A_MESSAGE(message, "message");
+    const topic = hidden(document);
+    this.#running?.publish(topic, message);
   }
 
   peersOf(document: KeyId): readonly PeerId[] {
-    return this.#running?.peersOf(hidden(document)).filter(this.#mayTakePart) ?? [];
+    const topic = hidden(document);
+    return this.#running?.peersOf(topic).filter(this.#mayTakePart) ?? [];
   }
 }

@@ -1,13 +1,13 @@
-import { assertKnownOptions } from "@aspenjs/kv/internal";
+import { assertOptionNames } from "../document/arguments.ts";
 import { SharedDocument, type DocumentOptions } from "../document/shared-document.ts";
-import { MemoryStore } from "./memory-store.ts";
+import { MemoryRows } from "./memory-rows.ts";
 
 /** Creates a replica of a document in memory. Without a ticket or keys, it creates a new document. */
 export function createMemoryDocument(options: DocumentOptions = {}): SharedDocument {
-  assertKnownOptions(
+  assertOptionNames(
     options,
     ["ticket", "keys", "wallMs", "random", "values", "room"],
     "createMemoryDocument({ ticket })",
   );
-  return new SharedDocument(new MemoryStore(), options);
+  return new SharedDocument(new MemoryRows(), options);
 }

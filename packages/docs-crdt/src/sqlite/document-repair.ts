@@ -9,7 +9,7 @@ import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { setImmediate as nextTick } from "node:timers/promises";
 import { AspenError } from "@aspenjs/runtime";
-import { compareBytes, textToBytes } from "@aspenjs/runtime/internal";
+import { A_FUNCTION, anObject, compareBytes, someBytes, textToBytes } from "@aspenjs/runtime/internal";
 import { CheckedTable, renameOver, rm, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import type { FoundHead } from "../document/entry-set.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
@@ -20,6 +20,7 @@ import { numberAt, numberBytes, Table } from "../rows/table.ts";
 import { spanAt } from "../snapshots/spans.ts";
 import { damagedError, storageError } from "./document-error.ts";
 import { openDocument, type SqliteDocumentOptions } from "./open-document.ts";
+import { A_PATH } from "./path-arguments.ts";
 import { SqliteStore } from "./sqlite-store.ts";
 
 /** Which damaged replica to rebuild, and how to get the entries that it has lost. */
@@ -31,12 +32,15 @@ export interface RepairDocumentOptions extends SqliteDocumentOptions {
 }
 
 const ENTRIES_PER_TICK = 128;
+const OPTIONS = anObject({ path: A_PATH, keys: someBytes(), fetch: A_FUNCTION });
 
 /**
  * Repairs the file of a document that is not open. If it fails, the file keeps its content.
  * @throws AspenError `corrupt` if an entry is lost, or if the file no longer says which entries it had
  */
-export async function repairDocument({ path, fetch, ...options }: RepairDocumentOptions): Promise<void> {
+export async function repairDocument(given: RepairDocumentOptions): Promise<void> {
+  OPTIONS(given, "options");
+  const { path, fetch, ...options } = given;
   const staged = `${path}-repair`;
   try {
     await removeFiles(staged);

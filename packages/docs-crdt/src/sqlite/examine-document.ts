@@ -1,11 +1,12 @@
 import { basename, join } from "node:path";
 import { AspenError } from "@aspenjs/runtime";
-import { isError } from "@aspenjs/runtime/internal";
+import { anObject, aText, isError } from "@aspenjs/runtime/internal";
 import {
   copyFile,
   diskSpace,
   fileLength,
   ifPresent,
+  realDirectory,
   rm,
   startSqlite,
   systemErrorCode,
@@ -14,6 +15,7 @@ import { findInconsistency } from "../document/consistency.ts";
 import { SharedDocument } from "../document/shared-document.ts";
 import { ALL_IDS } from "../entries/entry-id.ts";
 import type { KeyId } from "../keys/key-id.ts";
+import { A_PATH } from "./path-arguments.ts";
 import { SqliteStore } from "./sqlite-store.ts";
 import BetterSqlite3 from "better-sqlite3";
 
@@ -38,10 +40,17 @@ export type DocumentExamination =
   /** The temporary copy of the file does not fit into the scratch directory. */
   | { readonly kind: "noRoom"; readonly neededBytes: number; readonly availableBytes: number };
 
+const OPTIONS = anObject({ path: A_PATH, documentId: aText(), scratchDirectory: A_PATH });
+
 /** Reads a whole document, and verifies every row. It works on a copy, so the file's directory stays unchanged. */
 export async function examineDocument(options: ExamineDocumentOptions): Promise<DocumentExamination> {
+  OPTIONS(options, "options");
   const { path, scratchDirectory } = options;
   const copy = join(scratchDirectory, basename(path));
+  // The copy is removed at the end, so it must not be the document itself, under any name.
+  if (realDirectory(copy) === realDirectory(path)) {
+    throw new AspenError("invalid_request", "options.scratchDirectory must not be the directory of the document");
+  }
   const neededBytes = ((await fileLength(path)) ?? 0) + ((await fileLength(`${path}-wal`)) ?? 0);
   const { availableBytes } = await diskSpace(scratchDirectory);
   if (availableBytes < neededBytes) return { kind: "noRoom", neededBytes, availableBytes };

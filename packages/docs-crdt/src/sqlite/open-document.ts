@@ -2,6 +2,7 @@ import { assertNoSurplus } from "@aspenjs/kv/internal";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { assertNoTicket } from "@aspenjs/runtime/internal/fs";
 import { assertText } from "../document/arguments.ts";
+import { OPENING_OPTIONS } from "../document/document-options.ts";
 import { firstTicket } from "../document/replica.ts";
 import { SharedDocument, type DocumentOptions } from "../document/shared-document.ts";
 import { SqliteStore } from "./sqlite-store.ts";
@@ -40,13 +41,14 @@ export async function openDocument(
     (given as Partial<typeof given> | undefined)?.path,
     'await openDocument({ path: "notes.sqlite", ticket })',
   );
-  const { path, isDirectoryLocked = false, ticket, ...options } = given;
+  OPENING_OPTIONS(given, "options");
+  const { path, isDirectoryLocked = false, ticket, wallMs = () => Date.now(), ...options } = given;
   assertNoTicket(path);
   const store = await SqliteStore.open(path, { isDirectoryLocked });
   try {
     const clock = createSystemClock();
     const first = await firstTicket(store, ticket, clock);
-    const document = new SharedDocument(store, { wallMs: () => Date.now(), ...options, ...first });
+    const document = new SharedDocument(store, { wallMs, ...options, ...first });
     if (typeof ticket === "function") document.replica.renewWith(ticket, clock);
     // Flush before returning, because the private keys of a new document exist nowhere else.
     await store.flush();

@@ -8,7 +8,7 @@ import { stat, type FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
 import { setImmediate as nextTick } from "node:timers/promises";
 import { AspenError } from "@aspenjs/runtime";
-import { SerialQueue } from "@aspenjs/runtime/internal";
+import { A_BOOLEAN, A_FUNCTION, anObject, optional, SerialQueue } from "@aspenjs/runtime/internal";
 import {
   CheckedTable,
   copyFile,
@@ -26,13 +26,17 @@ import { takeClaim } from "@aspenjs/runtime/internal/locks";
 import { findOutputTarget } from "@aspenjs/runtime/internal/output";
 import type { RowRange, SortedRow, SortedStore } from "../ports/sorted-store.ts";
 import { LAST } from "../rows/byte-order.ts";
+import { A_ROW_RANGE, SOME_BYTES } from "../rows/row-arguments.ts";
 import { damagedError, openAlreadyError, storageError } from "./document-error.ts";
 import { keepFileLocked } from "./compat/file-lock.ts";
 import { openTable } from "./file-format.ts";
+import { A_PATH } from "./path-arguments.ts";
 import BetterSqlite3, { type Database } from "better-sqlite3";
 
 /** Only files up to this size are rewritten with `VACUUM` to wipe deleted rows, because it blocks the event loop. */
 const REWRITTEN_BYTES_MAX = 8 * 1_048_576;
+
+const OPTIONS = anObject({ isDirectoryLocked: optional(A_BOOLEAN) });
 
 /**
  * Runs the opening and closing of files one at a time. SQLite calls fsync on the event loop for both, and hundreds of
@@ -64,6 +68,8 @@ export class SqliteStore implements SortedStore {
 
   /** @throws AspenError `conflict` if it is open already, `disk_full`, `corrupt`, or `unsupported` for a later format */
   static async open(namedPath: string, options: { readonly isDirectoryLocked?: boolean } = {}): Promise<SqliteStore> {
+    A_PATH(namedPath, "path");
+    OPTIONS(options, "options");
     let database: Database | undefined;
     let log: FileHandle | undefined;
     let unlock: (() => void) | undefined;
@@ -112,22 +118,29 @@ export class SqliteStore implements SortedStore {
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
+    SOME_BYTES(key, "key");
     return this.#onDisk(() => this.#table.get(key));
   }
 
   range(range: RowRange): readonly SortedRow[] {
-    return this.#onDisk(() => this.#table.range(range));
+    A_ROW_RANGE(range, "range");
+    const limit = Math.min(range.limit, Number.MAX_SAFE_INTEGER);
+    return this.#onDisk(() => this.#table.range(limit === range.limit ? range : { ...range, limit }));
   }
 
   put(key: Uint8Array, value: Uint8Array): void {
-    this.#onDisk(() => this.#table.put(key, value));
+    SOME_BYTES(key, "key");
+    SOME_BYTES(value, "value");
+    this.#change(() => this.#table.put(key, value));
   }
 
   delete(key: Uint8Array): void {
-    this.#onDisk(() => this.#table.delete(key));
+    SOME_BYTES(key, "key");
+    this.#change(() => this.#table.delete(key));
   }
 
   transaction<Result>(run: () => Result): Result {
+    A_FUNCTION(run, "run");
     return this.#onDisk(() => this.#table.transaction(run));
   }
 
@@ -168,6 +181,7 @@ export class SqliteStore implements SortedStore {
   }
 
   async copyTo(path: string): Promise<void> {
+    A_PATH(path, "path");
     try {
       const file = await open(path, "wx", PRIVATE_FILE_MODE);
       try {
@@ -214,6 +228,12 @@ export class SqliteStore implements SortedStore {
       // A full disk is ignored here, because the commits are durable and the next flush tries to wipe again.
       if (!AspenError.isCode(this.#noteFailure(error), "disk_full")) throw error;
     }
+  }
+
+  /** Gives a change outside a transaction its own, because `flush` makes only commits durable. */
+  #change(run: () => void): void {
+    if (this.#database.inTransaction) this.#onDisk(run);
+    else this.transaction(run);
   }
 
   #onDisk<Result>(work: () => Result): Result {

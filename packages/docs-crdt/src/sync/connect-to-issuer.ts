@@ -1,6 +1,6 @@
 /**
  * Finds the issuer of a ticket under a new peer id, as after a node has got a new disk. Only a replica with the
- * document's private key issues tickets, so the new peer must prove that key (DY8 of SPEC.md).
+ * document's private key issues tickets, so the new peer must prove that key (DY9 of SPEC.md).
  */
 import type { Row } from "@aspenjs/codec";
 import { mustDecode } from "@aspenjs/codec/internal";

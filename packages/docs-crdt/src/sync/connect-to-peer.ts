@@ -1,6 +1,7 @@
 import type { PeerAddress, PeerId, Transport } from "@aspenjs/ports";
 import { dialInTurn } from "@aspenjs/ports/internal";
 import { AspenError } from "@aspenjs/runtime";
+import { A_DEADLINE, A_DIALER, A_PEER } from "./sync-arguments.ts";
 
 /**
  * Connects to the peer at the first of its addresses where it responds.
@@ -8,9 +9,13 @@ import { AspenError } from "@aspenjs/runtime";
  */
 export async function connectToPeer(
   transport: Pick<Transport, "connect" | "connectedPeers">,
-  { peerId, addresses }: PeerAddress,
+  peer: PeerAddress,
   deadlineMs: number,
 ): Promise<void> {
+  A_DIALER(transport, "transport");
+  A_PEER(peer, "peer");
+  A_DEADLINE(deadlineMs, "deadlineMs");
+  const { peerId, addresses } = peer;
   if (transport.connectedPeers.includes(peerId)) return;
   let failure: unknown = new AspenError("unavailable", "the ticket names no address of the peer");
   const connect = (address: string) => transport.connect(withPeer(address, peerId), { deadlineMs });

@@ -4,9 +4,11 @@
  */
 import type { PeerAddress, PeerId, Transport } from "@aspenjs/ports";
 import { AspenError, SILENT_LOGGER, type CancelTimer, type Clock, type Logger, type Random } from "@aspenjs/runtime";
-import { assert, bindCallbacks } from "@aspenjs/runtime/internal";
+import { bindCallbacks } from "@aspenjs/runtime/internal";
+import { assertDocument } from "../document/arguments.ts";
 import { News } from "../document/news.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
+import { copyGrant } from "../grants/grant.ts";
 import type { KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";
 import type { EntryGossip } from "../ports/entry-gossip.ts";
@@ -21,6 +23,7 @@ import { DocumentServer, type WithDocument } from "./document-server.ts";
 import { GossipedChanges } from "./gossiped-changes.ts";
 import { DOCUMENTS_PROTOCOL, type PeerReplica, type PeerReplicaDeps } from "./peer-replica.ts";
 import type { PeerProof } from "./peer-proof.ts";
+import { A_HASH, A_PEER_ID, SHARING_OPTIONS, SYNC_DEPS, WAITING_OPTIONS } from "./sync-arguments.ts";
 
 /** The transport, clock and blob exchange that a {@link DocumentSync} runs on. */
 export interface DocumentSyncDeps {
@@ -79,6 +82,7 @@ export class DocumentSync {
   #isClosed = false;
 
   constructor(given: DocumentSyncDeps) {
+    SYNC_DEPS(given, "options");
     const deps = bindCallbacks(given);
     this.#deps = deps;
     const { transport, clock, logger = SILENT_LOGGER, mayShare = () => true } = deps;
@@ -130,8 +134,11 @@ export class DocumentSync {
   }
 
   /** From now on the document is kept equal to the replicas of connected peers. */
-  add(document: SharedDocument, { gossip }: SharingOptions = {}): void {
-    assert(!this.#isClosed, "a closed synchronization takes no documents");
+  add(document: SharedDocument, options: SharingOptions = {}): void {
+    assertDocument(document, "sync.add(document)");
+    SHARING_OPTIONS(options, "options");
+    if (this.#isClosed) throw new AspenError("shutting_down", "a closed synchronization takes no documents");
+    const { gossip } = options;
     const present = this.#documents.get(document.id);
     if (present === document) return;
     if (present !== undefined || (this.#documents.size >= limits.documentsMax && !this.#deps.withDocument)) {
@@ -152,6 +159,7 @@ export class DocumentSync {
   }
 
   remove(document: SharedDocument): void {
+    assertDocument(document, "sync.remove(document)");
     if (this.#documents.get(document.id) !== document) return;
     this.#documents.delete(document.id);
     this.#changed.delete(document);
@@ -167,6 +175,7 @@ export class DocumentSync {
    * Compares all documents with the replicas of a peer. Call it when `mayAsk` begins to allow a connected peer more.
    */
   compareWith(peerId: PeerId): void {
+    A_PEER_ID(peerId, "peerId");
     if (this.#deps.transport.connectedPeers.includes(peerId)) this.#requestAll(this.documents, [peerId]);
   }
 
@@ -182,6 +191,8 @@ export class DocumentSync {
 
   /** Synchronizes the document with a connected peer now. If they still differ, `heldBack` of the result says why. */
   async synchronize(document: SharedDocument, peerId: PeerId): Promise<ReconciliationReport> {
+    assertDocument(document, "await sync.synchronize(document, peerId)");
+    A_PEER_ID(peerId, "peerId");
     if (!this.#deps.transport.connectedPeers.includes(peerId)) {
       throw new AspenError("unavailable", "the peer is not connected");
     }
@@ -196,6 +207,8 @@ export class DocumentSync {
    * after `close`; `timeout` if the signal is aborted
    */
   async whenSynced(document: SharedDocument, options: { readonly signal?: AbortSignal } = {}): Promise<void> {
+    assertDocument(document, "await sync.whenSynced(document, { signal })");
+    WAITING_OPTIONS(options, "options");
     const { clock, exchange } = this.#deps;
     const peersToAsk = (each: SharedDocument): readonly PeerId[] => this.#peersToAsk(each);
     const deps = { clock, exchange, queue: this.#queue, changes: this.#meetings, peersToAsk };
@@ -204,6 +217,7 @@ export class DocumentSync {
 
   /** Returns the status of each connected peer that has the document, or was asked for it. */
   statusOf(document: SharedDocument): readonly PeerStatus[] {
+    assertDocument(document, "sync.statusOf(document)");
     return this.#queue.statusesOf(document);
   }
 
@@ -212,6 +226,8 @@ export class DocumentSync {
    * Pass it as `mayRead` of `BlobExchange` for peers that may read nothing else.
    */
   mayRead(peerId: PeerId, hash: string): boolean {
+    A_PEER_ID(peerId, "peerId");
+    A_HASH(hash, "hash");
     return this.documents.some((document) => {
       const peerReplica = this.#queue.replicasOf(document).find((each) => each.peerId === peerId);
       return peerReplica?.mayRead(hash) === true;
@@ -245,7 +261,7 @@ export class DocumentSync {
     const isNew = !peerReplica.isMember;
     peerReplica.noteProof(proof);
     this.#presence.noteProof(peerId, document, proof);
-    this.#deps.onReader?.(peerId, document.id, proof);
+    this.#deps.onReader?.(peerId, document.id, { author: proof.author, grants: proof.grants.map(copyGrant) });
     if (isNew) this.#fetches.get(document)?.retry();
     // The last response may make the replicas equal, which only the peer would know. So check once it falls silent.
     this.#askAfterQuiet(peerId, document, limits.retryMsMin);

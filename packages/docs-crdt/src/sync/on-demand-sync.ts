@@ -9,6 +9,7 @@ import { RemoteProgress } from "../reconciliation/remote-progress.ts";
 import type { ReconciliationReport } from "../reconciliation/reconciliation.ts";
 import { DocumentServer, refusalFor } from "./document-server.ts";
 import { DOCUMENTS_PROTOCOL, PeerReplica } from "./peer-replica.ts";
+import { A_HASH, A_PEER_ID, ON_DEMAND_DEPS } from "./sync-arguments.ts";
 
 /** The transport that an {@link OnDemandSync} runs on, and how it opens its document. */
 export interface OnDemandSyncDeps {
@@ -32,6 +33,7 @@ export class OnDemandSync {
   #document: SharedDocument | undefined;
 
   constructor(deps: OnDemandSyncDeps) {
+    ON_DEMAND_DEPS(deps, "options");
     this.#deps = deps;
     const { transport, clock } = deps;
     this.#server = new DocumentServer({
@@ -56,6 +58,7 @@ export class OnDemandSync {
 
   /** Exchanges entries with a connected peer. Calls for the same peer must not overlap. */
   async synchronize(peerId: PeerId): Promise<ReconciliationReport> {
+    A_PEER_ID(peerId, "peerId");
     const peerReplica = await this.#withDocument((document) => Promise.resolve(this.#replicaOf(peerId, document)));
     if (peerReplica === undefined) throw new AspenError("unavailable", "the peer is not connected");
     const borrow = <Result>(work: () => Promise<Result>): Promise<Result> =>
@@ -76,6 +79,8 @@ export class OnDemandSync {
    * Whether a connected peer may read the blob with this hash, because an entry that it may read refers to that blob.
    */
   async mayRead(peerId: PeerId, hash: string): Promise<boolean> {
+    A_PEER_ID(peerId, "peerId");
+    A_HASH(hash, "hash");
     if (this.#peerReplicas.get(peerId)?.isMember !== true) return false;
     return await this.#withDocument(() => Promise.resolve(this.#peerReplicas.get(peerId)?.mayRead(hash) === true));
   }

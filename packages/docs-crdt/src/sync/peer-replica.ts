@@ -114,6 +114,8 @@ export class PeerReplica {
    * for another purpose.
    */
   mayRead(hash: string): boolean {
+    // The index is searched by prefix, so the start of a hash would match too.
+    if (!/^[0-9a-f]{64}$/i.test(hash)) return false;
     try {
       const prefixes = this.prefixes ?? [];
       const { set } = this.document.replica;

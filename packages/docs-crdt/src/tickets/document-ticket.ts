@@ -27,7 +27,9 @@ const VERSION = 1;
 
 export function encodeDocumentTicket({ document, author, grants, peers }: DocumentTicket): string {
   const row: Row = [VERSION, keyBytes(document), author.seed, grants.map(grantCell), peersCell(peers)];
-  return KIND + bytesToBase64Url(encodeRow(row));
+  const bytes = encodeRow(row);
+  if (bytes.byteLength <= limits.ticketBytesMax) return KIND + bytesToBase64Url(bytes);
+  throw new AspenError("value_too_large", `a ticket has at most ${limits.ticketBytesMax} bytes: name fewer addresses`);
 }
 
 /**

@@ -1,10 +1,10 @@
 /** Exposes keys of a document as views with `subscribe` and `getSnapshot`, the shape that UI frameworks expect. */
-import { assertKnownOptions, assertNoSurplus, wrongCall } from "@aspenjs/kv/internal";
+import { assertNoSurplus, wrongCall } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { bindToContext, outsideContext } from "@aspenjs/runtime/internal";
 import { text, type Codec, type MapSnapshot, type Subscribable } from "@aspenjs/store-kit";
 import { frozenMap, Notifier, PLATFORM_CLOCK, warn } from "@aspenjs/store-kit/internal";
-import { assertDocument, assertText } from "../document/arguments.ts";
+import { assertDocument, assertOptionNames, assertText } from "../document/arguments.ts";
 import type { News } from "../document/news.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { ViewedValues, type ViewedKeys } from "./viewed-values.ts";
@@ -77,7 +77,8 @@ function view<Value, Snapshot extends Status>(
   const notifier = notifierOf(document);
   // The callbacks are bound to this caller's asynchronous context, because decoding happens later, inside the call of
   // another writer or reader.
-  const decode = bindToContext((bytes: Uint8Array) => codec.decode(bytes));
+  // The bytes are copied, because they belong to the store or to a pending write, and a codec may return them.
+  const decode = bindToContext((bytes: Uint8Array) => codec.decode(new Uint8Array(bytes)));
   const onUnreadable = bindToContext((error: AspenError) => void report(onError, error));
   const viewed = new ViewedValues({
     document,
@@ -131,7 +132,7 @@ async function report(onError: (error: AspenError) => unknown, error: AspenError
 function assertArguments(document: unknown, keys: unknown, options: unknown, example: string): void {
   assertDocument(document, example);
   assertText("the key or prefix", keys, example);
-  assertKnownOptions(options, ["codec", "onError"], example);
+  assertOptionNames(options, ["codec", "onError"], example);
   const { codec } = options as { readonly codec?: Partial<Codec<unknown>> | null };
   if (codec !== undefined && typeof codec?.decode !== "function") {
     throw wrongCall("the codec has no function decode", example);

@@ -9,7 +9,7 @@
  */
 import { wrongCall } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { bindToContext, keepUnproxied } from "@aspenjs/runtime/internal";
+import { bindToContext, keepUnproxied, withMethods } from "@aspenjs/runtime/internal";
 import { BACKGROUND_CLOCK, warn } from "@aspenjs/store-kit/internal";
 import { applyUpdate, Doc, encodeStateAsUpdate, encodeStateVector, getState, transact, type Transaction } from "yjs";
 import { assertDocument, assertOptions, assertText } from "../document/arguments.ts";
@@ -47,6 +47,7 @@ export interface YjsProviderOptions<Awareness extends YjsAwareness | undefined =
 }
 
 const EXAMPLE = 'new YjsProvider(document, "text", new Y.Doc(), { awareness, onError })';
+const AN_AWARENESS = withMethods("an Awareness of y-protocols", "on", "off", "emit");
 
 /** For each Yjs document, the destroyed providers that are still storing their last edits. A new one waits for them. */
 const ENDING = new WeakMap<Doc, Promise<unknown>>();
@@ -86,6 +87,7 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
     if ((doc as Partial<Doc> | undefined)?.clientID === undefined) throw wrongCall("a provider needs a Y.Doc", EXAMPLE);
     assertOptions(options, { awareness: "object", initialContent: "function", onError: "function" }, EXAMPLE);
     const { awareness, initialContent, onError } = options;
+    if (awareness !== undefined) AN_AWARENESS(awareness, "options.awareness");
     const initial = initialContent && initialUpdate(initialContent);
     this.#document = document;
     this.#key = key;

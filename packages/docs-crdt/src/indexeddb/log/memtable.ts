@@ -1,4 +1,4 @@
-import { MemoryStore } from "../../memory/memory-store.ts";
+import { MemoryRows } from "../../memory/memory-rows.ts";
 import { NO_BYTES } from "../../rows/byte-order.ts";
 import type { RowChange } from "./block.ts";
 
@@ -7,7 +7,7 @@ const PAGE_ROWS = 64;
 /** The changes that are not in a segment yet, in memory and sorted by key. */
 export class Memtable {
   /** Each value is stored with one extra byte at its end, so that an empty stored value can mark a deletion. */
-  readonly #rows = new MemoryStore();
+  readonly #rows = new MemoryRows();
 
   apply({ key, value }: RowChange): void {
     this.#rows.put(key, value === undefined ? NO_BYTES : extended(value));
