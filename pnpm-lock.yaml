@@ -1742,6 +1742,9 @@ importers:
       '@aspenjs/state-machine':
         specifier: workspace:^
         version: link:../../../packages/state-machine
+      '@aspenjs/tls':
+        specifier: workspace:^
+        version: link:../../../packages/tls
       '@aspenjs/transport':
         specifier: workspace:^
         version: link:../../../packages/transport

@@ -4,7 +4,7 @@
  */
 import type { PeerEvent, PeerGate, PeerId, RequestOptions, TransportStream } from "@aspenjs/ports";
 import { AspenError, SILENT_LOGGER, type Clock, type Logger, type Random } from "@aspenjs/runtime";
-import { assert, Ticker } from "@aspenjs/runtime/internal";
+import { Ticker } from "@aspenjs/runtime/internal";
 import { PeerDialer } from "./dialing/peer-dialer.ts";
 import { INSTANCE_BYTES } from "./frames/hello.ts";
 import type { TransportLimits } from "./limits.ts";
@@ -14,7 +14,7 @@ import type { SessionBackend } from "./session-backend.ts";
 import { PeerSessions } from "./sessions/peer-sessions.ts";
 import { SessionTraffic } from "./sessions/session-traffic.ts";
 import type { SessionEnvironment } from "./sessions/session.ts";
-import { notConnected } from "./transport-error.ts";
+import { notConnected, wrongCall } from "./transport-error.ts";
 
 export interface CallingEndpointOptions {
   readonly gate: PeerGate;
@@ -79,7 +79,7 @@ export class CallingEndpoint {
   }
 
   async start(): Promise<void> {
-    assert(this.#phase === "created", "an endpoint is started once");
+    if (this.#phase !== "created") throw wrongCall("a transport starts only once: create a new one");
     this.#phase = "running";
     try {
       await this.#backend.start((link) => this.sessions.adopt(link));
@@ -139,7 +139,7 @@ export class CallingEndpoint {
   #onPeerEvent(event: PeerEvent): void {
     for (const listener of [...this.#listeners]) {
       try {
-        listener(event);
+        listener({ ...event });
       } catch (error) {
         this.#logger.log("error", "a peer event listener threw", { error });
       }

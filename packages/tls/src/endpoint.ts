@@ -1,6 +1,7 @@
 /**
  * The `Transport` of a node, over any `SessionBackend`. The backend makes links; sessions, dialling and limits are
  * the same for every backend. `CallingEndpoint` has the part that a client needs too.
+ * This class is the public edge, so it checks the arguments of each call, and the parts behind it do not.
  */
 import type {
   PeerAddress,
@@ -14,7 +15,19 @@ import type {
   TransportStream,
 } from "@aspenjs/ports";
 import { SILENT_LOGGER, type AspenError, type Clock, type Logger, type Random } from "@aspenjs/runtime";
-import { assert } from "@aspenjs/runtime/internal";
+import { A_FUNCTION, assert } from "@aspenjs/runtime/internal";
+import {
+  checkAddress,
+  checkBytes,
+  checkHandlers,
+  checkPeerAddresses,
+  checkPieces,
+  checkRequestOptions,
+  checkString,
+  createProtocolCheck,
+} from "./arguments/call-checks.ts";
+import { failingClosed } from "./arguments/closed-gate.ts";
+import { checkBackend, checkEndpointOptions } from "./arguments/option-checks.ts";
 import { CallingEndpoint } from "./calling-endpoint.ts";
 import { PeerProbes } from "./dialing/peer-probes.ts";
 import { PeerSupervisor } from "./dialing/peer-supervisor.ts";
@@ -22,6 +35,7 @@ import { resolveLimits, type TransportLimits } from "./limits.ts";
 import { ProtocolRegistry } from "./protocols/protocol-registry.ts";
 import type { SessionBackend } from "./session-backend.ts";
 import { ServingTraffic, type SessionLoad } from "./sessions/serving-traffic.ts";
+import { wrongCall } from "./transport-error.ts";
 
 /** Who may connect to an endpoint, and the clock and limits that it runs with. */
 export interface EndpointOptions {
@@ -50,10 +64,15 @@ export class Endpoint implements Transport {
   readonly #probes: PeerProbes;
   readonly #supervisor: PeerSupervisor;
   readonly #relays: readonly PeerAddress[];
+  readonly #checkProtocol: (protocol: string) => void;
 
   constructor(backend: SessionBackend, options: EndpointOptions) {
-    const { gate, clock, random, logger = SILENT_LOGGER, refusalOf } = options;
+    checkBackend(backend, "backend");
+    checkEndpointOptions(options, "options");
+    const { clock, random, logger = SILENT_LOGGER, refusalOf } = options;
+    const gate = failingClosed(options.gate, logger);
     const limits = resolveLimits(options.limits);
+    this.#checkProtocol = createProtocolCheck(limits);
     this.localPeerId = backend.localPeerId;
     this.#backend = backend;
     this.#registry = new ProtocolRegistry(limits);
@@ -82,12 +101,12 @@ export class Endpoint implements Transport {
       if (kind === "connected") this.#supervisor.onConnected(peerId);
       else this.#supervisor.onDisconnected(peerId);
     });
-    this.#relays = options.relays ?? [];
+    this.#relays = (options.relays ?? []).map(({ peerId, addresses }) => ({ peerId, addresses: [...addresses] }));
     this.setDesiredPeers([]);
   }
 
   get addresses(): readonly string[] {
-    return this.#backend.addresses;
+    return [...this.#backend.addresses];
   }
 
   get connectedPeers(): readonly PeerId[] {
@@ -106,24 +125,32 @@ export class Endpoint implements Transport {
   }
 
   handle(protocol: string, handlers: ProtocolHandlers): void {
-    assert(this.#calling.phase === "created", "handlers are added before the endpoint starts");
+    this.#checkProtocol(protocol);
+    checkHandlers(handlers, "handlers");
+    if (this.#calling.phase !== "created") throw wrongCall("the transport has started: call handle before start");
     this.#registry.add(protocol, handlers);
   }
 
-  connect(address: string, options: RequestOptions): Promise<PeerId> {
+  async connect(address: string, options: RequestOptions): Promise<PeerId> {
+    checkAddress(address, "address");
+    checkRequestOptions(options);
     return this.#calling.connect(address, options);
   }
 
   async probe(address: string, options: RequestOptions): Promise<PeerId> {
+    checkAddress(address, "address");
+    checkRequestOptions(options);
     return this.#probes.probe(address, this.#calling.expectedPeer(address), options);
   }
 
   setDesiredPeers(peers: readonly PeerAddress[]): void {
+    checkPeerAddresses(peers, "peers");
     this.#supervisor.setDesired(withRelays(peers, this.#relays));
   }
 
   /** Whether `setDesiredPeers` named the peer, or it is a relay of this endpoint. */
   isDesired(peerId: PeerId): boolean {
+    checkString(peerId, "peerId");
     return this.#supervisor.isDesired(peerId);
   }
 
@@ -132,31 +159,51 @@ export class Endpoint implements Transport {
     return this.#supervisor.addressesOf(peerId);
   }
 
-  disconnect(peerId: PeerId): Promise<void> {
+  async disconnect(peerId: PeerId): Promise<void> {
+    checkString(peerId, "peerId");
     return this.#calling.disconnect(peerId);
   }
 
   linkTo(peerId: PeerId): "direct" | "relayed" | undefined {
+    checkString(peerId, "peerId");
     return this.#calling.sessions.open(peerId)?.path;
   }
 
   onPeerEvent(listener: (event: PeerEvent) => void): () => void {
+    A_FUNCTION(listener, "listener");
     return this.#calling.onPeerEvent(listener);
   }
 
   send(peerId: PeerId, protocol: string, body: Uint8Array): SendOutcome {
+    this.#checkProtocol(protocol);
+    checkBytes(body, "body");
     return this.#trafficWith(peerId)?.send(protocol, body) ?? "not_connected";
   }
 
   sendBulk(peerId: PeerId, protocol: string, pieces: readonly Uint8Array[]): SendOutcome {
+    this.#checkProtocol(protocol);
+    checkPieces(pieces);
     return this.#trafficWith(peerId)?.sendBulk(protocol, pieces) ?? "not_connected";
   }
 
+  // This method is not `async`, because that would add two turns of the microtask queue to every request.
   request(peerId: PeerId, protocol: string, body: Uint8Array, options: RequestOptions): Promise<Uint8Array> {
+    try {
+      this.#checkCall(peerId, protocol, options);
+      checkBytes(body, "body");
+    } catch (error) {
+      return Promise.reject(error);
+    }
     return this.#calling.request(peerId, protocol, body, options);
   }
 
   openStream(peerId: PeerId, protocol: string, header: Uint8Array, options: RequestOptions): Promise<TransportStream> {
+    try {
+      this.#checkCall(peerId, protocol, options);
+      checkBytes(header, "header");
+    } catch (error) {
+      return Promise.reject(error);
+    }
     return this.#calling.openStream(peerId, protocol, header, options);
   }
 
@@ -165,7 +212,14 @@ export class Endpoint implements Transport {
     return this.#trafficWith(peerId)?.load;
   }
 
+  #checkCall(peerId: PeerId, protocol: string, options: RequestOptions): void {
+    checkString(peerId, "peerId");
+    this.#checkProtocol(protocol);
+    checkRequestOptions(options);
+  }
+
   #trafficWith(peerId: PeerId): ServingTraffic | undefined {
+    checkString(peerId, "peerId");
     const traffic = this.#calling.sessions.open(peerId)?.traffic;
     assert(traffic === undefined || traffic instanceof ServingTraffic, "every session of an endpoint serves");
     return traffic;

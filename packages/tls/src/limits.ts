@@ -1,4 +1,5 @@
-import { assert } from "@aspenjs/runtime/internal";
+import { invalidArgument } from "@aspenjs/runtime/internal";
+import { wrongCall } from "./transport-error.ts";
 
 /**
  * Every limit of this package. Beyond a limit a local caller gets `resource_exhausted`, or `overloaded` from `send`. A
@@ -157,49 +158,51 @@ export const limits: TransportLimits = {
   refusalLinesPerSecondMax: 10,
 };
 
-/** The defaults with some values replaced. Asserts that the values still fit each other. */
+/**
+ * The defaults with some values replaced.
+ * @throws AspenError `invalid_request` unless all values are positive integers that fit each other
+ */
 export function resolveLimits(overrides: Partial<TransportLimits> = {}): TransportLimits {
   const resolved = { ...limits, ...overrides };
   for (const [name, value] of Object.entries(resolved)) {
-    assert(Number.isSafeInteger(value) && value > 0, `limit ${name} is a positive integer`);
+    if (!Number.isSafeInteger(value) || value <= 0) {
+      throw invalidArgument(`limits.${name}`, "a positive integer", value);
+    }
   }
-  assertRelations(resolved);
+  for (const [name, lowest, other] of lowestValuesOf(resolved)) {
+    if (resolved[name] < lowest) throw wrongCall(`limits.${name} must be at least ${lowest}, to fit ${other}`);
+  }
   return resolved;
 }
 
-/**
- * Asserts that the limits are consistent with each other. The reason for each relation is a comment and not a message,
- * to keep the code small: every web page with a client downloads this function.
- */
-function assertRelations(chosen: TransportLimits): void {
-  const frameBodyBytesMax = chosen.frameBytesMax - 64;
-  const broken = [
-    // A hello fits a frame.
-    chosen.handshakeFrameBytesMax <= chosen.frameBytesMax,
-    // A fragment fits a frame.
-    chosen.fragmentBytesMax <= frameBodyBytesMax,
-    // A stream header fits a frame.
-    chosen.streamHeaderBytesMax <= frameBodyBytesMax,
+type LimitName = Exclude<keyof TransportLimits, "writeFramesMax">;
+
+/** Lists the limits that depend on others, each with its lowest value and the limit from which that follows. */
+function lowestValuesOf(chosen: TransportLimits): readonly (readonly [LimitName, number, LimitName])[] {
+  const above = (name: LimitName, other: LimitName, margin = 0) => [name, chosen[other] + margin, other] as const;
+  return [
+    // A hello, a fragment and a stream header each fit a frame, the last two after the frame's own fields.
+    above("frameBytesMax", "handshakeFrameBytesMax"),
+    above("frameBytesMax", "fragmentBytesMax", 64),
+    above("frameBytesMax", "streamHeaderBytesMax", 64),
     // A protocol name fits any frame.
-    chosen.protocolBytesMax <= chosen.handshakeFrameBytesMax,
-    // The largest body fits an empty queue.
-    chosen.bodyBytesMax <= chosen.outgoingBytesMax,
-    // The largest body fits an idle receiver.
-    chosen.bodyBytesMax <= chosen.incomingBytesMax,
+    above("handshakeFrameBytesMax", "protocolBytesMax"),
+    // The largest body fits an empty queue, and an idle receiver.
+    above("outgoingBytesMax", "bodyBytesMax"),
+    above("incomingBytesMax", "bodyBytesMax"),
     // One peer's limit is not above the limit of all peers.
-    chosen.incomingBytesMax <= chosen.incomingBytesTotalMax,
+    above("incomingBytesTotalMax", "incomingBytesMax"),
     // The largest chunk fits a window, or its writer would wait forever.
-    chosen.streamChunkBytesMax + chosen.streamChunkCostBytes <= chosen.streamWindowBytes,
+    above("streamWindowBytes", "streamChunkBytesMax", chosen.streamChunkCostBytes),
     // A ping is sent before the session ends.
-    chosen.pingAfterMs < chosen.silenceMaxMs,
+    above("silenceMaxMs", "pingAfterMs", 1),
     // A connection without a local address ends before a silent one.
-    chosen.addressPollMs * (chosen.addressAbsencesMax + 1) < chosen.silenceMaxMs,
+    ["silenceMaxMs", chosen.addressPollMs * (chosen.addressAbsencesMax + 1) + 1, "addressPollMs"],
     // One peer may have a handshake at each address that is dialled at once, plus one from its own dial to this side.
-    chosen.dialsPerPeerMax < chosen.handshakesPerPeerMax,
+    above("handshakesPerPeerMax", "dialsPerPeerMax", 1),
     // All desired peers can be dialled at once.
-    chosen.dialsPerPeerMax * (chosen.desiredPeersMax + chosen.relaysMax) <= chosen.dialsMax,
+    ["dialsMax", chosen.dialsPerPeerMax * (chosen.desiredPeersMax + chosen.relaysMax), "desiredPeersMax"],
     // The back-off does not shrink.
-    chosen.redialMinMs <= chosen.redialMaxMs,
-  ].indexOf(false);
-  assert(broken === -1, `the limits keep relation ${broken + 1}`);
+    above("redialMaxMs", "redialMinMs"),
+  ];
 }

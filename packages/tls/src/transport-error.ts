@@ -52,6 +52,11 @@ export function tooLarge(what: string, size: number, max: number): AspenError {
   return new AspenError("invalid_request", `${what} is too large`, { details: { size, max }, retryable: false });
 }
 
+/** Returns the error for a call that its arguments, or the state of the endpoint, do not allow. */
+export function wrongCall(message: string): AspenError {
+  return new AspenError("invalid_request", message);
+}
+
 /** Returns the error for a peer without permission. It has no details, so that the peer learns nothing but the code. */
 export function forbidden(): AspenError {
   return new AspenError("forbidden", "forbidden");

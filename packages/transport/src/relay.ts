@@ -5,6 +5,7 @@
  */
 import type { PeerId, Transport, TransportStream } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
+import { A_FUNCTION, anInteger, anObject, aNumber, withMethods } from "@aspenjs/runtime/internal";
 import { queueFull, type TransportLimits } from "@aspenjs/tls/internal";
 
 /** A peer opens this stream to a relay. The header names the peer that it wants to reach. */
@@ -38,6 +39,9 @@ export class Relay {
     limits: TransportLimits,
     isDesired: (peerId: PeerId) => boolean = () => false,
   ) {
+    withMethods("a Transport", "handle", "openStream")(transport, "transport");
+    anObject({ relayedLinksMax: anInteger(), connectTimeoutMs: aNumber() })(limits, "limits");
+    A_FUNCTION(isDesired, "isDesired");
     this.#transport = transport;
     this.#limits = limits;
     this.#isDesired = isDesired;

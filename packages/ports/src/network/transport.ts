@@ -103,7 +103,8 @@ export interface Transport {
   send(peerId: PeerId, protocol: string, body: Uint8Array): SendOutcome;
   /**
    * Sends bulk data: one message, in pieces. Bulk messages keep their order among themselves, and the other messages of
-   * the protocol overtake them. The pieces are not copied, so their bytes must not change any more.
+   * the protocol overtake them. A transport need not copy the pieces of Aspen's own protocols, whose names begin with
+   * `/aspen/`, because their bytes never change.
    */
   sendBulk?(peerId: PeerId, protocol: string, pieces: readonly Uint8Array[]): SendOutcome;
   request(peerId: PeerId, protocol: string, body: Uint8Array, options: RequestOptions): Promise<Uint8Array>;

@@ -5,8 +5,9 @@
  */
 import type { PeerAddress, PeerId } from "@aspenjs/ports";
 import { AspenError, type CancelTimer, type Clock, type Logger, type Random } from "@aspenjs/runtime";
-import { assert, withoutToken } from "@aspenjs/runtime/internal";
+import { withoutToken } from "@aspenjs/runtime/internal";
 import type { TransportLimits } from "../limits.ts";
+import { wrongCall } from "../transport-error.ts";
 
 export interface PeerSupervisorInit {
   readonly localPeerId: PeerId;
@@ -72,7 +73,9 @@ export class PeerSupervisor {
     const wanted = new Map(peers.map((peer) => [peer.peerId, peer.addresses]));
     wanted.delete(this.#init.localPeerId);
     const { desiredPeersMax, relaysMax } = this.#init.limits;
-    assert(wanted.size <= desiredPeersMax + relaysMax, "an endpoint has at most desiredPeersMax desired peers");
+    if (wanted.size > desiredPeersMax + relaysMax) {
+      throw wrongCall(`a transport stays connected to at most ${desiredPeersMax} peers: raise limits.desiredPeersMax`);
+    }
     for (const peer of [...this.#desired.values()]) {
       if (wanted.has(peer.peerId)) continue;
       end(peer.dialState);

@@ -6,6 +6,7 @@ import { createPrivateKey, createPublicKey, generateKeyPairSync, type JsonWebKey
 import { peerIdOfPublicKey } from "@aspenjs/codec/internal";
 import type { PeerId } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
+import { checkBytes } from "../arguments/call-checks.ts";
 
 /** The key with which a peer authenticates itself, and the peer id that follows from it. */
 export interface Identity {
@@ -43,7 +44,10 @@ export function generateIdentityKey(): IdentityKey {
 
 /** The identity of a stored private key. Throws `corrupt` for bytes that are not an Ed25519 key. */
 export function readIdentity(privateKey: Uint8Array): Identity {
-  return { privateKey, peerId: readPrivateKey(privateKey).peerId };
+  checkBytes(privateKey, "privateKey");
+  // `Buffer.from` keeps the methods of a `Buffer`, such as `toString("hex")`, for a caller who has passed one.
+  const copy = Buffer.isBuffer(privateKey) ? Buffer.from(privateKey) : Uint8Array.from(privateKey);
+  return { privateKey: copy, peerId: readPrivateKey(privateKey).peerId };
 }
 
 export function readPrivateKey(privateKey: Uint8Array): IdentityKey {
@@ -60,5 +64,6 @@ export function readPrivateKey(privateKey: Uint8Array): IdentityKey {
     throw new AspenError("corrupt", "the private key does not match its public key");
   }
   const publicKey = Uint8Array.from(bytes.subarray(-SEED_BYTES));
-  return { privateKey, key, publicKey, peerId: peerIdOfPublicKey(publicKey) };
+  // The key is copied, because libp2p may load much later, when the caller has wiped its bytes.
+  return { privateKey: Uint8Array.from(bytes), key, publicKey, peerId: peerIdOfPublicKey(publicKey) };
 }

@@ -1,5 +1,6 @@
 import type { PeerId } from "@aspenjs/ports";
 import { SILENT_LOGGER, type Clock, type Logger, type Random } from "@aspenjs/runtime";
+import { failingClosed } from "../arguments/closed-gate.ts";
 import { resolveLimits, type TransportLimits } from "../limits.ts";
 import { RefusalLog } from "../protocols/refusal-log.ts";
 import { generateIdentityKey, readPrivateKey, type IdentityKey } from "./identity.ts";
@@ -29,7 +30,8 @@ export interface LinkParts {
  * @throws AspenError `corrupt` if the private key is malformed
  */
 export function createLinkParts(options: ClientTransportOptions): LinkParts {
-  const { gate, clock = createSystemClock(), random = createSystemRandom(), logger = SILENT_LOGGER } = options;
+  const { clock = createSystemClock(), random = createSystemRandom(), logger = SILENT_LOGGER } = options;
+  const gate = failingClosed(options.gate, logger);
   const limits = resolveLimits(options.limits);
   const interfaces = new InterfaceAddresses(logger);
   const refusals = new RefusalLog(clock, logger, limits.refusalLinesPerSecondMax);

@@ -4,10 +4,17 @@
  */
 import type { PeerGate, PeerId } from "@aspenjs/ports";
 import { AspenError, type Clock, type Logger, type Random } from "@aspenjs/runtime";
-import { assert } from "@aspenjs/runtime/internal";
 import { Endpoint } from "../endpoint.ts";
 import type { TransportLimits } from "../limits.ts";
 import type { SessionBackend, SessionLink } from "../session-backend.ts";
+import { wrongCall } from "../transport-error.ts";
+import {
+  checkCorruption,
+  checkNetworkOptions,
+  checkPieceBytesMax,
+  checkText,
+  checkTransportOptions,
+} from "./memory-checks.ts";
 import { MemoryConnection } from "./memory-connection.ts";
 import { NetworkFaults, type Corruption, type Delay, type Partition } from "./network-faults.ts";
 
@@ -28,6 +35,7 @@ const ADDRESS_PREFIX = "/memory/";
 
 /** Creates a network within this process, for tests and simulations. */
 export function createMemoryNetwork(options: MemoryNetworkOptions): MemoryNetwork {
+  checkNetworkOptions(options, "options");
   return new MemoryNetwork(options);
 }
 
@@ -48,7 +56,9 @@ export class MemoryNetwork {
 
   /** Creates the endpoint of a peer. A peer that has stopped or crashed can be created again, as after a restart. */
   createTransport(peerId: PeerId, options: MemoryTransportOptions): Endpoint {
-    assert(!this.#endpoints.has(peerId), "a peer has one endpoint at a time");
+    checkText(peerId, "peerId");
+    checkTransportOptions(options, "options");
+    if (this.#endpoints.has(peerId)) throw wrongCall("this peer has a transport already: stop or crash that one first");
     const endpoint = new Endpoint(this.#createBackend(peerId), {
       ...options,
       clock: this.#clock,
@@ -60,6 +70,8 @@ export class MemoryNetwork {
 
   /** Returns an address of the peer. Each value of `way` gives a different address that leads to the same endpoint. */
   addressOf(peerId: PeerId, way?: string): string {
+    checkText(peerId, "peerId");
+    if (way !== undefined) checkText(way, "way");
     return `${ADDRESS_PREFIX}${peerId}${way === undefined ? "" : `/${way}`}`;
   }
 
@@ -74,11 +86,13 @@ export class MemoryNetwork {
   }
 
   setCorruption(corruption: Corruption | undefined): void {
-    this.faults.corruption = corruption;
+    checkCorruption(corruption, "corruption");
+    this.faults.corruption = corruption === undefined ? undefined : { ...corruption };
   }
 
   /** Lets every write arrive in random pieces of at most this many bytes. */
   setPieceBytesMax(pieceBytesMax: number | undefined): void {
+    checkPieceBytesMax(pieceBytesMax, "pieceBytesMax");
     this.faults.pieceBytesMax = pieceBytesMax;
   }
 
@@ -99,13 +113,16 @@ export class MemoryNetwork {
 
   /** Breaks the connections between two peers, or all connections of one. */
   resetConnections(left: PeerId, right?: PeerId): void {
+    checkText(left, "left");
+    if (right !== undefined) checkText(right, "right");
     for (const connection of [...this.#connections]) if (connection.joins(left, right)) connection.reset();
   }
 
   /** Ends a peer like `kill -9`: it stops listening, and its connections break without a goodbye. */
   async crash(peerId: PeerId): Promise<void> {
+    checkText(peerId, "peerId");
     const endpoint = this.#endpoints.get(peerId);
-    assert(endpoint !== undefined, "a peer must exist to crash");
+    if (endpoint === undefined) throw wrongCall("this peer has no transport that could crash");
     this.#listeners.delete(peerId);
     this.resetConnections(peerId);
     await endpoint.stop();

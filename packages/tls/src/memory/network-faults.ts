@@ -1,5 +1,7 @@
 import type { PeerId } from "@aspenjs/ports";
 import type { Random } from "@aspenjs/runtime";
+import { A_BOOLEAN } from "@aspenjs/runtime/internal";
+import { checkDelay, checkPartition, checkText } from "./memory-checks.ts";
 import type { PipeConditions } from "./memory-pipe.ts";
 
 /** The delay of each write. The order within a connection is kept. */
@@ -54,17 +56,28 @@ export class NetworkFaults {
   }
 
   setDelay(delay: Delay, from?: PeerId, to?: PeerId): void {
-    if (from === undefined || to === undefined) this.#delay = delay;
-    else this.#delays.set(routeOf(from, to), delay);
+    checkDelay(delay);
+    if (from !== undefined || to !== undefined) {
+      checkText(from, "from");
+      checkText(to, "to");
+    }
+    if (from === undefined || to === undefined) this.#delay = { ...delay };
+    else this.#delays.set(routeOf(from, to), { ...delay });
   }
 
-  partition(left: PeerId, right: PeerId, { how, direction }: Partition): void {
+  partition(left: PeerId, right: PeerId, partition: Partition): void {
+    checkText(left, "left");
+    checkText(right, "right");
+    checkPartition(partition, "partition");
+    const { how, direction } = partition;
     const routes = how === "stall" ? this.#stalled : this.#refused;
     routes.add(routeOf(left, right));
     if (direction === "both") routes.add(routeOf(right, left));
   }
 
   heal(left: PeerId, right: PeerId): void {
+    checkText(left, "left");
+    checkText(right, "right");
     for (const route of [routeOf(left, right), routeOf(right, left)]) {
       this.#stalled.delete(route);
       this.#refused.delete(route);
@@ -81,6 +94,8 @@ export class NetworkFaults {
   }
 
   setSilent(address: string, isSilent: boolean): void {
+    checkText(address, "address");
+    A_BOOLEAN(isSilent, "isSilent");
     if (isSilent) this.#silent.add(address);
     else this.#silent.delete(address);
   }

@@ -3,7 +3,7 @@ import { FRAME_KINDS } from "../frames/frame-kind.ts";
 import type { OutgoingQueue } from "../frames/outgoing-queue.ts";
 import type { TransportLimits } from "../limits.ts";
 import { violation, type ProtocolViolation } from "../transport-error.ts";
-import { assertProtocolName, type ProtocolRegistry } from "./protocol-registry.ts";
+import type { ProtocolRegistry } from "./protocol-registry.ts";
 
 const textEncoder = new TextEncoder();
 const strictTextDecoder = new TextDecoder("utf-8", { fatal: true });
@@ -38,7 +38,6 @@ export class OutgoingProtocolNames {
 
   #declare(protocol: string, numbers: Map<string, number>): number | undefined {
     const number = this.#numbers.size + this.#bulkNumbers.size;
-    assertProtocolName(protocol, this.#limits);
     const name = textEncoder.encode(protocol);
     if (number >= this.#limits.protocolsMax || !this.#queue.hasRoom(name.byteLength)) return undefined;
     numbers.set(protocol, number);

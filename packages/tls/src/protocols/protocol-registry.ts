@@ -1,8 +1,6 @@
 import type { PeerId, ProtocolHandlers } from "@aspenjs/ports";
-import { assert } from "@aspenjs/runtime/internal";
 import type { TransportLimits } from "../limits.ts";
-
-const textEncoder = new TextEncoder();
+import { wrongCall } from "../transport-error.ts";
 
 /** The handlers of a protocol over which peers prove who they are. */
 export interface AuthenticatingHandlers extends ProtocolHandlers {
@@ -23,9 +21,13 @@ export class ProtocolRegistry {
   }
 
   add(protocol: string, handlers: ProtocolHandlers): void {
-    assertProtocolName(protocol, this.#limits);
-    assert(!this.#handlers.has(protocol), `protocol ${protocol} has one set of handlers`);
-    assert(this.#handlers.size < this.#limits.protocolsMax, "an endpoint has at most protocolsMax protocols");
+    const { protocolsMax } = this.#limits;
+    if (this.#handlers.has(protocol)) {
+      throw wrongCall(`the protocol ${JSON.stringify(protocol)} has handlers already: give all of them in one call`);
+    }
+    if (this.#handlers.size >= protocolsMax) {
+      throw wrongCall(`a transport handles at most ${protocolsMax} protocols: raise limits.protocolsMax on both sides`);
+    }
     this.#handlers.set(protocol, handlers);
   }
 
@@ -36,9 +38,4 @@ export class ProtocolRegistry {
   find(protocol: string): ProtocolHandlers | undefined {
     return this.#handlers.get(protocol);
   }
-}
-
-export function assertProtocolName(protocol: string, limits: TransportLimits): void {
-  const byteLength = textEncoder.encode(protocol).byteLength;
-  assert(byteLength > 0 && byteLength <= limits.protocolBytesMax, "a protocol name has 1 to protocolBytesMax bytes");
 }

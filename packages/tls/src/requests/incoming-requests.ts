@@ -1,11 +1,12 @@
 /** Requests of the peer that this side handles. Invariants TC5 to TC9 of SPEC.md. */
 import type { IncomingRequest, PeerId, ProtocolHandlers } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
-import { DeadlineTimer, NumberMap } from "@aspenjs/runtime/internal";
-import { BodyAssembly } from "../frames/body-assembly.ts";
+import { DeadlineTimer, isBytes, NumberMap } from "@aspenjs/runtime/internal";
+import { BodyAssembly, copyBytes } from "../frames/body-assembly.ts";
 import { FRAME_KINDS } from "../frames/frame-kind.ts";
 import type { OutgoingLane } from "../frames/outgoing-lane.ts";
 import { encodeWireError } from "../frames/wire-error.ts";
+import { isOwnProtocol } from "../protocols/own-protocols.ts";
 import { findHandler, type ServingContext } from "../protocols/session-context.ts";
 import {
   bytesUnauthorized,
@@ -134,7 +135,8 @@ export class IncomingRequests {
       this.fail(request, error);
       return;
     }
-    answer.then(
+    // A handler in JavaScript may return its bytes without a promise.
+    Promise.resolve(answer).then(
       (response) => this.respond(request, response),
       (error: unknown) => this.fail(request, error),
     );
@@ -151,12 +153,12 @@ export class IncomingRequests {
   }
 
   private respond(request: RunningRequest, body: Uint8Array): void {
-    if (!(body instanceof Uint8Array)) {
+    if (!isBytes(body)) {
       this.fail(request, new TypeError("a request handler answers with bytes"));
       return;
     }
     const { id } = request;
-    this.remove(id, request.body.byteLength);
+    this.remove(id, request.bodyBytes);
     if (request.isCancelled) return;
     const { limits, queue } = this.context;
     if (body.byteLength > limits.bodyBytesMax) {
@@ -170,12 +172,13 @@ export class IncomingRequests {
       // their fragments were interleaved, all would complete at the very end, and the caller would be idle until then.
       const isShort = body.byteLength <= limits.promptBodyBytesMax;
       const lane = isShort ? (this.responseLane ??= queue.openLane()) : queue.openLane();
-      lane.push({ partKind: FRAME_KINDS.responsePart, finalKind: FRAME_KINDS.response, id, body });
+      const lasting = isOwnProtocol(request.protocol) ? body : copyBytes(body);
+      lane.push({ partKind: FRAME_KINDS.responsePart, finalKind: FRAME_KINDS.response, id, body: lasting });
     }
   }
 
   private fail(request: RunningRequest, error: unknown): void {
-    this.remove(request.id, request.body.byteLength);
+    this.remove(request.id, request.bodyBytes);
     const answer = errorOfHandler(error, this.context.logger, request.protocol);
     if (!request.isCancelled) this.refuse(request.id, answer);
   }
@@ -227,6 +230,8 @@ class RunningRequest implements IncomingRequest {
   readonly expiresAtMs: number;
   readonly peerId: PeerId;
   readonly body: Uint8Array;
+  /** The length of the body on arrival. The handler may transfer the body to a thread, which empties it here. */
+  readonly bodyBytes: number;
   private controller: AbortController | undefined;
   private cancelledWith: AspenError | undefined;
 
@@ -236,6 +241,7 @@ class RunningRequest implements IncomingRequest {
     this.expiresAtMs = expiresAtMs;
     this.peerId = peerId;
     this.body = body;
+    this.bodyBytes = body.byteLength;
   }
 
   get signal(): AbortSignal {

@@ -3,6 +3,7 @@ import type { PeerId, ProtocolHandlers, SendOutcome } from "@aspenjs/ports";
 import { BodyAssembly, copyBytes } from "../frames/body-assembly.ts";
 import { FRAME_KINDS } from "../frames/frame-kind.ts";
 import type { OutgoingLane } from "../frames/outgoing-lane.ts";
+import { isOwnProtocol } from "../protocols/own-protocols.ts";
 import { findHandler, type ServingContext } from "../protocols/session-context.ts";
 import { tooLarge, violation, type ProtocolViolation } from "../transport-error.ts";
 
@@ -33,11 +34,9 @@ export class OneWayMessages {
     return this.#send(protocol, [body], false);
   }
 
-  /**
-   * Queues one message that consists of the pieces. They are not copied, so the caller must not change them any more.
-   */
+  /** Queues one message that consists of the pieces. */
   sendBulk(protocol: string, pieces: readonly Uint8Array[]): SendOutcome {
-    return this.#send(protocol, pieces, true);
+    return this.#send(protocol, pieces.length === 0 ? [new Uint8Array(0)] : pieces, true);
   }
 
   #send(protocol: string, pieces: readonly Uint8Array[], isBulk: boolean): SendOutcome {
@@ -67,7 +66,7 @@ export class OneWayMessages {
         partKind: FRAME_KINDS.messagePart,
         finalKind,
         id: number,
-        body: isBulk ? piece : copyBytes(piece),
+        body: isBulk && isOwnProtocol(protocol) ? piece : copyBytes(piece),
       });
     }
     return "queued";

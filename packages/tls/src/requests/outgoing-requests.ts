@@ -5,6 +5,7 @@ import { DeadlineTimer, NumberMap } from "@aspenjs/runtime/internal";
 import { BodyAssembly } from "../frames/body-assembly.ts";
 import { FRAME_KINDS } from "../frames/frame-kind.ts";
 import type { OutgoingLane } from "../frames/outgoing-lane.ts";
+import { VARINT_MAX } from "../frames/varint.ts";
 import { decodeWireError } from "../frames/wire-error.ts";
 import type { SessionContext } from "../protocols/session-context.ts";
 import {
@@ -111,7 +112,7 @@ export class OutgoingRequests {
    */
   #write(id: number, number: number, body: Uint8Array, deadlineMs: number): OutgoingLane | undefined {
     const { limits, queue } = this.#context;
-    const timeoutMs = Math.max(1, Math.ceil(deadlineMs));
+    const timeoutMs = Math.min(Math.max(1, Math.ceil(deadlineMs)), VARINT_MAX);
     if (body.byteLength <= limits.fragmentBytesMax) {
       queue.write(FRAME_KINDS.request, id, body, number, timeoutMs);
       return undefined;

@@ -44,7 +44,8 @@ export class ServedStreams {
   #serve(stream: SessionStream, handler: StreamHandler): void {
     let served: Promise<void>;
     try {
-      served = handler(stream);
+      // A handler in JavaScript may return no promise.
+      served = Promise.resolve(handler(stream));
     } catch (error) {
       served = Promise.reject(error);
     }

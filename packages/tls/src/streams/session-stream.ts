@@ -1,9 +1,10 @@
 import type { PeerId, TransportStream } from "@aspenjs/ports";
 import type { AspenError } from "@aspenjs/runtime";
+import { isBytes } from "@aspenjs/runtime/internal";
 import { FRAME_KINDS } from "../frames/frame-kind.ts";
 import { encodeWireError } from "../frames/wire-error.ts";
 import type { SessionContext } from "../protocols/session-context.ts";
-import { errorOfHandler, type ProtocolViolation, readerStopped } from "../transport-error.ts";
+import { errorOfHandler, type ProtocolViolation, readerStopped, wrongCall } from "../transport-error.ts";
 import { StreamReader } from "./stream-reader.ts";
 import { StreamWriter } from "./stream-writer.ts";
 
@@ -55,6 +56,9 @@ export class SessionStream implements TransportStream {
   }
 
   write(chunk: Uint8Array): Promise<void> {
+    if (!isBytes(chunk)) {
+      return Promise.reject(wrongCall("a chunk must be a Uint8Array; encode a text with TextEncoder"));
+    }
     return this.#writer.write(chunk);
   }
 

@@ -2,6 +2,7 @@
 import type { RequestOptions, TransportStream } from "@aspenjs/ports";
 import type { AspenError, CancelTimer } from "@aspenjs/runtime";
 import { DeadlineTimer } from "@aspenjs/runtime/internal";
+import { copyBytes } from "../frames/body-assembly.ts";
 import { FRAME_KINDS } from "../frames/frame-kind.ts";
 import { decodeWireError, encodeWireError } from "../frames/wire-error.ts";
 import type { SessionContext } from "../protocols/session-context.ts";
@@ -76,7 +77,7 @@ export class StreamTable {
     this.#nextId += 2;
     this.#openedLocally += 1;
     queue.write(FRAME_KINDS.open, id, header, number, limits.streamWindowBytes);
-    const stream = this.#createStream(id, protocol, header, false);
+    const stream = this.#createStream(id, protocol, copyBytes(header), false);
     const expiresAtMs = clock.nowMs() + options.deadlineMs;
     return new Promise((resolve, reject) => {
       const onAbort = (): void => {

@@ -1,5 +1,8 @@
+import { publicKeyOfPeerId } from "@aspenjs/codec/internal";
 import type { PeerGate, PeerId, Transport } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
+import { anArray, anObject, invalidArgument, matching, optional } from "@aspenjs/runtime/internal";
+import { A_GATE, TEXTS, TRANSPORT_FIELDS } from "../arguments/option-checks.ts";
 import { Endpoint } from "../endpoint.ts";
 import { createLinkParts } from "../links/link-parts.ts";
 import type { ClientTransportOptions } from "../transport-options.ts";
@@ -19,6 +22,25 @@ export interface TlsTransportOptions extends Omit<ClientTransportOptions, "gate"
   readonly gate: PeerGate | readonly PeerId[];
 }
 
+/** Text that is no peer id, such as an address, would never match a peer. */
+const PEER_IDS = anArray(
+  matching(
+    "a peer id, as generateIdentity returns it",
+    (id) => typeof id === "string" && publicKeyOfPeerId(id) !== undefined,
+  ),
+);
+
+const checkOptions = anObject({
+  ...TRANSPORT_FIELDS,
+  listen: optional(TEXTS),
+  gate: (gate, name) => {
+    if (typeof gate !== "object" || gate === null) {
+      throw invalidArgument(name, "a list of peer ids, or a PeerGate", gate);
+    }
+    (Array.isArray(gate) ? PEER_IDS : A_GATE)(gate, name);
+  },
+});
+
 /**
  * Creates a transport over TCP and TLS 1.3. It listens and dials after `start`.
  * @throws AspenError `invalid_request` for a wrong option, `corrupt` for a malformed private key
@@ -31,6 +53,7 @@ export function createTlsTransport(options: TlsTransportOptions): Promise<Transp
 }
 
 export function createTlsEndpoint(options: TlsTransportOptions): Endpoint {
+  checkOptions(options, "options");
   const gate = gateOf(options.gate);
   const parts = createLinkParts({ ...options, gate });
   const listen = (options.listen ?? []).map(requireTcpAddress);

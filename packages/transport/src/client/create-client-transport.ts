@@ -1,6 +1,6 @@
 import { AspenError } from "@aspenjs/runtime";
 import { WithIroh } from "../links/with-iroh.ts";
-import { Endpoint, type ClientTransportOptions } from "@aspenjs/tls/internal";
+import { checkClientOptions, Endpoint, type ClientTransportOptions } from "@aspenjs/tls/internal";
 import { DeferredBackend } from "./deferred-backend.ts";
 import { createLinkParts, TlsConnections } from "@aspenjs/tls/internal/system";
 import { DirectBackend } from "../tls/direct-backend.ts";
@@ -15,6 +15,7 @@ const STARTS_WITH_HOST = /^\/(ip[46]|ip6zone|dns[46]?|dnsaddr)\//;
  * @throws AspenError `corrupt` if the private key is malformed
  */
 export async function createClientTransport(options: ClientTransportOptions): Promise<Endpoint> {
+  checkClientOptions(options, "options");
   const parts = createLinkParts(options);
   const { identity, clock, random, logger } = parts;
   const connections = new TlsConnections(parts);

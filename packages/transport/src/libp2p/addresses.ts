@@ -3,7 +3,8 @@ import { isIrohAddress } from "@aspenjs/ports/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { lastPeerIn } from "@aspenjs/tls/internal/system";
 import { CODE_P2P, CODE_P2P_CIRCUIT, multiaddr, type Component, type Multiaddr } from "@multiformats/multiaddr";
-import { limits } from "@aspenjs/tls/internal";
+import { anInteger, aText } from "@aspenjs/runtime/internal";
+import { limits, TEXTS } from "@aspenjs/tls/internal";
 
 /** How the bytes of a connection travel. */
 type TransportKind = "tcp" | "quic" | "websocket" | "secure-websocket" | "relay";
@@ -16,6 +17,9 @@ interface RelayedAddress {
   readonly relay: { readonly peerId: PeerId; readonly address: string };
   readonly target: PeerId | undefined;
 }
+
+const A_TEXT = aText();
+const A_COUNT = anInteger();
 
 const HOSTS: ReadonlySet<string> = new Set(["ip4", "ip6", "dns", "dns4", "dns6"]);
 
@@ -50,6 +54,7 @@ export function parseAddress(address: string): Multiaddr {
 
 /** The peer in the last `/p2p/` part of an address. Throws `invalid_request` for text that is not a multiaddr. */
 export function peerIdOfAddress(address: string): PeerId | undefined {
+  A_TEXT(address, "address");
   return isIrohAddress(address) ? lastPeerIn(address) : peerIdOf(parseAddress(address));
 }
 
@@ -89,6 +94,8 @@ export function relayedAddressOf(address: Multiaddr): RelayedAddress | undefined
  * @throws AspenError `invalid_request`, naming the address that is malformed or cannot be listened on
  */
 export function assertListenAddresses(listen: readonly string[], relaysMax = limits.relaysMax): void {
+  TEXTS(listen, "listen");
+  A_COUNT(relaysMax, "relaysMax");
   for (const address of listen) assertListenAddress(address);
   if (relaysAmong(listen).length + listen.filter(isIrohAddress).length > relaysMax) {
     throw new AspenError("invalid_request", `a node listens at ${relaysMax} relays at most`);
@@ -97,6 +104,7 @@ export function assertListenAddresses(listen: readonly string[], relaysMax = lim
 
 /** The relays among the addresses to listen on, each with all its addresses. */
 export function relaysAmong(listen: readonly string[]): readonly PeerAddress[] {
+  TEXTS(listen, "listen");
   const relays = new Map<PeerId, string[]>();
   for (const text of listen.filter((address) => !isIrohAddress(address))) {
     const relay = relayedAddressOf(parseAddress(text))?.relay;

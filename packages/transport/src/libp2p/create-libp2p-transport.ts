@@ -1,6 +1,7 @@
 import { isIrohAddress } from "@aspenjs/ports/internal";
 import { WithIroh } from "../links/with-iroh.ts";
-import { Endpoint } from "@aspenjs/tls/internal";
+import { A_BOOLEAN, anObject, optional } from "@aspenjs/runtime/internal";
+import { Endpoint, TEXTS, TRANSPORT_FIELDS } from "@aspenjs/tls/internal";
 import { Relay } from "../relay.ts";
 import { assertListenAddresses, relaysAmong } from "./addresses.ts";
 import { createClientTransport } from "../client/create-client-transport.ts";
@@ -9,14 +10,24 @@ import { DirectBackend } from "../tls/direct-backend.ts";
 import { TcpPreference } from "../tls/tcp-preference.ts";
 import type { Libp2pTransportOptions } from "../links/transport-options.ts";
 
+const checkOptions = anObject({
+  ...TRANSPORT_FIELDS,
+  listen: TEXTS,
+  announce: optional(TEXTS),
+  allowedOrigins: optional(TEXTS),
+  isRelay: optional(A_BOOLEAN),
+  isPortMapped: optional(A_BOOLEAN),
+});
+
 /**
  * An endpoint over TCP, WebSockets and QUIC. It listens after `start`.
- * @throws AspenError `invalid_request` for an address to listen on or an origin, `corrupt` for the private key
+ * @throws AspenError `invalid_request` for a wrong option, `corrupt` for the private key
  * @example
  * const transport = await createLibp2pTransport({ listen: ["/ip4/127.0.0.1/tcp/0"], gate });
  * await transport.start();
  */
 export async function createLibp2pTransport(options: Libp2pTransportOptions): Promise<Endpoint> {
+  checkOptions(options, "options");
   const { listen, announce = [], isRelay = false } = options;
   if (listen.length === 0 && announce.length === 0 && !isRelay) return createClientTransport(options);
   const parts = createLinkParts(options);

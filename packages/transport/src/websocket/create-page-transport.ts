@@ -2,6 +2,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import {
   CallingEndpoint,
+  checkClientOptions,
   Endpoint,
   limits as defaultLimits,
   type EndpointOptions,
@@ -18,6 +19,7 @@ type CallingOptions = Omit<ClientTransportOptions, "limits">;
  * @throws AspenError `corrupt` for the private key, `unsupported` if the platform has no `WebSocket`
  */
 export async function createPageTransport(options: ClientTransportOptions): Promise<Endpoint> {
+  checkClientOptions(options, "options");
   const { backend, ...ports } = createParts(options);
   return new Endpoint(backend, { ...ports, limits: options.limits });
 }

@@ -1,0 +1,36 @@
+/** The checks of the arguments of a network in memory and of its faults. */
+import {
+  A_BOOLEAN,
+  A_CLOCK,
+  A_RANDOM,
+  anInteger,
+  anObject,
+  aNumber,
+  aText,
+  oneOf,
+  optional,
+  type ArgumentCheck,
+} from "@aspenjs/runtime/internal";
+import { ENDPOINT_FIELDS } from "../arguments/option-checks.ts";
+
+const A_DURATION = aNumber({ max: Number.MAX_SAFE_INTEGER });
+const DELAY_KIND = anObject({ kind: oneOf("fixed", "uniform") });
+const FIXED_DELAY = anObject({ ms: A_DURATION });
+const UNIFORM_DELAY = anObject({ minMs: A_DURATION, maxMs: A_DURATION });
+
+export const checkText: ArgumentCheck = aText();
+export const checkNetworkOptions: ArgumentCheck = anObject({ clock: A_CLOCK, random: A_RANDOM });
+export const checkTransportOptions: ArgumentCheck = anObject(ENDPOINT_FIELDS);
+export const checkPieceBytesMax: ArgumentCheck = optional(anInteger({ min: 1 }));
+export const checkCorruption: ArgumentCheck = optional(
+  anObject({ writesPerMillion: aNumber(), isDetected: A_BOOLEAN }),
+);
+export const checkPartition: ArgumentCheck = anObject({
+  how: oneOf("stall", "reset"),
+  direction: oneOf("both", "left_to_right"),
+});
+
+export function checkDelay(delay: { readonly kind: string }): void {
+  DELAY_KIND(delay, "delay");
+  (delay.kind === "fixed" ? FIXED_DELAY : UNIFORM_DELAY)(delay, "delay");
+}
