@@ -55,7 +55,12 @@ export class NodeCluster {
   }
 
   async start(nodeId: NodeId): Promise<ClusterNode> {
-    const opened = await createMemoryLogStore({ storeId: `node-${nodeId}`, disk: this.logDisk(nodeId) });
+    // This log makes no copies, like many logs of users, so the tests see whether the node makes its own.
+    const opened = await createMemoryLogStore({
+      storeId: `node-${nodeId}`,
+      disk: this.logDisk(nodeId),
+      isCallerTrusted: true,
+    });
     assert(opened.kind === "opened", "a memory log store opens");
     const stateDisk = this.#stateDisks.get(nodeId) ?? new MemoryStateDisk();
     this.#stateDisks.set(nodeId, stateDisk);

@@ -69,7 +69,13 @@ export async function openDirectory(path: string, peers: readonly PeerEntry[], l
     // The log's id is the end of the node's public key, which is the last part of the private key. A node in a group
     // may have voted, so it must not start with a new log.
     const identity = { storeId: privateKey.subarray(-16).toString("hex"), mustExist: record.group !== undefined };
-    const opened = await openSegmentLogStore({ directory: join(path, "log"), ...identity, logger });
+    // The log need not copy its entries, because the user's machine sees only values that are parsed from them.
+    const opened = await openSegmentLogStore({
+      directory: join(path, "log"),
+      ...identity,
+      logger,
+      isCallerTrusted: true,
+    });
     if (opened.kind === "fault") throw faultError(opened.fault);
     const guard = new DirectoryGuard(path);
     guard.watch([RECORD_FILE, "log"], "log/claim");
