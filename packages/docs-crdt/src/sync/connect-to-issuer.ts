@@ -18,8 +18,12 @@ type IssuerTransport = Pick<Transport, "connect" | "connectedPeers" | "disconnec
 /** Runs `use` with the open replica. */
 type WithReplica = <Result>(use: (replica: Replica) => Result) => Result | Promise<Result>;
 
-/** A message about no prefixes asks for the proof. It has no entries and no fingerprints. */
-const EMPTY = { prefixes: [], message: { entries: [], parts: [] } };
+/**
+ * A message about this prefix asks for the proof. No grant has this prefix, so a peer that cannot give the proof does not
+ * take the message for a comparison.
+ */
+const QUESTION = "\0";
+const EMPTY = { prefixes: [QUESTION], message: { entries: [], parts: [] } };
 
 /**
  * Connects to a peer of a ticket, or to the peer that has taken over one of its addresses and proves the document's key.
@@ -69,7 +73,7 @@ export function issuerResponse(
   to: PeerId,
 ): Uint8Array | undefined {
   const { document, owner } = membership;
-  if (request.prefixes.length > 0 || owner === undefined) return undefined;
+  if (request.prefixes[0] !== QUESTION || owner === undefined) return undefined;
   const proof = { author: document, grants: [], signature: owner.sign(signedRow(document, from, to)) };
   return encodePeerMessage({ document, proof, ...EMPTY });
 }

@@ -1,10 +1,26 @@
-import { connectToPeer } from "@aspenjs/docs-crdt";
+import { connectToPeer, type SharedDocument } from "@aspenjs/docs-crdt";
+import { connectToIssuer } from "@aspenjs/docs-crdt/internal";
 import type { PeerAddress, PeerId, Transport } from "@aspenjs/ports";
 import { isWebSocketAddress } from "@aspenjs/ports/internal";
 import type { AspenError, Clock } from "@aspenjs/runtime";
 import { limits } from "@aspenjs/transport";
 import { Alarm } from "./alarm.ts";
 import { asAspenError, noPeersError } from "./sync-errors.ts";
+
+interface ConnectDeps {
+  readonly transport: Transport;
+  readonly clock: Clock;
+  readonly document: SharedDocument;
+  /** The peers that the application has named. No other peer may take their place. */
+  readonly peers?: readonly PeerAddress[] | undefined;
+}
+
+interface Found {
+  /** The peer that was dialled. */
+  readonly named: PeerId;
+  /** That peer, or the peer that has replaced it. */
+  readonly peerId: PeerId;
+}
 
 interface Failure {
   readonly address: string;
@@ -16,21 +32,17 @@ interface Failure {
  * that much and not a timeout. Dials that have begun continue, and may connect further peers.
  * @returns the peer, or why there is none: `unsupported` only if no address can be dialled from here
  */
-export async function connectToAny(
-  { transport, clock }: { readonly transport: Transport; readonly clock: Clock },
-  peers: readonly PeerAddress[],
-): Promise<PeerId | AspenError> {
+export async function connectToAny(deps: ConnectDeps, peers: readonly PeerAddress[]): Promise<Found | AspenError> {
   const waiting = peers
     .flatMap(({ peerId, addresses }) => addresses.map((address, rank) => ({ peerId, address, rank })))
     .toSorted((left, right) => left.rank - right.rank);
   const addressCount = waiting.length;
   const failures: Failure[] = [];
-  const connected: PeerId[] = [];
-  const alarm = new Alarm(clock);
+  const connected: Found[] = [];
+  const alarm = new Alarm(deps.clock);
   const dial = async (peerId: PeerId, address: string): Promise<void> => {
     try {
-      await connectToPeer(transport, { peerId, addresses: [address] }, limits.connectTimeoutMs);
-      connected.push(peerId);
+      connected.push({ named: peerId, peerId: await connect(deps, { peerId, addresses: [address] }) });
     } catch (error) {
       failures.push({ address, error: asAspenError(error) });
     }
@@ -42,6 +54,13 @@ export async function connectToAny(
     await alarm.pause(waiting.length > 0 ? limits.addressHeadStartMs : limits.connectTimeoutMs);
   }
   return connected[0] ?? mostInformative(failures) ?? noPeersError();
+}
+
+async function connect({ transport, document, peers }: ConnectDeps, peer: PeerAddress): Promise<PeerId> {
+  const deadlineMs = limits.connectTimeoutMs;
+  if (peers === undefined) return await connectToIssuer(transport, (use) => use(document.replica), peer, deadlineMs);
+  await connectToPeer(transport, peer, deadlineMs);
+  return peer.peerId;
 }
 
 /**

@@ -186,13 +186,13 @@ export class RunningSync implements SyncHandle {
         break;
       }
       const startMs = clock.nowMs();
-      const { kind, error, hasCompared } = await this.#stayWith(found);
+      const { kind, error, hasCompared } = await this.#stayWith(found.peerId);
       if (hasCompared && kind === "lost") return clock.nowMs() - startMs >= limits.syncRetryMsMax;
       // Any other refusal is preferred to `missing`, so that the document counts as deleted only if every rejecting
       // peer says so.
       if (kind === "refused" && (refusal === undefined || error.details["reason"] !== "missing")) refusal = error;
       failure = error;
-      untried = untried.filter(({ peerId }) => peerId !== found);
+      untried = untried.filter(({ peerId }) => peerId !== found.named);
     }
     const isHopeless = ["unsupported", "forbidden", "invalid_request"].includes(failure.code);
     const isRefused = refusal?.code === "not_found" || refusal?.code === "forbidden";

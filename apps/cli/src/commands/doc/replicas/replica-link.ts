@@ -3,7 +3,8 @@
  * this process waits for a peer.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import { connectToPeer, OnDemandSync } from "@aspenjs/docs-crdt";
+import { OnDemandSync } from "@aspenjs/docs-crdt";
+import { connectToIssuer } from "@aspenjs/docs-crdt/internal";
 import { limits as apiLimits } from "@aspenjs/kv";
 import type { PeerAddress, PeerId, Transport } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
@@ -180,9 +181,15 @@ export class ReplicaLink {
   }
 
   async #connect(peer: PeerAddress | string, deadlineMs: number): Promise<PeerId> {
-    const { transport } = this.#parts;
-    if (typeof peer !== "string") await connectToPeer(transport, peer, deadlineMs);
-    const peerId = typeof peer === "string" ? await transport.connect(peer, { deadlineMs }) : peer.peerId;
+    const { transport, lender } = this.#parts;
+    const peerId = await (typeof peer === "string"
+      ? transport.connect(peer, { deadlineMs })
+      : connectToIssuer(
+          transport,
+          (use) => lender.borrow(({ replica }) => Promise.resolve(use(replica))),
+          peer,
+          deadlineMs,
+        ));
     this.#dialled.add(peerId);
     return peerId;
   }

@@ -3,9 +3,11 @@
  *
  * Invariants
  * DP1  A node asks a member about documents after the member has announced that it knows them. Others are asked about a
- *      document after they have proved that they may read it, or when its ticket names them.
+ *      document after they have proved that they may read it, or when its ticket names them or the peers that they
+ *      have replaced.
  */
-import { connectToPeer, type DocumentSync, type Grant, type SharedDocument } from "@aspenjs/docs-crdt";
+import type { DocumentSync, Grant, SharedDocument } from "@aspenjs/docs-crdt";
+import { connectToIssuer } from "@aspenjs/docs-crdt/internal";
 import type { NodeRecord, PeerId, Transport } from "@aspenjs/ports";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock, type Logger, type Random } from "@aspenjs/runtime";
@@ -40,6 +42,8 @@ interface Dialling {
   nextMs: number;
   problem: string | undefined;
   isRunning: boolean;
+  /** The peer that the latest dial has reached. It may have replaced a peer of the ticket. */
+  readonly peerId?: PeerId;
 }
 
 export class DocumentPeers {
@@ -172,7 +176,7 @@ export class DocumentPeers {
       const isRevoked = reader !== undefined && document.replica.set.isRevoked(reader.author);
       // Not every peer disconnects when it rejects the ticket of this cluster, so this node ends the sharing itself.
       const isRejecting =
-        row.peers.some((peer) => peer.peerId === peerId) &&
+        (this.#dialling.get(row.documentId)?.peerId === peerId || row.peers.some((peer) => peer.peerId === peerId)) &&
         sync.statusOf(document).some((status) => status.peerId === peerId && isRefusal(status.problem));
       if (!isEnded && !isExpired && !isRevoked && !isRejecting) continue;
       shared.delete(row.documentId);
@@ -215,15 +219,16 @@ export class DocumentPeers {
     const { transport, directory, clock, random, logger, onReader } = this.#deps;
     dialling.isRunning = true;
     const first = random.below(peers.length);
-    for (const { peerId, addresses } of [...peers.slice(first), ...peers.slice(0, first)]) {
+    for (const named of [...peers.slice(first), ...peers.slice(0, first)]) {
+      let { peerId } = named;
       try {
-        await connectToPeer(transport, { peerId, addresses }, limits.dialMs);
+        peerId = await connectToIssuer(transport, (use) => use(document.replica), named, limits.dialMs);
         // The peer counts as authenticated already, because the first synchronization may take longer than the timeout
         // for unauthenticated peers.
         onReader(peerId);
         await sync.synchronize(document, peerId);
         this.noteReader(peerId, documentId);
-        this.#dialling.set(documentId, { failureCount: 0, nextMs: 0, problem: undefined, isRunning: false });
+        this.#dialling.set(documentId, { failureCount: 0, nextMs: 0, problem: undefined, isRunning: false, peerId });
         return;
       } catch (error) {
         if (!(error instanceof AspenError)) throw error;
