@@ -10,7 +10,7 @@ import { check, PROGRAM_TIMEOUT_MS, record } from "./checks.ts";
 import { footprintOf } from "./footprint.ts";
 import { userEnvironment } from "./user-shell.ts";
 
-const SINGLE_PACKAGES = ["raft", "log-store", "state-machine", "transport", "discovery", "blobs", "docs-crdt"];
+const SINGLE_PACKAGES = ["raft", "log-store", "state-machine", "tls", "transport", "discovery", "blobs", "docs-crdt"];
 /** The README of Raft promises this for its example, and that it has no native code. */
 const RAFT_EXAMPLE_BYTES_MAX = 10e6;
 
