@@ -54,8 +54,7 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
   const { documents, ...sharing } = documentsFeature(node, { largeValues });
   const { comparison, ...comparing } = comparisonFeature(node, () => references?.noteStateReplaced());
   const backups = (): AutomaticBackups | undefined => automaticBackups;
-  const waitingFor = (): string | undefined =>
-    formation.waitingFor ?? (isInitialized(node) ? undefined : (bootstrap?.waitingFor ?? node.peers.joinProblem));
+  const waitingFor = (): string | undefined => reasonToWait(node, forming);
   const observation = observationFeature(node, { clients, registry, largeValues, comparison, backups, waitingFor });
   const { observe, observer } = observation;
   const membership = membershipFeature(node, { writeLevel, registry, largeValues, documents });
@@ -102,12 +101,19 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
     { name: "local client", stop: () => clients.local.stop() },
     comparing,
   ] as const;
-
   const { features, leaderTerms, onApplied, listFeatures }: Hooks = hooksOf(list, node);
   clients.serve(merge(list, "handlers"));
   servePeers(node.transport, { ...merge(list, "peerHandlers"), listFeatures });
   const reached = { clients, registry, time, leases, documents, observe, controller, formation, bootstrap };
   return { ...node, ...reached, automaticBackups, firstPoll, depart, warnings, features, leaderTerms, onApplied };
+}
+
+/** What the node waits for, whether it enters its cluster by a list of members, by discovery, or by a request to join. */
+function reasonToWait(
+  node: NodeFoundation & Needs<"peers">,
+  { formation, bootstrap }: ReturnType<typeof formationFeature>,
+): string | undefined {
+  return formation.waitingFor ?? (isInitialized(node) ? undefined : (bootstrap?.waitingFor ?? node.peers.joinProblem));
 }
 
 /** The services that connect a node to the other members, in the order in which they start. */
