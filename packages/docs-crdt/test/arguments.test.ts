@@ -50,7 +50,7 @@ test("a text that begins with a byte order mark is read as it was written", asyn
   expect(await document.readText("table")).toBe("\uFEFFitem,count");
 });
 
-test.each([Number.NaN, -1, new Date(5), 1e18])("a wall clock that returns %s fails only that write", async (time) => {
+test.each([Number.NaN, new Date(5), 1e18])("a wall clock that returns %s fails only that write", async (time) => {
   let timeMs: unknown = time;
   const document = createMemoryDocument({ wallMs: () => wrong(timeMs) });
   await expect(document.put("a", "1")).rejects.toMatchObject({ code: "invalid_request" });

@@ -39,13 +39,16 @@ export const KEEPING_FIELDS = {
 export const ADD_FIELDS = { ...KEEPING_FIELDS, format: optional(A_FORMAT) };
 export const ADD_OPTIONS = anObject(ADD_FIELDS);
 
-export const STORE_FIELDS = { graceMs: optional(aNumber()), references: optional(A_FUNCTION) };
+/** A negative grace period removes even content that was added before the clock was set back. */
+const A_GRACE_PERIOD = aNumber({ min: -Infinity });
+
+export const STORE_FIELDS = { graceMs: optional(A_GRACE_PERIOD), references: optional(A_FUNCTION) };
 
 export const STORE_PARTS = anObject({
   catalog: withMethods("a BlobCatalog", "find", "write", "flush"),
   files: withMethods("ContentFiles", "stage", "open", "remove"),
   wallMs: A_FUNCTION,
-  options: anObject({ ...STORE_FIELDS, graceMs: aNumber() }),
+  options: anObject({ ...STORE_FIELDS, graceMs: A_GRACE_PERIOD }),
   onClose: optional(A_FUNCTION),
 });
 

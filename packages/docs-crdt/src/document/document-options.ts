@@ -41,7 +41,7 @@ export function ownOptions(options: ReplicaOptions): ReplicaOptions {
   const { keys, wallMs } = options;
   const checkedMs = (): number => {
     const timeMs: unknown = wallMs?.();
-    if (typeof timeMs === "number" && timeMs >= 0 && timeMs * US_PER_MS <= Number.MAX_SAFE_INTEGER) return timeMs;
+    if (typeof timeMs === "number" && Math.abs(timeMs) * US_PER_MS <= Number.MAX_SAFE_INTEGER) return timeMs;
     throw invalidArgument("the result of options.wallMs", "a number of milliseconds since 1970", timeMs);
   };
   return { ...options, ...(keys && { keys: new Uint8Array(keys) }), ...(wallMs && { wallMs: checkedMs }) };

@@ -289,13 +289,13 @@ const functions = subject({
     openBlobStore: {
       args: ({ directory }) => [{ directory: join(directory, "new"), graceMs: 5, references: () => [] }],
       run: (_, options) => openBlobStore(options),
-      accepts: { "0.graceMs": ["undefined", "fraction", "infinity"], "0.references": ["undefined"] },
+      accepts: { "0.graceMs": ["undefined", "negative", "fraction", "infinity"], "0.references": ["undefined"] },
       dispose: (store: BlobStore) => store.close(),
     },
     createMemoryBlobStore: {
       args: () => [{ clock, graceMs: 5, references: () => [] }],
       run: (_, options) => createMemoryBlobStore(options),
-      accepts: { ...optionalAt(0), "0.graceMs": ["fraction", "infinity"] },
+      accepts: { ...optionalAt(0), "0.graceMs": ["negative", "fraction", "infinity"] },
     },
     BlobStore: {
       args: () => {
@@ -305,7 +305,7 @@ const functions = subject({
         return [{ catalog, files, wallMs: () => 0, options: { graceMs: 5 }, onClose: ignore }];
       },
       run: (_, parts) => new BlobStore(parts),
-      accepts: { "0.onClose": ["undefined"], "0.options.graceMs": ["fraction", "infinity"] },
+      accepts: { "0.onClose": ["undefined"], "0.options.graceMs": ["negative", "fraction", "infinity"] },
     },
     examineBlobStore: {
       args: ({ directory }) => [
