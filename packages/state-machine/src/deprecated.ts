@@ -9,7 +9,9 @@ export { /** @deprecated Internal. */ actionDigest } from "./decoded-entry.ts";
 export { /** @deprecated Internal. */ changeHistoryProblem } from "./history/change-history.ts";
 export { /** @deprecated Internal. */ keptChanges } from "./history/change-history.ts";
 export { /** @deprecated Internal. */ decodeChanges } from "./history/change-row.ts";
-export { /** @deprecated Use `ReplicaState`. */ ReplicaState as ReplicatedState } from "./replica-state.ts";
+export {
+  /** @deprecated Use `ReplicaState`. */ ReplicaState as ReplicatedState,
+} from "./checked/checked-replica-state.ts";
 export { /** @deprecated Internal. */ decodeSession } from "./sessions/session-row.ts";
 export { /** @deprecated Internal. */ encodeSession } from "./sessions/session-row.ts";
 export { /** @deprecated Internal. */ decodeSnapshotMeta } from "./snapshots/snapshot-meta.ts";

@@ -3,12 +3,10 @@
  * `./sqlite` and `./memory`.
  * @packageDocumentation
  */
-export { decodeEntries } from "./decoded-entry.ts";
-export { canonicalChunks, readCanonicalState } from "./snapshots/canonical-state.ts";
-export { ChangeHistory } from "./history/change-history.ts";
-export { isSameSnapshot } from "./snapshots/snapshot-meta.ts";
-export { ReplicaState, SAVED_STATE_EMPTY } from "./replica-state.ts";
-export { SessionTable } from "./sessions/session-table.ts";
+export { canonicalChunks, decodeEntries, isSameSnapshot, readCanonicalState } from "./checked/checked-functions.ts";
+export { ReplicaState } from "./checked/checked-replica-state.ts";
+export { ChangeHistory, SessionTable } from "./checked/checked-tables.ts";
+export { SAVED_STATE_EMPTY } from "./replica-state.ts";
 export { stateMachineLimits } from "./limits.ts";
 
 export type { CanonicalState } from "./snapshots/canonical-state.ts";

@@ -2,11 +2,15 @@ import { Buffer } from "node:buffer";
 import type { KeyValueEntry } from "@aspenjs/kv";
 import { MemoryTable } from "@aspenjs/kv-rules";
 import type { LogId, SnapshotMeta, StorageFault } from "@aspenjs/ports";
+import { anObject, optional } from "@aspenjs/runtime/internal";
+import { checkBytes, checkStateLimits, checkText } from "../checked/arguments.ts";
 import { savedStateOf, type BootstrapState } from "../bootstrap-state.ts";
 import { canonicalChunks, readCanonicalState, type CanonicalState } from "../snapshots/canonical-state.ts";
 import type { StateLimits } from "../limits.ts";
 import { ReplicaState } from "../replica-state.ts";
 import { stateChecksum, type RowDigests } from "../snapshots/state-checksum.ts";
+
+const checkFault = optional(anObject({ code: checkText, message: checkText }));
 
 /** The state after the last `apply`, flushed or not. */
 export interface MemoryContents {
@@ -43,6 +47,7 @@ export class MemoryStateDisk {
 
   /** @param limits smaller limits for tests and simulations. All replicas must have the same limits. */
   constructor(limits?: StateLimits) {
+    checkStateLimits(limits, "limits");
     this.#limits = limits;
     this.#contents = { table: new MemoryTable(), state: new ReplicaState(undefined, [], limits) };
     this.#durable = heldIn(this.#contents);
@@ -63,6 +68,7 @@ export class MemoryStateDisk {
 
   /** Makes every write fail with this fault. `undefined` repairs the disk for the next state machine that opens it. */
   fail(fault: StorageFault | undefined): void {
+    checkFault(fault, "fault");
     this.#fault = fault;
   }
 
@@ -80,7 +86,7 @@ export class MemoryStateDisk {
 
   /** The last log entry whose effect would survive a power cut. */
   get durableThrough(): LogId {
-    return this.#durable.state.lastApplied;
+    return { ...this.#durable.state.lastApplied };
   }
 
   bytes(): Uint8Array {
@@ -100,6 +106,7 @@ export class MemoryStateDisk {
 
   /** Replaces the whole state with the state in a snapshot, durably. @throws DecodeError */
   replace(bytes: Uint8Array): void {
+    checkBytes(bytes, "bytes");
     this.#contents = this.#contentsOf(bytes);
     this.#durable = heldIn(this.#contents);
   }

@@ -22,6 +22,8 @@ import type {
   StorageFault,
   TakeSnapshotOutcome,
 } from "@aspenjs/ports";
+import { anObject, optional, withMethods } from "@aspenjs/runtime/internal";
+import { checkedMachine } from "../checked/checked-machine.ts";
 import { decodeEntries } from "../decoded-entry.ts";
 import { leaseDeadlinesOf } from "../lease-deadlines.ts";
 import { scanSystem } from "../scan-system.ts";
@@ -45,9 +47,13 @@ export interface MemoryStateMachineOptions {
 
 const CLOSED: StorageFault = { code: "closed", message: "the state machine is closed" };
 
+const checkOptions = anObject({ disk: optional(withMethods("a MemoryStateDisk", "kill", "cutPower")) });
+
 /** Creates a state machine that keeps its state in memory, for tests and simulations. */
 export function createMemoryStateMachine(options: MemoryStateMachineOptions = {}): KeyValueStateMachine {
-  return new MemoryStateMachine(options.disk ?? new MemoryStateDisk());
+  checkOptions(options, "options");
+  const machine = new MemoryStateMachine(options.disk ?? new MemoryStateDisk());
+  return options.isCallerTrusted === true ? machine : checkedMachine(machine);
 }
 
 class MemoryStateMachine implements KeyValueStateMachine {

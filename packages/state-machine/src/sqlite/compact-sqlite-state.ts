@@ -11,6 +11,7 @@ import { loadState } from "./database/state-tables.ts";
 import { FileLock } from "./file-lock.ts";
 import { compactStateFile } from "./maintenance/state-compaction.ts";
 import { SnapshotDirectory } from "./snapshots/snapshot-directory.ts";
+import { checkDirectory } from "./sqlite-options.ts";
 import { storageFaultOf } from "./state-fault.ts";
 import { DAMAGE_FILE, LOCK_FILE, SNAPSHOTS_FOLDER, STATE_FILE } from "./state-directory.ts";
 
@@ -31,11 +32,13 @@ export type CompactSqliteStateOutcome =
  * any instant loses nothing. Blocks the thread while the file is copied.
  */
 export async function compactSqliteState(directory: string): Promise<CompactSqliteStateOutcome> {
+  checkDirectory(directory, "directory");
   const databasePath = join(directory, STATE_FILE);
   let lock: FileLock | undefined;
   try {
     const byteLength = await fileLength(databasePath);
-    if (byteLength === undefined) return { kind: "compacted", bytesBefore: 0, bytesAfter: 0, lastApplied: LOG_ID_ZERO };
+    if (byteLength === undefined)
+      return { kind: "compacted", bytesBefore: 0, bytesAfter: 0, lastApplied: { ...LOG_ID_ZERO } };
     lock = await FileLock.forWriting(join(directory, LOCK_FILE), stateMachineLimits.lockPatienceMs);
     if (lock === undefined) {
       return { kind: "fault", fault: { code: "in_use", message: `the state in ${directory} is open` } };

@@ -6,8 +6,15 @@ import { chmod, constants } from "node:fs/promises";
 import { join } from "node:path";
 import type { Revision } from "@aspenjs/kv";
 import type { LogId, StoredMembership } from "@aspenjs/ports";
-import { isErrorOf } from "@aspenjs/runtime/internal";
-import { availableBytes, copyFile, fileLength, ifChangeable, PRIVATE_FILE_MODE } from "@aspenjs/runtime/internal/fs";
+import { invalidArgument, isErrorOf } from "@aspenjs/runtime/internal";
+import {
+  availableBytes,
+  copyFile,
+  fileLength,
+  ifChangeable,
+  PRIVATE_FILE_MODE,
+  realDirectory,
+} from "@aspenjs/runtime/internal/fs";
 import { SqliteError, type Database } from "better-sqlite3";
 import { decodeChanges } from "../history/change-row.ts";
 import { openWriter } from "./database/open-database.ts";
@@ -18,6 +25,7 @@ import { STATE_FILE } from "./state-directory.ts";
 import { storageFaultOf } from "./state-fault.ts";
 import { stateFileNames } from "./compat/change-files.ts";
 import { importChanges, planImport } from "./compat/import-changes.ts";
+import { checkExamineOptions } from "./sqlite-options.ts";
 
 /** Which closed state to examine, and where a temporary copy may go. */
 export interface ExamineSqliteStateOptions {
@@ -61,7 +69,11 @@ export type StateExamination =
  * time.
  */
 export async function examineSqliteState(options: ExamineSqliteStateOptions): Promise<StateExamination> {
+  checkExamineOptions(options, "options");
   const { directory, scratchDirectory, onProgress = () => {} } = options;
+  if (realDirectory(scratchDirectory) === realDirectory(directory)) {
+    throw invalidArgument("options.scratchDirectory", "another directory than that of the state", scratchDirectory);
+  }
   const original = join(directory, STATE_FILE);
   const copy = join(scratchDirectory, STATE_FILE);
   let neededBytes = 0;

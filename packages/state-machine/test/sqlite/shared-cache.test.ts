@@ -18,7 +18,11 @@ async function scratchDirectory(): Promise<string> {
 }
 
 async function openShared(directory?: string) {
-  const machine = await openMachine({ directory: directory ?? (await scratchDirectory()), maintenance: "inline" });
+  const machine = await openMachine({
+    isCallerTrusted: true,
+    directory: directory ?? (await scratchDirectory()),
+    maintenance: "inline",
+  });
   onTestFinished(() => machine.close());
   let reader!: CacheReader;
   const shared = shareCache(machine, (part) => {

@@ -5,6 +5,7 @@ import { fileLength } from "@aspenjs/runtime/internal/fs";
 import { stagedPath } from "../database/state-files.ts";
 import { digestFile } from "../maintenance/snapshot-tasks.ts";
 import { INCOMING_FILE, takeSnapshotInventory } from "./snapshot-inventory.ts";
+import { checkDirectory } from "../sqlite-options.ts";
 import { SNAPSHOTS_FOLDER, STATE_FILE } from "../state-directory.ts";
 
 /** What an examination found in the snapshots of a stopped state machine. None of these findings prevents a start. */
@@ -19,6 +20,7 @@ export interface SnapshotExamination {
 
 /** Examines the snapshots of a stopped state machine, and changes nothing. @throws Error of the system */
 export async function examineSnapshots(directory: string): Promise<SnapshotExamination> {
+  checkDirectory(directory, "directory");
   const folder = join(directory, SNAPSHOTS_FOLDER);
   const staged = stagedPath(join(directory, STATE_FILE));
   const interruptedPaths = (await fileLength(staged)) === undefined ? [] : [staged];

@@ -1,0 +1,43 @@
+/** The checks of the options of this entry point's functions. */
+import { aPath } from "@aspenjs/codec/internal";
+import {
+  A_FUNCTION,
+  A_LOGGER,
+  anInteger,
+  anObject,
+  aNumber,
+  oneOf,
+  optional,
+  withMethods,
+} from "@aspenjs/runtime/internal";
+import { stateMachineLimits } from "../limits.ts";
+
+export const checkDirectory = aPath();
+const amount = optional(aNumber());
+
+export const checkOpenOptions = anObject({
+  directory: checkDirectory,
+  logger: optional(A_LOGGER),
+  log: optional(withMethods("a LogStore", "read")),
+  checkpointAfterBytes: optional(aNumber({ min: 1 })),
+  flushBounds: optional(
+    anObject({
+      flushAfterReplayMs: amount,
+      flushAfterEntries: amount,
+      flushAfterLogBytes: amount,
+      flushAfterBytes: amount,
+      flushAfterMs: amount,
+    }),
+  ),
+  format: optional(anInteger({ min: 3, max: 6 })),
+  cacheBytesMax: amount,
+  maintenance: optional(oneOf("thread", "inline")),
+  sqlProcessesMax: optional(anInteger({ min: 1, max: stateMachineLimits.sqlProcessesMax })),
+  sqlProcessesPrepared: optional(anInteger()),
+});
+
+export const checkExamineOptions = anObject({
+  directory: checkDirectory,
+  scratchDirectory: checkDirectory,
+  onProgress: optional(A_FUNCTION),
+});
