@@ -4,6 +4,7 @@
  */
 import type { PeerId } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
+import { checkTexts } from "./arguments.ts";
 import { limits } from "./limits.ts";
 
 export interface NamedAddress {
@@ -61,6 +62,7 @@ export function isLoopback(address: string): boolean {
  * @throws AspenError `invalid_request` for too many addresses or a malformed one
  */
 export function ownAddresses(texts: readonly string[]): readonly string[] {
+  checkTexts(texts, "addresses");
   const all = texts.map((text) => {
     const parsed = parsePeerAddress(text);
     if (parsed !== undefined) return parsed.address;

@@ -1,5 +1,8 @@
 import type { FoundPeer, PeerDiscovery, PeerId } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
+import { copyData } from "@aspenjs/codec/internal";
+import { A_FUNCTION } from "@aspenjs/runtime/internal";
+import { checkTexts } from "./arguments.ts";
 import { limits } from "./limits.ts";
 import { ownAddresses, parsePeerAddress } from "./peer-address.ts";
 
@@ -13,16 +16,16 @@ export class StaticDiscovery implements PeerDiscovery {
     this.#peers = peersOf(addresses);
   }
 
-  start(onFound: (peer: FoundPeer) => void): Promise<void> {
+  async start(onFound: (peer: FoundPeer) => void): Promise<void> {
+    A_FUNCTION(onFound, "onFound");
     this.#onFound = onFound;
-    for (const peer of this.#peers) onFound(peer);
-    return Promise.resolve();
+    for (const peer of this.#peers) onFound(copyData(peer));
   }
 
   /** Replaces the list, for example when the configuration has changed. Throws as the constructor does. */
   setPeers(addresses: readonly string[]): void {
     this.#peers = peersOf(addresses);
-    for (const peer of this.#peers) this.#onFound?.(peer);
+    for (const peer of this.#peers) this.#onFound?.(copyData(peer));
   }
 
   /** Only validates the addresses, because a list cannot report them to others. */
@@ -37,6 +40,7 @@ export class StaticDiscovery implements PeerDiscovery {
 }
 
 function peersOf(texts: readonly string[]): readonly FoundPeer[] {
+  checkTexts(texts, "addresses");
   const addressesByPeer = new Map<PeerId, Set<string>>();
   for (const text of texts) {
     const { address, peerId } = parsePeerAddress(text) ?? {};

@@ -102,6 +102,23 @@ test("interfaces that cannot be listed are logged, and do not end the process", 
   await until(() => warnings.includes(failure));
 });
 
+test("an interface that gets another address is no failure, and peers are still found", async () => {
+  onTestFinished(() => setInterfaces(loopback));
+  const { found, warnings } = await startDiscovery(0);
+  await new Promise((resolve) => setImmediate(resolve));
+  // `multicast-dns` lists the interfaces again after five seconds, and then joins its group in the same turn.
+  let isListed = false;
+  setInterfaces(() => {
+    isListed = true;
+    return { lo: loopback().lo.map((each) => (each.family === "IPv4" ? { ...each, address: "127.0.0.2" } : each)) };
+  });
+  await until(() => isListed);
+  setInterfaces(loopback);
+  await startDiscovery(1, ["/ip4/10.1.0.1/tcp/7600"]);
+  await until(() => found.all.length > 0);
+  expect(warnings).toEqual([]);
+});
+
 function setInterfaces(list: typeof os.networkInterfaces): void {
   os.networkInterfaces = list;
   syncBuiltinESMExports();

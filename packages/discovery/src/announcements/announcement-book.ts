@@ -9,9 +9,11 @@
  * rate limit covers all authors together (DR1). Only announcements that an author has really signed count against that
  * author's own limit, or a forger could use it up (DR2). The ids refer to SPEC.md.
  */
-import { tryDecode } from "@aspenjs/codec/internal";
+import { copyData, tryDecode } from "@aspenjs/codec/internal";
 import type { PeerId } from "@aspenjs/ports";
 import type { Clock } from "@aspenjs/runtime";
+import { A_FUNCTION, anObject, aNumber, matching, optional } from "@aspenjs/runtime/internal";
+import { checkBookClock, checkBytes, checkDesired, checkText } from "../arguments.ts";
 import { limits } from "../limits.ts";
 import { PeerTable } from "../peer-table.ts";
 import { RateLimit } from "../rate-limit.ts";
@@ -60,6 +62,10 @@ interface Entry extends KeptAnnouncement {
   readonly rate: RateLimit;
 }
 
+const checkOptions = anObject({ clusterId: checkText, clock: checkBookClock, onChange: optional(A_FUNCTION) });
+const checkSet = matching("a Set", (value) => Object.prototype.toString.call(value) === "[object Set]");
+const checkExpiring = anObject({ expiresAtWallMs: aNumber() });
+
 /** Keeps the newest valid announcement of every peer, and refuses forged, expired and too frequent ones. */
 export class AnnouncementBook {
   #clusterId: string;
@@ -69,7 +75,9 @@ export class AnnouncementBook {
   readonly #rate: RateLimit;
   readonly #onChange: () => void;
 
-  constructor({ clusterId, clock, onChange = () => {} }: AnnouncementBookOptions) {
+  constructor(options: AnnouncementBookOptions) {
+    checkOptions(options, "options");
+    const { clusterId, clock, onChange = () => {} } = options;
     this.#clusterId = clusterId;
     this.#clock = clock;
     this.#rate = new RateLimit(clock, limits.receivedBurstMax, limits.receivedPeriodMs);
@@ -81,17 +89,21 @@ export class AnnouncementBook {
    * signed for the old id.
    */
   changeCluster(clusterId: string): void {
+    checkText(clusterId, "clusterId");
     this.#clusterId = clusterId;
     this.#entries = new PeerTable<Entry>();
     this.#onChange();
   }
 
   setDesired(peerIds: ReadonlySet<PeerId>): void {
-    this.#entries.setDesired(peerIds);
+    checkSet(peerIds, "peerIds");
+    checkDesired([...peerIds], "peerIds");
+    this.#entries.setDesired(new Set(peerIds));
   }
 
-  /** Checks an announcement from another node. If it returns `news`, it has kept `bytes` without copying them. */
+  /** Checks an announcement from another node. If it returns `news`, it has kept a copy. */
   receive(bytes: Uint8Array): Reception {
+    checkBytes(bytes, "bytes");
     if (bytes.byteLength > limits.announcementBytesMax) return refused("oversized");
     const author = claimedAuthor(bytes);
     if (author === undefined) return refused("malformed");
@@ -117,6 +129,7 @@ export class AnnouncementBook {
    * older ones, and its addresses are better than none.
    */
   restore(bytes: Uint8Array): boolean {
+    checkBytes(bytes, "bytes");
     const announcement =
       bytes.byteLength > limits.announcementBytesMax ? undefined : tryDecode(decodeAnnouncement, bytes);
     if (announcement === undefined) return false;
@@ -127,10 +140,12 @@ export class AnnouncementBook {
 
   /** The newest announcement of a peer, even if it has expired. */
   get(peerId: PeerId): Announcement | undefined {
-    return this.#entries.get(peerId)?.announcement;
+    checkText(peerId, "peerId");
+    return copyData(this.#entries.get(peerId)?.announcement);
   }
 
   isCurrent(announcement: Announcement): boolean {
+    checkExpiring(announcement, "announcement");
     return announcement.expiresAtWallMs + limits.clockSkewMsMax > this.#clock.wallMs();
   }
 
@@ -141,7 +156,7 @@ export class AnnouncementBook {
 
   /** All announcements, the oldest first. */
   all(): readonly KeptAnnouncement[] {
-    return this.#entries.entries().map(([, entry]) => entry);
+    return this.#entries.entries().map(([, { bytes, announcement }]) => copyData({ bytes, announcement }));
   }
 
   #refusalOf(announcement: Announcement, known: Announcement | undefined): RefusalReason | undefined {
@@ -157,7 +172,11 @@ export class AnnouncementBook {
     if (!isAuthentic(announcement, this.#clusterId)) return false;
     const rate = known?.rate ?? new RateLimit(this.#clock, limits.authorBurstMax, limits.authorPeriodMs);
     rate.tryTake();
-    this.#entries.set(announcement.peerId, { bytes, announcement, rate });
+    this.#entries.set(announcement.peerId, {
+      bytes: new Uint8Array(bytes),
+      announcement: copyData(announcement),
+      rate,
+    });
     return true;
   }
 }

@@ -12,6 +12,8 @@ import { peerIdOfPublicKey, PUBLIC_KEY_BYTES } from "@aspenjs/codec/internal";
 import type { PeerId } from "@aspenjs/ports";
 import type { SigningKey } from "@aspenjs/protocol";
 import { SIGNATURE_BYTES, verifierOf } from "@aspenjs/protocol/internal";
+import { anArray, anInteger, anObject, matching } from "@aspenjs/runtime/internal";
+import { checkBytes, checkKey, checkText } from "../arguments.ts";
 import { limits } from "../limits.ts";
 import { isAddress } from "../peer-address.ts";
 
@@ -37,8 +39,23 @@ export interface Announcement extends AnnouncementStatement {
   readonly signature: Uint8Array;
 }
 
+const checkStatement = anObject({
+  sequence: anInteger(),
+  expiresAtWallMs: anInteger(),
+  addresses: anArray(
+    matching(
+      `a multiaddr of at most ${limits.addressBytesMax} bytes`,
+      (value) => typeof value === "string" && isAddress(value),
+    ),
+    { itemsMax: limits.addressesMax },
+  ),
+});
+
 /** Signs a node's addresses for one cluster, and returns the bytes to send to peers. */
 export function signAnnouncement(statement: AnnouncementStatement, key: SigningKey, clusterId: string): Uint8Array {
+  checkStatement(statement, "statement");
+  checkKey(key, "key");
+  checkText(clusterId, "clusterId");
   const signature = key.sign(signedBytes(statement, key.publicKey, clusterId));
   return encodeAnnouncement({ ...statement, peerId: key.peerId, publicKey: key.publicKey, signature });
 }
@@ -54,6 +71,7 @@ export function encodeAnnouncement(announcement: Announcement): Uint8Array {
  * @throws DecodeError
  */
 export function decodeAnnouncement(bytes: Uint8Array): Announcement {
+  checkBytes(bytes, "bytes");
   const row = decodeRow(bytes, limits.announcementBytesMax);
   row.integer("version", VERSION, VERSION);
   const publicKey = row.fixedBytes("publicKey", PUBLIC_KEY_BYTES);

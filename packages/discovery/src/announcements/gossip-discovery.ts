@@ -5,8 +5,17 @@
  */
 import type { FoundPeer, PeerDiscovery, PeerId, Transport } from "@aspenjs/ports";
 import type { CancelTimer, Clock, LogFields, Logger, Random } from "@aspenjs/runtime";
-import { limitedLogger } from "@aspenjs/runtime/internal";
 import type { SigningKey } from "@aspenjs/protocol";
+import {
+  A_CLOCK,
+  A_FUNCTION,
+  A_LOGGER,
+  A_RANDOM,
+  anObject,
+  limitedLogger,
+  withMethods,
+} from "@aspenjs/runtime/internal";
+import { checkBook, checkKey, checkText } from "../arguments.ts";
 import { limits } from "../limits.ts";
 import { ownAddresses } from "../peer-address.ts";
 import type { AnnouncementBook, RefusalReason } from "./announcement-book.ts";
@@ -49,6 +58,17 @@ type State =
       cancelTimer: CancelTimer;
     };
 
+const checkOptions = anObject({
+  transport: withMethods("a Transport", "handle", "onPeerEvent", "send"),
+  book: checkBook,
+  key: checkKey,
+  clusterId: checkText,
+  mayHear: A_FUNCTION,
+  clock: A_CLOCK,
+  random: A_RANDOM,
+  logger: A_LOGGER,
+});
+
 /** Finds peers through those that are connected already, which forward each other's signed announcements. */
 export class GossipDiscovery implements PeerDiscovery {
   readonly #options: GossipDiscoveryOptions;
@@ -57,6 +77,7 @@ export class GossipDiscovery implements PeerDiscovery {
   #state: State = { kind: "idle" };
 
   constructor(options: GossipDiscoveryOptions) {
+    checkOptions(options, "options");
     const { clock, logger, transport } = options;
     this.#options = options;
     const kindOf = (_message: string, { reason }: LogFields): string => String(reason);
@@ -64,7 +85,8 @@ export class GossipDiscovery implements PeerDiscovery {
     transport.handle(ANNOUNCEMENT_PROTOCOL, { onMessage: (from, body) => this.#receive(from, body) });
   }
 
-  start(onFound: (peer: FoundPeer) => void): Promise<void> {
+  async start(onFound: (peer: FoundPeer) => void): Promise<void> {
+    A_FUNCTION(onFound, "onFound");
     const { book, key, transport } = this.#options;
     // The book may already have announcements, from its file or received since the transport has started.
     for (const { announcement } of book.current()) {
@@ -76,7 +98,6 @@ export class GossipDiscovery implements PeerDiscovery {
     this.#state = { kind: "running", onFound, stopListening, cancelTimer: () => {} };
     for (const peerId of transport.connectedPeers) this.greet(peerId);
     this.#announce();
-    return Promise.resolve();
   }
 
   setOwnAddresses(addresses: readonly string[]): void {
@@ -91,6 +112,7 @@ export class GossipDiscovery implements PeerDiscovery {
    * member.
    */
   greet(peerId: PeerId): void {
+    checkText(peerId, "peerId");
     for (const { bytes } of this.#options.book.current()) this.#send(peerId, bytes);
   }
 
@@ -117,7 +139,7 @@ export class GossipDiscovery implements PeerDiscovery {
 
   #receive(from: PeerId, body: Uint8Array): void {
     const { book, key } = this.#options;
-    const reception = book.receive(Uint8Array.from(body));
+    const reception = book.receive(body);
     if (reception.kind === "refused") {
       const { reason } = reception;
       const level = SUSPICIOUS.has(reason) ? "warn" : "debug";

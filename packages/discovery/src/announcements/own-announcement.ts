@@ -14,7 +14,7 @@ export interface OwnAnnouncementContext {
 /** Signs a new announcement of this node, with a higher sequence number than its last one in the book (DF5). */
 export function announceSelf(addresses: readonly string[], context: OwnAnnouncementContext): Uint8Array {
   const { book, clock, clusterId, key } = context;
-  const wallMs = clock.wallMs();
+  const wallMs = Math.floor(clock.wallMs());
   const sequence = Math.max(wallMs, (book.get(key.peerId)?.sequence ?? 0) + 1);
   const expiresAtWallMs = wallMs + limits.announcementValidMs;
   const bytes = signAnnouncement({ sequence, expiresAtWallMs, addresses }, key, clusterId);

@@ -6,6 +6,8 @@ import { Resolver } from "node:dns/promises";
 import { invalid } from "@aspenjs/kv/internal";
 import type { FoundPeer, PeerDiscovery, PeerId } from "@aspenjs/ports";
 import { AspenError, type CancelTimer, type Clock, type Logger } from "@aspenjs/runtime";
+import { A_CLOCK, A_FUNCTION, A_LOGGER, anObject, optional } from "@aspenjs/runtime/internal";
+import { checkPeriod, checkTexts } from "../arguments.ts";
 import { limits } from "../limits.ts";
 import { isPeerId, ownAddresses, type NamedAddress } from "../peer-address.ts";
 import { lookUpAddresses, lookUpServices, type FailedLookup } from "./name-lookup.ts";
@@ -34,6 +36,16 @@ type State =
   | { readonly kind: "idle" }
   | { readonly kind: "running"; readonly onFound: (peer: FoundPeer) => void; cancelTimer: CancelTimer };
 
+const checkOptions = anObject({
+  names: optional(checkTexts),
+  services: optional(checkTexts),
+  peerAt: optional(A_FUNCTION),
+  servers: optional(checkTexts),
+  periodMs: checkPeriod,
+  clock: A_CLOCK,
+  logger: A_LOGGER,
+});
+
 /** Finds peers in `dnsaddr` text records and SRV records, which it queries periodically. */
 export class DnsDiscovery implements PeerDiscovery {
   readonly #options: DnsDiscoveryOptions;
@@ -45,6 +57,7 @@ export class DnsDiscovery implements PeerDiscovery {
 
   /** @throws AspenError `invalid_request` */
   constructor(options: DnsDiscoveryOptions) {
+    checkOptions(options, "options");
     const { names = [], services = [], peerAt, servers, periodMs = limits.dnsPeriodMsDefault } = options;
     if (names.length + services.length === 0) throw invalid("DNS discovery needs a name or a service");
     if (names.length + services.length > limits.dnsLookupsMax) {
@@ -56,16 +69,16 @@ export class DnsDiscovery implements PeerDiscovery {
     if (!(periodMs >= limits.dnsPeriodMsMin && periodMs <= limits.dnsPeriodMsMax)) {
       throw invalid(`the period of DNS queries is ${limits.dnsPeriodMsMin} to ${limits.dnsPeriodMsMax} ms`);
     }
-    this.#options = options;
+    this.#options = { ...options, names: [...names], services: [...services] };
     this.#periodMs = periodMs;
     if (servers !== undefined) setServers(this.#resolver, servers);
   }
 
   /** Starts querying without waiting for an answer, because a node must start even when DNS does not answer. */
-  start(onFound: (peer: FoundPeer) => void): Promise<void> {
+  async start(onFound: (peer: FoundPeer) => void): Promise<void> {
+    A_FUNCTION(onFound, "onFound");
     this.#state = { kind: "running", onFound, cancelTimer: () => {} };
     void this.#round(this.#state, limits.dnsPeriodMsMin);
-    return Promise.resolve();
   }
 
   /** Only validates the addresses: an operator, not this node, writes the records. */

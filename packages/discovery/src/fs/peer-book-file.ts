@@ -4,10 +4,12 @@
  */
 import { STORAGE_DONE, type StorageFault, type StorageOutcome } from "@aspenjs/ports";
 import type { CancelTimer, Clock, Logger } from "@aspenjs/runtime";
-import { isError } from "@aspenjs/runtime/internal";
 import { isMissingFile, readAtMost, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { DecodeError } from "@aspenjs/codec";
 import type { SigningKey } from "@aspenjs/protocol";
+import { aPath } from "@aspenjs/codec/internal";
+import { A_CLOCK, A_LOGGER, anObject, isError } from "@aspenjs/runtime/internal";
+import { checkKey, checkText } from "../arguments.ts";
 import { limits } from "../limits.ts";
 import { decodePeerBook, encodePeerBook } from "../peer-book/peer-book-record.ts";
 import { PeerBook, type PeerBookContents } from "../peer-book/peer-book.ts";
@@ -24,6 +26,8 @@ export interface PeerBookFileOptions {
   readonly logger: Logger;
 }
 
+const checkOptions = anObject({ path: aPath(), key: checkKey, clusterId: checkText, clock: A_CLOCK, logger: A_LOGGER });
+
 /** Saves a peer book to a file. If the file is damaged or foreign, that is logged and the book starts empty. */
 export class PeerBookFile {
   readonly book: PeerBook;
@@ -36,6 +40,7 @@ export class PeerBookFile {
   #written: Promise<unknown> = Promise.resolve();
 
   private constructor(options: PeerBookFileOptions) {
+    checkOptions(options, "options");
     const { clusterId, clock } = options;
     this.#options = options;
     this.book = new PeerBook({ clusterId, clock, onChange: () => this.#scheduleSave() });
@@ -68,7 +73,7 @@ export class PeerBookFile {
     this.#isClosed = true;
     this.#cancelSave?.();
     await this.#written;
-    return this.#hasUnsavedChanges ? this.#save() : STORAGE_DONE;
+    return { ...(this.#hasUnsavedChanges ? await this.#save() : STORAGE_DONE) };
   }
 
   #scheduleSave(): void {

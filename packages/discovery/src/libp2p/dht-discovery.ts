@@ -10,6 +10,17 @@ import type { FoundPeer, PeerAddress, PeerDiscovery, PeerId } from "@aspenjs/por
 import { SigningKey } from "@aspenjs/protocol";
 import { AspenError, type CancelTimer, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { multiaddr } from "@multiformats/multiaddr";
+import {
+  A_BOOLEAN,
+  A_CLOCK,
+  A_FUNCTION,
+  A_LOGGER,
+  A_RANDOM,
+  anObject,
+  optional,
+  someBytes,
+} from "@aspenjs/runtime/internal";
+import { checkBook, checkBytes, checkText, checkTexts } from "../arguments.ts";
 import type { AnnouncementBook, Reception } from "../announcements/announcement-book.ts";
 import type { Announcement } from "../announcements/announcement.ts";
 import { ownAnnouncement } from "../announcements/own-announcement.ts";
@@ -18,6 +29,7 @@ import { limits } from "../limits.ts";
 import { ownAddresses } from "../peer-address.ts";
 import { DhtNode, type DhtNodeOptions } from "./dht-node.ts";
 import { readOtherDht } from "./other-dht.ts";
+import { contentKeyOf } from "./workarounds/content-key.ts";
 
 /** How a node joins the cluster's DHT, and where it starts looking. */
 export interface DhtDiscoveryOptions extends Omit<DhtNodeOptions, "onGossip"> {
@@ -51,6 +63,20 @@ interface Running {
 }
 
 const TARGET_BYTES = 32;
+const checkOptions = anObject({
+  privateKey: checkBytes,
+  clusterId: checkText,
+  networkKey: someBytes({ byteLength: 32 }),
+  listen: checkTexts,
+  entrances: checkTexts,
+  services: optional(anObject()),
+  isGossipUsed: optional(A_BOOLEAN),
+  isWithoutCluster: optional(A_FUNCTION),
+  book: checkBook,
+  clock: A_CLOCK,
+  random: A_RANDOM,
+  logger: A_LOGGER,
+});
 
 /** Finds peers in a Kademlia DHT that only the cluster's nodes join. One bootstrap address is enough. */
 export class DhtDiscovery implements PeerDiscovery, ContentProviders {
@@ -62,8 +88,15 @@ export class DhtDiscovery implements PeerDiscovery, ContentProviders {
 
   /** @throws AspenError `invalid_request`, naming a malformed address; `corrupt` for the private key */
   constructor(options: DhtDiscoveryOptions) {
+    checkOptions(options, "options");
     for (const address of [...options.listen, ...options.entrances]) assertAddress(address);
-    this.#options = options;
+    this.#options = {
+      ...options,
+      privateKey: new Uint8Array(options.privateKey),
+      networkKey: new Uint8Array(options.networkKey),
+      listen: [...options.listen],
+      entrances: [...options.entrances],
+    };
     this.#key = SigningKey.fromIdentity(options.privateKey);
   }
 
@@ -83,6 +116,7 @@ export class DhtDiscovery implements PeerDiscovery, ContentProviders {
   }
 
   async start(onFound: (peer: FoundPeer) => void): Promise<void> {
+    A_FUNCTION(onFound, "onFound");
     const onGossip = (announcement: Uint8Array): Reception => this.#receive(announcement, onFound);
     const options = { ...this.#options, ...(this.#options.isGossipUsed === true ? { onGossip } : {}) };
     const node = await startNode(options).catch((error: unknown) => {
@@ -119,6 +153,7 @@ export class DhtDiscovery implements PeerDiscovery, ContentProviders {
   }
 
   async provide(cid: string): Promise<boolean> {
+    checkCid(cid);
     const state = this.#state;
     if (state.kind !== "running") return false;
     // Until this node's addresses are published, others could find it as a provider but not connect to it.
@@ -127,11 +162,13 @@ export class DhtDiscovery implements PeerDiscovery, ContentProviders {
   }
 
   async withdraw(cid: string): Promise<void> {
+    checkCid(cid);
     const state = this.#state;
     if (state.kind === "running") await this.#attempt(state, "withdraw", (signal) => state.node.withdraw(cid, signal));
   }
 
   async *findProviders(cid: string): AsyncGenerator<PeerAddress, undefined> {
+    checkCid(cid);
     const state = this.#state;
     if (state.kind !== "running") return;
     const seen = new Set([this.#key.peerId]);
@@ -230,7 +267,7 @@ export class DhtDiscovery implements PeerDiscovery, ContentProviders {
     const { book } = this.#options;
     const bytes = await this.#attempt(running, "read", (signal) => running.node.announcementOf(peerId, signal));
     if (bytes === undefined || this.#state !== running) return false;
-    const isNews = book.receive(Uint8Array.from(bytes)).kind === "news";
+    const isNews = book.receive(bytes).kind === "news";
     const announcement = book.get(peerId);
     if (announcement === undefined || !book.isCurrent(announcement) || peerId === this.#key.peerId) return isNews;
     running.onFound(this.#found(announcement));
@@ -270,5 +307,14 @@ function assertAddress(address: string): void {
     multiaddr(address);
   } catch (cause) {
     throw new AspenError("invalid_request", `"${address}" is not a multiaddr for the DHT`, { cause });
+  }
+}
+
+function checkCid(cid: string): void {
+  checkText(cid, "cid");
+  try {
+    contentKeyOf(cid);
+  } catch (cause) {
+    throw new AspenError("invalid_request", "cid must be a content identifier, such as bafkr…", { cause });
   }
 }

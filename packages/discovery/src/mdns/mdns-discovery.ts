@@ -5,7 +5,17 @@
  */
 import type { FoundPeer, PeerDiscovery, PeerId } from "@aspenjs/ports";
 import { AspenError, type CancelTimer, type Clock, type Logger, type Random } from "@aspenjs/runtime";
-import { assert } from "@aspenjs/runtime/internal";
+import {
+  A_BOOLEAN,
+  A_CLOCK,
+  A_FUNCTION,
+  A_LOGGER,
+  A_RANDOM,
+  anObject,
+  aText,
+  optional,
+} from "@aspenjs/runtime/internal";
+import { checkPort, checkText } from "../arguments.ts";
 import { limits } from "../limits.ts";
 import { isLoopback, ownAddresses } from "../peer-address.ts";
 import { RateLimit } from "../rate-limit.ts";
@@ -35,6 +45,15 @@ export interface MdnsDiscoveryOptions {
 const PORT = 5_353;
 /** A service instance is named by one DNS label (RFC 1035, section 2.3.4). */
 const LABEL_BYTES_MAX = 63;
+const checkOptions = anObject({
+  peerId: aText({ nonEmpty: true, bytesMax: LABEL_BYTES_MAX }),
+  clusterId: checkText,
+  clock: A_CLOCK,
+  random: A_RANDOM,
+  logger: A_LOGGER,
+  port: checkPort,
+  isLoopbackUsed: optional(A_BOOLEAN),
+});
 
 interface Running {
   readonly kind: "running";
@@ -54,13 +73,14 @@ export class MdnsDiscovery implements PeerDiscovery {
   #state: Running | { readonly kind: "idle" } = { kind: "idle" };
 
   constructor(options: MdnsDiscoveryOptions) {
-    assert(options.peerId.length <= LABEL_BYTES_MAX, "a peer id fits one DNS label");
+    checkOptions(options, "options");
     this.#options = options;
     this.#service = serviceNameOf(options.clusterId);
     this.#received = new RateLimit(options.clock, limits.multicastBurstMax, limits.multicastPeriodMs);
   }
 
   async start(onFound: (peer: FoundPeer) => void): Promise<void> {
+    A_FUNCTION(onFound, "onFound");
     const { port = PORT, isLoopbackUsed = false, logger } = this.#options;
     const sockets = new MulticastSockets({
       port,

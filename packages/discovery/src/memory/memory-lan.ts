@@ -1,6 +1,9 @@
 /** Replaces `./mdns` in tests and simulations: peers find each other within one process, on any clock. */
 import type { FoundPeer, PeerDiscovery, PeerId } from "@aspenjs/ports";
 import type { CancelTimer, Clock } from "@aspenjs/runtime";
+import { copyData } from "@aspenjs/codec/internal";
+import { A_CLOCK, A_FUNCTION, anObject, matching } from "@aspenjs/runtime/internal";
+import { checkFound, checkText } from "../arguments.ts";
 import { limits } from "../limits.ts";
 import { ownAddresses } from "../peer-address.ts";
 
@@ -12,6 +15,8 @@ export interface MemoryDiscoveryOptions {
 }
 
 const ADVERTISEMENT_PERIOD_MS = limits.interfacePeriodMs * limits.looksPerAdvertisement;
+const checkOptions = anObject({ peerId: checkText, clusterId: checkText });
+const checkDiscovery = matching("a result of `createDiscovery`", (value) => value instanceof MemoryDiscovery);
 
 /** A local network for tests and simulations, in which peers find each other within one process. */
 export class MemoryLan {
@@ -19,26 +24,33 @@ export class MemoryLan {
   readonly #discoveries = new Set<MemoryDiscovery>();
 
   constructor(clock: Clock) {
+    A_CLOCK(clock, "clock");
     this.#clock = clock;
   }
 
   createDiscovery(options: MemoryDiscoveryOptions): PeerDiscovery {
+    checkOptions(options, "options");
     return new MemoryDiscovery(this, this.#clock, options);
   }
 
   add(discovery: MemoryDiscovery): void {
+    checkDiscovery(discovery, "discovery");
     this.#discoveries.add(discovery);
     for (const other of this.#discoveries) other.advertise();
   }
 
   remove(discovery: MemoryDiscovery): void {
+    checkDiscovery(discovery, "discovery");
     this.#discoveries.delete(discovery);
   }
 
   send(from: MemoryDiscovery, peer: FoundPeer): void {
+    checkDiscovery(from, "from");
+    checkFound(peer, "peer");
     for (const discovery of this.#discoveries) {
       if (discovery === from || discovery.clusterId !== from.clusterId) continue;
-      this.#clock.defer(() => discovery.receive(peer));
+      const copy = copyData(peer);
+      this.#clock.defer(() => discovery.receive(copy));
     }
   }
 }
@@ -59,10 +71,10 @@ class MemoryDiscovery implements PeerDiscovery {
     this.clusterId = clusterId;
   }
 
-  start(onFound: (peer: FoundPeer) => void): Promise<void> {
+  async start(onFound: (peer: FoundPeer) => void): Promise<void> {
+    A_FUNCTION(onFound, "onFound");
     this.#onFound = onFound;
     this.#lan.add(this);
-    return Promise.resolve();
   }
 
   setOwnAddresses(addresses: readonly string[]): void {
@@ -78,6 +90,7 @@ class MemoryDiscovery implements PeerDiscovery {
   }
 
   receive(peer: FoundPeer): void {
+    checkFound(peer, "peer");
     this.#onFound?.(peer);
   }
 

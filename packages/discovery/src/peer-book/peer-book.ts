@@ -5,6 +5,8 @@
  */
 import type { FoundPeer, PeerAddress, PeerId } from "@aspenjs/ports";
 import type { Clock } from "@aspenjs/runtime";
+import { anArray, anObject, matching } from "@aspenjs/runtime/internal";
+import { checkBytes, checkFound, checkText, checkTexts } from "../arguments.ts";
 import { AnnouncementBook } from "../announcements/announcement-book.ts";
 import { limits } from "../limits.ts";
 import { isAddress, isPeerId, parsePeerAddress } from "../peer-address.ts";
@@ -36,6 +38,20 @@ interface KnownAddresses {
 const SOURCES_MAX = 8;
 const NO_ADDRESSES: KnownAddresses = { hints: new Map(), proven: [] };
 
+/** Accepts only what a saved book can hold, because one wrong address would make the whole file unreadable. */
+const checkContents = anObject({
+  announcements: anArray(checkBytes),
+  proven: anArray(
+    anObject({
+      peerId: matching("a peer id", (value) => typeof value === "string" && isPeerId(value)),
+      addresses: anArray(
+        matching("a multiaddr", (value) => typeof value === "string" && isAddress(value)),
+        { itemsMax: limits.provenAddressesMax },
+      ),
+    }),
+  ),
+});
+
 /** Merges the addresses from all sources, and orders them for dialling. It does not decide who is a member. */
 export class PeerBook {
   readonly announcements: AnnouncementBook;
@@ -51,6 +67,7 @@ export class PeerBook {
 
   /** Sets the peers that the book never removes, usually the members. At most `desiredPeersMax`. */
   setDesired(peerIds: readonly PeerId[]): void {
+    checkTexts(peerIds, "peerIds");
     const desired = new Set(peerIds);
     this.announcements.setDesired(desired);
     this.#peers.setDesired(desired);
@@ -58,6 +75,7 @@ export class PeerBook {
 
   /** Records the addresses that a discovery source has found for a peer, in place of its earlier ones. */
   note(found: FoundPeer): void {
+    checkFound(found, "found");
     if (!isPeerId(found.peerId)) return;
     const known = this.#peers.get(found.peerId) ?? NO_ADDRESSES;
     if (!known.hints.has(found.source) && known.hints.size === SOURCES_MAX) return;
@@ -75,6 +93,8 @@ export class PeerBook {
 
   /** Adds an address at which the transport has connected to the peer. */
   confirm(peerId: PeerId, address: string): void {
+    checkText(peerId, "peerId");
+    checkText(address, "address");
     const at = parsePeerAddress(address)?.address;
     if (at === undefined || !isPeerId(peerId)) return;
     const known = this.#peers.get(peerId) ?? NO_ADDRESSES;
@@ -88,6 +108,7 @@ export class PeerBook {
    * wrong addresses cannot push back the addresses of the others. Those of an expired announcement come last (DB3).
    */
   addressesOf(peerId: PeerId): readonly string[] {
+    checkText(peerId, "peerId");
     const { hints, proven } = this.#peers.get(peerId) ?? NO_ADDRESSES;
     const announcement = this.announcements.get(peerId);
     const isCurrent = announcement !== undefined && this.announcements.isCurrent(announcement);
@@ -100,17 +121,21 @@ export class PeerBook {
   }
 
   contents(): PeerBookContents {
-    const proven = this.#peers.entries().map(([peerId, { proven: addresses }]) => ({ peerId, addresses }));
+    const proven = this.#peers
+      .entries()
+      .map(([peerId, { proven: addresses }]) => ({ peerId, addresses: [...addresses] }));
     return {
       announcements: this.announcements.all().map(({ bytes }) => bytes),
       proven: proven.filter(({ addresses }) => addresses.length > 0),
     };
   }
 
-  restore({ announcements, proven }: PeerBookContents): void {
+  restore(contents: PeerBookContents): void {
+    checkContents(contents, "contents");
+    const { announcements, proven } = contents;
     for (const announcement of announcements) this.announcements.restore(announcement);
     for (const { peerId, addresses } of proven) {
-      this.#peers.set(peerId, { ...NO_ADDRESSES, proven: addresses });
+      this.#peers.set(peerId, { ...NO_ADDRESSES, proven: [...addresses] });
     }
   }
 }

@@ -3,7 +3,7 @@ import { encodeRow, type Row } from "@aspenjs/codec";
 import { peerIdOfPublicKey, PUBLIC_KEY_BYTES } from "@aspenjs/codec/internal";
 import type { PeerId } from "@aspenjs/ports";
 import { AspenError, type Random } from "@aspenjs/runtime";
-import { bytesToHex, equalBytes } from "@aspenjs/runtime/internal";
+import { bytesToHex, equalBytes, invalidArgument, isBytes } from "@aspenjs/runtime/internal";
 import { ed25519Signer, ed25519Verifier, randomBytes, type Ed25519Signer } from "@aspenjs/runtime/internal/crypto";
 
 export const SIGNATURE_BYTES = 64;
@@ -27,9 +27,10 @@ export class SigningKey {
 
   /** @throws AspenError `corrupt` unless the seed has 32 bytes */
   constructor(seed: Uint8Array) {
+    if (!isBytes(seed)) throw invalidArgument("seed", "a Uint8Array", seed);
     if (seed.byteLength !== SEED_BYTES) throw new AspenError("corrupt", "the seed of an Ed25519 key has 32 bytes");
-    this.#seed = seed;
-    this.#signer = ed25519Signer(seed);
+    this.#seed = new Uint8Array(seed);
+    this.#signer = ed25519Signer(this.#seed);
     this.publicKey = this.#signer.publicKey;
     this.id = bytesToHex(this.publicKey);
     this.peerId = peerIdOfPublicKey(this.publicKey);
@@ -45,6 +46,8 @@ export class SigningKey {
    * @param random makes the key reproducible in tests; by default, the system's secure source is used
    */
   static generate(random?: Pick<Random, "bytes">): SigningKey {
+    if (random !== undefined && typeof random?.bytes !== "function")
+      throw invalidArgument("random", "a Random", random);
     return new SigningKey(random?.bytes(SEED_BYTES) ?? randomBytes(SEED_BYTES));
   }
 
@@ -53,6 +56,7 @@ export class SigningKey {
    * @throws AspenError `corrupt`
    */
   static fromIdentity(identity: Uint8Array): SigningKey {
+    if (!isBytes(identity)) throw invalidArgument("identity", "a Uint8Array", identity);
     const bytes = new Uint8Array(identity);
     if (
       bytes.byteLength !== IDENTITY_BYTES ||
@@ -68,12 +72,14 @@ export class SigningKey {
 
   /** The secret seed. It is a getter, so that logging or serializing the key does not show it. */
   get seed(): Uint8Array {
-    return this.#seed;
+    return this.#seed.slice();
   }
 
   /** Signs bytes, or a row whose first cell says what is signed, so that the signature is valid for nothing else. */
   sign(statement: Uint8Array | Row): Uint8Array {
-    return this.#signer.sign(statement instanceof Uint8Array ? statement : encodeRow(statement));
+    if (isBytes(statement)) return this.#signer.sign(statement);
+    if (!Array.isArray(statement)) throw invalidArgument("statement", "a Uint8Array or a row", statement);
+    return this.#signer.sign(encodeRow(statement));
   }
 }
 

@@ -3,11 +3,12 @@
  * limitations.
  */
 import type { FoundPeer, PeerDiscovery, PeerId } from "@aspenjs/ports";
-import type { Clock, Logger } from "@aspenjs/runtime";
+import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import { start, stop, type Logger as Libp2pLogger, type PeerDiscovery as Libp2pSource } from "@libp2p/interface";
 import { mdns, type MulticastDNSComponents } from "@libp2p/mdns";
 import { multiaddr, type Multiaddr } from "@multiformats/multiaddr";
-import { limitedLogger } from "@aspenjs/runtime/internal";
+import { A_CLOCK, A_FUNCTION, A_LOGGER, anObject, aText, limitedLogger, optional } from "@aspenjs/runtime/internal";
+import { checkPeriod, checkPort } from "../../arguments.ts";
 import { limits } from "../../limits.ts";
 import { formatPeerAddress, isAddress, ownAddresses } from "../../peer-address.ts";
 import { RateLimit } from "../../rate-limit.ts";
@@ -25,6 +26,16 @@ export interface Libp2pMdnsOptions {
   readonly periodMs?: number;
 }
 
+const checkOptions = anObject({
+  peerId: aText({ nonEmpty: true, bytesMax: limits.peerIdBytesMax }),
+  clock: A_CLOCK,
+  logger: A_LOGGER,
+  // A DNS name has at most 253 bytes, of which the name of this peer and its dot take 64.
+  serviceName: optional(aText({ nonEmpty: true, bytesMax: 189 })),
+  port: checkPort,
+  periodMs: checkPeriod,
+});
+
 /** Finds programs on the local network that use `@libp2p/mdns`, and lets them find this one. */
 export class Libp2pMdnsDiscovery implements PeerDiscovery {
   readonly #options: Libp2pMdnsOptions;
@@ -34,6 +45,7 @@ export class Libp2pMdnsDiscovery implements PeerDiscovery {
   #onFound: ((peer: FoundPeer) => void) | undefined;
 
   constructor(options: Libp2pMdnsOptions) {
+    checkOptions(options, "options");
     this.#options = options;
     const { clock, serviceName = "_p2p._udp.local", port = 5_353, periodMs = limits.libp2pMdnsPeriodMs } = options;
     this.#received = new RateLimit(clock, limits.multicastBurstMax, limits.multicastPeriodMs);
@@ -49,6 +61,7 @@ export class Libp2pMdnsDiscovery implements PeerDiscovery {
   }
 
   async start(onFound: (peer: FoundPeer) => void): Promise<void> {
+    A_FUNCTION(onFound, "onFound");
     this.#onFound = onFound;
     await start(this.#source);
     // `multicast-dns` lists the network interfaces in a timer, where an exception would end the process. Its `update`
@@ -69,7 +82,7 @@ export class Libp2pMdnsDiscovery implements PeerDiscovery {
   /** Sets the addresses to advertise. Other programs learn of them at their next query. */
   setOwnAddresses(addresses: readonly string[]): void {
     const { peerId } = this.#options;
-    this.#addresses = ownAddresses(addresses).map((address) => multiaddr(formatPeerAddress(address, peerId)));
+    this.#addresses = ownAddresses(addresses).map((address) => multiaddrOf(formatPeerAddress(address, peerId)));
   }
 
   async stop(): Promise<void> {
@@ -89,10 +102,27 @@ export class Libp2pMdnsDiscovery implements PeerDiscovery {
 /** For how many query periods a found address stays valid. It is more than one, because a peer may miss queries. */
 const PERIODS_VALID = 4;
 
-/** Adapts a logger for libp2p. Only errors are logged, such as a port that is in use. */
+function multiaddrOf(address: string): Multiaddr {
+  try {
+    return multiaddr(address);
+  } catch (cause) {
+    throw new AspenError("invalid_request", `"${address}" is not a multiaddr that libp2p knows`, { cause });
+  }
+}
+
+/**
+ * Adapts a logger for libp2p. `@libp2p/mdns` reports everything as an error, but stops working only if it cannot bind its
+ * port.
+ */
 function libp2pLogger(logger: Logger): Libp2pLogger {
   const error = (text: unknown, cause?: unknown): void => {
-    logger.log("warn", "@libp2p/mdns has failed", { text: String(text), error: cause });
+    const { code, syscall } = (cause ?? {}) as { readonly code?: unknown; readonly syscall?: unknown };
+    // `multicast-dns` remembers by address where it has joined the group. When an interface gets another address, it
+    // joins there again every five seconds, and the system answers that the socket is a member already.
+    if (syscall === "addMembership" && code === "EADDRINUSE") return;
+    const message =
+      syscall === "bind" ? "@libp2p/mdns has failed" : "@libp2p/mdns has skipped a message or an interface";
+    logger.log("warn", message, { text: String(text), error: cause });
   };
   return Object.assign(() => {}, { error, trace: () => {}, enabled: false, newScope: () => libp2pLogger(logger) });
 }
