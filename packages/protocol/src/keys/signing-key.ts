@@ -46,8 +46,9 @@ export class SigningKey {
    * @param random makes the key reproducible in tests; by default, the system's secure source is used
    */
   static generate(random?: Pick<Random, "bytes">): SigningKey {
-    if (random !== undefined && typeof random?.bytes !== "function")
+    if (random !== undefined && typeof random?.bytes !== "function") {
       throw invalidArgument("random", "a Random", random);
+    }
     return new SigningKey(random?.bytes(SEED_BYTES) ?? randomBytes(SEED_BYTES));
   }
 

@@ -36,8 +36,9 @@ export class SessionTable extends UncheckedSessions {
     const sessions = [...saved];
     checkSavedSessions(sessions, "saved");
     checkSessionLimits(limits, "limits");
-    if (new Set(sessions.map(({ sessionId }) => sessionId)).size < sessions.length)
+    if (new Set(sessions.map(({ sessionId }) => sessionId)).size < sessions.length) {
       throw misfit("a session is saved twice");
+    }
     super(copyData(sessions), limits);
   }
 
@@ -74,8 +75,9 @@ export class SessionTable extends UncheckedSessions {
     checkSessionReference(reference, "reference");
     checkInteger(digest, "digest");
     checkResult(result, "result");
-    if (!this.has(reference.sessionId))
+    if (!this.has(reference.sessionId)) {
       throw misfit(`session ${reference.sessionId} is not open; call \`settle\` first`);
+    }
     super.remember(reference, digest, copyData(result));
   }
 
@@ -111,8 +113,9 @@ export class ChangeHistory extends UncheckedHistory {
     checkInteger(revision, "revision");
     checkInteger(logTimeMs, "logTimeMs");
     checkChanges(changes, "changes");
-    if (revision !== this.lastRevision + 1)
+    if (revision !== this.lastRevision + 1) {
       throw misfit(`the next revision is ${this.lastRevision + 1}, not ${revision}`);
+    }
     super.record(revision, logTimeMs, changes);
   }
 

@@ -37,8 +37,9 @@ export async function compactSqliteState(directory: string): Promise<CompactSqli
   let lock: FileLock | undefined;
   try {
     const byteLength = await fileLength(databasePath);
-    if (byteLength === undefined)
+    if (byteLength === undefined) {
       return { kind: "compacted", bytesBefore: 0, bytesAfter: 0, lastApplied: { ...LOG_ID_ZERO } };
+    }
     lock = await FileLock.forWriting(join(directory, LOCK_FILE), stateMachineLimits.lockPatienceMs);
     if (lock === undefined) {
       return { kind: "fault", fault: { code: "in_use", message: `the state in ${directory} is open` } };

@@ -1,7 +1,14 @@
 /** No source here opens a socket: those that would are never started with a valid listener. */
 import { join } from "node:path";
-import { AnnouncementBook, decodeAnnouncement, GossipDiscovery, PeerBook } from "@aspenjs/discovery";
-import { signAnnouncement, SigningKey, StaticDiscovery } from "@aspenjs/discovery";
+import {
+  AnnouncementBook,
+  decodeAnnouncement,
+  GossipDiscovery,
+  PeerBook,
+  signAnnouncement,
+  SigningKey,
+  StaticDiscovery,
+} from "@aspenjs/discovery";
 import { DnsDiscovery } from "@aspenjs/discovery/dns";
 import { PeerBookFile } from "@aspenjs/discovery/fs";
 import { DhtDiscovery } from "@aspenjs/discovery/libp2p";
@@ -165,7 +172,7 @@ function startWithoutSockets(made: PeerDiscovery, onFound: never): Promise<void>
 /** The rows that all sources share. */
 function source<Source extends PeerDiscovery>(
   name: string,
-  make: Call<unknown> & { run(world: unknown, options: never): Source },
+  make: Omit<Call<unknown>, "run"> & { run(world: unknown, options: never): Source },
   { opensSockets = false, calls = {} }: { opensSockets?: boolean; calls?: Record<string, Call<Source>> } = {},
 ) {
   return subject<Source>({

@@ -3,11 +3,24 @@ import { join } from "node:path";
 import type { KeyValueEntry, KeyValueStateMachine } from "@aspenjs/kv";
 import type { LogEntry, SnapshotSource } from "@aspenjs/ports";
 import { SILENT_LOGGER } from "@aspenjs/runtime";
-import { canonicalChunks, decodeEntries, isSameSnapshot, readCanonicalState } from "@aspenjs/state-machine";
-import { ChangeHistory, ReplicaState, SessionTable, stateMachineLimits } from "@aspenjs/state-machine";
+import {
+  canonicalChunks,
+  decodeEntries,
+  isSameSnapshot,
+  readCanonicalState,
+  ChangeHistory,
+  ReplicaState,
+  SessionTable,
+  stateMachineLimits,
+} from "@aspenjs/state-machine";
 import { createMemoryStateMachine, MemoryStateDisk } from "@aspenjs/state-machine/memory";
-import { compactSqliteState, examineSnapshots, examineSqliteState } from "@aspenjs/state-machine/sqlite";
-import { openSqliteStateMachine, type OpenSqliteStateMachineOutcome } from "@aspenjs/state-machine/sqlite";
+import {
+  compactSqliteState,
+  examineSnapshots,
+  examineSqliteState,
+  openSqliteStateMachine,
+  type OpenSqliteStateMachineOutcome,
+} from "@aspenjs/state-machine/sqlite";
 import { LogScript } from "@aspenjs/state-machine/testing";
 import { subject, whole, type Call, type Table } from "../table.ts";
 
