@@ -53,8 +53,9 @@ async function createSite() {
     async request(peerId, protocol, body, options) {
       if (protocol === PROTOCOL_IDS.admission) return site.prove(peerId, decodeAdmissionRequest(body).nonce);
       const { request } = decodeClientCall(body);
-      if (request.kind === "hello")
+      if (request.kind === "hello") {
         site.greeted.push(`${peerId} ${readSignedTicket(request.ticket).ticket.ticket.id[0]}`);
+      }
       if (request.kind !== "exchangeFeatures") return inner.request(peerId, protocol, body, options);
       const features = foundingFeatures(site.foundingId);
       return encodeClientAnswer("exchangeFeatures", { features, inlineValueBytesMax: 1_024 });
@@ -108,6 +109,19 @@ test.each([
   await expect(connecting).rejects.toMatchObject({ code: "unavailable", cause: { details: { reason } } });
   expect(site.greeted).toEqual([]);
   expect(new Set(connected)).toEqual(new Set([0]));
+});
+
+test("a new node at two addresses of the ticket is greeted once, and stays connected", async () => {
+  const site = await createSite();
+  site.place(2);
+  site.hosts.set("b", "peer-2");
+  const ticket = site.cluster.ticket({ addresses: [addressOf("a", "peer-1"), addressOf("b", "peer-3")] });
+  site.prove = proving(ticket);
+  const client = await site.connect({ ticket });
+  let refusals = 3;
+  site.cluster.faultOf = () => (refusals-- > 0 ? { refuse: new AspenError("unavailable", "busy") } : undefined);
+  expect(await site.cluster.clock.settle(client.get("key"))).toBeUndefined();
+  expect(site.greeted).toEqual(["peer-2 0"]);
 });
 
 test("a client with an endpoint accepts only the peer that the endpoint names", async () => {

@@ -17,7 +17,6 @@ import { isOfOtherCluster, LARGE_VALUES, WRITE_BATCHES, type HelloAnswer } from 
 import { AspenError, type Clock, type ErrorDetails, type Logger, type Random } from "@aspenjs/runtime";
 import { outsideContext, withoutToken } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
-import { readResponse } from "../sending/read-response.ts";
 import { isUndialable, type ClientTransport } from "./client-transport.ts";
 import type { Endpoint, EndpointSelector } from "./endpoint-selector.ts";
 import { NodeTrust } from "./node-trust.ts";
@@ -323,7 +322,7 @@ export class NodeConnections {
       return { kind: "ticketRefused", error: ticketError("otherCluster") };
     }
     if (!isNamed) {
-      const features = async () => readResponse("exchangeFeatures", await this.#announceFeatures(peerId)).features;
+      const features = async () => readFeatures(await this.#announceFeatures(peerId));
       await this.#trust.assertContinues(peerId, hello.nodes, features);
     }
     if (!transport.connectedPeers.includes(peerId)) return unreachable("the connection was lost");
@@ -410,6 +409,11 @@ export function isNodeFull({ code, details }: AspenError): boolean {
 function readHello(body: Uint8Array): HelloAnswer {
   const message = "the node's answer to hello cannot be read; use the release of the cluster";
   return mustDecode((bytes) => decodeClientAnswer("hello", bytes), body, "unsupported", message);
+}
+
+function readFeatures(body: Uint8Array): readonly string[] {
+  const decode = (bytes: Uint8Array) => decodeClientAnswer("exchangeFeatures", bytes).features;
+  return mustDecode(decode, body, "unsupported", "the node's features cannot be read");
 }
 
 function unreachable(message: string, details: ErrorDetails = {}): DialOutcome {

@@ -26,8 +26,9 @@ async function dial(issuer, respond: (body: Uint8Array) => Promise<Uint8Array>) 
     localPeerId: "page",
     connectedPeers: [] as string[],
     async connect(address: string) {
-      if (!address.endsWith("/p2p/new"))
+      if (!address.endsWith("/p2p/new")) {
         throw new AspenError("unavailable", "other", { details: { answeredBy: "new" } });
+      }
       transport.connectedPeers = ["new"];
       return "new";
     },

@@ -91,7 +91,7 @@ test("an impostor that relays everything to a member gets only the claims of the
   const binary = clientTicketBytes(ticket);
   const signed = binary.kind === "bytes" ? readSignedTicket(binary.bytes) : binary;
   if (signed.kind === "refused") throw new Error(signed.reason);
-  expect(received.filter(({ body }) => body.includes(signed.ticket.signature))).toEqual([]);
+  expect(received.filter(({ body }) => body.includes(Buffer.from(signed.ticket.signature)))).toEqual([]);
 });
 
 test("a node of another cluster at the address of a member is not sent the ticket", async () => {

@@ -19,13 +19,13 @@ function prove({ keys = [current], clusterId = "c1", members = ["node"] }) {
   return proveTicket(node, { kind: "proveTicket", claims, nonce }).proofs;
 }
 
-test("PT6: a member proves a ticket, although it has expired, until its secret is retired", () => {
+test("KTP1: a member proves a ticket, although it has expired, until its secret is retired", () => {
   expect(prove({})).toEqual([expected]);
   expect(prove({ keys: [next, current] })).toContainEqual(expected);
   expect(prove({ keys: [next] })).not.toContainEqual(expected);
 });
 
-test("PT6: a node with the secret makes no proof in a restored cluster, or before it has joined", () => {
+test("KTP1: a node with the secret makes no proof in a restored cluster, or before it has joined", () => {
   expect(() => prove({ clusterId: "restored" })).toThrow(expect.objectContaining({ code: "unauthorized" }));
   expect(() => prove({ members: [] })).toThrow(expect.objectContaining({ code: "unavailable" }));
   expect(() => prove({ keys: [] })).toThrow(expect.objectContaining({ code: "unavailable" }));

@@ -1,3 +1,7 @@
+/**
+ * Invariants
+ * KTP1  Only a member of the cluster that a ticket names proves that ticket, and only with the secrets that it accepts.
+ */
 import type { NodeIdentity } from "@aspenjs/data-directory";
 import type { Transport } from "@aspenjs/ports";
 import { ticketError } from "@aspenjs/protocol";
