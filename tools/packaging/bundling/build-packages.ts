@@ -9,11 +9,13 @@ import { build as tsup } from "tsup";
 import { allEntrySources, ROOT_DIRECTORY, type WorkspacePackage } from "../../support/helpers/workspace.ts";
 import { BUNDLE_OPTIONS } from "./bundle-options.ts";
 import { bundleProblems } from "./bundle-problems.ts";
+import { bundleLibp2pEntries } from "./bundled-entries.ts";
 import { writeDeclarations } from "./declarations.ts";
 import { licenseTexts } from "./license-texts.ts";
 import { bundleLightClient, LIGHT_CLIENT_FOLDER } from "./light-client.ts";
 import { installedWith, placeOf, withBuiltImports } from "./module-places.ts";
 import { bundleProgram, PROGRAMS } from "./program-bundle.ts";
+import { bundledLibraries } from "./published-manifest.ts";
 import { scriptMetafiles, withScriptTexts } from "./script-text.ts";
 
 export async function buildPackages(targets: readonly WorkspacePackage[]): Promise<void> {
@@ -56,12 +58,15 @@ async function buildLibrary(target: WorkspacePackage, outDir: string): Promise<v
     define: target.folder === "packages/simulation" ? {} : BUNDLE_OPTIONS.define,
     esbuildPlugins: [withScriptTexts, builtImports],
   });
-  const scripts = await scriptMetafiles(Object.keys(modules));
-  const problems = scripts.flatMap((metafile) => bundleProblems(metafile, installedWith(target)));
+  const bundles = [
+    ...(await scriptMetafiles(Object.keys(modules))),
+    ...(bundledLibraries(target.manifest).length > 0 ? await bundleLibp2pEntries(target, outDir) : []),
+  ];
+  const problems = bundles.flatMap((metafile) => bundleProblems(metafile, installedWith(target)));
   if (problems.length > 0) {
-    throw new Error(`the scripts of ${target.folder} cannot be bundled:\n${problems.join("\n")}`);
+    throw new Error(`parts of ${target.folder} cannot be bundled:\n${problems.join("\n")}`);
   }
-  if (scripts.length > 0) writeFileSync(join(outDir, "THIRD-PARTY-LICENSES.txt"), licenseTexts(scripts));
+  if (bundles.length > 0) writeFileSync(join(outDir, "THIRD-PARTY-LICENSES.txt"), licenseTexts(bundles));
 }
 
 /** Returns the modules that the entry points of a package reach, without those of its installed dependencies. */
@@ -71,7 +76,7 @@ async function reachedModules(target: WorkspacePackage): Promise<Metafile["input
   const { metafile } = await esbuild({
     ...BUNDLE_OPTIONS,
     entryPoints: [...new Set([...allEntrySources(target), ...platforms])],
-    external: ["#platform/*", ...installedWith(target)],
+    external: ["#platform/*", ...installedWith(target), ...bundledLibraries(target.manifest)],
     format: "esm",
     outdir: "unused",
     write: false,

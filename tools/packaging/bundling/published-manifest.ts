@@ -7,11 +7,25 @@ import { SOURCE_CONDITION, type ExportsMap, type Manifest } from "../../support/
  */
 const NEXT_TO_PROGRAMS = new Set([...INSTALLED_PACKAGES, "@aspenjs/node", "@aspenjs/tui", "mime-db"]);
 
+/** The package that has libp2p inside the bundles of two entry points, and the only library that it installs. */
+const WITH_BUNDLED_LIBP2P = { name: "@aspenjs/discovery", library: "dns-packet" };
+
+/** The dependencies of a library that its build contains, and that users therefore do not install. */
+export function bundledLibraries({ name, dependencies = {} }: Manifest): string[] {
+  if (name !== WITH_BUNDLED_LIBP2P.name) return [];
+  return Object.keys(dependencies).filter(
+    (each) => !each.startsWith("@aspenjs/") && each !== WITH_BUNDLED_LIBP2P.library,
+  );
+}
+
 /** The manifest of a built package. Its dependencies still have the versions of the workspace, such as `workspace:^`. */
 export function publishedManifest({ scripts: _scripts, devDependencies: _tools, ...manifest }: Manifest): Manifest {
   const { bin, dependencies = {}, imports } = manifest;
   const exports = withoutSources(manifest.exports ?? {});
-  const needed = Object.entries(dependencies).filter(([name]) => bin === undefined || NEXT_TO_PROGRAMS.has(name));
+  const bundled = bundledLibraries(manifest);
+  const needed = Object.entries(dependencies).filter(([name]) =>
+    bin === undefined ? !bundled.includes(name) : NEXT_TO_PROGRAMS.has(name),
+  );
   const types = Object.entries(exports).flatMap(([subpath, target]) =>
     typeof target === "object" ? [[subpath.slice("./".length) || "index", [target["types"]]] as const] : [],
   );
