@@ -26,14 +26,23 @@ export type TraceStep = <Result>(step: TracedStep, work: () => Promise<Result>) 
 
 export type Proposer = Pick<RaftNode<CommandResult>, "propose" | "readIndex">;
 
+interface RunningWrite {
+  /** Traces a step in the asynchronous context of this write. */
+  readonly inWrite: TraceStep;
+  /** The id of its log entry, as `term:index`, once that is appended. */
+  entryId?: string;
+}
+
 /**
  * Wraps the log store, the state machine and the proposer of a node for tracing. Without a tracer, they are returned
  * unchanged.
  */
 export class WriteTrace {
   readonly #trace: TraceStep | undefined;
-  /** For the command of each running write, a function that traces a step in the asynchronous context of that write. */
-  readonly #writes = new Map<Uint8Array, TraceStep>();
+  /** The running writes, by the bytes of their commands. */
+  readonly #writes = new Map<Uint8Array, RunningWrite>();
+  /** The same by their entries, because a log store may return copies of the bytes that it was given. */
+  readonly #appended = new Map<string, RunningWrite>();
 
   constructor(trace: TraceStep | undefined) {
     this.#trace = trace;
@@ -55,6 +64,7 @@ export class WriteTrace {
     const trace = this.#trace;
     if (trace === undefined) return store;
     return withMethod(store, "append", (batch) => {
+      for (const entry of batch.entries) this.#noteAppended(entry);
       const append = () => store.append(batch);
       return batch.entries.length === 0 ? append() : this.#traceBatch(trace, "log.append", batch.entries, append);
     });
@@ -69,10 +79,11 @@ export class WriteTrace {
   }
 
   async #propose(raft: Proposer, given: Uint8Array | UnsealedCommand, inWrite: TraceStep): Promise<CommandResult> {
+    const write: RunningWrite = { inWrite };
     let sealed: Uint8Array | undefined;
     const note = (bytes: Uint8Array): Uint8Array => {
       sealed = bytes;
-      this.#writes.set(bytes, inWrite);
+      this.#writes.set(bytes, write);
       return bytes;
     };
     const command = "seal" in given ? { ...given, seal: () => note(given.seal()) } : note(given);
@@ -80,7 +91,15 @@ export class WriteTrace {
       return await outsideContext(() => raft.propose(command));
     } finally {
       if (sealed !== undefined) this.#writes.delete(sealed);
+      if (write.entryId !== undefined) this.#appended.delete(write.entryId);
     }
+  }
+
+  #noteAppended(entry: LogEntry): void {
+    const write = entry.payload.kind === "command" ? this.#writes.get(entry.payload.command) : undefined;
+    if (write === undefined || write.entryId !== undefined) return;
+    write.entryId = idOf(entry);
+    this.#appended.set(write.entryId, write);
   }
 
   #traceBatch<Result>(
@@ -90,12 +109,18 @@ export class WriteTrace {
     work: () => Promise<Result>,
   ): Promise<Result> {
     const step = stepOf(name, entries);
-    for (const { payload } of entries) {
-      const inWrite = payload.kind === "command" ? this.#writes.get(payload.command) : undefined;
-      if (inWrite !== undefined) return inWrite(step, work);
+    for (const entry of entries) {
+      const { payload } = entry;
+      if (payload.kind !== "command") continue;
+      const write = this.#writes.get(payload.command) ?? this.#appended.get(idOf(entry));
+      if (write !== undefined) return write.inWrite(step, work);
     }
     return outsideContext(() => trace(step, work));
   }
+}
+
+function idOf({ term, index }: LogEntry): string {
+  return `${term}:${index}`;
 }
 
 function stepOf(name: TracedStep["name"], entries: readonly LogEntry[]): TracedStep {
