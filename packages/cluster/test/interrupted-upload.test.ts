@@ -8,7 +8,7 @@ test.each([1, 3, 5, 7, 9, 11, 13, 15])(
     onTestFinished(() => cluster.close());
     await cluster.form(1);
     const client = await cluster.connect();
-    cluster.network.setDelay({ minMs: 1, maxMs: 1 });
+    cluster.network.setDelay({ kind: "uniform", minMs: 1, maxMs: 1 });
     const value = "x".repeat(5_000_000);
     const written = client.put("large", value);
     await cluster.pass(delayMs);
