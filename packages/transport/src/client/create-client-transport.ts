@@ -41,6 +41,7 @@ function refusalOf(address: string): AspenError | undefined {
   if (STARTS_WITH_HOST.test(address)) return undefined;
   const problem = `the built-in transport cannot dial ${JSON.stringify(address)}`;
   const remedy =
-    "if the node has a transport of your own, reach it from a program, with connect(ticket, { transport })";
+    "if the node has a transport of your own, reach it from a program, with connect(ticket, { transport }), " +
+    "or give a command the --data-dir of a running node";
   return new AspenError("unavailable", `${problem}; ${remedy}`, { retryable: false });
 }
