@@ -65,7 +65,7 @@ export const COLLECTION_OPTIONS = anObject({ isDryRun: optional(A_BOOLEAN) });
  * reference would protect nothing. Without a format, the blob is `raw`.
  * @throws AspenError `invalid_request`
  */
-export function parseReference(reference: unknown, name: string): BlobReference {
+export function checkedReference(reference: unknown, name: string): BlobReference {
   if (typeof reference !== "object" || reference === null) throw invalidArgument(name, "{ hash, format }", reference);
   const { hash, format = "raw" } = reference as { readonly hash: string; readonly format?: BlobFormat };
   if (!BLOB_FORMATS.includes(format)) A_FORMAT(format, `${name}.format`);

@@ -7,7 +7,7 @@
  * protected is removed (WG2). Records go before their files, so that no record lacks its content (WS2). The ids refer
  * to SPEC.md.
  */
-import { parseReference } from "../arguments/store-arguments.ts";
+import { checkedReference } from "../arguments/store-arguments.ts";
 import type { BlobHash, BlobReference } from "../hash/blob-hash.ts";
 import { limits } from "../limits.ts";
 import type { BlobCatalog, BlobRecord } from "../ports/catalog.ts";
@@ -62,7 +62,7 @@ export class GarbageCollection {
     const { catalog, holds, references } = this.#sources;
     for (const reference of holds) this.mark(reference);
     // A wrong item ends the run before anything is removed, because the blob that it was meant to keep would go.
-    for await (const item of references()) this.mark(parseReference(item, "an item of options.references"));
+    for await (const item of references()) this.mark(checkedReference(item, "an item of options.references"));
     for (let after: string | undefined; ;) {
       const tags = catalog.listTags("", { after, count: limits.pageItemsMax });
       for (const { reference } of tags) this.mark(reference);

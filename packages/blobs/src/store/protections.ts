@@ -1,4 +1,4 @@
-import { parseReference } from "../arguments/store-arguments.ts";
+import { checkedReference } from "../arguments/store-arguments.ts";
 import type { BlobReference } from "../hash/blob-hash.ts";
 
 /** Protects blobs from garbage collection until it is released. A hold is not stored, so it ends with the process. */
@@ -40,7 +40,7 @@ class Hold implements BlobHold {
   }
 
   protect(given: BlobReference): void {
-    const reference = parseReference(given, "reference");
+    const reference = checkedReference(given, "reference");
     this.references.push(reference);
     this.#onProtected(reference);
   }

@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/runtime";
-import { A_TAG, A_TEXT, assertFitsFormat, parseReference } from "../arguments/store-arguments.ts";
+import { A_TAG, A_TEXT, assertFitsFormat, checkedReference } from "../arguments/store-arguments.ts";
 import type { BlobReference } from "../hash/blob-hash.ts";
 import type { BlobCatalog, BlobTag, CatalogChange } from "../ports/catalog.ts";
 import { assertPage, type PageRequest } from "./page.ts";
@@ -19,7 +19,7 @@ export class BlobTags {
   /** Creates or moves a tag. @throws AspenError `not_found` if the store does not have the blob */
   async set(name: string, reference: BlobReference): Promise<void> {
     A_TAG(name, "name");
-    const { hash, format } = parseReference(reference, "reference");
+    const { hash, format } = checkedReference(reference, "reference");
     const record = this.#catalog.find(hash);
     if (record === undefined) throw new AspenError("not_found", `blob ${hash} is not in this store`);
     assertFitsFormat(record.byteLength, format);
@@ -66,7 +66,7 @@ export class BlobTags {
    */
   changeFor(name: string, given: BlobReference): CatalogChange {
     A_TAG(name, "name");
-    const reference = parseReference(given, "reference");
+    const reference = checkedReference(given, "reference");
     this.#onProtected(reference);
     return { kind: "tag", tag: { name, reference } };
   }

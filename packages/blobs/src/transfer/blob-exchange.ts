@@ -10,7 +10,7 @@ import {
   EXCHANGE_DEPS,
   FETCH_OPTIONS,
 } from "../arguments/exchange-arguments.ts";
-import { parseReference } from "../arguments/store-arguments.ts";
+import { checkedReference } from "../arguments/store-arguments.ts";
 import { decodeSequence } from "../collections/hash-sequence.ts";
 import { parseBlobHash, type BlobHash, type BlobReference } from "../hash/blob-hash.ts";
 import { limits } from "../limits.ts";
@@ -63,7 +63,7 @@ export class BlobExchange {
    * @throws AspenError `unavailable` if no provider has the rest. What has arrived stays, and the next call continues
    */
   async fetch(target: BlobReference | BlobHash, options: FetchOptions): Promise<FetchedBlob> {
-    const reference = parseReference(typeof target === "string" ? { hash: target } : target, "target");
+    const reference = checkedReference(typeof target === "string" ? { hash: target } : target, "target");
     FETCH_OPTIONS(options, "options");
     const { priority = 0, signal, tag, hold } = options;
     const ownHold = this.#deps.store.hold();
@@ -126,7 +126,7 @@ export class BlobExchange {
   async push(peerId: PeerId, reference: BlobReference, signal?: AbortSignal): Promise<void> {
     const { store, transport } = this.#deps;
     A_PEER_ID(peerId, "peerId");
-    const { hash, format } = parseReference(reference, "reference");
+    const { hash, format } = checkedReference(reference, "reference");
     if (signal !== undefined) A_SIGNAL(signal, "signal");
     const children = format === "sequence" ? decodeSequence(await store.read(hash)) : [];
     const pushed = [hash, ...children].map((each) => `${peerId} ${each}`);
