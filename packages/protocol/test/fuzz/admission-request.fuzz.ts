@@ -14,7 +14,7 @@ const proof = new Uint8Array(protocolLimits.proofBytes).fill(9);
 export const target = defineTarget<AdmissionRequest>({
   name: "protocol/admission-request",
   decodes: "admission requests of an unauthenticated peer",
-  covers: ["decodeAdmissionRequest"],
+  covers: ["decodeAdmissionRequest", "readTicketCells"],
   frameBytesMax: ADMISSION_BYTES_MAX,
   seeds: () => [
     encodeAdmissionRequest({ kind: "challenge", nonce }),
