@@ -13,7 +13,7 @@ import {
   type NodeDescription,
 } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock } from "@aspenjs/runtime";
-import { sleep } from "@aspenjs/runtime/internal";
+import { isError, sleep } from "@aspenjs/runtime/internal";
 import { limits } from "../../limits.ts";
 import { connectToMember } from "./connect-to-member.ts";
 
@@ -182,7 +182,7 @@ export class PeerClient {
         failure = error;
       }
     }
-    const reason = refusal?.message ?? (failure instanceof Error ? failure.message : "no address is known");
+    const reason = refusal?.message ?? (isError(failure) ? failure.message : "no address is known");
     const outcome = refusal === undefined ? "has not succeeded" : "was refused";
     this.joinProblem = `its request to join at ${asked} ${outcome} (${reason})`;
     if (refusal !== undefined) throw refusal;
