@@ -48,7 +48,10 @@ export function right<Item>(cell: Cell<Item>): { readonly right: Cell<Item> } {
   return { right: cell };
 }
 
-/** A table with a row for each item. The names of the columns are their headings. */
+/**
+ * A table with a row for each item. The names of the columns are their headings. A terminal shows the column `HOST` where
+ * it is listed, next to the id of a node. In a pipe or a file it comes last, because scripts count the other columns.
+ */
 export function itemTable<Item>(
   items: readonly Item[],
   options: TableOptions,
@@ -57,6 +60,7 @@ export function itemTable<Item>(
   const list = Object.entries(columns).map(([heading, column]) =>
     "right" in column ? ({ heading, align: "right", cell: column.right } as const) : { heading, cell: column },
   );
+  if (options.widthMax === undefined) list.sort((a, b) => Number(a.heading === "HOST") - Number(b.heading === "HOST"));
   const rows = items.map((item) => list.map(({ cell }) => String(cell(item))));
   return formatTable(list, rows, options);
 }

@@ -41,10 +41,10 @@ async function hostWith(failures: readonly (AspenError | undefined)[] = [], opti
 
 describe("the host of a node", () => {
   test.each([
-    ["cluster status", `${SECOND} +db-2 +voter +unreachable`],
-    ["cluster status", `${FIRST} +db-1 +voter +leader .* 2(\\.0)? KiB`],
+    ["cluster status", `${SECOND} +voter +unreachable .* db-2\n`],
+    ["cluster status", `${FIRST} +voter +leader .*/7001 +2(\\.0)? KiB +db-1\n`],
     ["cluster status -o jsonl", '"hostName":"db-1".*"dataBytes":2048,"keyCount":4'],
-    ["cluster members", `${SECOND} +db-2 +voter`],
+    ["cluster members", `${SECOND} +voter .* db-2\n`],
     ["health --cluster", `node ${SECOND} \\(db-2\\): unhealthy`],
     ["health", `node ${FIRST} \\(db-1\\), leader: healthy`],
     [`cluster remove ${SECOND}`, `node ${SECOND} \\(db-2\\) is removed`],
@@ -56,6 +56,11 @@ describe("the host of a node", () => {
     const { output } = await (await hostWith([undefined, SILENT])).run(...words.split(" "));
     expect(output).toMatch(new RegExp(text));
     expect(output).not.toContain("\u001b");
+  });
+
+  test.each(["status", "members"])("is next to its id in cluster %s on a terminal", async (command) => {
+    const { output } = await (await hostWith([], { isTty: true, columns: 160 })).run("cluster", command);
+    expect(output).toMatch(new RegExp(`^${SECOND} +db-2 +voter`, "m"));
   });
 
   test("fits a terminal of 80 columns, with the whole address", async () => {

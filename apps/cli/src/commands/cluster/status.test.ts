@@ -37,7 +37,7 @@ test("every member is read at its own address, and unreachable ones are shown", 
     { nodeId: "3", state: "unreachable", code: "timeout", absence: "silent" },
   ]);
   const table = (await host.run("cluster", "status")).output;
-  expect(table).toMatch(/^3 +voter +unreachable +- +- +- +- +- +- +- +\/ip4\/127.0.0.1\/tcp\/7003$/m);
+  expect(table).toMatch(/^3 +voter +unreachable +- +- +- +- +- +- +\/ip4\/127.0.0.1\/tcp\/7003 +-$/m);
 });
 
 test("another node at a member's address is not the member; without a leader it exits with 4", async () => {

@@ -85,10 +85,10 @@ function statusTable(members: readonly MemberStatus[], view: TableView): string 
     const dataBytes = summaryOf(probe)?.dataBytes;
     return dataBytes === undefined ? "-" : formatBytes(dataBytes);
   });
-  if ((view.widthMax ?? Infinity) >= WIDE_COLUMNS_MIN) {
-    const ADDRESSES = ({ member }: MemberStatus) => addressText(member.addresses);
-    return itemTable(members, view, { ...identity, ...progress, DATA, ADDRESSES });
-  }
+  const ADDRESSES = ({ member }: MemberStatus) => addressText(member.addresses);
+  // Scripts count the columns up to ADDRESSES. A terminal cuts its last column, which should be that one.
+  if (view.widthMax === undefined) return itemTable(members, view, { ...identity, ...progress, ADDRESSES, DATA });
+  if (view.widthMax >= WIDE_COLUMNS_MIN) return itemTable(members, view, { ...identity, ...progress, DATA, ADDRESSES });
   const ADDRESS = ({ member }: MemberStatus) => placeOf({ member }) ?? "";
   const first = itemTable(members, view, { ...identity, DATA, ADDRESS });
   return `${first}\n\n${itemTable(members, view, { ID, ...progress })}`;
