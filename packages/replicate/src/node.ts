@@ -324,7 +324,7 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
       await this.#parts?.raft.stop();
       await this.#deps.transport.stop();
       await this.#parts?.group.stop();
-      // With a final snapshot, the next start has no commands to replay, and may use another version of `apply`.
+      // Takes a final snapshot, so that the next start replays no commands, which a changed `apply` could handle differently.
       if (this.#failure === undefined) await this.#parts?.replica.takeSnapshot();
       await this.#parts?.replica.close();
     } finally {

@@ -122,7 +122,7 @@ test.each([
   ["is async", async () => false],
   ["rejects", () => Promise.reject(new Error("no database"))],
   ["throws", () => JSON.parse("{") as unknown],
-])("a gate that %s admits nobody, and is reported once", async (_name, ask) => {
+])("a gate that %s rejects every peer, and is reported once", async (_name, ask) => {
   const closed = await startPair(echo, { ...OPEN_GATE, mayConnect: ask as never });
   await expect(closed.connect()).rejects.toMatchObject({ code: "forbidden" });
   const { connect, request, errors } = await startPair(echo, { ...OPEN_GATE, mayUse: ask as never });

@@ -8,13 +8,13 @@ import { SOURCE_CONDITION, type ExportsMap, type Manifest } from "../../support/
 const NEXT_TO_PROGRAMS = new Set([...INSTALLED_PACKAGES, "@aspenjs/node", "@aspenjs/tui", "mime-db"]);
 
 /** The package that has libp2p inside the bundles of two entry points, and the only library that it installs. */
-const WITH_BUNDLED_LIBP2P = { name: "@aspenjs/discovery", library: "dns-packet" };
+const WITH_BUNDLED_LIBP2P = { name: "@aspenjs/discovery", installs: "dns-packet" };
 
 /** The dependencies of a library that its build contains, and that users therefore do not install. */
 export function bundledLibraries({ name, dependencies = {} }: Manifest): string[] {
   if (name !== WITH_BUNDLED_LIBP2P.name) return [];
   return Object.keys(dependencies).filter(
-    (each) => !each.startsWith("@aspenjs/") && each !== WITH_BUNDLED_LIBP2P.library,
+    (each) => !each.startsWith("@aspenjs/") && each !== WITH_BUNDLED_LIBP2P.installs,
   );
 }
 

@@ -45,7 +45,7 @@ export function refusedLines(problem: string, context: ScreenContext): readonly 
     ...textLines(`The ticket is refused: ${problem}.`, "bad", context),
     ...textLines("So the dashboard cannot see the cluster. This says nothing about its health.", undefined, context),
     [],
-    ...textLines("Somebody with an admin ticket or the cluster secret can issue a new ticket:", undefined, context),
+    ...textLines("Issue a new ticket, with an admin ticket or the cluster secret:", undefined, context),
     [toned("accent", `  aspen cluster ticket --access ${ticket.access}${prefixes}`)],
     [],
     ...textLines(

@@ -123,7 +123,7 @@ export function contextOf(model: DashboardModel): ScreenContext {
   return { columns, rows, nowMs, appearance, cluster, problem };
 }
 
-/** Whether a row below the tabs says which keys the ticket reaches, because the screens leave all others out. */
+/** Whether to show the ticket's key prefixes below the tabs. They explain why the screens list only some keys. */
 export function showsPrefixes({ cluster }: DashboardModel): boolean {
   return cluster.connection.kind === "connected" && hasPrefixes(cluster.ticket);
 }

@@ -8,7 +8,7 @@ import { anArray, anInteger, anObject, aText, someBytes, type ArgumentCheck } fr
 import { limits } from "../limits.ts";
 import { byKind, copyData } from "./stored-data.ts";
 
-/** Builds the checks. It is a function, so that a bundle which does not call it contains none of them. */
+/** Returns the argument checks for log entries and their parts. As a function, it lets bundlers drop them if unused. */
 export function logChecks(): Record<"logId" | "storedMembership" | "payload" | "entries", ArgumentCheck> {
   const nodeId = anInteger({ min: 1 });
   const nodeIds = anArray(nodeId, { itemsMax: limits.membershipNodesMax });

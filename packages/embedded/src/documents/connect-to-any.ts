@@ -11,7 +11,7 @@ interface ConnectDeps {
   readonly transport: Transport;
   readonly clock: Clock;
   readonly document: SharedDocument;
-  /** The peers that the application has named. No other peer may take their place. */
+  /** The option `peers` of the application. If it is set, a new node at one of their addresses is not accepted. */
   readonly peers?: readonly PeerAddress[] | undefined;
 }
 

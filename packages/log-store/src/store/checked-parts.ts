@@ -26,7 +26,7 @@ export function encodeHeader(hasher: ChainHasher, header: LogHeader): Uint8Array
   }).slice();
 }
 
-/** Verifies the whole log on `disk` before it opens it. After a fault the caller closes the disk. */
+/** Verifies the whole log on `disk`, and opens it as a log store. If the result is a fault, you must close `disk`. */
 export async function openLogStore(
   hasher: ChainHasher,
   disk: RowDisk,

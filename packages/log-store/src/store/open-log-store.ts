@@ -39,7 +39,7 @@ type HeaderOutcome =
   | { readonly kind: "header"; readonly header: LogHeader }
   | { readonly kind: "fault"; readonly fault: StorageFault };
 
-/** Verifies the whole log on `disk` before it opens it. After a fault the caller closes the disk. */
+/** Implements `openLogStore`, without its checks of arguments. */
 export async function openRowDisk(
   hasher: ChainHasher,
   disk: RowDisk,

@@ -24,7 +24,7 @@ const QUICK_MS = 20;
 const PAUSE_FACTOR = 100;
 const PAUSE_MS_MAX = 60_000;
 const WAIT_MS = 250;
-/** The state counts a range from its totals for blocks of keys, and reads no entry. */
+/** A scan that only counts all keys. The state machine adds up stored counts of blocks of keys, and reads no entry. */
 const ALL_KEYS = { range: { kind: "prefix", prefix: "" }, limit: 0, reverse: false, keysOnly: true } as const;
 
 export class DataGauge {

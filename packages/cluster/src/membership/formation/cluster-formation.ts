@@ -87,7 +87,7 @@ export class ClusterFormation {
     if (state === undefined) return this.#isForming ? "it has only just started" : undefined;
     if (state.kind === "ready") return undefined;
     if (state.kind !== "refused") return state.reason;
-    // A refusal is final for `run`, but an operator may have made the node a member since.
+    // `run` has given up with this error. The error no longer applies if an operator has since added the node.
     return this.#deps.view().membership === undefined ? state.error.message : undefined;
   }
 
