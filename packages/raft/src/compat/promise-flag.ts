@@ -10,6 +10,9 @@ const PROMISE_WANTED = 2 ** 50;
 /** A higher round would be read as one with the flag. */
 export const ROUND_MAX = PROMISE_WANTED - 1;
 
+/** The highest number that stands for a round on the wire: the highest round, with the flag. */
+export const ROUND_CELL_MAX = PROMISE_WANTED + ROUND_MAX;
+
 /** Returns the number that stands for the round on the wire, with the flag if the message asks for a promise. */
 export function roundCell({ round, isPromiseWanted }: Extract<Message, { readonly round: number }>): number {
   return isPromiseWanted === true ? PROMISE_WANTED + round : round;

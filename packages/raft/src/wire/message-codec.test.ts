@@ -1,4 +1,4 @@
-import { decodeRow, encodeRow, type Cell } from "@aspenjs/codec";
+import { DecodeError, decodeRow, encodeRow, type Cell } from "@aspenjs/codec";
 import type { LogEntry } from "@aspenjs/ports";
 import { expect, test } from "vitest";
 import type { Message } from "../core/message.ts";
@@ -65,6 +65,17 @@ test("requests for promises and promises are read as they were written", () => {
     },
   ];
   expect(messages.map((message) => decodeMessage(encodeMessage(message)))).toEqual(messages);
+});
+
+test.each([
+  ["appendRequest", (cell: number) => [5, 3, 6, [1, 2], 4, cell, []]],
+  ["appendResponse", (cell: number) => [6, 3, 6, cell, [0, 7]]],
+  ["heartbeatRequest", (cell: number) => [7, 3, 4, cell]],
+  ["heartbeatResponse", (cell: number) => [8, 3, cell]],
+])("a round that the core would refuse does not decode: %s", (kind, rowWith) => {
+  const highest = decodeMessage(encodeRow(rowWith(2 ** 51 - 1)));
+  expect(highest).toMatchObject({ kind, round: 2 ** 50 - 1, isPromiseWanted: true });
+  expect(() => decodeMessage(encodeRow(rowWith(2 ** 51)))).toThrow(DecodeError);
 });
 
 test("the append of the most entries has no more cells than a row may have", () => {

@@ -2,7 +2,7 @@ import type { LogEntry, Term } from "@aspenjs/ports";
 import { unreachable } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow, type Cell, type Row, type RowReader } from "@aspenjs/codec";
 import { encodeRowPieces, logEntryToRow, logIdToRow, readLogEntry, readLogId } from "@aspenjs/codec/internal";
-import { roundCell, withFlag } from "../compat/promise-flag.ts";
+import { ROUND_CELL_MAX, roundCell, withFlag } from "../compat/promise-flag.ts";
 import type { AppendOutcome, AppendResponse, HeartbeatResponse, Message, MessageKind } from "../core/message.ts";
 
 /** The bounds on a received message. They fit one command of the largest size, or a batch of smaller ones. */
@@ -58,13 +58,12 @@ const READERS: ReadonlyMap<number, Reader> = new Map(
         kind: "appendResponse",
         term,
         sequence: row.integer("sequence"),
-        round: row.integer("round"),
+        round: readRoundCell(row),
         outcome: readAppendOutcome(row.row("outcome")),
       }),
     heartbeatRequest: (row, term) =>
-      withFlag({ kind: "heartbeatRequest", term, committed: row.integer("committed"), round: row.integer("round") }),
-    heartbeatResponse: (row, term) =>
-      withPromise(row, { kind: "heartbeatResponse", term, round: row.integer("round") }),
+      withFlag({ kind: "heartbeatRequest", term, committed: row.integer("committed"), round: readRoundCell(row) }),
+    heartbeatResponse: (row, term) => withPromise(row, { kind: "heartbeatResponse", term, round: readRoundCell(row) }),
     timeoutNowRequest: (_row, term) => ({ kind: "timeoutNowRequest", term }),
     readIndexRequest: (row, term) => ({ kind: "readIndexRequest", term, requestId: row.integer("requestId") }),
     readIndexResponse: (row, term) => ({
@@ -146,6 +145,10 @@ function rowOf(message: Message): Row {
   }
 }
 
+function readRoundCell(row: RowReader): number {
+  return row.integer("round", 0, ROUND_CELL_MAX);
+}
+
 function withPromiseCell(row: Row, { promisedMs }: AppendResponse | HeartbeatResponse): Row {
   return promisedMs === undefined ? row : [...row, promisedMs];
 }
@@ -158,7 +161,7 @@ function readAppendRequest(row: RowReader, term: Term): Message {
   const sequence = row.integer("sequence");
   const previous = readLogId(row.row("previous"));
   const committed = row.integer("committed");
-  const round = row.integer("round");
+  const round = readRoundCell(row);
   const entries = row.list("entries", messageLimits.entriesMax, (items) => readLogEntry(items.row("entry")));
   assertContiguous(entries, previous.index, term);
   return withFlag({ kind: "appendRequest", term, sequence, previous, entries, committed, round });
