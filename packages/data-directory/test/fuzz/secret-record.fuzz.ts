@@ -19,6 +19,8 @@ export const target = defineTarget<HeldSecrets>({
   seeds: () => [
     bytesOf(formatSecretRecord({ secrets: [secret], retired: [] })),
     bytesOf(formatSecretRecord({ secrets: [], retired: ["00".repeat(16)] })),
+    // Without a checksum, so that a changed name reaches the checks behind it.
+    bytesOf(`{"version":1,"secrets":[],"retired":["${"00".repeat(16)}"]}`),
     bytesOf('{"version":1,"secrets":[""],"retired":[1]}'),
     bytesOf("{}"),
     bytesOf("null"),
