@@ -324,7 +324,8 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
       await this.#parts?.raft.stop();
       await this.#deps.transport.stop();
       await this.#parts?.group.stop();
-      // Takes a final snapshot, so that the next start replays no commands, which a changed `apply` could handle differently.
+      // Takes a final snapshot, so that the next start has no commands to replay. A new version of the program may have
+      // another `apply`, and replaying old commands with it could produce another state.
       if (this.#failure === undefined) await this.#parts?.replica.takeSnapshot();
       await this.#parts?.replica.close();
     } finally {

@@ -8,7 +8,10 @@ import { anArray, anInteger, anObject, aText, someBytes, type ArgumentCheck } fr
 import { limits } from "../limits.ts";
 import { byKind, copyData } from "./stored-data.ts";
 
-/** Returns the argument checks for log entries and their parts. As a function, it lets bundlers drop them if unused. */
+/**
+ * Returns the argument checks for log entries and their parts. They are built in a function and not at the top of the
+ * module, so that a bundler can leave them out of a program that never calls it.
+ */
 export function logChecks(): Record<"logId" | "storedMembership" | "payload" | "entries", ArgumentCheck> {
   const nodeId = anInteger({ min: 1 });
   const nodeIds = anArray(nodeId, { itemsMax: limits.membershipNodesMax });

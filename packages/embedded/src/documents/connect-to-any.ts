@@ -11,7 +11,10 @@ interface ConnectDeps {
   readonly transport: Transport;
   readonly clock: Clock;
   readonly document: SharedDocument;
-  /** The option `peers` of the application. If it is set, a new node at one of their addresses is not accepted. */
+  /**
+   * The peers that the application has named in its option `peers`. If it is set, only their peer ids are accepted.
+   * Otherwise a node with another id may answer at a known address, if it proves that it belongs to the cluster.
+   */
   readonly peers?: readonly PeerAddress[] | undefined;
 }
 

@@ -10,7 +10,10 @@ const PROMISE_WANTED = 2 ** 50;
 /** A higher round would be read as one with the flag. */
 export const ROUND_MAX = PROMISE_WANTED - 1;
 
-/** The highest number that stands for a round on the wire: the highest round, with the flag. */
+/**
+ * The highest value that the field `round` of an encoded message may have: `ROUND_MAX` plus the flag `PROMISE_WANTED`.
+ * The decoder refuses higher values, because they would decode to a round above `ROUND_MAX`.
+ */
 export const ROUND_CELL_MAX = PROMISE_WANTED + ROUND_MAX;
 
 /** Returns the number that stands for the round on the wire, with the flag if the message asks for a promise. */

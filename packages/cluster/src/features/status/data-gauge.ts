@@ -24,7 +24,10 @@ const QUICK_MS = 20;
 const PAUSE_FACTOR = 100;
 const PAUSE_MS_MAX = 60_000;
 const WAIT_MS = 250;
-/** A scan that only counts all keys. The state machine adds up stored counts of blocks of keys, and reads no entry. */
+/**
+ * A scan with a limit of 0, which returns only the number of all keys. It is cheap, because the state machine stores a
+ * count for each block of keys, and adds those counts up instead of reading the keys.
+ */
 const ALL_KEYS = { range: { kind: "prefix", prefix: "" }, limit: 0, reverse: false, keysOnly: true } as const;
 
 export class DataGauge {

@@ -87,7 +87,8 @@ export class ClusterFormation {
     if (state === undefined) return this.#isForming ? "it has only just started" : undefined;
     if (state.kind === "ready") return undefined;
     if (state.kind !== "refused") return state.reason;
-    // `run` has given up with this error. The error no longer applies if an operator has since added the node.
+    // The node was refused, and `run` has stopped trying. Report that error only while the node has no membership,
+    // because an operator may have added the node to a cluster since.
     return this.#deps.view().membership === undefined ? state.error.message : undefined;
   }
 
