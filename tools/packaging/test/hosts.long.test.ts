@@ -25,7 +25,7 @@ describe.skipIf(!hasNamespaces)("the installed package, in namespaces of Linux",
     // A project that has `aspen` and `HOST_PACKAGES` already saves minutes.
     project = process.env["ASPEN_HOSTS_PROJECT"] ?? (await install(scratch));
   }, INSTALL_MS_MAX);
-  afterAll(() => rmSync(scratch, { recursive: true }));
+  afterAll(() => rmSync(scratch, { recursive: true }), INSTALL_MS_MAX);
 
   test.each(Object.entries({ ...HOSTS, ...DEPLOYS }))("works in %s", (_name, { files, script }) => {
     const cwd = mkdtempSync(join(project, "host-"));

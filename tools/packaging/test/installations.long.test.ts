@@ -36,12 +36,12 @@ beforeAll(async () => {
   writeFileSync(join(repository, "package.json"), JSON.stringify({ ...readManifest(repository), scripts: {} }));
   await commitFolder(repository);
 }, INSTALL_MS_MAX);
-afterAll(() => rmSync(scratch, { recursive: true }));
+afterAll(() => rmSync(scratch, { recursive: true }), INSTALL_MS_MAX);
 
 /** An empty folder with the README's first program, and a shell in it. */
 function newProject(machine: UserMachine): { cwd: string; run: (commands: string) => Promise<string> } {
   const home = mkdtempSync(join(scratch, "user-"));
-  onTestFinished(() => rmSync(home, { recursive: true }));
+  onTestFinished(() => rmSync(home, { recursive: true }), INSTALL_MS_MAX);
   const cwd = join(home, "project");
   mkdirSync(cwd);
   writeFileSync(join(cwd, "main.mjs"), blockOf("README.md", "js", "open("));

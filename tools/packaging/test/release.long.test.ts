@@ -71,7 +71,7 @@ describe.skipIf(!hasNamespaces)("a release, in namespaces of Linux", () => {
     stopRegistry?.();
     await cluster?.stop();
     rmSync(scratch, { recursive: true });
-  });
+  }, SETUP_MS_MAX);
 
   test("a run that fails halfway reports that, and the next publishes the rest", () => {
     const [first = [], second = []] = [runs.failed, runs.repeated].map(({ output }) =>
@@ -88,7 +88,7 @@ describe.skipIf(!hasNamespaces)("a release, in namespaces of Linux", () => {
   describe.each(NPM_VERSIONS)("with npm %i and no compiler", (npm) => {
     const installAndRun = async (name: string, file: string, program: string): Promise<[string, string]> => {
       const cwd = newProject();
-      onTestFinished(() => rmSync(cwd, { recursive: true }));
+      onTestFinished(() => rmSync(cwd, { recursive: true }), SETUP_MS_MAX);
       const settings = { npm_config_registry: registry.url, npm_config_cache: join(scratch, "cache") };
       const env = { ...userEnvironment(scratch, { npm, hasGit: false }), ...settings };
       writeFileSync(join(cwd, file), program);
@@ -138,7 +138,7 @@ describe.skipIf(!hasNamespaces)("a release, in namespaces of Linux", () => {
     const { name = "", bin = {} } = manifest;
     const readme = readFileSync(join(directory, "README.md"), "utf8");
     const cwd = newProject();
-    onTestFinished(() => rmSync(cwd, { recursive: true }));
+    onTestFinished(() => rmSync(cwd, { recursive: true }), SETUP_MS_MAX);
     writeFileSync(join(cwd, ".npmrc"), scope);
     // npm's cache may know this version from an earlier run on the same port.
     const flags = [...NPM_FLAGS, "--prefer-online", "--ignore-scripts"];

@@ -54,6 +54,8 @@ interface NodeStatus {
   readonly links?: readonly { readonly link: string }[];
 }
 
+const INSTALL_MS_MAX = 1_200_000;
+
 let scratch: string;
 let project: string;
 let net: Routers;
@@ -63,8 +65,8 @@ describe.skipIf(!hasRouters)("the installed package, behind routers", () => {
     scratch = mkdtempSync(join(tmpdir(), "aspen-routers-"));
     // A project that has `aspen` and iroh already saves minutes.
     project = process.env["ASPEN_ROUTERS_PROJECT"] ?? (await install());
-  }, 1_200_000);
-  afterAll(() => rmSync(scratch, { recursive: true }));
+  }, INSTALL_MS_MAX);
+  afterAll(() => rmSync(scratch, { recursive: true }), INSTALL_MS_MAX);
 
   test("the guide forms a cluster with direct links, which outlive the relay, and no other host is contacted", async () => {
     build();
