@@ -19,7 +19,8 @@ export const target = defineTarget<HeldSecrets>({
   seeds: () => [
     bytesOf(formatSecretRecord({ secrets: [secret], retired: [] })),
     bytesOf(formatSecretRecord({ secrets: [], retired: ["00".repeat(16)] })),
-    // Without a checksum, so that a changed name reaches the checks behind it.
+    // This record has no checksum. With a checksum, the parser would refuse nearly every mutation for that alone, and the
+    // fuzzer would not test how the other fields are checked.
     bytesOf(`{"version":1,"secrets":[],"retired":["${"00".repeat(16)}"]}`),
     bytesOf('{"version":1,"secrets":[""],"retired":[1]}'),
     bytesOf("{}"),

@@ -87,8 +87,8 @@ export class ClusterFormation {
     if (state === undefined) return this.#isForming ? "it has only just started" : undefined;
     if (state.kind === "ready") return undefined;
     if (state.kind !== "refused") return state.reason;
-    // The node was refused, and `run` has stopped trying. Report that error only while the node has no membership,
-    // because an operator may have added the node to a cluster since.
+    // The attempt to form or join a cluster was refused and is not repeated, so the state stays "refused". An operator
+    // can still add this node to a cluster by hand. The node then has a list of members, and the old error is not reported.
     return this.#deps.view().membership === undefined ? state.error.message : undefined;
   }
 
