@@ -2,7 +2,7 @@
  * Ed25519 identities in libp2p's format. OpenSSL makes and reads the keys, because a client that dials over TLS needs
  * no other part of libp2p.
  */
-import { createPrivateKey, createPublicKey, generateKeyPairSync, type JsonWebKey, type KeyObject } from "node:crypto";
+import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from "node:crypto";
 import { peerIdOfPublicKey } from "@aspenjs/codec/internal";
 import type { PeerId } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
@@ -25,6 +25,8 @@ export interface IdentityKey extends Identity {
  * The first bytes of a private key in libp2p's protobuf form: its type and length. The seed and the public key follow.
  */
 const HEAD = Buffer.from("08011240", "hex");
+/** The bytes before the seed of an Ed25519 key in PKCS #8 (RFC 8410). */
+const PKCS8_HEAD = Buffer.from("302e020100300506032b657004220420", "hex");
 const SEED_BYTES = 32;
 const PRIVATE_KEY_BYTES = HEAD.byteLength + 2 * SEED_BYTES;
 
@@ -55,10 +57,10 @@ export function readPrivateKey(privateKey: Uint8Array): IdentityKey {
   if (bytes.byteLength !== PRIVATE_KEY_BYTES || !bytes.subarray(0, HEAD.byteLength).equals(HEAD)) {
     throw new AspenError("corrupt", "not an Ed25519 private key");
   }
-  const d = bytes.subarray(HEAD.byteLength, -SEED_BYTES).toString("base64url");
+  const seed = bytes.subarray(HEAD.byteLength, -SEED_BYTES);
   const x = bytes.subarray(-SEED_BYTES).toString("base64url");
-  const jwk: JsonWebKey = { kty: "OKP", crv: "Ed25519", d, x };
-  const key = createPrivateKey({ format: "jwk", key: jwk });
+  // Only the seed is imported, because Node.js refuses a pair of keys that do not match with a `TypeError`.
+  const key = createPrivateKey({ format: "der", type: "pkcs8", key: Buffer.concat([PKCS8_HEAD, seed]) });
   // If the stored public key does not belong to the seed, no peer would accept this identity's signatures.
   if (createPublicKey(key).export({ format: "jwk" }).x !== x) {
     throw new AspenError("corrupt", "the private key does not match its public key");
