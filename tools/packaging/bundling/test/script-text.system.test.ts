@@ -21,13 +21,15 @@ import { BUNDLE_OPTIONS } from "../bundle-options.ts";
 import { withScriptTexts } from "../script-text.ts";
 
 const PROGRAM = `
+  import { writeFile } from "node:fs/promises";
   import { open } from "./index.js";
   const aspen = await open({ directory: process.argv[2], callDeadlineMs: 60_000, ...JSON.parse(process.argv[3]) });
   await aspen.put("greeting", "hello");
   if (process.env.USE_ALL) {
     await aspen.store.write({ kind: "set", key: "large", value: new Uint8Array(9_000_000) });
     console.log((await aspen.sql.query({ sql: "select count(*) from kv" })).rows[0][0]);
-    await aspen.backup(process.argv[2] + "/../" + Math.random() + ".backup");
+    const path = process.argv[2] + "/../" + Math.random() + ".backup";
+    await ("permission" in process ? writeFile(path, aspen.backup()) : aspen.backup(path));
   }
   if (process.env.STAY) await new Promise((resolve) => process.stdin.on("end", resolve).resume());
   await aspen.close();`;
@@ -141,9 +143,8 @@ function startWithFlags(flagsOf: (writable: string) => string[], options: object
 const PERMISSIONS = ["--permission", "--allow-fs-read=*", "--allow-worker", "--allow-addons", "--allow-child-process"];
 
 test("under --permission, a node works, and writes only where the program may", async () => {
-  const { home, writable, running } = startWithFlags((path) => [...PERMISSIONS, `--allow-fs-write=${path}`], {
-    shared: true,
-  });
+  const flags = (path: string) => [...PERMISSIONS, "--allow-net", `--allow-fs-write=${path}`];
+  const { home, writable, running } = startWithFlags(flags, { shared: true });
   await Promise.race([running, new Promise((resolve) => running.child.stdout?.once("data", resolve))]);
   expect(readFileSync(join(writable, "data/node.address"), "utf8")).toContain(` ${writable}/data/aspen-`);
   running.child.stdin?.end();

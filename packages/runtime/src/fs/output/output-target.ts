@@ -86,7 +86,8 @@ export function outputError(path: string, error: unknown): unknown {
 /** Names the flags for the whole folder, because the content is first written under a temporary name beside the path. */
 function notPermitted(path: string, cause: unknown): AspenError {
   const flags = missingDirectoryFlags(dirname(resolve(path)));
-  const problem = flags.length > 0 ? `also needs ${flags.join(" ")}` : `is refused: ${String(cause)}`;
+  const remedy = "no flag allows that, so leave out the path to get the bytes, or run without --permission";
+  const problem = flags.length > 0 ? `also needs ${flags.join(" ")}` : `is refused (${String(cause)}); ${remedy}`;
   return new AspenError("forbidden", `under --permission, writing ${path} ${problem}`, { retryable: false, cause });
 }
 

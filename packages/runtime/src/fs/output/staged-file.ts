@@ -60,6 +60,8 @@ export async function stageOutputFile(path: string, options: StagedFileOptions =
   let staged = withSuffix(target.path, partialSuffix(resumeKey));
   let isBeside = true;
   try {
+    // Node.js may forbid every sync under `--permission`. That is tried now, before the content is fetched in vain.
+    if ("permission" in process) await syncNames(dirname(target.path));
     if (exists) await assertWritable(target.path, target.stats, isPrivate);
     const flags = constants.O_WRONLY | constants.O_CREAT | (resumeKey ? constants.O_NOFOLLOW : constants.O_EXCL);
     const creation = createEmpty(staged, flags, exists || isPrivate ? PRIVATE_FILE_MODE : NEW_FILE_MODE);
