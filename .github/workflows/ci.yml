@@ -19,7 +19,7 @@ jobs:
     # The tests need Debian's browsers, and root with the right to make network namespaces and loop devices.
     # The init process reaps the children of the processes that tests kill.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init --shm-size 2g --sysctl net.ipv6.conf.all.disable_ipv6=0
       volumes:
         - /dev:/dev
@@ -45,7 +45,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
-      - run: npx -y pnpm@12.21.0 hello
-      - run: npx -y pnpm@12.21.0 test
+      - run: npx -y pnpm@12.31.0 hello
+      - run: npx -y pnpm@12.31.0 test

@@ -15,7 +15,7 @@ jobs:
     # The tests need Debian's browsers, and root with the right to make network namespaces and loop devices.
     # The init process reaps the children of the processes that tests kill.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init --shm-size 2g --sysctl net.ipv6.conf.all.disable_ipv6=0
       volumes:
         - /dev:/dev
@@ -31,5 +31,5 @@ jobs:
         with:
           init-shell: none
       - run: .ci/install-programs
-      - run: npx -y pnpm@12.21.0 install --frozen-lockfile
-      - run: npx -y pnpm@12.21.0 test:all
+      - run: npx -y pnpm@12.31.0 install --frozen-lockfile
+      - run: npx -y pnpm@12.31.0 test:all

@@ -1,9 +1,9 @@
 # Aspen is in no registry. "npm pack --allow-git=all git+file:///path/to/aspen" writes the tarball into this folder.
-FROM node:24-bookworm-slim
+FROM node:26-bookworm-slim
 WORKDIR /app
 COPY aspen-*.tgz ./
 # Only backups in S3 need the client of AWS.
-RUN npm init --yes && npm pkg set type=module && npm install --ignore-scripts @aws-sdk/client-s3@3.1200.0 ./aspen-*.tgz \
+RUN npm init --yes && npm pkg set type=module && npm install --ignore-scripts @aws-sdk/client-s3@3.1203.0 ./aspen-*.tgz \
   && npm cache clean --force \
   && install --directory --owner=node --group=node /data /backups
 COPY server.ts worker.ts ./

@@ -3,7 +3,7 @@ import type { ExportsMap } from "../support/helpers/workspace.ts";
 import { anatomyProblems, isNamedExportsOnly, type PackageView } from "./package-anatomy.ts";
 
 const lint = "node ../../tools/checks/verify.ts --only format,lint,layers .";
-const rules = { license: "Apache-2.0 OR MIT", nodeRange: ">=22.18.0" };
+const rules = { license: "Apache-2.0 OR MIT", nodeRange: ">=26.0.0" };
 
 const prepack = "node ../../tools/packaging/refuse-packing.mjs";
 const testScript = "node ../../tools/support/test-runner/run-tests.ts";

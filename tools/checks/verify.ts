@@ -95,7 +95,8 @@ const steps: readonly Step[] = [
     name: "workspace",
     purpose: "one version of everything, sorted manifests",
     // The root has dependencies, because it can be installed as a package.
-    commands: [["sherif", "--ignore-rule", "root-package-dependencies"]],
+    // Aspen works with two major releases of Keyv and of the SDK of OpenTelemetry, and the tests use both.
+    commands: [["sherif", "--ignore-rule", "root-package-dependencies", "-i", "keyv", "-i", "@opentelemetry/api"]],
   },
   {
     name: "anatomy",

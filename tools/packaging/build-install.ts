@@ -16,6 +16,5 @@ for (const { directory, link } of links) symlinkSync(directory, link, "junction"
 try {
   await buildAspen(join(ROOT_DIRECTORY, "dist"));
 } finally {
-  // In Node.js 24.0 to 24.13.0, `rmSync` takes a link to a directory for the directory, and refuses it.
   for (const { link } of links) unlinkSync(link);
 }

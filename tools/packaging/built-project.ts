@@ -14,7 +14,6 @@ import { buildChunks, LIBRARIES, offerEntryPoints } from "./entry-points.ts";
 export async function buildProject(project: string): Promise<void> {
   const installed = join(project, "node_modules/aspen");
   const dist = join(installed, "dist");
-  // This may be a link whose target is gone, which `rmSync` of Node.js 24.13.0 would leave in place.
   await rm(installed, { recursive: true, force: true });
   await Promise.all(LIBRARIES.map((library) => buildCode(library)));
   await buildChunks(dist);

@@ -52,7 +52,7 @@ export function installCommit(commit: string, scratch: string): Promise<string |
 async function install(steps: string, project: string, npm: NpmVersion): Promise<string | undefined> {
   mkdirSync(project);
   writeFileSync(join(project, "package.json"), "{}");
-  // A user may build Aspen with the oldest supported Node.js, on which npm 12 does not run.
+  // A user may build Aspen with the oldest supported Node.js, which comes with npm 11.
   const oldest = npm === 11 ? oldestNodeDirectory() : undefined;
   const env = userEnvironment(dirname(project), { npm, node: join(oldest ?? dirname(process.execPath), "node") });
   const options = { cwd: project, env, timeoutMs: INSTALL_TIMEOUT_MS };

@@ -9,14 +9,12 @@ const HEAP_FLAG = "--heap-growing-percent=50";
 
 /**
  * These flags make V8 optimise sooner. By default it waits for 500 to 3,000 calls of a function, which suits web pages,
- * but a node runs for weeks. Where V8 has Maglev, its cheap compiler, only Maglev starts earlier, because TurboFan
- * would take a third of the CPU time of a new cluster. Node.js 22 has only TurboFan.
+ * but a node runs for weeks. Only Maglev, V8's cheap compiler, starts earlier, because TurboFan would take a third
+ * of the CPU time of a new cluster.
  */
 const MAGLEV_FLAGS = ["--invocation-count-for-maglev=50", "--minimum-invocations-after-ic-update=30"];
-const TURBOFAN_FLAGS = ["--invocation-count-for-turbofan=800"];
 
 /** Tunes how V8 compiles and collects garbage. These flags take effect even after the process has started. */
 export function setEngineFlags(): void {
-  const hasMaglev = Boolean(Reflect.get(process.config.variables, "v8_enable_maglev"));
-  for (const flag of [HEAP_FLAG, ...(hasMaglev ? MAGLEV_FLAGS : TURBOFAN_FLAGS)]) setFlagsFromString(flag);
+  for (const flag of [HEAP_FLAG, ...MAGLEV_FLAGS]) setFlagsFromString(flag);
 }

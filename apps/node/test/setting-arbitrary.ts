@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Setting, SettingValue } from "../src/settings/setting.ts";
 
 const word = fc.string({ unit: "grapheme", minLength: 1, maxLength: 8 }).filter((text) => !/[\0,]/.test(text));

@@ -31,9 +31,13 @@ const isOwn = (name) => name.startsWith("@aspenjs/");
 const LINKED = ["@keyv/test-suite", ...Object.keys({ ...dependencies, ...devDependencies }).filter(isOwn)];
 const LIBRARIES = Object.keys(devDependencies).filter((name) => !LINKED.includes(name));
 
+/** These tests use the SDK 2 of OpenTelemetry, which accepts no later API. Those in `tools/suites/e2e` use the SDK 3. */
+const SDK_2 = { "@opentelemetry/api": "1.9", "@opentelemetry/sdk-trace-node": "2" };
+
 /** Two major releases of Keyv are supported, and the tests import each by a name of its own. */
 const NEWEST = {
   ...Object.fromEntries(LIBRARIES.map((name) => [name, "latest"])),
+  ...SDK_2,
   keyv: "5",
   "keyv-6": "npm:keyv@latest",
 };
@@ -42,8 +46,7 @@ const nest = (range) => ({
   ...Object.fromEntries(
     ["bullmq", "common", "core", "platform-express", "platform-fastify"].map((name) => [`@nestjs/${name}`, range]),
   ),
-  "@opentelemetry/api": "latest",
-  "@opentelemetry/sdk-trace-node": "latest",
+  ...SDK_2,
   bullmq: "5",
   "reflect-metadata": "latest",
   rxjs: "7",

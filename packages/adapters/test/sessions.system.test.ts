@@ -192,8 +192,9 @@ test("the lifetime comes from the cookie, even if touches have outlasted its dat
   await using aspen = await openMemory();
   const store = new AspenStore(aspen, { ttlMs: 5_000 });
   await store.set("a", { cookie: {} });
-  await store.set("b", { cookie: { expires: new Date(1), originalMaxAge: HOUR_MS } });
-  await store.set("c", { cookie: { expires: new Date(1) } });
+  const pastCookie = { expires: new Date(1) };
+  await store.set("b", { cookie: { ...pastCookie, originalMaxAge: HOUR_MS } });
+  await store.set("c", { cookie: pastCookie });
   expect([await aspen.ttl("sessions/a"), await aspen.ttl("sessions/b")]).toEqual([5_050, 1.01 * HOUR_MS]);
   expect([await store.ids(), await store.all()]).toMatchObject([
     ["a", "b"],

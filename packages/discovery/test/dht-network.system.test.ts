@@ -10,6 +10,7 @@ import { generateIdentity } from "@aspenjs/transport/libp2p";
 import { beforeAll, describe, expect, test, type TestContext } from "vitest";
 import { AnnouncementBook } from "../src/announcements/announcement-book.ts";
 import { signAnnouncement } from "../src/announcements/announcement.ts";
+import { RECORD_NAMESPACE } from "../src/libp2p/announcement-record.ts";
 import { DhtDiscovery } from "../src/libp2p/dht-discovery.ts";
 import { DhtNode } from "../src/libp2p/dht-node.ts";
 import { limits } from "../src/limits.ts";
@@ -83,6 +84,17 @@ class DhtNetwork {
     const options = { privateKey: keyOf(index), clusterId: CLUSTER, networkKey: NETWORK_KEY, listen: LOOPBACK };
     const node = await DhtNode.start(options, handshakeTimeoutMs);
     this.#running.push(node);
+    return node;
+  }
+
+  /** Starts a node that stores and sends any record. An ordinary node refuses to publish a forgery. */
+  async startForger(index: number): Promise<DhtNode> {
+    let components;
+    const services = { spy: (given) => ({ components: (components = given) }) };
+    const options = { privateKey: keyOf(index), clusterId: CLUSTER, networkKey: NETWORK_KEY, listen: LOOPBACK };
+    const node = await DhtNode.start({ ...options, services });
+    this.#running.push(node);
+    components.components.dht.validators[RECORD_NAMESPACE] = () => {};
     return node;
   }
 }
@@ -187,7 +199,7 @@ describe.concurrent("the DHT", { timeout: 120_000 }, () => {
     const network = new DhtNetwork(context);
     const [keeper, writer, reader] = [
       await network.startNode(0),
-      await network.startNode(1),
+      await network.startForger(1),
       await network.startNode(3),
     ];
     for (const node of [writer, reader]) await until(() => succeeds(node.connect(keeper.addresses[0] ?? "", soon())));

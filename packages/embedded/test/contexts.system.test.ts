@@ -14,8 +14,8 @@ const NAMES = [
 ];
 
 test.each([
-  ["Node.js 24", []],
-  ["Node.js 22", ["--no-async-context-frame"]],
+  ["context frames", []],
+  ["async hooks", ["--no-async-context-frame"]],
 ])(
   "with the AsyncLocalStorage of %s, each callback runs in the context that gave it",
   async (_name, flags) => {

@@ -3,7 +3,7 @@ import { test } from "vitest";
 import { definitionChecks, naiveMapChecks } from "./agreement.ts";
 
 test("verdicts on small histories agree with the definition and with a second implementation of the map", async () => {
-  await searchSeeds((seed) => {
-    for (const [, check] of [...definitionChecks, ...naiveMapChecks]) check({ seed, count: 100 });
+  await searchSeeds(async (seed) => {
+    for (const [, check] of [...definitionChecks, ...naiveMapChecks]) await check({ seed, count: 100 });
   });
 });

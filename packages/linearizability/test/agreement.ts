@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import { checkLinearizability } from "../src/check-linearizability.ts";
 import { viewsOf } from "../src/history/history-views.ts";
@@ -16,10 +16,10 @@ export interface DrawnHistories {
 }
 
 /** Checks many small histories. @returns how many of them were good and bad, so that a one-sided check is noticed */
-export type AgreementCheck = (histories: DrawnHistories) => {
+export type AgreementCheck = (histories: DrawnHistories) => Promise<{
   readonly linearizable: number;
   readonly violation: number;
-};
+}>;
 
 /** Verdicts, orders and violations must agree with the definition of linearizability, tried by brute force. */
 export const definitionChecks = checksOfAllModels();
@@ -49,7 +49,7 @@ function definitionCheck<State, Input, Output>(
   model: Model<State, Input, Output>,
   histories: fc.Arbitrary<History<Input, Output>>,
 ): AgreementCheck {
-  return ({ seed, count }) => {
+  return async ({ seed, count }) => {
     const counts = { linearizable: 0, violation: 0, undecided: 0 };
     const property = fc.property(histories, (operations) => {
       const verdict = checkLinearizability(model, operations);
@@ -60,7 +60,7 @@ function definitionCheck<State, Input, Output>(
         expectMinimalConflict(model, operations, verdict.violation.conflict, verdict.violation.partNames);
       }
     });
-    fc.assert(property, { numRuns: count, seed });
+    await fc.assert(property, { numRuns: count, seed });
     return counts;
   };
 }
@@ -103,7 +103,7 @@ function expectMinimalConflict<State, Input, Output>(
 }
 
 function naiveMapCheck(model: ReturnType<typeof createMapModel>): AgreementCheck {
-  return ({ seed, count }) => {
+  return async ({ seed, count }) => {
     const counts = { linearizable: 0, violation: 0, undecided: 0 };
     const histories = fc.oneof(arbitraryHistory(transactionCase), recordedHistory(transactionCase));
     const property = fc.property(histories, (history) => {
@@ -111,7 +111,7 @@ function naiveMapCheck(model: ReturnType<typeof createMapModel>): AgreementCheck
       counts[kind] += 1;
       expect(kind).toBe(isLinearizableByNaiveMap(history) ? "linearizable" : "violation");
     });
-    fc.assert(property, { numRuns: count, seed });
+    await fc.assert(property, { numRuns: count, seed });
     return counts;
   };
 }

@@ -4,9 +4,11 @@ import { promiseChecks } from "./model-promises.ts";
 import { forEachModel } from "./objects/model-cases.ts";
 
 test("every model keeps its promises", async () => {
-  await searchSeeds((seed) => {
-    forEachModel((_name, modelCase) => {
-      for (const [, check] of promiseChecks) check(modelCase, { seed, count: 500 });
-    });
+  const rounds: ((seed: number) => Promise<void>)[] = [];
+  forEachModel((_name, modelCase) => {
+    for (const [, check] of promiseChecks) rounds.push((seed) => check(modelCase, { seed, count: 500 }));
+  });
+  await searchSeeds(async (seed) => {
+    for (const round of rounds) await round(seed);
   });
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect } from "vitest";
 import { checkLinearizability } from "../src/check-linearizability.ts";
@@ -14,7 +14,10 @@ export interface PromiseOptions {
   readonly count: number;
 }
 
-type PromiseCheck = <State, Input, Output>(modelCase: ModelCase<State, Input, Output>, options: PromiseOptions) => void;
+type PromiseCheck = <State, Input, Output>(
+  modelCase: ModelCase<State, Input, Output>,
+  options: PromiseOptions,
+) => Promise<void>;
 
 /** The search relies on what a model promises about itself. A broken promise leads to wrong verdicts. */
 export const promiseChecks: readonly (readonly [promise: string, check: PromiseCheck])[] = [
@@ -28,10 +31,10 @@ export const promiseChecks: readonly (readonly [promise: string, check: PromiseC
 
 type Call<Input, Output> = readonly [input: Input, output: Output | UnknownOutput];
 
-function checkMayMatter<State, Input, Output>(
+async function checkMayMatter<State, Input, Output>(
   modelCase: ModelCase<State, Input, Output>,
   { seed, count }: PromiseOptions,
-): void {
+): Promise<void> {
   const { model } = modelCase;
   let promiseCount = 0;
   const property = fc.property(drawnCalls(modelCase), ({ start, effect, next, isUnknown }) => {
@@ -46,27 +49,27 @@ function checkMayMatter<State, Input, Output>(
     promiseCount += 1;
     expect([keyAfter(model, start, [last]), keyAfter(model, start, [last, first])]).toContain(both);
   });
-  fc.assert(property, { numRuns: count, seed });
+  await fc.assert(property, { numRuns: count, seed });
   expect(promiseCount > 0).toBe(model.mayMatter !== undefined);
 }
 
-function checkIsRead<State, Input, Output>(
+async function checkIsRead<State, Input, Output>(
   modelCase: ModelCase<State, Input, Output>,
   { seed, count }: PromiseOptions,
-): void {
+): Promise<void> {
   const { model } = modelCase;
   const property = fc.property(drawnCalls(modelCase), ({ start, effect, next, isUnknown }) => {
     const read: Call<Input, Output> = [effect[0], isUnknown ? unknownOutput : effect[1]];
     if (model.isRead?.(...read) !== true || keyAfter(model, start, [read, next]) === undefined) return;
     expect(keyAfter(model, start, [next])).toBeDefined();
   });
-  fc.assert(property, { numRuns: count, seed });
+  await fc.assert(property, { numRuns: count, seed });
 }
 
-function checkIsLost<State, Input, Output>(
+async function checkIsLost<State, Input, Output>(
   modelCase: ModelCase<State, Input, Output>,
   { seed, count }: PromiseOptions,
-): void {
+): Promise<void> {
   const { model, call } = modelCase;
   const property = fc.property(
     reachedState(modelCase),
@@ -78,13 +81,13 @@ function checkIsLost<State, Input, Output>(
       expect(keyAfter(model, start, [...between, lost])).toBeUndefined();
     },
   );
-  fc.assert(property, { numRuns: count, seed });
+  await fc.assert(property, { numRuns: count, seed });
 }
 
-function checkInputKey<State, Input, Output>(
+async function checkInputKey<State, Input, Output>(
   modelCase: ModelCase<State, Input, Output>,
   { seed, count }: PromiseOptions,
-): void {
+): Promise<void> {
   const { model } = modelCase;
   const property = fc.property(drawnCalls(modelCase), ({ start, effect, next }) => {
     if (model.inputKey === undefined || model.inputKey(effect[0]) !== model.inputKey(next[0])) return;
@@ -92,13 +95,13 @@ function checkInputKey<State, Input, Output>(
       keyAfter(model, start, [[next[0], unknownOutput]]),
     );
   });
-  fc.assert(property, { numRuns: count, seed });
+  await fc.assert(property, { numRuns: count, seed });
 }
 
-function checkViewsOf<State, Input, Output>(
+async function checkViewsOf<State, Input, Output>(
   { model, call, createObject }: ModelCase<State, Input, Output>,
   { seed, count }: PromiseOptions,
-): void {
+): Promise<void> {
   const calls = fc.array(call, { minLength: 2, maxLength: 12 });
   const property = fc.property(calls, fc.nat(), (drafts, runSeed) => {
     const random = new SeededRandom(runSeed);
@@ -113,20 +116,20 @@ function checkViewsOf<State, Input, Output>(
       expect(checkLinearizability(model, disregarded).kind).toBe("linearizable");
     }
   });
-  fc.assert(property, { numRuns: Math.ceil(count / 5), seed });
+  await fc.assert(property, { numRuns: Math.ceil(count / 5), seed });
 }
 
-function checkRealHistories<State, Input, Output>(
+async function checkRealHistories<State, Input, Output>(
   { model, call, createObject }: ModelCase<State, Input, Output>,
   { seed, count }: PromiseOptions,
-): void {
+): Promise<void> {
   const inputs = fc.array(call, { minLength: 60, maxLength: 120 });
   const property = fc.property(inputs, fc.nat(), fc.integer({ min: 1, max: 16 }), (calls, runSeed, spread) => {
     const random = new SeededRandom(runSeed);
     const history = recordCalls(createObject(random), calls, random, { processCount: 20, unknownPercent: 5, spread });
     expect(checkLinearizability(model, history, { areProcessesSequential: true }).kind).toBe("linearizable");
   });
-  fc.assert(property, { numRuns: Math.ceil(count / 50), seed });
+  await fc.assert(property, { numRuns: Math.ceil(count / 50), seed });
 }
 
 function recordCalls<Input, Output>(

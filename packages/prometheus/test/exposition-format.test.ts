@@ -1,6 +1,6 @@
 import { CLOCK_STANDINGS, PEER_CONTACTS, type NodeObservation } from "@aspenjs/kv";
 import { NODE_ROLES, type NodeMetrics } from "@aspenjs/ports";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { expositionText, type MetricFamily } from "../src/exposition.ts";
 import { nodeFamilies, type NodeReading } from "../src/node-families.ts";
@@ -70,17 +70,17 @@ const readings: fc.Arbitrary<readonly NodeReading[]> = fc.uniqueArray(
 );
 
 describe("the exposition text", () => {
-  test("follows the format for any metrics", () => {
-    fc.assert(
+  test("follows the format for any metrics", async () => {
+    await fc.assert(
       fc.property(readings, (nodes) => {
         expect(expositionProblems(expositionText(nodeFamilies(nodes)))).toEqual([]);
       }),
     );
   });
 
-  test("follows the format for any help text and label value", () => {
+  test("follows the format for any help text and label value", async () => {
     const text = fc.string({ unit: fc.constantFrom("a", "\\", '"', "\n", "}", ",", "=", "é") });
-    fc.assert(
+    await fc.assert(
       fc.property(text, text, (help, value) => {
         const family: MetricFamily = {
           name: "aspen_x",

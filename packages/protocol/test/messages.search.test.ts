@@ -4,7 +4,7 @@
  */
 import { DecodeError } from "@aspenjs/codec";
 import { searchSeeds } from "@aspenjs/seeds";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeCommandResult, encodeCommandResult } from "../src/command-results/command-result.ts";
 import {
@@ -38,7 +38,7 @@ import { logStreamEvent, watchStreamEvent } from "./values/stream-values.ts";
 
 const RUNS = 100;
 
-type Check = (parameters: fc.Parameters<unknown>) => void;
+type Check = (parameters: fc.Parameters<unknown>) => Promise<void>;
 
 function checkOf<Value>(
   values: fc.Arbitrary<Value>,
@@ -58,9 +58,9 @@ function checkOf<Value>(
     }
     expect(toHex(encode(value))).toBe(toHex(bytes));
   });
-  return (parameters) => {
-    fc.assert(isReadBack, parameters as fc.Parameters<[Value]>);
-    fc.assert(hasOneEncoding, parameters as fc.Parameters<[Uint8Array]>);
+  return async (parameters) => {
+    await fc.assert(isReadBack, parameters as fc.Parameters<[Value]>);
+    await fc.assert(hasOneEncoding, parameters as fc.Parameters<[Uint8Array]>);
   };
 }
 
@@ -96,7 +96,7 @@ const CHECKS: readonly Check[] = [
 ];
 
 test("PE1: every message is read as it was written, and damaged bytes are rejected or have one encoding", async () => {
-  await searchSeeds((seed) => {
-    for (const check of CHECKS) check({ seed, numRuns: RUNS });
+  await searchSeeds(async (seed) => {
+    for (const check of CHECKS) await check({ seed, numRuns: RUNS });
   });
 });

@@ -1,6 +1,6 @@
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { amount } from "@aspenjs/helpers/amount";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DURATION_MS_MAX } from "./generated-handlers.ts";
 import { generateSaga } from "./generated-sagas.ts";
@@ -26,7 +26,7 @@ test.for([
   ["a deterministic handler keeps to one path when its job is retried", "retried"],
   ["a handler that takes two exclusive branches is reported", "unsteady"],
 ])("with kills and deploys, a job ends, no finished step repeats, and %s", { timeout: 600_000 }, async ([, family]) => {
-  const property = fc.asyncProperty(fc.noShrink(fc.noBias(fc.nat())), async (seed) => {
+  const property = fc.property(fc.noShrink(fc.noBias(fc.nat())), async (seed) => {
     const random = new SeededRandom(seed);
     const program = generateSaga(random, family);
     const events = await recordSagas([program], random);
@@ -42,7 +42,7 @@ test.for([
   "QW12, QW13: with slow untracked work and %s, all jobs end, none exceeds the concurrency, and no rejection is unhandled",
   { timeout: 600_000 },
   async ([, family]) => {
-    const property = fc.asyncProperty(fc.noShrink(fc.noBias(fc.nat())), async (seed) => {
+    const property = fc.property(fc.noShrink(fc.noBias(fc.nat())), async (seed) => {
       const random = new SeededRandom(seed);
       const programs = Array.from({ length: 4 }, (_, number) => generateSaga(random, family, `job ${number} `));
       const cancelTimes = programs.map(() =>

@@ -4,7 +4,7 @@ import { amount } from "@aspenjs/helpers/amount";
 import { expect, test } from "vitest";
 import { generate, interpret, runOnPlainTimers, Services } from "./generated-handlers.ts";
 import { TTL_MS, workWithStops } from "./stopped-workers.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const OPTIONS = { attempts: 1_000, keep: { completed: { count: 1_000 } } };
 /** The first seed kills a handler that awaits a result after it has caught a failure. */
@@ -45,7 +45,7 @@ test(
   "QW1, QW3: with crashes and wakes, a handler has the effects, the result and the times of plain timers",
   { timeout: 600_000 },
   async () => {
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.noShrink(fc.noBias(fc.nat())),
       fc.noShrink(fc.boolean()),
       async (seed, hasLongWaits) => {

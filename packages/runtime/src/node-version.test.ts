@@ -3,9 +3,9 @@ import { expect, test } from "vitest";
 import { NODE_VERSION_MIN, nodeVersionProblem } from "./node-version.ts";
 
 test("the message names the version that is needed", () => {
-  expect(nodeVersionProblem("20.20.2")).toContain("22.18.0 or newer");
-  expect(nodeVersionProblem("22.17.9")).toContain("22.17.9");
-  for (const version of ["22.18.0", "22.19.0", "24.0.0"]) expect(nodeVersionProblem(version)).toBeUndefined();
+  expect(nodeVersionProblem("20.20.2")).toContain("26.0.0 or newer");
+  expect(nodeVersionProblem("24.21.0")).toContain("24.21.0");
+  for (const version of ["26.0.0", "26.15.1", "27.0.0"]) expect(nodeVersionProblem(version)).toBeUndefined();
 });
 
 test("the package requires the same version", () => {

@@ -1,7 +1,7 @@
 // The programs load this file before they know that Node.js can load the rest: it has no imports and no recent syntax.
 
 /** The oldest supported version of Node.js. It must equal `engines` in package.json. */
-export const NODE_VERSION_MIN = "22.18.0";
+export const NODE_VERSION_MIN = "26.0.0";
 
 /** Describes why this version of Node.js cannot run the program. */
 export function nodeVersionProblem(version: string): string | undefined {

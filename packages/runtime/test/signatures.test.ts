@@ -12,7 +12,7 @@ function misjudged(verifierOf: typeof ed25519Verifier, vectors: readonly Signatu
   return wrong.map(({ name }) => name);
 }
 
-test("both platforms make the same keys and signatures, and accept them", () => {
+test("both platforms make the same keys and signatures, and accept them", async () => {
   const seeds = fc.uint8Array({ minLength: 32, maxLength: 32 });
   const property = fc.property(seeds, fc.uint8Array({ maxLength: 300 }), (seed, message) => {
     const [native, plain] = [ed25519Signer(seed), portable.ed25519Signer(seed)];
@@ -22,7 +22,7 @@ test("both platforms make the same keys and signatures, and accept them", () => 
     expect(ed25519Verifier(native.publicKey)(message, signature)).toBe(true);
     expect(portable.ed25519Verifier(native.publicKey)(message, signature)).toBe(true);
   });
-  fc.assert(property, { numRuns: 20 });
+  await fc.assert(property, { numRuns: 20 });
 });
 
 test("both platforms check the equation without the cofactor, and refuse malformed signatures", () => {

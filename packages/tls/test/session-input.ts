@@ -4,7 +4,7 @@
  */
 import type { IncomingRequest, TransportStream } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import { FRAME_KINDS, FRAME_KIND_MAX, isFrameKind } from "../src/frames/frame-kind.ts";
 import { encodeWireError } from "../src/frames/wire-error.ts";
@@ -100,7 +100,7 @@ export const SESSION_PROPERTIES: Readonly<Record<string, (run: PropertyRun) => P
 
 async function randomBytesBeforeHandshake(run: PropertyRun): Promise<void> {
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.uint8Array({ maxLength: 100 }), { maxLength: 5 }), async (chunks) => {
+    fc.property(fc.array(fc.uint8Array({ maxLength: 100 }), { maxLength: 5 }), async (chunks) => {
       const script = startScript({ handlers, limits });
       for (const chunk of chunks) script.link.feed(chunk);
       await script.clock.advance(60_000);
@@ -112,7 +112,7 @@ async function randomBytesBeforeHandshake(run: PropertyRun): Promise<void> {
 
 async function randomBytesInSession(run: PropertyRun): Promise<void> {
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 8 }), async (chunks) => {
+    fc.property(fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 8 }), async (chunks) => {
       await runOn(await openScript({ handlers, limits }), [opening, ...chunks]);
     }),
     run,
@@ -123,7 +123,7 @@ async function framesInAnyOrder(run: PropertyRun): Promise<void> {
   let endedEarly = 0;
   let runs = 0;
   await fc.assert(
-    fc.asyncProperty(fc.array(plausible, { maxLength: 30 }), fc.boolean(), async (frames, isDialer) => {
+    fc.property(fc.array(plausible, { maxLength: 30 }), fc.boolean(), async (frames, isDialer) => {
       const script = await openScript({ handlers, limits, isDialer });
       script.link.feed(opening);
       for (const bytes of frames) script.link.feed(bytes);
@@ -154,7 +154,7 @@ async function changedFrames(run: PropertyRun): Promise<void> {
   ]);
   const change = fc.record({ at: fc.nat(sound.byteLength - 1), by: fc.integer({ min: 1, max: 255 }) });
   await fc.assert(
-    fc.asyncProperty(fc.array(change, { minLength: 1, maxLength: 4 }), fc.nat(400), async (changes, cut) => {
+    fc.property(fc.array(change, { minLength: 1, maxLength: 4 }), fc.nat(400), async (changes, cut) => {
       const bytes = Uint8Array.from(sound);
       for (const { at, by } of changes) bytes[at] = (bytes[at] ?? 0) ^ by;
       await runOn(await openScript({ handlers, limits }), [bytes.subarray(0, cut), bytes.subarray(cut)]);

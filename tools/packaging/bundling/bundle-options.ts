@@ -13,7 +13,7 @@ export const BUNDLE_OPTIONS = {
   absWorkingDir: ROOT_DIRECTORY,
   bundle: true,
   platform: "node",
-  target: "node22.18",
+  target: "node26",
   conditions: [SOURCE_CONDITION],
   external: INSTALLED_PACKAGES,
   // Only simulations inject faults, so the build disables the hooks for them.

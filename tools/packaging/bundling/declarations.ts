@@ -67,13 +67,11 @@ function copyReached(target: WorkspacePackage, compiled: string): void {
 }
 
 function asCopy(text: string): string {
-  return (
-    text
-      // With `#private`, the compiler would treat a class and its copy as incompatible types.
-      .replaceAll(/^ +#private;\r?\n/gm, "")
-      // An index file pulls in modules that the package does not use. They must not make users install `@types/node`.
-      .replaceAll(/^import .* from "node:/gm, "// @ts-ignore\n$&")
-  );
+  return text
+    // With `#private`, the compiler would treat a class and its copy as incompatible types.
+    .replaceAll(/^ +#private;\r?\n/gm, "")
+    // An index file pulls in modules that the package does not use. They must not make users install `@types/node`.
+    .replaceAll(/^import .* from "node:/gm, "// @ts-ignore\n$&");
 }
 
 /**

@@ -20,7 +20,7 @@ const WEBPACK = `
   import webpack from "webpack";
   const output = { path: process.cwd() + "/out", filename: "main.cjs" };
   const externals = Object.fromEntries(${JSON.stringify(NATIVE)}.map((name) => [name, "commonjs " + name]));
-  webpack({ mode: "production", target: "node22", entry: "./main.mjs", output, externals }, (error, stats) => {
+  webpack({ mode: "production", target: "node26", entry: "./main.mjs", output, externals }, (error, stats) => {
     if (error || stats.hasErrors()) throw error ?? new Error(stats.toString("errors-only"));
   });`;
 
@@ -56,7 +56,7 @@ export const DEPLOYS: Readonly<Record<string, Host>> = {
       // The program ends with the error of its query.
       "refused.sh": `timeout 60 "$ELSEWHERE/app" 2> "$HOME/log" & until curl -s 127.0.0.1:3000 || ! kill -0 $!; do sleep 0.2; done`,
     },
-    script: `${esbuild(`--format=cjs --outfile=main.cjs ${REQUIRE_BANNER}`)}; mkdir out; "$NEWEST_NODE" --build-sea sea.json
+    script: `${esbuild(`--format=cjs --outfile=main.cjs ${REQUIRE_BANNER}`)}; mkdir out; node --build-sea sea.json
       mv refused.sh out; ${deployWithSqlite("out")}
       bash "$ELSEWHERE/refused.sh"; grep "set ASPEN_NODE_EXECUTABLE" "$HOME/log"
       ASPEN_NODE_EXECUTABLE=$(command -v node) "$ELSEWHERE/app" & answers first

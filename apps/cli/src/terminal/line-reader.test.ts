@@ -1,6 +1,6 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { collected, textBytes } from "../../test/memory-host.ts";
 import { readLines, untilAborted } from "./line-reader.ts";
@@ -29,7 +29,7 @@ test("the chunks of the source do not affect the lines", async () => {
     .map((parts) => parts.join("\n"));
   const sizes = fc.array(fc.nat({ max: 5 }), { maxLength: 20 });
   await fc.assert(
-    fc.asyncProperty(texts, sizes, async (text, cuts) => {
+    fc.property(texts, sizes, async (text, cuts) => {
       const parts = text.split("\n");
       const expected = parts.at(-1) === "" ? parts.slice(0, -1) : parts;
       const lines = await linesOf(text, cuts);

@@ -1,7 +1,7 @@
 import { defineTarget } from "@aspenjs/fuzz";
 import { bytesOf } from "@aspenjs/fuzz/text-bytes";
 import { limits as apiLimits, type KeyValuePair } from "@aspenjs/kv";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { limits } from "../../src/limits.ts";
 import { formatPart, formatRecord, parseRecord } from "../../src/commands/kv/transfer/record-line.ts";
 import type { ValuePart } from "../../src/commands/kv/transfer/source/import-record.ts";

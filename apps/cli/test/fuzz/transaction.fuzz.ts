@@ -10,7 +10,7 @@ import {
 } from "@aspenjs/kv";
 import { assertWriteCommand, changesKeyTwice } from "@aspenjs/kv/internal";
 import { UsageError } from "@aspenjs/operator/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { limits } from "../../src/limits.ts";
 import { TransactionReader } from "../../src/commands/kv/transaction/transaction-reader.ts";
 import { transactionText } from "../transaction-text.ts";

@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/runtime";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { anyValueOf } from "../../test/setting-arbitrary.ts";
 import type { SettingValue } from "../settings/setting.ts";
@@ -41,7 +41,7 @@ function wordsOf(name: SettingName, value: SettingValue): readonly string[] {
   return (typeof value === "object" ? value : [value]).map((word) => `${flagOf(name)}=${word}`);
 }
 
-test.each(SETTING_NAMES)("%s has the value and the origin of the source with the highest precedence", (name) => {
+test.each(SETTING_NAMES)("%s has the value and the origin of the source with the highest precedence", async (name) => {
   const setting = settingOf(name);
   const sources = setting.kind === "secret" ? SOURCES.slice(0, 1) : SOURCES;
   const value =
@@ -58,7 +58,7 @@ test.each(SETTING_NAMES)("%s has the value and the origin of the source with the
     expect(merged[name]).toEqual(given ?? settingOf(name).default);
     expect(origins[name]).toEqual(given === undefined ? { kind: "default" } : sources[strongest]?.origin(name, given));
   });
-  fc.assert(property, { numRuns: 20 });
+  await fc.assert(property, { numRuns: 20 });
 });
 
 test("a source does not affect settings that it does not contain", () => {

@@ -1,5 +1,5 @@
 import { Ajv } from "ajv";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { anyValueOf } from "../../test/setting-arbitrary.ts";
 import { configurationSchema } from "./config-schema.ts";
@@ -10,7 +10,7 @@ import { settingOf } from "../settings/settings.ts";
 const validate = new Ajv({ strict: true, allowUnionTypes: true }).compile(configurationSchema());
 const anything = fc.oneof(fc.integer(), fc.boolean(), fc.constantFrom("", "off", "info"), fc.constant([]));
 
-test.each(PUBLIC_SETTING_NAMES)("the schema accepts the same values of %s as the node", (name) => {
+test.each(PUBLIC_SETTING_NAMES)("the schema accepts the same values of %s as the node", async (name) => {
   const setting = settingOf(name);
   const property = fc.property(fc.oneof(anyValueOf(setting), anything), (value) => {
     const pair = { [keyOf(name)]: value };
@@ -19,7 +19,7 @@ test.each(PUBLIC_SETTING_NAMES)("the schema accepts the same values of %s as the
     const isAccepted = parseConfigFile("aspen.toml", text).errors.length === 0;
     expect(validate(isTop ? pair : { [setting.section]: pair })).toBe(isAccepted);
   });
-  fc.assert(property, { numRuns: 40 });
+  await fc.assert(property, { numRuns: 40 });
 });
 
 test("the schema rejects unknown settings and sections", () => {

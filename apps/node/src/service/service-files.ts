@@ -152,7 +152,7 @@ function dockerfile({ version }: ProgramPlace): string {
 #   --env ASPEN_SECRET --env ASPEN_ANNOUNCE=/ip4/ADDRESS-OF-THIS-MACHINE/tcp/${PORT} ${imageName(version)}
 # ASPEN_SECRET is the secret of the cluster, the same for all nodes. Every setting has such a variable.
 # "docker cp aspen:/var/lib/aspen/node.json 1.json" copies what "aspen cluster init" needs to know of a new node.
-FROM node:24-bookworm-slim
+FROM node:26-bookworm-slim
 COPY ${tarball} /opt/
 RUN npm install --global --ignore-scripts /opt/${tarball} \\
   && npm cache clean --force \\

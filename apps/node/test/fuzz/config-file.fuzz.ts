@@ -1,7 +1,7 @@
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { bytesOf, textOf } from "@aspenjs/fuzz/text-bytes";
 import { AspenError } from "@aspenjs/runtime";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { formatConfiguration } from "../../src/print-config/config-text.ts";
 import { mergeSettings } from "../../src/configuration/configuration.ts";
 import { parseConfigFile } from "../../src/configuration/config-file.ts";

@@ -1,6 +1,6 @@
 import { compareKeys, type KeyValueStore, type ScanRequest } from "@aspenjs/kv";
 import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parentOf, readLevel, startBefore } from "./key-level.ts";
 import type { KeySource } from "./key-scan.ts";
@@ -34,7 +34,7 @@ test("a level has each key and each folder that the ticket reaches once, in orde
     { maxLength: 4 },
   );
   await fc.assert(
-    fc.asyncProperty(anyKeys, fc.integer({ min: 1, max: 5 }), anyPrefixes, async (keys, rows, keyPrefixes) => {
+    fc.property(anyKeys, fc.integer({ min: 1, max: 5 }), anyPrefixes, async (keys, rows, keyPrefixes) => {
       const store = await storeWith(keys);
       const reaches = (key: string) => keyPrefixes.length === 0 || keyPrefixes.some((prefix) => key.startsWith(prefix));
       for (const folder of new Set(["", ...keys.map(parentOf)])) {

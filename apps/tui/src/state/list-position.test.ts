@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { LIST_START, moveInList } from "./list-position.ts";
 
-test("the selected row exists and is shown, wherever the user goes", () => {
+test("the selected row exists and is shown, wherever the user goes", async () => {
   const key = fc.constantFrom("up", "down", "pageup", "pagedown", "home", "end", "g", "G");
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(key),
       fc.integer({ min: 1, max: 30 }),

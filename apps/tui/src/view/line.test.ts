@@ -1,5 +1,5 @@
 import { textWidth } from "@aspenjs/operator/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { fitLine, paintLine, selectedLine, spanOf, toned, wrapText, type Line } from "./line.ts";
 
@@ -11,8 +11,8 @@ const anyText = fc
   .array(fc.oneof(fc.integer({ min: 0, max: 0xff }), fc.integer({ min: 0, max: 0x10ffff })), { maxLength: 20 })
   .map((codePoints) => String.fromCodePoint(...codePoints));
 
-test("UV1, UV2: any text becomes a line of exactly the width, without control characters", () => {
-  fc.assert(
+test("UV1, UV2: any text becomes a line of exactly the width, without control characters", async () => {
+  await fc.assert(
     fc.property(fc.array(anyText, { maxLength: 4 }), fc.integer({ min: 1, max: 40 }), (texts, width) => {
       for (const appearance of [PLAIN, ASCII]) {
         const painted = paintLine(texts, width, appearance);

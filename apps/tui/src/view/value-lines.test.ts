@@ -1,5 +1,5 @@
 import type { KeyValueEntry } from "@aspenjs/kv";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { indentedJson, valueLines } from "./value-lines.ts";
 
@@ -13,11 +13,11 @@ const entryWith = (value: Uint8Array): KeyValueEntry => ({
 });
 const textEntry = (text: string) => entryWith(new TextEncoder().encode(text));
 
-test("JSON is indented without any other change", () => {
+test("JSON is indented without any other change", async () => {
   expect(indentedJson('{"a":[1,{}],"big":12345678901234567890,"s":"x, {y}"}')).toBe(
     ["{", '  "a": [', "    1,", "    {}", "  ],", '  "big": 12345678901234567890,', '  "s": "x, {y}"', "}"].join("\n"),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.array(fc.jsonValue()), fc.dictionary(fc.string(), fc.jsonValue())), (value) => {
       const json = JSON.stringify(value);
       expect(indentedJson(json)).toBe(JSON.stringify(JSON.parse(json), undefined, 2));

@@ -158,7 +158,8 @@ export class AspenAdapter<Job = unknown, Result = unknown> extends BaseAdapter {
   readonly getMetrics = (): Promise<never> => rejectUnsupported("show a history of metrics");
   readonly obliterate = (): Promise<never> =>
     rejectUnsupported("obliterate a queue here; call queue.clear({ states })");
-  readonly createJobScheduler = (): Promise<never> => rejectUnsupported("add a schedule here; call queue.schedule");
+  readonly createJobScheduler: (...schedule: unknown[]) => Promise<never> = () =>
+    rejectUnsupported("add a schedule here; call queue.schedule");
   readonly updateJobScheduler = (): Promise<never> => rejectUnsupported("change a schedule here; call queue.schedule");
   readonly runJobSchedulerNow = (): Promise<never> => rejectUnsupported("run a schedule early; add a job instead");
   readonly setGlobalConcurrency = (): Promise<never> =>

@@ -1,7 +1,7 @@
 import { defineTarget } from "@aspenjs/fuzz";
 import { bytesOf } from "@aspenjs/fuzz/text-bytes";
 import { AspenError } from "@aspenjs/runtime";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeDirectoryIndex, encodeDirectoryIndex } from "../../src/collections/directory-index.ts";
 import type { IndexedFile } from "../../src/collections/indexed-file.ts";
 

@@ -1,6 +1,6 @@
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { AspenError } from "@aspenjs/runtime";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeMeta, encodeFiles, encodeNames, type CollectionMeta } from "../../src/collections/collection-names.ts";
 
 const FILE = { name: "a", byteLength: 2 ** 44, isExecutable: true };

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { GroupRanges, type GroupRange } from "../../src/tree/group-ranges.ts";
 
@@ -26,8 +26,8 @@ function apply(steps: readonly { readonly isAddition: boolean; readonly range: G
   return { ranges, expected };
 }
 
-test("ranges hold the same groups as a set, in order, and none of them touch", () => {
-  fc.assert(
+test("ranges hold the same groups as a set, in order, and none of them touch", async () => {
+  await fc.assert(
     fc.property(changes, changes, range, (steps, otherSteps, asked) => {
       const { ranges, expected } = apply(steps);
       const other = apply(otherSteps);

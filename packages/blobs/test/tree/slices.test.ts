@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Blake3, GROUP_BYTES } from "../../src/blake3/blake3.ts";
 import { BlobHasher } from "../../src/tree/blob-hasher.ts";
@@ -47,7 +47,7 @@ async function sliceOf(byteLength: number, selected: GroupRanges) {
 
 test("W2: a slice of any groups proves exactly these groups", async () => {
   await fc.assert(
-    fc.asyncProperty(selections, async ({ byteLength, selected }) => {
+    fc.property(selections, async ({ byteLength, selected }) => {
       const { hash, frames } = await sliceOf(byteLength, selected);
       const verifier = new SliceVerifier(blake3, hash, byteLength, selected);
       const proved = new GroupRanges();
@@ -69,7 +69,7 @@ test("W2: a slice of any groups proves exactly these groups", async () => {
 
 test("W2: a changed bit costs the groups below it and is never accepted", async () => {
   await fc.assert(
-    fc.asyncProperty(selections, fc.nat(), fc.nat(7), async ({ byteLength, selected }, position, bit) => {
+    fc.property(selections, fc.nat(), fc.nat(7), async ({ byteLength, selected }, position, bit) => {
       const { hash, frames } = await sliceOf(byteLength, selected);
       const slice = Buffer.concat(frames);
       fc.pre(slice.byteLength > 0);

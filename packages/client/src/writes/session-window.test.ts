@@ -1,5 +1,5 @@
 import { AssertionFailure } from "@aspenjs/runtime";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { SessionWindow } from "./session-window.ts";
 
@@ -35,9 +35,9 @@ describe("SessionWindow", () => {
     expect(() => window.settle(0)).toThrow(AssertionFailure);
   });
 
-  test("CN1 to CN3 hold for any order of taking and settling", () => {
+  test("CN1 to CN3 hold for any order of taking and settling", async () => {
     const action = fc.oneof(fc.constant("take" as const), fc.nat({ max: 40 }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 8 }), fc.array(action, { maxLength: 200 }), (windowMax, actions) => {
         const window = new SessionWindow(windowMax);
         const unsettled = new Set<number>();

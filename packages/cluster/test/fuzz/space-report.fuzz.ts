@@ -1,6 +1,6 @@
 import { DecodeError, decodeRow } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeSpaceReport, encodeSpaceReport, type SpaceReport } from "../../src/core/space/space-report.ts";
 
 const quota = fc.record({ quotaBytes: fc.integer({ min: 1 }), usedBytes: fc.maxSafeNat() }, { noNullPrototype: true });

@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import { decodeRow } from "@aspenjs/codec";
 import { defineTarget, optional } from "@aspenjs/fuzz";
 import { limits } from "@aspenjs/kv";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   decodeTransferProgress,
   encodeTransferProgress,

@@ -1,7 +1,7 @@
 import type { LogBatch, LogSubscription } from "@aspenjs/kv";
 import type { LogIndex } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import { ServedLog } from "../served-log.ts";
 
@@ -81,7 +81,7 @@ export interface LogStreamCounts {
 export async function checkLogStreams(parameters: fc.Parameters<[Scenario]>): Promise<LogStreamCounts> {
   const counts: LogStreamCounts = { lagged: 0, whole: 0, filtered: 0 };
   await fc.assert(
-    fc.asyncProperty(scenario, (drawn) => checkScenario(drawn, counts)),
+    fc.property(scenario, (drawn) => checkScenario(drawn, counts)),
     parameters,
   );
   return counts;

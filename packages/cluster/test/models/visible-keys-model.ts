@@ -1,5 +1,5 @@
 import { compareKeys, type KeyRange } from "@aspenjs/kv";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import { VisibleKeys } from "../../src/core/tickets/visible-keys.ts";
 
@@ -27,8 +27,8 @@ function isVisible(key: string, keyPrefixes: readonly string[]): boolean {
 const keys = fc.array(text, { minLength: 10, maxLength: 40 });
 
 /** Compares `VisibleKeys` with the definition of a prefix, for ranges and keys that are hard to order. */
-export function checkVisibleKeys(parameters: fc.Parameters<[string[], KeyRange, string[]]>): void {
-  fc.assert(
+export async function checkVisibleKeys(parameters: fc.Parameters<[string[], KeyRange, string[]]>): Promise<void> {
+  await fc.assert(
     fc.property(prefixes, range, keys, (keyPrefixes, whole, probes) => {
       const visible = new VisibleKeys(keyPrefixes);
       const narrowed = visible.narrow(whole);

@@ -1,7 +1,7 @@
 import type { ChangePage, Revision, RevisionChanges, WatchFilter } from "@aspenjs/kv";
 import { isWatched } from "@aspenjs/kv/internal";
 import type { AspenError } from "@aspenjs/runtime";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import { WatchHub, type ChangeSource, type Watcher } from "../../src/features/streams/watch/watch-hub.ts";
 
@@ -98,8 +98,8 @@ const step = fc.oneof(
 type Step = typeof step extends fc.Arbitrary<infer Value> ? Value : never;
 
 /** KW1 to KW3, for watchers that come, stall and go, while the history is pruned and replaced by snapshots. */
-export function checkWatchHub(parameters: fc.Parameters<[readonly Step[], boolean]>): void {
-  fc.assert(
+export async function checkWatchHub(parameters: fc.Parameters<[readonly Step[], boolean]>): Promise<void> {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), fc.boolean(), (steps, losesHistory) => {
       const source = new ListedChanges();
       const hub = new WatchHub(source);

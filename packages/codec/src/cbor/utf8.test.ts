@@ -1,5 +1,5 @@
 import { utf8ByteLength } from "@aspenjs/runtime/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { readUtf8, writeUtf8 } from "./utf8.ts";
 
@@ -10,8 +10,8 @@ const units = fc
   })
   .map((codes) => String.fromCharCode(...codes));
 
-test("any text is written as the platform encodes it, and read back with unpaired surrogates replaced", () => {
-  fc.assert(
+test("any text is written as the platform encodes it, and read back with unpaired surrogates replaced", async () => {
+  await fc.assert(
     fc.property(units, fc.nat(5), (text, offset) => {
       const byteLength = utf8ByteLength(text);
       expect(byteLength).toBe(Buffer.byteLength(text));
@@ -25,9 +25,9 @@ test("any text is written as the platform encodes it, and read back with unpaire
   );
 });
 
-test("bytes are read or refused as by the platform's strict decoder", () => {
+test("bytes are read or refused as by the platform's strict decoder", async () => {
   const strict = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
       const outcome = (read: () => string): string => {
         try {

@@ -1,5 +1,5 @@
 import * as cborg from "cborg";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { CellParser } from "../cbor/cell-parser.ts";
 import { DecodeError, type Cell, type Row } from "../cbor/cell.ts";
@@ -21,8 +21,8 @@ const cell: fc.Arbitrary<Cell> = fc.letrec<{ cell: Cell }>((tie) => ({
 })).cell;
 
 describe("rows", () => {
-  test("a row always has the same encoding", () => {
-    fc.assert(
+  test("a row always has the same encoding", async () => {
+    await fc.assert(
       fc.property(fc.array(cell, { maxLength: 8 }), (row) => {
         const bytes = encodeRow(row);
         const reader = decodeRow(bytes, bytes.byteLength);
@@ -32,8 +32,8 @@ describe("rows", () => {
     );
   });
 
-  test("any bytes are decoded or refused with a DecodeError", () => {
-    fc.assert(
+  test("any bytes are decoded or refused with a DecodeError", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         try {
           const reader = decodeRow(bytes, 1_000);
@@ -167,8 +167,8 @@ describe("rows", () => {
 });
 
 describe("compared with cborg", () => {
-  test("rows have the same bytes", () => {
-    fc.assert(
+  test("rows have the same bytes", async () => {
+    await fc.assert(
       fc.property(fc.array(cell, { maxLength: 8 }), (row) => {
         const bytes = encodeRow(row);
         expect(Buffer.compare(bytes, cborg.encode(row))).toBe(0);
@@ -178,9 +178,9 @@ describe("compared with cborg", () => {
     );
   });
 
-  test("damaged rows are accepted exactly if cborg would write the same bytes", () => {
+  test("damaged rows are accepted exactly if cborg would write the same bytes", async () => {
     const counts = { accepted: 0, refused: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(nearlyRows, (bytes) => {
         const theirs = canonicalByOther(bytes);
         let ours: unknown;

@@ -1,6 +1,6 @@
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
 import type { LogEntry } from "@aspenjs/ports";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { DecodeError } from "../../src/cbor/cell.ts";
 import { logEntryToRow, readLogEntry } from "../../src/log/log-entry-row.ts";
 import { decodeRow, encodeRow } from "../../src/rows/row.ts";

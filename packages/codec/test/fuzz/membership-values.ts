@@ -1,5 +1,5 @@
 import type { Membership } from "@aspenjs/ports";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const plain = { noNullPrototype: true } as const;
 const nodeId = fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER });

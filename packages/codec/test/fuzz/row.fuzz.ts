@@ -1,5 +1,5 @@
 import { defineTarget, bytesOfHex, throwing } from "@aspenjs/fuzz";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Cell, type Row, DecodeError } from "../../src/cbor/cell.ts";
 import type { RowReader } from "../../src/rows/row-reader.ts";
 import { decodeRow, encodeRow } from "../../src/rows/row.ts";

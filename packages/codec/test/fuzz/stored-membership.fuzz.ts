@@ -1,6 +1,6 @@
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import type { StoredMembership } from "@aspenjs/ports";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { DecodeError } from "../../src/cbor/cell.ts";
 import { readStoredMembership, storedMembershipToRow } from "../../src/log/membership-row.ts";
 import { decodeRow, encodeRow } from "../../src/rows/row.ts";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { MemoryTable } from "../keys/memory-table.ts";
 import { LeaseTable } from "../leases/lease-table.ts";
@@ -41,8 +41,8 @@ function run(commands, level, isShort) {
   return { results, recorded, entries: table.heldEntries(), leases: leases.saved() };
 }
 
-test("the short path of a set has the results, changes, entries and expiry index of the general rule", () => {
-  fc.assert(
+test("the short path of a set has the results, changes, entries and expiry index of the general rule", async () => {
+  await fc.assert(
     fc.property(fc.array(command, { maxLength: 100, size: "max" }), fc.constantFrom(0, 2), (commands, level) => {
       expect(run(commands, level, true)).toStrictEqual(run(commands, level, false));
     }),

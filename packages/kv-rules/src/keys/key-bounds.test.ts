@@ -1,5 +1,5 @@
 import { compareKeys, type ScanQuery } from "@aspenjs/kv";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { scanBounds } from "./key-bounds.ts";
 
@@ -28,13 +28,13 @@ describe("scanBounds", () => {
     ...options,
   });
 
-  test("include exactly the user keys of the range that come after `after` in the direction of the scan", () => {
+  test("include exactly the user keys of the range that come after `after` in the direction of the scan", async () => {
     const range = fc.oneof(
       text.map((prefix) => ({ kind: "prefix" as const, prefix })),
       fc.tuple(text, text).map(([start, end]) => ({ kind: "range" as const, start, end })),
     );
     const after = fc.option(text, { nil: undefined });
-    fc.assert(
+    await fc.assert(
       fc.property(range, after, fc.boolean(), text, (scanned, behind, reverse, key) => {
         if (key === "") return;
         const bounds = scanBounds(query({ range: scanned, after: behind, reverse }));

@@ -1,14 +1,14 @@
 import { compareKeys } from "@aspenjs/kv";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { SortedKeys } from "./sorted-keys.ts";
 
 describe("sorted keys", () => {
-  test("many keys that are added and deleted in any order stay sorted across blocks", () => {
+  test("many keys that are added and deleted in any order stay sorted across blocks", async () => {
     const everyKey = Array.from({ length: 3_000 }, (_, i) => `${String.fromCodePoint(0xd000 + (i % 40) * 0x80)}${i}`);
     const names = everyKey.map((key) => (key.isWellFormed() ? key : `x${key.slice(1)}`));
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.shuffledSubarray([...new Set(names)], { minLength: 1_500 }),
         fc.integer({ min: 2, max: 9 }),

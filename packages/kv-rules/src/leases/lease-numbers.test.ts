@@ -1,5 +1,5 @@
 import { limits } from "@aspenjs/kv";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { LeaseNumbers } from "./lease-numbers.ts";
 
@@ -16,8 +16,8 @@ function firstFreeOf(taken: ReadonlySet<number>, first: number): number {
 }
 
 describe("the numbers of leases", () => {
-  test("are those of a set, in order, and the first free one is that of a search one by one", () => {
-    fc.assert(
+  test("are those of a set, in order, and the first free one is that of a search one by one", async () => {
+    await fc.assert(
       fc.property(
         fc.uniqueArray(leaseId, { maxLength: 10 }),
         fc.array(leaseId, { maxLength: 30 }),

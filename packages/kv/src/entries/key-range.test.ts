@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { prefixEnd } from "./key-range.ts";
 import { compareKeys } from "./key.ts";
@@ -35,8 +35,8 @@ describe("prefixEnd", () => {
     expect(prefixEnd(prefix)).toBeUndefined();
   });
 
-  test("a text is between a prefix and its end exactly when it starts with the prefix", () => {
-    fc.assert(
+  test("a text is between a prefix and its end exactly when it starts with the prefix", async () => {
+    await fc.assert(
       fc.property(text, text, fc.boolean(), (prefix, other, isExtended) => {
         const candidate = isExtended ? prefix + other : other;
         const end = prefixEnd(prefix);

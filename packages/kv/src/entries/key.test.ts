@@ -1,5 +1,5 @@
 import { utf8ByteLength } from "@aspenjs/runtime/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { codeOf } from "../../test/refusal-of.ts";
 import { limits } from "../limits.ts";
@@ -18,8 +18,8 @@ const text = fc.string({
 });
 
 describe("compareKeys", () => {
-  test("compares texts by their UTF-8 bytes", () => {
-    fc.assert(
+  test("compares texts by their UTF-8 bytes", async () => {
+    await fc.assert(
       fc.property(text, text, (left, right) => {
         expect(Math.sign(compareKeys(left, right))).toBe(Buffer.compare(Buffer.from(left), Buffer.from(right)));
       }),
@@ -27,8 +27,8 @@ describe("compareKeys", () => {
     );
   });
 
-  test("compares texts with a common start by their UTF-8 bytes", () => {
-    fc.assert(
+  test("compares texts with a common start by their UTF-8 bytes", async () => {
+    await fc.assert(
       fc.property(text, text, text, (start, left, right) => {
         const [one, other] = [start + left, start + right];
         expect(Math.sign(compareKeys(one, other))).toBe(Buffer.compare(Buffer.from(one), Buffer.from(other)));
@@ -37,8 +37,8 @@ describe("compareKeys", () => {
     );
   });
 
-  test("returns 0 for equal texts only", () => {
-    fc.assert(
+  test("returns 0 for equal texts only", async () => {
+    await fc.assert(
       fc.property(text, text, (left, right) => {
         expect(compareKeys(left, right) === 0).toBe(left === right);
       }),
@@ -53,8 +53,8 @@ describe("compareKeys", () => {
 });
 
 describe("utf8ByteLength", () => {
-  test("returns the length in UTF-8", () => {
-    fc.assert(
+  test("returns the length in UTF-8", async () => {
+    await fc.assert(
       fc.property(text, (value) => {
         expect(utf8ByteLength(value)).toBe(Buffer.byteLength(value));
       }),

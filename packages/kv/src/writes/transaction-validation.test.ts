@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { AssertionFailure } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { refusalOf } from "../../test/refusal-of.ts";
@@ -197,8 +197,8 @@ function changes(operation: TransactionOperation, changed: string): boolean {
   );
 }
 
-test("a branch is rejected exactly when it sets or deletes a key that another of its operations changes", () => {
-  fc.assert(
+test("a branch is rejected exactly when it sets or deletes a key that another of its operations changes", async () => {
+  await fc.assert(
     fc.property(fc.array(change, { minLength: 1, maxLength: 6 }), (branch) => {
       const isTwice = branch.some(
         (named, position) =>

@@ -1,6 +1,6 @@
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { bytesOf, textOf } from "@aspenjs/fuzz/text-bytes";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { AspenError } from "@aspenjs/runtime";
 import { decodeContinuation, encodeContinuation, type Continuation } from "../../src/reads/continuation.ts";
 

@@ -1,6 +1,6 @@
 import { defineTarget, optional } from "@aspenjs/fuzz";
 import type { ValueBlob } from "@aspenjs/ports";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeValueBlob, encodeValueBlob } from "../../src/blobs/blob-reference.ts";
 import { limits } from "../../src/limits.ts";
 

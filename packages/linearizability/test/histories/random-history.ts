@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Operation } from "../../src/history/operation.ts";
 import type { ModelCase } from "../objects/model-cases.ts";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";

@@ -1,5 +1,5 @@
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Model } from "../../src/model.ts";
 import { createCounterModel, type CounterInput, type CounterOutput } from "../../src/models/counter-model.ts";
 import { createKeyedModel } from "../../src/models/keyed-model.ts";

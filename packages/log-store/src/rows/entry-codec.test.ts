@@ -1,6 +1,6 @@
 import { DecodeError } from "@aspenjs/codec";
 import type { LogEntry } from "@aspenjs/ports";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeEntry, encodeEntry } from "./entry-codec.ts";
 import { limits } from "../limits.ts";
@@ -40,21 +40,21 @@ describe("entry encoding", () => {
     expect(decodeEntry(Uint8Array.from(Buffer.from(hex, "hex")))).toEqual(entry);
   });
 
-  test("every command reads back as it was", () => {
+  test("every command reads back as it was", async () => {
     const entry = fc.record({
       term: fc.maxSafeNat(),
       index: fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }),
       payload: fc.record({ kind: fc.constant("command" as const), command: fc.uint8Array() }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(entry, (value) => {
         expect(decodeEntry(encodeEntry(value))).toEqual(value);
       }),
     );
   });
 
-  test("other bytes are refused with DecodeError", () => {
-    fc.assert(
+  test("other bytes are refused with DecodeError", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         try {
           expect(encodeEntry(decodeEntry(bytes))).toEqual(bytes);

@@ -1,7 +1,7 @@
 import { DecodeError } from "@aspenjs/codec";
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
 import type { LogEntry } from "@aspenjs/ports";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeEntry, encodeEntry } from "../../src/rows/entry-codec.ts";
 import { limits } from "../../src/limits.ts";
 

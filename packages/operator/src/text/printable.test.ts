@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { printable, printableLines, printableTable, safeJson } from "./printable.ts";
 
@@ -16,17 +16,17 @@ test("other text is unchanged, in any script", () => {
   expect(printable("Espe, осина, ポプラ, 🌲")).toBe("Espe, осина, ポプラ, 🌲");
 });
 
-test("printable text has no control characters and no line breaks", () => {
-  fc.assert(
+test("printable text has no control characters and no line breaks", async () => {
+  await fc.assert(
     fc.property(anyText, (text) => {
       expect(printable(text)).not.toMatch(/[\p{Cc}\p{Bidi_Control}\u2028\u2029]/u);
     }),
   );
 });
 
-test("JSON has no character that affects a terminal, and parses to the same value", () => {
+test("JSON has no character that affects a terminal, and parses to the same value", async () => {
   expect(safeJson({ a: "\u007f\u009b2J\u202e\u2028" })).toBe('{"a":"\\u007f\\u009b2J\\u202e\\u2028"}');
-  fc.assert(
+  await fc.assert(
     fc.property(anyText, (text) => {
       const json = safeJson([text], 2);
       expect(JSON.parse(json)).toEqual([text]);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { cutToWidth, terminalCell, textWidth } from "./text-width.ts";
 
@@ -16,11 +16,11 @@ test("what terminals draw with different widths is escaped, so that different te
   expect(terminalCell("❤\ufe0f", 8)).toBe("❤\\ufe0f ");
 });
 
-test("a cell has its width for any text", () => {
+test("a cell has its width for any text", async () => {
   const text = fc
     .array(fc.oneof(fc.integer({ min: 0, max: 0xff }), fc.integer({ min: 0, max: 0x10ffff })))
     .map((codes) => String.fromCodePoint(...codes));
-  fc.assert(
+  await fc.assert(
     fc.property(text, fc.integer({ min: 1, max: 30 }), (given, width) => {
       const cell = terminalCell(given, width);
       expect(textWidth(cell)).toBe(width);

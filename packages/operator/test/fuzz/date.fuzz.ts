@@ -1,6 +1,6 @@
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { bytesOf, textOf } from "@aspenjs/fuzz/text-bytes";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseDate } from "../../src/arguments/date-argument.ts";
 import { UsageError } from "../../src/usage-error.ts";
 

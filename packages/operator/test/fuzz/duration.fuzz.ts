@@ -2,7 +2,7 @@ import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { bytesOf, textOf } from "@aspenjs/fuzz/text-bytes";
 import { parseDuration } from "../../src/arguments/duration.ts";
 import { UsageError } from "../../src/usage-error.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 export const target = defineTarget<number>({
   name: "operator/duration",

@@ -2,7 +2,7 @@ import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { bytesOf, textOf } from "@aspenjs/fuzz/text-bytes";
 import { parseNodeIds } from "../../src/arguments/node-argument.ts";
 import { UsageError } from "../../src/usage-error.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const nodeId = fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER });
 

@@ -1,6 +1,6 @@
 import { defineTarget, optional } from "@aspenjs/fuzz";
 import { bytesOf, textOf } from "@aspenjs/fuzz/text-bytes";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeBase64, decodeText, encodeText } from "../../src/text/value-text.ts";
 
 export const target = defineTarget<Uint8Array>({

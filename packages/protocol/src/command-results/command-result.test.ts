@@ -8,7 +8,7 @@ import {
   type WriteResult,
 } from "@aspenjs/kv";
 import { AssertionFailure } from "@aspenjs/runtime";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { fromHex, toHex as hex } from "../../test/values/bytes.ts";
 import { commandResult } from "../../test/values/command-values.ts";
@@ -112,8 +112,8 @@ describe("command results", () => {
     expect(decodeCommandResult(fromHex(bytes))).toStrictEqual(golden);
   });
 
-  test("every result is read as it was written", () => {
-    fc.assert(
+  test("every result is read as it was written", async () => {
+    await fc.assert(
       fc.property(commandResult, (result) => {
         expect(decodeCommandResult(encodeCommandResult(result))).toStrictEqual(result);
       }),

@@ -1,7 +1,7 @@
 import { DecodeError, encodeRow, type Cell } from "@aspenjs/codec";
 import { limits, type LogAction, type WriteCommand } from "@aspenjs/kv";
 import { AssertionFailure } from "@aspenjs/runtime";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { fromHex, toHex as hex } from "../../test/values/bytes.ts";
 import {
@@ -108,17 +108,17 @@ describe("log commands", () => {
     expect(decodeLogCommand(fromHex(bytes))).toStrictEqual(golden);
   });
 
-  test("every command is read as it was written", () => {
-    fc.assert(
+  test("every command is read as it was written", async () => {
+    await fc.assert(
       fc.property(command, (original) => {
         expect(decodeLogCommand(encodeLogCommand(original))).toStrictEqual(original);
       }),
     );
   });
 
-  test("a write has the same bytes when they are taken from its request", () => {
+  test("a write has the same bytes when they are taken from its request", async () => {
     const deadline = fc.integer({ min: 1, max: protocolLimits.deadlineMsMax });
-    fc.assert(
+    await fc.assert(
       fc.property(write, fc.option(reference), deadline, fc.maxSafeNat(), (action, given, deadlineMs, logTimeMs) => {
         const session = given === null ? {} : { session: given };
         const request = encodeClientCall({ deadlineMs, request: { kind: "write", command: action, ...session } });
@@ -128,8 +128,8 @@ describe("log commands", () => {
     );
   });
 
-  test("retries of one write have the same action bytes, with any log time and session", () => {
-    fc.assert(
+  test("retries of one write have the same action bytes, with any log time and session", async () => {
+    await fc.assert(
       fc.property(write, write, reference, reference, fc.maxSafeNat(), (action, other, first, second, logTimeMs) => {
         const bytes = logCommandActionBytes(encodeLogCommand({ logTimeMs, session: first, action }));
         const retried = logCommandActionBytes(encodeLogCommand({ logTimeMs: 7, session: second, action }));

@@ -2,7 +2,7 @@ import { DecodeError, decodeRow, encodeRow, type Row } from "@aspenjs/codec";
 import { limits, type WriteCommand } from "@aspenjs/kv";
 import { assertWriteCommand } from "@aspenjs/kv/internal";
 import { AspenError, AssertionFailure } from "@aspenjs/runtime";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { fromHex, toHex } from "../../test/values/bytes.ts";
 import { writeCommand } from "../../test/values/command-values.ts";
@@ -82,8 +82,8 @@ describe("write commands", () => {
     expect(read(fromHex(bytes))).toStrictEqual(command);
   });
 
-  test("every write is read as it was written", () => {
-    fc.assert(
+  test("every write is read as it was written", async () => {
+    await fc.assert(
       fc.property(writeCommand, (command) => {
         expect(read(encodeRow(writeCommandRow(command)))).toStrictEqual(command);
       }),

@@ -1,6 +1,6 @@
 import { DecodeError, encodeRow, type Cell } from "@aspenjs/codec";
 import type { Membership } from "@aspenjs/ports";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { fromHex, toHex } from "../../test/values/bytes.ts";
 import { clusterSecret, clusterState, nodeRecord, report, tryAddresses } from "../../test/values/message-values.ts";
@@ -152,13 +152,13 @@ describe("messages between nodes", () => {
     );
   });
 
-  test("every message is read as it was written", () => {
-    fc.assert(
+  test("every message is read as it was written", async () => {
+    await fc.assert(
       fc.property(message, (sent) => {
         expect(decodeClusterMessage(encodeClusterMessage(sent))).toStrictEqual(sent);
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(clusterState, (state) => {
         const bytes = encodeClusterMessageAnswer("joinAsLearner", state);
         expect(decodeClusterMessageAnswer("joinAsLearner", bytes)).toStrictEqual(state);

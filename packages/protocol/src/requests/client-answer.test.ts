@@ -2,7 +2,7 @@ import { DecodeError, encodeRow, type Cell } from "@aspenjs/codec";
 import { limits, type DocumentStatus, type GetLeaseResult, type KeyValueEntry, type LeaseStatus } from "@aspenjs/kv";
 import type { ClusterState, NodeMetrics } from "@aspenjs/ports";
 import { AssertionFailure } from "@aspenjs/runtime";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { BACKUP_ANSWERS } from "../../test/backup-answer-samples.ts";
 import { fromHex, toHex } from "../../test/values/bytes.ts";
@@ -378,28 +378,28 @@ describe("client responses", () => {
     expect(new Set(GOLDEN.map(({ kind }) => kind))).toEqual(new Set(REQUEST_KINDS));
   });
 
-  test("results of reads are read as they were written", () => {
-    fc.assert(fc.property(getResult, (answer) => expectRoundTrip("get", answer)));
-    fc.assert(fc.property(scanResult, (answer) => expectRoundTrip("scan", answer)));
-    fc.assert(fc.property(getMultiResult, (answer) => expectRoundTrip("getMulti", answer)));
+  test("results of reads are read as they were written", async () => {
+    await fc.assert(fc.property(getResult, (answer) => expectRoundTrip("get", answer)));
+    await fc.assert(fc.property(scanResult, (answer) => expectRoundTrip("scan", answer)));
+    await fc.assert(fc.property(getMultiResult, (answer) => expectRoundTrip("getMulti", answer)));
   });
 
-  test("results about leases and queries are read as they were written", () => {
-    fc.assert(fc.property(leaseStatus, (answer) => expectRoundTrip("keepLeaseAlive", answer)));
-    fc.assert(fc.property(getLeaseResult, (answer) => expectRoundTrip("getLease", answer)));
-    fc.assert(fc.property(queryResult, (answer) => expectRoundTrip("query", answer)));
-    fc.assert(fc.property(listLeasesResult, (answer) => expectRoundTrip("listLeases", answer)));
+  test("results about leases and queries are read as they were written", async () => {
+    await fc.assert(fc.property(leaseStatus, (answer) => expectRoundTrip("keepLeaseAlive", answer)));
+    await fc.assert(fc.property(getLeaseResult, (answer) => expectRoundTrip("getLease", answer)));
+    await fc.assert(fc.property(queryResult, (answer) => expectRoundTrip("query", answer)));
+    await fc.assert(fc.property(listLeasesResult, (answer) => expectRoundTrip("listLeases", answer)));
   });
 
-  test("states and metrics are read as they were written, to the microsecond", () => {
-    fc.assert(fc.property(clusterState, (answer) => expectRoundTrip("currentState", answer)));
-    fc.assert(fc.property(nodeMetrics, (answer) => expectRoundTrip("getMetrics", answer)));
-    fc.assert(fc.property(nodeObservation, (answer) => expectRoundTrip("observe", answer)));
-    fc.assert(fc.property(registeredNodes, (answer) => expectRoundTrip("listNodes", answer)));
-    fc.assert(fc.property(nodeActivity, (answer) => expectRoundTrip("activity", answer)));
+  test("states and metrics are read as they were written, to the microsecond", async () => {
+    await fc.assert(fc.property(clusterState, (answer) => expectRoundTrip("currentState", answer)));
+    await fc.assert(fc.property(nodeMetrics, (answer) => expectRoundTrip("getMetrics", answer)));
+    await fc.assert(fc.property(nodeObservation, (answer) => expectRoundTrip("observe", answer)));
+    await fc.assert(fc.property(registeredNodes, (answer) => expectRoundTrip("listNodes", answer)));
+    await fc.assert(fc.property(nodeActivity, (answer) => expectRoundTrip("activity", answer)));
   });
 
-  test("the response to hello is read as it was written", () => {
+  test("the response to hello is read as it was written", async () => {
     const hello = fc.record(
       {
         clusterId: fc.option(fc.string({ unit: "grapheme", maxLength: 20 }), { nil: undefined }),
@@ -409,7 +409,7 @@ describe("client responses", () => {
       },
       { noNullPrototype: true },
     );
-    fc.assert(fc.property(hello, (answer) => expectRoundTrip("hello", answer)));
+    await fc.assert(fc.property(hello, (answer) => expectRoundTrip("hello", answer)));
   });
 
   test("a response to another kind of request is rejected", () => {

@@ -2,7 +2,7 @@ import { DecodeError, encodeRow, type Cell } from "@aspenjs/codec";
 import { limits } from "@aspenjs/kv";
 import type { NodeRecord } from "@aspenjs/ports";
 import { AssertionFailure } from "@aspenjs/runtime";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { fromHex, toHex } from "../../test/values/bytes.ts";
 import { clientRequest } from "../../test/values/message-values.ts";
@@ -209,8 +209,8 @@ describe("client requests", () => {
     expect(new Set(GOLDEN.map(([, , request]) => request.kind))).toEqual(new Set(REQUEST_KINDS));
   });
 
-  test("every request is read as it was written", () => {
-    fc.assert(
+  test("every request is read as it was written", async () => {
+    await fc.assert(
       fc.property(call, (sent) => {
         expect(decodeClientCall(encodeClientCall(sent))).toStrictEqual(sent);
       }),

@@ -1,13 +1,13 @@
 import { Buffer } from "node:buffer";
 import { DecodeError } from "@aspenjs/codec";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { FrameAssembly, joinFrames } from "./frames.ts";
 
-test("frames are read as they were written, wherever chunks end", () => {
+test("frames are read as they were written, wherever chunks end", async () => {
   const frames = fc.array(fc.uint8Array({ minLength: 1, maxLength: 40 }), { maxLength: 12 });
   const cuts = fc.array(fc.integer({ min: 0, max: 12 }), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(frames, cuts, (sent, lengths) => {
       const bytes = joinFrames(sent);
       const assembly = new FrameAssembly(40);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeBase32, encodeBase32 } from "./base32.ts";
 
@@ -17,13 +17,13 @@ describe("base32", () => {
     expect(decodeBase32(encoded)).toEqual(Uint8Array.from(Buffer.from(plain)));
   });
 
-  test("bytes have exactly one text, and any other text is rejected", () => {
-    fc.assert(
+  test("bytes have exactly one text, and any other text is rejected", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
         expect(decodeBase32(encodeBase32(bytes))).toEqual(bytes);
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit: fc.constantFrom("a", "b", "z", "2", "7"), maxLength: 20 }), (text) => {
         const bytes = decodeBase32(text);
         if (bytes !== undefined) expect(encodeBase32(bytes)).toBe(text);

@@ -1,6 +1,6 @@
 import { createSecretKey } from "node:crypto";
 import { encodeRow } from "@aspenjs/codec";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { protocolLimits } from "../limits.ts";
 import { ClusterSecret } from "../secrets/cluster-secret.ts";
@@ -62,8 +62,8 @@ describe("client tickets", () => {
     );
   });
 
-  test("are read as they were issued, and verify with the key that signed them", () => {
-    fc.assert(
+  test("are read as they were issued, and verify with the key that signed them", async () => {
+    await fc.assert(
       fc.property(anyTicket, (issued) => {
         const issuedText = encodeClientTicket(issued, ticketKey);
         expect(issuedText).toMatch(/^aspenclient[a-z2-7]+$/);
@@ -74,12 +74,12 @@ describe("client tickets", () => {
     );
   });
 
-  test("PT1: a ticket with one flipped bit is rejected", () => {
+  test("PT1: a ticket with one flipped bit is rejected", async () => {
     for (let bit = 0; bit < bytes.byteLength * 8; bit += 1) {
       const outcome = verifyClientTicket(flippedBit(bytes, bit), { ticketKey, nowMs: NOW_MS });
       expect(outcome.kind, `bit ${bit}`).toBe("refused");
     }
-    fc.assert(
+    await fc.assert(
       fc.property(anyTicket, fc.nat(), (issued, position) => {
         const whole = bytesOf(encodeClientTicket(issued, ticketKey));
         const flipped = flippedBit(whole, position % (whole.byteLength * 8));
@@ -88,8 +88,8 @@ describe("client tickets", () => {
     );
   });
 
-  test("random bytes and text are rejected with a reason", () => {
-    fc.assert(
+  test("random bytes and text are rejected with a reason", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 120 }), (anything) => {
         expect(verifyClientTicket(anything, { ticketKey, nowMs: NOW_MS }).kind).toBe("refused");
         expect(decodeClientTicket(`aspenclient${encodeBase32(anything)}`).kind).toBe("refused");

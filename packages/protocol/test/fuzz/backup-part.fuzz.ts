@@ -2,7 +2,7 @@ import { DecodeError } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import type { KeyValueEntry } from "@aspenjs/kv";
 import type { ValueBlob } from "@aspenjs/ports";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   decodeBackupBlob,
   decodeBackupDocument,

@@ -1,6 +1,6 @@
 import { DecodeError } from "@aspenjs/codec";
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeClientAnswer, encodeClientAnswer, protocolLimits } from "../../src/index.ts";
 import { REQUEST_KINDS } from "../../src/operations/operation-table.ts";
 import { commandResult } from "../values/command-values.ts";

@@ -1,6 +1,6 @@
 import { DecodeError } from "@aspenjs/codec";
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeClientCall, encodeClientCall, protocolLimits, type ClientCall } from "../../src/index.ts";
 import { clientRequest } from "../values/message-values.ts";
 

@@ -1,7 +1,7 @@
 import { DecodeError } from "@aspenjs/codec";
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
 import { limits } from "@aspenjs/kv";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeClockRecord, encodeClockRecord, type ClockRecord } from "../../src/nodes/clock-record.ts";
 
 const offsetsMs = fc

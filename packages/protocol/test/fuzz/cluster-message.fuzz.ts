@@ -1,6 +1,6 @@
 import { DecodeError } from "@aspenjs/codec";
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { protocolLimits } from "../../src/index.ts";
 import { decodeClusterMessage, encodeClusterMessage, type ClusterMessage } from "../../src/nodes/cluster-message.ts";
 import {

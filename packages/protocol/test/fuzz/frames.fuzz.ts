@@ -1,6 +1,6 @@
 import { DecodeError } from "@aspenjs/codec";
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { FrameAssembly, joinFrames } from "../../src/streams/frames.ts";
 
 const STREAM_BYTES_MAX = 65_536;

@@ -1,6 +1,6 @@
 import { defineTarget, optional } from "@aspenjs/fuzz";
 import { bytesOf, textOf } from "@aspenjs/fuzz/text-bytes";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { protocolLimits } from "../../src/limits.ts";
 import { decodeHex, encodeHex } from "../../src/text/hex.ts";
 

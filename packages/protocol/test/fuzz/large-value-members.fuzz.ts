@@ -1,6 +1,6 @@
 import { defineTarget, optional } from "@aspenjs/fuzz";
 import { limits } from "@aspenjs/kv";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeLargeValueMembers, encodeLargeValueMembers } from "../../src/blobs/large-value-members.ts";
 
 export const target = defineTarget<readonly string[]>({

@@ -1,6 +1,6 @@
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { DecodeError } from "@aspenjs/codec";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { protocolLimits } from "../../src/index.ts";
 import { decodeLeaseOwner, encodeLeaseOwner } from "../../src/tickets/lease-owner.ts";
 

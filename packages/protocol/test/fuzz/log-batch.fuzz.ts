@@ -1,7 +1,7 @@
 import { DecodeError } from "@aspenjs/codec";
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
 import { isWrite } from "@aspenjs/kv/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { LogCommand } from "../../src/index.ts";
 import { LOG_COMMAND_BYTES_MAX } from "../../src/limits.ts";
 import { decodeBatchItems, decodeLogBatch, encodeLogBatch } from "../../src/log-commands/log-batch.ts";

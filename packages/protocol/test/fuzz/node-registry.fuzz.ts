@@ -1,6 +1,6 @@
 import { DecodeError } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { protocolLimits } from "../../src/index.ts";
 import { decodeNodeRegistry, encodeNodeRegistry, type NodeRegistry } from "../../src/nodes/node-registry.ts";
 import { registeredNodes } from "../values/message-values.ts";

@@ -1,7 +1,7 @@
 import { DecodeError } from "@aspenjs/codec";
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
 import { limits } from "@aspenjs/kv";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeRestoreNote, encodeRestoreNote, type RestoreNote } from "../../src/backup/change-cursor.ts";
 
 const PLAIN = { noNullPrototype: true };

@@ -1,6 +1,6 @@
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { DecodeError } from "@aspenjs/codec";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { protocolLimits } from "../../src/index.ts";
 import { decodeRevocations, encodeRevocations, type Revocation } from "../../src/tickets/revocation-list.ts";
 

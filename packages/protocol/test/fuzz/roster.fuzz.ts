@@ -1,7 +1,7 @@
 import { DecodeError } from "@aspenjs/codec";
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
 import { limits } from "@aspenjs/kv";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeRoster, encodeRoster, type Roster } from "../../src/nodes/roster.ts";
 
 const nodeIds = fc.array(fc.integer({ min: 1 }), { maxLength: 4 });

@@ -15,7 +15,7 @@ import {
   type WriteResult,
 } from "@aspenjs/kv";
 import { changesKeyTwice } from "@aspenjs/kv/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { LogCommand, SessionReference } from "../../src/index.ts";
 
 const plain = { noNullPrototype: true } as const;

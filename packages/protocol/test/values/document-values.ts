@@ -6,7 +6,7 @@ import {
   type DocumentWrite,
 } from "@aspenjs/kv";
 import { documentNameProblem } from "@aspenjs/kv/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { DocumentCatalog } from "../../src/documents/document-catalog.ts";
 import { protocolLimits } from "../../src/index.ts";
 import type { DocumentRequestByKind } from "../../src/operations/request-types.ts";

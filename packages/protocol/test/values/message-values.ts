@@ -20,7 +20,7 @@ import {
 } from "@aspenjs/kv";
 import { NODE_ROLES, type ClusterState, type NodeMetrics } from "@aspenjs/ports";
 import { utf8ByteLength } from "@aspenjs/runtime/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   ClusterSecret,
   protocolLimits,

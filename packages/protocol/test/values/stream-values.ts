@@ -1,7 +1,7 @@
 /** Random requests and events of the streams for watches and for the log. */
 import { limits, type KeyChange, type LogRecord, type WatchFilter } from "@aspenjs/kv";
 import { ERROR_CODES } from "@aspenjs/runtime";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { LogStreamEvent, LogStreamRequest } from "../../src/streams/log-stream.ts";
 import type { WatchStreamEvent, WatchStreamRequest } from "../../src/streams/watch-stream.ts";
 import { keyRange, keyValueEntry, logCommand } from "./command-values.ts";

@@ -30,7 +30,8 @@ export class StepGuard {
   /** Calls the function of a step. */
   async during(name: string, run: () => unknown): Promise<JournalEntry> {
     const readCount = this.#reads.length;
-    const step = (this.#latest = { name, hasYielded: false as boolean });
+    const step = { name, hasYielded: false };
+    this.#latest = step;
     const running = new Promise((resolve) => resolve(run()));
     step.hasYielded = true;
     const result = await running.finally(() => (this.#latest = undefined));

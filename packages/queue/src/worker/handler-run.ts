@@ -130,8 +130,7 @@ export class HandlerRun<Job> implements DurableHost {
 
   /** @param mayHaveChildren whether the queue keeps results, so that a handler can await another job of it */
   start(mayHaveChildren: boolean): Promise<void> {
-    // A handler that takes only the job cannot sleep. It runs without the `AsyncLocalStorage` if possible, because that
-    // slows down all promises in Node.js 22.
+    // A handler that takes only the job cannot sleep. So it needs the `AsyncLocalStorage` only to await a child.
     if (this.#parts.takesOnlyJob && !mayHaveChildren) return this.#runJobHandler();
     return HANDLER_SCOPE.run({ link: this.link }, () => this.#runJobHandler());
   }

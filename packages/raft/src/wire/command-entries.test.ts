@@ -1,7 +1,7 @@
 import { encodeRow } from "@aspenjs/codec";
 import { logEntryToRow } from "@aspenjs/codec/internal";
 import type { LogEntry } from "@aspenjs/ports";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { AppendRequest } from "../core/message.ts";
 import { decodeMessage, encodeMessage, encodeMessagePieces } from "./message-codec.ts";
@@ -22,8 +22,8 @@ const anyAppend = fc
     return { ...append, committed: index, round, ...(isPromiseWanted ? { isPromiseWanted } : {}) };
   });
 
-test("an append has the bytes of its row, and is read as it was written", () => {
-  fc.assert(
+test("an append has the bytes of its row, and is read as it was written", async () => {
+  await fc.assert(
     fc.property(anyAppend, (append) => {
       const { term, previous, entries, committed, round, isPromiseWanted } = append;
       const roundCell = isPromiseWanted === true ? 2 ** 50 + round : round;

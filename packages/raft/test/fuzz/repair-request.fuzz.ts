@@ -1,6 +1,6 @@
 import { DecodeError } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeRepairRequest, encodeRepairRequest } from "../../src/wire/snapshot-codec.ts";
 
 export const target = defineTarget<number>({

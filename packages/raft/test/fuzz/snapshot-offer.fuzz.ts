@@ -1,6 +1,6 @@
 import { DecodeError } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeOffer, encodeOffer, type SnapshotOffer } from "../../src/wire/snapshot-codec.ts";
 
 const plain = { noNullPrototype: true } as const;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { TermRuns } from "./term-runs.ts";
 
@@ -50,8 +50,8 @@ function apply(change: Change, runs: TermRuns, plain: PlainTerms): void {
   }
 }
 
-test("runs give the term of every entry, and of no other index, after any pushes, truncations and purges", () => {
-  fc.assert(
+test("runs give the term of every entry, and of no other index, after any pushes, truncations and purges", async () => {
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 60 }), (changes) => {
       const plain = new PlainTerms();
       const runs = new TermRuns(PURGED_AT_START);

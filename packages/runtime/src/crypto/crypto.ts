@@ -61,7 +61,7 @@ export function ed25519Signer(seed: Uint8Array): Ed25519Signer {
  */
 export function ed25519Verifier(publicKey: Uint8Array): Ed25519Verifier {
   assert(publicKey.byteLength === ED25519_KEY_BYTES, "a public Ed25519 key has 32 bytes");
-  // Points of small order are refused here for consistency, because Node.js 22 accepts them and later versions do not.
+  // Points of small order are refused here for consistency, because only some versions of OpenSSL refuse them.
   if (startsWithSmallOrder(publicKey)) return () => false;
   const verify = platform.ed25519Verifier(publicKey);
   return (message, signature) => !startsWithSmallOrder(signature) && verify(message, signature);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { createVirtualClock } from "./virtual-clock.ts";
 
@@ -6,7 +6,7 @@ describe("the virtual clock", () => {
   test("timers fire at their due time, equal ones in the order in which they were set", async () => {
     const clock = createVirtualClock();
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.nat(50), { maxLength: 60 }), async (delays) => {
+      fc.property(fc.array(fc.nat(50), { maxLength: 60 }), async (delays) => {
         const startMs = clock.nowMs();
         const fired: [number, number][] = [];
         delays.forEach((delay, index) => clock.setTimer(delay, () => fired.push([clock.nowMs() - startMs, index])));

@@ -4,7 +4,7 @@
  * needs no such check, because it is the same in both realms.
  */
 
-/** Whether the value is an `Error` or a `DOMException`, of any realm. Node.js 22 lacks `Error.isError`. */
+/** Whether the value is an `Error` or a `DOMException`, of any realm. Older browsers lack `Error.isError`. */
 export function isError(value: unknown): value is Error {
   if (value instanceof Error) return true;
   const tag = Object.prototype.toString.call(value);

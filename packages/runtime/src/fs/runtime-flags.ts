@@ -29,9 +29,7 @@ export function mayUseDirectory(directory: string): boolean {
  */
 export function assertNodeIsPermitted(directory: string, usesSockets: boolean): void {
   if (!("permission" in process)) return;
-  // Node.js restricts the network from version 25 on.
-  const needsNet = usesSockets && process.allowedNodeEnvironmentFlags.has("--allow-net");
-  const scopes = { worker: "worker", addon: "addons", child: "child-process", ...(needsNet && { net: "net" }) };
+  const scopes = { worker: "worker", addon: "addons", child: "child-process", ...(usesSockets && { net: "net" }) };
   const missing = Object.entries(scopes).flatMap(([scope, flag]) =>
     process.permission.has(scope) ? [] : `--allow-${flag}`,
   );

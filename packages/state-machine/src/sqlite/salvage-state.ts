@@ -130,8 +130,8 @@ function copyEntries(database: Database, records: Iterable<FoundRecord>): string
   const corrected: string[] = [];
   for (const { rowId, cells } of records) {
     if (!/^tnnn[n-]nb$/.test(shapeOf(cells))) continue;
-    const [key, , modRevision, , , checksum, value] = cells as Required<EntryRow>;
-    const entry = entryIn(cells as EntryRow, value);
+    const [key, , modRevision, , , checksum, value] = cells as EntryRow;
+    const entry = entryIn(cells as EntryRow, value as Uint8Array);
     const format = checksum < CRC32_RANGE ? 3 : 6;
     if (!hasNumbers(entry) || newer.get(key, modRevision) !== undefined) continue;
     if (!matchesEntryChecksum(entry, format, checksum)) {

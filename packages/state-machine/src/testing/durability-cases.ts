@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import type { FlushOutcome } from "@aspenjs/ports";
 import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import { AspenError } from "@aspenjs/runtime";
 import { stateMachineLimits } from "../limits.ts";
@@ -59,7 +60,7 @@ export const durabilityCases: readonly AcceptanceCase<StateMachineSubject>[] = [
       for (let round = 0; round < 5; round += 1) {
         log.set("k", String(round));
         await applyRest(replica, log);
-        const outcome = await replica.machine.sync();
+        const outcome: FlushOutcome = await replica.machine.sync();
         assert.ok(outcome.kind === "flushed" && outcome.durable.index >= flushedIndex);
         if (round % 2 === 0) continue;
         await replica.restartAfterPowerCut();

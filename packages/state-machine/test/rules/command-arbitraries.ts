@@ -12,7 +12,7 @@ import {
   type WriteCommand,
 } from "@aspenjs/kv";
 import { changesKeyTwice } from "@aspenjs/kv/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { bytesOf, NASTY_KEYS } from "../../src/testing/index.ts";
 
 /** Includes a system key. */

@@ -2,7 +2,7 @@
  * Random logs of everything that a log can hold: writes in and out of sessions, retries, leases, members, and pauses.
  */
 import type { LogAction } from "@aspenjs/kv";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { SessionReference } from "@aspenjs/protocol";
 import { stateMachineLimits } from "../../src/limits.ts";
 import { LogScript } from "../../src/testing/index.ts";

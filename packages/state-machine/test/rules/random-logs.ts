@@ -1,6 +1,6 @@
 /** Properties of random logs, for a few seeds in the ordinary tests and for many in the searches. */
 import type { CommandResult, KeyValueStateMachine } from "@aspenjs/kv";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import { createMemoryStateMachine, MemoryStateDisk } from "../../src/memory/index.ts";
 import { historyOf, leasesOf } from "../../src/testing/applying.ts";
@@ -17,7 +17,7 @@ import { randomLog } from "./random-log.ts";
 export async function backendsAgree(seed: number, numRuns: number): Promise<void> {
   const subject = new SqliteSubject({ maintenance: "inline", flushBounds: { flushAfterEntries: 3 } });
   const queries = fc.array(scanQuery, { minLength: 5, maxLength: 20 });
-  const property = fc.asyncProperty(
+  const property = fc.property(
     randomLog,
     batchSizes,
     batchSizes,
@@ -48,7 +48,7 @@ export async function backendsAgree(seed: number, numRuns: number): Promise<void
  */
 export async function plainSetsAreOrdinary(seed: number, numRuns: number): Promise<void> {
   const actions = fc.array(fc.tuple(fc.oneof(plainSet, write, leaseAction), waitMs), { maxLength: 60, size: "max" });
-  const property = fc.asyncProperty(actions, async (chosen) => {
+  const property = fc.property(actions, async (chosen) => {
     const [short, general] = [false, true].map((returnPrevious) => {
       const log = new LogScript();
       for (const [action, ms] of chosen) {
@@ -82,7 +82,7 @@ function withoutPrevious(result: CommandResult | undefined): CommandResult | und
 export async function replayRestoresState(seed: number, numRuns: number): Promise<void> {
   const event = fc.constantFrom("apply", "flush", "kill", "cutPower", "snapshot");
   const events = fc.array(event, { minLength: 5, maxLength: 30 });
-  const property = fc.asyncProperty(randomLog, events, async (log, happening) => {
+  const property = fc.property(randomLog, events, async (log, happening) => {
     const steady = createMemoryStateMachine();
     const steadyResults = await applyInBatches(steady, log.entries, [log.entries.length || 1]);
     const disk = new MemoryStateDisk();

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import type { CommandResult, KeyValueStateMachine, LogAction, ScanQuery } from "@aspenjs/kv";
 import { WRITE_LEVELS } from "@aspenjs/kv/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import { createMemoryStateMachine, MemoryStateDisk } from "../../src/memory/index.ts";
 import { applied, historyOf, installFrom, leasesOf, prefix, takenSnapshot } from "../../src/testing/applying.ts";
@@ -78,7 +78,7 @@ export async function stepsMatchModel(seed: number, numRuns: number): Promise<re
   const all: CommandResult[] = [];
   const level = fc.constantFrom(WRITE_LEVELS.expiryIndex, WRITE_LEVELS.expiryIndex, WRITE_LEVELS.coordination);
   const rounds = fc.array(round, { minLength: 50, maxLength: 60 });
-  const property = fc.asyncProperty(level, rounds, async (firstLevel, chosen) => {
+  const property = fc.property(level, rounds, async (firstLevel, chosen) => {
     const run = new ModelLog();
     const { log, model } = run;
     const backends = [

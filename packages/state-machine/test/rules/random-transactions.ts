@@ -1,6 +1,6 @@
 /** Random commands against the reference model, for a few seeds in the ordinary tests and for many in the search. */
 import type { CommandResult, LogAction } from "@aspenjs/kv";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import { createMemoryStateMachine } from "../../src/memory/index.ts";
 import { historyOf, leasesOf } from "../../src/testing/applying.ts";
@@ -57,7 +57,7 @@ export async function backendsMatchModel(seed: number, numRuns: number): Promise
   const subject = new SqliteSubject({ maintenance: "inline" });
   const all: CommandResult[] = [];
   const queries = fc.array(scanQuery, { minLength: 3, maxLength: 10 });
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(round, ROUNDS),
     batchSizes,
     batchSizes,

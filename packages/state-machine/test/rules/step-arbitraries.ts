@@ -1,6 +1,6 @@
 /** Random transactions with the steps from which queues, locks and counters are built, on few keys. */
 import { COMPARE_OPERATORS, type RangeCompare, type TransactionCommand, type TransactionOperation } from "@aspenjs/kv";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { bytesOf } from "../../src/testing/index.ts";
 import { changingOnce, compare, keyRange, operation, value } from "./command-arbitraries.ts";
 

@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { BodyAssembly, copyBytes } from "./body-assembly.ts";
 
-test("a body has the bytes of its fragments, with any lengths (TS3)", () => {
+test("a body has the bytes of its fragments, with any lengths (TS3)", async () => {
   const fragment = fc.oneof(fc.nat(40), fc.integer({ min: 4_000, max: 9_000 }), fc.constant(65_536));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fragment, { maxLength: 12 }), (fragments) => {
       const assembly = new BodyAssembly();
       const sent: Uint8Array[] = [];

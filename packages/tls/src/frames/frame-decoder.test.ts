@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { frame } from "../testing/frames.ts";
 import { FrameBuffer } from "./frame-buffer.ts";
@@ -36,9 +36,9 @@ function encode(frames: readonly { kind: number; id: number; body: Uint8Array }[
 }
 
 describe("varints", () => {
-  test("every integer up to 2^49 - 1 is decoded, and has the length that `varintByteLength` returns", () => {
+  test("every integer up to 2^49 - 1 is decoded, and has the length that `varintByteLength` returns", async () => {
     const cursor = new ByteCursor();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.nat(), fc.integer({ min: 0, max: VARINT_MAX })), (value) => {
         const bytes = new Uint8Array(8);
         const end = writeVarint(bytes, 0, value);
@@ -50,8 +50,8 @@ describe("varints", () => {
 });
 
 describe("the frame decoder", () => {
-  test("decodes the same frames from bytes in any pieces", () => {
-    fc.assert(
+  test("decodes the same frames from bytes in any pieces", async () => {
+    await fc.assert(
       fc.property(fc.array(anyFrame, { maxLength: 12 }), fc.array(fc.nat(700), { maxLength: 40 }), (frames, cuts) => {
         const bytes = encode(frames);
         const { decoder, seen } = collect();
@@ -67,9 +67,9 @@ describe("the frame decoder", () => {
     );
   });
 
-  test("accepts any bytes with bounded memory, and decodes nothing after the first violation (TF1 to TF3)", () => {
+  test("accepts any bytes with bounded memory, and decodes nothing after the first violation (TF1 to TF3)", async () => {
     const pieces = fc.array(fc.uint8Array({ minLength: 1, maxLength: 300 }), { minLength: 1, maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(pieces, (chunks) => {
         const { decoder, seen } = collect();
         let arrivedBytes = 0;
@@ -87,12 +87,12 @@ describe("the frame decoder", () => {
     );
   });
 
-  test("does not throw for frames with a changed byte", () => {
+  test("does not throw for frames with a changed byte", async () => {
     const bytes = encode([
       { kind: FRAME_KINDS.request, id: 1, body: new Uint8Array(200) },
       { kind: FRAME_KINDS.response, id: 300, body: new Uint8Array(3) },
     ]);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(bytes.byteLength - 1), fc.integer({ min: 1, max: 255 }), (position, change) => {
         const changed = bytes.slice();
         changed[position] = (changed[position] ?? 0) ^ change;

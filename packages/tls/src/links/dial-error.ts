@@ -1,7 +1,7 @@
 import { AspenError } from "@aspenjs/runtime";
 import { isError } from "@aspenjs/runtime/internal";
 
-const ANOTHER_PEER = /identity key (\w+) does not match expected|Dialed peer \w+ but connected to (\w+)/;
+const ANOTHER_PEER = /Payload peer id (\w+) does not match expected|Dialed peer \w+ but connected to (\w+)/;
 
 /** Converts the cause of a failed dial into the `AspenError` that the dial rejects with. */
 export function dialError(error: unknown, signal: AbortSignal): AspenError {

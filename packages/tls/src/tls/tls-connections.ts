@@ -105,8 +105,7 @@ export class TlsConnections {
     this.#track(socket, this.#handshaking);
     try {
       await once(socket, "connect", { signal });
-      // These are set here, because `tls.connect` of Node.js 22.18 ignores them as options. With Nagle's algorithm, a
-      // request sent after an unanswered one would wait 40 ms.
+      // With Nagle's algorithm, a request sent after an unanswered one would wait 40 ms.
       socket.setNoDelay(true).setKeepAlive(true);
       const isSecure = await once(socket, "secureConnect", { signal }).then(
         () => socket.alpnProtocol === TLS_SESSION_PROTOCOL,

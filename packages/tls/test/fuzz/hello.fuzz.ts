@@ -1,5 +1,5 @@
 import { defineTarget, optional } from "@aspenjs/fuzz";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeHello, encodeHello, INSTANCE_BYTES, type Hello } from "../../src/frames/hello.ts";
 
 export const target = defineTarget<Hello>({

@@ -9,7 +9,6 @@ import {
   type SessionLink,
   type LinkState,
 } from "@aspenjs/tls/internal";
-import { reduceWindowUpdates } from "./workarounds/window-updates.ts";
 
 /** A libp2p connection with its one stream. Both end together. */
 export class Libp2pLink implements SessionLink {
@@ -33,7 +32,6 @@ export class Libp2pLink implements SessionLink {
   attach(receiver: LinkReceiver): void {
     assert(this.#state.kind === "created", "a link has one receiver");
     this.#state = { kind: "attached", receiver };
-    reduceWindowUpdates(this.#stream);
     this.#stream.addEventListener("message", this.#onMessage);
     this.#stream.addEventListener("drain", this.#onDrain);
     // The link ends with the first of these events.

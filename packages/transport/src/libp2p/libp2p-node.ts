@@ -22,7 +22,6 @@ import { connectionGater, Libp2pBackend, type OwnServices } from "./libp2p-backe
 import { quicDialer, quicTransport } from "./quic-transport.ts";
 import { WebSocketForwarder } from "./web-socket-forwarder.ts";
 import { WebSocketGate } from "./web-socket-gate.ts";
-import { coalesceWrites } from "./workarounds/coalesced-writes.ts";
 import { DirectDials } from "./workarounds/direct-dials.ts";
 import { withInterfaceAddresses } from "./workarounds/listener-addresses.ts";
 import { OwnAddresses } from "./workarounds/own-addresses.ts";
@@ -167,9 +166,8 @@ function socketsMaxOf({ connectionsMax, desiredPeersMax, handshakesMax, relaysMa
 function createConnectionObserver({ incomingHandshakes, strandedSockets }: LinkParts): RawConnectionObserver {
   return {
     onConnection: (connection) => {
-      // libp2p does not promise a socket. Without one, these two workarounds do nothing.
+      // libp2p does not promise a socket. Without one, this workaround does nothing.
       if (!("socket" in connection) || !(connection.socket instanceof Socket)) return;
-      coalesceWrites(connection, connection.socket);
       strandedSockets.watch(connection.socket);
     },
     duringHandshake: (connection, handshake) => incomingHandshakes.limit(hostOf(connection), connection, handshake),

@@ -87,7 +87,7 @@ export class WebSocketLink implements SessionLink {
     socket.addEventListener("open", () => this.#channel.start());
     socket.addEventListener("message", (event) => this.#onMessage(event.data));
     socket.addEventListener("close", (event) => this.abort(init.errorOfClose(event.code)));
-    // Node.js 22 reports a failed connection without a `close` event.
+    // Some runtimes report a failed connection without a `close` event.
     socket.addEventListener("error", () => this.abort(init.errorOfClose(undefined)));
   }
 

@@ -1,5 +1,5 @@
 import { defineTarget, optional } from "@aspenjs/fuzz";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeIdentityProof, encodeIdentityProof, type IdentityProof } from "../../src/websocket/identity-proof.ts";
 
 const bytesOf = (length: number) => fc.uint8Array({ minLength: length, maxLength: length });

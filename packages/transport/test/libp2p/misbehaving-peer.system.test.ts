@@ -101,7 +101,8 @@ describe("an endpoint with a misbehaving peer", () => {
     await Promise.all([honest.stop(), endpoint.stop()]);
   });
 
-  const dial = (address = addressOf(endpoint)) => peer.dial(multiaddr(address));
+  // Without `force`, libp2p would return an earlier connection that the endpoint is about to close.
+  const dial = (address = addressOf(endpoint)) => peer.dial(multiaddr(address), { force: true });
   const isConnected = () => endpoint.connectedPeers.includes(peer.peerId.toString());
   const openSession = async (stream: Stream) => {
     stream.send(helloFrame());

@@ -4,18 +4,11 @@
  */
 import { execFile, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { connect, createServer, Socket, type AddressInfo } from "node:net";
-import { setTimeout } from "node:timers/promises";
+import { connect, createServer, type AddressInfo } from "node:net";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { circuitRelayTransport } from "@libp2p/circuit-relay-v2";
-import {
-  serviceCapabilities,
-  type ConnectionGater,
-  type MultiaddrConnection,
-  type Stream,
-  type Transport,
-} from "@libp2p/interface";
+import { serviceCapabilities, type ConnectionGater, type MultiaddrConnection, type Transport } from "@libp2p/interface";
 import { noise } from "@libp2p/noise";
 import { tcp } from "@libp2p/tcp";
 import { webSockets } from "@libp2p/websockets";
@@ -23,10 +16,8 @@ import { yamux } from "@libp2p/yamux";
 import { multiaddr } from "@multiformats/multiaddr";
 import { createLibp2p, type Libp2p, type Libp2pOptions } from "libp2p";
 import { afterEach, expect, test } from "vitest";
-import { coalesceWrites } from "../../src/libp2p/workarounds/coalesced-writes.ts";
-import { reduceWindowUpdates } from "../../src/libp2p/workarounds/window-updates.ts";
+import { WebSocket } from "ws";
 
-const PROTOCOL = "/test/1";
 const LOOPBACK = "/ip4/127.0.0.1/tcp/0";
 const nodes: Libp2p[] = [];
 
@@ -58,76 +49,6 @@ function rawConnections(): { readonly gater: ConnectionGater; readonly seen: Mul
   };
   return { gater, seen };
 }
-
-interface OpenStream {
-  readonly outgoing: Stream;
-  readonly incoming: Stream;
-  /** The dialler's connection below the handshake, and its socket. */
-  readonly raw: MultiaddrConnection;
-  readonly socket: Socket;
-}
-
-/** A stream between two nodes, from both ends. */
-async function openStream(): Promise<OpenStream> {
-  const server = await startNode();
-  const incoming = Promise.withResolvers<Stream>();
-  await server.handle(PROTOCOL, (stream) => incoming.resolve(stream));
-  const { gater, seen } = rawConnections();
-  const client = await startNode({ connectionGater: gater });
-  const connection = await client.dial(addressOf(server));
-  const outgoing = await connection.newStream(PROTOCOL);
-  const [raw] = seen;
-  if (raw === undefined || !("socket" in raw) || !(raw.socket instanceof Socket)) throw new Error("no socket");
-  return { outgoing, incoming: await incoming.promise, raw, socket: raw.socket };
-}
-
-test("coalesced-writes: libp2p writes the pieces of one frame to the socket one by one", async () => {
-  const { outgoing, incoming, raw, socket } = await openStream();
-  const write = socket.write.bind(socket);
-  /** For each write, whether the socket was corked, so that it leaves together with others. */
-  const writes: boolean[] = [];
-  Object.assign(socket, {
-    write: (bytes: Uint8Array) => {
-      writes.push(socket.writableCorked > 0);
-      return write(bytes);
-    },
-  });
-  const sendAndReceive = async (): Promise<readonly boolean[]> => {
-    writes.length = 0;
-    const received = once(incoming, "message");
-    outgoing.send(new Uint8Array(300));
-    await received;
-    return [...writes];
-  };
-  const piecesWithoutCork = (await sendAndReceive()).filter((isCorked) => !isCorked);
-  expect(piecesWithoutCork.length).toBeGreaterThan(1);
-  coalesceWrites(raw, socket);
-  expect(new Set(await sendAndReceive())).toEqual(new Set([true]));
-});
-
-test("window-updates: Yamux answers every data frame with a window update", async () => {
-  const { outgoing, incoming } = await openStream();
-  const yamuxStream = incoming as unknown as { sendFrame: (...frame: unknown[]) => boolean };
-  const sendFrame = yamuxStream.sendFrame.bind(yamuxStream);
-  let sentFrames = 0;
-  yamuxStream.sendFrame = (...frame) => {
-    sentFrames += 1;
-    return sendFrame(...frame);
-  };
-  const sendTenMessages = async (): Promise<number> => {
-    sentFrames = 0;
-    for (let sent = 0; sent < 10; sent += 1) {
-      const received = once(incoming, "message");
-      outgoing.send(new Uint8Array(10));
-      await received;
-    }
-    await setTimeout(0);
-    return sentFrames;
-  };
-  expect(await sendTenMessages()).toBe(10);
-  reduceWindowUpdates(incoming);
-  expect(await sendTenMessages()).toBe(0);
-});
 
 test("direct-dials: `dial` returns the same connection for every address of a peer", async () => {
   const server = await startNode({ addresses: { listen: [LOOPBACK, LOOPBACK] } });
@@ -195,14 +116,18 @@ test("shared-ports: libp2p closes a connection that begins with TLS", async () =
   expect(socket.bytesRead).toBe(0);
 });
 
-test("web-sockets: a socket that sends nothing keeps the port from closing", async () => {
-  const node = await startNode({ addresses: { listen: [`${LOOPBACK}/ws`] }, transports: [webSockets()] });
-  const silent = connect(portOf(node), "127.0.0.1");
-  await once(silent, "connect");
-  const stopped = Promise.resolve(node.stop()).then(() => "stopped");
-  expect(await Promise.race([stopped, setTimeout(300, "still open")])).toBe("still open");
-  silent.destroy();
-  expect(await stopped).toBe("stopped");
+test("web-sockets: libp2p reads a large message of a peer that has not authenticated", async () => {
+  const { gater, seen } = rawConnections();
+  const listen = [`${LOOPBACK}/ws`];
+  const node = await startNode({ addresses: { listen }, transports: [webSockets()], connectionGater: gater });
+  const stranger = new WebSocket(`ws://127.0.0.1:${portOf(node)}`).on("error", () => {});
+  await once(stranger, "open");
+  await expect.poll(() => seen.length).toBe(1);
+  const received = once(seen[0], "message");
+  stranger.send(new Uint8Array(2 ** 21));
+  const [{ data }] = await received;
+  expect(data.byteLength).toBe(2 ** 21);
+  stranger.terminate();
 });
 
 test("relays: a node does not start while its relay is down, so it cannot wait for the relay", async () => {

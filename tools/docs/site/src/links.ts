@@ -56,5 +56,5 @@ function readPage(path: string): { links: string[]; hashes: Set<string> } {
     hashes.add(hash);
   }
   const inline = tokens.flatMap(({ children }) => children ?? []);
-  return { links: inline.flatMap((token) => token.attrGet("href") ?? token.attrGet("src") ?? []), hashes };
+  return { links: inline.flatMap((token) => token.attrGet("href") ?? token.attrGet("src") ?? []).map(String), hashes };
 }

@@ -7,7 +7,7 @@ import { requireCommand } from "../../../support/helpers/run-command.ts";
 import { NPM_FLAGS } from "../../checks.ts";
 
 const CACHE = join(process.env["XDG_CACHE_HOME"] ?? join(homedir(), ".cache"), "aspen-platforms");
-/** Debian 13 has Wine 10. The Wine 8 of Debian 12 cannot start Node.js 24. */
+/** Debian 13 has Wine 10. The Wine 8 of Debian 12 cannot start a current Node.js. */
 const DEBIAN_RELEASE = "trixie";
 const DEBIAN_KEYS = "/usr/share/keyrings/debian-archive-keyring.gpg";
 const DEBIAN_MIRROR_DEFAULT = "http://deb.debian.org/debian";

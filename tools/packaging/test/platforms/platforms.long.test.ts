@@ -18,8 +18,8 @@ import { downloadNode } from "./downloads.ts";
 import { nodeUnderQemu, nodeUnderWine } from "./emulators.ts";
 
 /** The oldest and the newest release of each supported line. Raise the newest ones before a release of Aspen. */
-const NODE_VERSIONS = ["22.18.0", "22.24.0", "24.0.0", "24.24.0", "26.0.0", "26.15.1"];
-const EMULATED_VERSION = "24.21.0";
+const NODE_VERSIONS = ["26.0.0", "26.15.1"];
+const EMULATED_VERSION = "26.15.0";
 const EMULATED = [
   { name: "Windows under Wine", os: "win32", cpu: "x64", prepareNode: nodeUnderWine },
   { name: "arm64 under qemu", os: "linux", cpu: "arm64", prepareNode: nodeUnderQemu },
@@ -41,7 +41,7 @@ beforeAll(async () => {
   await requireCommand("unshare", [...NAMESPACES, "true"]);
   await commitCurrentFiles(repository);
 });
-// Removing eight installations takes minutes on a busy disk.
+// Removing four installations takes minutes on a busy disk.
 afterAll(() => rmSync(scratch, { recursive: true }), COMMAND_MS_MAX);
 
 test("the tour begins with the oldest Node.js that the package accepts", () => {
@@ -73,7 +73,7 @@ function newProject(): string {
 
 async function installByReadme(node: string): Promise<string> {
   const cwd = newProject();
-  // npm 12 does not run on the oldest releases of Node.js 22 and 24.
+  // npm 11 is the one that comes with Node.js 26.
   const env = userEnvironment(scratch, { npm: 11, node });
   await requireCommand("sh", ["-ec", readmeSteps(repository)], { cwd, env, timeoutMs: COMMAND_MS_MAX });
   return cwd;

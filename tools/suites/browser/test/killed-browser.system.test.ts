@@ -25,7 +25,8 @@ browserTest("DI2, DV1: a browser that is killed while two tabs write loses no ac
   };
 
   for (const [round, { count, commitDelayMs }] of ROUNDS.entries()) {
-    const tabs = await Promise.all([reopen(round === 0 ? await remote.createTicket() : undefined), profile.open(site)]);
+    const ticket = round === 0 ? await remote.createTicket() : undefined;
+    const tabs = await Promise.all([reopen(ticket), profile.open(site)]);
     await tabs[1].call("open");
     if (commitDelayMs !== undefined) for (const tab of tabs) await tab.call("delayCommits", commitDelayMs);
     const kill = await profile.prepareKill();

@@ -128,7 +128,7 @@ class Direction {
   constructor(options: DirectionOptions) {
     this.#options = options;
     const { from } = options;
-    from.on("data", (bytes) => this.#take(bytes));
+    from.on("data", (bytes: Buffer) => this.#take(bytes));
     from.once("end", () => this.#take(undefined));
     // Errors are ignored, because a `close` event follows, on which `end` destroys the other socket too.
     from.on("error", () => {});

@@ -73,7 +73,7 @@ async function* wrongArguments(
   const valid = await call.args(world);
   for (const [position, [path, value]] of [...placesIn(valid)].entries()) {
     for (const kind of wrongKinds(value).filter((wrong) => !isAccepted(call, path, wrong))) {
-      for (const wrong of sampleOf(kind, seed + position, samples)) {
+      for (const wrong of await sampleOf(kind, seed + position, samples)) {
         yield [`${path.join(".")} as ${kind} ${shown(wrong)}`, replaced(valid, path, wrong) as unknown[]];
       }
     }

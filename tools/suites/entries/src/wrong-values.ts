@@ -1,5 +1,5 @@
 /** The values that take the place of a valid argument, and the places where they go. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { hasParts } from "./parts.ts";
 
 const VALUES = {
@@ -39,8 +39,8 @@ export function wrongKinds(valid: unknown): Kind[] {
   return [...TYPES.filter((other) => other !== kind || isOwnKindWrong), ...(ODD_KINDS[kind] ?? [])];
 }
 
-export function sampleOf(kind: Kind, seed: number, count: number): unknown[] {
-  return [...new Set(fc.sample<unknown>(VALUES[kind], { seed, numRuns: count }))];
+export async function sampleOf(kind: Kind, seed: number, count: number): Promise<unknown[]> {
+  return [...new Set(await fc.sample<unknown>(VALUES[kind], { seed, numRuns: count }))];
 }
 
 /** Lists each argument and each part of one, with its path. Of an array, it lists the first and the last item. */

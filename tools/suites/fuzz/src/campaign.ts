@@ -80,7 +80,7 @@ class Campaign {
   async run(): Promise<void> {
     const { regressions, coverage } = this.#options;
     coverage?.add(coverage.take());
-    this.#seeds.push(...this.#target.seeds(), ...this.#valuesAsBytes());
+    this.#seeds.push(...this.#target.seeds(), ...(await this.#valuesAsBytes()));
     this.#examine([...this.#seeds, ...regressions]);
     coverage?.add(coverage.take());
     const largest = extremes(this.#target.frameBytesMax, this.#seeds[0] ?? new Uint8Array());
@@ -105,10 +105,11 @@ class Campaign {
     this.#options.onProgress?.(this.progress);
   }
 
-  #valuesAsBytes(): readonly Uint8Array[] {
+  async #valuesAsBytes(): Promise<readonly Uint8Array[]> {
     const { values, encode } = this.#target;
     if (values === undefined || encode === undefined) return [];
-    return sample(values, { seed: this.#options.seed, numRuns: SAMPLED_VALUES }).flatMap((value) => {
+    const samples = await sample(values, { seed: this.#options.seed, numRuns: SAMPLED_VALUES });
+    return samples.flatMap((value) => {
       const problem = this.#examiner.examineValue(value);
       if (problem !== undefined) this.#note(problem);
       return problem === undefined ? [Uint8Array.from(encode.write(value))] : [];

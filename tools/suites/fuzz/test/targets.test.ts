@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { plant } from "@aspenjs/canary";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { loadTarget, ROOT_DIRECTORY, targetPlaces } from "../src/discovery.ts";
 import { Examiner } from "../src/examiner.ts";
@@ -72,10 +72,10 @@ const withValues = targets.flatMap(({ name, target }) => {
   return target.values === undefined ? [] : [{ name, target, values: target.values }];
 });
 
-test.each(withValues)("$name gives values back as they were", ({ target, values }) => {
+test.each(withValues)("$name gives values back as they were", async ({ target, values }) => {
   const examiner = new Examiner(target);
   const property = fc.property(values, (value) => {
     expect(examiner.examineValue(value)).toBeUndefined();
   });
-  fc.assert(property, { seed: SEED, numRuns: VALUES });
+  await fc.assert(property, { seed: SEED, numRuns: VALUES });
 });

@@ -1,4 +1,4 @@
-/** Runs the tests of sockets on the oldest Node.js that Aspen supports, whose network modules differ from later ones. */
+/** Runs the tests of sockets on the oldest Node.js that Aspen supports, whose network modules may differ from later ones. */
 import { delimiter, join } from "node:path";
 import { runCommand } from "../../../support/helpers/run-command.ts";
 import { ROOT_DIRECTORY } from "../../../support/helpers/workspace.ts";
@@ -14,8 +14,6 @@ const NETWORK_TESTS = [
   "packages/docs-crdt/test/gossipsub-network.",
   "packages/docs-crdt/test/libp2p-sync.",
   "packages/prometheus/src/http/",
-  // This is no network test, but `crc32` of the oldest Node.js differs from later ones too.
-  "packages/state-machine/src/sqlite/database/checksums.",
 ];
 
 const directory = oldestNodeDirectory();

@@ -1,17 +1,18 @@
+import { join } from "node:path";
 import { searchMs, searchSeeds } from "@aspenjs/seeds";
 import { expect, onTestFinished, test } from "vitest";
+import { oldestNodeDirectory } from "../../help-examples/src/oldest-node.ts";
 import type { SeedRequest, SeedResult } from "../src/worker-message.ts";
 import { crashText, SimulationWorker } from "../src/worker-pool.ts";
-import { findOtherNode } from "./other-node.ts";
 
 /** One seed takes seconds, and tries more than one of any other search. */
 const DURATION_MS = 8 * searchMs;
 
 test("new seeds violate nothing, and are the same on another version of Node.js", async () => {
-  const other = findOtherNode();
-  if (other.kind === "missing") console.log(`seeds run twice on this Node.js instead: ${other.reason}`);
+  const oldest = oldestNodeDirectory();
+  if (oldest === undefined) console.log("seeds run twice on this Node.js instead: the oldest is pinned for Linux only");
   const worker = new SimulationWorker();
-  const otherWorker = other.kind === "missing" ? undefined : new SimulationWorker({ nodePath: other.path });
+  const otherWorker = oldest === undefined ? undefined : new SimulationWorker({ nodePath: join(oldest, "node") });
   onTestFinished(() => {
     worker.stop();
     otherWorker?.stop();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { clockStanding, withExchange, type ClockEstimate, type ClockExchange } from "./clock-estimate.ts";
 
@@ -41,8 +41,8 @@ function estimateOf(trips: readonly Delays[], offsetMs: number): ClockEstimate {
 }
 
 describe("the offset of a peer's clock", () => {
-  test("KC1, KC2: the true difference is within half of the round trip, after one exchange and after many", () => {
-    fc.assert(
+  test("KC1, KC2: the true difference is within half of the round trip, after one exchange and after many", async () => {
+    await fc.assert(
       fc.property(exchanges, trueOffsetMs, (trips, offsetMs) => {
         const estimate = estimateOf(trips, offsetMs);
         expect(estimate.exchanges).toBe(trips.length);
@@ -51,9 +51,9 @@ describe("the offset of a peer's clock", () => {
     );
   });
 
-  test("KC3: clocks within the bounds are steady, however slow and asymmetric the network is", () => {
+  test("KC3: clocks within the bounds are steady, however slow and asymmetric the network is", async () => {
     const small = fc.double({ min: -(BOUNDS.warnMs - 1), max: BOUNDS.warnMs - 1, noNaN: true });
-    fc.assert(
+    await fc.assert(
       fc.property(exchanges, small, (trips, offsetMs) => {
         expect(clockStanding(estimateOf(trips, offsetMs), BOUNDS)).toBe("steady");
       }),

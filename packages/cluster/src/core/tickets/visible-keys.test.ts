@@ -5,8 +5,8 @@ import { checkVisibleKeys } from "../../../test/models/visible-keys-model.ts";
 import { VisibleKeys } from "./visible-keys.ts";
 
 describe("visible keys", () => {
-  test("are those with one of the prefixes, and all of them stay in a range that is narrowed", () => {
-    checkVisibleKeys({ seed: 1, numRuns: 1_000 });
+  test("are those with one of the prefixes, and all of them stay in a range that is narrowed", async () => {
+    await checkVisibleKeys({ seed: 1, numRuns: 1_000 });
   });
 
   test.each<[readonly string[], KeyRange, KeyRange | undefined]>([

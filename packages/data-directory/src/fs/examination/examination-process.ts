@@ -29,7 +29,7 @@ async function run(task: ExaminationTask): Promise<ExaminationMessage> {
 }
 
 process.once("message", (task: ExaminationTask) => {
-  void run(task).then((message) => send(message, () => process.disconnect()));
+  void run(task).then((message) => send(message, () => process.disconnect?.()));
 });
 // Ctrl-C on a terminal reaches this process too, but its parent decides when it ends.
 process.on("SIGINT", () => {});

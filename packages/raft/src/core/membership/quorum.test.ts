@@ -1,5 +1,5 @@
 import type { Membership, NodeId } from "@aspenjs/ports";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ballotOutcome, majorityOf, quorumValue } from "./quorum.ts";
 
@@ -27,8 +27,8 @@ describe("a majority", () => {
 });
 
 describe("what a quorum has reached (R4, R6, R11)", () => {
-  test("is the largest number that a quorum is at or above", () => {
-    fc.assert(
+  test("is the largest number that a quorum is at or above", async () => {
+    await fc.assert(
       fc.property(memberships, reached, (membership, values) => {
         const valueOf = (nodeId: NodeId): number => values[nodeId] ?? 0;
         const value = quorumValue(membership, valueOf);
@@ -57,8 +57,8 @@ describe("what a quorum has reached (R4, R6, R11)", () => {
 describe("a ballot (R1, R7)", () => {
   const answers = fc.array(fc.constantFrom(true, false, undefined), { minLength: 10, maxLength: 10 });
 
-  test("is won with a quorum, lost when no quorum is possible any more, and open otherwise", () => {
-    fc.assert(
+  test("is won with a quorum, lost when no quorum is possible any more, and open otherwise", async () => {
+    await fc.assert(
       fc.property(memberships, answers, (membership, given) => {
         const said = new Map(
           given.flatMap((answer, nodeId) => (answer === undefined ? [] : [[nodeId, answer] as const])),
@@ -76,8 +76,8 @@ describe("a ballot (R1, R7)", () => {
     );
   });
 
-  test("two ballots of one membership are never won by voters that have none in common", () => {
-    fc.assert(
+  test("two ballots of one membership are never won by voters that have none in common", async () => {
+    await fc.assert(
       fc.property(memberships, fc.array(fc.boolean(), { minLength: 10, maxLength: 10 }), (membership, sides) => {
         const ballot = (side: boolean): ReadonlyMap<NodeId, boolean> =>
           new Map(sides.map((given, nodeId) => [nodeId, given === side] as const));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { advanceMatch, canSend, createProgress, recordSent, startProbe, type Progress } from "./progress.ts";
 
@@ -71,9 +71,9 @@ describe("a pipeline (R9, R12)", () => {
 });
 
 describe("what a follower confirmed (R9)", () => {
-  test("never decreases when answers arrive late, twice or in the wrong order", () => {
+  test("never decreases when answers arrive late, twice or in the wrong order", async () => {
     const answers = fc.array(fc.nat({ max: 20 }), { maxLength: 30 });
-    fc.assert(
+    await fc.assert(
       fc.property(answers, fc.array(fc.constantFrom("sent", "restart")), (indexes, others) => {
         const progress = replicating(0);
         for (const [position, index] of indexes.entries()) {

@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { LatencyRecorder } from "./latency-recorder.ts";
 
 describe("latencies for metrics", () => {
-  test("describe the last samples, and no earlier ones", () => {
+  test("describe the last samples, and no earlier ones", async () => {
     const samples = fc.array(fc.oneof(fc.nat({ max: 5 }), fc.double({ min: 0, max: 1e6, noNaN: true })));
-    fc.assert(
+    await fc.assert(
       fc.property(samples, fc.integer({ min: 1, max: 9 }), (durations, samplesMax) => {
         const recorder = new LatencyRecorder(samplesMax);
         for (const duration of durations) recorder.record(duration);

@@ -12,7 +12,7 @@ interface BoundLogger extends Logger {
 
 /**
  * The descriptions of the symbols under which Node.js keeps the stores on an `AsyncResource`: one symbol for each
- * `AsyncLocalStorage` up to version 22, and one for all of them since version 24.
+ * `AsyncLocalStorage` under `--no-async-context-frame`, and otherwise one for all of them.
  */
 const STORE_SYMBOLS: ReadonlySet<string | undefined> = new Set(["kResourceStore", "context_frame"]);
 
@@ -32,8 +32,8 @@ function emptyResource(): AsyncResource {
 const EMPTY = emptyResource();
 
 /**
- * Runs a function in a fresh copy of the resource's context. Up to Node.js 22, `enterWith` changes the current
- * resource, so without the copy a later call would see that change.
+ * Runs a function in a fresh copy of the resource's context. Under `--no-async-context-frame`, `enterWith` changes the
+ * current resource, so without the copy a later call would see that change.
  */
 function runInCopy<Result>(resource: AsyncResource, run: () => Result): Result {
   return resource.runInAsyncScope(() => new AsyncResource(RESOURCE_TYPE).runInAsyncScope(run));

@@ -38,29 +38,29 @@ function expectSameText(bytes: Uint8Array): void {
   expect(portable.latin1ToBytes(native.bytesToLatin1(bytes))).toEqual(bytes);
 }
 
-test("bytes become the same text as on Node.js, and that text the same bytes", () => {
-  fc.assert(fc.property(someBytes, expectSameText), { numRuns: 500 });
+test("bytes become the same text as on Node.js, and that text the same bytes", async () => {
+  await fc.assert(fc.property(someBytes, expectSameText), { numRuns: 500 });
   expectSameText(Uint8Array.of(0xef, 0xbb, 0xbf, 0x41));
   expectSameText(Uint8Array.from({ length: 200_001 }, (_, index) => index * 7));
 });
 
-test("text has the same UTF-8 as on Node.js, also with lone surrogates", () => {
+test("text has the same UTF-8 as on Node.js, also with lone surrogates", async () => {
   const property = fc.property(someText, (text) => {
     expect(portable.textToBytes(text)).toEqual(plain(native.textToBytes(text)));
     expect(portable.textByteLength(text)).toBe(native.textByteLength(text));
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });
 
-test("bytes have the same order as on Node.js", () => {
+test("bytes have the same order as on Node.js", async () => {
   const property = fc.property(someBytes, someBytes, someBytes, (start, ...ends) => {
     const [left, right] = [portable.joinBytes([start, ends[0]]), native.joinBytes([start, ends[1]])];
     expect(portable.compareBytes(left, right)).toBe(native.compareBytes(left, right));
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });
 
-test("malformed hex and base64 have the same outcome as on Node.js", () => {
+test("malformed hex and base64 have the same outcome as on Node.js", async () => {
   const canonical = (platform: typeof native, text: string): boolean =>
     platform.bytesToBase64Url(platform.base64UrlToBytes(text)) === text;
   const property = fc.property(
@@ -70,5 +70,5 @@ test("malformed hex and base64 have the same outcome as on Node.js", () => {
       expect(canonical(portable, text)).toBe(canonical(native, text));
     },
   );
-  fc.assert(property, { numRuns: 2_000 });
+  await fc.assert(property, { numRuns: 2_000 });
 });

@@ -22,12 +22,12 @@ function resultsOf(platform: typeof native, key: Uint8Array, data: Uint8Array, t
   return results.map((bytes) => [...bytes]);
 }
 
-test("hashes and derived keys are those of Node.js", () => {
+test("hashes and derived keys are those of Node.js", async () => {
   const bytes = (minLength: number) => fc.uint8Array({ minLength, maxLength: 400, size: "max" });
   const property = fc.property(bytes(1), bytes(0), fc.string({ unit: "binary" }), (key, data, text) => {
     expect(resultsOf(portable, key, data, text)).toEqual(resultsOf(native, key, data, text));
   });
-  fc.assert(property, { numRuns: 50 });
+  await fc.assert(property, { numRuns: 50 });
 });
 
 test("secrets are equal only if every byte is", () => {

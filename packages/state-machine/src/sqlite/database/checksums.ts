@@ -32,8 +32,8 @@ export const NUMBERS_CHECKSUM: string =
 export function entryChecksum(entry: KeyValueEntry, format: StateFormat): number {
   const start = (folded(entry.modRevision) ^ folded(entry.leaseId ?? 0)) >>> 0;
   const ofKey = crc32(entry.key, start);
-  // Empty values are skipped because, on Node.js 22, `crc32` returns 0 for some empty arrays, such as those from
-  // SQLite, whatever its start value is.
+  // Empty values are skipped because zlib returns 0 for a null pointer, whatever the start value is, and a runtime
+  // may pass one for an empty array.
   return withNumbers(entry.value.byteLength === 0 ? ofKey : crc32(entry.value, ofKey), entry, format);
 }
 

@@ -1,8 +1,7 @@
 /**
- * `@libp2p/websockets` leaves a socket open that never sends a request, cannot close its port while one is open, and
- * accepts messages of 100 MiB before the peer has authenticated. Any host that finds the port could so hold memory and
- * stop a node from closing it. This is a transport of our own over `ws`, which carries the same Noise and Yamux, with
- * limits on time, sockets and messages.
+ * `@libp2p/websockets` accepts messages of 100 MiB before the peer has authenticated, so any host that finds the port
+ * could hold memory. This is a transport of our own over `ws`, which carries the same Noise and Yamux, with limits on
+ * time, sockets and messages.
  */
 import { once, setMaxListeners } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
@@ -215,7 +214,7 @@ interface WebSocketConnectionInit {
  * of its messages have no meaning.
  */
 class WebSocketConnection extends AbstractMultiaddrConnection {
-  /** The underlying TCP socket, which `coalesceWrites` and `StrandedSockets` need. */
+  /** The underlying TCP socket, which `StrandedSockets` needs. */
   readonly socket: Socket;
   readonly #webSocket: WebSocket;
 

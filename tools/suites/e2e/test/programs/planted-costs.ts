@@ -10,7 +10,7 @@ const file = openSync(join(process.argv[2] ?? "", "planted"), "w");
 const { port1: unused } = new MessageChannel();
 const post = Reflect.get(MessagePort.prototype, "postMessage");
 
-MessagePort.prototype.postMessage = function (...parts: Parameters<typeof post>): unknown {
+MessagePort.prototype.postMessage = function (...parts: unknown[]): unknown {
   void Promise.resolve();
   post.call(unused, undefined);
   writeSync(file, new Uint8Array(100));

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import type { JobContext, MemoryClient, Queue, Worker } from "@aspenjs/embedded";
 import { SpanStatusCode } from "@opentelemetry/api";
-import type { ReadableSpan } from "@opentelemetry/sdk-trace-node";
+import type { ReadableSpan } from "@opentelemetry/sdk-trace";
 import { expect, test } from "vitest";
 import { inSpan } from "./recorder.ts";
 import { fail, setUp } from "./traced-queue.ts";

@@ -1,5 +1,7 @@
 import { context, propagation, trace } from "@opentelemetry/api";
-import { NodeTracerProvider, type ReadableSpan, type SpanProcessor } from "@opentelemetry/sdk-trace-node";
+import { AsyncLocalStorageContextManager } from "@opentelemetry/context-async-hooks";
+import { CompositePropagator, W3CBaggagePropagator, W3CTraceContextPropagator } from "@opentelemetry/core";
+import { TracerProvider, type ReadableSpan, type SpanProcessor } from "@opentelemetry/sdk-trace";
 
 export interface SeenSpan {
   readonly id: string;
@@ -13,9 +15,11 @@ export interface SeenSpan {
 export function recordSpans(faults: Partial<SpanProcessor> = {}) {
   const spans: ReadableSpan[] = [];
   const idle = { onEnd() {}, async forceFlush() {}, async shutdown() {} };
-  new NodeTracerProvider({
-    spanProcessors: [{ ...idle, onStart: (span) => void spans.push(span), ...faults }],
-  }).register();
+  const processor: SpanProcessor = { ...idle, onStart: (span) => void spans.push(span), ...faults };
+  trace.setGlobalTracerProvider(new TracerProvider({ spanProcessors: [processor] }));
+  context.setGlobalContextManager(new AsyncLocalStorageContextManager());
+  const propagators = [new W3CTraceContextPropagator(), new W3CBaggagePropagator()];
+  propagation.setGlobalPropagator(new CompositePropagator({ propagators }));
   const seen = (): SeenSpan[] =>
     spans.map((span) => ({
       id: span.spanContext().traceId + span.spanContext().spanId,

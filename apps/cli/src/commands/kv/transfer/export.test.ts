@@ -1,6 +1,6 @@
 import { compareKeys, type LargeValueStore } from "@aspenjs/kv";
 import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { anyKey } from "../../../../test/any-text.ts";
 import { MemoryBlobs } from "../../../../test/memory-blobs.ts";
@@ -31,7 +31,7 @@ async function imported(text: string): Promise<LargeValueStore> {
 
 test("importing an export restores the same pairs, and exporting them again gives the same bytes", async () => {
   await fc.assert(
-    fc.asyncProperty(contents, async (pairs) => {
+    fc.property(contents, async (pairs) => {
       const store = new MemoryBlobs(createMemoryKeyValueStore()).store;
       for (const [key, value] of Object.entries(pairs)) await store.write({ kind: "set", key, value });
       const text = await exported(store);

@@ -2,7 +2,7 @@ import type { KeyValueStore, WriteCommand, WriteResultOf } from "@aspenjs/kv";
 import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import { decodeText } from "@aspenjs/operator/internal";
 import { AspenError } from "@aspenjs/runtime";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { MemoryBlobs } from "../../../../test/memory-blobs.ts";
 import { storeWith, textBytes } from "../../../../test/memory-host.ts";
@@ -71,9 +71,9 @@ test("IB1: the last line wins for each key, in any order of completion", async (
     maxLength: 40,
   });
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       pairs,
-      fc.infiniteStream(fc.nat()),
+      fc.iterator(fc.nat(), { minLength: Infinity }),
       fc.integer({ min: 1, max: 4 }),
       async (list, choices, batchPairs) => {
         const store = new SlowStore();

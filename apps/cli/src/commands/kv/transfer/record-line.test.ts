@@ -1,6 +1,6 @@
 import { limits } from "@aspenjs/kv";
 import { assertUserKey } from "@aspenjs/kv/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { anyKey, anyText } from "../../../../test/any-text.ts";
 import { textBytes } from "../../../../test/memory-host.ts";
@@ -30,8 +30,8 @@ const reasonOf = (text: string) => {
   return outcome.kind === "bad" ? outcome.reason : "accepted";
 };
 
-test("IJ3: parsing a printed line returns the same pair", () => {
-  fc.assert(
+test("IJ3: parsing a printed line returns the same pair", async () => {
+  await fc.assert(
     fc.property(anyKey(60), values, (key, value) => {
       const outcome = parse(formatRecord({ key, value }));
       expect(outcome).toEqual({ kind: "pair", pair: { key, value: Uint8Array.from(value) } });

@@ -14,8 +14,8 @@ function historyOf(revisionCount: number): ListedChanges {
 }
 
 describe("the watch hub", () => {
-  test("KW1, KW2, KW3: gives every watcher all revisions of its keys, once and in order, or ends it", () => {
-    checkWatchHub({ seed: 1, numRuns: 500 });
+  test("KW1, KW2, KW3: gives every watcher all revisions of its keys, once and in order, or ends it", async () => {
+    await checkWatchHub({ seed: 1, numRuns: 500 });
   });
 
   test("rejects a watch of history that is no longer kept, and names what is", () => {

@@ -1,6 +1,6 @@
 import type { WatchFilter } from "@aspenjs/kv";
 import { isWatched } from "@aspenjs/kv/internal";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { WatchIndex } from "./watch-index.ts";
 
@@ -12,9 +12,9 @@ const filter: fc.Arbitrary<WatchFilter> = fc.oneof(
   fc.tuple(text, text).map(([start, end]) => ({ kind: "range" as const, start, end })),
 );
 
-test("the watchers of a key are found, each once, while watches are added and removed", () => {
+test("the watchers of a key are found, each once, while watches are added and removed", async () => {
   const step = fc.record({ filter, removes: fc.option(fc.nat(), { nil: undefined }), key });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
       const index = new WatchIndex<number>();
       const watchers = new Map<number, WatchFilter>();
