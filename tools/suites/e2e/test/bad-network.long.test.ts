@@ -16,7 +16,7 @@ const NODE_IDS: readonly NodeId[] = [1, 2, 3, 4, 5];
 const LOAD_MS = Math.max(10_000, searchMs);
 /** A call takes several round trips, and the leader may change meanwhile. */
 const CALL_MS = 15_000;
-const ANSWERED_PER_SECOND_MIN = 2;
+const ANSWERED_MIN = (2 * LOAD_MS) / 1_000;
 const QUALITY = { delayMsMin: 150, delayMsMax: 250, lossPercent: 5 };
 /** Settings for a round trip of 0.4 s. */
 const FAR_APART = ["--heartbeat-ms", "300", "--election-ms-min", "3000", "--election-ms-max", "6000"];
@@ -104,6 +104,7 @@ describe.skipIf(problem !== undefined)("a bad network", () => {
         consistencies: ["linearizable"],
         seed: searchSeed,
         loadMs: LOAD_MS,
+        answeredMin: ANSWERED_MIN,
         disturb: async () => {
           await pause(500 + random.below(4_000));
           const leader = await formed.leader(administrator, 60_000);
@@ -117,7 +118,7 @@ describe.skipIf(problem !== undefined)("a bad network", () => {
       console.log(`bad network: ${answeredCount} answers of ${operations.length} calls; ${troubles.join(", ")}`);
       expect(historyViolations(operations)).toEqual([]);
       expect(history.lastScans).toHaveLength(1);
-      expect(answeredCount).toBeGreaterThan((LOAD_MS / 1_000) * ANSWERED_PER_SECOND_MIN);
+      expect(answeredCount).toBeGreaterThan(ANSWERED_MIN);
       await formed.disconnectAll();
       const after = await vi.waitFor(
         async () => {
