@@ -23,7 +23,7 @@ import { restoreVoters } from "./restored-voters.ts";
 import { serveDirectory } from "./service/local-socket.ts";
 import { keepReadyFile, resetReadyFile } from "./service/ready-file.ts";
 import { notifyReady } from "./service/supervisor-notice.ts";
-import { createStepTracer } from "./trace-steps.ts";
+import type { createStepTracer } from "./trace-steps.ts";
 
 export type NodeExit = "stopped" | "failed";
 
@@ -47,7 +47,8 @@ export async function runNode(given: NodeOptions, logger: Logger, stopSignal: Ab
   const ticket = await readJoinTicket(options.joinTicketFile);
   await closeToGroup(options.dataDirectory);
   const secret = await loadSecret(options, ticket);
-  const tracing = options.isTracing ? { traceStep: await createStepTracer() } : {};
+  // Our module is loaded late, and not the API itself, because a bundle gives a late import of CommonJS no named exports.
+  const tracing = options.isTracing ? { traceStep: (await import("./trace-steps.ts")).createStepTracer() } : {};
   const stopped = new Promise<NodeExit>((resolve) => {
     if (stopSignal.aborted) resolve("stopped");
     stopSignal.addEventListener("abort", () => resolve("stopped"), { once: true });
@@ -67,7 +68,7 @@ interface Run {
   readonly options: NodeOptions;
   readonly ticket: JoinTicket | undefined;
   readonly secret: ClusterSecret;
-  readonly tracing: { readonly traceStep?: Awaited<ReturnType<typeof createStepTracer>> };
+  readonly tracing: { readonly traceStep?: ReturnType<typeof createStepTracer> };
   readonly logger: Logger;
   readonly stopped: Promise<NodeExit>;
   readonly isRestart: boolean;

@@ -14,7 +14,7 @@ test("a write is a span, even if it fails", async () => {
     return run(span as unknown as Span);
   };
   trace.setGlobalTracerProvider({ getTracer: () => ({ startActiveSpan }) as unknown as Tracer });
-  const traceStep = await createStepTracer();
+  const traceStep = createStepTracer();
   expect(await traceStep(STEP, () => Promise.resolve("done"))).toBe("done");
   await expect(traceStep(STEP, () => Promise.reject(new Error("no quorum")))).rejects.toThrow("no quorum");
   expect(names).toEqual(["aspen.write", "aspen.write"]);
@@ -23,5 +23,5 @@ test("a write is a span, even if it fails", async () => {
 });
 
 test("without an SDK, writes work", async () => {
-  expect(await (await createStepTracer())(STEP, () => Promise.resolve("done"))).toBe("done");
+  expect(await createStepTracer()(STEP, () => Promise.resolve("done"))).toBe("done");
 });

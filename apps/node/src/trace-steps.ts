@@ -1,11 +1,11 @@
 import type { DefaultNodeOptions } from "@aspenjs/cluster/default";
+import { SpanStatusCode, trace } from "@opentelemetry/api";
 
 /**
  * Returns a function that wraps each step of a write in an OpenTelemetry span. The node calls it in the context of the
  * parent step. Without an OpenTelemetry SDK in this process, no spans are recorded.
  */
-export async function createStepTracer(): Promise<NonNullable<DefaultNodeOptions["traceStep"]>> {
-  const { SpanStatusCode, trace } = await import("@opentelemetry/api");
+export function createStepTracer(): NonNullable<DefaultNodeOptions["traceStep"]> {
   const tracer = trace.getTracer("aspen-node");
   return ({ name, attributes }, work) => {
     const named = Object.entries(attributes).map(([key, value]) => [`aspen.${key}`, value] as const);
