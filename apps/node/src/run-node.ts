@@ -47,7 +47,8 @@ export async function runNode(given: NodeOptions, logger: Logger, stopSignal: Ab
   const ticket = await readJoinTicket(options.joinTicketFile);
   await closeToGroup(options.dataDirectory);
   const secret = await loadSecret(options, ticket);
-  // Our module is loaded late, and not the API itself, because a bundle gives a late import of CommonJS no named exports.
+  // OpenTelemetry is loaded only with `--tracing`, through `trace-steps.ts`. `import("@opentelemetry/api")` would fail
+  // in the bundle, where a dynamic import of a CommonJS package has only a default export.
   const tracing = options.isTracing ? { traceStep: (await import("./trace-steps.ts")).createStepTracer() } : {};
   const stopped = new Promise<NodeExit>((resolve) => {
     if (stopSignal.aborted) resolve("stopped");

@@ -56,7 +56,7 @@ export function malformedVectors(): SignatureVector[] {
   return [valid, ...changes.map((change) => ({ ...valid, ...change, isValid: false }))];
 }
 
-/** They all satisfy the equation. Only some versions of OpenSSL refuse them. */
+/** They all satisfy the equation. Some runtimes accept them, and others do not. */
 export function smallOrderVectors(): SignatureVector[] {
   const coordinates = [...new Set(TORSION.map(({ y }) => y)), Fp.ORDER, Fp.ORDER + 1n];
   const smallKeys = coordinates.flatMap((y) => [bytesOf(y), bytesOf(y + 2n ** 255n)]);

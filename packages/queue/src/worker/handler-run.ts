@@ -130,7 +130,8 @@ export class HandlerRun<Job> implements DurableHost {
 
   /** @param mayHaveChildren whether the queue keeps results, so that a handler can await another job of it */
   start(mayHaveChildren: boolean): Promise<void> {
-    // A handler that takes only the job cannot sleep. So it needs the `AsyncLocalStorage` only to await a child.
+    // `HANDLER_SCOPE` lets the calls that a handler makes find its run, in order to sleep or to await another job. A
+    // handler without the context argument cannot sleep, so it runs without the scope unless it may await a job.
     if (this.#parts.takesOnlyJob && !mayHaveChildren) return this.#runJobHandler();
     return HANDLER_SCOPE.run({ link: this.link }, () => this.#runJobHandler());
   }

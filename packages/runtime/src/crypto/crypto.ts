@@ -61,7 +61,8 @@ export function ed25519Signer(seed: Uint8Array): Ed25519Signer {
  */
 export function ed25519Verifier(publicKey: Uint8Array): Ed25519Verifier {
   assert(publicKey.byteLength === ED25519_KEY_BYTES, "a public Ed25519 key has 32 bytes");
-  // Points of small order are refused here for consistency, because only some versions of OpenSSL refuse them.
+  // Anyone can forge a signature for a public key that is a point of small order. Such keys are refused here, because
+  // some runtimes accept them, and all nodes must agree on which signatures are valid.
   if (startsWithSmallOrder(publicKey)) return () => false;
   const verify = platform.ed25519Verifier(publicKey);
   return (message, signature) => !startsWithSmallOrder(signature) && verify(message, signature);

@@ -4,7 +4,10 @@
  * needs no such check, because it is the same in both realms.
  */
 
-/** Whether the value is an `Error` or a `DOMException`, of any realm. Older browsers lack `Error.isError`. */
+/**
+ * Whether the value is an `Error` or a `DOMException`, of any realm. It does not call `Error.isError`, because some
+ * supported browsers lack that function.
+ */
 export function isError(value: unknown): value is Error {
   if (value instanceof Error) return true;
   const tag = Object.prototype.toString.call(value);

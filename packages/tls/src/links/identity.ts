@@ -25,7 +25,7 @@ export interface IdentityKey extends Identity {
  * The first bytes of a private key in libp2p's protobuf form: its type and length. The seed and the public key follow.
  */
 const HEAD = Buffer.from("08011240", "hex");
-/** The bytes before the seed of an Ed25519 key in PKCS #8 (RFC 8410). */
+/** These bytes and a seed of 32 bytes make an Ed25519 private key in the format PKCS #8 (RFC 8410). */
 const PKCS8_HEAD = Buffer.from("302e020100300506032b657004220420", "hex");
 const SEED_BYTES = 32;
 const PRIVATE_KEY_BYTES = HEAD.byteLength + 2 * SEED_BYTES;
@@ -59,7 +59,8 @@ export function readPrivateKey(privateKey: Uint8Array): IdentityKey {
   }
   const seed = bytes.subarray(HEAD.byteLength, -SEED_BYTES);
   const x = bytes.subarray(-SEED_BYTES).toString("base64url");
-  // Only the seed is imported, because Node.js refuses a pair of keys that do not match with a `TypeError`.
+  // The key is built from its seed alone. If Node.js also got the stored public key and that was damaged, it would throw
+  // a `TypeError` before the check below could report `corrupt`.
   const key = createPrivateKey({ format: "der", type: "pkcs8", key: Buffer.concat([PKCS8_HEAD, seed]) });
   // If the stored public key does not belong to the seed, no peer would accept this identity's signatures.
   if (createPublicKey(key).export({ format: "jwk" }).x !== x) {

@@ -105,7 +105,7 @@ export class TlsConnections {
     this.#track(socket, this.#handshaking);
     try {
       await once(socket, "connect", { signal });
-      // With Nagle's algorithm, a request sent after an unanswered one would wait 40 ms.
+      // Nagle's algorithm is turned off, because it would delay a request by 40 ms while an earlier one is unanswered.
       socket.setNoDelay(true).setKeepAlive(true);
       const isSecure = await once(socket, "secureConnect", { signal }).then(
         () => socket.alpnProtocol === TLS_SESSION_PROTOCOL,

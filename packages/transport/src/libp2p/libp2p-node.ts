@@ -166,7 +166,8 @@ function socketsMaxOf({ connectionsMax, desiredPeersMax, handshakesMax, relaysMa
 function createConnectionObserver({ incomingHandshakes, strandedSockets }: LinkParts): RawConnectionObserver {
   return {
     onConnection: (connection) => {
-      // libp2p does not promise a socket. Without one, this workaround does nothing.
+      // A socket is watched so that it is closed when its local address disappears. libp2p's types do not promise that
+      // a connection has a socket, so one without it stays unwatched.
       if (!("socket" in connection) || !(connection.socket instanceof Socket)) return;
       strandedSockets.watch(connection.socket);
     },

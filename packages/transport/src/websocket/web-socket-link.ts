@@ -87,7 +87,7 @@ export class WebSocketLink implements SessionLink {
     socket.addEventListener("open", () => this.#channel.start());
     socket.addEventListener("message", (event) => this.#onMessage(event.data));
     socket.addEventListener("close", (event) => this.abort(init.errorOfClose(event.code)));
-    // Some runtimes report a failed connection without a `close` event.
+    // An error ends the link too, because on some runtimes no `close` event follows a failed connection attempt.
     socket.addEventListener("error", () => this.abort(init.errorOfClose(undefined)));
   }
 

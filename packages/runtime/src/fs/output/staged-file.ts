@@ -60,7 +60,8 @@ export async function stageOutputFile(path: string, options: StagedFileOptions =
   let staged = withSuffix(target.path, partialSuffix(resumeKey));
   let isBeside = true;
   try {
-    // Node.js may forbid every sync under `--permission`. That is tried now, before the content is fetched in vain.
+    // Under `--permission`, Node.js may forbid `fsync`, which `commit` needs. Syncing the directory now makes the call
+    // fail before the caller has written the whole content.
     if ("permission" in process) await syncNames(dirname(target.path));
     if (exists) await assertWritable(target.path, target.stats, isPrivate);
     const flags = constants.O_WRONLY | constants.O_CREAT | (resumeKey ? constants.O_NOFOLLOW : constants.O_EXCL);

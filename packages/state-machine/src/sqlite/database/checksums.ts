@@ -32,8 +32,8 @@ export const NUMBERS_CHECKSUM: string =
 export function entryChecksum(entry: KeyValueEntry, format: StateFormat): number {
   const start = (folded(entry.modRevision) ^ folded(entry.leaseId ?? 0)) >>> 0;
   const ofKey = crc32(entry.key, start);
-  // Empty values are skipped because zlib returns 0 for a null pointer, whatever the start value is, and a runtime
-  // may pass one for an empty array.
+  // An empty value is not passed to `crc32`. On some runtimes, `crc32` of an empty array returns 0 instead of its start
+  // value, so the checksum would no longer cover the key.
   return withNumbers(entry.value.byteLength === 0 ? ofKey : crc32(entry.value, ofKey), entry, format);
 }
 

@@ -214,7 +214,7 @@ interface WebSocketConnectionInit {
  * of its messages have no meaning.
  */
 class WebSocketConnection extends AbstractMultiaddrConnection {
-  /** The underlying TCP socket, which `StrandedSockets` needs. */
+  /** The underlying TCP socket, exposed so that it can be closed when its local address disappears. */
   readonly socket: Socket;
   readonly #webSocket: WebSocket;
 
