@@ -41,3 +41,17 @@ test("bytes are read or refused as by the platform's strict decoder", async () =
     { numRuns: 500 },
   );
 });
+
+test("a long text is written whole, whichever character ends it", () => {
+  const start = "a".repeat(60);
+  const wrong: string[] = [];
+  // This range has all characters of one and two bytes, and the first ones of three.
+  for (let unit = 0; unit < 0x900; unit += 1) {
+    const text = start + String.fromCharCode(unit);
+    const expected = Buffer.from(text);
+    const target = new Uint8Array(expected.byteLength);
+    writeUtf8(target, 0, text, expected.byteLength);
+    if (!expected.equals(target)) wrong.push(unit.toString(16));
+  }
+  expect(wrong).toEqual([]);
+});

@@ -15,13 +15,25 @@ const strictDecoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true })
 
 /** Writes a text as UTF-8 at the offset. `byteLength` must be its length in UTF-8. */
 export function writeUtf8(target: Uint8Array, offset: number, text: string, byteLength: number): void {
-  if (byteLength === text.length && byteLength <= SHORT_TEXT_MAX) {
-    // A text with one UTF-8 byte for each UTF-16 unit is ASCII, so its units can be copied directly.
+  // A text with one UTF-8 byte for each UTF-16 unit is ASCII.
+  if (byteLength !== text.length) return writeBeyondAscii(target, offset, text, byteLength);
+  if (byteLength <= SHORT_TEXT_MAX) {
     for (let index = 0; index < byteLength; index += 1) target[offset + index] = text.charCodeAt(index);
     return;
   }
   const { written } = encoder.encodeInto(text, target.subarray(offset, offset + byteLength));
   assert(written === byteLength, "a text has the given length");
+}
+
+/**
+ * Encodes the text into new memory, and copies it to the target. `encodeInto` would save the copy, but in Node.js 26 it
+ * can leave out a last character that fits exactly: it asks for three bytes of room for U+0400 to U+07FF, such as the
+ * Cyrillic, Hebrew and Arabic letters, which take two (https://github.com/nodejs/node/issues/65994).
+ */
+function writeBeyondAscii(target: Uint8Array, offset: number, text: string, byteLength: number): void {
+  const bytes = encoder.encode(text);
+  assert(bytes.byteLength === byteLength, "a text has the given length");
+  target.set(bytes, offset);
 }
 
 /** @throws TypeError if the bytes are malformed */
