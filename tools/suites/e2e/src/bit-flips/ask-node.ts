@@ -1,9 +1,10 @@
 /** Runs a node on a directory in this process, and collects its answers. */
+import { inspect } from "node:util";
 import type { AspenClient } from "@aspenjs/client";
 import { connect } from "@aspenjs/client/libp2p";
 import type { AspenNode } from "@aspenjs/cluster";
 import { openDefaultNode } from "@aspenjs/cluster/default";
-import { AspenError } from "@aspenjs/runtime";
+import { AspenError, type Logger } from "@aspenjs/runtime";
 import { within } from "../bounded-wait.ts";
 import { QUESTIONS } from "./questions.ts";
 import type { Sample } from "./sample-directories.ts";
@@ -13,6 +14,8 @@ export interface Answers {
   readonly answers: ReadonlyMap<string, unknown>;
   /** The code and message of each error, by question. */
   readonly refusals: ReadonlyMap<string, string>;
+  /** The errors in the node's log. A client gets only "internal error" for a bug, and the log has its stack. */
+  readonly loggedErrors: readonly string[];
 }
 
 /**
@@ -26,6 +29,13 @@ const CONFIG = { heartbeatMs: 10, electionMsMin: 50, electionMsMax: 100, failove
 export async function askNode(dataDirectory: string, sample: Sample, isSqlAsked = true): Promise<Answers> {
   const answers = new Map<string, unknown>();
   const refusals = new Map<string, string>();
+  const loggedErrors: string[] = [];
+  const logger: Logger = {
+    log(level, message, fields) {
+      if (level === "error") loggedErrors.push(`${message}: ${inspect(fields)}`);
+    },
+    child: () => logger,
+  };
   const failed = new AbortController();
   let node: AspenNode | undefined;
   let client: AspenClient | undefined;
@@ -35,6 +45,7 @@ export async function askNode(dataDirectory: string, sample: Sample, isSqlAsked 
       secret: sample.secret,
       listen: ["/ip4/127.0.0.1/tcp/0"],
       config: CONFIG,
+      logger,
       onFailed: () => failed.abort(),
     });
     await within(STEP_MS_MAX, "the node starts", node.start());
@@ -63,7 +74,7 @@ export async function askNode(dataDirectory: string, sample: Sample, isSqlAsked 
   await within(STEP_MS_MAX, "the client closes", Promise.resolve(client?.close())).catch(onHang);
   const stopped = node?.stop().catch((error: unknown) => void refusals.set("stop", textOf(error)));
   await within(STEP_MS_MAX, "the node stops", Promise.resolve(stopped)).catch(onHang);
-  return { isStarted: client !== undefined, answers, refusals };
+  return { isStarted: client !== undefined, answers, refusals, loggedErrors };
 }
 
 function textOf(error: unknown): string {

@@ -92,8 +92,10 @@ export class FlipBench {
   }
 
   async #askIntact(sample: Sample): Promise<ReadonlyMap<string, unknown>> {
-    const { answers, refusals } = await askNode(await this.#copyOf(sample), sample);
-    if (refusals.size > 0) throw new Error(`an intact directory is refused: ${[...refusals].join("; ")}`);
+    const { answers, refusals, loggedErrors } = await askNode(await this.#copyOf(sample), sample);
+    if (refusals.size > 0) {
+      throw new Error([`an intact directory is refused: ${[...refusals].join("; ")}`, ...loggedErrors].join("\n"));
+    }
     return answers;
   }
 
