@@ -99,6 +99,12 @@ export class PendingCall<Result = never> {
     return Math.min(this.#options.deadlineMs, Math.ceil(remainingMs));
   }
 
+  /** Ends the call if its deadline has passed, even before its timer has fired, and then throws as `assertPending`. */
+  assertBeforeDeadline(): void {
+    if (this.expiresAtMs <= this.#options.clock.nowMs()) this.expire();
+    this.assertPending();
+  }
+
   /**
    * Throws if the call has ended, to stop further work on it. The application never sees this error, because the call's
    * promise has already settled.

@@ -3,6 +3,8 @@
  * is a response or the call has ended.
  *
  * CD1  Nothing is sent for a call that has ended.
+ * CD4  An attempt that times out at the call's own deadline does not count, because the node may have had no time to
+ *      respond. So a call that has found no leader fails with `unavailable`, whichever of the two timers fires first.
  */
 import type { GetResult, ReadLabel } from "@aspenjs/kv";
 import { ASK_NEAREST } from "@aspenjs/kv/internal";
@@ -388,10 +390,11 @@ export class CallDriver extends CallTable {
     if (endpoints.nodeEndpoint(hint) !== undefined) endpoints.learnLeader(hint);
   }
 
-  /** Carries out the decision of the retry policy. @returns the endpoint for the next attempt */
+  /** Carries out the decision of the retry policy, except as CD4 says. @returns the endpoint for the next attempt */
   async #nextEndpoint(call: PendingCall, endpoint: Endpoint, failure: AttemptFailure): Promise<Endpoint> {
     const { endpoints } = this.#options;
     if (isUnreachable(failure.error)) call.slot.lane.isFailing = true;
+    if (failure.error.code === "timeout") call.assertBeforeDeadline();
     const decision = call.policy.decide(endpoint, endpoints.nodeIdOf(endpoint), failure, this.#endpointStatus(call));
     switch (decision.kind) {
       case "giveUp":
