@@ -20,6 +20,9 @@ const PROGRAM = new URL("../programs/release-instance.ts", import.meta.url);
 const SILENCE_MS = 75_000;
 /** An instance that waits for a backup in vain closes after this time, which is half of `handOverMs`. */
 const WAIT_FOR_BACKUP_MS = 12_000;
+/** A leader of 0.7.0 gives this false warning if it closes during a backup. The current release must not. */
+const HAND_OVER_WARNING = "has failed, and is tried again: leadership is being handed over";
+const instancesOfEarlierRelease = new WeakSet<Instance>();
 
 test.concurrent.for([
   { living: "0.7.0", empty: "current" },
@@ -154,6 +157,7 @@ async function createSite({ skip }: TestContext, size: 1 | 3, everyMs?: number) 
   async function start(release: Release, place: number | "apart"): Promise<Instance> {
     const instance: Instance = new InstanceProcess(PROGRAM, [modules[release]], withVariables({}));
     resources.defer(() => instance.stop());
+    if (release === "0.7.0") instancesOfEarlierRelease.add(instance);
     const network = size === 1 || place === "apart" ? {} : { peers, listen: peers[place] };
     await instance.call("start", { ...shared, ...network, directory: join(disks, `${place}`) });
     return instance;
@@ -197,7 +201,8 @@ async function close(instance: Instance = expect.fail("the instance does not run
   await instance.call("close");
   const { warnings } = await instance.call("report");
   await instance.stop();
-  return warnings.flatMap(({ code, message }) =>
-    code === "ASPEN_BACKUP" || code === "ASPEN_OTHER_CLUSTER" ? message : [],
-  );
+  return warnings
+    .filter(({ code }) => code === "ASPEN_BACKUP" || code === "ASPEN_OTHER_CLUSTER")
+    .map(({ message }) => message)
+    .filter((message) => !(instancesOfEarlierRelease.has(instance) && message.endsWith(HAND_OVER_WARNING)));
 }
