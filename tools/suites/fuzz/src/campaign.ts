@@ -16,6 +16,8 @@ import type { AnyTarget } from "./target.ts";
 export interface CampaignOptions {
   readonly seed: number;
   readonly durationMs: number;
+  /** The clock that measures the campaign's duration. The default is real time. */
+  readonly nowMs?: () => number;
   readonly regressions: readonly Uint8Array[];
   /** The coverage that guides the search. Without it, inputs that reach new code do not join the corpus. */
   readonly coverage: Coverage | undefined;
@@ -57,7 +59,8 @@ class Campaign {
   readonly #seeds: Uint8Array[] = [];
   readonly #found: Uint8Array[] = [];
   readonly #findings: Finding[] = [];
-  readonly #startedAtMs = performance.now();
+  readonly #nowMs: () => number;
+  readonly #startedAtMs: number;
   #toldAtMs = performance.now();
 
   constructor(target: AnyTarget, options: CampaignOptions) {
@@ -65,11 +68,13 @@ class Campaign {
     this.#options = options;
     this.#examiner = new Examiner(target, options.onInput);
     this.#random = new SeededRandom(options.seed);
+    this.#nowMs = options.nowMs ?? (() => performance.now());
+    this.#startedAtMs = this.#nowMs();
   }
 
   get progress(): Progress {
     return {
-      elapsedMs: performance.now() - this.#startedAtMs,
+      elapsedMs: this.#nowMs() - this.#startedAtMs,
       executions: this.#examiner.executions,
       corpusSize: this.#seeds.length + this.#found.length,
       blocks: this.#options.coverage?.blocks ?? 0,
@@ -95,7 +100,7 @@ class Campaign {
 
   #isOver(): boolean {
     const { durationMs, findingsMax, signal } = this.#options;
-    const isLate = performance.now() - this.#startedAtMs >= durationMs;
+    const isLate = this.#nowMs() - this.#startedAtMs >= durationMs;
     return isLate || this.#findings.length >= findingsMax || signal?.aborted === true;
   }
 

@@ -1,4 +1,4 @@
-/** Starts one process for each planted bug, and waits until the target has found it or its time is over. */
+/** Starts one process for each planted bug, and waits until the target has found it or its CPU time is used up. */
 import { spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { canaryLaunch, type Canary } from "@aspenjs/canary";
@@ -18,6 +18,7 @@ export interface Hunt {
 }
 
 export interface HuntOptions {
+  /** The CPU time for each planted bug. */
   readonly seconds: number;
   readonly seed: number;
   readonly signal?: AbortSignal;
@@ -32,6 +33,8 @@ const HUNTER = fileURLToPath(new URL("./hunter.ts", import.meta.url));
 const FUZZ_FLAGS = ["--conditions=@aspenjs/source", "--min-semi-space-size=16", "--max-semi-space-size=16"];
 /** Time to load a target and to stop a decoder that hangs. */
 const GRACE_MS = 60_000;
+/** A busy machine may give a hunt only a tenth of a core, so its process may run ten times as long as its CPU time. */
+const SLOWDOWN_MAX = 10;
 
 export async function huntCanaries(places: readonly TargetPlace[], options: HuntOptions): Promise<readonly Hunt[]> {
   const hunts: Hunt[] = [];
@@ -56,7 +59,7 @@ export async function huntCanary(place: TargetPlace, canary: Canary, options: Hu
       cwd: ROOT_DIRECTORY,
       env: { ...process.env, ...env },
       stdio: ["ignore", "pipe", "pipe"],
-      timeout: options.seconds * 1_000 + GRACE_MS,
+      timeout: options.seconds * 1_000 * SLOWDOWN_MAX + GRACE_MS,
       killSignal: "SIGKILL",
     },
   );
@@ -73,7 +76,7 @@ export async function huntCanary(place: TargetPlace, canary: Canary, options: Hu
 
 export function renderHunts(hunts: readonly Hunt[]): string {
   return renderTable(
-    ["target", "planted bug", "found as", "executions", "seconds"],
+    ["target", "planted bug", "found as", "executions", "CPU seconds"],
     hunts.map(({ target, canary, outcome }) => {
       switch (outcome.kind) {
         case "found":

@@ -16,6 +16,7 @@ coverage.start();
 const { findings, executions, elapsedMs } = await runCampaign(await loadTarget(place), {
   seed: Number(seed),
   durationMs: Number(seconds) * 1_000,
+  nowMs: cpuTimeMs,
   regressions: [],
   coverage,
   hangsUncounted: (input) => hangsUncounted(place, input),
@@ -28,3 +29,9 @@ const outcome: HuntOutcome =
     ? { kind: "missed", executions }
     : { kind: "found", finding: finding.kind, executions, elapsedMs };
 console.log(JSON.stringify(outcome));
+
+/** A hunt counts CPU time, so that it tries as many inputs on a busy machine as on an idle one. */
+function cpuTimeMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1_000;
+}
