@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import { EMPTY_SNAPSHOT } from "../../src/machine/machine-state.ts";
 import { decodeSnapshot, encodeSnapshot, type Snapshot } from "../../src/wire/snapshot.ts";
 
+const CHECKSUM_BYTES = 32;
 const SAMPLES: readonly Snapshot[] = [
   EMPTY_SNAPSHOT,
   {
@@ -21,7 +22,9 @@ export const target = defineTarget<Snapshot>({
   // Without SHA instructions, the checksum of twice as much takes most of the time that an input may take.
   frameBytesMax: 8 * 1024 * 1024,
   seeds: () => SAMPLES.map(encodeSnapshot),
-  repair: (bytes) => Buffer.concat([createHash("sha256").update(bytes.subarray(32)).digest(), bytes.subarray(32)]),
+  // The mutator changes whole cells only of a bare row, so it gets the row without the checksum.
+  inner: { open: (bytes) => bytes.subarray(CHECKSUM_BYTES), close: withChecksum },
+  repair: (bytes) => withChecksum(bytes.subarray(CHECKSUM_BYTES)),
   decode: throwing(decodeSnapshot, DecodeError),
   encode: { form: "canonical", write: encodeSnapshot },
   canaries: [
@@ -33,3 +36,7 @@ export const target = defineTarget<Snapshot>({
     },
   ],
 });
+
+function withChecksum(row: Uint8Array): Uint8Array {
+  return Buffer.concat([createHash("sha256").update(row).digest(), row]);
+}
