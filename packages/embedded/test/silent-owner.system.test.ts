@@ -84,7 +84,11 @@ test("a client of the dashboard does not blame a process that has ended since", 
   const { directory, owner, silent } = await startOwner();
   const client = await connectToDirectory(directory, { deadlineMs: 60_000 });
   onTestFinished(() => client.close());
-  const failure = () => client.get("key", { deadlineMs: 500 }).then(() => "none", String);
+  // The text includes the owner's state, so that a failed test shows whether the owner had ended too early.
+  const failure = async () => {
+    const error = await client.get("key", { deadlineMs: 500 }).then(() => "none", String);
+    return `${error} (end of the owner: ${owner.signalCode ?? owner.exitCode ?? "none"})`;
+  };
   owner.kill("SIGSTOP");
   await expect.poll(failure, { timeout: 30_000 }).toContain(silent);
   owner.kill("SIGKILL");
