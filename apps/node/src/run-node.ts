@@ -47,8 +47,8 @@ export async function runNode(given: NodeOptions, logger: Logger, stopSignal: Ab
   const ticket = await readJoinTicket(options.joinTicketFile);
   await closeToGroup(options.dataDirectory);
   const secret = await loadSecret(options, ticket);
-  // OpenTelemetry is loaded only with `--tracing`, through `trace-steps.ts`. `import("@opentelemetry/api")` would fail
-  // in the bundle, where a dynamic import of a CommonJS package has only a default export.
+  // Load OpenTelemetry only with `--tracing`. It is loaded through `trace-steps.ts` and not directly, because in the
+  // bundled program, `import()` of a CommonJS package such as `@opentelemetry/api` loses the named exports.
   const tracing = options.isTracing ? { traceStep: (await import("./trace-steps.ts")).createStepTracer() } : {};
   const stopped = new Promise<NodeExit>((resolve) => {
     if (stopSignal.aborted) resolve("stopped");

@@ -22,7 +22,8 @@ async function errorOf(call: (client: AspenClient) => Promise<unknown>, firstTim
   cluster.faultOf = () => (cluster.clock.nowMs() < silentFromMs ? { refuse: NO_LEADER } : { isUnanswered: true });
   const calls = [call(client)];
   if (firstTimer === "attempt") {
-    // All calls share one timer. This call is never sent, but its earlier deadline has that timer set anew later on.
+    // Make the attempt's timer fire first. All calls share one deadline timer, and this aborted call makes it fire 1 ms
+    // early. It is then set again for the same moment as the attempt's older timer, and so fires second.
     const aborter = new AbortController();
     calls.push(client.get("other", { deadlineMs: DEADLINE_MS - 1, signal: aborter.signal }));
     aborter.abort();

@@ -99,7 +99,7 @@ export class PendingCall<Result = never> {
     return Math.min(this.#options.deadlineMs, Math.ceil(remainingMs));
   }
 
-  /** Ends the call if its deadline has passed, even before its timer has fired, and then throws as `assertPending`. */
+  /** Ends the call if its deadline has passed, without waiting for the deadline's timer. Throws if the call has ended. */
   assertBeforeDeadline(): void {
     if (this.expiresAtMs <= this.#options.clock.nowMs()) this.expire();
     this.assertPending();

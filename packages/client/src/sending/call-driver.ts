@@ -3,8 +3,9 @@
  * is a response or the call has ended.
  *
  * CD1  Nothing is sent for a call that has ended.
- * CD4  An attempt that times out at the call's own deadline does not count, because the node may have had no time to
- *      respond. So a call that has found no leader fails with `unavailable`, whichever of the two timers fires first.
+ * CD4  If the call's deadline cuts an attempt short, that timeout does not replace the error of the earlier attempts.
+ *      For example, nodes respond "no leader" for 5 s, and the last request is sent 1 ms before the deadline. The call
+ *      then fails with `unavailable`, and not with `timeout`.
  */
 import type { GetResult, ReadLabel } from "@aspenjs/kv";
 import { ASK_NEAREST } from "@aspenjs/kv/internal";
@@ -390,7 +391,10 @@ export class CallDriver extends CallTable {
     if (endpoints.nodeEndpoint(hint) !== undefined) endpoints.learnLeader(hint);
   }
 
-  /** Carries out the decision of the retry policy, except as CD4 says. @returns the endpoint for the next attempt */
+  /**
+   * Carries out the decision of the retry policy. A timeout at the call's deadline ends the call instead (CD4).
+   * @returns the endpoint for the next attempt
+   */
   async #nextEndpoint(call: PendingCall, endpoint: Endpoint, failure: AttemptFailure): Promise<Endpoint> {
     const { endpoints } = this.#options;
     if (isUnreachable(failure.error)) call.slot.lane.isFailing = true;

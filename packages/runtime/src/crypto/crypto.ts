@@ -61,8 +61,8 @@ export function ed25519Signer(seed: Uint8Array): Ed25519Signer {
  */
 export function ed25519Verifier(publicKey: Uint8Array): Ed25519Verifier {
   assert(publicKey.byteLength === ED25519_KEY_BYTES, "a public Ed25519 key has 32 bytes");
-  // Anyone can forge a signature for a public key that is a point of small order. Such keys are refused here, because
-  // some runtimes accept them, and all nodes must agree on which signatures are valid.
+  // Ed25519 has a few weak public keys, the "points of small order", for which anyone can forge a signature. They are
+  // rejected here, because some runtimes accept them, and all nodes must agree on which signatures are valid.
   if (startsWithSmallOrder(publicKey)) return () => false;
   const verify = platform.ed25519Verifier(publicKey);
   return (message, signature) => !startsWithSmallOrder(signature) && verify(message, signature);

@@ -59,8 +59,8 @@ export function readPrivateKey(privateKey: Uint8Array): IdentityKey {
   }
   const seed = bytes.subarray(HEAD.byteLength, -SEED_BYTES);
   const x = bytes.subarray(-SEED_BYTES).toString("base64url");
-  // The key is built from its seed alone. If Node.js also got the stored public key and that was damaged, it would throw
-  // a `TypeError` before the check below could report `corrupt`.
+  // Only the seed (the 32 secret bytes) is passed to Node.js, and not the stored public key `x`. With a damaged `x`,
+  // Node.js would throw a `TypeError` before the check below could report `corrupt`.
   const key = createPrivateKey({ format: "der", type: "pkcs8", key: Buffer.concat([PKCS8_HEAD, seed]) });
   // If the stored public key does not belong to the seed, no peer would accept this identity's signatures.
   if (createPublicKey(key).export({ format: "jwk" }).x !== x) {

@@ -166,8 +166,8 @@ function socketsMaxOf({ connectionsMax, desiredPeersMax, handshakesMax, relaysMa
 function createConnectionObserver({ incomingHandshakes, strandedSockets }: LinkParts): RawConnectionObserver {
   return {
     onConnection: (connection) => {
-      // A socket is watched so that it is closed when its local address disappears. libp2p's types do not promise that
-      // a connection has a socket, so one without it stays unwatched.
+      // Watch the connection's TCP socket, to close it when this machine loses the socket's IP address, as after a change
+      // of network. `socket` is not part of libp2p's types, so a connection that lacks it is skipped.
       if (!("socket" in connection) || !(connection.socket instanceof Socket)) return;
       strandedSockets.watch(connection.socket);
     },

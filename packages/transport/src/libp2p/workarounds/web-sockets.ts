@@ -214,7 +214,7 @@ interface WebSocketConnectionInit {
  * of its messages have no meaning.
  */
 class WebSocketConnection extends AbstractMultiaddrConnection {
-  /** The underlying TCP socket, exposed so that it can be closed when its local address disappears. */
+  /** The underlying TCP socket, exposed so that it can be closed when this machine loses the socket's IP address. */
   readonly socket: Socket;
   readonly #webSocket: WebSocket;
 
