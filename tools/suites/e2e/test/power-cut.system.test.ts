@@ -26,7 +26,6 @@ import { NodeProcess, ProcessCluster } from "../src/process-cluster.ts";
 const NODE_IDS: readonly NodeId[] = [1, 2, 3];
 /** The second run starts on the disks that the first one left. */
 const RUNS_MIN = 2;
-const CUTS_PER_RUN = 2;
 const COUNTERS = Array.from({ length: 8 }, (_, position) => `counter/${position}`);
 const FIRST_START_CUTS = amount({ small: 2, large: 3 });
 const KILLS = amount({ small: 2, large: 5 });
@@ -64,6 +63,8 @@ interface RecordedRun {
   readonly counters: TimedCounters;
   readonly formedMicros: number;
   readonly startedMicros: number;
+  /** An instant at which at least one write of this run had been acknowledged. */
+  readonly loadedMicros: number;
   readonly endedMicros: number;
 }
 
@@ -113,6 +114,8 @@ async function recordRun(of: ProcessCluster, disks: Disks, traces: string): Prom
   const formedMicros = (Date.now() + 1) * 1_000;
   const counters = new TimedCounters(client.store, COUNTERS, await readCounters(client.store));
   counters.start();
+  await eventually(PATIENCE_MS, "a write is acknowledged", () => counters.acknowledgedCount > 0);
+  const loadedMicros = (Date.now() + 1) * 1_000;
   const { lastLogId } = await client.cluster.getMetrics();
   for (const late of traced.filter((node) => !punctual.includes(node))) {
     await eventually(PATIENCE_MS, "the log goes on without a node", () => counters.acknowledgedCount >= MISSED_WRITES);
@@ -126,7 +129,7 @@ async function recordRun(of: ProcessCluster, disks: Disks, traces: string): Prom
   await counters.stop();
   await of.disconnect(client);
   const ended = await Promise.all(traced.map(async (node) => [node.nodeId, await node.end()] as const));
-  return { disks: new Map(ended), counters, formedMicros, startedMicros, endedMicros };
+  return { disks: new Map(ended), counters, formedMicros, startedMicros, loadedMicros, endedMicros };
 }
 
 /** Starts the nodes on the disks after the power cut, checks their data, and stops them. */
@@ -203,20 +206,20 @@ async function readState(dataDirectory: string): Promise<{ readonly appliedIndex
   return state;
 }
 
-/** The first cut anywhere; then in turn one within milliseconds after a rename, and one under load. */
-function cutInstants(
-  { disks, startedMicros, formedMicros, endedMicros }: RecordedRun,
-  random: Random,
-): readonly number[] {
+/**
+ * Chooses three instants for power cuts, and returns them in order: one anywhere in the run, one within milliseconds
+ * after a rename, and one under load. The first two often fall into the start of the nodes, so without the third, a
+ * run might check no acknowledged write.
+ */
+function cutInstants({ disks, startedMicros, loadedMicros, endedMicros }: RecordedRun, random: Random): number[] {
+  const instantAfter = (firstMicros: number): number =>
+    Math.round(firstMicros + (random.below(1_000) / 1_000) * (endedMicros - firstMicros));
   const renames = [...disks.values()].flatMap((disk) => disk.renameMicros);
-  const instants = Array.from({ length: CUTS_PER_RUN }, (_, cut) => {
-    const share = random.below(1_000) / 1_000;
-    const firstMicros = cut === 0 ? startedMicros : formedMicros;
-    const anywhere = Math.round(firstMicros + share * (endedMicros - firstMicros));
-    if (cut % 2 === 0 || renames.length === 0) return anywhere;
-    return (renames[random.below(renames.length)] ?? anywhere) + random.below(RENAME_MICROS);
-  });
-  return instants.map((instant) => Math.min(instant, endedMicros)).toSorted((left, right) => left - right);
+  const renameMicros = renames[random.below(renames.length)];
+  if (renameMicros === undefined) throw new Error("the traces of the nodes show no rename");
+  return [instantAfter(startedMicros), renameMicros + random.below(RENAME_MICROS), instantAfter(loadedMicros)]
+    .map((instant) => Math.min(instant, endedMicros))
+    .toSorted((left, right) => left - right);
 }
 
 /** The model must equal the real disk: otherwise the cuts prove nothing. */
@@ -266,6 +269,7 @@ describe.skipIf(problem !== undefined)("power cuts", () => {
     for (let turn = 1; turn <= RUNS_MIN || performance.now() < endsAtMs; turn += 1) {
       const run = await recordRun(cluster, disks, cluster.directory);
       let left = disks;
+      let acknowledgedCount = 0;
       for (const [cut, atMicros] of cutInstants(run, random).entries()) {
         const keptPerMille = [0, 500, 950, 1_000][random.below(4)] ?? 0;
         const root = join(cluster.directory, `${turn}-${cut}`);
@@ -275,13 +279,14 @@ describe.skipIf(problem !== undefined)("power cuts", () => {
           await writeImage(disk.afterCut({ random, keptPerMille }), join(root, String(nodeId)));
         }
         const counted = run.counters.countedAt(atMicros);
-        const total = [...counted.values()].reduce((sum, count) => sum + count, 0);
+        acknowledgedCount = [...counted.values()].reduce((sum, count) => sum + count, 0);
         console.log(
           `power cut: seed ${searchSeed} run ${turn} cut ${cut} after ${(atMicros - run.startedMicros) / 1_000_000} s, ` +
-            `${total} acknowledged, ${keptPerMille / 10} % of the rest kept`,
+            `${acknowledgedCount} acknowledged, ${keptPerMille / 10} % of the rest kept`,
         );
         await recover(cluster, left, counted);
       }
+      expect(acknowledgedCount, "writes that were acknowledged before the last cut").toBeGreaterThan(0);
       await expectFollowed(run, disks);
       disks = left;
     }
