@@ -79,11 +79,12 @@ function describeSetup({ rows, runs }: CompareFlags): string {
   const tools = rows.includes("recovery") ? [etcdTool("etcdctl"), etcdTool("etcdutl")] : [];
   const missing = tools.find((tool) => !isInstalled(tool));
   if (missing !== undefined) throw new Error(`The row recovery needs ${missing}. Install it, or choose other --rows.`);
-  // The flag `--results` is left out, because its local path means nothing to a reader.
+  // Local paths mean nothing to a reader, so `--results` is left out, and the path of `--installed` becomes PROJECT.
   const words = process.argv
     .slice(2)
     .join(" ")
-    .replace(/ --results[ =]\S+/, "");
+    .replace(/ --results[ =]\S+/, "")
+    .replace(/ --installed[ =]\S+/, " --installed PROJECT");
   const machine = `${availableParallelism()} cores (${cpus()[0]?.model.trim()})`;
   return `\`pnpm bench ${words}\`: ${runs === 1 ? "one run" : `${runs} runs`} on ${machine}, ${versions.join(", ")}.`;
 }
