@@ -58,17 +58,23 @@ export function traceProgram(
   return { lines: run.stdout.trim().split("\n"), calls: parseTrace(readFileSync(traceFile, "utf8")) };
 }
 
-/** Joins the two halves of calls that another thread interrupted in the trace. */
-function parseTrace(trace: string): readonly SystemCall[] {
+const UNFINISHED = " <unfinished ...>";
+const RESUMED = /^<\.\.\. \w+ resumed>/;
+
+/**
+ * Parses the output of strace. If another thread makes a call meanwhile, strace prints a call in two halves. They are
+ * joined without their markers, so that a test's pattern matches the call either way.
+ */
+export function parseTrace(trace: string): readonly SystemCall[] {
   const unfinished = new Map<string, string>();
   const calls: SystemCall[] = [];
   for (const line of trace.split("\n")) {
     const [, thread = "", text = ""] = /^(\d+) +(.*)$/.exec(line) ?? [];
-    if (text.endsWith("<unfinished ...>")) {
-      unfinished.set(thread, text);
+    if (text.endsWith(UNFINISHED)) {
+      unfinished.set(thread, text.slice(0, -UNFINISHED.length));
       continue;
     }
-    const whole = text.startsWith("<...") ? `${unfinished.get(thread) ?? ""} ${text}` : text;
+    const whole = text.replace(RESUMED, () => unfinished.get(thread) ?? "");
     const name = /^(\w+)\(/.exec(whole)?.[1];
     const result = /= (-?\d+)[^=]*$/.exec(whole)?.[1];
     if (name !== undefined && result !== undefined) calls.push({ thread, name, text: whole, result: Number(result) });
