@@ -22,7 +22,8 @@ export const target = defineTarget<Snapshot>({
   // Without SHA instructions, the checksum of twice as much takes most of the time that an input may take.
   frameBytesMax: 8 * 1024 * 1024,
   seeds: () => SAMPLES.map(encodeSnapshot),
-  // The mutator changes whole cells only of a bare row, so it gets the row without the checksum.
+  // Give the fuzzer the encoded fields without the checksum in front. It can replace a whole field only if it can parse
+  // the input, and the checksum prevents that.
   inner: { open: (bytes) => bytes.subarray(CHECKSUM_BYTES), close: withChecksum },
   repair: (bytes) => withChecksum(bytes.subarray(CHECKSUM_BYTES)),
   decode: throwing(decodeSnapshot, DecodeError),

@@ -64,7 +64,7 @@ interface RecordedRun {
   readonly formedMicros: number;
   readonly startedMicros: number;
   /** An instant at which at least one write of this run had been acknowledged. */
-  readonly loadedMicros: number;
+  readonly acknowledgedMicros: number;
   readonly endedMicros: number;
 }
 
@@ -115,7 +115,7 @@ async function recordRun(of: ProcessCluster, disks: Disks, traces: string): Prom
   const counters = new TimedCounters(client.store, COUNTERS, await readCounters(client.store));
   counters.start();
   await eventually(PATIENCE_MS, "a write is acknowledged", () => counters.acknowledgedCount > 0);
-  const loadedMicros = (Date.now() + 1) * 1_000;
+  const acknowledgedMicros = (Date.now() + 1) * 1_000;
   const { lastLogId } = await client.cluster.getMetrics();
   for (const late of traced.filter((node) => !punctual.includes(node))) {
     await eventually(PATIENCE_MS, "the log goes on without a node", () => counters.acknowledgedCount >= MISSED_WRITES);
@@ -129,7 +129,7 @@ async function recordRun(of: ProcessCluster, disks: Disks, traces: string): Prom
   await counters.stop();
   await of.disconnect(client);
   const ended = await Promise.all(traced.map(async (node) => [node.nodeId, await node.end()] as const));
-  return { disks: new Map(ended), counters, formedMicros, startedMicros, loadedMicros, endedMicros };
+  return { disks: new Map(ended), counters, formedMicros, startedMicros, acknowledgedMicros, endedMicros };
 }
 
 /** Starts the nodes on the disks after the power cut, checks their data, and stops them. */
@@ -208,16 +208,16 @@ async function readState(dataDirectory: string): Promise<{ readonly appliedIndex
 
 /**
  * Chooses three instants for power cuts, and returns them in order: one anywhere in the run, one within milliseconds
- * after a rename, and one under load. The first two often fall into the start of the nodes, so without the third, a
- * run might check no acknowledged write.
+ * after a node has renamed a file, and one after the first acknowledged write. The first two often come while the nodes
+ * are still starting, so without the third, a run might check no acknowledged write.
  */
-function cutInstants({ disks, startedMicros, loadedMicros, endedMicros }: RecordedRun, random: Random): number[] {
+function cutInstants({ disks, startedMicros, acknowledgedMicros, endedMicros }: RecordedRun, random: Random): number[] {
   const instantAfter = (firstMicros: number): number =>
     Math.round(firstMicros + (random.below(1_000) / 1_000) * (endedMicros - firstMicros));
   const renames = [...disks.values()].flatMap((disk) => disk.renameMicros);
   const renameMicros = renames[random.below(renames.length)];
   if (renameMicros === undefined) throw new Error("the traces of the nodes show no rename");
-  return [instantAfter(startedMicros), renameMicros + random.below(RENAME_MICROS), instantAfter(loadedMicros)]
+  return [instantAfter(startedMicros), renameMicros + random.below(RENAME_MICROS), instantAfter(acknowledgedMicros)]
     .map((instant) => Math.min(instant, endedMicros))
     .toSorted((left, right) => left - right);
 }
