@@ -5,7 +5,9 @@ import type { Queue, QueueOptions, Transaction, TransactOptions } from "@aspenjs
 import { createQueue, loadQueueCode, transact } from "@aspenjs/queue/client/internal";
 import {
   createNamespace,
+  type AsJson,
   type CoordinationOptions,
+  type JsonInput,
   type Namespace,
   type RateLimitOptions,
   type WaitOptions,
@@ -66,11 +68,11 @@ export interface Primitives {
   /** A semaphore with `limit` permits. */
   semaphore(name: string, options: SemaphoreOptions): Semaphore;
   /** An election of one leader. Each candidate gives a value, such as its address. */
-  election<Value = unknown>(name: string): Election<Value>;
+  election<Value = unknown>(name: string): Election<AsJson<Value>, JsonInput<Value>>;
   /** A barrier at which `parties` callers wait for each other. */
   barrier(name: string, options: BarrierOptions): Barrier;
   /** The registry of a service's live instances. */
-  service<Value = unknown>(name: string): Service<Value>;
+  service<Value = unknown>(name: string): Service<AsJson<Value>, JsonInput<Value>>;
   /** `count` partitions of work, which the live members share. */
   partitions(name: string, options: PartitionsOptions): Partitions;
   /** An integer that many clients change at once. */
@@ -81,8 +83,13 @@ export interface Primitives {
   sequence(name: string, options?: SequenceOptions): Sequence;
   /** A limit on the rate of calls, shared by all clients. */
   rateLimit(name: string, options: RateLimitOptions): RateLimit;
-  /** Publish and subscribe. Messages are JSON unless the options have a codec. */
-  topic<Message = unknown>(name: string, options?: TopicOptions<Message>): Topic<Message>;
+  /** Publish and subscribe, with messages that the codec converts. */
+  topic<Message, Input = never>(name: string, options: Required<TopicOptions<Message, Input>>): Topic<Message, Input>;
+  /** Publish and subscribe, with messages as JSON. */
+  topic<Message = unknown>(
+    name: string,
+    options?: TopicOptions<AsJson<Message>>,
+  ): Topic<AsJson<Message>, JsonInput<Message>>;
   /** A queue of jobs, which are stored as JSON unless the options have a codec. */
   queue<Job = unknown, Result = unknown>(name: string, options?: QueueOptions<Job>): Queue<Job, Result>;
   /**
@@ -162,7 +169,7 @@ function primitivesOf(context: Context): Primitives {
     semaphore: (name, options) =>
       publicObject(SEMAPHORE_METHODS, lasting(semaphore, name, options), context.methodScope("semaphore")),
     election: <Value>(name: string) =>
-      publicObject(ELECTION_METHODS, lasting(election<Value>, name), context.methodScope("election")),
+      publicObject(ELECTION_METHODS, lasting(election<AsJson<Value>>, name), context.methodScope("election")),
     barrier: (name, options) =>
       publicObject(BARRIER_METHODS, lasting(barrier, name, options), context.methodScope("barrier")),
     service: <Value>(name: string) =>
@@ -178,7 +185,7 @@ function primitivesOf(context: Context): Primitives {
       publicObject(SEQUENCE_METHODS, lasting(createSequence, name, options), context.methodScope("sequence")),
     rateLimit: (name, options) =>
       publicObject(RATE_LIMIT_METHODS, lasting(createRateLimit, name, options), context.methodScope("rateLimit")),
-    topic: (name, options) => lasting(createTopic, name, options),
+    topic: <Message>(name: string, options?: TopicOptions<Message>) => lasting(createTopic, name, options),
     queue: <Job, Result>(name: string, options?: QueueOptions<Job>) => lasting(createQueue<Job, Result>, name, options),
     transact: (run, options) => context.keyspace.delayClose(transact(context.current, run, options)),
   };

@@ -3,7 +3,7 @@
  * loads no module of Node.js.
  * @packageDocumentation
  */
-export type { CoordinationOptions, RateLimitOptions, WaitOptions } from "@aspenjs/store-kit";
+export type { CoordinationOptions, JsonInput, RateLimitOptions, WaitOptions } from "@aspenjs/store-kit";
 export type {
   AddedJob,
   AddOptions,

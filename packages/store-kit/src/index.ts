@@ -3,6 +3,7 @@
  * pages. Also leases that renew themselves, and maps that stay current. They need neither a cluster nor a client.
  * @packageDocumentation
  */
+export type { AsJson, JsonInput } from "./codecs/as-json.ts";
 export { bytes, type Codec } from "./codecs/codec.ts";
 export { json, type JsonValue } from "./codecs/json-codec.ts";
 export type { StandardSchema, StandardSchemaOutput } from "./codecs/standard-schema.ts";

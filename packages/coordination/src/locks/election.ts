@@ -35,7 +35,7 @@ export interface Leader<Value> {
 }
 
 /** Chooses one leader among candidates, in the order of their arrival. Values are JSON of at most 8 KiB. */
-export interface Election<Value> {
+export interface Election<Value, Input = never> {
   /**
    * Runs the callback as the leader, and resigns and resolves when it returns. If the leadership is lost, `hold.signal`
    * aborts, and after the callback has ended the candidate joins the election again. It outlasts any outage.
@@ -43,9 +43,9 @@ export interface Election<Value> {
    * The signal, or closing the client, aborts `hold.signal` of a leader, and rejects the call of a candidate that
    * waits. `deadlineMs` limits only the wait for the first leadership.
    */
-  lead(value: Value, work: (hold: Hold) => unknown, options?: WaitOptions): Promise<void>;
+  lead(value: Value | Input, work: (hold: Hold) => unknown, options?: WaitOptions): Promise<void>;
   /** Waits until this candidate is the leader, as `lock` waits for a lock. To resign, release the hold. */
-  campaign(value: Value, options?: WaitOptions): Promise<Hold>;
+  campaign(value: Value | Input, options?: WaitOptions): Promise<Hold>;
   /** Returns the current leader, or `undefined` while there is no candidate. */
   leader(options?: WaitOptions): Promise<Leader<Value> | undefined>;
   /**

@@ -4,6 +4,8 @@ import {
   createNamespace,
   json,
   openMirror,
+  type AsJson,
+  type JsonInput,
   type Mirror,
   type MirrorOptions,
   type WaitOptions,
@@ -14,13 +16,13 @@ import { type BackgroundOptions, report } from "../report.ts";
 import { Presence } from "./presence.ts";
 
 /** The live instances of one service, each with a value in JSON, such as its address. */
-export interface Service<Value> {
+export interface Service<Value, Input = never> {
   /**
    * Lists an instance until the registration is closed or its process has gone. After a lost lease the instance is
    * registered again automatically, with its latest value. It replaces an instance with the same id, such as the one
    * from before a restart.
    */
-  register(id: string, value: Value, options?: BackgroundOptions): Promise<Registration<Value>>;
+  register(id: string, value: Value | Input, options?: BackgroundOptions): Promise<Registration<Value | Input>>;
   /** The instances by id, in a map that stays current until it is closed. */
   instances(options?: MirrorOptions): Promise<Mirror<Value>>;
 }
@@ -34,7 +36,7 @@ export interface Registration<Value> extends AsyncDisposable {
   close(): Promise<void>;
 }
 
-export function service<Value>(context: Context, name: string): Service<Value> {
+export function service<Value>(context: Context, name: string): Service<AsJson<Value>, JsonInput<Value>> {
   const prefix = context.prefixOf("service", name);
   const codec = json<Value>();
   return {
@@ -56,7 +58,7 @@ export function service<Value>(context: Context, name: string): Service<Value> {
         ),
       });
       const close = (...given: unknown[]): Promise<void> => refusalOfOptions("close", given) ?? presence.close();
-      const update = async (next: Value, how?: WaitOptions): Promise<void> => {
+      const update = async (next: JsonInput<Value>, how?: WaitOptions): Promise<void> => {
         assertWaitOptions(how);
         return presence.update(codec.encode(next), how?.signal);
       };

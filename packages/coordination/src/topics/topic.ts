@@ -17,23 +17,23 @@ import { post } from "./outbox.ts";
 import { subscribe, type TopicSubscription } from "./subscription.ts";
 
 /** The options of a topic. */
-export interface TopicOptions<Message> {
+export interface TopicOptions<Message, Input = never> {
   /** Converts messages to bytes and back. Default: JSON. */
-  readonly codec?: Codec<Message>;
+  readonly codec?: Codec<Message, Input>;
 }
 
 /**
  * A channel whose messages reach everyone who is subscribed at the time. All subscribers get them in the same order.
  */
-export interface Topic<Message> {
+export interface Topic<Message, Input = never> {
   /**
    * Resolves when the cluster has the message. The messages of a client keep the order of its calls, awaited or not.
    * The deadline and the signal end only the wait, so the message may still be published.
    * @throws AspenError `resource_exhausted` while 100,000 messages or 64 MiB wait
    */
-  publish(message: Message, options?: WaitOptions): Promise<void>;
+  publish(message: Message | Input, options?: WaitOptions): Promise<void>;
   // This overload lets `messages.map(topic.publish)` pass the type check, although `map` also passes an index.
-  publish(message: Message): Promise<void>;
+  publish(message: Message | Input): Promise<void>;
   /** Resolves when the subscription has started. It gets every later message, including those of this client. */
   subscribe(options?: WaitOptions): IterablePromise<TopicSubscription<Message>, Message>;
 }
@@ -45,7 +45,7 @@ export function createTopic<Message>(
 ): Topic<Message> {
   const key = `${context.prefixOf("topic", name)}messages`;
   assertOptions(topicOptions, ["codec"]);
-  const { codec = json<Message>() } = topicOptions ?? {};
+  const { codec = json() as Codec<Message> } = topicOptions ?? {};
   assertCodec(codec);
   const topic: Topic<Message> = {
     publish: async (message: Message, given?: WaitOptions | number) => {

@@ -1,6 +1,6 @@
 import { computedLifetime, epochMsOf } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { type Codec, json, namespacePrefix, text } from "@aspenjs/store-kit";
+import { type AsJson, type Codec, type JsonInput, json, namespacePrefix, text } from "@aspenjs/store-kit";
 import { publicClass, sync, passThrough } from "@aspenjs/store-kit/internal";
 import {
   assertCodec,
@@ -105,11 +105,11 @@ class TransactionView<Value> implements Transaction<Value> {
     return new TransactionView(this.#draft, this.#prefix + namespacePrefix(name), this.#codec);
   }
 
-  json<Other>(): Transaction<Other> {
+  json<Other>(): Transaction<AsJson<Other>, JsonInput<Other>> {
     return this.withCodec(json<Other>());
   }
 
-  withCodec<Other>(codec: Codec<Other>): Transaction<Other> {
+  withCodec<Other, Input = never>(codec: Codec<Other, Input>): Transaction<Other, Input> {
     assertCodec(codec);
     return new TransactionView(this.#draft, this.#prefix, codec);
   }

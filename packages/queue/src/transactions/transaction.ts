@@ -1,5 +1,5 @@
 import type { Compare } from "@aspenjs/kv";
-import type { Codec, JsonValue, WaitOptions } from "@aspenjs/store-kit";
+import type { AsJson, Codec, JsonInput, JsonValue, WaitOptions } from "@aspenjs/store-kit";
 import type { AddOptions, JobTarget } from "../job-options.ts";
 
 /**
@@ -16,24 +16,24 @@ export interface TransactionPutOptions {
  * Reads and changes keys, all at one moment. Reads go to the store and see the transaction's own changes. Changes wait
  * for the commit, so they need no `await`. Values are text, unless the view has another codec.
  */
-export interface Transaction<Value = string> {
+export interface Transaction<Value = string, Input = never> {
   get(key: string): Promise<Value | undefined>;
   /**
    * Returns the entries with the prefix, in key order. It is also a conflict if another client adds a key among them.
    */
   scan(prefix?: string, options?: { readonly limit?: number }): Promise<{ key: string; value: Value }[]>;
-  put(key: string, value: Value, options?: TransactionPutOptions): void;
+  put(key: string, value: Value | Input, options?: TransactionPutOptions): void;
   delete(key: string): void;
   /** Adds to the integer in a key without reading it, so it causes no conflict. A missing key counts as 0. */
   add(key: string, amount: number): void;
   /** Adds a job to a queue of the same client if the transaction commits. */
   enqueue<Job>(queue: JobTarget<Job>, job: NoInfer<Job>, options?: Omit<AddOptions, "deadlineMs" | "signal">): void;
   /** The same transaction, for the keys that start with `name/`. */
-  namespace(name: string): Transaction<Value>;
+  namespace(name: string): Transaction<Value, Input>;
   /** The same transaction, with values as JSON. */
-  json<Other = JsonValue>(): Transaction<Other>;
+  json<Other = JsonValue>(): Transaction<AsJson<Other>, JsonInput<Other>>;
   /** The same transaction, with the values of a codec. */
-  withCodec<Other>(codec: Codec<Other>): Transaction<Other>;
+  withCodec<Other, OtherInput = never>(codec: Codec<Other, OtherInput>): Transaction<Other, OtherInput>;
 }
 
 /** The options of `transact`. */

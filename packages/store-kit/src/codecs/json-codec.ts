@@ -1,6 +1,7 @@
 import { AspenError, type ErrorCode, type ErrorDetails } from "@aspenjs/runtime";
 import { isPromise } from "@aspenjs/runtime/internal";
 import { VIEW_SIGNATURES } from "../views/view-signatures.ts";
+import type { AsJson, JsonInput } from "./as-json.ts";
 import { borrowing } from "./borrowed-values.ts";
 import type { Codec } from "./codec.ts";
 import type { StandardIssue, StandardSchema, StandardSchemaOutput } from "./standard-schema.ts";
@@ -26,8 +27,8 @@ const NAME_LENGTH_MAX = 100;
  * schema that transforms values must accept the JSON form of its own output.
  */
 export function json(): Codec<JsonValue>;
-/** Values as JSON text, of a type that nothing checks when they are read. Pass a schema to have them checked. */
-export function json<Value>(): Codec<Value>;
+/** Values as JSON text. They are read as {@link AsJson} of the type, which nothing checks. Pass a schema to check them. */
+export function json<Value>(): Codec<AsJson<Value>, JsonInput<Value>>;
 export function json<Schema extends StandardSchema>(schema: Schema): Codec<StandardSchemaOutput<Schema>>;
 export function json(schema?: StandardSchema): Codec<unknown> {
   VIEW_SIGNATURES.json.check(schema);

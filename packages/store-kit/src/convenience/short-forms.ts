@@ -68,7 +68,7 @@ export type ChangeWatch<Value> = WatchView<Change<Value>>;
 export type IterablePromise<Result, Item> = Promise<Result> & AsyncIterable<Item>;
 
 /** The everyday calls, which take a key and a value instead of a request object. */
-export interface ShortForms<Value> {
+export interface ShortForms<Value, Input = never> {
   /** The value of the key, or `undefined` if the key does not exist. */
   get(key: string, options?: GetOptions): Promise<Value | undefined>;
   /**
@@ -81,7 +81,7 @@ export interface ShortForms<Value> {
   /** Starts the time to live of the key, or of its lease, again without transferring the value. Returns whether the key exists. */
   touch(key: string, options?: TouchOptions): Promise<boolean>;
   /** Sets the key, and replaces its lifetime by that of the options. */
-  put(key: string, value: Value, options?: PutOptions): Promise<{ readonly revision: Revision }>;
+  put(key: string, value: Value | Input, options?: PutOptions): Promise<{ readonly revision: Revision }>;
   /** The milliseconds until the key or its lease ends: `Infinity` if it does not expire, `undefined` if it does not exist. */
   ttl(key: string, options?: CallOptions): Promise<number | undefined>;
   /** The number of keys that start with the prefix. Default: all keys. */
@@ -98,7 +98,12 @@ export interface ShortForms<Value> {
    * Sets the key only if it has the expected value, and returns whether it did. `undefined` expects that the key does
    * not exist. Like `put`, it replaces the key's lifetime by that of the options.
    */
-  compareAndSwap(key: string, expected: Value | undefined, value: Value, options?: PutOptions): Promise<boolean>;
+  compareAndSwap(
+    key: string,
+    expected: Value | Input | undefined,
+    value: Value | Input,
+    options?: PutOptions,
+  ): Promise<boolean>;
   /** The entries whose keys start with the prefix, in key order and as of one revision. Default: all keys. */
   scan(prefix?: string, options?: ScanOptions): IterablePromise<TypedEntry<Value>[], TypedEntry<Value>>;
   /**
@@ -114,16 +119,16 @@ export interface ShortForms<Value> {
    */
   mirror(prefix?: string, options?: MirrorOptions): Promise<Mirror<Value>>;
   /**
-   * Replaces the value by what `change` returns for it, atomically, and returns the new value. The key keeps its
-   * lifetime unless the options name another. `change` gets `undefined` if the key does not exist. It runs again when
-   * another writer was faster, so it should have no side effects. If it throws, the call rejects with that error and
-   * writes nothing.
+   * Replaces the value by what `change` returns for it, atomically, and returns the new value as `get` would.
+   * The key keeps its lifetime unless the options name another. `change` gets `undefined` if the key does not exist. It
+   * runs again when another writer was faster, so it should have no side effects. If it throws, the call rejects with
+   * that error and writes nothing.
    * @example
    * const visits = await counters.update("visits", (count = 0) => count + 1);
    */
   update(
     key: string,
-    change: (current: Value | undefined) => Value | PromiseLike<Value>,
+    change: (current: Value | undefined) => Value | Input | PromiseLike<Value | Input>,
     options?: UpdateOptions,
   ): Promise<Value>;
   /**
@@ -134,7 +139,7 @@ export interface ShortForms<Value> {
    */
   update(
     key: string,
-    change: (current: Value | undefined) => Value | undefined | PromiseLike<Value | undefined>,
+    change: (current: Value | undefined) => Value | Input | undefined | PromiseLike<Value | Input | undefined>,
     options?: UpdateOptions,
   ): Promise<Value | undefined>;
 }

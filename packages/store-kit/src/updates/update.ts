@@ -43,9 +43,13 @@ export function update<Value>(
   return new Promise((resolve, reject) => {
     const rejected = (error: unknown): Outcome => ({ kind: "unchanged", settle: () => reject(error) });
     const outcomeOf = (state: State, value: Value | undefined): Outcome => {
-      const settle = (): void => resolve(value);
-      if (value !== undefined) return { kind: "changed", bytes: coder.encode(key, value), settle };
-      if (state === undefined) return { kind: "unchanged", settle };
+      if (value !== undefined) {
+        const bytes = coder.encode(key, value);
+        // The caller gets the value as a read would return it. For example, a date in JSON has become text.
+        const stored = coder.decode(key, new Uint8Array(bytes), { outcome: "not_applied" });
+        return { kind: "changed", bytes, settle: () => resolve(stored) };
+      }
+      if (state === undefined) return { kind: "unchanged", settle: () => resolve(undefined) };
       const problem = "the callback returned undefined for a key that exists. Return the new value, or call delete";
       throw wrongCall(problem, 'update("key", (user) => user && { ...user, seen: true })');
     };

@@ -18,6 +18,7 @@ import type {
   Watch,
   WatchRequest,
 } from "@aspenjs/kv";
+import type { AsJson, JsonInput } from "../codecs/as-json.ts";
 import type { Codec } from "../codecs/codec.ts";
 import type { JsonValue } from "../codecs/json-codec.ts";
 import type { StandardSchema, StandardSchemaOutput } from "../codecs/standard-schema.ts";
@@ -43,8 +44,8 @@ import type { TypedStore } from "./typed-store.ts";
 
 /** Keys with text values, and views of the same keys with other value types. Clients and namespaces implement it. */
 export interface TextStore extends ShortForms<string> {
-  /** The same keys with JSON values, of a type that nothing checks when they are read. */
-  json<Value = JsonValue>(): TypedStore<Value>;
+  /** The same keys with JSON values. They are read as {@link AsJson} of the type, which nothing checks. */
+  json<Value = JsonValue>(): TypedStore<AsJson<Value>, JsonInput<Value>>;
   /** The same keys with JSON values, which a Standard Schema (Zod, Valibot, ArkType) checks in every write and read. */
   json<Schema extends StandardSchema>(schema: Schema): TypedStore<StandardSchemaOutput<Schema>>;
   /** The same keys with text values, and with the calls that take request objects. */
@@ -52,7 +53,7 @@ export interface TextStore extends ShortForms<string> {
   /** The same keys with their values as they are stored. */
   bytes(): TypedStore<Uint8Array>;
   /** The same keys with values that the codec converts. */
-  withCodec<Value>(codec: Codec<Value>): TypedStore<Value>;
+  withCodec<Value, Input = never>(codec: Codec<Value, Input>): TypedStore<Value, Input>;
 }
 
 /**

@@ -23,6 +23,7 @@ import type {
   SetMultiResult,
   WatchRequest,
 } from "@aspenjs/kv";
+import type { AsJson, JsonInput } from "../codecs/as-json.ts";
 import type { Codec } from "../codecs/codec.ts";
 import type { JsonValue } from "../codecs/json-codec.ts";
 import type { StandardSchema, StandardSchemaOutput } from "../codecs/standard-schema.ts";
@@ -59,22 +60,24 @@ import type {
  *
  * A call fails with `unsupported` when the codec cannot read a value: the store is intact, but holds a value of another
  * format. It fails with `invalid_request` when the codec cannot encode a value.
+ *
+ * Reads return a `Value`. Writes also accept an `Input`, such as a `Date` that comes back as text.
  */
-export interface TypedStore<Value> extends ShortForms<Value> {
+export interface TypedStore<Value, Input = never> extends ShortForms<Value, Input> {
   /** The untyped store, for transactions, leases and ranges. */
   readonly store: KeyValueStore;
-  readonly codec: Codec<Value>;
+  readonly codec: Codec<Value, Input>;
   /**
    * The same keys, with another default for the option `consistency` of `get`, `getMany`, `getMulti`, `scanAll` and a `scan`
    * with a request. All other calls, such as `update` and those of `store`, stay linearizable.
    * @example
    * const flags = aspen.namespace("flags").json<boolean>().withConsistency("stale");
    */
-  withConsistency(consistency: ReadConsistency): TypedStore<Value>;
+  withConsistency(consistency: ReadConsistency): TypedStore<Value, Input>;
   /** The keys that start with `name/`, with the same codec and consistency. */
-  namespace(name: string): TypedStore<Value>;
-  /** The same keys with JSON values, of a type that nothing checks when they are read. */
-  json<Other = JsonValue>(): TypedStore<Other>;
+  namespace(name: string): TypedStore<Value, Input>;
+  /** The same keys with JSON values. They are read as {@link AsJson} of the type, which nothing checks. */
+  json<Other = JsonValue>(): TypedStore<AsJson<Other>, JsonInput<Other>>;
   /** The same keys with JSON values, which a Standard Schema checks in every write and read. */
   json<Schema extends StandardSchema>(schema: Schema): TypedStore<StandardSchemaOutput<Schema>>;
   /** The same keys with text values. */
@@ -82,7 +85,7 @@ export interface TypedStore<Value> extends ShortForms<Value> {
   /** The same keys with their values as they are stored. */
   bytes(): TypedStore<Uint8Array>;
   /** The same keys with values that another codec converts. */
-  withCodec<Other>(codec: Codec<Other>): TypedStore<Other>;
+  withCodec<Other, OtherInput = never>(codec: Codec<Other, OtherInput>): TypedStore<Other, OtherInput>;
   /** The value of the key, or `undefined` if the key does not exist. */
   get(key: string, options?: GetOptions): Promise<Value | undefined>;
   /** The entry of the key, with its revisions. */
@@ -94,13 +97,13 @@ export interface TypedStore<Value> extends ShortForms<Value> {
   scan(request: TypedScanRequest & RefusedFields["scan"], options?: CallOptions): Promise<TypedScanResult<Value>>;
   scanAll(request: TypedScanAllRequest, options?: CallOptions): AsyncGenerator<TypedEntry<Value>, void, void>;
   /** Sets the key, and replaces its lifetime by that of the options. */
-  put(key: string, value: Value, options?: PutOptions): Promise<{ readonly revision: Revision }>;
+  put(key: string, value: Value | Input, options?: PutOptions): Promise<{ readonly revision: Revision }>;
   put(
-    request: TypedPutRequest<Value> & Omit<RefusedFields["set"], "expiresAt">,
+    request: TypedPutRequest<Value | Input> & Omit<RefusedFields["set"], "expiresAt">,
     options?: CallOptions,
   ): Promise<TypedPutResult<Value>>;
   putMulti(
-    pairs: readonly (TypedPair<Value> & RefusedFields["pair"])[],
+    pairs: readonly (TypedPair<Value | Input> & RefusedFields["pair"])[],
     options?: CallOptions,
   ): Promise<SetMultiResult>;
   /** Deletes the key, and returns whether it existed. */
@@ -113,11 +116,19 @@ export interface TypedStore<Value> extends ShortForms<Value> {
    * Sets the key only if it has the expected value, and returns whether it did. `undefined` expects that the key does
    * not exist.
    */
-  compareAndSwap(key: string, expected: Value | undefined, value: Value, options?: PutOptions): Promise<boolean>;
+  compareAndSwap(
+    key: string,
+    expected: Value | Input | undefined,
+    value: Value | Input,
+    options?: PutOptions,
+  ): Promise<boolean>;
   /** Sets the key only if it has the expected value or revision, and returns the current entry after a conflict. */
-  compareAndSwap(request: TypedCompareAndSwapRequest<Value>, options?: CallOptions): Promise<TypedCompareResult<Value>>;
+  compareAndSwap(
+    request: TypedCompareAndSwapRequest<Value | Input>,
+    options?: CallOptions,
+  ): Promise<TypedCompareResult<Value>>;
   compareAndDelete(
-    request: TypedCompareAndDeleteRequest<Value>,
+    request: TypedCompareAndDeleteRequest<Value | Input>,
     options?: CallOptions,
   ): Promise<TypedCompareResult<Value>>;
   /**

@@ -23,6 +23,7 @@ import {
   wrongCall,
   type ReadBlob,
 } from "@aspenjs/kv/internal";
+import type { AsJson, JsonInput } from "../codecs/as-json.ts";
 import { bytes, type Codec } from "../codecs/codec.ts";
 import { json, type JsonValue } from "../codecs/json-codec.ts";
 import type { StandardSchema, StandardSchemaOutput } from "../codecs/standard-schema.ts";
@@ -43,7 +44,10 @@ import { VIEW_SIGNATURES } from "./view-signatures.ts";
  * const workers = withCodec(store, json<{ port: number }>());
  * await workers.put("workers/1", { port: 8080 });
  */
-export function withCodec<Value>(store: KeyValueStore, codec: Codec<Value>): TypedStore<Value> {
+export function withCodec<Value, Input = never>(
+  store: KeyValueStore,
+  codec: Codec<Value, Input>,
+): TypedStore<Value, Input> {
   assertNoSurplus<typeof withCodec>("withCodec", 2, arguments);
   VIEW_SIGNATURES.withCodec.check(store, codec);
   return new CodecStore(store, codec);
@@ -71,7 +75,7 @@ abstract class View<Value, Item, Batch = TypedWatchBatch<Item>> extends RequestC
   /** The store that the program knows, as opposed to the one that takes the view's requests. */
   protected abstract keyValueStore(): KeyValueStore;
 
-  json<Other = JsonValue>(): TypedStore<Other>;
+  json<Other = JsonValue>(): TypedStore<AsJson<Other>, JsonInput<Other>>;
   json<Schema extends StandardSchema>(schema: Schema): TypedStore<StandardSchemaOutput<Schema>>;
   json(schema?: StandardSchema): TypedStore<unknown> {
     return this.withCodec<unknown>(schema === undefined ? json<unknown>() : json(schema));
@@ -87,7 +91,7 @@ abstract class View<Value, Item, Batch = TypedWatchBatch<Item>> extends RequestC
     return this.withCodec(bytes());
   }
 
-  withCodec<Other>(codec: Codec<Other>): TypedStore<Other> {
+  withCodec<Other, Input = never>(codec: Codec<Other, Input>): TypedStore<Other, Input> {
     VIEW_SIGNATURES.withCodec.check(this.keyValueStore(), codec);
     return new CodecStore(this.keyValueStore(), codec, this.coder().consistency);
   }
