@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { fittedHelp } from "@aspenjs/operator/internal";
 import { irohAddressOf } from "@aspenjs/ports/internal";
 import { AspenError, type Logger } from "@aspenjs/runtime";
-import { createFile, isPresent, readFile } from "@aspenjs/runtime/internal/fs";
+import { createFile, isPresent, readTextFile } from "@aspenjs/runtime/internal/fs";
 import { importIroh } from "@aspenjs/transport/internal/system";
 import { InvalidArgumentError, type Command } from "commander";
 import type * as Iroh from "@aspenjs/iroh";
@@ -17,6 +17,8 @@ export interface RelayCommand {
   readonly connectionsMax?: number;
   readonly bytesPerSecondMax?: number;
 }
+
+const TOKEN_FILE_BYTES_MAX = 65_536;
 
 const NOTES = `
 Prints the URL with its token, for --iroh. Open the port for TCP and UDP. Needs the package @number0/iroh.
@@ -52,7 +54,8 @@ export async function runRelay(command: RelayCommand, logger: Logger): Promise<v
   if (!(await isPresent(command.tokenFile))) {
     await createFile(command.tokenFile, `${randomBytes(16).toString("base64url")}\n`);
   }
-  const token = (await readFile(command.tokenFile, "utf8")).trim();
+  const refusal = (problem: string): Error => new AspenError("invalid_request", problem);
+  const token = (await readTextFile(command.tokenFile, TOKEN_FILE_BYTES_MAX, refusal)).trim();
   const url = `${protocol}//${token}@${host}`;
   irohAddressOf(url);
   const local = { host: /^127[\d.]+$/.test(hostname) ? hostname : undefined, port: Number(port || 80) };

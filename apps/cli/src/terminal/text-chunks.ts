@@ -1,72 +1,102 @@
-type Decoder = InstanceType<typeof TextDecoder>;
+import { isAscii } from "node:buffer";
+import { UsageError } from "@aspenjs/operator/internal";
+import { decoderFor, MARK_BYTES_MAX, type Decoder } from "@aspenjs/runtime/internal/text";
+import { PieceReader } from "../content/piece-reader.ts";
 
-/** A byte that never occurs in valid UTF-8. */
-const INVALID_BYTE = 0xff;
-const UTF8_MARK = [0xef, 0xbb, 0xbf];
-const UTF16_MARKS = [
-  { mark: [0xff, 0xfe], encoding: "utf-16le" },
-  { mark: [0xfe, 0xff], encoding: "utf-16be" },
-] as const;
+const CHUNK_BYTES_MAX = 1_048_576;
+/** Enough bytes to recognise an archive or a database. */
+const START_BYTES = 64;
+const NO_BYTES = new Uint8Array(0);
+
+/** The input of a command is not text in its encoding. */
+export class NotTextError extends UsageError {
+  readonly line: number;
+  /** What is wrong with the line, such as "is not valid UTF-8". */
+  readonly problem: string;
+  /** The first bytes of the input. */
+  readonly start: Uint8Array;
+
+  constructor(line: number, problem: string, start: Uint8Array) {
+    super(`line ${line} of the input ${problem}; save it as UTF-8`);
+    this.line = line;
+    this.problem = problem;
+    this.start = start;
+  }
+
+  /** The inherited check would accept every `UsageError`. */
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    return Function.prototype[Symbol.hasInstance].call(this, value);
+  }
+}
 
 /**
- * Converts a stream of text to UTF-8 without a byte order mark, which editors and shells on Windows write. UTF-16 is
- * detected, and any other encoding must be named. Input that is invalid in its encoding becomes a byte that is invalid
- * in UTF-8, so that the reader refuses it instead of getting wrong text.
+ * Converts a stream of text to valid UTF-8 without a byte order mark.
+ * @param encoding the encoding of a stream without a mark. Default: UTF-8
+ * @throws NotTextError in place of a chunk with invalid bytes
  */
 export async function* textChunks(
   chunks: AsyncIterable<Uint8Array>,
   encoding?: string,
 ): AsyncGenerator<Uint8Array, void, void> {
-  let start: Uint8Array | undefined = new Uint8Array();
-  let decoder: Decoder | undefined;
-  for await (const chunk of chunks) {
-    let bytes = chunk;
-    if (start !== undefined) {
-      bytes = start.byteLength === 0 ? chunk : Buffer.concat([start, chunk]);
-      start = isStartOfMark(bytes) ? bytes : undefined;
-      if (start !== undefined) continue;
-      if (startsWith(bytes, UTF8_MARK)) bytes = bytes.subarray(UTF8_MARK.length);
-      else decoder = utf16Decoder(bytes) ?? decoderOf(encoding);
-    }
-    yield decoder === undefined ? bytes : decodeOrMark(decoder, bytes);
-  }
-  if (decoder !== undefined) yield decodeOrMark(decoder);
-  if (start !== undefined && start.byteLength > 0) yield start;
-}
-
-/**
- * Returns a decoder if the text is UTF-16. Without a byte order mark, a zero in one of the first two bytes shows that,
- * because files start with an ASCII character, and other text has no zero bytes.
- */
-function utf16Decoder(bytes: Uint8Array): Decoder | undefined {
-  const [first, second] = bytes;
-  const unmarked = first !== 0 && second === 0 ? "utf-16le" : first === 0 && second !== 0 ? "utf-16be" : undefined;
-  return decoderOf(UTF16_MARKS.find(({ mark }) => startsWith(bytes, mark))?.encoding ?? unmarked);
-}
-
-function decoderOf(encoding: string | undefined): Decoder | undefined {
-  return encoding === undefined ? undefined : new TextDecoder(encoding, { fatal: true });
-}
-
-/**
- * Converts a chunk to UTF-8, or to one invalid byte if it cannot be decoded. Without `bytes`, it flushes the decoder.
- */
-function decodeOrMark(decoder: Decoder, bytes?: Uint8Array): Uint8Array {
+  const reader = new PieceReader(chunks);
   try {
-    return Buffer.from(decoder.decode(bytes, { stream: bytes !== undefined }));
-  } catch (error) {
-    if (error instanceof TypeError) return Buffer.of(INVALID_BYTE);
-    throw error;
+    let bytes = await reader.take(CHUNK_BYTES_MAX);
+    if (bytes === undefined) return;
+    // A mark may be split between chunks. ASCII begins none, so a first Enter at a terminal need not wait for more.
+    if (!isAscii(bytes)) bytes = Buffer.concat([bytes, await reader.takeAll(MARK_BYTES_MAX - bytes.byteLength)]);
+    const start = Uint8Array.from(bytes.subarray(0, START_BYTES));
+    const decoder = decoderFor(start, encoding);
+    // A decoder does not say where it has failed, and loses its state then. So a second one follows a chunk behind.
+    const behind = decoderFor(start, encoding);
+    const lines = new LineCounter();
+    for (; ; bytes = await reader.take(CHUNK_BYTES_MAX)) {
+      const text = decoder.decode(bytes ?? NO_BYTES, bytes === undefined);
+      if (text === undefined) {
+        lines.add(validStart(behind, bytes ?? NO_BYTES));
+        throw new NotTextError(lines.line, `is not valid ${decoder.encoding.toUpperCase()}`, start);
+      }
+      // UTF-16 without a mark can be valid UTF-8, and would be stored with a zero byte beside each letter.
+      if (lines.line === 1 && /^[^\r\n]*\0/.test(text)) {
+        throw new NotTextError(1, "has zero bytes, so it is binary, or UTF-16 without a byte order mark", start);
+      }
+      if (text !== "") yield Buffer.from(text);
+      if (bytes === undefined) return;
+      behind.decode(bytes, false);
+      lines.add(text);
+    }
+  } finally {
+    await reader.close();
   }
 }
 
-/** Whether more bytes are needed to recognise the encoding. */
-function isStartOfMark(bytes: Uint8Array): boolean {
-  if (bytes.byteLength < 2) return true;
-  const marks = [UTF8_MARK, ...UTF16_MARKS.map(({ mark }) => mark)];
-  return marks.some((mark) => bytes.byteLength < mark.length && startsWith(bytes, mark.slice(0, bytes.byteLength)));
+/** Returns the text before the first invalid byte. */
+function validStart(decoder: Decoder, bytes: Uint8Array): string {
+  let text = "";
+  for (let at = 0; at < bytes.byteLength; at += 1) {
+    const next = decoder.decode(bytes.subarray(at, at + 1), false);
+    if (next === undefined) break;
+    text += next;
+  }
+  return text;
 }
 
-function startsWith(bytes: Uint8Array, mark: readonly number[]): boolean {
-  return mark.every((byte, position) => bytes[position] === byte);
+/** Counts line feeds, or carriage returns in a text that has no line feed. */
+class LineCounter {
+  #feeds = 0;
+  #returns = 0;
+
+  get line(): number {
+    return 1 + (this.#feeds > 0 ? this.#feeds : this.#returns);
+  }
+
+  add(text: string): void {
+    this.#feeds += countOf("\n", text);
+    if (this.#feeds === 0) this.#returns += countOf("\r", text);
+  }
+}
+
+function countOf(character: string, text: string): number {
+  let count = 0;
+  for (let at = text.indexOf(character); at !== -1; at = text.indexOf(character, at + 1)) count += 1;
+  return count;
 }

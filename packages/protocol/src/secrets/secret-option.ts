@@ -1,4 +1,6 @@
 import { AspenError } from "@aspenjs/runtime";
+import { decodeTextFile } from "@aspenjs/runtime/internal/text";
+import { isBinarySecret } from "../compat/binary-secrets.ts";
 import { protocolLimits } from "../limits.ts";
 import { ClusterSecret } from "./cluster-secret.ts";
 
@@ -11,13 +13,28 @@ export const SECRET_ADVICE = 'Give all nodes the same secret; "openssl rand -hex
  * @throws AspenError `invalid_request`
  */
 export function secretOf(given: string | Uint8Array): ClusterSecret {
-  const text = typeof given === "string" ? given : new TextDecoder().decode(given);
-  if (typeof given !== "string" && /[^\P{Cc}\t\r\n]|\uFFFD/u.test(text)) return secretOfBytes(given);
+  if (typeof given === "string") return secretOfText(given);
+  const text = decodeTextFile(given);
+  if (text === undefined) return secretOfBytes(given);
+  if (!isBinarySecret(given, text)) return secretOfText(text);
+  if (parsedSecret(text) === undefined) return secretOfBytes(given);
+  throw new AspenError(
+    "invalid_request",
+    'these bytes can mean two secrets, because they are hex or base32 in UTF-16. Give bytes.toString("hex") if a cluster ' +
+      "already uses them as they are. Otherwise save the file as UTF-8",
+  );
+}
+
+function secretOfText(text: string): ClusterSecret {
+  return parsedSecret(text) ?? secretOfBytes(new TextEncoder().encode(text.trim()));
+}
+
+function parsedSecret(text: string): ClusterSecret | undefined {
   try {
     return ClusterSecret.parse(text);
   } catch (error) {
-    if (!AspenError.isCode(error, "invalid_request")) throw error;
-    return secretOfBytes(new TextEncoder().encode(text.trim()));
+    if (AspenError.isCode(error, "invalid_request")) return undefined;
+    throw error;
   }
 }
 

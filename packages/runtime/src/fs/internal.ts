@@ -48,6 +48,7 @@ export { nodeExecutable } from "./node-executable.ts";
 export { assertNodeIsPermitted, assertSqliteCanRun, mayUseDirectory } from "./runtime-flags.ts";
 export { processScript, startThread, type Script, type ScriptProcess } from "./scripts.ts";
 export { isShortage, outlastShortage, shortageError, type ShortageWait } from "./shortage.ts";
-export { decodeTextFile, readTextFile } from "./text-file.ts";
+export { readTextFile } from "./text-file.ts";
+export { decodeTextFile } from "../text/decode-text.ts";
 export { findChangedArgument, findChangedVariable, workingDirectoryProblem } from "./undecodable-names.ts";
 export { isProcessAlive } from "./process-alive.ts";

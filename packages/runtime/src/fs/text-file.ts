@@ -1,4 +1,4 @@
-import { isErrorOf } from "../errors/any-realm.ts";
+import { decodeTextFile } from "../text/decode-text.ts";
 import { readAtMost, systemErrorCode } from "./file-access.ts";
 
 /**
@@ -18,20 +18,4 @@ export async function readTextFile(
   const text = decodeTextFile(bytes);
   if (text === undefined) throw errorOf(`${path} is not a text file in UTF-8 or UTF-16`);
   return text;
-}
-
-/**
- * Decodes a text file. Shells and editors on Windows write UTF-16 with a byte order mark, or UTF-8 with one.
- * @returns `undefined` for other encodings
- */
-export function decodeTextFile(bytes: Uint8Array): string | undefined {
-  const [first, second] = bytes;
-  const encoding =
-    first === 0xff && second === 0xfe ? "utf-16le" : first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
-  try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch (error) {
-    if (isErrorOf(error, TypeError)) return undefined;
-    throw error;
-  }
 }

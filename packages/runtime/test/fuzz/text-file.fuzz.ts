@@ -1,5 +1,5 @@
 import { defineTarget, optional } from "@aspenjs/fuzz";
-import { decodeTextFile } from "../../src/fs/text-file.ts";
+import { decodeTextFile } from "../../src/text/decode-text.ts";
 
 const BYTE_ORDER_MARK = "\uFEFF";
 const TEXTS = ["", "data-dir = 'n1'\r\n", "ключ", "\u{1F600}", BYTE_ORDER_MARK];
@@ -26,9 +26,9 @@ export const target = defineTarget<string>({
   canaries: [
     {
       name: "malformed text is repaired",
-      file: "packages/runtime/src/fs/text-file.ts",
+      file: "packages/runtime/src/text/decode-text.ts",
       find: "{ fatal: true }",
-      replace: "{ fatal: bytes.byteLength < 8 }",
+      replace: "{ fatal: start.byteLength < 8 }",
     },
   ],
 });

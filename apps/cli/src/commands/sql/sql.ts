@@ -1,5 +1,5 @@
 import { limits as apiLimits, type SqlStore } from "@aspenjs/kv";
-import { decodeText, formatBytes, formatCount, formatDuration, UsageError } from "@aspenjs/operator/internal";
+import { formatBytes, formatCount, formatDuration, UsageError } from "@aspenjs/operator/internal";
 import { Option } from "commander";
 import { durationParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
@@ -67,8 +67,8 @@ async function runQuery(
 async function runInput(invocation: Invocation, store: SqlStore, options: QueryOptions): Promise<void> {
   const splitter = new StatementSplitter();
   for await (const line of readLines(textChunks(invocation.host.terminal.input.chunks()), limits.sqlLineBytesMax)) {
-    const text = line.kind === "overlong" ? undefined : decodeText(line.bytes);
-    if (text === undefined) throw new UsageError(`line ${line.number} is too long or not valid UTF-8`);
+    if (line.kind === "overlong") throw new UsageError(`line ${line.number} is too long`);
+    const text = Buffer.from(line.bytes).toString();
     for (const sql of splitter.add(`${text}\n`)) await runQuery(invocation, store, sql, options);
   }
   const rest = splitter.finish();

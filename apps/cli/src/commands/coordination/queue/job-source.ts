@@ -1,4 +1,4 @@
-import { decodeText, encodeText, formatBytes, parseJson, UsageError } from "@aspenjs/operator/internal";
+import { encodeText, formatBytes, parseJson, UsageError } from "@aspenjs/operator/internal";
 import { openLocalFile } from "../../../content/local-source.ts";
 import { limits } from "../../../limits.ts";
 import type { Host } from "../../../terminal/host.ts";
@@ -19,8 +19,7 @@ export async function readJobs(host: Host, path: string, isText: boolean): Promi
     if (line.kind === "overlong" || line.endOffset > limits.jobSourceBytesMax) {
       throw new UsageError(`${source} has more than ${formatBytes(limits.jobSourceBytesMax)}; add it in parts`);
     }
-    const decoded = decodeText(line.bytes);
-    if (decoded === undefined) throw new UsageError(`line ${line.number} of ${source} is not UTF-8; save it as UTF-8`);
+    const decoded = Buffer.from(line.bytes).toString();
     // Concatenated files may have a byte order mark at the start of any line, and old Mac files end lines with CR
     // alone.
     for (const text of decoded.replace(/^\ufeff/, "").split("\r")) {

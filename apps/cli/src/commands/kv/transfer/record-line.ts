@@ -13,8 +13,6 @@ import { limits, type KeyValuePair } from "@aspenjs/kv";
 import { decodeBase64, decodeText, encodeText, safeJson, valueFields } from "@aspenjs/operator/internal";
 import { badOutcome, pairOutcome, type RecordOutcome, type ValuePart } from "./source/import-record.ts";
 
-export const NOT_UTF8 =
-  "not valid UTF-8; if the file has another encoding, name it, for example: --encoding windows-1252";
 const EXAMPLE = '{"key":"greeting","value":"hello"}';
 
 /**
@@ -35,7 +33,7 @@ export function formatPart({ key, byteLength, offset, value }: ValuePart): strin
 
 export function parseRecord(line: Uint8Array): RecordOutcome {
   const text = decodeText(line);
-  if (text === undefined) return badOutcome(`the line is ${NOT_UTF8}`);
+  if (text === undefined) return badOutcome("the line is not valid UTF-8");
   if (text.trim() === "") return { kind: "empty" };
   let record: unknown;
   try {

@@ -151,3 +151,16 @@ test("a file from Windows is imported", async () => {
   expect(await host.run("kv", "import", "-")).toMatchObject({ exitCode: 0, errors: "" });
   expect((await host.run("kv", "export")).output).toBe('{"key":"a","value":"1"}\n{"key":"b","value":"2"}\n');
 });
+
+test.each([
+  ["a table in UTF-16", "utf16le", "\ufeffkey,value,notes", (at: number) => `k${at},v,${"n".repeat(500)}`, "\ud83c"],
+  ["a table in UTF-8", "latin1", "key,value,notes", (at: number) => `k${at},v,${"n".repeat(500)}`, "\xe9"],
+  ["JSON Lines", "latin1", "", (at: number) => `{"key":"k${at}","value":"${"n".repeat(500)}"}`, "\xe9"],
+] as const)("one bad character in %s fails the import before any write", async (_name, encoding, head, row, bad) => {
+  const rows = Array.from({ length: 3_000 }, (_, at) => row(at) + (at === 2_900 ? bad : ""));
+  await writeFile(join(directory, "in"), [head, ...rows, ""].join("\r\n"), encoding);
+  const host = new MemoryHost({ workingDirectory: directory });
+  const run = await host.run("kv", "import", "in");
+  expect(run).toMatchObject({ exitCode: 1, errors: expect.stringContaining("in:2902: the line is not valid UTF-") });
+  expect((await host.run("kv", "scan", "--count", "-o", "raw")).output).toBe("0\n");
+});

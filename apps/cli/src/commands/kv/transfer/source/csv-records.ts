@@ -1,5 +1,3 @@
-import { decodeText } from "@aspenjs/operator/internal";
-import { NOT_UTF8 } from "../record-line.ts";
 import { isNamed, LINE_ENDS, type CsvLayout } from "./csv-layout.ts";
 import { badOutcome, pairOutcome, type ImportRecord, type RecordOutcome } from "./import-record.ts";
 
@@ -90,10 +88,8 @@ function rowOutcome(row: readonly Buffer[], layout: CsvLayout, isUnended: boolea
     const cause = isUnended ? "the file is incomplete: its last row" : "the row";
     return badOutcome(`${cause} has only ${row.length} of ${columnCount} columns`);
   }
-  const name = decodeText(key);
-  const text = decodeText(value);
-  if (name === undefined || text === undefined) return badOutcome(`the row is ${NOT_UTF8}`);
-  if (guessedNames !== undefined && isNamed(name, guessedNames.key) && isNamed(text, guessedNames.value)) {
+  const name = key.toString();
+  if (guessedNames !== undefined && isNamed(name, guessedNames.key) && isNamed(value.toString(), guessedNames.value)) {
     return badOutcome(
       "the row looks like the names of the columns; name the one line that has them, as in --header-line 1, " +
         "or use --header-line 0 if none has: all rows after that line are data",

@@ -2,18 +2,15 @@
  * Reads the fields of the JSON objects that other stores export. Where a function returns a string in place of its
  * result, that is the reason to refuse the object.
  */
-import { decodeBase64, decodeText } from "@aspenjs/operator/internal";
-import { NOT_UTF8 } from "../record-line.ts";
+import { decodeBase64 } from "@aspenjs/operator/internal";
 
 export const NOT_JSON = "the object is not valid JSON; check its quotes, commas and backslashes";
 
 export type Fields = Readonly<Record<string, unknown>>;
 
 export function fieldsOf(object: Uint8Array, reviver?: (name: string, value: unknown) => unknown): Fields | string {
-  const text = decodeText(object);
-  if (text === undefined) return NOT_UTF8;
   try {
-    return JSON.parse(text, reviver) as Fields;
+    return JSON.parse(Buffer.from(object).toString(), reviver) as Fields;
   } catch (error) {
     if (error instanceof RangeError) return "the object is nested too deeply";
     if (error instanceof SyntaxError) return NOT_JSON;

@@ -71,7 +71,6 @@ const SAVED: readonly (readonly [string, (text: string) => Uint8Array])[] = [
   ["UTF-8", (text) => textBytes(text)],
   ["a byte order mark", (text) => textBytes(`\ufeff${text}`)],
   ["UTF-16", (text) => Buffer.from(`\ufeff${text}`, "utf16le")],
-  ["UTF-16 without a mark", (text) => Buffer.from(text, "utf16le")],
   ["CRLF", (text) => textBytes(text.replaceAll("\n", "\r\n"))],
   ["CR", (text) => textBytes(text.replaceAll("\n", "\r"))],
   ["blank lines at the end", (text) => textBytes(`${text}\n  \n\n`)],
@@ -102,7 +101,14 @@ test("a text in a legacy encoding is read if it is named, and refused otherwise"
   const bytes = Buffer.from(CSV, "latin1");
   expect((await read(bytes, { encoding: "windows-1252" })).items).toEqual(PAIRS);
   const { items } = await read(bytes);
-  expect(items).toEqual([PAIRS[0], expect.stringMatching(/^3: .*not valid UTF-8.*--encoding/)]);
+  expect(items).toEqual([expect.stringMatching(/^3: .*not valid UTF-8.*--encoding/)]);
+});
+
+test("UTF-16 without a byte order mark is read if it is named, and refused otherwise", async () => {
+  const bytes = Buffer.from("a,1\n", "utf16le");
+  const columns = { key: "1", value: "2" };
+  expect((await read(bytes, { columns, encoding: "utf-16le" })).items).toEqual(["a=1"]);
+  expect((await read(bytes, { columns })).items).toEqual([expect.stringContaining("--encoding utf-16le")]);
 });
 
 test("objects of names and values are imported if the user says so", async () => {
@@ -126,7 +132,7 @@ describe("what cannot be imported is named with its line", () => {
     [`${CSV},b\n`, 4, "key"],
     [`${CSV}"two\nlines",1\n"a"b,1\n`, 6, "double quote in the middle"],
     ["```csv\nkey,value\n```", 1, "```"],
-    ["\u001f\u008b\b", 1, "neither"],
+    ["\u001f\b", 1, "neither"],
     [Buffer.of(0x1f, 0x8b, 8, 0, 1), 1, "gunzip"],
     ["aspen-backup 1\n\0", 1, "aspen-node restore"],
     ["PK\u0003\u0004", 1, "save the table as CSV"],

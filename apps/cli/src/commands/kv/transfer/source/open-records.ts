@@ -2,7 +2,7 @@ import { unreachable } from "@aspenjs/runtime/internal";
 import { formatCount } from "@aspenjs/operator/internal";
 import { limits } from "../../../../limits.ts";
 import { readLines } from "../../../../terminal/line-reader.ts";
-import { textChunks } from "../../../../terminal/text-chunks.ts";
+import { NotTextError, textChunks } from "../../../../terminal/text-chunks.ts";
 import { parseRecord } from "../record-line.ts";
 import { csvRecords } from "./csv-records.ts";
 import { EtcdReader } from "./etcd-objects.ts";
@@ -12,6 +12,7 @@ import { lineRecords } from "./line-records.ts";
 import {
   isRecognised,
   layoutOf,
+  notTextReason,
   type FormatOptions,
   type JsonFormat,
   type SourceFormat,
@@ -43,7 +44,32 @@ const RETURN = 0x0d;
 
 /** Recognises the format of a source by its first bytes, and returns its records. */
 export async function openRecords(chunks: AsyncIterable<Uint8Array>, options: SourceOptions): Promise<OpenedRecords> {
-  const source = await withHead(textChunks(chunks, options.encoding), (head) => isRecognised(head, options));
+  try {
+    const opened = await openText(textChunks(chunks, options.encoding), options);
+    return { ...opened, records: untilNotText(opened.records) };
+  } catch (error) {
+    return { format: undefined, notes: [], records: only(notTextRecord(error)) };
+  }
+}
+
+/** Passes the records on. If the source has bytes that cannot be decoded, the last record is a bad one for their line. */
+async function* untilNotText(records: AsyncIterable<ImportRecord>): AsyncGenerator<ImportRecord, void, void> {
+  try {
+    yield* records;
+  } catch (error) {
+    yield notTextRecord(error);
+  }
+}
+
+/** @throws the error, unless it is about bytes that cannot be decoded */
+function notTextRecord(error: unknown): ImportRecord {
+  if (!(error instanceof NotTextError)) throw error;
+  const { line } = error;
+  return { line, lastLine: line, byteLength: 0, endOffset: 0, outcome: badOutcome(notTextReason(error)) };
+}
+
+async function openText(chunks: AsyncIterable<Uint8Array>, options: SourceOptions): Promise<OpenedRecords> {
+  const source = await withHead(chunks, (head) => isRecognised(head, options));
   const layout = await layoutOf(source.head, options, source.isWhole);
   const isOldMac = layout.kind === "lines" && source.head.includes(RETURN) && !source.head.includes(LINE_FEED);
   const records = recordsOf(layout, isOldMac ? withLineFeeds(source.chunks) : source.chunks, options);

@@ -5,6 +5,7 @@
  * IF2  What can be read in two ways is refused, with the option that settles it.
  */
 import { withoutOwnSecrets } from "@aspenjs/runtime/internal";
+import type { NotTextError } from "../../../../terminal/text-chunks.ts";
 import { findCsvLayout, type CsvLayout, type CsvOptions } from "./csv-layout.ts";
 import { firstFields, type FieldStarts } from "./first-fields.ts";
 import type { Enclosure } from "./json-objects.ts";
@@ -41,7 +42,7 @@ const NUMBER_START = /\d/;
  */
 export async function layoutOf(head: Uint8Array, options: FormatOptions, isWhole: boolean): Promise<SourceLayout> {
   const { format, columns, delimiter, headerLine } = options;
-  const text = new TextDecoder().decode(head).trimStart();
+  const text = Buffer.from(head).toString().trimStart();
   const problem = foreignProblem(text);
   if (problem !== undefined) return unknown(problem);
   if (text === "") {
@@ -79,6 +80,14 @@ function unknown(reason: string): Unknown {
   return { kind: "unknown", reason };
 }
 
+/** Explains bytes that cannot be decoded. The start of the file may show that it is not meant to be text. */
+export function notTextReason({ problem, start }: NotTextError): string {
+  const advice = "if the file has another encoding, name it, as in --encoding windows-1252 or --encoding utf-16le";
+  // A snapshot of etcd begins with zero bytes.
+  const etcd = start[0] === 0 && start[1] === 0 ? `; export the keys of etcd with: ${ETCD_COMMAND}` : "";
+  return foreignProblem(Buffer.from(start).toString("latin1")) ?? `the line ${problem}; ${advice}${etcd}`;
+}
+
 function noColumns({ columns, headerLine }: CsvOptions): string {
   const lines = headerLine === undefined ? "no line has" : `line ${headerLine} does not have`;
   if (columns !== undefined) return `${lines} the columns ${columns.key} and ${columns.value}`;
@@ -86,7 +95,6 @@ function noColumns({ columns, headerLine }: CsvOptions): string {
 }
 
 function noFormat(text: string): string {
-  if (text.includes("\0")) return `the file is binary; export the keys of etcd with: ${ETCD_COMMAND}`;
   const start = JSON.stringify(withoutOwnSecrets(text.split(/[\r\n]/)[0] ?? "").slice(0, 40));
   const reason = `${start} is neither JSON, as in {"key":"greeting","value":"hello"}, nor a table with the columns "key" and "value"`;
   return `${reason}; --columns names other columns; export the keys of etcd with: ${ETCD_COMMAND}; ${FORMS}`;
@@ -138,7 +146,7 @@ function isObjectOnOneLine(text: string): boolean {
  * Recognises files that cannot be imported, such as archives and snapshots, and returns advice on what to do instead.
  */
 function foreignProblem(text: string): string | undefined {
-  if (text.startsWith("\u001F\uFFFD")) return "the file is compressed; use: gunzip -c FILE | aspen kv import -";
+  if (text.startsWith("\u001F\u008B")) return "the file is compressed; use: gunzip -c FILE | aspen kv import -";
   if (text.startsWith("PK\u0003\u0004")) return "this is a workbook or a ZIP archive; save the table as CSV";
   if (/^aspen-backup \d+\n/.test(text)) return 'this is a backup of a cluster; "aspen-node restore" reads it';
   if (text.startsWith("SQLite format 3\0")) {

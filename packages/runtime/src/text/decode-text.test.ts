@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { decodeTextFile } from "./text-file.ts";
+import { decodeTextFile } from "./decode-text.ts";
 
 test("a byte order mark tells the encoding, and is not part of the text", () => {
   const utf16 = Buffer.from("\ufeffnode-id = 7 # é", "utf16le");
