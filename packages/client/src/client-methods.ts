@@ -14,9 +14,7 @@ import type { CoreClient } from "./aspen-client.ts";
 import type { BlobClient, BlobTags } from "./blobs/blob-client.ts";
 import type { ClusterDocument, DocumentClient } from "./documents/document-client.ts";
 
-const { is, signature, request, requestSignature, callOptions, source, topics, READ_FIELDS, TRANSFER_FIELDS } =
-  argumentChecks;
-const { CONDITION, HISTORY, NO_LIFETIME, PAGING, SELECTION } = topics;
+const { is, signature, request, requestSignature, callOptions, source, READ_FIELDS, TRANSFER_FIELDS } = argumentChecks;
 
 const options = callOptions();
 const flag = is.optional(is.boolean);
@@ -30,25 +28,11 @@ const name = is.string;
 const hash = is.string;
 const key = is.string;
 const transfer = callOptions(TRANSFER_FIELDS);
-const page = is.optional(request({ prefix: text, after: text, limit: amount }, SELECTION, PAGING));
+const page = is.optional(request({ prefix: text, after: text, limit: amount }));
 
 const onlyOptions = (method: string): Signature<1> => signature(`${method}({ deadlineMs: 5_000 })`, { options });
 
-/**
- * Unknown options with these names are refused, because ignoring them would give a ticket more rights than its issuer
- * meant.
- */
-const RIGHTS = {
-  names: /^(?:access|readonly|role|permissions?|grants?|scopes?)$/,
-  reason: "it would not limit the ticket",
-};
-const TICKET_LIFETIME = { ...NO_LIFETIME, reason: "the lifetime of a ticket is ttlMs" };
-const NO_EXPIRY = { ...NO_LIFETIME, reason: "this does not expire" };
-const TICKET_TOPICS = [RIGHTS, TICKET_LIFETIME, SELECTION];
-const ticketOptions = callOptions(
-  { access: is.oneOf(TICKET_ACCESSES), keyPrefixes: texts, ttlMs: amount },
-  ...TICKET_TOPICS,
-);
+const ticketOptions = callOptions({ access: is.oneOf(TICKET_ACCESSES), keyPrefixes: texts, ttlMs: amount });
 
 export const CLIENT_METHODS: MethodTable<Omit<CoreClient, keyof TextCalls>> = {
   issueTicket: signature('issueTicket({ access: "read", keyPrefixes: ["a/"], ttlMs: 60_000 })', {
@@ -56,10 +40,10 @@ export const CLIENT_METHODS: MethodTable<Omit<CoreClient, keyof TextCalls>> = {
   }),
   revokeTicket: signature("revokeTicket(ticket)", { ticket: is.string, options }),
   rotateSecret: signature('rotateSecret({ step: "look" })', {
-    step: is.object({ step: is.string, secretName: text }),
+    step: is.exactObject({ step: is.string, secretName: text }),
     options,
   }),
-  joinTicket: signature("joinTicket()", { options: callOptions({}, RIGHTS, NO_EXPIRY) }),
+  joinTicket: signature("joinTicket()", { options }),
   observe: onlyOptions("observe"),
   listNodes: onlyOptions("listNodes"),
   activity: onlyOptions("activity"),
@@ -75,17 +59,20 @@ export const CLIENT_METHODS: MethodTable<Omit<CoreClient, keyof TextCalls>> = {
 };
 
 export const BACKUP_OPTIONS = signature("for await (const bytes of backup()) …", {
-  options: callOptions(
-    { ...TRANSFER_FIELDS, onBegun: handler, onOmitted: handler, onDigest: handler, skipLostValues: flag },
-    SELECTION,
-  ),
+  options: callOptions({
+    ...TRANSFER_FIELDS,
+    onBegun: handler,
+    onOmitted: handler,
+    onDigest: handler,
+    skipLostValues: flag,
+  }),
 });
 
 const TAGS: MethodTable<BlobTags> = {
-  set: signature('blobs.tags.set("name", hash)', { name, hash, options: callOptions({}, NO_EXPIRY) }),
+  set: signature('blobs.tags.set("name", hash)', { name, hash, options }),
   get: signature('blobs.tags.get("name")', { name, options }),
   list: requestSignature('blobs.tags.list({ prefix: "a" })', {
-    request: is.optional(request({ prefix: nullableText, after: nullableText, limit: amount }, SELECTION, PAGING)),
+    request: is.optional(request({ prefix: nullableText, after: nullableText, limit: amount })),
   }),
   delete: signature('blobs.tags.delete("name")', { name, options }),
 };
@@ -93,23 +80,20 @@ const TAGS: MethodTable<BlobTags> = {
 const BLOBS: MethodTable<BlobClient> = {
   add: signature('blobs.add(bytes, { tag: "name" })', {
     source,
-    options: callOptions(
-      { ...TRANSFER_FIELDS, tag: nullableText, byteLength: nullableAmount, isDirectory: flag },
-      NO_EXPIRY,
-    ),
+    options: callOptions({ ...TRANSFER_FIELDS, tag: nullableText, byteLength: nullableAmount, isDirectory: flag }),
   }),
   get: signature("blobs.get(hash, { start: 0, end: 100 })", {
     hash,
-    range: is.optional(request({ start: amount, end: nullableAmount }, SELECTION, PAGING)),
+    range: is.optional(request({ start: amount, end: nullableAmount })),
     options: transfer,
   }),
   getDirectory: signature("blobs.getDirectory(hash)", {
     hash,
-    range: is.optional(request({ start: amount }, PAGING)),
+    range: is.optional(request({ start: amount })),
     options: transfer,
   }),
   list: requestSignature("blobs.list({ limit: 100 })", {
-    request: is.optional(request({ after: text, limit: amount }, SELECTION, PAGING)),
+    request: is.optional(request({ after: text, limit: amount })),
   }),
   status: signature("blobs.status(hash)", { hash, options }),
   delete: signature("blobs.delete(hash)", { hash, options }),
@@ -118,7 +102,7 @@ const BLOBS: MethodTable<BlobClient> = {
   verification: onlyOptions("blobs.verification"),
   ticket: signature("blobs.ticket(hash, { ttlMs: 60_000 })", {
     hash,
-    options: callOptions({ ttlMs: amount }, TICKET_LIFETIME),
+    options: callOptions({ ttlMs: amount }),
   }),
 };
 
@@ -135,19 +119,14 @@ const SETTINGS = {
   exportedPrefixes: texts,
 };
 
-const NO_SETTINGS = {
-  names: /^(?:ticket|priority|isenabled|(?:exported|excluded)?prefixes)$/,
-  reason: "documents.create takes tickets and settings",
-};
-
 const DOCUMENTS: MethodTable<Omit<DocumentClient, "open">> = {
-  ensure: signature('documents.ensure("name")', { name, options: callOptions({}, NO_EXPIRY, NO_SETTINGS) }),
+  ensure: signature('documents.ensure("name")', { name, options }),
   list: signature('documents.list({ prefix: "a", limit: 100 })', {
     options: callOptions({ prefix: text, after: text, limit: amount, isWatched: flag }),
   }),
   create: signature('documents.create("name", { exportedPrefixes: ["a/"] })', {
     name,
-    options: callOptions({ ...SETTINGS, ticket: text }, NO_EXPIRY),
+    options: callOptions({ ...SETTINGS, ticket: text }),
   }),
   change: signature('documents.change("name", { exportedPrefixes: ["a/"] })', {
     name,
@@ -159,33 +138,34 @@ const DOCUMENTS: MethodTable<Omit<DocumentClient, "open">> = {
   originOf: signature('documents.originOf("key")', { key, options }),
 };
 
-const documentDeletion = request({ kind: is.anything, key }, CONDITION);
+const DOCUMENT_ENTRY = { fields: ["value", "byteLength", "author", "timeUs"], marks: ["author", "timeUs"] };
+const documentDeletion = request({ kind: is.anything, key }, DOCUMENT_ENTRY);
 const documentWrite = is.tagged("kind", {
-  put: request({ kind: is.anything, key, value: is.bytes }, NO_EXPIRY, CONDITION),
+  put: request({ kind: is.anything, key, value: is.bytes }, DOCUMENT_ENTRY),
   delete: documentDeletion,
   deletePrefix: documentDeletion,
 });
-const grant = request({ access: is.oneOf(DOCUMENT_ACCESSES), prefix: is.string }, NO_EXPIRY);
+const grant = request({ access: is.oneOf(DOCUMENT_ACCESSES), prefix: is.string });
 
 const DOCUMENT: MethodTable<Omit<ClusterDocument, "changes">> = {
   get: signature('document.get("key")', { key, options }),
   put: signature('document.put("key", "text")', {
     key,
     value: is.where("a string or a Uint8Array", (value) => typeof value === "string" || value instanceof Uint8Array),
-    options: callOptions({}, NO_EXPIRY),
+    options,
   }),
-  delete: signature('document.delete("key")', { key, options: callOptions({}, SELECTION) }),
+  delete: signature('document.delete("key")', { key, options }),
   write: signature('document.write([{ kind: "put", key: "a", value: bytes }])', {
     changes: is.listOf(documentWrite),
-    options: callOptions({}, NO_EXPIRY),
+    options,
   }),
   list: requestSignature('document.list({ prefix: "a/" })', { request: page }),
   createTicket: signature('document.createTicket({ grants: [{ access: "read", prefix: "" }], ttlMs: 60_000 })', {
-    options: callOptions({ grants: is.optional(is.listOf(grant)), ttlMs: amount }, ...TICKET_TOPICS),
+    options: callOptions({ grants: is.optional(is.listOf(grant)), ttlMs: amount }),
   }),
   synchronize: onlyOptions("document.synchronize"),
 };
-const CHANGES = signature("document.changes({ signal })", { options: callOptions({}, SELECTION) });
+const CHANGES = signature("document.changes({ signal })", { options });
 const OPEN = { ...signature('documents.open("name")', { name }), isSync: true };
 
 export function checkedDocuments(documents: DocumentClient, tracer?: Tracer): DocumentClient {
@@ -203,13 +183,13 @@ export function checkedDocuments(documents: DocumentClient, tracer?: Tracer): Do
   return Object.assign(calls, publicObject({ open: OPEN }, { open }));
 }
 
-const PARAMETERS = { names: /^(?:params|args|values|bindings)$/, reason: "the field is called parameters" };
 const SQL: MethodTable<SqlStore> = {
   query: requestSignature('sql.query({ sql: "SELECT value_text FROM kv WHERE key = ?", parameters: ["a"] })', {
-    request: request(
-      { sql: is.string, parameters: is.optional(is.listOf(is.present)), consistency: READ_FIELDS.consistency },
-      PARAMETERS,
-    ),
+    request: request({
+      sql: is.string,
+      parameters: is.optional(is.listOf(is.present)),
+      consistency: READ_FIELDS.consistency,
+    }),
   }),
 };
 
@@ -219,9 +199,7 @@ export function checkedSql(sql: SqlStore, tracer?: Tracer): SqlStore {
 
 const LOG: MethodTable<ReplicatedLog> = {
   subscribe: requestSignature('log.subscribe({ fromIndex: 1, keyPrefixes: ["a/"] })', {
-    request: is.optional(
-      request({ fromIndex: amount, keyPrefixes: texts, progressEveryMs: amount }, SELECTION, HISTORY),
-    ),
+    request: is.optional(request({ fromIndex: amount, keyPrefixes: texts, progressEveryMs: amount })),
   }),
 };
 
@@ -230,7 +208,8 @@ export function checkedLog(log: ReplicatedLog, tracer?: Tracer): ReplicatedLog {
 }
 
 const nodeId = is.number;
-const node = is.object({ nodeId, peerId: is.string, addresses: is.listOf(is.string) });
+const LISTED_NODE = { fields: ["status", "software", "lastSeenWallMs"], marks: ["status"] };
+const node = request({ nodeId, peerId: is.string, addresses: is.listOf(is.string) }, LISTED_NODE);
 
 const CLUSTER: MethodTable<ClusterController> = {
   init: signature("cluster.init([{ nodeId: 1, peerId, addresses }])", { members: is.listOf(node), options }),

@@ -117,7 +117,7 @@ describe.each(reads)("%s with a local fallback", (_kind, read) => {
     const { store } = await cluster.connect();
     cluster.leader = undefined;
     const write = () =>
-      store.write({ kind: "deleteRange", range: { kind: "prefix", prefix: "" } }).catch(({ code }) => code);
+      store.write({ kind: "deleteRange", range: { kind: "prefix", prefix: "" }, all: true }).catch(({ code }) => code);
     const [, call, last] = [write(), read(store, options, { deadlineMs: 2_000 }), write()];
     await cluster.clock.settle(call);
     expect(cluster.clock.nowMs()).toBeLessThan(withinMs);

@@ -264,17 +264,37 @@ describe.each([
   const typed = withCodec(createNamespace(store, "ignored"), json());
   const set = { kind: "set", key: "ignored/k", value: bytes };
   const pair = { key, value: 1 };
+  const guard = { target: "createRevision", key: "leader", operator: "=", number: 1 };
   const entry = { key: "ignored/k", value: bytes, createRevision: 1, modRevision: 2, version: 2 };
 
   test.each<[object, string, unknown[], string]>([
-    ...["expected", "ttl", "TTL_MS", "ex", "nx", "lease", "leaseID", "expireAt", "modRevision", "prevKv"].flatMap(
-      (field): [object, string, unknown[], string][] => [
-        [store, "write", [{ ...set, [field]: 5 }], field],
-        [typed, "put", [{ ...pair, [field]: 5 }], field],
-        [typed, "put", [key, 1, { [field]: "5" }], field],
-      ],
-    ),
+    ...[
+      "guard",
+      "comment",
+      "version",
+      "expected",
+      "ttl",
+      "TTL_MS",
+      "ex",
+      "nx",
+      "lease",
+      "leaseID",
+      "expireAt",
+      "modRevision",
+      "prevKv",
+    ].flatMap((field): [object, string, unknown[], string][] => [
+      [store, "write", [{ ...set, [field]: 5 }], field],
+      [typed, "put", [{ ...pair, [field]: 5 }], field],
+      [typed, "put", [key, 1, { [field]: "5" }], field],
+    ]),
     [store, "write", [set, { ttlMs: 500 }], "ttlMs"],
+    [store, "write", [set, { guard }], "options.guard"],
+    [store, "write", [{ ...set, ...entry, guard }], "guard"],
+    [store, "write", [{ ...set, overwrite: false }], "overwrite"],
+    [store, "write", [{ kind: "transaction", guard, compares: [], success: [set], failure: [] }], "guard"],
+    [typed, "compareAndSwap", [{ ...pair, expected: { kind: "absent" }, guard }], "guard"],
+    [typed, "putMulti", [[pair], { guard }], "options.guard"],
+    [typed, "put", [{ ...pair, kind: "compareAndSwap" }], "kind"],
     [store, "write", [{ ...set, signal: AbortSignal.abort() }], "signal"],
     [store, "write", [set, AbortSignal.abort()], "{ signal }"],
     [store, "write", [{ kind: "set", ...entry, value: new Uint8Array(), blob: { hash, byteLength: 5 } }], "blob"],
@@ -329,17 +349,16 @@ describe.each([
     }
   });
 
-  test("harmless fields pass, as in earlier releases", async () => {
-    const leased = { ...entry, key: "harmless", leaseId: 7 };
-    const shared = { ttlMs: 500, deadlineMs: 5_000 };
+  test("an entry may be spread into a request", async () => {
+    const spread = { ...entry, key: "spread" };
+    const leased = { ...spread, leaseId: 7 };
     for (const given of [
-      [{ kind: "set", ...entry, key: "harmless", comment: "mine", nx: false, ttl: undefined }, { trace: 1 }],
-      [{ ...set, key: "harmless", ...shared }, shared],
-      [{ kind: "setMulti", pairs: [leased] }],
-      [{ kind: "delete", ...leased }],
-      [{ ...set, key: "harmless", ttlMs: 500, kind: "delete" }],
+      { kind: "set", ...spread, ttl: undefined },
+      { kind: "setMulti", pairs: [leased] },
+      { kind: "compareAndSwap", ...spread, expected: { kind: "modRevision", ...spread } },
+      { kind: "delete", ...leased },
     ]) {
-      expect(await errorOf(store, "write", given)).toBeUndefined();
+      expect(await errorOf(store, "write", [given])).toBeUndefined();
     }
     expect(await errorOf(store, "get", [leased])).toBeUndefined();
   });

@@ -1,7 +1,7 @@
 // For the other packages of Aspen. Any release may change or remove these names.
 export { argumentChecks } from "./arguments/argument-checks.ts";
 export { amount, date, deletion, flag, valueShapes } from "./arguments/command-shapes.ts";
-export { request, SELECTION } from "./compat/ignored-fields.ts";
+export { request } from "./arguments/request-shape.ts";
 export { invalid } from "./arguments/invalid.ts";
 export { assertKnownOptions, COMMON_OPTIONS } from "./arguments/known-options.ts";
 export { CALL_FIELDS, options, signature, wrongCall, type Signature } from "./arguments/signature.ts";
@@ -10,7 +10,6 @@ export {
   READ_FIELDS,
   requestSignature,
   SCAN_FIELDS,
-  SCAN_TOPICS,
   STORE_METHODS,
 } from "./arguments/store-methods.ts";
 export { assertNoSurplus, type ParameterCount } from "./arguments/surplus.ts";

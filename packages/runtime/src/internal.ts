@@ -56,6 +56,7 @@ export {
   A_RANDOM,
   A_SIGNAL,
   anArray,
+  anExactObject,
   anInteger,
   anObject,
   aNumber,

@@ -87,7 +87,8 @@ const storeMutants: readonly StoreMutant[] = [
         },
         async write(command, store) {
           const result = await store.write(command);
-          if (command.kind === "set") cache.set(command.key, (await store.get(command)).entry as KeyValueEntry);
+          if (command.kind === "set")
+            cache.set(command.key, (await store.get({ key: command.key })).entry as KeyValueEntry);
           return result;
         },
       };

@@ -124,10 +124,11 @@ class SemaphoreState {
 
   async enter(options: AcquireOptions | undefined, mayWait: boolean): Promise<LockHandle | undefined> {
     assertWaitOptions(options, ["permits"]);
-    const { permits = 1, signal } = options ?? {};
+    const { permits = 1, ...call } = options ?? {};
+    const { signal } = call;
     assertInteger("the number of permits", permits, 1, LIMIT_MAX);
     const key = this.#key;
-    if (permits > this.#limitOf(this.#seen)) this.#adopt((await this.#context.store.get({ key }, options)).entry);
+    if (permits > this.#limitOf(this.#seen)) this.#adopt((await this.#context.store.get({ key }, call)).entry);
     for (;;) {
       const seen = this.#seen;
       const initial = this.#limitOf(seen);

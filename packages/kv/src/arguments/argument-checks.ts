@@ -1,13 +1,5 @@
 import type { ReadOptions } from "../reads/read.ts";
-import {
-  CONDITION,
-  HISTORY,
-  NO_LIFETIME,
-  PAGING,
-  request,
-  SELECTION,
-  type FieldShapes,
-} from "../compat/ignored-fields.ts";
+import { request, type FieldShapes } from "./request-shape.ts";
 import * as is from "./shapes.ts";
 import { signature } from "./signature.ts";
 import { callOptions, READ_FIELDS, requestSignature, source, TRANSFER_FIELDS } from "./store-methods.ts";
@@ -23,5 +15,4 @@ export const argumentChecks = {
   // `satisfies` names the type, because the generated declaration file would otherwise import it from `client`.
   READ_FIELDS: READ_FIELDS satisfies FieldShapes<ReadOptions>,
   TRANSFER_FIELDS,
-  topics: { CONDITION, HISTORY, NO_LIFETIME, PAGING, SELECTION },
 };

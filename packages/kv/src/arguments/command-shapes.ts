@@ -3,7 +3,6 @@
  * compile time.
  */
 import type { KeyRange } from "../entries/key-range.ts";
-import type { KeyValuePair } from "../entries/key-value-entry.ts";
 import type { LeaseBinding } from "../leases/lease.ts";
 import { limits } from "../limits.ts";
 import type { AddStep, AppendStep, MoveStep } from "../writes/coordination-steps.ts";
@@ -11,17 +10,7 @@ import { isDate } from "../writes/dates.ts";
 import type { ByTag } from "../writes/definitions.ts";
 import { COMPARE_OPERATORS, type TransactionCommand, type TransactionOperation } from "../writes/transaction.ts";
 import type { Expected, WriteCommand } from "../writes/write-command.ts";
-import {
-  CONDITION,
-  LIFETIME,
-  NO_LIFETIME,
-  PAGING,
-  PREVIOUS,
-  request,
-  SELECTION,
-  UNUSED_LIFETIME,
-  type FieldShapes,
-} from "../compat/ignored-fields.ts";
+import { request, type FieldShapes } from "./request-shape.ts";
 import * as is from "./shapes.ts";
 
 type Commands = ByTag<WriteCommand, "kind">;
@@ -45,8 +34,8 @@ export const LIFETIME_FIELDS: FieldShapes<LeaseBinding> = {
 };
 
 export const RANGES: FieldShapes<Ranges> = {
-  prefix: request<Ranges["prefix"]>({ kind, prefix: is.string }, SELECTION, PAGING),
-  range: request<Ranges["range"]>({ kind, start: is.string, end: is.string }, SELECTION, PAGING),
+  prefix: exact<Ranges["prefix"]>({ kind, prefix: is.string }),
+  range: exact<Ranges["range"]>({ kind, start: is.string, end: is.string }),
 };
 export const range = is.tagged("kind", RANGES);
 
@@ -58,34 +47,46 @@ export function valueShapes(
   value: is.Shape,
 ): Readonly<Record<"pair" | "set" | "compareAndSwap" | "compareAndDelete", is.Shape>> {
   const expected = is.tagged("kind", {
-    absent: is.anything,
-    value: is.object({ value }),
-    modRevision: is.object({ modRevision: is.number }),
+    absent: request({ kind }),
+    value: request({ kind, value }),
+    modRevision: request({ kind, modRevision: is.number }),
   } satisfies Record<Expected["kind"], is.Shape>);
-  const set = { kind, key, value, ...LIFETIME_FIELDS };
+  const set = { key, value, ...LIFETIME_FIELDS };
   return {
-    pair: request<KeyValuePair>({ key, value }, NO_LIFETIME, CONDITION),
-    set: request<Commands["set"]>({ ...set, returnPrevious: nullableFlag }, LIFETIME, CONDITION, SELECTION, PREVIOUS),
-    compareAndSwap: request<Commands["compareAndSwap"]>({ ...set, expected }, LIFETIME, SELECTION, PREVIOUS),
-    compareAndDelete: request<Commands["compareAndDelete"]>(
-      { kind, key, expected },
-      UNUSED_LIFETIME,
-      SELECTION,
-      PREVIOUS,
-    ),
+    pair: request<Pick<Commands["set"], "kind" | "key" | "value">>({ kind: ownKind("set"), key, value }),
+    set: request<Commands["set"]>({ kind: ownKind("set"), ...set, returnPrevious: nullableFlag }),
+    compareAndSwap: request<Commands["compareAndSwap"]>({ kind: ownKind("compareAndSwap"), ...set, expected }),
+    compareAndDelete: request<Commands["compareAndDelete"]>({ kind: ownKind("compareAndDelete"), key, expected }),
   };
 }
 
+/** A pair or the request of a typed store needs no `kind`. If it has one, that must be the kind of its command. */
+function ownKind(name: WriteCommand["kind"]): is.Shape {
+  return is.optional(is.oneOf([name]));
+}
+
 const { pair, set, compareAndSwap, compareAndDelete } = valueShapes(is.bytes);
-const DELETION = [CONDITION, UNUSED_LIFETIME, SELECTION, PAGING, PREVIOUS];
-export const deletion = request<Commands["delete"]>({ kind, key, returnPrevious: nullableFlag }, ...DELETION);
-const deleteRange = request<Commands["deleteRange"]>({ kind, range, returnPrevious: nullableFlag }, ...DELETION);
+export const deletion = request<Commands["delete"]>({ kind: ownKind("delete"), key, returnPrevious: nullableFlag });
+
+/**
+ * Only the caller's own store checks for the empty prefix. A namespace passes it on as a range, and `all` is not sent
+ * to the cluster.
+ */
+const notEveryKey: is.Shape = (command) => {
+  const { range: deleted, all } = command as Commands["deleteRange"];
+  const isRefused = deleted.kind === "prefix" && deleted.prefix === "" && all !== true;
+  return isRefused ? ".range.prefix is empty, which deletes every key, so it needs all: true beside range" : undefined;
+};
+const deleteRange = is.allOf(
+  exact<Commands["deleteRange"]>({ kind, range, all: flag, returnPrevious: nullableFlag }),
+  notEveryKey,
+);
 
 const operator = is.oneOf(COMPARE_OPERATORS);
-const numberCompare = request({ target: kind, key, operator, number: is.number }, SELECTION);
+const numberCompare = request({ target: kind, key, operator, number: is.number });
 const rangeCompare = is.exactObject({ target: kind, range, operator, number: is.number });
 const compare = is.tagged("target", {
-  value: request({ target: kind, key, operator, value: is.bytes }, SELECTION),
+  value: request({ target: kind, key, operator, value: is.bytes }),
   version: numberCompare,
   createRevision: numberCompare,
   modRevision: numberCompare,
@@ -102,12 +103,8 @@ const STEPS: Omit<FieldShapes<Steps>, "transaction"> = {
   set,
   delete: deletion,
   deleteRange,
-  get: request<Omit<Steps["get"], "onlyTtl">>({ kind, key }, SELECTION),
-  scan: request<Steps["scan"]>(
-    { kind, range, limit: nullableAmount, reverse: nullableFlag, keysOnly: nullableFlag },
-    SELECTION,
-    PAGING,
-  ),
+  get: request<Steps["get"]>({ kind, key, onlyTtl: flag }),
+  scan: exact<Steps["scan"]>({ kind, range, limit: nullableAmount, reverse: nullableFlag, keysOnly: nullableFlag }),
   append: exact<AppendStep>({
     kind,
     prefix: is.string,
@@ -135,28 +132,19 @@ function transaction(levelsLeft: number): is.Shape {
   if (levelsLeft < 0) return () => ` is nested in more than ${limits.transactionDepthMax} transactions`;
   const branch = is.listOf(is.tagged("kind", { ...STEPS, transaction: transaction(levelsLeft - 1) }));
   const fields = { kind, compares: is.listOf(compare), success: branch, failure: branch };
-  return request<TransactionCommand>(fields, NO_LIFETIME, CONDITION, PREVIOUS);
+  return exact<TransactionCommand>(fields);
 }
 
 const COMMANDS: FieldShapes<Commands> = {
   set,
-  setMulti: request<Commands["setMulti"]>(
-    { kind, pairs: is.listOf(pair) },
-    NO_LIFETIME,
-    CONDITION,
-    SELECTION,
-    PREVIOUS,
-  ),
+  setMulti: exact<Commands["setMulti"]>({ kind, pairs: is.listOf(pair) }),
   delete: deletion,
-  deleteMulti: request<Commands["deleteMulti"]>(
-    { kind, keys: is.listOf(key), returnPrevious: nullableFlag },
-    ...DELETION,
-  ),
+  deleteMulti: exact<Commands["deleteMulti"]>({ kind, keys: is.listOf(key), returnPrevious: nullableFlag }),
   deleteRange,
   compareAndSwap,
   compareAndDelete,
   transaction: transaction(limits.transactionDepthMax),
-  leaseGrant: request<Commands["leaseGrant"]>({ kind, ttlMs: is.number, leaseId: amount }, SELECTION),
+  leaseGrant: request<Commands["leaseGrant"]>({ kind, ttlMs: is.number, leaseId: amount }),
   leaseRevoke: request<Commands["leaseRevoke"]>({ kind, leaseId: is.number }),
 };
 

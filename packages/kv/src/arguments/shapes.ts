@@ -94,7 +94,7 @@ export function isFields(value: unknown): value is Fields {
 
 /**
  * Checks an object with these fields. Other fields pass unless `extra` refuses them, and always if they are
- * `undefined`.
+ * `undefined`. Without `extra`, it suits only an object that implements an interface, such as a logger.
  */
 export function object(fields: Readonly<Record<string, Shape>>, extra?: ExtraField): Shape {
   const declared = Object.entries(fields).map(([name, shape]) => ({ name, shape }));
@@ -116,10 +116,7 @@ export function object(fields: Readonly<Record<string, Shape>>, extra?: ExtraFie
   };
 }
 
-/**
- * Checks an object and refuses all other fields. Do not switch a released method to it, because callers may pass
- * additional fields.
- */
+/** Checks an object and refuses all other fields. Options have this shape, and requests that of `request`. */
 export function exactObject(fields: Readonly<Record<string, Shape>>): Shape {
   const reason = onlyFields(Object.keys(fields));
   return object(fields, () => reason);

@@ -57,5 +57,5 @@ export const notASignal: is.Shape = (value) =>
 
 /** Returns the check for the options argument of a call, which may be omitted. */
 export function options(shape: is.Shape): is.Shape {
-  return is.optional(is.allOf(shape, notASignal));
+  return is.optional(is.allOf(notASignal, shape));
 }

@@ -23,77 +23,37 @@ import {
   range,
   RANGES,
 } from "./command-shapes.ts";
-import {
-  CONDITION,
-  HISTORY,
-  ignoredField,
-  LIFETIME,
-  NO_LIFETIME,
-  PAGING,
-  PREVIOUS,
-  request,
-  SELECTION,
-  WAITING,
-  type FieldShapes,
-  type Topic,
-} from "../compat/ignored-fields.ts";
 import { NULLABLE_CALL_FIELDS, nullableOptions } from "../compat/null-options.ts";
+import { request, type FieldShapes } from "./request-shape.ts";
 import * as is from "./shapes.ts";
 import { signature, wrongCall, type Signature } from "./signature.ts";
 
-const ignoredOption = ignoredField(Object.keys(NULLABLE_CALL_FIELDS), [
-  NO_LIFETIME,
-  CONDITION,
-  PREVIOUS,
-  PAGING,
-  HISTORY,
-  SELECTION,
-  WAITING,
-]);
-const CALL_NAMES = Object.keys(NULLABLE_CALL_FIELDS);
-
 /** Returns the check for the options of a method without a request object. It also accepts `null`. */
-export function callOptions(fields: Readonly<Record<string, is.Shape>> = {}, ...topics: readonly Topic[]): is.Shape {
-  return nullableOptions(request({ ...NULLABLE_CALL_FIELDS, ...fields }, ...topics, NO_LIFETIME, CONDITION, WAITING));
+export function callOptions(fields: Readonly<Record<string, is.Shape>> = {}): is.Shape {
+  return nullableOptions(is.exactObject({ ...fields, ...NULLABLE_CALL_FIELDS }));
 }
 
 export const TRANSFER_FIELDS = { onProgress: is.nullable(is.callback) };
 
-/**
- * Builds the argument check for a method that takes a request and options. It refuses an option in the request, and a
- * request field in the options. A field that is in both is allowed, because the caller then passed one object twice.
- */
+/** Builds the argument check for a method that takes a request and options. */
 export function requestSignature(
   example: string | ((first: unknown) => string),
   parameter: Readonly<Record<string, is.Shape>>,
   moreOptions: Readonly<Record<string, is.Shape>> = {},
 ): Signature<2> {
-  const assertTypes = signature(example, {
-    ...parameter,
-    options: nullableOptions(is.object({ ...NULLABLE_CALL_FIELDS, ...moreOptions })),
-  }).check;
-  const check: Signature["check"] = (first, second, third) => {
-    assertTypes(first, second);
-    const problem = misplacedField((first ?? NOTHING) as is.Fields, (second ?? NOTHING) as is.Fields, third);
+  const assertTypes = signature(example, { ...parameter, options: callOptions(moreOptions) }).check;
+  const check: Signature["check"] = (first, second, third, fourth) => {
+    const problem = misplacedArgument(first, third ?? fourth);
     if (problem !== undefined) throw wrongCall(problem, typeof example === "string" ? example : example(first));
+    assertTypes(first, second);
   };
   return { parameterCount: 2, check };
 }
 
-const NOTHING: is.Fields = {};
-
-function misplacedField(given: is.Fields, call: is.Fields, third: unknown): string | undefined {
-  if ((third ?? undefined) !== undefined) return "a call with a request takes its options as the second argument";
-  if ((given["signal"] ?? given["deadlineMs"]) !== undefined) {
-    const name = CALL_NAMES.find((field) => (given[field] ?? undefined) !== undefined && call[field] === undefined);
-    if (name !== undefined) return `${name} belongs in the options, which are the second argument`;
-  }
-  for (const name in call) {
-    if (name === "signal" || name === "deadlineMs" || call[name] === undefined || call[name] === given[name]) continue;
-    const reason = ignoredOption(name, call);
-    if (reason !== undefined) return is.unsupported("options", name, reason);
-  }
-  return undefined;
+function misplacedArgument(given: unknown, surplus: unknown): string | undefined {
+  if ((surplus ?? undefined) !== undefined) return "a call with a request takes its options as the second argument";
+  if (!is.isFields(given) || (given["signal"] ?? given["deadlineMs"]) === undefined) return undefined;
+  return `${given["signal"] ? "signal" : "deadlineMs"} belongs in the options, which are the second argument`;
 }
 
 export const READ_FIELDS: FieldShapes<ReadOptions> = {
@@ -108,9 +68,8 @@ export const SCAN_FIELDS = {
   keysOnly: flag,
   continuation: is.optional(is.string),
 };
-export const SCAN_TOPICS = [SELECTION, PAGING, HISTORY];
 
-const filter = is.tagged("kind", { key: request({ kind: is.anything, key: is.string }, SELECTION), ...RANGES });
+const filter = is.tagged("kind", { key: request({ kind: is.anything, key: is.string }), ...RANGES });
 
 export const source = is.where(
   "a Uint8Array, or an iterable or a stream of them",
@@ -143,34 +102,22 @@ function skippedIf(isBare: (request: unknown) => boolean, { check }: Signature<2
 /** The methods of every `KeyValueStore`. */
 export const STORE_METHODS = {
   write: skippedIf(isBareSet, requestSignature(exampleOfCommand, { command })),
-  get: skippedIf(
-    isBareGet,
-    requestSignature('get({ key: "a" })', { request: request<GetRequest>(GET_FIELDS, SELECTION, HISTORY) }),
-  ),
+  get: skippedIf(isBareGet, requestSignature('get({ key: "a" })', { request: request<GetRequest>(GET_FIELDS) })),
   getMulti: requestSignature('getMulti({ keys: ["a", "b"] })', {
-    request: request<GetMultiRequest>(
-      { ...READ_FIELDS, keys: is.listOf(is.string), omitLargeValues: nullableFlag },
-      SELECTION,
-      HISTORY,
-    ),
+    request: request<GetMultiRequest>({ ...READ_FIELDS, keys: is.listOf(is.string), omitLargeValues: nullableFlag }),
   }),
   scan: requestSignature('scan({ range: { kind: "prefix", prefix: "a/" }, limit: 100 })', {
-    request: request<ScanRequest>({ ...SCAN_FIELDS, limit: amount }, ...SCAN_TOPICS),
+    request: request<ScanRequest>({ ...SCAN_FIELDS, limit: amount }),
   }),
   watch: requestSignature('watch({ filter: { kind: "prefix", prefix: "a/" } }, { signal })', {
-    request: request<WatchRequest>(
-      { filter, fromRevision: amount, withPrevious: flag, progressEveryMs: amount },
-      SELECTION,
-      HISTORY,
-      PREVIOUS,
-    ),
+    request: request<WatchRequest>({ filter, fromRevision: amount, withPrevious: flag, progressEveryMs: amount }),
   }),
   keepLeaseAlive: signature("keepLeaseAlive(leaseId)", { leaseId: is.number, options: callOptions() }),
   getLease: requestSignature("getLease({ leaseId })", {
     request: request<GetLeaseRequest>({ ...READ_FIELDS, leaseId: is.number, keysLimit: amount }),
   }),
   listLeases: requestSignature("listLeases({ limit: 100 })", {
-    request: is.optional(request<ListLeasesRequest>({ ...READ_FIELDS, after: amount, limit: amount }, PAGING)),
+    request: is.optional(request<ListLeasesRequest>({ ...READ_FIELDS, after: amount, limit: amount })),
   }),
 };
 
@@ -179,30 +126,21 @@ export const LARGE_VALUE_METHODS = {
   putStream: requestSignature(
     'putStream({ key: "a", source: createReadStream(path) })',
     {
-      request: request<PutStreamRequest>(
-        { key: is.string, source, byteLength: nullableAmount, ...LIFETIME_FIELDS },
-        LIFETIME,
-        CONDITION,
-      ),
+      request: request<PutStreamRequest>({ key: is.string, source, byteLength: nullableAmount, ...LIFETIME_FIELDS }),
     },
     TRANSFER_FIELDS,
   ),
   getStream: requestSignature(
     'getStream({ key: "a" })',
     {
-      request: request<GetStreamRequest>(
-        { ...GET_FIELDS, start: amount, end: nullableAmount },
-        SELECTION,
-        PAGING,
-        HISTORY,
-      ),
+      request: request<GetStreamRequest>({ ...GET_FIELDS, start: amount, end: nullableAmount }),
     },
     TRANSFER_FIELDS,
   ),
   readBlob: {
     ...signature("readBlob(entry.blob)", {
       blob: is.object({ hash: is.string, byteLength: is.count }),
-      options: nullableOptions(is.object(NULLABLE_CALL_FIELDS)),
+      options: callOptions(),
     }),
     span: false as const,
   },

@@ -17,6 +17,9 @@ export function assertLogSubscription({ fromIndex, keyPrefixes, progressEveryMs 
 
 function assertKeyPrefixes(keyPrefixes: readonly string[]): void {
   const { logKeyPrefixesMax: max, keyBytesMax } = limits;
+  if (keyPrefixes.length === 0) {
+    throw new AspenError("invalid_request", "keyPrefixes must not be empty; omit it to subscribe to all keys");
+  }
   if (keyPrefixes.length > max) {
     throw new AspenError("invalid_request", `a subscription has at most ${max} prefixes`, {
       details: { count: keyPrefixes.length, max },

@@ -7,7 +7,7 @@ export interface LogSubscriptionRequest {
   /** The first entry to report. Default: the one after the last committed entry when the subscription starts. */
   readonly fromIndex?: LogIndex;
   /**
-   * At most 16 prefixes. Reports only the parts of commands that concern keys with one of them. Skips entries of which
+   * From 1 to 16 prefixes. Reports only the parts of commands that concern keys with one of them. Skips entries of which
    * no part remains, and so all that name no keys: sessions, leases, memberships. Default: everything that the client's
    * ticket allows.
    */

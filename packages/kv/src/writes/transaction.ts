@@ -63,7 +63,13 @@ export type TransactionOperation =
       readonly returnPrevious?: boolean;
     } & LeaseBinding)
   | { readonly kind: "delete"; readonly key: string; readonly returnPrevious?: boolean }
-  | { readonly kind: "deleteRange"; readonly range: KeyRange; readonly returnPrevious?: boolean }
+  | {
+      readonly kind: "deleteRange";
+      readonly range: KeyRange;
+      /** Allows the empty prefix, which deletes every key except system keys. */
+      readonly all?: boolean;
+      readonly returnPrevious?: boolean;
+    }
   | {
       readonly kind: "scan";
       readonly range: KeyRange;

@@ -43,12 +43,14 @@ export interface DeleteMultiCommand {
 }
 
 /**
- * Deletes all keys in the range at one revision. The empty prefix means every key except system keys. A range of more
- * than 10,000 keys fails with `batch_too_large` and deletes nothing.
+ * Deletes all keys in the range at one revision. A range of more than 10,000 keys fails with `batch_too_large` and
+ * deletes nothing.
  */
 export interface DeleteRangeCommand {
   readonly kind: "deleteRange";
   readonly range: KeyRange;
+  /** Allows the empty prefix, which deletes every key except system keys. */
+  readonly all?: boolean;
   readonly returnPrevious?: boolean;
 }
 

@@ -2,7 +2,7 @@
  * Checks for the arguments of public functions. A check throws an `AspenError` that names the argument, says what it must
  * be, and says what it was. Checks of arrays and objects are built from the checks of their parts:
  *
- *     const checkOptions = anObject({ name: aText(), limit: optional(anInteger({ min: 1 })) });
+ *     const checkOptions = anExactObject({ name: aText(), limit: optional(anInteger({ min: 1 })) });
  *     checkOptions({ name: "a", limit: 0.5 }, "options"); // options.limit must be an integer of at least 1, and was 0.5
  *
  * Build a check once, at the top of a module, and not in each call.
@@ -10,6 +10,9 @@
 import { isBytes } from "../collections/is-bytes.ts";
 import { utf8ByteLength } from "../collections/utf8-length.ts";
 import { AspenError } from "../errors/aspen-error.ts";
+import { withoutOwnSecrets } from "../errors/without-secrets.ts";
+
+const FIELD_NAME_LENGTH_MAX = 40;
 
 /** Throws an `AspenError` unless the value is acceptable. `name` is the argument as the caller knows it. */
 export type ArgumentCheck = (value: unknown, name: string) => void;
@@ -102,14 +105,40 @@ export function anArray(checkItem: ArgumentCheck, { itemsMax = Infinity } = {}):
   };
 }
 
-/** Checks the named fields of an object, and ignores its other fields. */
+/**
+ * Checks the fields of an object, and refuses every other field that is not `undefined`. A misspelled option would
+ * otherwise be ignored.
+ */
+export function anExactObject(fields: Readonly<Record<string, ArgumentCheck>>): ArgumentCheck {
+  const checkFields = anObject(fields);
+  const names = new Set(Object.keys(fields));
+  return (value, name) => {
+    // Unknown fields are checked first, because a misspelled field explains why a declared one is missing.
+    if (isObject(value)) {
+      for (const field in value) {
+        if (!names.has(field) && value[field] !== undefined) throw unknownField(name, field, [...names]);
+      }
+    }
+    checkFields(value, name);
+  };
+}
+
+/** The error for a field that the argument `name` must not have. */
+function unknownField(name: string, field: string, known: readonly string[]): AspenError {
+  const shown = withoutOwnSecrets(field).slice(0, FIELD_NAME_LENGTH_MAX);
+  const message = `${name}.${shown} is not supported here: the fields are ${known.join(", ") || "none"}`;
+  return new AspenError("invalid_request", message, { details: { outcome: "not_applied" } });
+}
+
+/**
+ * Checks the named fields of an object, and allows others. It suits an object that implements an interface, and the
+ * check of a part of an object. Options take `anExactObject`.
+ */
 export function anObject(fields: Readonly<Record<string, ArgumentCheck>> = {}): ArgumentCheck {
   const checks = Object.entries(fields);
   return (value, name) => {
-    if (typeof value !== "object" || value === null || Array.isArray(value) || ArrayBuffer.isView(value)) {
-      throw invalidArgument(name, "an object", value);
-    }
-    for (const [field, check] of checks) check((value as Record<string, unknown>)[field], `${name}.${field}`);
+    if (!isObject(value)) throw invalidArgument(name, "an object", value);
+    for (const [field, check] of checks) check(value[field], `${name}.${field}`);
   };
 }
 
@@ -126,6 +155,10 @@ export const A_SIGNAL: ArgumentCheck = /* @__PURE__ */ withMethods("an AbortSign
 export const A_CLOCK: ArgumentCheck = /* @__PURE__ */ withMethods("a Clock", "nowMs", "setTimer");
 export const A_RANDOM: ArgumentCheck = /* @__PURE__ */ withMethods("a Random", "below", "bytes");
 export const A_LOGGER: ArgumentCheck = /* @__PURE__ */ withMethods("a Logger", "log", "child");
+
+function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value) && !ArrayBuffer.isView(value);
+}
 
 function isWithin(value: unknown, min: number, max: number): boolean {
   return typeof value === "number" && value >= min && value <= max;

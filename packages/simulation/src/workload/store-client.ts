@@ -318,15 +318,18 @@ async function send({ store, sql }: AspenClient, call: Call, options: CallOption
     case "write":
       return { kind: "write", result: await store.write(call.command, options) };
     case "get":
-      return { kind: "get", result: await store.get(call, options) };
+      return { kind: "get", result: await store.get(requestOf(call), options) };
     case "getMulti":
-      return { kind: "getMulti", result: await store.getMulti(call, options) };
-    case "scan":
-      return {
-        kind: "scan",
-        result: call.isInSql ? await scanInSql(sql, call, options) : await store.scan(call, options),
-      };
+      return { kind: "getMulti", result: await store.getMulti(requestOf(call), options) };
+    case "scan": {
+      const { isInSql, ...request } = requestOf(call);
+      return { kind: "scan", result: await (isInSql ? scanInSql(sql, call, options) : store.scan(request, options)) };
+    }
   }
+}
+
+function requestOf<Read extends Call>({ kind: _kind, ...request }: Read): Omit<Read, "kind"> {
+  return request;
 }
 
 /** Makes a scan as an SQL query. */

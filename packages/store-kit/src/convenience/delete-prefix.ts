@@ -111,14 +111,17 @@ export async function* deleteInSteps(
   }
 }
 
-/** Deletes the range with one command. If it has too many keys for that, deletes nothing and returns `undefined`. */
+/**
+ * Deletes the range with one command. If it has too many keys for that, deletes nothing and returns `undefined`. The
+ * caller has checked that an empty prefix is meant.
+ */
 async function deleteIfSmall(
   store: DeletingStore,
   range: KeyRange,
   options: CallOptions | undefined,
 ): Promise<Deleted | undefined> {
   try {
-    return await store.write({ kind: "deleteRange", range }, options);
+    return await store.write({ kind: "deleteRange", range, all: true }, options);
   } catch (error) {
     if (AspenError.isCode(error, "batch_too_large")) return undefined;
     throw error;

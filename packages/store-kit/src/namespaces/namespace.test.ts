@@ -75,7 +75,7 @@ describe("AN1 AN2 keys outside of the namespace", () => {
     const store = createNamespace(raw, "vault/a");
     for (const inTransaction of [false, true]) {
       await store.write({ kind: "setMulti", pairs: [set("1"), set("2")] });
-      const deletion = { kind: "deleteRange", range: everything, returnPrevious: true } as const;
+      const deletion = { kind: "deleteRange", range: everything, all: true, returnPrevious: true } as const;
       const result = inTransaction
         ? (await store.write({ kind: "transaction", compares: [], success: [deletion], failure: [] })).results[0]
         : await store.write(deletion);

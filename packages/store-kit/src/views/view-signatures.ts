@@ -1,16 +1,5 @@
 /** The arguments of the functions that make views and read from any store. `view-methods.ts` has the methods of views. */
-import {
-  is,
-  amount,
-  flag,
-  READ_FIELDS,
-  request,
-  requestSignature,
-  SCAN_FIELDS,
-  SCAN_TOPICS,
-  SELECTION,
-  signature,
-} from "@aspenjs/kv/internal";
+import { is, amount, flag, READ_FIELDS, request, requestSignature, SCAN_FIELDS, signature } from "@aspenjs/kv/internal";
 
 /** This checks only the methods and not the type, because a codec may be a class with static methods. */
 const codec = is.where("a codec, with encode and decode", (value) => {
@@ -39,9 +28,9 @@ export const VIEW_SIGNATURES = {
   store: signature("scanAll(client.store, request)", { store }),
   namespace: signature('namespace("users")', { name: is.string }),
   scanAll: requestSignature('scanAll({ range: { kind: "prefix", prefix: "a/" } }), or scan for a limit', {
-    request: request({ ...SCAN_FIELDS, pageEntries: amount, atOneRevision: flag }, ...SCAN_TOPICS),
+    request: request({ ...SCAN_FIELDS, pageEntries: amount, atOneRevision: flag }),
   }),
   listNamespaces: requestSignature('listNamespaces(client.store, { within: "users" })', {
-    request: is.optional(request({ ...READ_FIELDS, within: is.optional(is.string), counts: flag }, SELECTION)),
+    request: is.optional(request({ ...READ_FIELDS, within: is.optional(is.string), counts: flag })),
   }),
 };

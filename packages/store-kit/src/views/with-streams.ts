@@ -13,6 +13,7 @@ import { blobReaderOf, LARGE_VALUE_METHODS } from "@aspenjs/kv/internal";
 import type { ValueBlob } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
 import { concatBytes } from "@aspenjs/runtime/internal";
+import { callOptionsOf } from "../convenience/call-options.ts";
 import { publicObject, passThrough, type MethodTable } from "../methods/method-table.ts";
 import { keyspaceOf } from "../pipeline/keyspace.ts";
 import { VIEW_SIGNATURES } from "./view-signatures.ts";
@@ -72,7 +73,10 @@ async function putStream(
   const { source, byteLength: _announced, ...target } = request;
   const value = await collect(source);
   options?.onProgress?.(value.byteLength);
-  return { ...(await store.write({ kind: "set", ...target, value }, options)), byteLength: value.byteLength };
+  return {
+    ...(await store.write({ kind: "set", ...target, value }, callOptionsOf(options))),
+    byteLength: value.byteLength,
+  };
 }
 
 async function getStream(
@@ -81,7 +85,7 @@ async function getStream(
   options: TransferOptions | undefined,
 ): Promise<ValueStream | undefined> {
   const { start = 0, end, ...read } = request;
-  const { entry, ...label } = await store.get({ ...read, omitLargeValues: false }, options);
+  const { entry, ...label } = await store.get({ ...read, omitLargeValues: false }, callOptionsOf(options));
   if (entry === undefined) return undefined;
   const { byteLength } = entry.value;
   if (start < 0 || start > (end ?? byteLength) || (end ?? 0) > byteLength) {

@@ -84,7 +84,7 @@ export const writeValidationCases: readonly KeyValueStoreCase[] = [
       key: subject.hasLargeValues === true ? "" : `${prefix}bad`,
       value: new Uint8Array(limits.valueBytesMax + 1),
     };
-    const { revision } = await store.get(good);
+    const { revision } = await store.get({ key: good.key });
     await refusal(
       store.write({ kind: "setMulti", pairs: [good, bad] }),
       bad.key === "" ? "invalid_request" : "value_too_large",

@@ -97,7 +97,8 @@ async function deleteRange(
   returnPrevious: boolean,
 ): Promise<Checked<DeleteResult>> {
   try {
-    return await store.write({ kind: "deleteRange", range, returnPrevious });
+    // `rangeOf` returns the empty prefix only for --all.
+    return await store.write({ kind: "deleteRange", range, all: true, returnPrevious });
   } catch (error) {
     if (!AspenError.isCode(error, "batch_too_large")) throw error;
     throw new AspenError("batch_too_large", `${tooLargeText(returnPrevious)}; --in-parts deletes them part by part`, {

@@ -58,7 +58,7 @@ describe("a ticket for a namespace", () => {
       failure: [],
     });
     expect(result.results).toMatchObject([{ deletedCount: 1 }, { count: 3 }]);
-    expect(await store.write({ kind: "deleteRange", range: everything })).toMatchObject({ deletedCount: 3 });
+    expect(await store.write({ kind: "deleteRange", range: everything, all: true })).toMatchObject({ deletedCount: 3 });
   });
 
   test("gives no access to other keys", async () => {
@@ -69,7 +69,7 @@ describe("a ticket for a namespace", () => {
       await expect(store.get({ key: "1" })).rejects.toMatchObject(FORBIDDEN);
       await expect(store.write(set("1"))).rejects.toMatchObject(FORBIDDEN);
       await expect(store.scan({ range: everything })).rejects.toMatchObject(FORBIDDEN);
-      await expect(store.write({ kind: "deleteRange", range: everything })).rejects.toMatchObject(FORBIDDEN);
+      await expect(store.write({ kind: "deleteRange", range: everything, all: true })).rejects.toMatchObject(FORBIDDEN);
     }
     // Keys are not paths: this one is in the namespace.
     const store = client.namespace("tickets/a");

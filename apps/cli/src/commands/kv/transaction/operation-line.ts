@@ -188,7 +188,7 @@ function deleteOperation(line: OperationLine): TransactionOperation {
     if (positionals.length > 0 || flags.has("--prefix")) {
       throw scanner.error(all.at, "--all excludes a key and --prefix");
     }
-    return { kind: "deleteRange", range: { kind: "prefix", prefix: "" }, ...previous };
+    return { kind: "deleteRange", range: { kind: "prefix", prefix: "" }, all: true, ...previous };
   }
   const range = keyRange(line);
   // An empty text is more likely an unset variable in a script than a request to delete everything.

@@ -70,7 +70,10 @@ describe("operations", () => {
     ["del a", { kind: "delete", key: "a" }],
     ["del a --prev-kv", { kind: "delete", key: "a", returnPrevious: true }],
     ["del a --prefix", { kind: "deleteRange", range: { kind: "prefix", prefix: "a" } }],
-    ["del --all --prev-kv", { kind: "deleteRange", range: { kind: "prefix", prefix: "" }, returnPrevious: true }],
+    [
+      "del --all --prev-kv",
+      { kind: "deleteRange", range: { kind: "prefix", prefix: "" }, all: true, returnPrevious: true },
+    ],
     ["del a b", { kind: "deleteRange", range: { kind: "range", start: "a", end: "b" } }],
     ["del -- --prefix", { kind: "delete", key: "--prefix" }],
     ["get -", { kind: "get", key: "-" }],

@@ -186,7 +186,7 @@ describe("a ticket", () => {
     const value = bytes("v");
     const pairs = ["a/x", "b/y", "c/z"].map((key) => ({ key, value }));
     await client.store.write({ kind: "setMulti", pairs });
-    await client.store.write({ kind: "deleteRange", range: { kind: "prefix", prefix: "" } });
+    await client.store.write({ kind: "deleteRange", range: { kind: "prefix", prefix: "" }, all: true });
     await setKey(client, "a/xend");
     const seen = (await recordsUntil(all, setsKey("a/xend"))).records;
     expect(seen.map((record) => record.kind === "command" && [record.action, record.isPartial])).toEqual([
@@ -244,6 +244,7 @@ describe("a subscription", () => {
     const requests = [
       { fromIndex: 0 },
       { fromIndex: 1.5 },
+      { keyPrefixes: [] },
       { keyPrefixes: ["\uD800"] },
       { keyPrefixes: ["x".repeat(1_025)] },
       { keyPrefixes: Array.from({ length: 17 }, () => "a") },
