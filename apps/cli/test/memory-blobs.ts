@@ -76,7 +76,7 @@ export class MemoryBlobs {
     ticket: async (hash) => `a ticket for ${(await this.#existing(hash)).hash}`,
     tags: {
       set: async (name, hash) => {
-        const blob = await this.#existing(hash);
+        const blob = await this.#reference(hash);
         await this.#store.write({ kind: "set", key: TAG_PREFIX + name, value: encodeValueBlob(blob) });
         return { name, ...blob };
       },
@@ -121,11 +121,12 @@ export class MemoryBlobs {
         return Buffer.concat(pieces);
       },
       putStream: async ({ source, byteLength: _known, ...target }, options) => {
-        const blob = await this.client.add(source, options);
+        const added = await this.client.add(source, options);
+        const blob = options && "isDirectory" in options ? await this.#reference(added.hash) : added;
         const result = await store.write({ kind: "set", value: encodeValueBlob(blob), ...target });
         return { ...result, byteLength: blob.byteLength };
       },
-      getStream: async ({ start = 0, end, ...request }, options) => {
+      getStream: async ({ start = 0, end, ...request }, { onProgress: _onProgress, ...options } = {}) => {
         const { entry, ...label } = await store.get(request, options);
         if (entry === undefined) return undefined;
         const blob = decodeValueBlob(entry.value);
@@ -151,6 +152,11 @@ export class MemoryBlobs {
         };
       },
     };
+  }
+
+  async #reference(hash: string): Promise<ValueBlob> {
+    const blob = await this.#existing(hash);
+    return (await this.client.getDirectory(hash)) === undefined ? blob : { ...blob, format: "sequence" };
   }
 
   async #existing(hash: string): Promise<ValueBlob> {

@@ -4,10 +4,11 @@ import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { get } from "node:http";
 import type { Socket } from "node:net";
-import { readFile, truncate, writeFile } from "node:fs/promises";
+import { mkdir, readFile, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { AspenProcess, isProcessAlive, processesIn } from "./aspen-process.ts";
+import { exportText } from "./export-text.ts";
 import { UP_MS, UpDirectory } from "./up-directory.ts";
 
 const WAIT = { timeout: 60_000, interval: 20 };
@@ -111,7 +112,25 @@ test("an imported file is exported unchanged by every node", async () => {
   expect(members).toHaveLength(3);
   for (const { addresses } of members) {
     const exported = await directory.run("kv", "export", "user/", "--endpoint", addresses[0] ?? "");
-    expect(exported.output === text, exported.errors).toBe(true);
+    expect(exported.output === exportText(text), exported.errors).toBe(true);
+  }
+});
+
+test("tags, and the keys of blob tickets, keep their blobs after an export is imported", async () => {
+  await mkdir(join(directory.path, "site"));
+  await writeFile(join(directory.path, "site/index.html"), "hello");
+  const hash = (await directory.run("blob", "add", "site", "--tag", "web", "-o", "raw")).output.trim();
+  const ticket = (await directory.run("blob", "ticket", hash, "-o", "raw")).output.trim();
+  const before = (await directory.run("kv", "export", "blob-")).output;
+  expect(before.match(/"directory":true/g)?.length).toBeGreaterThanOrEqual(2);
+  await writeFile(join(directory.path, "blobs.jsonl"), before);
+  await directory.run("kv", "del", "--prefix", "blob-");
+  expect(await directory.run("kv", "import", "blobs.jsonl")).toMatchObject({ exitCode: 0 });
+  expect((await directory.run("kv", "export", "blob-")).output).toBe(before);
+  await directory.run("blob", "get", "web", "by-tag");
+  await directory.run("blob", "fetch", ticket, "by-ticket");
+  for (const copy of ["by-tag", "by-ticket"]) {
+    expect(await readFile(join(directory.path, copy, "index.html"), "utf8")).toBe("hello");
   }
 });
 

@@ -11,7 +11,8 @@ const STANDARD_OUTPUT = 1;
 const STANDARD_ERROR = 2;
 
 /**
- * Writes what `fill` produces to the file, as `writeOutputFile` does. If the path leads to standard output or standard
+ * Writes what `fill` produces to the file, as `writeOutputFile` does. A new file is private, because it holds the
+ * data of a cluster. If the path leads to standard output or standard
  * error, as `/dev/stdout` does, the command prints its own messages on the other stream.
  * @throws AspenError `invalid_request`, `disk_full`
  */
@@ -32,7 +33,7 @@ export async function writeOutput<Result>(
     return fill(terminal.output);
   }
   try {
-    return await writeOutputFile(path, fill, options);
+    return await writeOutputFile(path, fill, { ...options, isPrivateIfNew: true });
   } catch (error) {
     if (systemErrorCode(error) === "EPIPE") {
       throw new AspenError("internal", `the reader of ${file} closed it before everything was written`);

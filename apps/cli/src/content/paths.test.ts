@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { IS_WINDOWS } from "@aspenjs/helpers/windows";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { exportText } from "../../test/export-text.ts";
 import { MemoryHost } from "../../test/memory-host.ts";
 
 const LARGE = Buffer.alloc(2_000_000, "l");
@@ -37,7 +38,7 @@ afterEach(() => fs.rm(directory, { recursive: true }));
 test.skipIf(IS_WINDOWS).each([
   [["kv", "get", "small", "--file"], "text"],
   [["kv", "get", "large", "--file"], LARGE],
-  [["kv", "export", "small"], '{"key":"small","value":"text"}\n'],
+  [["kv", "export", "small"], exportText('{"key":"small","value":"text"}\n')],
   [["blob", "get", "large"], LARGE],
   [["doc", "get", "notes", "small", "--file"], "text"],
 ])("%j writes through a link, keeps the mode, and keeps its report out of the data", async (words, content) => {
@@ -72,6 +73,34 @@ test.skipIf(IS_WINDOWS)(
   },
 );
 
+// Windows has no such modes.
+test.skipIf(IS_WINDOWS).each([
+  [["kv", "export", "small"], 0o600],
+  [["kv", "get", "small", "--file"], 0o644],
+  [["kv", "get", "large", "--file"], 0o644],
+  [["blob", "get", "large"], 0o644],
+  [["doc", "get", "notes", "small", "--file"], 0o644],
+])("%j makes a new file private, and only an export changes the mode of an old one", async (words, oldMode) => {
+  await run("kv", "put", "small", "text");
+  await run("kv", "put", "large", "--file", "folder/large");
+  await run("blob", "add", "folder/large", "--tag", "large");
+  await run("doc", "create", "notes");
+  await run("doc", "set", "notes", "small", "text");
+  await run(...words, "out");
+  expect((await fs.stat(at("out"))).mode & 0o777).toBe(0o600);
+  await fs.chmod(at("out"), 0o644);
+  await run(...words, "out");
+  expect((await fs.stat(at("out"))).mode & 0o777).toBe(oldMode);
+});
+
+// Windows has no such modes.
+test.skipIf(IS_WINDOWS)("blob get makes a new directory and its files private", async () => {
+  await run("blob", "add", "folder", "--tag", "folder");
+  await run("blob", "get", "folder", "copy");
+  const modes = await Promise.all(["copy", "copy/large"].map(async (name) => (await fs.stat(at(name))).mode & 0o777));
+  expect(modes).toEqual([0o700, 0o600]);
+});
+
 test("blob get fills the working directory", async () => {
   await run("blob", "add", "folder", "--tag", "folder");
   await fs.rm(at("folder"), { recursive: true });
@@ -102,7 +131,7 @@ test.each([
   };
   const errors = expect.stringContaining("large has changed while it was read");
   expect(await host.run(...words)).toMatchObject({ exitCode: 2, output: "", errors });
-  expect((await host.run("kv", "export")).output).toBe("");
+  expect((await host.run("kv", "export")).output).toBe(exportText());
 });
 
 // Windows allows no file with such a name.

@@ -70,10 +70,10 @@ export class StagedContent {
    */
   static async open(options: StagedContentOptions): Promise<StagedContent> {
     const { path, hash, directory } = options;
-    const resumeKey = hash.slice(0, HASH_DIGITS_SHOWN);
+    const staging = { resumeKey: hash.slice(0, HASH_DIGITS_SHOWN), isPrivateIfNew: true };
     const output = await (directory === undefined
-      ? stageOutputFile(path, { resumeKey })
-      : stageOutputDirectory(path, directory.index.files, { resumeKey }));
+      ? stageOutputFile(path, staging)
+      : stageOutputDirectory(path, directory.index.files, staging));
     const staged = new StagedContent(options, output);
     staged.#presentBytes = await staged.#findPresent();
     staged.#isContinued = staged.#presentBytes > (options.directory?.index.byteLength ?? 0);

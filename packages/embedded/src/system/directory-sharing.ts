@@ -118,12 +118,13 @@ export class DirectorySharing {
     }
   }
 
-  async stop(): Promise<void> {
+  /** @param spentMs how much of `handOverMs` the job handlers have used */
+  async stop(spentMs: number): Promise<void> {
     this.#isClosing = true;
     if (this.#promised !== undefined) await this.#keepPromise(this.#promised);
     this.#stopping.abort(new AspenError("shutting_down", "the client is closed"));
     this.#stream?.destroy();
-    await this.#thread?.stop();
+    await this.#thread?.stop(spentMs);
   }
 
   /** Waits for the next node, because the previous one has left its hand-over to it (EN4). */

@@ -147,7 +147,7 @@ test("a scan and an export under transfers have the balances of one moment", asy
   const before = transferCount;
   const { exitCode, output } = await new CommandRun(["kv", "export", PREFIX], { ticket: cluster.ticket() }).ended();
   expect([exitCode, transferCount > before]).toEqual([0, true]);
-  const lines = output.trimEnd().split("\n");
+  const lines = output.trimEnd().split("\n").slice(1, -1);
   expect(sum(lines.map((line) => Number(JSON.parse(line).value)))).toBe(TOTAL);
 }, 120_000);
 

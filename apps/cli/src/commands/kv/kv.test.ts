@@ -302,7 +302,7 @@ describe("a large value", () => {
     expect((await copy.run("kv", "import", "-")).output).toMatch(/^3 keys written/);
     expect((await copy.run("kv", "get", "film", "-o", "raw")).outputBytes.equals(value)).toBe(true);
     expect((await copy.run("kv", "export")).output === exported.output).toBe(true);
-    const lines = exported.output.split("\n");
+    const lines = exported.output.split("\n").slice(1, -2);
     for (const broken of [lines.toSpliced(2, 1), lines.slice(0, 3), lines.toSpliced(1, 1)]) {
       const other = new MemoryHost({ input: [textBytes(broken.join("\n"))] });
       const run = await other.run("kv", "import", "-");

@@ -22,23 +22,29 @@ const SINGLE_SYNCS_MAX = 256;
  * Creates the files that are missing. File systems differ in which names they treat as equal, so each directory is
  * listed afterwards to check that every name exists.
  * @param shownRoot the root in messages
+ * @param modeMax the permissions that new files and directories get at most
  * @returns the names of the directories, with "" for the root
  * @throws AspenError `invalid_request`
  */
-export async function createTree(root: string, files: readonly TreeFile[], shownRoot: string): Promise<string[]> {
+export async function createTree(
+  root: string,
+  files: readonly TreeFile[],
+  shownRoot: string,
+  modeMax = 0o777,
+): Promise<string[]> {
   const directories = groupByDirectory(files);
   for (const [directory, entries] of directories) {
     await forEach([...entries], async ([name, file]) => {
       const path = join(root, directory, name);
       const mode = file?.isExecutable === true ? EXECUTABLE_MODE : NEW_FILE_MODE;
-      await succeeds(file === undefined ? mkdir(path) : createEmpty(path, "wx", mode), ["EEXIST"]).catch(
-        (error: unknown) => {
-          const shown = join(shownRoot, directory, name);
-          // The directory was just created, so "missing" means an invalid name: Windows and exFAT report those that
-          // way.
-          throw isMissingFile(error) ? cannotWrite(shown, "EINVAL", error) : outputError(shown, error);
-        },
-      );
+      await succeeds(file === undefined ? mkdir(path, modeMax) : createEmpty(path, "wx", mode & modeMax), [
+        "EEXIST",
+      ]).catch((error: unknown) => {
+        const shown = join(shownRoot, directory, name);
+        // The directory was just created, so "missing" means an invalid name: Windows and exFAT report those that
+        // way.
+        throw isMissingFile(error) ? cannotWrite(shown, "EINVAL", error) : outputError(shown, error);
+      });
     });
     assertAllListed([...entries.keys()], await readdir(join(root, directory)), join(shownRoot, directory));
   }

@@ -20,6 +20,8 @@ export interface StagedDirectoryOptions {
   readonly resumeKey?: string;
   /** Accepts a directory that is not empty, and replaces the files in it that have the same names. */
   readonly isMerged?: boolean;
+  /** Only their owner can read the files and directories that are created. */
+  readonly isPrivateIfNew?: boolean;
 }
 
 /** A new ext4 volume contains this directory, and still counts as empty. */
@@ -34,7 +36,7 @@ const LOST_AND_FOUND = "lost+found";
 export async function stageOutputDirectory(
   path: string,
   files: readonly TreeFile[],
-  { resumeKey, isMerged = false }: StagedDirectoryOptions = {},
+  { resumeKey, isMerged = false, isPrivateIfNew = false }: StagedDirectoryOptions = {},
 ): Promise<StagedOutput> {
   const target = await findOutputTarget(path);
   if (target.kind !== "missing" && target.kind !== "directory") throw notEmptyError(path);
@@ -46,15 +48,16 @@ export async function stageOutputDirectory(
     if (other !== undefined) throw notEmptyError(path, other);
   };
   const discard = (): Promise<void> => rm(staged, { recursive: true, force: true });
+  const modeMax = isPrivateIfNew ? 0o700 : 0o777;
   let isResumed: boolean;
   try {
     await assertEmpty();
-    isResumed = !(await succeeds(mkdir(staged), ["EEXIST"]));
+    isResumed = !(await succeeds(mkdir(staged, modeMax), ["EEXIST"]));
     if (!(await lstat(staged)).isDirectory()) throw notEmptyError(staged);
   } catch (error) {
     throw outputError(path, error);
   }
-  const directories = await createTree(staged, files, path).catch(async (error: unknown) => {
+  const directories = await createTree(staged, files, path, modeMax).catch(async (error: unknown) => {
     if (!isResumed || error instanceof AspenError) await discard();
     throw error;
   });

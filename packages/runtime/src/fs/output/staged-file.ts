@@ -33,6 +33,8 @@ export interface StagedFileOptions {
   readonly resumeKey?: string;
   /** Only its owner can read the file, whatever the mode of the target was. */
   readonly isPrivate?: boolean;
+  /** Only its owner can read a new file. A file that exists keeps its mode. */
+  readonly isPrivateIfNew?: boolean;
   /** Refuses a path that exists. */
   readonly isNew?: boolean;
 }
@@ -49,7 +51,7 @@ const RANDOM_BYTES = 6;
 
 /** Creates the temporary file, so a path that cannot be written fails here. @throws AspenError `invalid_request` */
 export async function stageOutputFile(path: string, options: StagedFileOptions = {}): Promise<StagedOutput> {
-  const { resumeKey, isPrivate = false, isNew = false } = options;
+  const { resumeKey, isPrivate = false, isPrivateIfNew = false, isNew = false } = options;
   const target = await findOutputTarget(path);
   if (target.kind === "directory" || path.endsWith("/") || path.endsWith(sep)) throw cannotWrite(path, "EISDIR");
   if (target.kind === "stream" || target.kind === "descriptor") {
@@ -65,7 +67,11 @@ export async function stageOutputFile(path: string, options: StagedFileOptions =
     if ("permission" in process) await syncNames(dirname(target.path));
     if (exists) await assertWritable(target.path, target.stats, isPrivate);
     const flags = constants.O_WRONLY | constants.O_CREAT | (resumeKey ? constants.O_NOFOLLOW : constants.O_EXCL);
-    const creation = createEmpty(staged, flags, exists || isPrivate ? PRIVATE_FILE_MODE : NEW_FILE_MODE);
+    const creation = createEmpty(
+      staged,
+      flags,
+      exists || isPrivate || isPrivateIfNew ? PRIVATE_FILE_MODE : NEW_FILE_MODE,
+    );
     isBeside = await succeeds(creation, exists ? NOT_REPLACEABLE : []);
     if (!isBeside) {
       staged = join(temporaryFolder(), `aspen${partialSuffix(undefined)}`);

@@ -19,11 +19,11 @@ async function exported(store: LargeValueStore, prefix = ""): Promise<string> {
 }
 
 async function imported(text: string): Promise<LargeValueStore> {
-  const store = new MemoryBlobs(createMemoryKeyValueStore()).store;
+  const { store, client: blobs } = new MemoryBlobs(createMemoryKeyValueStore());
   const source = (async function* chunks() {
     yield textBytes(text);
   })();
-  const importer = new Importer({ store, batchPairs: 3, concurrency: 4, signal: new AbortController().signal });
+  const importer = new Importer({ store, blobs, batchPairs: 3, concurrency: 4, signal: new AbortController().signal });
   const outcome = await importer.run(readLines(source, limits.importLineBytesMax));
   expect(outcome.kind).toBe("complete");
   return store;
@@ -104,7 +104,7 @@ test("an export during transfers between accounts has the balances of one moment
     return store.write({ kind: "transaction", compares: [], success, failure: [] });
   });
   const total = async (...flags: string[]): Promise<number> => {
-    const lines = (await host.run("kv", "export", ...flags)).output.trimEnd().split("\n");
+    const lines = (await host.run("kv", "export", ...flags)).output.trimEnd().split("\n").slice(1, -1);
     return lines.reduce((sum, line) => sum + Number(JSON.parse(line).value), 0);
   };
   expect(await total()).toBe(110_000);
@@ -116,5 +116,5 @@ test("an export has the content that a large value had at its start", async () =
   const { host, store } = await busyHost((busy) => busy.putStream({ key: "large", source: textBytes("later") }));
   await store.putStream({ key: "large", source: textBytes("earlier") });
   const { output } = await host.run("kv", "export");
-  expect(JSON.parse(output.trimEnd().split("\n").at(-1) ?? "")).toEqual({ key: "large", value: "earlier" });
+  expect(JSON.parse(output.trimEnd().split("\n").at(-2) ?? "")).toEqual({ key: "large", value: "earlier" });
 });

@@ -16,7 +16,8 @@ import { showTransfer } from "../../../output/transfer-progress.ts";
 import { watchForInterruption } from "../../../terminal/interruption.ts";
 import { writeOutput } from "../../../content/output.ts";
 import { PieceReader } from "../../../content/piece-reader.ts";
-import { formatPart, formatRecord, PART_BYTES } from "./record-line.ts";
+import { EXPORT_BEGIN, EXPORT_END, formatPart, formatRecord, PART_BYTES } from "./record-line.ts";
+import type { ValuePart } from "./source/import-record.ts";
 import { commandWord } from "../../../terminal/command-word.ts";
 
 interface ExportOptions {
@@ -27,7 +28,7 @@ interface ExportOptions {
 
 interface ExportSource {
   readonly store: CheckedStore;
-  readonly blobs: Pick<BlobClient, "get">;
+  readonly blobs: Pick<BlobClient, "get" | "getDirectory">;
 }
 
 interface ExportChunk {
@@ -35,14 +36,12 @@ interface ExportChunk {
   readonly pairs: number;
 }
 
-const LINE_END = "}\n";
-
 export function kvExportCommand(): AspenCommand {
   return new AspenCommand("export")
     .summary("export keys to a JSON Lines file")
     .description(
       "Writes key-value pairs as one JSON object per line, sorted by the bytes of the keys. The same pairs always give the\n" +
-        "same bytes, so exports can be compared. Importing an export restores the same pairs.",
+        "same bytes, so exports can be compared. Importing an export restores the same pairs, and the blobs of tags.",
     )
     .argument("[prefix]", 'only keys with this prefix; "" exports all keys')
     .argument("[file]", "the file to write; - is standard output (default)", argParser(parsePath))
@@ -51,6 +50,8 @@ export function kvExportCommand(): AspenCommand {
     .notes(`
 An export has the keys as they were at its start, whatever is written in the meantime. It fails if one write replaces more
 than 1 MiB of keys and values that it has not read yet. A value above 1 MiB takes several lines.
+The first and the last line have the field "aspenExport" instead of a key, so that an import notices a file that was cut
+short. Only its owner can read the file.
 `)
     .examples(
       "aspen kv export > all.jsonl",
@@ -66,9 +67,9 @@ than 1 MiB of keys and values that it has not read yet. A value above 1 MiB take
       ) => {
         const options = { prefix: prefix ?? "", consistency, snapshot };
         if (file !== undefined && file !== "-") return exportToFile(invocation, file, options);
-        const pairs = await exportTo(invocation, invocation.host.terminal.output, options);
-        invocation.hint(`${formatCount(pairs)} keys exported`);
-        if (pairs === 0 && file === undefined) assertNoFile(options.prefix, undefined);
+        const { output } = invocation.host.terminal;
+        output.makePrivate?.();
+        invocation.hint(`${formatCount(await exportTo(invocation, output, file, options))} keys exported`);
         return EXIT_CODES.ok;
       },
     );
@@ -78,13 +79,10 @@ than 1 MiB of keys and values that it has not read yet. A value above 1 MiB take
 async function exportToFile(invocation: Invocation, file: string, options: ExportOptions): Promise<ExitCode> {
   using interruption = watchForInterruption(invocation.host);
   const { signal } = interruption;
-  const fill = async (target: OutputFile): Promise<number> => {
-    const pairs = await interruption.guard(exportTo(invocation, target, options, signal));
-    if (pairs === 0) assertNoFile(options.prefix, file);
-    return pairs;
-  };
+  const fill = (target: OutputFile): Promise<number> =>
+    interruption.guard(exportTo(invocation, target, file, options, signal));
   try {
-    const pairs = await writeOutput(invocation, file, fill, { signal });
+    const pairs = await writeOutput(invocation, file, fill, { isPrivate: true, signal });
     invocation.hint(`${formatCount(pairs)} keys exported to ${file}`);
     return EXIT_CODES.ok;
   } catch (error) {
@@ -94,28 +92,30 @@ async function exportToFile(invocation: Invocation, file: string, options: Expor
   }
 }
 
-/** Writes the export to `target`, and returns the number of keys. */
-function exportTo(
+/**
+ * Writes the export to `target`, and returns the number of keys.
+ * @param file the argument that names the target, if there is one
+ */
+async function exportTo(
   invocation: Invocation,
   target: OutputFile,
+  file: string | undefined,
   options: ExportOptions,
   signal?: AbortSignal,
 ): Promise<number> {
+  // The first line comes before anything that can fail, because an import would take an empty input for an empty export.
+  await target.write(`${EXPORT_BEGIN}\n`);
   return invocation.withClient(async (client) => {
-    let pairsRead = 0;
-    // The closing brace of the last line is held back until more follows or the export is complete. So a failed or
-    // killed export ends inside a line, and an import cannot mistake it for a complete one.
-    let lineEnd = "";
-    using _status = showTransfer(invocation.host, () => ({ pairs: pairsRead }));
+    let pairs = 0;
+    using _status = showTransfer(invocation.host, () => ({ pairs }));
     for await (const chunk of exportRecords(client, options)) {
-      if (signal?.aborted === true) return pairsRead;
-      if (chunk.text === "") continue;
-      await target.write(lineEnd + chunk.text.slice(0, -LINE_END.length));
-      lineEnd = LINE_END;
-      pairsRead += chunk.pairs;
+      if (signal?.aborted === true) return pairs;
+      if (chunk.text !== "") await target.write(chunk.text);
+      pairs += chunk.pairs;
     }
-    if (lineEnd !== "") await target.write(lineEnd);
-    return pairsRead;
+    if (pairs === 0 && file !== "-") assertNoFile(options.prefix, file);
+    await target.write(`${EXPORT_END}\n`);
+    return pairs;
   });
 }
 
@@ -161,6 +161,10 @@ export async function* exportRecords(
         }
         yield { text: lines.join(""), pairs: lines.length };
         lines = [];
+        if (entry.blob.format === "sequence") {
+          yield* exportDirectory(client, entry.key, entry.blob);
+          continue;
+        }
         const current = await client.store.getStream({ key: entry.key, consistency });
         const isOutdated = snapshot && current?.entry.modRevision !== entry.modRevision;
         const content = isOutdated ? await earlierContent(client, entry.key, entry.blob) : current;
@@ -193,14 +197,32 @@ async function earlierContent({ blobs }: ExportSource, key: string, { hash }: Va
   }
 }
 
+/** Exports the files of a directory. The value of its key is only the list of their hashes. */
+async function* exportDirectory(
+  { blobs }: ExportSource,
+  key: string,
+  { hash }: ValueBlob,
+): AsyncGenerator<ExportChunk, void, void> {
+  const content = await blobs.getDirectory(hash);
+  if (content !== undefined) return yield* exportParts({ key, isDirectory: true }, content);
+  const message = `the directory of the key ${JSON.stringify(key)} is gone, or the ticket does not reach its files`;
+  throw new AspenError("not_found", message, { details: { key } });
+}
+
 async function* exportContent(key: string, stream: BlobContent): AsyncGenerator<ExportChunk, void, void> {
+  if (stream.byteLength > apiLimits.valueBytesMax) return yield* exportParts({ key }, stream);
+  const value = await new PieceReader(stream).takeAll(stream.byteLength);
+  yield { text: `${formatRecord({ key, value })}\n`, pairs: 1 };
+}
+
+async function* exportParts(
+  whole: Pick<ValuePart, "key" | "isDirectory">,
+  stream: BlobContent,
+): AsyncGenerator<ExportChunk, void, void> {
   const { byteLength } = stream;
   const reader = new PieceReader(stream);
-  if (byteLength <= apiLimits.valueBytesMax) {
-    return yield { text: `${formatRecord({ key, value: await reader.takeAll(byteLength) })}\n`, pairs: 1 };
-  }
   for (let offset = 0; offset < byteLength; offset += PART_BYTES) {
     const value = await reader.takeAll(PART_BYTES);
-    yield { text: `${formatPart({ key, byteLength, offset, value })}\n`, pairs: offset === 0 ? 1 : 0 };
+    yield { text: `${formatPart({ ...whole, byteLength, offset, value })}\n`, pairs: offset === 0 ? 1 : 0 };
   }
 }

@@ -21,7 +21,7 @@ export function kvImportCommand(): AspenCommand {
     .addOption(new Option("--from <format>", "the format, if it is not recognised").choices(SOURCE_FORMATS))
     .option(
       "--encoding <name>",
-      "encoding of the text, such as windows-1252, if it is not Unicode",
+      "encoding of the text, such as windows-1252, if it is not UTF-8 and has no byte order mark",
       argParser(parseEncoding),
     )
     .option(
@@ -36,7 +36,7 @@ export function kvImportCommand(): AspenCommand {
       countParser(0, HEADER_LINE_MAX),
     )
     .option("--allow-partial", "accept a dump of etcd that lacks keys or values")
-    .option("--expect-keys <n>", "refuse a file with another key count, such as a truncated one", countParser(0))
+    .option("--expect-keys <n>", "refuse a file with another key count, such as a truncated table", countParser(0))
     .addOption(
       new Option("--other-types <how>", "store the sets, lists and hashes of Redis as JSON, or skip them").choices(
         OTHER_TYPES,
@@ -79,7 +79,7 @@ Formats (--from), and how to export from other stores:
   redis       one of these two
   csv         a table with the columns "key" and "value", separated by commas, semicolons or tabs
 
-A file is checked first: if it is incomplete or can be read in several ways, nothing is written. A pipe is written as it
+A file is checked first: if it is incomplete, has bytes that are not text, or can be read in several ways, nothing is written. A pipe is written as it
 arrives. After Ctrl-C or an invalid line, the import completes the batches in flight, stops, and prints the last line up to
 which everything is written. Import the file again to write the rest: what is written already stays the same.
 `;

@@ -52,8 +52,10 @@ function recordsOf(pairs: readonly (readonly [string, string])[]) {
 }
 
 function importer(store: KeyValueStore, options: Partial<ImporterOptions> = {}): Importer {
+  const blobs = new MemoryBlobs(store);
   return new Importer({
-    store: new MemoryBlobs(store).store,
+    store: blobs.store,
+    blobs: blobs.client,
     batchPairs: 2,
     concurrency: 3,
     signal: new AbortController().signal,

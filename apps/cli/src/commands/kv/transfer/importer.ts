@@ -5,13 +5,13 @@
  * IB2  At most `concurrency` batches are in flight, each limited in pairs and bytes, and reading waits for them. Memory is
  *      bounded for any source.
  * IB3  When `run` returns, no batch is in flight, and every line up to `writtenThrough` has been written.
- * IB4  A large value in parts is written alone, after the batches before it, and is streamed from its lines.
+ * IB4  A large value in parts, or the value of a blob key, is written alone, after the batches before it, and is streamed from its lines.
  */
 import { limits as apiLimits, type KeyValuePair } from "@aspenjs/kv";
-import type { CheckedStore } from "@aspenjs/operator/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../../../limits.ts";
 import type { Line, OverlongLine } from "../../../terminal/line-reader.ts";
+import { isBlobKey, putBlob, type ImportTarget } from "./blob-keys.ts";
 import { LargeValueLines } from "./large-value-lines.ts";
 import { lineRecords } from "./source/line-records.ts";
 import {
@@ -37,8 +37,7 @@ type ImportEnd =
 
 export type ImportOutcome = ImportProgress & ImportEnd;
 
-export interface ImporterOptions {
-  readonly store: Pick<CheckedStore, "write" | "putStream">;
+export interface ImporterOptions extends ImportTarget {
   readonly batchPairs: number;
   readonly concurrency: number;
   /** Aborting it stops the reading of records. The batches in flight are still completed. */
@@ -124,9 +123,10 @@ export class Importer {
         const { outcome, ...place } = next.value;
         if (outcome.kind === "bad") return { kind: "badLine", line: place.line, reason: outcome.reason };
         this.#tally = tallied(this.#tally, outcome);
-        if (outcome.kind === "empty" || outcome.kind === "skipped" || outcome.kind === "expired") continue;
-        if (outcome.kind === "part") {
-          const end = await this.#writeLarge(outcome.part, place, iterator);
+        if (outcome.kind !== "pair" && outcome.kind !== "part") continue;
+        if (outcome.kind === "part" || (isBlobKey(outcome.pair.key) && outcome.ttlMs === undefined)) {
+          const first = outcome.kind === "part" ? outcome.part : onlyPart(outcome.pair);
+          const end = await this.#writeLarge(first, place, iterator);
           if (end !== undefined) return end;
           continue;
         }
@@ -149,15 +149,15 @@ export class Importer {
     place: RecordPlace,
     records: AsyncIterator<ImportRecord>,
   ): Promise<ImportEnd | undefined> {
-    const { store, signal } = this.#options;
+    const { signal } = this.#options;
     await this.#send();
     await Promise.all(this.#inFlight);
     if (this.#failure !== undefined) return undefined;
     const value = new LargeValueLines(first, place, records);
     this.#large = value;
-    const { key, byteLength } = first;
+    const { key, byteLength, isDirectory = false } = first;
     try {
-      await store.putStream({ key, byteLength, source: value.content() }, { signal });
+      await putBlob(this.#options, { key, byteLength, isDirectory, source: value.content() }, signal);
     } catch (error) {
       if (signal.aborted) return { kind: "interrupted" };
       if (value.problem !== undefined) return { kind: "badLine", ...value.problem };
@@ -241,6 +241,10 @@ export class Importer {
 /** Whether a pair needs a write of its own, because `setMulti` supports neither a time to live nor a large value. */
 function isWrittenAlone(pair: KeyValuePair | TimedPair): boolean {
   return "ttlMs" in pair || pair.value.byteLength > apiLimits.valueBytesMax;
+}
+
+function onlyPart(pair: KeyValuePair): ValuePart {
+  return { ...pair, byteLength: pair.value.byteLength, offset: 0 };
 }
 
 function emptyBatch(): Batch {

@@ -42,6 +42,7 @@ export class LargeValueLines {
         record.kind === "part" &&
         record.part.key === key &&
         record.part.byteLength === byteLength &&
+        record.part.isDirectory === this.#first.isDirectory &&
         record.part.offset === offset;
       if (!isNext) throw this.#refuse("the next part of the value before it is missing");
       yield record.part.value;

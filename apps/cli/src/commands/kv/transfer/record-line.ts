@@ -7,11 +7,17 @@
  * IJ4  Parsing is strict: a line with anything unknown or invalid is rejected with the reason. Only empty lines are
  *      skipped.
  * IJ5  A value above 1 MiB is several consecutive lines, `{"key": "…", "size": N, "offset": M, "valueBase64": "…"}`, of 64 KiB
- *      each but the last.
+ *      each but the last. A directory of any size has such lines too, with `"directory": true`.
+ * IJ6  An export lies between the lines `EXPORT_BEGIN` and `EXPORT_END`, so that a cut at any byte shows. A file without
+ *      both lines has format 1.
  */
 import { limits, type KeyValuePair } from "@aspenjs/kv";
 import { decodeBase64, decodeText, encodeText, safeJson, valueFields } from "@aspenjs/operator/internal";
 import { badOutcome, pairOutcome, type RecordOutcome, type ValuePart } from "./source/import-record.ts";
+
+const FORMAT = 2;
+export const EXPORT_BEGIN: string = JSON.stringify({ aspenExport: "begin", format: FORMAT });
+export const EXPORT_END: string = JSON.stringify({ aspenExport: "end" });
 
 const EXAMPLE = '{"key":"greeting","value":"hello"}';
 
@@ -27,8 +33,14 @@ export function formatRecord({ key, value }: KeyValuePair): string {
 }
 
 /** Formats one part of a large value as a line of an export, without the line feed. */
-export function formatPart({ key, byteLength, offset, value }: ValuePart): string {
-  return safeJson({ key, size: byteLength, offset, valueBase64: Buffer.from(value).toString("base64") });
+export function formatPart({ key, byteLength, offset, value, isDirectory }: ValuePart): string {
+  return safeJson({
+    key,
+    ...(isDirectory && { directory: true }),
+    size: byteLength,
+    offset,
+    valueBase64: Buffer.from(value).toString("base64"),
+  });
 }
 
 export function parseRecord(line: Uint8Array): RecordOutcome {
@@ -49,8 +61,9 @@ export function parseRecord(line: Uint8Array): RecordOutcome {
 }
 
 function readFields(fields: ReadonlyMap<string, unknown>, text: string): RecordOutcome {
+  if (fields.has("aspenExport")) return readBound(fields);
   const isPart = fields.has("size") && fields.has("offset");
-  const names = isPart ? ["key", "size", "offset", "valueBase64"] : ["key", "value", "valueBase64"];
+  const names = isPart ? ["key", "directory", "size", "offset", "valueBase64"] : ["key", "value", "valueBase64"];
   const unknown = [...fields.keys()].find((name) => !names.includes(name));
   if (unknown !== undefined) {
     const hint = fields.has("key") ? "" : "; --from object imports the fields of an object as keys";
@@ -71,11 +84,24 @@ function readFields(fields: ReadonlyMap<string, unknown>, text: string): RecordO
   return isPart && outcome.kind === "pair" ? readPart(outcome.pair, fields) : outcome;
 }
 
+function readBound(fields: ReadonlyMap<string, unknown>): RecordOutcome {
+  const [bound, format] = [fields.get("aspenExport"), fields.get("format")];
+  if (typeof format === "number" && format > FORMAT) {
+    return badOutcome(`the export has format ${format}; import it with the release of Aspen that wrote it`);
+  }
+  if (bound === "begin" && format === FORMAT && fields.size === 2) return { kind: "bound", bound };
+  if (bound === "end" && fields.size === 1) return { kind: "bound", bound };
+  return badOutcome(`the line is neither ${EXPORT_BEGIN} nor ${EXPORT_END}`);
+}
+
 function readPart(pair: KeyValuePair, fields: ReadonlyMap<string, unknown>): RecordOutcome {
   const byteLength = fields.get("size");
   const offset = fields.get("offset");
-  if (typeof byteLength !== "number" || !Number.isSafeInteger(byteLength) || byteLength <= limits.valueBytesMax) {
-    return badOutcome(`"size" must be an integer above ${limits.valueBytesMax}`);
+  const isDirectory = fields.get("directory");
+  if (isDirectory !== undefined && isDirectory !== true) return badOutcome('"directory" must be true');
+  const sizeAbove = isDirectory ? 0 : limits.valueBytesMax;
+  if (typeof byteLength !== "number" || !Number.isSafeInteger(byteLength) || byteLength <= sizeAbove) {
+    return badOutcome(`"size" must be an integer above ${sizeAbove}`);
   }
   if (typeof offset !== "number" || offset < 0 || offset >= byteLength || offset % PART_BYTES !== 0) {
     return badOutcome(`"offset" must be a multiple of ${PART_BYTES} below "size"`);
@@ -83,7 +109,7 @@ function readPart(pair: KeyValuePair, fields: ReadonlyMap<string, unknown>): Rec
   if (pair.value.byteLength !== Math.min(PART_BYTES, byteLength - offset)) {
     return badOutcome(`the part has ${pair.value.byteLength} bytes, which do not fit its "size" and "offset"`);
   }
-  return { kind: "part", part: { ...pair, byteLength, offset } };
+  return { kind: "part", part: { ...pair, byteLength, offset, ...(isDirectory && { isDirectory }) } };
 }
 
 /**

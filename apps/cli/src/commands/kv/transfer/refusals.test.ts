@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { encodeClientTicket, type ClientTicket } from "@aspenjs/protocol";
 import { AspenError } from "@aspenjs/runtime";
 import { afterAll, describe, expect, test, vi } from "vitest";
+import { exportText } from "../../../../test/export-text.ts";
 import { MemoryHost, textBytes } from "../../../../test/memory-host.ts";
 import { limits } from "../../../limits.ts";
 import { formatPart, PART_BYTES } from "./record-line.ts";
@@ -56,7 +57,7 @@ describe("the import writes nothing, and --dry-run gives the same reason", () =>
       const run = await host.run("kv", "import", "in", "--batch", "1", ...words, ...mode);
       expect(run).toMatchObject({ exitCode: 1, errors: expect.stringContaining(reason) });
     }
-    expect((await host.run("kv", "export")).output).toBe("");
+    expect((await host.run("kv", "export")).output).toBe(exportText());
   });
 
   test("a key that the ticket does not reach", async () => {
@@ -66,7 +67,7 @@ describe("the import writes nothing, and --dry-run gives the same reason", () =>
     expect((await host.run("kv", "import", "in", "--dry-run")).errors).toContain(reason);
     const run = await host.run("kv", "import", "in");
     expect(run).toMatchObject({ exitCode: 1, errors: expect.stringContaining(`aspen: forbidden: ${reason}`) });
-    expect((await host.run("kv", "export")).output).toBe("");
+    expect((await host.run("kv", "export")).output).toBe(exportText());
   });
 });
 
@@ -95,14 +96,14 @@ test.each([
 ])("%j is imported with %j", async (text, words) => {
   const host = await hostWith(text);
   expect(await host.run("kv", "import", "in", ...words)).toMatchObject({ exitCode: 0, errors: "" });
-  expect((await host.run("kv", "export")).output).toBe(A);
+  expect((await host.run("kv", "export")).output).toBe(exportText(A));
 });
 
 test("a dump of etcd without values empties no key, also through a pipe", async () => {
   const host = new MemoryHost({ input: [textBytes(etcd('{"key":"YQ==","mod_revision":2}', ""))] });
   await host.run("kv", "put", "a", "1");
   expect(await host.run("kv", "import", "-")).toMatchObject({ exitCode: 1 });
-  expect((await host.run("kv", "export")).output).toBe(A);
+  expect((await host.run("kv", "export")).output).toBe(exportText(A));
 });
 
 test("an export that fails between two pages is not taken for a whole one", async () => {

@@ -9,8 +9,9 @@ import type { Host } from "../../../terminal/host.ts";
 import { watchForInterruption } from "../../../terminal/interruption.ts";
 import { untilAborted } from "../../../terminal/line-reader.ts";
 import { StatusLine } from "../../../output/status-line.ts";
+import type { ImportTarget } from "./blob-keys.ts";
 import { checkReport, explainEnd, explainLosses, importReport } from "./import-report.ts";
-import { Importer, type ImporterOptions, type ImportOutcome } from "./importer.ts";
+import { Importer, type ImportOutcome } from "./importer.ts";
 import { assertMayImport, checkRecords, type Problem, type SourceCheck } from "./source-check.ts";
 import { NOTHING_LOST } from "./source/import-record.ts";
 import { openRecords, type OpenedRecords, type SourceOptions } from "./source/open-records.ts";
@@ -105,14 +106,14 @@ async function writablePrefixes(invocation: Invocation): Promise<readonly string
 async function importSource(task: Import): Promise<ExitCode> {
   const { invocation, source, signal } = task;
   const ticket = await invocation.findTicket();
-  return invocation.withTicket(ticket, invocation.options.endpoint, async ({ store }) => {
+  return invocation.withTicket(ticket, invocation.options.endpoint, async (client) => {
     const startedAtMs = invocation.host.nowMs();
-    if (source.bytesTotal === undefined) return write(task, store, startedAtMs);
+    if (source.bytesTotal === undefined) return write(task, client, startedAtMs);
     const decoded = decodeClientTicket(ticket);
     const { problems, format } = await check(task, decoded.kind === "refused" ? [] : decoded.ticket.keyPrefixes);
     // One invalid line of JSON Lines does not reject the whole file: the lines before it are written.
     const refusal = problems.find(({ isOfOneLine }) => !isOfOneLine);
-    if (refusal === undefined && !signal.aborted) return write(task, store, startedAtMs);
+    if (refusal === undefined && !signal.aborted) return write(task, client, startedAtMs);
     const outcome = outcomeWithoutWrites(signal.aborted ? undefined : refusal, source.name);
     await invocation.print(
       importReport({ outcome, tally: NOTHING_LOST, format }, invocation.host.nowMs() - startedAtMs),
@@ -132,10 +133,10 @@ function outcomeWithoutWrites(problem: Problem | undefined, name: string): Impor
   return { ...progress, kind: "failed", error: new AspenError(code, `${name}:${line}: ${reason}`) };
 }
 
-async function write(task: Import, store: ImporterOptions["store"], startedAtMs: number): Promise<ExitCode> {
+async function write(task: Import, { store, blobs }: ImportTarget, startedAtMs: number): Promise<ExitCode> {
   const { invocation, source, options, signal } = task;
   const { host } = invocation;
-  const importer = new Importer({ store, batchPairs: options.batch, concurrency: options.concurrency, signal });
+  const importer = new Importer({ store, blobs, batchPairs: options.batch, concurrency: options.concurrency, signal });
   const transferred = () => ({ pairs: importer.progress.pairsWritten, bytes: importer.bytesDone });
   const { records, format, notes } = await openSourceRecords(task);
   if (source.bytesTotal === undefined) explain(task, notes);

@@ -1,9 +1,10 @@
-import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { AspenClient } from "@aspenjs/client";
 import { AspenError } from "@aspenjs/runtime";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { exportText } from "../../../../test/export-text.ts";
 import { failingStore, MemoryHost, textBytes } from "../../../../test/memory-host.ts";
 
 let directory: string;
@@ -25,7 +26,7 @@ describe("kv import", () => {
     const run = await host.run("kv", "import", "in.jsonl");
     expect(run).toMatchObject({ exitCode: 0, errors: "" });
     expect(run.output).toMatch(/^3 keys written in .*\/s\n$/);
-    expect((await host.run("kv", "export")).output).toBe(FILE);
+    expect((await host.run("kv", "export")).output).toBe(exportText(FILE));
   });
 
   test("reads standard input", async () => {
@@ -84,7 +85,7 @@ describe("kv export", () => {
     await host.store.write({ kind: "set", key: "b", value: textBytes("y") });
     const run = await host.run("kv", "export", "a/", "out.jsonl");
     expect(run).toMatchObject({ exitCode: 0, output: "", errors: "1 keys exported to out.jsonl\n" });
-    expect(await readFile(join(directory, "out.jsonl"), "utf8")).toBe('{"key":"a/1","value":"x"}\n');
+    expect(await readFile(join(directory, "out.jsonl"), "utf8")).toBe(exportText('{"key":"a/1","value":"x"}\n'));
     expect(await readdir(directory)).toEqual(["out.jsonl"]);
   });
 
@@ -99,7 +100,7 @@ describe("kv export", () => {
   test("leases are not exported", async () => {
     const host = new MemoryHost();
     await host.store.write({ kind: "set", key: "a", value: textBytes("1"), ttlMs: 1_000 });
-    expect((await host.run("kv", "export")).output).toBe('{"key":"a","value":"1"}\n');
+    expect((await host.run("kv", "export")).output).toBe(exportText('{"key":"a","value":"1"}\n'));
   });
 
   test("a path that does not allow a file is a usage error", async () => {
@@ -141,15 +142,17 @@ test("kv export with a file in the place of the prefix fails, and a prefix of 0.
   const host = new MemoryHost();
   await host.store.write({ kind: "set", key: "a", value: textBytes("1") });
   const run = await host.run("kv", "export", "backup.jsonl");
-  expect(run).toMatchObject({ exitCode: 2, output: "" });
+  expect(run).toMatchObject({ exitCode: 2, output: expect.not.stringContaining('"end"') });
   expect(run.errors).toContain('aspen kv export "" backup.jsonl');
-  expect(await host.run("kv", "export", "user/")).toMatchObject({ exitCode: 0, output: "" });
+  expect(await host.run("kv", "export", "user/")).toMatchObject({ exitCode: 0, output: exportText() });
 });
 
 test("a file from Windows is imported", async () => {
   const host = new MemoryHost({ input: [textBytes('\ufeff{"key":"a","value":"1"}\r\n{"key":"b","value":"2"}\r\n')] });
   expect(await host.run("kv", "import", "-")).toMatchObject({ exitCode: 0, errors: "" });
-  expect((await host.run("kv", "export")).output).toBe('{"key":"a","value":"1"}\n{"key":"b","value":"2"}\n');
+  expect((await host.run("kv", "export")).output).toBe(
+    exportText('{"key":"a","value":"1"}\n{"key":"b","value":"2"}\n'),
+  );
 });
 
 test.each([
@@ -163,4 +166,85 @@ test.each([
   const run = await host.run("kv", "import", "in");
   expect(run).toMatchObject({ exitCode: 1, errors: expect.stringContaining("in:2902: the line is not valid UTF-") });
   expect((await host.run("kv", "scan", "--count", "-o", "raw")).output).toBe("0\n");
+});
+
+describe("an export that is not whole", () => {
+  const whole = exportText('{"key":"a","value":"}"}\n{"key":"b","value":"2"}\n');
+
+  async function imported(text: string) {
+    await writeFile(join(directory, "in"), text);
+    const host = new MemoryHost({ workingDirectory: directory });
+    const { exitCode } = await host.run("kv", "import", "in");
+    return { exitCode, count: Number((await host.run("kv", "scan", "--count", "-o", "raw")).output) };
+  }
+
+  test("IJ6: writes nothing, wherever it is cut", async () => {
+    for (let length = 1; length < whole.trimEnd().length; length += 1) {
+      expect(await imported(whole.slice(0, length)), `${length} bytes`).toEqual({ exitCode: 1, count: 0 });
+    }
+  }, 60_000);
+
+  test("is refused without its first line, and in front of another export", async () => {
+    const lines = whole.trimEnd().split("\n");
+    expect(await imported(lines.slice(1).join("\n"))).toEqual({ exitCode: 1, count: 0 });
+    expect(await imported(`${lines.slice(0, -1).join("\n")}\n${whole}`)).toEqual({ exitCode: 1, count: 0 });
+  });
+
+  test("is imported if the user has removed, added or joined whole pairs", async () => {
+    const edited = `${whole.replace(/.*"b".*\n/, "")}${exportText('{"key":"c","value":"3"}\n')}{"key":"d","value":"4"}\n`;
+    expect(await imported(edited)).toEqual({ exitCode: 0, count: 3 });
+  });
+
+  test("fails the import of a pipe if the export could not even connect", async () => {
+    const failed = await new MemoryHost({ connect: () => Promise.reject(new AspenError("unavailable", "down")) }).run(
+      "kv",
+      "export",
+    );
+    expect(await new MemoryHost({ input: [failed.outputBytes] }).run("kv", "import", "-")).toMatchObject({
+      exitCode: 1,
+    });
+  });
+});
+
+test("an export in a newer format is refused", async () => {
+  const host = new MemoryHost({ input: [textBytes(exportText(FILE).replace(":2}", ":3}"))] });
+  expect(await host.run("kv", "import", "-")).toMatchObject({
+    exitCode: 1,
+    errors: expect.stringContaining("format 3"),
+  });
+});
+
+describe("tags", () => {
+  async function hostWithTags(): Promise<MemoryHost> {
+    await mkdir(join(directory, "site"));
+    await writeFile(join(directory, "site/index.html"), "hello");
+    const host = new MemoryHost({ workingDirectory: directory });
+    await host.run("blob", "add", "site", "--tag", "site");
+    await host.run("blob", "add", "site/index.html", "--tag", "page");
+    return host;
+  }
+
+  test("an export brings them to another cluster with their files", async () => {
+    const host = await hostWithTags();
+    await host.run("kv", "export", "", "all.jsonl");
+    const other = new MemoryHost({ workingDirectory: directory });
+    expect(await other.run("kv", "import", "all.jsonl", "--expect-keys", "2")).toMatchObject({ exitCode: 0 });
+    expect(await other.blobs.client.tags.list()).toEqual(await host.blobs.client.tags.list());
+    await other.run("blob", "get", "site", "copy");
+    expect(await readFile(join(directory, "copy/index.html"), "utf8")).toBe("hello");
+  });
+
+  test("an export of 0.8.0, which has only the hashes of a directory, leaves them as they are", async () => {
+    const host = await hostWithTags();
+    const before = await host.blobs.client.tags.list();
+    expect(before.items).toMatchObject([{ name: "page" }, { name: "site", format: "sequence" }]);
+    let text = "";
+    for (const tag of before.items) {
+      const valueBase64 = Buffer.from(await host.blobs.store.readBlob(tag)).toString("base64");
+      text += `${JSON.stringify({ key: `blob-tags/${tag.name}`, valueBase64 })}\n`;
+    }
+    await writeFile(join(directory, "old.jsonl"), text);
+    expect(await host.run("kv", "import", "old.jsonl")).toMatchObject({ exitCode: 0 });
+    expect(await host.blobs.client.tags.list()).toEqual(before);
+  });
 });

@@ -90,6 +90,7 @@ class SelfTest {
     let killing: Promise<NodeProcess> | undefined;
     const importer = new Importer({
       store: client.store,
+      blobs: client.blobs,
       batchPairs: BATCH_PAIRS,
       concurrency: CONCURRENCY,
       signal: new AbortController().signal,

@@ -8,6 +8,8 @@ export interface ValuePart extends KeyValuePair {
   /** The size of the whole value. */
   readonly byteLength: number;
   readonly offset: number;
+  /** Set if the value is a directory, as one stream of its index and its files. */
+  readonly isDirectory?: true;
 }
 
 /** What a key had in the store that it was exported from, and loses in the import: Consul's flags or etcd's lease. */
@@ -21,6 +23,8 @@ export type RecordOutcome =
   /** The key's time to live had already ended when it was exported. */
   | { readonly kind: "expired" }
   | { readonly kind: "empty" }
+  /** The first or the last line of an export. */
+  | { readonly kind: "bound"; readonly bound: "begin" | "end" }
   /**
    * The record is invalid. `isOfOneLine` means that only one line of JSON Lines is, so the lines before it can be
    * imported.

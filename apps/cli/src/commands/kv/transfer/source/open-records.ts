@@ -6,6 +6,7 @@ import { NotTextError, textChunks } from "../../../../terminal/text-chunks.ts";
 import { parseRecord } from "../record-line.ts";
 import { csvRecords } from "./csv-records.ts";
 import { EtcdReader } from "./etcd-objects.ts";
+import { withWholeExports } from "./export-bounds.ts";
 import { badOutcome, type ImportRecord } from "./import-record.ts";
 import { jsonObjectRecords, type ObjectReader } from "./json-objects.ts";
 import { lineRecords } from "./line-records.ts";
@@ -72,7 +73,7 @@ async function openText(chunks: AsyncIterable<Uint8Array>, options: SourceOption
   const source = await withHead(chunks, (head) => isRecognised(head, options));
   const layout = await layoutOf(source.head, options, source.isWhole);
   const isOldMac = layout.kind === "lines" && source.head.includes(RETURN) && !source.head.includes(LINE_FEED);
-  const records = recordsOf(layout, isOldMac ? withLineFeeds(source.chunks) : source.chunks, options);
+  const records = withWholeExports(recordsOf(layout, isOldMac ? withLineFeeds(source.chunks) : source.chunks, options));
   return {
     format: layout.kind === "unknown" ? undefined : layout.kind === "table" ? "csv" : jsonFormatOf(layout),
     notes: layout.kind === "table" ? layout.csv.notes : [],
@@ -125,7 +126,7 @@ function readerOf(format: JsonFormat, { otherTypes, allowPartial }: SourceOption
 
 /**
  * Passes the records on, and adds an error if their number differs from `--expect-keys`. Only this count can reveal
- * that a table or a file of lines was cut off exactly at the end of a line.
+ * that a table or a file of another tool was cut off exactly at the end of a line.
  */
 async function* counted(
   records: AsyncIterable<ImportRecord>,
@@ -136,7 +137,8 @@ async function* counted(
   let endOffset = 0;
   for await (const record of records) {
     const { outcome } = record;
-    if (outcome.kind === "part" ? outcome.part.offset === 0 : outcome.kind !== "empty") count += 1;
+    if (outcome.kind === "part" ? outcome.part.offset === 0 : outcome.kind !== "empty" && outcome.kind !== "bound")
+      count += 1;
     line = record.lastLine;
     endOffset = record.endOffset;
     yield record;
