@@ -193,6 +193,7 @@ export {
   type Revocation,
 } from "./tickets/revocation-list.ts";
 export { decodeSessionKey, encodeSessionKey, SESSION_KEY_KEY } from "./tickets/session-key.ts";
+export { assertEndsInSeparator, ticketPrefixesOf } from "./tickets/ticket-prefixes.ts";
 export {
   claimsOf,
   foundingFeatures,
