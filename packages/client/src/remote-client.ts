@@ -15,6 +15,7 @@ import { AspenError, type Clock, type Logger, type Random } from "@aspenjs/runti
 import { bindCallbacks } from "@aspenjs/runtime/internal";
 import { createNamespace, openLease, type Lease, type LeaseOptions, type Namespace } from "@aspenjs/store-kit";
 import { ClientEnvironment, Keyspace, publicClass, TextCalls, type Tracer } from "@aspenjs/store-kit/internal";
+import type { HandlerGrace } from "@aspenjs/store-kit/internal/primitives";
 import {
   issueTicketRequest,
   revokeTicketRequest,
@@ -68,6 +69,7 @@ export interface RemoteClientParts {
   readonly retryClock?: Clock | undefined;
   readonly random: Random;
   readonly currentEpoch: (() => AbortSignal) | undefined;
+  readonly currentGrace: () => HandlerGrace | undefined;
   readonly writeFile: WriteFile | undefined;
   /** Whether `close` also stops the transport. */
   readonly ownsTransport: boolean;
@@ -244,6 +246,9 @@ class RemoteClient extends TextCalls {
 
   async #close(): Promise<void> {
     const { pipeline, watches, log, streams, connections, transport, ownsTransport } = this.#parts;
+    // Without workers nothing is awaited here, so that an idle client rejects new calls synchronously.
+    const handlers = this.#environment.finishHandlers();
+    if (handlers !== undefined) await handlers;
     await pipeline.close(
       () => this.#environment.close(),
       () => [watches, log, streams].forEach((each) => each.close()),

@@ -8,7 +8,7 @@ export {
   type WorkerListing,
 } from "./queue-listing.ts";
 export { listJobs, type JobListing } from "./job-listing.ts";
-export { rejectJobWaits, stopWorkers } from "./jobs/job-waits.ts";
+export { handlerGraceOfQueue, rejectJobWaits, stopWorkers } from "./jobs/job-waits.ts";
 export { errorText } from "./problems.ts";
 export { JOB_STATES } from "./job-info.ts";
 export { RestoredPauses } from "./restored-pauses.ts";

@@ -6,7 +6,8 @@
  * same hooks: the workers stop at the end that Nest reaches first, and the client closes at the end that it reaches last.
  */
 import type { AspenClient } from "@aspenjs/embedded";
-import { rejectJobWaits, stopWorkers } from "@aspenjs/queue/internal";
+import { handlerGraceOfQueue, rejectJobWaits, stopWorkers } from "@aspenjs/queue/internal";
+import type { Queue } from "@aspenjs/queue";
 import { AspenError } from "@aspenjs/runtime";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import type { DynamicModule, OnApplicationBootstrap, OnApplicationShutdown, OnModuleDestroy } from "@nestjs/common";
@@ -29,6 +30,9 @@ class AspenLastModule {
 type End = AspenFirstModule | AspenLastModule;
 
 const ENDS = [AspenFirstModule, AspenLastModule];
+
+/** How much longer than the processors the workers from `queue.work` may run, when `shutdownTimeoutMs` has passed. */
+const OTHER_WORKERS_MS = 1_000;
 
 /** The state of `shutdownTimeoutMs`. */
 type Timeout =
@@ -55,14 +59,18 @@ export class Lifecycle {
   }
 
   hooksOf(end: End): Hooks {
-    const { startWorkers = true, shutdownTimeoutMs } = this.#options;
+    const { startWorkers = true } = this.#options;
     const isLast = (passed: Set<End>): boolean => passed.add(end).size === ENDS.length;
     return {
       onApplicationBootstrap: () => {
         if (isLast(this.#bootstrapped) && startWorkers) this.#workers.start();
       },
       onModuleDestroy: () => {
-        if (shutdownTimeoutMs !== undefined) this.#startTimeout(shutdownTimeoutMs);
+        const grace = handlerGraceOfQueue(this.#queue);
+        const { shutdownTimeoutMs = grace.durationMs } = this.#options;
+        // The default is the client's own time for handlers, so it counts towards `handOverMs`, as that of `close` does.
+        if (this.#options.shutdownTimeoutMs === undefined && this.#moduleClient.isOwned) grace.begin();
+        this.#startTimeout(shutdownTimeoutMs);
         return this.#workers.close(shutdownTimeoutMs);
       },
       onApplicationShutdown: async () => {
@@ -71,6 +79,11 @@ export class Lifecycle {
         await this.#moduleClient.close();
       },
     };
+  }
+
+  /** A queue that only leads to the client. Creating it stores nothing. */
+  get #queue(): Queue {
+    return this.#client.queue("shutdown");
   }
 
   /** The time runs until the end of the shutdown, because requests and hooks may wait for jobs after the workers have stopped. */
@@ -86,11 +99,13 @@ export class Lifecycle {
   }
 
   async #rejectWaits(timeoutMs: number): Promise<() => void> {
-    // The queue only leads to its client. Creating it stores nothing.
-    const queue = this.#client.queue("shutdown");
+    const queue = this.#queue;
     // Jobs are aborted first, so that what a handler does with the rejection is not stored. A client that stays open may have
     // workers that belong to other parts of the application, so those go on.
-    await Promise.all([this.#workers.close(timeoutMs), this.#moduleClient.isOwned && stopWorkers(queue)]);
+    await Promise.all([
+      this.#workers.close(timeoutMs),
+      this.#moduleClient.isOwned && stopWorkers(queue, OTHER_WORKERS_MS),
+    ]);
     const message =
       `the application is shutting down, and waits for jobs no longer, because its shutdownTimeoutMs of ${timeoutMs} has ` +
       "passed; the jobs are not cancelled, so wait for them in another instance or after the restart";

@@ -29,7 +29,8 @@ export interface AspenModuleOptions {
   readonly startWorkers?: boolean | undefined;
   /**
    * How long a shutdown waits for jobs. Then running jobs are aborted and returned to the queue, and calls that wait for
-   * jobs, such as `queue.result`, reject with `shutting_down`. Default: no limit.
+   * jobs, such as `queue.result`, reject with `shutting_down`. Default: half of `handOverMs` if the client has
+   * a node, which is 12,000 unless that is set, and otherwise 5,000.
    */
   readonly shutdownTimeoutMs?: number | undefined;
 }

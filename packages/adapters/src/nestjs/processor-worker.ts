@@ -29,14 +29,14 @@ export class ProcessorWorker {
   }
 
   /** Waits for the running jobs and their listeners, for at most `timeoutMs` in all. */
-  async close(timeoutMs: number | undefined): Promise<void> {
+  async close(timeoutMs: number): Promise<void> {
     const timeout = Promise.withResolvers<void>();
-    const cancel = timeoutMs === undefined ? undefined : createSystemClock().setTimer(timeoutMs, timeout.resolve);
+    const cancel = createSystemClock().setTimer(timeoutMs, timeout.resolve);
     try {
-      await this.#worker.close(timeoutMs === undefined ? {} : { timeoutMs });
+      await this.#worker.close({ timeoutMs });
       await Promise.race([Promise.all(this.#runningListeners), timeout.promise]);
     } finally {
-      cancel?.();
+      cancel();
     }
   }
 

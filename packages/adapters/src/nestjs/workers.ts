@@ -48,7 +48,7 @@ export class ModuleWorkers implements AspenWorkers {
     }
   }
 
-  async close(timeoutMs: number | undefined): Promise<void> {
+  async close(timeoutMs: number): Promise<void> {
     if (this.#state.kind !== "closing") {
       const workers = this.#state.kind === "running" ? this.#state.workers : [];
       if (workers.length > 0) nestLogger().log("info", "the shutdown waits for any running jobs", { timeoutMs });
@@ -58,6 +58,6 @@ export class ModuleWorkers implements AspenWorkers {
   }
 }
 
-function closeAll(workers: readonly ProcessorWorker[], timeoutMs: number | undefined): Promise<unknown> {
+function closeAll(workers: readonly ProcessorWorker[], timeoutMs: number): Promise<unknown> {
   return Promise.all(workers.map((worker) => worker.close(timeoutMs)));
 }

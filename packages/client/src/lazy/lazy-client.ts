@@ -29,7 +29,7 @@ export interface LazyClient extends AspenClient {
 }
 
 /** The ticket and the transport with which one start of a lazy client reaches the cluster. */
-type Route = Pick<ClientOptions, "ticket" | "transport" | "nearest" | "obstacle" | "cache">;
+type Route = Pick<ClientOptions, "ticket" | "transport" | "nearest" | "obstacle" | "cache" | "handlerGrace">;
 
 export interface StartContext {
   /** Aborts when the start is not needed any more. */
@@ -140,7 +140,8 @@ class LazyConnection {
 
   #createClient(): LazyClient {
     const clock = this.#lifecycle.workClock(createSystemClock());
-    const client = withPrimitives(createRemoteClient({ ...this.#parts, clock }, ""));
+    const currentGrace = () => this.#route?.handlerGrace;
+    const client = withPrimitives(createRemoteClient({ ...this.#parts, clock, currentGrace }, ""));
     const close = client.close.bind(client);
     defineStartedProperty(client, "clusterId", () => this.#options.tracker?.clusterId ?? this.#clusterId);
     return Object.assign(client, {

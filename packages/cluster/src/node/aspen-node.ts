@@ -210,10 +210,11 @@ export class AspenNode {
   /**
    * Hands over this node's vote and content. It is the first part of `stop`, during which the node still serves all
    * clients.
+   * @param spentMs how much of `handOverMs` the application has used for its own part of the stop
    * @internal
    */
-  async handOver(onWaiting: (reason: string) => void): Promise<void> {
-    if (!this.#hasFailed) await this.#node.depart(onWaiting);
+  async handOver(onWaiting: (reason: string) => void, spentMs: number): Promise<void> {
+    if (!this.#hasFailed) await this.#node.depart(onWaiting, spentMs);
   }
 
   /** Whether this node has its content, and votes or could take over a vote. @internal */

@@ -17,6 +17,7 @@ import { wrongOpenCall, type CheckedOptions } from "../open-options.ts";
 import { Opening } from "../opening.ts";
 import { CachedReads } from "./cached-reads.ts";
 import { DirectorySharing } from "./directory-sharing.ts";
+import { NodeGrace } from "./node-grace.ts";
 import { KnownDirectory } from "./known-directory.ts";
 import type { NodeEvents } from "./thread-handle.ts";
 import type { ThreadStart } from "./thread-messages.ts";
@@ -111,8 +112,10 @@ class NodeLink {
   readonly failure: AbortSignal;
   readonly #options: CheckedOptions;
   readonly #clock: Clock;
+  readonly #start: ThreadStart;
   readonly #cache = new CachedReads();
   readonly #sharing: DirectorySharing;
+  #grace: NodeGrace | undefined;
   #stopping: Promise<void> | undefined;
 
   constructor(
@@ -145,6 +148,7 @@ class NodeLink {
     this.failure.addEventListener("abort", () => this.#cache.close());
     this.#options = options;
     this.#clock = clock;
+    this.#start = start;
     this.#sharing = new DirectorySharing(start, known, events, clock, isBackground);
   }
 
@@ -153,13 +157,14 @@ class NodeLink {
    * @returns the node's id, and the ticket and transport for a client
    */
   async reach() {
-    const { nodeId, warning } = await this.opening.wait(() => this.#sharing.reach());
+    const { nodeId, warning, settings } = await this.opening.wait(() => this.#sharing.reach());
     if (warning !== undefined && this.#options.logger === undefined) process.emitWarning(warning, "AspenWarning");
     const silence = this.#options.shared === true ? reportedSilence(this.#options) : undefined;
     const openStream = (signal: AbortSignal) => this.#sharing.openStream(signal, silence);
     const local = await this.opening.repeat((call) => connectLocal(openStream, call, silence, this.#clock));
     const obstacle = (): AspenError | undefined => local.obstacle() ?? this.#sharing.obstacle;
-    return { nodeId, route: { ...local, obstacle, cache: this.#cache } };
+    this.#grace = new NodeGrace(this.#start.settings.handOverMs ?? settings.handOverMs, this.#clock, this.failure);
+    return { nodeId, route: { ...local, obstacle, cache: this.#cache, handlerGrace: this.#grace } };
   }
 
   /** Releases the node. Repeated calls share one stop. @param closeClient runs first, while the node still serves */
@@ -174,7 +179,7 @@ class NodeLink {
     try {
       await closeClient?.();
     } finally {
-      await this.#sharing.stop();
+      await this.#sharing.stop(this.#grace?.spentMs ?? 0);
     }
   }
 }

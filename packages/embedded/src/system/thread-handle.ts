@@ -85,10 +85,11 @@ export class ThreadHandle {
 
   /**
    * Stops the node, and resolves when its thread has ended and the directory is free.
+   * @param spentMs how much of `handOverMs` the job handlers have used
    * @throws AspenError as `AspenNode.stop`
    */
-  async stop(): Promise<void> {
-    this.#port.postMessage({ kind: "stop" } satisfies ToThread);
+  async stop(spentMs = 0): Promise<void> {
+    this.#port.postMessage({ kind: "stop", spentMs } satisfies ToThread);
     const error = await this.#ended;
     if (error !== undefined) throw error;
   }

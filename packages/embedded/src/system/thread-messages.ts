@@ -31,7 +31,9 @@ export interface Ready extends Pick<ThreadStart, "settings" | "isShared"> {
 }
 
 export type Progress = Ready | { readonly kind: "waiting"; readonly reason: string };
-export type ToThread = { readonly kind: "stop" } | { readonly kind: "stream"; readonly port: MessagePort };
+export type ToThread =
+  | { readonly kind: "stop"; readonly spentMs: number }
+  | { readonly kind: "stream"; readonly port: MessagePort };
 export type FromThread =
   | Progress
   | { readonly kind: "log"; readonly bound: LogFields; readonly line: Parameters<Logger["log"]> }

@@ -3,7 +3,14 @@
  * client itself cannot close yet, because the requests that wait for jobs must end first, and may still write.
  */
 import type { AspenError } from "@aspenjs/runtime";
-import { AnySignal, type Context, HANDLER_SCOPE } from "@aspenjs/store-kit/internal/primitives";
+import { plainEnvironment } from "@aspenjs/store-kit/internal";
+import {
+  AnySignal,
+  type Context,
+  HANDLER_SCOPE,
+  type HandlerGrace,
+  handlerGraceOf,
+} from "@aspenjs/store-kit/internal/primitives";
 import { follow, type Follower } from "../follow.ts";
 import { QueueHandle } from "../queue-parts.ts";
 import type { Queue } from "../queue.ts";
@@ -57,7 +64,13 @@ export function rejectJobWaits(queue: Queue, reason: AspenError): () => void {
   return () => void refusals.delete(reason);
 }
 
+/** Returns the time that `close` of this queue's client gives to running handlers. */
+export function handlerGraceOfQueue(queue: Queue): HandlerGrace {
+  // A mock of the client has no environment.
+  return handlerGraceOf(QueueHandle.partsOf(queue)?.context.keyspace.environment ?? plainEnvironment());
+}
+
 /** Stops all workers of this queue's client, as the first step of its `close` does. Their jobs lose no attempt. */
-export async function stopWorkers(queue: Queue): Promise<void> {
-  await Promise.all(Array.from(QueueHandle.partsOf(queue)?.context.workers ?? [], (stop) => stop()));
+export async function stopWorkers(queue: Queue, graceMs: number): Promise<void> {
+  await Promise.all(Array.from(QueueHandle.partsOf(queue)?.context.workers ?? [], (stop) => stop(graceMs)));
 }

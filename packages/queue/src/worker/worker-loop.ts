@@ -49,6 +49,7 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TransactionsHost<Job> 
   /** What the loop waits for before it asks the core for the next action. */
   #wait: { readonly until: Promise<void>; readonly wake?: () => void } | undefined;
   #ownershipCheck: Promise<void> | undefined;
+  #withoutJobs: PromiseWithResolvers<void> | undefined;
   #failure: { readonly error: unknown } | undefined;
   #reportedFullAtMs = -Infinity;
 
@@ -106,7 +107,13 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TransactionsHost<Job> 
     if (kind === "handlerStarted" || kind === "handlerEnded" || kind === "write") this.deadlocks.noteProgress();
     else this.deadlocks.check();
     this.#limitClosing();
+    if (this.attempts.size === 0) this.#withoutJobs?.resolve();
     this.wake();
+  }
+
+  /** Call it after the worker was told to stop. It resolves when the outcomes of all its jobs are stored. */
+  async untilWithoutJobs(): Promise<void> {
+    if (this.attempts.size > 0) await (this.#withoutJobs ??= Promise.withResolvers()).promise;
   }
 
   onClaimed(entry: KeyValueEntry, logTimeMs: number | undefined): void {
@@ -184,6 +191,8 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TransactionsHost<Job> 
       case "start":
       case "pause":
         return effect.job[effect.kind]();
+      case "goOn":
+        return effect.job.slot.noteRegained();
       case "giveBack":
         return effect.job.giveBack(this.#reasonToLeave);
       case "park":
@@ -241,7 +250,7 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TransactionsHost<Job> 
       const isDead = kind === "dead";
       own.count("failed");
       hooks.onFail?.(infoOf(queue, claimed.id, isDead ? kind : "delayed", job), asError(error));
-      report(error, { id: claimed.id, attempt: claimed.number, isDead });
+      report(error, { id: claimed.publicId, attempt: claimed.number, isDead });
       if (isDead) this.#sweeper.noteEnded(kind, claimed.job.header, revision);
     }
     observer?.endWith(outcome);

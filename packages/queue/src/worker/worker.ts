@@ -10,6 +10,7 @@ import {
   assertOptions,
   bucketsOf,
   type Context,
+  handlerGraceOf,
   retryFailedStarts,
   retryLoading,
   settledWithin,
@@ -18,15 +19,11 @@ import {
 import type { QueueParts } from "../queue-parts.ts";
 import type { JobContext, Worker, WorkOptions } from "../queue.ts";
 import { callbacksOf, HOOKS } from "../worker-callbacks.ts";
+import type { WorkerLoop } from "./worker-loop.ts";
 import type { WorkerParts } from "./worker-parts.ts";
 
 const CONCURRENCY_MAX = 10_000;
 const TIMEOUT_MS_MAX = 2 ** 31 - 1;
-/**
- * How long a closing client lets handlers run. The client waits four times as long in all, which leaves time to return
- * the jobs.
- */
-const CLIENT_CLOSE_GRACE_MS = 1_000;
 /**
  * How long `close` waits until aborted jobs are back in the queue. In an outage the worker keeps trying until its lease
  * ends.
@@ -82,6 +79,7 @@ class QueueWorker<Job> implements Worker {
   /** Aborts all of the worker's calls to the store when the closing client's deadline has passed. */
   readonly #ending = new AnySignal();
   readonly #ended: Promise<void>;
+  #loop: WorkerLoop<Job> | undefined;
   #unregister: () => void;
   #failure: { readonly error: unknown } | undefined;
 
@@ -89,14 +87,14 @@ class QueueWorker<Job> implements Worker {
     this.#parts = parts;
     const { context } = parts.queue;
     this.#unregister = this.#closeWith(context);
-    const stopFirst = (): Promise<void> => {
-      this.#closing.abort();
-      return this.#stop(CLIENT_CLOSE_GRACE_MS);
-    };
+    const { environment } = context.keyspace;
+    const stopFirst = (graceMs = handlerGraceOf(environment).durationMs) => this.#finishHandlers(graceMs);
+    const leaveClient = environment.onClose(() => stopFirst(), "handlers");
     context.workers.add(stopFirst);
     const removeListener = onAbort(signal, () => this.#stopping.abort());
     this.#ended = this.#run().finally(() => {
       this.#unregister();
+      leaveClient();
       context.workers.delete(stopFirst);
       removeListener();
     });
@@ -115,14 +113,26 @@ class QueueWorker<Job> implements Worker {
       options?.timeoutMs === undefined ? undefined : wholeMs("timeoutMs", options.timeoutMs, 0, TIMEOUT_MS_MAX);
     this.#stopping.abort();
     if (timeoutMs === undefined) return this.#ended;
-    await this.#stop(timeoutMs);
-    return settledWithin(this.#parts.queue.context.retryClock, RETURN_WAIT_MS, this.#ended);
+    const { retryClock } = this.#parts.queue.context;
+    await settledWithin(retryClock, timeoutMs, this.#ended);
+    this.#abandon();
+    return settledWithin(retryClock, RETURN_WAIT_MS, this.#ended);
   }
 
-  /** Resolves when the handlers have ended, or have been aborted after this time. */
-  async #stop(timeoutMs: number): Promise<void> {
+  /**
+   * Stops the worker because its client closes, and aborts the handlers that still run after this time. It resolves as
+   * soon as the worker has no job, so an idle worker does not use up that time in an outage.
+   */
+  async #finishHandlers(graceMs: number): Promise<void> {
+    this.#closing.abort();
     this.#stopping.abort();
-    await settledWithin(this.#parts.queue.context.retryClock, timeoutMs, this.#ended);
+    if (this.#loop !== undefined && graceMs > 0 && !this.#abandoning.signal.aborted) {
+      await settledWithin(this.#parts.queue.context.retryClock, graceMs, this.#loop.untilWithoutJobs());
+    }
+    this.#abandon();
+  }
+
+  #abandon(): void {
     this.#abandoning.abort(new AspenError("shutting_down", "the worker was closed", { retryable: false }));
   }
 
@@ -169,7 +179,8 @@ class QueueWorker<Job> implements Worker {
       await retryFailedStarts(context, stopping, report, async () => {
         code.useScheduler(queue, this, report);
         try {
-          await new code.WorkerLoop({ ...this.#parts, queue }, signals).run();
+          this.#loop = new code.WorkerLoop({ ...this.#parts, queue }, signals);
+          await this.#loop.run();
         } finally {
           await code.releaseScheduler(queue, this);
         }

@@ -22,7 +22,7 @@ test("taskforcesh/bullmq#425, #2714: a forced close returns long jobs, whose lat
     onError: (error) => errors.push(error),
   });
   await world.advance(100);
-  await world.settle(client.co.close(), 2_000);
+  await world.settle(client.co.close(), 6_000);
   await world.advance(HOUR_MS);
   expect([errors, await world.client().co.queue("q").get("a")]).toMatchObject([[], { state: "waiting", attempts: 0 }]);
 });

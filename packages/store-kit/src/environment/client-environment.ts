@@ -1,6 +1,6 @@
 import { AspenError, SILENT_LOGGER, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
-import type { CleanUp, CleanUpPhase, StoreEnvironment } from "./environment.ts";
+import type { CleanUp, CleanUpPhase, HandlerGrace, StoreEnvironment } from "./environment.ts";
 import type { Tracer } from "./tracer.ts";
 
 /** How long `close` waits for each phase of clean-ups. A lease that was not revoked in this time expires by itself. */
@@ -13,6 +13,7 @@ export interface ClientEnvironmentOptions {
   readonly logger?: Logger;
   readonly tracer?: Tracer | undefined;
   readonly currentEpoch?: (() => AbortSignal | undefined) | undefined;
+  readonly currentGrace?: (() => HandlerGrace | undefined) | undefined;
 }
 
 /**
@@ -26,8 +27,9 @@ export class ClientEnvironment implements StoreEnvironment {
   readonly logger: Logger;
   readonly hasLogger: boolean;
   readonly tracer: Tracer | undefined;
-  readonly #cleanUps = { work: new Set<CleanUp>(), leases: new Set<CleanUp>() };
+  readonly #cleanUps = { handlers: new Set<CleanUp>(), work: new Set<CleanUp>(), leases: new Set<CleanUp>() };
   readonly #currentEpoch: ClientEnvironmentOptions["currentEpoch"];
+  readonly #currentGrace: ClientEnvironmentOptions["currentGrace"];
   #state: "open" | "closing" | "closed" = "open";
 
   constructor({
@@ -37,6 +39,7 @@ export class ClientEnvironment implements StoreEnvironment {
     logger = SILENT_LOGGER,
     tracer,
     currentEpoch,
+    currentGrace,
   }: ClientEnvironmentOptions) {
     this.clock = clock;
     this.retryClock = retryClock;
@@ -45,10 +48,15 @@ export class ClientEnvironment implements StoreEnvironment {
     this.hasLogger = logger !== SILENT_LOGGER;
     this.tracer = tracer;
     this.#currentEpoch = currentEpoch;
+    this.#currentGrace = currentGrace;
   }
 
   get epoch(): AbortSignal | undefined {
     return this.#currentEpoch?.();
+  }
+
+  get handlerGrace(): HandlerGrace | undefined {
+    return this.#currentGrace?.();
   }
 
   get isClosed(): boolean {
@@ -63,6 +71,16 @@ export class ClientEnvironment implements StoreEnvironment {
     return () => void this.#cleanUps[phase].delete(registered);
   }
 
+  /**
+   * Stops the queue workers, and waits for their running handlers. Call it before `close`. Each worker limits that wait
+   * itself. Returns `undefined` if there is no worker.
+   */
+  finishHandlers(): Promise<void> | undefined {
+    if (this.#cleanUps.handlers.size === 0) return undefined;
+    this.handlerGrace?.begin();
+    return this.#run(this.#cleanUps.handlers);
+  }
+
   /** Runs the clean-ups. Returns `undefined` if there are none, so that the client can close without delay. */
   close(): Promise<void> | undefined {
     const { work, leases } = this.#cleanUps;
@@ -71,12 +89,12 @@ export class ClientEnvironment implements StoreEnvironment {
   }
 
   async #runPhases(): Promise<void> {
-    await this.#run(this.#cleanUps.work);
-    await this.#run(this.#cleanUps.leases);
+    await this.#run(this.#cleanUps.work, PHASE_TIMEOUT_MS);
+    await this.#run(this.#cleanUps.leases, PHASE_TIMEOUT_MS);
     this.#state = "closed";
   }
 
-  async #run(registered: Set<CleanUp>): Promise<void> {
+  async #run(registered: Set<CleanUp>, timeoutMs?: number): Promise<void> {
     const cleanUps = [...registered];
     registered.clear();
     if (cleanUps.length === 0) return;
@@ -88,7 +106,8 @@ export class ClientEnvironment implements StoreEnvironment {
         this.logger.log("warn", "a clean-up failed while the client closed", { error });
       }
     });
-    await Promise.race([Promise.all(runs), sleep(this.retryClock, PHASE_TIMEOUT_MS, waiting.signal)]);
+    const timeouts = timeoutMs === undefined ? [] : [sleep(this.retryClock, timeoutMs, waiting.signal)];
+    await Promise.race([Promise.all(runs), ...timeouts]);
     waiting.abort(new AspenError("shutting_down", "the client was closed"));
   }
 }

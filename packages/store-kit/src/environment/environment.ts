@@ -6,8 +6,25 @@ import type { Tracer } from "./tracer.ts";
 /** Ends something that was built on a store. The signal aborts when the client waits for it no longer. */
 export type CleanUp = (signal: AbortSignal) => Promise<void> | void;
 
-/** Leases are revoked after the work that relies on them has stopped. */
-export type CleanUpPhase = "work" | "leases";
+/**
+ * Job handlers finish first, while the client is still fully open. Leases are revoked last, after the work that relies on
+ * them has stopped.
+ */
+export type CleanUpPhase = "handlers" | "work" | "leases";
+
+/** The time that running job handlers get to finish when their client closes. */
+export interface HandlerGrace {
+  readonly durationMs: number;
+  /** Is called when the wait for handlers begins. A node counts that wait towards its own time to stop. */
+  begin(): void;
+}
+
+/** The grace of a client that runs no node. */
+const HANDLER_GRACE_DEFAULT: HandlerGrace = { durationMs: 5_000, begin: () => undefined };
+
+export function handlerGraceOf({ handlerGrace }: StoreEnvironment): HandlerGrace {
+  return handlerGrace ?? HANDLER_GRACE_DEFAULT;
+}
 
 /** What leases, mirrors and locks need besides the calls of their store. */
 export interface StoreEnvironment {
@@ -30,6 +47,8 @@ export interface StoreEnvironment {
    * @internal
    */
   readonly epoch?: AbortSignal | undefined;
+  /** Only a client with a node of its own has this. Read it with `handlerGraceOf`. @internal */
+  readonly handlerGrace?: HandlerGrace | undefined;
   /** The client has run its clean-ups and rejects all calls, so there is no point in trying again. */
   readonly isClosed: boolean;
   /**
@@ -71,6 +90,10 @@ export class WrapperEnvironment implements StoreEnvironment {
 
   get epoch(): AbortSignal | undefined {
     return this.#inner.epoch;
+  }
+
+  get handlerGrace(): HandlerGrace | undefined {
+    return this.#inner.handlerGrace;
   }
 
   readonly learn = (inner: StoreEnvironment): void => {

@@ -63,10 +63,10 @@ export class Context {
   readonly prefix: string;
   readonly sharedLease: SharedLease;
   /**
-   * One function for each queue worker, which stops it. `close` awaits these first, so that running handlers can still
-   * use the client.
+   * One function for each queue worker, which stops it and waits for its running handlers, by default for the client's
+   * `handlerGrace`. `close` awaits these first, so that the handlers can still use the client.
    */
-  readonly workers: Set<() => Promise<void>>;
+  readonly workers: Set<(graceMs?: number) => Promise<void>>;
   /** The context of the client if this one belongs to a namespace of that client, and otherwise this context. */
   readonly root: Context;
   /** What the primitives keep for this context, such as its batches of writes and its waiters for locks. */
@@ -208,7 +208,12 @@ export class Context {
   }
 
   close(): Promise<void> {
-    if (this.isReplaced) return this.current.close();
+    return this.#close("waitsForHandlers");
+  }
+
+  /** @param how a client that closes has waited for the handlers already, so its contexts abort those that are left */
+  #close(how: "waitsForHandlers" | "abortsHandlers"): Promise<void> {
+    if (this.isReplaced) return this.current.#close(how);
     this.#isClosedForGood = true;
     // `#closed` is set before the `closing` signal aborts, because its listeners may call `close` again.
     if (this.#closed !== undefined) return this.#closed;
@@ -221,8 +226,9 @@ export class Context {
       this.#lineage.finalCloser?.abort(this.#closer.signal.reason);
       resolve(this.#environment.close());
     };
-    if (this.workers.size === 0) end();
-    else void Promise.all(Array.from(this.workers, (stop) => stop())).then(end);
+    const stops = Array.from(this.workers, (stop) => stop(how === "abortsHandlers" ? 0 : undefined));
+    if (stops.length === 0 || how === "abortsHandlers") end();
+    else void Promise.all(stops).then(end);
     return this.#closed;
   }
 
@@ -247,13 +253,13 @@ export class Context {
       // A context also closes in two phases, first work and then leases, so the client waits for it in both of its
       // phases.
       this.#unregister = [
-        outer.onClose(() => this.close(), "work"),
-        outer.onClose(() => this.close(), "leases"),
+        outer.onClose(() => this.#close("abortsHandlers"), "work"),
+        outer.onClose(() => this.#close("abortsHandlers"), "leases"),
         onAbort(this.epoch, () => this.#endEpoch()),
       ];
     } catch (error) {
       if (!AspenError.isCode(error, "shutting_down")) throw error;
-      void this.close();
+      void this.#close("abortsHandlers");
     }
   }
 

@@ -1,4 +1,5 @@
 // For the other packages of Aspen. Any release may change or remove these names.
+export { type HandlerGrace, handlerGraceOf } from "../environment/environment.ts";
 export { acrossEpochs } from "./across-epochs.ts";
 export {
   assertFunction,

@@ -179,6 +179,14 @@ test("the application hears each reason for a long wait once", async () => {
   expect(new Set(reasons).size).toBe(reasons.length);
 });
 
+test("the time that the application has spent on its jobs counts towards handOverMs", async () => {
+  const { clock, formation, feature, elapsedMs } = setUp();
+  formation.announce.mockImplementation(never);
+  const departing = feature.depart(() => {}, 10_000);
+  expect(feature.handOverMsLeft()).toBe(limits.departureMs - 10_000);
+  expect(await clock.settle(departing.then(elapsedMs), 30_000)).toBe(LAST_MS - 10_000);
+});
+
 test("a leader that never responds is asked again, and does not delay the node beyond its time", async () => {
   const { clock, formation, depart } = setUp();
   formation.announce.mockImplementation(never).mockImplementationOnce(() => sleep(clock, 500).then(() => WAIT));

@@ -23,13 +23,15 @@ export function departureFeature(
   let departure: Promise<void> | undefined;
   let isDeparting = false;
   let endMs = 0;
-  const depart = (onWaiting: (reason: string) => void): Promise<void> => {
+  /** @param spentMs how much of `handOverMs` the application has used already, for its running jobs */
+  const depart = (onWaiting: (reason: string) => void, spentMs = 0): Promise<void> => {
     if (departure !== undefined) return departure;
     const startMs = node.clock.nowMs();
-    endMs = startMs + handOverMsOf(node.config);
+    const config = { ...node.config, handOverMs: handOverMsOf(node.config) - spentMs };
+    endMs = startMs + config.handOverMs;
     const run = (): Promise<void> => {
       isDeparting = true;
-      return new Departure({ ...node, ...uses, logger, onWaiting }, startMs).run();
+      return new Departure({ ...node, ...uses, config, logger, onWaiting }, startMs).run();
     };
     return (departure = uses.prepare?.()?.then(run) ?? run());
   };
