@@ -17,7 +17,7 @@ export interface JobOptions extends RetryOptions, WaitOptions {
   readonly id?: string;
   /**
    * With an `id`, the job is not added either while an earlier job with this id is kept as completed, cancelled or
-   * dead.
+   * dead. A queue that keeps no completed jobs rejects this option.
    */
   readonly once?: boolean;
   /** The job does not start before this much of the cluster's time has passed. A negative number means now. */

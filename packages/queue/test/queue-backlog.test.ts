@@ -142,12 +142,12 @@ describe("schedules that are due at once", () => {
   });
 
   test.each([
-    [{ group: "g" }, 750],
+    [{ group: "g", missed: "all" }, 750],
     [{ group: "g", overlap: false }, 3],
   ])("catch up with %o within the limits of a transaction", async (options, count) => {
     const { world, client, queue } = setUp();
     await world.settle(queue.pause());
-    for (const id of "abc") await queue.schedule(id, { everyMs: 1_000, missed: "all", ...options }, id);
+    for (const id of "abc") await queue.schedule(id, { everyMs: 1_000, ...options }, id);
     await world.settle(client.co.close());
     await world.advance(250_000);
     const other = world.client().co.queue("q");

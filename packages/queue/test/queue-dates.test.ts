@@ -18,7 +18,8 @@ const WAYS = [
   (co, job, options) => co.queue("q").add(job, options),
   (co, job, options) => co.queue("q").addMany([job], options),
   (co, job, options) => co.transact((tx) => tx.enqueue(co.queue("q"), job, options)),
-  (co, job, options) => co.queue("q").add(job, { ...options, id: `${job}`, once: true }),
+  (co, job, options) =>
+    co.queue("q", { keep: { completed: { ageMs: 1_000 } } }).add(job, { ...options, id: `${job}`, once: true }),
   (co, job, options) => co.queue("q").add(job, { ...options, id: `${job}`, replace: "next" }),
   (co, job, options) => co.queue("q").add(job, { ...options, group: "g" }),
   (co, job, options) => co.queue("q").add(job, { ...options, group: "h" }),
@@ -33,6 +34,8 @@ test("QJ3: jobs of one date keep their order, from any call and from clients who
   expect(runs.map(({ job }) => job)).toEqual(numbersTo(42));
   expect(runs.filter(({ lateMs }) => lateMs < 0 || lateMs > 100)).toEqual([]);
   await world.advance(12_000);
+  // The worker has stored the `keep` that `once` needs.
+  await world.store.write({ kind: "delete", key: "coordination/queue/q/settings" });
   await world.expectClean();
 });
 

@@ -145,7 +145,7 @@ export async function cancelJob(queue: AnyQueue, id: string, options?: WaitOptio
   const isCancelled = await change(queue, id, options, async (found) => {
     retention = retentionOf(settings, found.header, "completed");
     if (retention === undefined) return removalOf(queue, found);
-    const job = changedJob(found, context.clock.wallMs(), { id });
+    const job = changedJob(found, context.clock.wallMs(), { id: found.id });
     const { used = 0, startedAt = job.header.startedAt, progress } = await currentHeader(queue, found, options);
     const kept = { ...job, header: { ...job.header, used, startedAt, progress } };
     return [...removalOf(queue, found), ...keepAfterEnd(queue, "cancelled", kept, retention, logTimeMs)];
@@ -172,6 +172,8 @@ export async function clearJobs(
   const { states = ["waiting", "delayed"], olderThanMs = 0, ...call } = options;
   assertInteger("olderThanMs", olderThanMs, 0, Number.MAX_SAFE_INTEGER);
   if (!Array.isArray(states)) throw new AspenError("invalid_request", 'states is an array, such as ["dead"]');
+  if (states.length === 0)
+    throw new AspenError("invalid_request", 'states is empty; name at least one, as in ["dead"]');
   for (const state of states) assertOneOf("a state", state, JOB_STATES);
   const logTimeMs = await readLogTime(queue, call);
   const newestMs = olderThanMs === 0 ? Infinity : queue.context.clock.wallMs() - olderThanMs;

@@ -1,6 +1,6 @@
 /**
  * Adds the jobs that need a plan, which means that their steps depend on what the store holds: those that take the
- * place of others with the same id, and those with a date. A plan has the steps, and the conditions under which they
+ * place of others with the same id, and those with a date or `once`. A plan has the steps, and the conditions under which they
  * are right. If these no longer hold at the write, the plan is stale, and is made again.
  */
 import { limits, type TransactionCommand, type TransactionOperation } from "@aspenjs/kv";
@@ -17,6 +17,7 @@ import { withStamps } from "./dated-jobs.ts";
 import { findLive, hasStarted } from "./find.ts";
 import { dropSuccessor, storeSuccessor } from "./job-steps.ts";
 import { deadLetterIfLost } from "./lost-jobs.ts";
+import { assertKeptForOnce } from "./settings.ts";
 import { findSuccessor } from "./successors.ts";
 
 /** How many jobs one transaction replaces. Each takes up to 20 of the 1,000 items that a transaction may have. */
@@ -49,6 +50,7 @@ interface JobPlan {
 export async function planJobs(jobs: readonly NewJob[], options: WaitOptions, ending?: string): Promise<JobsPlan> {
   const lastPlaces = new Map(jobs.flatMap((job, place) => (job.replace === undefined ? [] : [[nameOf(job), place]])));
   const left = jobs.filter((job, place) => place >= (lastPlaces.get(nameOf(job)) ?? 0));
+  await assertKeptForOnce(left, options);
   const stamped = await withStamps(left, options);
   const own = ending === undefined ? undefined : stamped.find((job) => nameOf(job) === ending);
   const plans = await Promise.all(stamped.map((job) => (job === own ? planOwnJob : planJob)(job, options)));

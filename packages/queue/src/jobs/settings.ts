@@ -4,12 +4,13 @@
  * QT5  A stored limit takes precedence over that of any queue object or job. Workers store theirs when they start.
  */
 import type { Compare } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import type { WaitOptions } from "@aspenjs/store-kit";
 import { jsonOrNothing, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { isFull } from "../full-store.ts";
 import type { KeepOptions, Retention } from "../job-options.ts";
 import { isUnchanged } from "../queue-keys.ts";
-import { type AnyQueue, JSON_CODEC } from "../queue-parts.ts";
+import { type AnyQueue, JSON_CODEC, type NewJob } from "../queue-parts.ts";
 import type { JobHeader } from "../stored-job.ts";
 import { emptyMove } from "./job-steps.ts";
 
@@ -83,6 +84,29 @@ export class QueueSettings {
       }
     }
     this.#proposed = {};
+  }
+}
+
+/**
+ * Checks that the queues of the jobs with `once` keep their completed jobs, without which that option would do nothing.
+ * @throws AspenError `invalid_request`
+ */
+export async function assertKeptForOnce(jobs: readonly NewJob[], options: WaitOptions): Promise<void> {
+  for (const queue of new Set(jobs.flatMap((job) => (job.isOnce ? job.queue : [])))) {
+    const settings = new QueueSettings(queue, {});
+    await settings.read(options);
+    const kept = settings.boundOf("completed");
+    if (kept !== undefined && kept.count !== 0) continue;
+    const remedy =
+      kept === undefined
+        ? "give the queue an option such as"
+        : "its keep.completed.count is 0, so start its workers with an option such as";
+    throw new AspenError(
+      "invalid_request",
+      `once needs the completed job, but the queue ${JSON.stringify(queue.name)} keeps none; ${remedy} ` +
+        "keep: { completed: { ageMs: 86_400_000 } }",
+      { details: { outcome: "not_applied" } },
+    );
   }
 }
 

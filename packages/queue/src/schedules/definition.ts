@@ -44,6 +44,10 @@ export function definitionOf<Job>(
   }
   assertOneOf("missed", missed, ["all", "last", "skip"]);
   assertOneOf("overlap", overlap, [true, false]);
+  if (!overlap && missed === "all") {
+    const problem = 'with overlap: false, missed: "all" would add only one of the missed jobs';
+    throw new AspenError("invalid_request", `${problem}; to run them all, one at a time, use group instead of overlap`);
+  }
   const times = everyMs === undefined ? { cron } : { cron: cronOfInterval(everyMs), everyMs };
   return {
     header: {

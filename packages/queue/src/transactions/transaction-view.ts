@@ -95,8 +95,8 @@ class TransactionView<Value> implements Transaction<Value> {
     if (parts?.context.keyspace !== this.#draft.context.keyspace) {
       throw new AspenError("invalid_request", "enqueue(queue, job) needs a queue of the same client or namespace");
     }
-    if (options?.deadlineMs !== undefined) {
-      throw new AspenError("invalid_request", "enqueue does not wait, so it takes no deadlineMs");
+    if (options?.deadlineMs !== undefined || options?.signal !== undefined) {
+      throw new AspenError("invalid_request", "enqueue does not wait, so it takes no deadlineMs or signal");
     }
     this.#draft.addJob(parts, job, options);
   }
