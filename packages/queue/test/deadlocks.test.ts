@@ -2,7 +2,7 @@
 import pLimit from "p-limit";
 import { describe, expect, test } from "vitest";
 import { sleep as wait } from "./queue-world.ts";
-import { LONG_MS, MINUTE_MS, withJob } from "./sleep-world.ts";
+import { KEEP, LONG_MS, MINUTE_MS, withJob } from "./sleep-world.ts";
 
 const HOUR_MS = 60 * MINUTE_MS;
 const LIMITER = expect.stringMatching(/progress for a minute.*limiter/);
@@ -138,12 +138,22 @@ describe("a deadlock on a limiter is reported once, after a minute (QW12)", () =
   });
 });
 
-test.for(["only the job", "a step"])("parents that take %s and fill all slots are reported", async (kind) => {
-  const { world, queue, errors } = await withJob();
-  const parent = (job) => job === "child" || queue.add("child").then(({ id }) => queue.result(id));
-  queue.work(kind === "a step" ? (job, { step }) => step("s", () => parent(job)) : parent, {
+test("parents that hold a lock keep their slots, and are reported if they fill all", async () => {
+  const { world, client, queue, errors } = await withJob();
+  const awaitChild = () => queue.add("child").then(({ id }) => queue.result(id));
+  queue.work((job) => job === "child" || client.co.withLock("l", awaitChild), {
     onError: ({ message }) => errors.push(message),
   });
   await world.advance(MINUTE_MS + 100);
   expect(errors).toEqual([expect.stringContaining("children in the same queue")]);
+});
+
+test("a limiter around an awaited result is reported if it keeps the slot from the job that holds it", async () => {
+  const { world, client, queue, work, errors } = await withJob();
+  const [children, limit] = [client.co.queue("children", KEEP), pLimit(1)];
+  children.work(() => wait(world, 1_000));
+  await world.settle(queue.add("next"));
+  work(({ step }) => step("s", () => limit(async () => children.result((await children.add("child")).id))));
+  await world.advance(MINUTE_MS + 2_000);
+  expect(errors).toEqual([LIMITER]);
 });

@@ -1,5 +1,4 @@
 /** Sleeps in code that runs beside the rest of its handler. Vitest fails the run for any unhandled rejection. */
-import { HANDLER_SCOPE } from "@aspenjs/store-kit/internal/primitives";
 import { describe, expect, test } from "vitest";
 import { setUp, sleep as wait } from "./queue-world.ts";
 import { LONG_MS, MINUTE_MS, withJob } from "./sleep-world.ts";
@@ -103,12 +102,4 @@ test.for(Object.keys(WRAPPERS))("a handler that gets its context through %s can 
   queue.work(WRAPPERS[kind](({ sleep }) => client.co.withLock("l", () => sleep("s", MINUTE_MS))));
   await pass(2);
   expect((await queue.get("a")).state).toBe("completed");
-});
-
-test("a handler that takes only the job runs without an AsyncLocalStorage", async () => {
-  const { world, queue } = setUp();
-  const { promise, resolve } = Promise.withResolvers();
-  queue.work((job) => resolve([job, HANDLER_SCOPE.getStore()]));
-  await world.settle(queue.add("job"));
-  expect(await world.settle(promise)).toEqual(["job", undefined]);
 });

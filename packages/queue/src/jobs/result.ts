@@ -14,12 +14,23 @@ import { searchSuccessor } from "./successors.ts";
 type Watched = Awaited<ReturnType<Follower["read"]>>;
 
 /** Waits for the result of the newest job with this id, which is the successor if there is one (QJ1). */
-export async function awaitResult<Result>(queue: AnyQueue, id: string, options?: WaitOptions): Promise<Result> {
+export async function awaitResult<Result>(
+  queue: AnyQueue,
+  id: string,
+  onPending: (() => void) | undefined,
+  options?: WaitOptions,
+): Promise<Result> {
   assertWaitOptions(options);
   const job = new AwaitedJob(queue, id, options);
-  await followJobs(queue.context, options?.signal, job);
+  const read = async (): Promise<Watched> => {
+    const watched = await job.read();
+    if (watched !== undefined) onPending?.();
+    return watched;
+  };
+  await followJobs(queue.context, options?.signal, { read });
   if (job.ended === undefined) {
-    if (job.predecessor === undefined && (await isBack(queue, id, options))) return awaitResult(queue, id, options);
+    if (job.predecessor === undefined && (await isBack(queue, id, options)))
+      return awaitResult(queue, id, onPending, options);
     throw new AspenError(
       "not_found",
       job.liveRevision === 0

@@ -21,6 +21,7 @@ import { ClaimedJob } from "./claimed-job.ts";
 import type { WorkerCore } from "./core/worker-core.ts";
 import { CrashRecords } from "./crash-records.ts";
 import { HandlerRun, type RunEnd, type RunHost } from "./handler-run.ts";
+import { HandlerSlot } from "./handler-slot.ts";
 import { JobData } from "./job-data.ts";
 import { readLargeJob } from "./large-job.ts";
 import { type Claim, committed, completed, failed, movedBack, type Outcome, returned, snoozed } from "./outcomes.ts";
@@ -79,6 +80,7 @@ export class Attempt<Job> implements RunHost {
   #run: Run | undefined;
   #lastStartedAt: number | undefined;
   #pauses: Pauses<Job, Attempt<Job>> | undefined;
+  #slot: HandlerSlot | undefined;
   #crashRecords: CrashRecords<Attempt<Job>> | undefined;
   #data: JobData | undefined;
   #controller: AbortController | undefined;
@@ -111,6 +113,10 @@ export class Attempt<Job> implements RunHost {
 
   get pauses(): Pauses<Job, Attempt<Job>> {
     return (this.#pauses ??= new Pauses<Job, Attempt<Job>>(this.#host, this));
+  }
+
+  get slot(): HandlerSlot {
+    return (this.#slot ??= new HandlerSlot((kind) => this.#host.tell({ kind, job: this })));
   }
 
   get mayHaveJournal(): boolean {
@@ -246,7 +252,9 @@ export class Attempt<Job> implements RunHost {
     });
   }
 
+  /** Each step awaits this before it starts, so no step starts while the handler has given up its slot. */
   async untilOwnershipConfirmed(): Promise<void> {
+    if (this.#slot?.isHeld === false) await this.#slot.regain();
     await this.#host.untilOwnershipConfirmed();
   }
 
@@ -325,7 +333,7 @@ export class Attempt<Job> implements RunHost {
     this.#endWork = host.parts.queue.context.clock.still?.beginWork();
     if (this.handler?.isSuspended === true) return this.handler.resume(this);
     const handler = (this.handler = new HandlerRun(this.parts, this));
-    return this.observer?.trace?.within(() => handler.start(this.#isKept)) ?? handler.start(this.#isKept);
+    return this.observer?.trace?.within(() => handler.start()) ?? handler.start();
   }
 
   #noteHandlerEnded(): void {
@@ -430,6 +438,7 @@ export class Attempt<Job> implements RunHost {
   #abort(reason: unknown, isFailure = false): void {
     if (!isFailure) this.observer?.trace?.interrupt(reason);
     this.parts.inContext(() => (this.#controller ??= new AbortController()).abort(reason));
+    this.#slot?.noteOver(reason);
     this.handler?.noteOver();
   }
 

@@ -1,6 +1,6 @@
 /**
  * Reports a possible deadlock: a worker whose handlers have made no progress for a minute (QW12). For example, all
- * slots may be held by parents that await children in the same queue. It only reports, and never changes what runs,
+ * slots may be held by handlers that wait for a limiter which a sleeping job holds. It only reports, and never changes what runs,
  * because slow work cannot be told apart from handlers that wait for each other.
  */
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
@@ -12,8 +12,8 @@ const NO_PROGRESS_MS = 60_000;
 
 const PROBLEMS = {
   parents:
-    "the worker has taken no jobs for a minute, because all its slots are held by parents that await the result of " +
-    "children in the same queue; put the children into another queue, or raise the concurrency",
+    "the worker has taken no jobs for a minute, because all its slots are held by parents that hold a lock while they " +
+    "await children in the same queue; release the lock first, or put the children into another queue",
   full: "the worker takes no jobs, because 10,000 wait in its memory for a result, inside a step, or for room in a full store",
   limiter:
     "no handler has made progress for a minute; if the handlers wait for a limiter, a job that sleeps or has ended may " +
@@ -89,7 +89,10 @@ export class DeadlockDetector<Job extends WatchedJob> {
     const activities = core.slotHolders.map((job) => (core.hasHandler(job) ? job.handler?.activity : undefined));
     if (activities.length === 0) return core.isOutOfSlots ? "full" : undefined;
     if (core.isOutOfSlots && activities.every((activity) => activity === "children")) return "parents";
-    const due = [...core.dueJobs].flatMap(({ pauses }) => pauses.suspension?.kind ?? []);
+    // A due job that still has its handler has awaited a result, and stays in memory like a pinned one.
+    const due = [...core.dueJobs].flatMap((job) =>
+      core.hasHandler(job) ? "pinned" : (job.pauses.suspension?.kind ?? []),
+    );
     // Handlers that are in steps can wait only for a limiter inside a step, and a sleep inside a step is pinned.
     if (activities.includes("step") && due.includes("pinned")) return "limiter";
     const mayBeHeld = due.length > 0 || pool.withLeftHandlers.has(parts.queue.keys.prefix);

@@ -10,8 +10,11 @@ import { createContextVariable, type ContextVariable } from "@aspenjs/runtime/in
 export interface ResultRequest {
   /** Identifies the queue and the job. */
   readonly name: string;
-  /** Waits for the result, until this signal or the caller's own aborts. */
-  wait(signal?: AbortSignal): Promise<unknown>;
+  /**
+   * Waits for the result, until this signal or the caller's own aborts.
+   * @param onPending is called whenever the job is found not to have ended
+   */
+  wait(signal?: AbortSignal, onPending?: () => void): Promise<unknown>;
   /** Returns when the job has ended, in milliseconds since 1970, or `undefined` if it has not. */
   endedAtMs(): Promise<number | undefined>;
 }

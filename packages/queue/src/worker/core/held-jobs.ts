@@ -18,6 +18,8 @@ export type HeldState =
   | { readonly kind: "suspended" }
   /** The job waits in its slot for the end of a step's short backoff (QW13). */
   | { readonly kind: "backingOff" }
+  /** The job's handler only awaits the results of other jobs, and has given up its slot until one arrives (QS5). */
+  | { readonly kind: "awaitingResult" }
   /** The job's wait is over, and it needs a free slot. */
   | { readonly kind: "due" }
   /**
@@ -39,10 +41,11 @@ const NEXT_KINDS: Readonly<Record<Kind, readonly Kind[]>> = {
   preparing: ["suspended", "needsPermit", "starting", "ended"],
   suspended: ["due", "ended"],
   backingOff: ["needsPermit", "starting", "ended"],
-  due: ["needsPermit", "starting", "ended"],
+  awaitingResult: ["due", "running", "ended"],
+  due: ["needsPermit", "starting", "running", "ended"],
   needsPermit: ["starting", "ended"],
   starting: ["running", "suspended", "backingOff", "ended"],
-  running: ["repeating", "suspended", "backingOff", "ended"],
+  running: ["repeating", "suspended", "backingOff", "awaitingResult", "ended"],
   repeating: ["needsPermit", "running", "ended"],
   // A job can leave `ended` again, because the store may reject its outcome or find a conflict in it.
   ended: ["ended", "repeating", "suspended"],
@@ -123,7 +126,7 @@ export class HeldJobs<Job> {
     assert(from !== undefined && NEXT_KINDS[from].includes(next.kind), "a job follows the drawing of its states");
     this.#leave(job, from);
     this.#states.set(job, next);
-    if (next.kind === "suspended" || next.kind === "due") this.#slots.delete(job);
+    if (next.kind === "suspended" || next.kind === "awaitingResult" || next.kind === "due") this.#slots.delete(job);
     else if (next.kind !== "ended") this.#slots.add(job);
     if (next.kind === "due") this.due.add(job);
     if (next.kind === "needsPermit") this.needingPermits.add(job);

@@ -68,6 +68,8 @@ export type JobEvent<Job> =
   | { readonly kind: "claimed" | "waitEnded" | "handlerStarted" | "handlerEnded"; readonly job: Job }
   /** The handler waits for a sleep or a backoff, and stays in memory until the event `waitEnded`. */
   | { readonly kind: "suspended"; readonly job: Job; readonly keepsSlot: boolean }
+  /** The handler only awaits the results of other jobs. It needs no slot until the event `waitEnded`. */
+  | { readonly kind: "awaitsResult"; readonly job: Job }
   /** A call such as `remove` has deleted a job that was suspended in memory. */
   | { readonly kind: "lost"; readonly job: Job }
   /** The handler's transaction had a conflict, or the pause after that is over. */
@@ -107,6 +109,8 @@ export type WorkerEffect<Job> =
    * it.
    */
   | { readonly kind: "prepare" | "awaitIsolatedRun" | "start" | "pause" | "giveBack"; readonly job: Job }
+  /** A handler that has awaited a result has a slot again. */
+  | { readonly kind: "goOn"; readonly job: Job }
   /**
    * A full store could not record the job's retry or snooze, so the job waits out its delay in this worker's memory.
    */

@@ -134,10 +134,24 @@ export class WorkerCore<Job> {
     if (this.#newcomer !== undefined && !due.has(this.#newcomer)) this.#newcomer = undefined;
     while (due.size > 0 && this.#jobs.freeSlots > 0) {
       const [first] = due;
-      this.#admit(this.#newcomer ?? (first as Job), false);
+      const job = this.#newcomer ?? (first as Job);
+      if (this.#isAwaiting(job)) this.#goOn(job);
+      else this.#admit(job, false);
       this.#newcomer = undefined;
       this.#dueInARow += 1;
     }
+  }
+
+  /** Whether the job's handler has given up its slot to await a result, and has not got a slot again (QS5). */
+  #isAwaiting(job: Job): boolean {
+    const kind = this.#jobs.stateOf(job)?.kind;
+    return kind === "awaitingResult" || (kind === "due" && this.#jobs.hasHandler(job));
+  }
+
+  /** The handler is not called again, so it needs no permit of the rate limit. */
+  #goOn(job: Job): void {
+    this.#jobs.move(job, { kind: "running" });
+    this.#emit({ kind: "goOn", job });
   }
 
   /**
@@ -199,7 +213,11 @@ export class WorkerCore<Job> {
         return kind === "preparing" ? this.#onPrepared(job, event.past) : undefined;
       case "waitEnded":
         if (kind === "backingOff") return this.#admit(job, false);
-        return kind === "suspended" ? jobs.move(job, { kind: "due" }) : undefined;
+        return kind === "suspended" || kind === "awaitingResult" ? jobs.move(job, { kind: "due" }) : undefined;
+      case "awaitsResult":
+        if (kind !== "running" || !jobs.hasHandler(job)) return;
+        jobs.move(job, { kind: "awaitingResult" });
+        return this.#mode === "working" ? undefined : this.#emit({ kind: "giveBack", job });
       case "lost":
         return isLive ? this.#release(job) : undefined;
       case "handlerStarted":
@@ -207,6 +225,8 @@ export class WorkerCore<Job> {
         if (kind === "starting") jobs.move(job, { kind: "running" });
         return jobs.noteHandlerStarted(job);
       case "handlerEnded":
+        // A handler may end without its result, for example if that has lost a race against a timer.
+        if (this.#isAwaiting(job)) this.#goOn(job);
         jobs.noteHandlerEnded(job);
         return kind === undefined ? this.#emit({ kind: "unstuck" }) : undefined;
       case "suspended":
