@@ -6,6 +6,7 @@ import { createQueue, loadQueueCode, transact } from "@aspenjs/queue/client/inte
 import {
   createNamespace,
   type AsJson,
+  type Codec,
   type CoordinationOptions,
   type JsonInput,
   type Namespace,
@@ -90,8 +91,16 @@ export interface Primitives {
     name: string,
     options?: TopicOptions<AsJson<Message>>,
   ): Topic<AsJson<Message>, JsonInput<Message>>;
-  /** A queue of jobs, which are stored as JSON unless the options have a codec. */
-  queue<Job = unknown, Result = unknown>(name: string, options?: QueueOptions<Job>): Queue<Job, Result>;
+  /** A queue of jobs that the codec converts. */
+  queue<Job, Result = unknown, Input = never>(
+    name: string,
+    options: QueueOptions<Job, Input> & { readonly codec: Codec<Job, Input> },
+  ): Queue<Job, Result, Input>;
+  /** A queue of jobs that are stored as JSON. A handler gets a job as it comes back, so a `Date` is a string. */
+  queue<Job = unknown, Result = unknown>(
+    name: string,
+    options?: QueueOptions<AsJson<Job>>,
+  ): Queue<AsJson<Job>, Result, JsonInput<Job>>;
   /**
    * Runs the function as a strictly serializable transaction, and returns its result. If another client changes what it
    * has read, it runs again, so it should have no other effects. It never runs again after an unknown outcome.
@@ -109,8 +118,8 @@ export interface ClientNamespace extends Namespace, Primitives {
 /** The primitives on one store, with one lease that is granted when it is first needed. */
 export interface Coordination extends Primitives, AsyncDisposable {
   /**
-   * Stops everything that waits or works, and revokes the lease, which releases all that is held. It waits up to two
-   * seconds for callbacks and two for the cluster, and never fails. Closing the store's client does the same.
+   * Stops everything that waits or works, and revokes the lease, which releases all that is held. It lets running job
+   * handlers finish as the client does, then waits up to two seconds for callbacks and two for the cluster, and never fails. Closing the store's client does the same.
    */
   close(): Promise<void>;
 }

@@ -1,6 +1,6 @@
 import { loadOnDemand } from "#platform/on-demand";
 import { keepUnproxied } from "@aspenjs/runtime/internal";
-import type { WaitOptions } from "@aspenjs/store-kit";
+import type { AsJson, WaitOptions } from "@aspenjs/store-kit";
 import { publicObject } from "@aspenjs/store-kit/internal";
 import {
   AnySignal,
@@ -13,9 +13,10 @@ import {
 import { addOne } from "./calls/add-groups.ts";
 import { addMany } from "./calls/add-many.ts";
 import { type Concern, CONCERNS, enter, inOrder, isFree, isInWaitQueue, orderOf } from "./calls/queue-order.ts";
+import type { JobInfo } from "./job-info.ts";
 import { DEAD_METHODS, QUEUE_METHODS } from "./queue-methods.ts";
 import { QueueHandle, QueueParts, type AnyQueue } from "./queue-parts.ts";
-import type { AsJson, Queue, QueueCounts, QueueOptions, WorkOptions } from "./queue.ts";
+import type { Queue, QueueCounts, QueueOptions, WorkOptions } from "./queue.ts";
 import { definitionOf } from "./schedules/definition.ts";
 import { startWorker } from "./worker/worker.ts";
 import type * as OnDemand from "./on-demand.ts";
@@ -43,9 +44,9 @@ export function createQueue<Job, Result>(
       return inOrder(parts, concernOf(given[0] as string), signal, work);
     };
   const awaitResult = onDemand((code) => code.awaitResult<AsJson<Result>>, CONCERNS.awaitJob);
-  const result = (id: string, options?: WaitOptions) =>
-    waitForResult(parts, options, (timed) => awaitResult(id, timed));
-  const get = onDemand((code) => code.getJob<Job, Result>, CONCERNS.readJob);
+  const result = (id: string, options?: WaitOptions, onPending?: () => void) =>
+    waitForResult(parts, options, (timed) => awaitResult(id, onPending, timed));
+  const get = onDemand((code) => code.getJob<Job, AsJson<Result>>, CONCERNS.readJob);
   const countOne = onDemand((code) => code.countOne, CONCERNS.readState);
   const members: Queue<Job, Result> = {
     name,
@@ -63,7 +64,7 @@ export function createQueue<Job, Result>(
       const request = () => resultRequest(parts, { get, result }, id, options);
       return (currentHandler()?.result(request()) ?? result(id, options)) as Promise<AsJson<Result>>;
     },
-    list: onDemand((code) => code.listState<Job, Result>, CONCERNS.readState),
+    list: onDemand((code) => code.listState<Job, AsJson<Result>>, CONCERNS.readState),
     // If an `add` is pending, `counts` is cheaper than `countOne`, because later calls of `add` need not wait for its
     // response.
     count: async (state, options) =>
@@ -107,16 +108,19 @@ function waitForResult<Value>(
 
 function resultRequest<Job>(
   { keys }: QueueParts<Job>,
-  calls: Pick<Queue<Job>, "get" | "result">,
+  calls: {
+    get(id: string): Promise<Pick<JobInfo, "endedAtMs"> | undefined>;
+    result(id: string, options: WaitOptions, onPending?: () => void): Promise<unknown>;
+  },
   id: string,
   options: WaitOptions | undefined,
 ): ResultRequest {
   return {
     name: keys.prefix + id,
-    wait: async (signal) => {
+    wait: async (signal, onPending) => {
       assertWaitOptions(options);
       const any = new AnySignal(options?.signal, signal);
-      return calls.result(id, { ...options, signal: any.signal }).finally(() => any.detach());
+      return calls.result(id, { ...options, signal: any.signal }, onPending).finally(() => any.detach());
     },
     endedAtMs: async () => (await calls.get(id))?.endedAtMs,
   };

@@ -1,6 +1,6 @@
 /** Job queues, and the transactions that add jobs, on any `KeyValueStore`. */
 export type { Backoff } from "@aspenjs/steps";
-export type { CoordinationOptions, RateLimitOptions, WaitOptions } from "@aspenjs/store-kit";
+export type { AsJson, CoordinationOptions, JsonInput, RateLimitOptions, WaitOptions } from "@aspenjs/store-kit";
 export { createQueues, type Queues } from "./queues.ts";
 export type { JobError, JobHindrance, JobInfo, JobPage, JobState, JobStep, WorkerInfo } from "./job-info.ts";
 export type {
@@ -13,7 +13,6 @@ export type {
   RetryOptions,
 } from "./job-options.ts";
 export type {
-  AsJson,
   DeadJob,
   DeadLetters,
   IntervalOptions,

@@ -1,22 +1,13 @@
-import type { Codec, JsonValue, RateLimitOptions, WaitOptions } from "@aspenjs/store-kit";
+import type { AsJson, Codec, RateLimitOptions, WaitOptions } from "@aspenjs/store-kit";
 import type { Transaction } from "./transactions/transaction.ts";
 import type { JobError, JobHindrance, JobInfo, JobPage, JobState, WorkerInfo } from "./job-info.ts";
 import type { AddedJob, AddOptions, JobOptions, JobTarget, KeepOptions, RetryOptions } from "./job-options.ts";
 
-/** A value as it comes back from JSON: a `Date` is a string. */
-export type AsJson<Value> = Value extends JsonValue
-  ? Value
-  : Value extends { toJSON(): infer Form }
-    ? Form
-    : Value extends object
-      ? { [Name in keyof Value]: AsJson<Value[Name]> }
-      : Value;
-
 /** What a handler gets besides the job. */
 export interface JobContext {
   /**
-   * A generated id stays the same when the job runs again, also after a restore, so it can be an idempotency key. An id
-   * that is used for several jobs, such as `schedule:ID`, cannot.
+   * A generated id belongs to this job alone, and stays the same when the job runs again, also after a restore. So it can
+   * be an idempotency key.
    */
   readonly id: string;
   /** The number of this attempt, starting at 1. */
@@ -67,9 +58,9 @@ export interface JobContext {
 }
 
 /** The options of a queue, for all jobs that are added or handled through this object. */
-export interface QueueOptions<Job> extends RetryOptions {
+export interface QueueOptions<Job, Input = never> extends RetryOptions {
   /** Converts jobs to bytes and back. Default: JSON. */
-  readonly codec?: Codec<Job>;
+  readonly codec?: Codec<Job, Input>;
   readonly keep?: KeepOptions;
 }
 
@@ -127,7 +118,8 @@ export interface Worker extends AsyncDisposable {
    */
   readonly closed: Promise<void>;
   /**
-   * Takes no more jobs, and waits for those that run. After `timeoutMs` it aborts them, and returns them to the queue
+   * Takes no more jobs, and waits for those that run. A job whose handler only awaits `queue.result` returns to the queue
+   * at once. After `timeoutMs` it aborts the running jobs, and returns them to the queue
    * without counting the attempt. It waits at most 2 s more for that; in an outage, the return goes on until `closed`
    * resolves. A handler may call this, but must not wait for it: it would wait for itself.
    */
@@ -215,7 +207,8 @@ export interface ScheduleOptions extends Omit<JobOptions, "id" | "once" | "delay
    */
   readonly missed?: "all" | "last" | "skip";
   /**
-   * With `false`, an occurrence gets no job while the last one waits or runs. The jobs then have the id `schedule:ID`.
+   * With `false`, an occurrence gets no job while the last one waits or runs. Each job has an id of its own, and calls such
+   * as `get` and `cancel` also find the current job as `schedule:ID`. It excludes `missed: "all"`.
    */
   readonly overlap?: boolean;
 }
@@ -254,18 +247,22 @@ export interface Schedule {
     | undefined;
 }
 
-/** Jobs that workers run at least once. A queue needs no creation. An empty one has no keys, unless it has `keep`. */
-export interface Queue<Job = unknown, Result = unknown> extends JobTarget<Job> {
+/**
+ * Jobs that workers run at least once. A queue needs no creation. An empty one has no keys, unless it has `keep`.
+ *
+ * `Job` is what a handler gets. `Input` is what `add` accepts besides, such as a `Date` that comes back as text.
+ */
+export interface Queue<Job = unknown, Result = unknown, Input = never> extends JobTarget<Job | Input> {
   readonly dead: DeadLetters<Job>;
-  add(job: Job, options?: AddOptions): Promise<AddedJob>;
+  add(job: Job | Input, options?: AddOptions): Promise<AddedJob>;
   /**
    * Adds the jobs in order, up to 1,000 in a write. If it fails after the first write, `details.addedCount` tells how
    * many of the first jobs are certainly stored. `options` may be a function that gives each job its own options, such
    * as an id that makes the call safe to repeat.
    */
-  addMany(
-    jobs: readonly Job[],
-    options?: Omit<JobOptions, "id" | "once"> | ((job: Job, position: number) => AddOptions),
+  addMany<Given extends Job | Input>(
+    jobs: readonly Given[],
+    options?: Omit<JobOptions, "id" | "once"> | ((job: Given, position: number) => AddOptions),
   ): Promise<AddedJob[]>;
   /** Starts a worker. A job is done when the handler returns, and its attempt has failed when the handler throws. */
   work(
@@ -273,10 +270,11 @@ export interface Queue<Job = unknown, Result = unknown> extends JobTarget<Job> {
     options?: WorkOptions<Job, Result>,
   ): Worker;
   /** The job with this id that waits or runs, or else the last one that has ended and is kept. */
-  get(id: string, options?: WaitOptions): Promise<JobInfo<Job, Result> | undefined>;
+  get(id: string, options?: WaitOptions): Promise<JobInfo<Job, AsJson<Result>> | undefined>;
   /**
    * Waits for the end of a job, and returns what its handler has returned. It needs `keep.completed`. If
-   * `replace: "next"` has put a job behind a started one, it waits for that newer job.
+   * `replace: "next"` has put a job behind a started one, it waits for that newer job. A handler that only awaits this call
+   * does not count towards `concurrency`.
    * @throws AspenError `conflict` if the job is dead or cancelled; `not_found` if it is unknown or not kept
    */
   result(id: string, options?: WaitOptions): Promise<AsJson<Result>>;
@@ -284,7 +282,7 @@ export interface Queue<Job = unknown, Result = unknown> extends JobTarget<Job> {
   list(
     state: JobState,
     options?: WaitOptions & { readonly limit?: number; readonly after?: string | undefined },
-  ): Promise<JobPage<Job, Result>>;
+  ): Promise<JobPage<Job, AsJson<Result>>>;
   /** The number of jobs in a state. Unlike `counts`, it only reads. */
   count(state: JobState, options?: WaitOptions): Promise<number>;
   /**
@@ -325,7 +323,7 @@ export interface Queue<Job = unknown, Result = unknown> extends JobTarget<Job> {
    * Adds the job once for each occurrence. The schedule is stored, and defining it again loses and repeats nothing.
    * This client and all workers of the queue add the jobs, so one of them must run.
    */
-  schedule(id: string, options: ScheduleOptions | IntervalOptions, job: Job): Promise<void>;
+  schedule(id: string, options: ScheduleOptions | IntervalOptions, job: Job | Input): Promise<void>;
   /** Deletes a schedule. Jobs that it has added stay. @returns `false` if there is no such schedule */
   unschedule(id: string, options?: WaitOptions): Promise<boolean>;
   schedules(options?: WaitOptions): Promise<Schedule[]>;
