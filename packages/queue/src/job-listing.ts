@@ -3,7 +3,7 @@ import type { KeyValueStore } from "@aspenjs/kv";
 import { scanAll, type WaitOptions } from "@aspenjs/store-kit";
 import { environmentOf } from "@aspenjs/store-kit/internal";
 import { escapeName, PREFIX_DEFAULT } from "@aspenjs/store-kit/internal/primitives";
-import { attemptsOf, foundAt, stateOf } from "./jobs/find.ts";
+import { attemptsOf, foundAt, shownId, stateOf } from "./jobs/find.ts";
 import { successorsPrefix } from "./jobs/job-steps.ts";
 import { readSuspensions, withSuspension } from "./jobs/suspensions.ts";
 import { isSuccessorId } from "./jobs/successors.ts";
@@ -44,7 +44,7 @@ export async function* listJobs(
       const { priority = 0, group, error } = found.header;
       const job = found.payload === NO_BYTES ? undefined : found.payload;
       yield {
-        id: found.id,
+        id: shownId(found),
         state: stateOf(queue, found),
         priority,
         group,

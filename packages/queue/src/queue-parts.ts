@@ -24,6 +24,7 @@ import type {
   Retention,
   RetryOptions,
 } from "./job-options.ts";
+import type { ChildHashes } from "./jobs/derived-ids.ts";
 import { generatedId, PRIORITY_MAX, QueueKeys } from "./queue-keys.ts";
 import type { QueueOptions } from "./queue.ts";
 import { DERIVED_ID, type JobHeader, type StoredJob } from "./stored-job.ts";
@@ -66,8 +67,8 @@ export function withHash(settings: JobSettings, hash: string): JobSettings & { r
 }
 
 /** Whether the steps that add the job depend on what the store holds, so that `planJobs` must build them. */
-export function needsPlan({ replace, stored }: NewJob): boolean {
-  return replace !== undefined || stored.header.runAt !== undefined;
+export function needsPlan({ replace, isOnce, stored }: NewJob): boolean {
+  return isOnce || replace !== undefined || stored.header.runAt !== undefined;
 }
 
 /** Returns a name for the job's id that is unique among all queues, or `undefined` if the job has no id. */
@@ -122,14 +123,14 @@ export class QueueParts<Job> {
   }
 
   /**
-   * @param hash is given for a job that a handler adds
+   * @param hashes is given for a job that a handler adds
    * @throws AspenError `invalid_request`, `key_too_large`, `value_too_large`
    */
-  newJob(job: Job, options?: AddOptions, hash?: string): NewJob {
+  newJob(job: Job, options?: AddOptions, hashes?: Pick<ChildHashes, "next">): NewJob {
     const given = this.#withTrace(this.#settingsOfJob(job, options));
-    const settings = hash === undefined ? given : withHash(given, hash);
     const { id, group, once, replace } = options ?? {};
     const encoded = this.payloadOf(job, JOB_BYTES_MAX);
+    const settings = hashes === undefined ? given : withHash(given, hashes.next(this, given, encoded));
     // A plan may encode a job with an id or a date later. Its payload is copied, because the caller may reuse its buffer.
     const needsCopy = this.codec !== JSON_CODEC && (id !== undefined || settings.runAt !== undefined);
     const payload = needsCopy ? new Uint8Array(encoded) : encoded;

@@ -24,6 +24,11 @@ export interface JobHeader extends RetryOptions {
    * the stamp of the job's key is the identity.
    */
   readonly identity?: string;
+  /**
+   * The id that the application sees, if it differs from `id`. The jobs of a schedule with `overlap: false` share one
+   * `id`, which keeps them from overlapping, and each has a public id of its own (QI5).
+   */
+  readonly publicId?: string;
   readonly delayMs?: number;
   /**
    * The date at which the job is due. Until the first attempt it overrides `delayMs`, which is then only the producer's

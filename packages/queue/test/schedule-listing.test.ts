@@ -46,11 +46,12 @@ test("an occurrence that overlap: false skips is not listed as a run, and the jo
   const { world, queue, read, reach, firstMs } = await scheduled({ overlap: false, backoff: { delayMs: 3_600_000 } });
   queue.work(() => sleep(world, 12_000).then(() => Promise.reject(new Error("no"))), QUIET);
   await reach(11_000);
-  expect((await read()).heldUp).toEqual({ kind: "overlap", jobId: "schedule:s", state: "active" });
+  const { id: jobId } = await world.settle(queue.get("schedule:s"));
+  expect((await read()).heldUp).toEqual({ kind: "overlap", jobId, state: "active" });
   await reach(25_000);
   expect((await read()).heldUp).toMatchObject({ kind: "overlap", state: "delayed", waitsFor: { kind: "backoff" } });
   await world.settle(queue.remove("schedule:s"));
-  expect((await read()).lastRun).toEqual({ atMs: firstMs, jobId: "schedule:s" });
+  expect((await read()).lastRun).toEqual({ atMs: firstMs, jobId });
   expect(await read()).not.toHaveProperty("heldUp");
 });
 

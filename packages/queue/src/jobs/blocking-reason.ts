@@ -9,7 +9,7 @@ import { nearStamp, originOf, prefixRange } from "../queue-keys.ts";
 import { jobOf, waitEndOf } from "../read-job.ts";
 import type { JobHeader } from "../stored-job.ts";
 import type { Bucket } from "../worker/throttle.ts";
-import { type Found, foundAt, idIn, lastUnder } from "./find.ts";
+import { type Found, foundAt, idIn, lastUnder, shownId } from "./find.ts";
 import { dataPrefix } from "./job-steps.ts";
 
 /** How many ids are read to find the first job of a group. The search is needed because no key names that job. */
@@ -76,7 +76,7 @@ async function jobBefore(queue: Subject, { entry, header }: Found, options?: Wai
   const { blocked } = keys.group(header.group ?? "");
   const [before] = (await context.store.scan({ range: spanOf(blocked, entry.key), limit: 1, reverse: true }, options))
     .entries;
-  if (before !== undefined) return (await foundAt(queue, before, options)).id;
+  if (before !== undefined) return shownId(await foundAt(queue, before, options));
   const ids = await context.store.scan({ range: prefixRange(keys.ids), limit: SEARCHED_IDS_MAX }, options);
   const request = { range: prefixRange(blocked), limit: limits.scanLimitMax, keysOnly: true };
   const waiting = new Set((await context.store.scan(request, options)).entries.map(({ key }) => key));

@@ -25,6 +25,7 @@ import {
 import type { QueueParts } from "../queue-parts.ts";
 import { isLost, jobOf, waitEndOf } from "../read-job.ts";
 import type { JobHeader, StoredJob } from "../stored-job.ts";
+import { sharedIdOf } from "./derived-ids.ts";
 import { successorsPrefix } from "./job-steps.ts";
 import { readSuspension } from "./suspensions.ts";
 
@@ -35,10 +36,16 @@ import { readSuspension } from "./suspensions.ts";
 const PASSES_MAX = 5;
 
 export interface Found extends StoredJob {
+  /** The id in the job's keys. Use `shownId` for the application. */
   readonly id: string;
   readonly entry: KeyValueEntry;
   /** Is set if the job is suspended in its worker's memory. The header then comes from this record. */
   readonly suspensionRecord?: KeyValueEntry;
+}
+
+/** Returns the id by which the application knows the job (QI5). */
+export function shownId({ id, header }: Pick<Found, "id" | "header">): string {
+  return header.publicId ?? id;
 }
 
 export async function readJob(
@@ -126,11 +133,17 @@ interface Search {
   };
 }
 
-/**
- * Searches for a job that has not ended. It tries the keys in the order in which a job moves through them: blocked by
- * its group, waiting, and active.
- */
+/** Searches for a job that has not ended, by its stored id or else by its public id (QI5). */
 export async function searchJob(queue: Subject, id: string, options?: WaitOptions): Promise<Search> {
+  const search = await searchStoredId(queue, id, options);
+  const sharedId = sharedIdOf(id);
+  if (sharedId === undefined || search.entry !== undefined) return search;
+  const { entry } = await searchStoredId(queue, sharedId, options);
+  return entry !== undefined && shownId(await foundAt(queue, entry, options)) === id ? { entry } : search;
+}
+
+/** Tries the keys in the order in which a job moves through them: blocked by its group, waiting, and active. */
+async function searchStoredId(queue: Subject, id: string, options?: WaitOptions): Promise<Search> {
   const { context, keys } = queue;
   let missing: Search["missing"];
   let lastRevision = -1;
@@ -194,16 +207,50 @@ export async function findLive(queue: Subject, id: string, options?: WaitOptions
  * jobs and the search among the ended ones.
  */
 export async function isBack(queue: Subject, id: string, options?: WaitOptions): Promise<boolean> {
-  if ((await lastUnder(queue, queue.keys.idPrefix(id), options)) === undefined) return false;
+  if ((await lastUnder(queue, queue.keys.idPrefix(id), options)) === undefined) {
+    return sharedIdOf(id) !== undefined && (await searchJob(queue, id, options)).entry !== undefined;
+  }
   return (await searchJob(queue, id, options)).missing === undefined;
 }
 
+/** Returns the key prefix of the dead jobs that an id may refer to. For a public id, they are all jobs of its schedule (QI5). */
+export async function deadPrefixOf(queue: Subject, id: string, options?: WaitOptions): Promise<string> {
+  const sharedId = sharedIdOf(id);
+  const prefix = queue.keys.deadPrefix(id);
+  if (sharedId === undefined || (await lastUnder(queue, prefix, options)) !== undefined) return prefix;
+  return queue.keys.deadPrefix(sharedId);
+}
+
+/** Whether the id refers to this job. Both the stored id and the public id do. */
+export function hasId(found: Found, id: string): boolean {
+  return found.id === id || found.header.publicId === id;
+}
+
+type Ended = Found & { readonly state: JobState };
+
 /** The last job with this id that has ended and is kept. */
-export async function findEnded(
-  queue: Subject,
-  id: string,
-  options?: WaitOptions,
-): Promise<(Found & { readonly state: JobState }) | undefined> {
+export async function findEnded(queue: Subject, id: string, options?: WaitOptions): Promise<Ended | undefined> {
+  const sharedId = sharedIdOf(id);
+  const ended = await lastEnded(queue, id, options);
+  if (sharedId === undefined || ended !== undefined) return ended;
+  const last = await lastEnded(queue, sharedId, options);
+  if (last?.header.publicId === id) return last;
+  // No key leads to an earlier job of the schedule, so the ended jobs are searched, the newest first.
+  const { context, keys } = queue;
+  const ending = `/${escapeName("the id of a job", sharedId)}`;
+  for (const state of ["dead", "completed", "cancelled"] as const) {
+    const range = prefixRange(state === "dead" ? keys.deadPrefix(sharedId) : `${keys.prefix}${state}/`);
+    for await (const { key } of scanAll(context.store, { range, reverse: true, keysOnly: true }, options)) {
+      if (state !== "dead" && !key.endsWith(ending)) continue;
+      const { entry } = await context.store.get({ key }, options);
+      const job = entry && jobOf(entry.value);
+      if (entry !== undefined && job?.header.publicId === id) return { ...job, id: sharedId, entry, state };
+    }
+  }
+  return undefined;
+}
+
+async function lastEnded(queue: Subject, id: string, options?: WaitOptions): Promise<Ended | undefined> {
   const { context, keys } = queue;
   const [dead, { entry: pointer }] = await Promise.all([
     lastUnder(queue, keys.deadPrefix(id), options),
@@ -279,7 +326,7 @@ export function infoOf<Job, Result>(
     error ??= reasonOf(cause);
   }
   return {
-    id,
+    id: shownId({ id, header }),
     state,
     job,
     priority,

@@ -49,9 +49,9 @@ export async function getJob<Job, Result>(
     describe<Job, Result>(queue, found, found.state, options),
     live && blockingReasonOf(queue, live, options),
     live !== undefined || found.state === "dead" ? stepsOf(queue, found, options) : [],
-    live?.header.id === undefined ? undefined : findSuccessor(queue, id, options),
+    live?.header.id === undefined ? undefined : findSuccessor(queue, live.id, options),
   ]);
-  const successor = next && infoOf<Job, Result>(queue, id, "waiting", next);
+  const successor = next && infoOf<Job, Result>(queue, next.id, "waiting", next);
   return {
     ...info,
     ...(waitsFor && { waitsFor }),

@@ -2,7 +2,7 @@
 import type { TransactionCommand, TransactionOperation } from "@aspenjs/kv";
 import { countFitting, transaction } from "@aspenjs/store-kit/internal/primitives";
 import { lastRunOf } from "../compat/schedules.ts";
-import { occurrenceHash } from "../jobs/derived-ids.ts";
+import { occurrenceHash, publicIdOf } from "../jobs/derived-ids.ts";
 import { isEmpty, isUnchanged } from "../queue-keys.ts";
 import { type AnyQueue, withHash } from "../queue-parts.ts";
 import { type Stored, storedValue } from "../stored-job.ts";
@@ -30,12 +30,14 @@ export function advance(
   }
   const jobs = [];
   for (; atMs !== undefined && atMs <= nowMs && jobs.length < JOBS_MAX; atMs = nextAfter(atMs)) {
-    const settings = withHash({ ...header.job, scheduledAt: atMs }, occurrenceHash(queue, key, atMs));
+    const hash = occurrenceHash(queue, key, atMs);
+    const publicId = header.job.id && publicIdOf(header.job.id, hash);
+    const settings = withHash({ ...header.job, scheduledAt: atMs, ...(publicId && { publicId }) }, hash);
     const { id } = settings;
     const { steps } = queue.storeJob(settings, payload);
     // After a wrong clock, a schedule may reach an occurrence whose job still waits, so a derived id is checked here.
     const ifFree = header.job.id === undefined ? [transaction(steps, [isEmpty(queue.keys.idPrefix(id))])] : steps;
-    jobs.push({ run: { atMs, jobId: id }, steps: ifFree });
+    jobs.push({ run: { atMs, jobId: publicId ?? id }, steps: ifFree });
   }
   const added = jobs.splice(
     0,
@@ -47,7 +49,7 @@ export function advance(
     const moved: ScheduleHeader = { ...header, next, last, record: { last, run } };
     return { kind: "set", key, value: storedValue({ header: moved, payload }) };
   };
-  // With `overlap: false` all jobs have one id. So only the first is added, and only if that id is free.
+  // With `overlap: false` all jobs have one stored id. So only the first is added, and only if that id is free.
   const move =
     header.job.id === undefined
       ? store(added.at(-1)?.run)

@@ -3,7 +3,7 @@ import type { KeyValueEntry } from "@aspenjs/kv";
 import { scanPages, type WaitOptions } from "@aspenjs/store-kit";
 import { assertWaitOptions, unescapeName, wholeEntry } from "@aspenjs/store-kit/internal/primitives";
 import { lastRunOf } from "../compat/schedules.ts";
-import { findLive, lastUnder, stateOf } from "../jobs/find.ts";
+import { findLive, lastUnder, shownId, stateOf } from "../jobs/find.ts";
 import { blockingReasonOf } from "../jobs/blocking-reason.ts";
 import type { Subject } from "../queue-counts.ts";
 import { prefixRange } from "../queue-keys.ts";
@@ -68,7 +68,7 @@ async function describe(
   let heldUp = whyHeldUp(header, state);
   if (heldUp === undefined && live !== undefined) {
     const waitsFor = await blockingReasonOf(queue, live, options);
-    heldUp = { kind: "overlap", jobId: live.id, state: stateOf(queue, live), ...(waitsFor && { waitsFor }) };
+    heldUp = { kind: "overlap", jobId: shownId(live), state: stateOf(queue, live), ...(waitsFor && { waitsFor }) };
   }
   return {
     id: unescapeName(entry.key.slice(queue.keys.schedules.length)),

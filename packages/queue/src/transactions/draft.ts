@@ -18,6 +18,7 @@ import { assertLeaseBinding, assertUserKey, blobReaderOf, integerOf, withWholeVa
 import { AspenError } from "@aspenjs/runtime";
 import type { Context } from "@aspenjs/store-kit/internal/primitives";
 import type { AddOptions } from "../job-options.ts";
+import type { ChildHashes } from "../jobs/derived-ids.ts";
 import { nameOf, needsPlan, type NewJob, type QueueParts } from "../queue-parts.ts";
 
 interface Change {
@@ -165,8 +166,13 @@ export class Draft {
     this.#change(key, { step: before?.step, amount: (before?.amount ?? 0) + amount });
   }
 
-  addJob<Job>(queue: QueueParts<Job>, data: Job, options: AddOptions | undefined, hash?: string): void {
-    const job = queue.newJob(data, options, hash);
+  addJob<Job>(
+    queue: QueueParts<Job>,
+    data: Job,
+    options: AddOptions | undefined,
+    hashes?: Pick<ChildHashes, "next">,
+  ): void {
+    const job = queue.newJob(data, options, hashes);
     this.#assertOpen();
     this.onChange?.();
     this.jobs.push(job);

@@ -57,6 +57,11 @@ export class ClaimedJob {
     return this.job.header.id ?? generatedId(this.key);
   }
 
+  /** The id by which the application knows the job (QI5). */
+  get publicId(): string {
+    return this.job.header.publicId ?? this.id;
+  }
+
   get identity(): string {
     return identityOf(this.key, this.job.header);
   }

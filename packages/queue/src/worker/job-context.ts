@@ -24,11 +24,11 @@ interface Run extends Pick<JobContext, "tx" | "progress" | "fail"> {
 export function jobContextOf(
   run: Run,
   { context, defaults }: AnyQueue,
-  { id, number, isLast, job }: ClaimedJob,
+  { publicId, number, isLast, job }: ClaimedJob,
 ): JobContext {
   const step = (...given: StepArguments) => run.step(given[0], () => checkStep(given, { ...defaults, ...job.header }));
   return {
-    id,
+    id: publicId,
     attempt: number,
     isLastAttempt: isLast,
     addedAtMs: job.header.addedAt ?? job.header.at,
