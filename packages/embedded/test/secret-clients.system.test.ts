@@ -90,12 +90,7 @@ test("a client works through a rotation until its secret is retired", SLOW, asyn
 async function beginWork(client, gate: Promise<void>) {
   const long = coordinate(client.store, { ttlMs: 600_000 });
   const lease = await client.lease({ ttlMs: 600_000 });
-  const held = [
-    lease,
-    await long.lock("lock"),
-    await long.semaphore("slots", { limit: 1 }).acquire(),
-    await client.mirror("key", { onError: () => {} }),
-  ];
+  const held = [lease, await long.lock("lock"), await long.semaphore("slots", { limit: 1 }).acquire()];
   await long.service("workers").register("one", 1);
   const streams = [
     await client.watch("key"),
@@ -145,10 +140,14 @@ test.each([
   await jobs.add("begun");
   await ticks.schedule("tick", { cron: "* * * * * *" }, null);
   const { lease, held, ends } = await beginWork(client, gate.promise);
+  await shop.put("settings/payouts", "on");
+  const settings = await shop.mirror("settings/", { onError });
+  const instances = await client.service("workers").instances({ onError });
   await until(() => signals.length === 1);
   const file = join(site.root, "backup");
   await first.backup(file);
   expect(await ids.next()).toBe(1);
+  await settings.waitFor((await shop.put("settings/lost", "after the backup")).revision);
   await first.close();
   const waiting = [
     client.put("late/a", "1"),
@@ -188,6 +187,15 @@ test.each([
     0,
   ]);
   await until(async () => (await second.count("coordination/service/")) === 1);
+  await second.put("shop/settings/payouts", "off");
+  await second
+    .service("workers")
+    .register("two", 2)
+    .then(async (registration) => {
+      await Promise.all([settings.sync(), instances.sync()]);
+      await registration.close();
+    });
+  expect([settings, instances].map(Object.fromEntries)).toEqual([{ "settings/payouts": "off" }, { one: 1, two: 2 }]);
   if (isRestored) {
     await until(async () => (await second.queue("ticks").count("waiting")) > 0);
     expect((await second.store.getLease({ leaseId: lease.id })).lease).toBeDefined();
@@ -195,5 +203,6 @@ test.each([
   expect([client.clusterId, site.warnings, onError.mock.calls]).toMatchObject([second.clusterId, [REPLACED], []]);
   await client.close();
   await worker.closed;
+  expect([settings.signal.aborted, instances.signal.aborted]).toEqual([true, true]);
   expect(await second.count("coordination/service/")).toBe(0);
 });

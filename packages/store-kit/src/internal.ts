@@ -7,6 +7,7 @@ export { BACKGROUND_CLOCK, PLATFORM_CLOCK, PLATFORM_RANDOM, warn } from "./envir
 export { isClusterReplaced, isOutage, isUnreachable, notApplied } from "./environment/retries.ts";
 export type { JobTrace, TraceCarrier, TracedCall, Tracer } from "./environment/tracer.ts";
 export { elapsedMs, now, type Moment } from "./leases/renewed-lease.ts";
+export { openMirrorAcrossEpochs } from "./mirrors/open-mirror.ts";
 export { CallOrder } from "./order/call-order.ts";
 export type { Access } from "./order/range-locks.ts";
 export { keySetOfRange, standInKey, type KeySet } from "./order/key-set.ts";

@@ -3,14 +3,13 @@ import { bindToContext } from "@aspenjs/runtime/internal";
 import {
   createNamespace,
   json,
-  openMirror,
   type AsJson,
   type JsonInput,
   type Mirror,
   type MirrorOptions,
   type WaitOptions,
 } from "@aspenjs/store-kit";
-import { publicObject, timed } from "@aspenjs/store-kit/internal";
+import { openMirrorAcrossEpochs, publicObject, timed } from "@aspenjs/store-kit/internal";
 import { assertWaitOptions, type Context, escapeName, refusalOfOptions } from "@aspenjs/store-kit/internal/primitives";
 import { type BackgroundOptions, report } from "../report.ts";
 import { Presence } from "./presence.ts";
@@ -65,6 +64,7 @@ export function service<Value>(context: Context, name: string): Service<AsJson<V
       const registration = { id, update, close, [Symbol.asyncDispose]: close };
       return publicObject({ update: timed(2) }, registration, context.methodScope("service"));
     },
-    instances: async (options) => openMirror(createNamespace(context.store, prefix.slice(0, -1)), codec, "", options),
+    instances: async (options) =>
+      openMirrorAcrossEpochs(() => createNamespace(context.current.store, prefix.slice(0, -1)), codec, "", options),
   };
 }

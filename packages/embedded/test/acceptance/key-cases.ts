@@ -118,7 +118,7 @@ const livingCases: readonly ClientCase[] = [
     const unreadable: unknown[] = [];
     await using live = await space.json<number>().mirror("", { onError: (error) => unreadable.push(error.code) });
     expect([...live]).toEqual([["old", 1]]);
-    const changes = take(live.changes(), 3);
+    const changes = take(live.changes(), 4);
     await space.put("broken", "{");
     await space.put("new", "2");
     await space.put("brief", "3", { ttlMs: 200 });

@@ -27,7 +27,10 @@ export class ChangeReader<Value> implements AsyncIterableIterator<MirrorChange<V
   #reading: AppliedChange<Value>[] = [];
   #exact: AppliedChange<Value>[] = [];
   #exactBytes = 0;
-  /** One combined change for each key, in revision order. They all happened after the changes in `#exact`. */
+  /**
+   * One combined change for each key, in revision order. They all happened after the changes in `#exact`. If the key's
+   * latest value is unreadable, that report follows under `reportKey`, so that it does not hide the last good value.
+   */
   readonly #combined = new Map<string, AppliedChange<Value>>();
   readonly #waiting: (() => void)[] = [];
   #end: AspenError | "closed" | undefined;
@@ -46,6 +49,11 @@ export class ChangeReader<Value> implements AsyncIterableIterator<MirrorChange<V
       this.#combine(applied);
     }
     this.#wake();
+  }
+
+  /** Drops the combined report of an unreadable value that was deleted or replaced. */
+  dropReport(key: string): void {
+    this.#combined.delete(reportKey(key));
   }
 
   /** Ends the iteration, with an error or normally, after the reader has read the changes that are already buffered. */
@@ -94,6 +102,8 @@ export class ChangeReader<Value> implements AsyncIterableIterator<MirrorChange<V
 
   #combine(applied: AppliedChange<Value>): void {
     const { key, kind } = applied.change;
+    this.dropReport(key);
+    if (kind === "unreadable") return void this.#combined.set(reportKey(key), applied);
     const { isNew, change } = this.#combined.get(key) ?? applied;
     this.#combined.delete(key);
     if (isNew && kind === "delete") return;
@@ -105,4 +115,9 @@ export class ChangeReader<Value> implements AsyncIterableIterator<MirrorChange<V
     if (this.#waiting.length === 0) return;
     for (const resume of this.#waiting.splice(0)) resume();
   }
+}
+
+/** No key of a mirror starts with U+0000. */
+function reportKey(key: string): string {
+  return `\u0000${key}`;
 }

@@ -21,7 +21,7 @@ export interface Step<Value> {
   readonly updates: readonly KeyUpdate<Value>[];
 }
 
-/** Reads and decodes the keys of a mirror. Its caller applies every step that it returns. */
+/** Reads and decodes the keys of a mirror from one cluster. Its caller applies every step that it returns. */
 export class MirrorSource<Value> {
   readonly #store: KeyValueStore;
   readonly #codec: Codec<Value>;
@@ -30,10 +30,21 @@ export class MirrorSource<Value> {
   /**
    * The `modRevision` of each known key. Keys with unreadable values are included, so that each is reported only once.
    */
-  #modRevisions = new Map<string, Revision>();
+  #modRevisions: Map<string, Revision>;
   #revision: Revision = 0;
 
-  constructor(store: KeyValueStore, codec: Codec<Value>, range: KeyRange, options: CallOptions) {
+  /**
+   * @param heldKeys the keys that the mirror has from another cluster. Their revisions mean nothing in this cluster, so
+   * `readAll` reports each of them as put or deleted.
+   */
+  constructor(
+    store: KeyValueStore,
+    codec: Codec<Value>,
+    range: KeyRange,
+    options: CallOptions,
+    heldKeys: Iterable<string>,
+  ) {
+    this.#modRevisions = new Map(Array.from(heldKeys, (key) => [key, 0]));
     this.#store = store;
     this.#codec = codec;
     this.#range = range;
@@ -115,7 +126,7 @@ export class MirrorSource<Value> {
 function unreadable({ key, modRevision: revision }: KeyValueEntry, cause: unknown): KeyUpdate<never> {
   const known = cause instanceof AspenError ? cause : undefined;
   const reason = isError(cause) ? `: ${cause.message}` : "";
-  const message = `the mirror leaves out key ${JSON.stringify(key)}, because its value cannot be read${reason}`;
+  const message = `the mirror cannot read the value of key ${JSON.stringify(key)}, and keeps the last good one if it has any${reason}`;
   const details = { ...known?.details, key, revision };
   return { kind: "unreadable", key, error: new AspenError(known?.code ?? "unsupported", message, { details, cause }) };
 }

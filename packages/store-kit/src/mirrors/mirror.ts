@@ -11,24 +11,38 @@ export interface MirrorOptions extends CallOptions {
   readonly onError?: (error: AspenError) => void;
 }
 
-/** A change that a mirror has applied. `previous` is the value that the same reader saw last for the key. */
+/**
+ * A change that a mirror has applied. `previous` is the value that the same reader saw last for the key.
+ *
+ * `unreadable` means that the key was set to a value that cannot be read, such as JSON with a typo. The map has not
+ * changed: `value` and `previous` are both the last good value, or `undefined` if the mirror has seen none.
+ */
 export type MirrorChange<Value> = { readonly key: string; readonly revision: Revision } & (
   | { readonly kind: "put"; readonly value: Value; readonly previous: Value | undefined }
   | { readonly kind: "delete"; readonly value?: undefined; readonly previous: Value }
+  | {
+      readonly kind: "unreadable";
+      readonly value: Value | undefined;
+      readonly previous: Value | undefined;
+      readonly error: AspenError;
+    }
 );
 
 /**
  * The keys with a prefix, in a `Map` that stays current. It always holds the store's content at one revision, and that
- * revision never decreases. During an outage it keeps its content, and catches up afterwards.
+ * revision never decreases within a cluster. During an outage it keeps its content, and catches up afterwards. If its
+ * client changes to a restored cluster, it reads all keys from that cluster.
  *
- * A key whose value cannot be read is reported to `onError`, and is absent until it gets a readable value. Keys include
- * the prefix. They are iterated in the order in which they arrived. Values are shared, so do not modify them.
+ * A key whose value cannot be read keeps its last good value, and is reported to `onError` and `changes`. After a lasting
+ * failure, such as a revoked ticket, every read except `getSnapshot` throws that failure.
+ *
+ * Keys include the prefix. They are iterated in the order in which they arrived. Values are shared, so do not modify them.
  */
 export interface Mirror<Value> extends ReadonlyMap<string, Value>, Subscribable<MapSnapshot<Value>>, AsyncDisposable {
-  /** The revision of the content. */
+  /** The revision of the content. It is 0 from a change of the cluster until the mirror has read the new cluster. */
   readonly revision: Revision;
   /**
-   * Aborts when the mirror has stopped, and then its content stays as it is. The reason is an `AspenError`:
+   * Aborts when the mirror has stopped. The reason is an `AspenError`:
    * `shutting_down` if it or its client was closed, or the failure, such as `unauthorized` for a revoked ticket.
    */
   readonly signal: AbortSignal;

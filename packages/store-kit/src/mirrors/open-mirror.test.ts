@@ -6,6 +6,8 @@ import { collected } from "../../test/collected.ts";
 import { faultyStore } from "../../test/faulty-store.ts";
 import { json } from "../codecs/json-codec.ts";
 import { text } from "../codecs/text-codec.ts";
+import { ClientEnvironment } from "../environment/client-environment.ts";
+import { setEnvironment } from "../pipeline/keyspace.ts";
 import { createNamespace, withCodec } from "../views/view.ts";
 import { viewOfWatch } from "../views/watch-view.ts";
 import { openMirror } from "./open-mirror.ts";
@@ -44,6 +46,7 @@ test("a mirror is a read-only map with the keys of its view, and shows a write a
   expect([new Map(live), live.revision]).toEqual([new Map([["flags/b", "off"]]), revision]);
   expect(inspect(live)).toContain("{ 'flags/b' => 'off' }");
   expect(() => (live as unknown as Map<string, string>).set("a", "b")).toThrow("read-only");
+  expect(() => (live as unknown as Map<string, string>).getOrInsert("a", "b")).toThrow("read-only");
   await expect(clock.settle(live.waitFor(revision + 1))).rejects.toMatchObject({ code: "timeout" });
   await live.close();
   expect(clock.pendingTimers).toBe(0);
@@ -111,11 +114,11 @@ test("it does not go back to the content of a node that is behind", async () => 
   await clock.settle(live.waitFor((await numbers.put("a", 3)).revision));
 });
 
-test("a value that does not decode is reported once, and its key is absent until it is fixed", async () => {
+test("a value that does not decode is reported once, and its key keeps the last good value", async () => {
   const { live, numbers, cluster, errors, cut, heal, clock } = await subject();
   const changes = live.changes();
   await live.waitFor((await withCodec(cluster, text()).put("a", "{")).revision);
-  expect(live.has("a")).toBe(false);
+  expect([live.get("a"), live.getSnapshot().get("a")]).toEqual([1, 1]);
   cut("lagged");
   heal();
   await clock.advance(100);
@@ -123,9 +126,104 @@ test("a value that does not decode is reported once, and its key is absent until
   await live.waitFor((await numbers.put("a", 5)).revision);
   await live.close();
   expect(await collected(changes)).toMatchObject([
-    { kind: "delete", previous: 1 },
-    { kind: "put", value: 5 },
+    { kind: "unreadable", key: "a", value: 1, previous: 1, revision: 2, error: errors[0] },
+    { kind: "put", value: 5, previous: 1 },
   ]);
+});
+
+test("a key with an unreadable value can be deleted, and is absent if it never had a good value", async () => {
+  const { live, numbers, cluster } = await subject();
+  const changes = live.changes();
+  await live.waitFor(
+    (await withCodec(cluster, text()).putMulti(["a", "new"].map((key) => ({ key, value: "{" })))).revision,
+  );
+  expect([...live.keys()]).toEqual(["a", "b", "c"]);
+  await Promise.all([numbers.delete("a"), numbers.delete("new")]);
+  await live.sync();
+  await live.close();
+  expect([...live.keys()]).toEqual(["b", "c"]);
+  expect((await collected(changes)).map(({ kind, key, previous }) => [kind, key, previous])).toEqual([
+    ["unreadable", "a", 1],
+    ["unreadable", "new", undefined],
+    ["delete", "a", 1],
+  ]);
+});
+
+test("a reader that is far behind gets the last good value of a key, and then its latest unreadable one", async () => {
+  const { live, numbers, cluster } = await subject();
+  const changes = live.changes();
+  for (let round = 0; round < 10; round += 1) {
+    await numbers.putMulti(Array.from({ length: 1_000 }, (_, number) => ({ key: `${number}`, value: round })));
+  }
+  const writes = [
+    ["a", "2"],
+    ["a", "{"],
+    ["a", "["],
+    ["b", "{"],
+    ["b", "3"],
+    ["gone", "{"],
+  ];
+  for (const [key, value] of writes) await withCodec(cluster, text()).put(key, value);
+  await numbers.delete("gone");
+  await live.sync();
+  await live.close();
+  expect((await collected(changes)).slice(10_000)).toMatchObject([
+    { kind: "put", key: "a", value: 2, previous: 1 },
+    { kind: "unreadable", key: "a", value: 2 },
+    { kind: "put", key: "b", value: 3, previous: 1 },
+  ]);
+});
+
+test("it follows its client into a cluster with lower revisions, and with another value at the same revision", async () => {
+  const [old, restored] = [faultyStore(), faultyStore()];
+  const { clock, store } = old;
+  let [cluster, epoch] = [old.cluster, new AbortController()];
+  store.scan = (request) => cluster.scan(request);
+  store.watch = (request, options) =>
+    cluster.watch(request, { signal: AbortSignal.any([epoch.signal, options.signal]) });
+  setEnvironment(
+    store,
+    new ClientEnvironment({ clock, random: old.environment.random, currentEpoch: () => epoch.signal }),
+  );
+  for (const key of ["payouts", "lost", "lost"]) await withCodec(old.cluster, text()).put(key, "on");
+  await withCodec(restored.cluster, text()).put("payouts", "off");
+  await using live = await openMirror(store, text());
+  await clock.advance(0);
+  const changes = live.changes();
+  const waiting = live.waitFor(4).catch((error: unknown) => error);
+
+  const [ended, reason] = [epoch, new AspenError("unavailable", "replaced", { retryable: false })];
+  [cluster, epoch] = [restored.cluster, new AbortController()];
+  ended.abort(reason);
+  await live.waitFor(1);
+  expect([Object.fromEntries(live), live.revision, await waiting]).toEqual([{ payouts: "off" }, 1, reason]);
+  await live.waitFor((await withCodec(cluster, text()).put("later", "on")).revision);
+  await live.close();
+  expect((await collected(changes)).map(({ kind, key }) => `${kind} ${key}`)).toEqual([
+    "delete lost",
+    "put payouts",
+    "put later",
+  ]);
+});
+
+test("AVM3 every read of a mirror that has failed throws, except getSnapshot", async () => {
+  const { live, cut, clock } = await subject();
+  cut("unauthorized");
+  await clock.advance(0);
+  const reads = [
+    () => live.get("a"),
+    () => live.has("a"),
+    () => live.size,
+    () => live.keys(),
+    () => live.values(),
+    () => live.entries(),
+    () => live.forEach(() => {}),
+    () => new Map(live),
+  ];
+  for (const read of reads) expect(read).toThrow(live.signal.reason);
+  await expect(live.waitFor(1)).rejects.toBe(live.signal.reason);
+  expect([live.getSnapshot().get("a"), live.getSnapshot().error]).toEqual([1, live.signal.reason]);
+  expect(() => inspect(live)).not.toThrow();
 });
 
 test("without onError, or with one that throws, it prints a warning and goes on", async () => {
@@ -207,7 +305,7 @@ test("AVM2 a revoked ticket stops it, and shows in onError, the signal, changes 
   await clock.advance(0);
   const reason = { code: "unauthorized" };
   expect(await outcomes).toMatchObject([{ reason }, { reason }]);
-  expect([errors, live.signal.reason, live.get("a")]).toMatchObject([[reason], reason, 1]);
+  expect([errors, live.signal.reason, live.getSnapshot().get("a")]).toMatchObject([[reason], reason, 1]);
   await expect(live.changes().next()).rejects.toMatchObject(reason);
   expect(clock.pendingTimers).toBe(0);
 });

@@ -14,6 +14,14 @@ export abstract class GuardedMap<Value> extends Map<string, Value> {
     throw readOnly();
   }
 
+  getOrInsert(): never {
+    throw readOnly();
+  }
+
+  getOrInsertComputed(): never {
+    throw readOnly();
+  }
+
   protected setEntry(key: string, value: Value): void {
     super.set(key, value);
   }
