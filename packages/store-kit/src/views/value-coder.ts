@@ -1,4 +1,12 @@
-import type { CallOptions, KeyValueEntry, KeyValueStore, ReadConsistency, ScanRequest, WatchBatch } from "@aspenjs/kv";
+import type {
+  CallOptions,
+  KeyValueEntry,
+  KeyValueStore,
+  ReadConsistency,
+  ScanRequest,
+  ValueOptions,
+  WatchBatch,
+} from "@aspenjs/kv";
 import { blobReaderOf, withWholeValues, wrongCall } from "@aspenjs/kv/internal";
 import { AspenError, AssertionFailure, type ErrorCode, type ErrorDetails } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
@@ -46,6 +54,15 @@ export class ValueCoder<Value> {
         ` (key ${JSON.stringify(key)})`,
       );
     }
+  }
+
+  /**
+   * Returns the coder for the results of a read.
+   * @throws AspenError `invalid_request` for `omitLargeValues`, because the codec would decode such a value as an empty one
+   */
+  forRead({ omitLargeValues }: ValueOptions): ValueCoder<Value> {
+    if (omitLargeValues !== true) return this;
+    throw wrongCall("a typed view cannot omit values", 'view.store.get({ key: "a", omitLargeValues: true })');
   }
 
   /**
@@ -108,6 +125,10 @@ export class StoredValues extends ValueCoder<Uint8Array> {
 
   override encode(key: string, value: Uint8Array | string): Uint8Array {
     return super.encode(key, typeof value === "string" ? text().encode(value) : value);
+  }
+
+  override forRead(): this {
+    return this;
   }
 
   override assertScan(): void {}
