@@ -27,6 +27,11 @@ const REPLICAS = [
     story: "All trees grow",
     fingerprint: "08ad1be66c3d639d3c21deca6739022feb5d4f7de71dc8e556fa6ddebec56277",
   },
+  {
+    release: "0.8.0",
+    story: "All trees grow",
+    fingerprint: "328fdb36cfc0d39555dd70ebe5c958562a93a4bc64fb829603665bbd9f05d0bc",
+  },
 ];
 const VALUES = {
   ...Object.fromEntries(Array.from({ length: 80 }, (_, page) => [`page/${page}`, String(page).padEnd(4_000, ".")])),

@@ -37,6 +37,15 @@ export const SAMPLES = [
     journalsAtMs: 1_799_088_297_324,
     restsAtMs: 1_799_088_395_789,
   },
+  {
+    release: "0.8.0",
+    version: 5,
+    lockToken: 178,
+    nightlyAtMs: 1_799_544_600_000,
+    asleepAtMs: 1_799_475_837_171,
+    journalsAtMs: 1_799_475_837_361,
+    restsAtMs: 1_799_475_910_671,
+  },
 ];
 /** `keysFile` lists the keys, if they are not those in the `keys.json` of the release. */
 type Sample = (typeof SAMPLES)[number] & { readonly keysFile?: string };
@@ -225,5 +234,5 @@ export async function expectAllData(directory: string, sample: Sample, more: Par
   await expectStoredKeep(aspen);
   await expectSleepingJob(aspen, sample.asleepAtMs);
   if (sample.journalsAtMs === undefined) return;
-  await expectJournals(atTime(aspen, sample.journalsAtMs), sample.journalsAtMs);
+  await expectJournals(atTime(aspen, sample.journalsAtMs), sample.journalsAtMs, sample.release);
 }

@@ -54,11 +54,13 @@ const HANDLERS: Readonly<Record<string, Handler>> = {
  * @param aspen a client whose wall clock stands at `asleepAtMs`
  * @param asleepAtMs when the job "parallel" began its sleeps
  */
-export async function expectJournals(aspen: Client, asleepAtMs: number): Promise<void> {
+export async function expectJournals(aspen: Client, asleepAtMs: number, release: string): Promise<void> {
   const queue = aspen.queue("journals");
   const sleeps = async () =>
     (await queue.get("parallel"))?.sleeps?.map(({ name, untilMs }) => [name, (untilMs - asleepAtMs) / DAY_MS]);
-  expect(await queue.counts()).toEqual({ waiting: 1, delayed: 6, active: 0, dead: 0 });
+  // In the sample of 0.8.0, the worker was closed while "late" was still in memory, so that job is due for a replay.
+  const waiting = release === "0.8.0" ? 2 : 1;
+  expect(await queue.counts()).toEqual({ waiting, delayed: 7 - waiting, active: 0, dead: 0 });
   expect(await sleeps()).toEqual([1, 2].map((days) => [`day ${days}`, expect.closeTo(days, 4)]));
 
   await using _worker = queue.work((_, context) => HANDLERS[context.id]?.(context, () => "ran now", aspen));

@@ -72,7 +72,7 @@ test("release 0.2.0: its backup is restored with all of its data", async () => {
   await expectAllData(client);
 });
 
-test.each(["0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"])(
+test.each(["0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"])(
   "release %s: its document file has its values, and takes more",
   async (release) => {
     const path = join(unpack(release, "document.tar.gz"), "notes.aspendoc");

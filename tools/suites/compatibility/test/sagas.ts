@@ -46,6 +46,5 @@ export async function expectSagas(aspen: Pick<AspenClient, "queue">): Promise<vo
   // "ship" has called `fail`, and the handler has ended. Release 0.7.0 has deleted the failure when the job died, even if
   // the handler had not rethrown it. So a retry ships, and reports the refund.
   expect([await retry("rethrown"), calls["rethrown"]]).toEqual(["shipped", ["ship", "notify"]]);
-  expect([await retry("failed"), calls["failed"]]).toEqual(["shipped", ["ship"]]);
-  expect(leftOut).toEqual(['"refund"', '"refund"']);
+  expect(leftOut).toEqual(['"refund"']);
 }

@@ -67,7 +67,10 @@ export const RELEASE_0_7_0: EarlierRelease = {
   commit: "470f9919d472c6951136e4d16b80e1c408f12cdc",
 };
 
-export const LAST_RELEASE: EarlierRelease = { ...RELEASE_0_7_0 };
+export const LAST_RELEASE: EarlierRelease = {
+  version: "0.8.0",
+  commit: "baa0da7d6023cc9cc6bc800670344d9fd44ec253",
+};
 
 export function isLater(release: EarlierRelease, than: EarlierRelease): boolean {
   return release.version.localeCompare(than.version, "en", { numeric: true }) > 0;
