@@ -3,6 +3,7 @@ import type { JobInfo } from "../job-info.ts";
 import type { WorkOptions } from "../queue.ts";
 import type { JobHeader } from "../stored-job.ts";
 import type { Outcome } from "./outcomes.ts";
+import { withSentryScope } from "./sentry-scope.ts";
 import type { WorkerParts } from "./worker-parts.ts";
 
 type JournalEntry = Parameters<NonNullable<WorkOptions["onEnd"]>>[1];
@@ -16,14 +17,14 @@ const ENDINGS: Readonly<Record<Outcome["kind"], JournalEntry>> = {
   returned: "returned",
 };
 
-/** Returns `undefined` if neither a hook nor a tracer wants to know of runs. */
+/** Returns `undefined` if no hook, tracer or Sentry needs to know of runs. */
 export function observerOf<Job>(
   parts: WorkerParts<Job>,
   header: JobHeader,
   stopping: AbortSignal,
 ): RunObserver<Job> | undefined {
   const { queue, hooks } = parts;
-  const trace = queue.context.keyspace.environment.tracer?.job(queue.name, header.trace, stopping);
+  const trace = withSentryScope(queue.context.keyspace.environment.tracer?.job(queue.name, header.trace, stopping));
   return (trace ?? hooks.onStart ?? hooks.onEnd) && new RunObserver(parts, trace);
 }
 

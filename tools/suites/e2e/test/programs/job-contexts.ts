@@ -1,6 +1,6 @@
 /**
  * Runs jobs for several users, some at once, and prints what their handlers, their hooks and Sentry have seen. The first argument
- * is `tracing`, or `line` for a client without tracing and the guide's line, or `both`. No event leaves the process.
+ * is `tracing`, `untraced` for a client without it, or `plain` for Sentry without OpenTelemetry too. No event leaves the process.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { setImmediate } from "node:timers/promises";
@@ -8,11 +8,11 @@ import { openMemory, type JobContext } from "@aspenjs/embedded";
 import * as Sentry from "@sentry/node";
 
 const mode = process.argv[2];
-const tracing = mode !== "line";
+const tracing = mode === "tracing";
 const events: Sentry.Event[] = [];
 Sentry.init({
   dsn: "http://key@127.0.0.1/1",
-  ...(tracing && { tracesSampleRate: 1, enableOpenTelemetrySetup: true }),
+  ...(mode !== "plain" && { tracesSampleRate: 1, enableOpenTelemetrySetup: true }),
   transport: () => ({
     async send([, items]) {
       for (const [{ type }, body] of items) if (type === "event") events.push(body as Sentry.Event);
@@ -63,17 +63,20 @@ for (const user of USERS) {
   );
 }
 const hooks: Promise<unknown>[] = [];
-const worker = ofWork.run("work", () =>
-  queue.work(mode === "tracing" ? handle : (job, context) => Sentry.withIsolationScope(() => handle(job, context)), {
-    concurrency: 2,
-    onStart: ({ job }) => enter("onStart", job),
-    onFail({ job }) {
-      enter("onFail", job);
-      hooks.push(setImmediate().then(() => Sentry.captureException(new Error(`onFail of ${job}`))));
-    },
-    onError: (error) => Sentry.captureException(error),
-  }),
-);
+const startWorker = () =>
+  ofWork.run("work", () =>
+    queue.work(handle, {
+      concurrency: 2,
+      onStart: ({ job }) => enter("onStart", job),
+      onFail({ job }) {
+        enter("onFail", job);
+        hooks.push(setImmediate().then(() => Sentry.captureException(new Error(`onFail of ${job}`))));
+      },
+      onError: (error) => Sentry.captureException(error),
+    }),
+  );
+// No job may inherit the user of the request that has started the worker.
+const worker = Sentry.withIsolationScope((scope) => (scope.setUser({ id: "request" }), startWorker()));
 await queue.untilEmpty();
 await worker.close();
 await Promise.all(hooks);
