@@ -187,9 +187,8 @@ test("doctor finds a damaged log, and the next start resumes the cluster with th
   expect(doctor.output).toMatch(/^node 2 in \.aspen\/2: damaged\n[^]*the log in .*\/\.aspen\/2\/log is damaged/);
   const { exitCode, output } = doctor;
   expect(await directory.run("doctor", "--data-dir", ".aspen/2")).toMatchObject({ exitCode, output });
-  expect(await directory.run("doctor", "--data-dir", ".aspen/1", "--data", ".aspen/2")).toMatchObject({ output });
   const urls = await browserUrls();
-  up = await directory.start("--allowed-origins", "https://example.org", "--data-dir", "elsewhere");
+  up = await directory.start("--allowed-origins", "https://example.org");
   expect(await browserUrls()).toEqual(urls);
   expect(await visit(urls[0] ?? "", "https://example.org")).toContain("multistream");
   expect(await visit(urls[0] ?? "", "http://localhost:5173")).toContain("origin not allowed");
@@ -199,8 +198,7 @@ test("doctor finds a damaged log, and the next start resumes the cluster with th
 
 test("SIGINT stops all nodes", async () => {
   const end = await directory.stop("SIGINT");
-  const errors = 'aspen: "up" ignores --data-dir; set its directory with --data\n';
-  expect(end).toMatchObject({ exitCode: 0, errors });
+  expect(end).toMatchObject({ exitCode: 0, errors: "" });
   expect(end.output).toMatch(/all nodes are stopped\n$/);
   // Escape sequences are for terminals only.
   expect(end.output).not.toContain("\u001b");

@@ -220,3 +220,10 @@ test("a node that is no voter needs a list of members", () => {
   expect(() => optionsOf({ ASPEN_VOTER: "false" })).toThrow("ASPEN_VOTER: a node that is no voter needs peers");
   expect(() => optionsOf({ ...given, ASPEN_FOUNDING_NODES: "3" })).toThrow("needs peers");
 });
+
+test.each([
+  [{ ASPEN_DNS_SERVERS: "127.0.0.1:53" }, "requires dns-names or dns-services"],
+  [{ ASPEN_LEASE_DRIFT_MS: "50", ASPEN_FAILOVER_MS_MAX: "60" }, "has no effect"],
+])("%j is refused, because a setting would have no effect", (variables, message) => {
+  expect(() => optionsOf(variables)).toThrow(message);
+});

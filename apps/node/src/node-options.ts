@@ -1,7 +1,7 @@
 import { isAbsolute, resolve } from "node:path";
 import { NODE_CONFIG_DEFAULTS, type DriftBounds, type NodeConfig } from "@aspenjs/cluster";
 import type { DiscoveryOptions, NodeBackupOptions } from "@aspenjs/cluster/default";
-import { driftBoundsProblem, resolveNodeConfig } from "@aspenjs/cluster/internal";
+import { assertSettingsApply, driftBoundsProblem, resolveNodeConfig } from "@aspenjs/cluster/internal";
 import { loadBackends, type OwnBackends } from "@aspenjs/cluster/internal/default";
 import { destinationAddressOf } from "@aspenjs/data-directory/internal/fs";
 import { addressOfUrl, irohAddressOf } from "@aspenjs/ports/internal";
@@ -95,6 +95,7 @@ export function nodeOptionsOf(configuration: Configuration, backends?: OwnBacken
   assertLearnerHasList(configuration, isListOfMembers);
   assertOneSecret(configuration);
   assertDhtAddress(configuration);
+  assertDnsNames(configuration);
   assertConsistent(configuration);
   return {
     dataDirectory: values.dataDir,
@@ -223,6 +224,12 @@ function assertDhtAddress({ values, origins }: Configuration): void {
   throw new AspenError("invalid_request", `${originText(origins[name])}: ${keyOf(name)} requires an address in dht`);
 }
 
+function assertDnsNames({ values, origins }: Configuration): void {
+  if (values.dnsServers === undefined || (values.dnsNames ?? values.dnsServices) !== undefined) return;
+  const problem = "dns-servers requires dns-names or dns-services; the system looks up the names in peers";
+  throw new AspenError("invalid_request", `${originText(origins.dnsServers)}: ${problem}`);
+}
+
 /** Checks the settings that depend on each other. The error names the affected settings that the user has set. */
 function assertConsistent({ values, origins }: Configuration): void {
   const problem = inconsistencyOf(values);
@@ -236,7 +243,7 @@ function assertConsistent({ values, origins }: Configuration): void {
 
 function inconsistencyOf(values: SettingValues): string | undefined {
   try {
-    resolveNodeConfig(values.nodeId ?? 1, nodeConfigOf(values));
+    assertSettingsApply(resolveNodeConfig(values.nodeId ?? 1, nodeConfigOf(values)));
     return driftBoundsProblem(driftBoundsOf(values));
   } catch (error) {
     if (AspenError.isCode(error, "invalid_request")) return error.message;

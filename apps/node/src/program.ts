@@ -25,6 +25,7 @@ import { restore } from "./restore.ts";
 import { runNode } from "./run-node.ts";
 import { changedSettings, hasTerminal } from "./service/reload.ts";
 import { serviceFile } from "./service/service-files.ts";
+import { assertFlagsAreUsed, assertServiceHasSettings } from "./unused-settings.ts";
 
 const EXIT_FAILED = 1;
 const EXIT_USAGE = 2;
@@ -97,6 +98,7 @@ async function readTask(errors: LogOutput): Promise<Task | undefined> {
       commandLine.settings,
     ]);
   if (commandLine.supervisor !== undefined) {
+    assertServiceHasSettings(commandLine.supervisor, commandLine, process.env);
     const script = realpathSync(process.argv[1] ?? "");
     // The systemd unit takes its backup settings only from flags, because the configuration file may not exist yet.
     const backups =
@@ -106,6 +108,7 @@ async function readTask(errors: LogOutput): Promise<Task | undefined> {
     );
     return undefined;
   }
+  assertFlagsAreUsed(commandLine);
   const configuration = await reread();
   errors.hideSecretsOf(Object.values(configuration.values).map(String));
   const options = nodeOptionsOf(configuration, await backendsOf(configuration));

@@ -33,7 +33,7 @@ const REMOVAL_POLL_MS = 1_000;
 
 const NEVER_RESTORES =
   "backups-restore has no effect on this node, which never founds a cluster by itself; set founding-nodes, or peers as " +
-  'HOST:PORT without a join ticket, or restore with "aspen-node restore". "aspen cluster init" creates an empty cluster';
+  'HOST:PORT without a join ticket, or leave it out and restore with "aspen-node restore". "aspen cluster init" creates an empty cluster';
 
 /**
  * Runs a node until the signal is aborted or the node fails. Resolves when everything is closed.
@@ -55,7 +55,7 @@ export async function runNode(given: NodeOptions, logger: Logger, stopSignal: Ab
     stopSignal.addEventListener("abort", () => resolve("stopped"), { once: true });
   });
   if (options.backups?.restore === "latest" && !mayInitialize(options) && !formsByList(options, ticket)) {
-    logger.log("warn", NEVER_RESTORES);
+    throw new AspenError("invalid_request", NEVER_RESTORES);
   }
   for (let isRestart = false; ; isRestart = true) {
     const exit = await runOnce({ options, ticket, secret, tracing, logger, stopped, isRestart });

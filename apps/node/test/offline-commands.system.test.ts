@@ -115,7 +115,7 @@ function emptyBackup(blobBytes = 0): Uint8Array {
 test.for([
   { words: ["compact"], version: 2, clusterCount: 1 },
   { words: ["compact", "--upgrade"], version: 1, clusterCount: 1 },
-  { words: [...RECOVER, "--cluster-id", OLD_ID], version: 2, clusterCount: 2 },
+  { words: RECOVER, version: 2, clusterCount: 2 },
 ])("$words keeps the owners and the data at every step", { timeout: STEPS_MS_MAX }, async (row) => {
   const { root } = await createService(row.version);
   const clusterIds = new Set<string>();
@@ -147,7 +147,7 @@ test("a restore is complete or absent at every step, with its own secret", { tim
   await writeFile(join(root, "backup"), emptyBackup(), { mode: 0o600 });
   await mkdir(join(root, "data"));
   await handOver(join(root, "data"));
-  for (const step of await stepsOf(root, ["restore", "backup", "--cluster-id", OLD_ID])) {
+  for (const step of await stepsOf(root, ["restore", "backup"])) {
     if (!existsSync(join(step, "identity.json"))) {
       expect((await readdir(step)).filter((name) => name === "log" || name === "state")).toEqual([]);
       continue;

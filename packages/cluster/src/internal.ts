@@ -1,5 +1,5 @@
 // For the other packages of Aspen. Any release may change or remove these names.
-export { cacheBytesOf, resolveNodeConfig } from "./foundation/node-config.ts";
+export { assertSettingsApply, cacheBytesOf, resolveNodeConfig } from "./foundation/node-config.ts";
 export { DRIFT_BOUNDS_DEFAULT, driftBoundsProblem } from "./core/observation/clock-estimate.ts";
 export { MemoryDocumentFiles } from "./memory/memory-document-files.ts";
 export { MemoryStorage } from "./memory/memory-storage.ts";

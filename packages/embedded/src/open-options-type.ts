@@ -7,7 +7,8 @@ export interface OpenOptions {
   readonly directory: string;
   /**
    * Lets several processes of one user, or a module that is loaded again, open the directory. The first runs the node, and
-   * another takes over when it ends. All of them need this option.
+   * another takes over when it ends. All of them need this option. The others may leave out the first one's further
+   * options, but are refused if they give other values.
    */
   readonly shared?: boolean | undefined;
   /**

@@ -86,6 +86,12 @@ export function checkOptions(
 ): CheckedOptions {
   assertKnownOptions(options, SHAPES, EXAMPLE);
   if ({ ...options }.directory === undefined) throw wrongOpenCall("options.directory must be a path");
+  for (const name of ["voters", "voter", "handOverMs"] as const) {
+    const [outer, inner] = [options[name], options.config?.[name]];
+    if (outer !== undefined && inner !== undefined && outer !== inner) {
+      throw wrongOpenCall(`options.${name} and options.config.${name} differ: give only one of them`);
+    }
+  }
   const ticket = readOption("joinTicket", EXAMPLE, () => joinTicketOf(options.joinTicket));
   const relays =
     options.iroh === undefined

@@ -96,3 +96,37 @@ test("a directory can still be shared after the system has cleaned its temporary
   await rm(dirname(address.trim().split(" ").slice(4).join(" ")), { recursive: true });
   expect(await (await openForTest(options)).get("key")).toBe("value");
 }, 60_000);
+
+test("a second open is refused for each option that the running node does not have", async () => {
+  const root = await scratchDirectory();
+  const options = { directory: join(root, "data"), shared: true };
+  const first = await openForTest({ ...options, config: { quotaBytes: 2 ** 30, watchesMax: 50 } });
+  for (const [other, name] of [
+    [{ backups: { to: join(root, "backups"), restore: "latest" } }, "backups.to, backups.restore"],
+    [{ listen: "127.0.0.1:0" }, "listen"],
+    [{ allowedOrigins: [] }, "allowedOrigins"],
+    [{ secret: "7".repeat(64) }, "secret"],
+    [{ config: { quotaBytes: 2 ** 29 } }, "config.quotaBytes"],
+    [{ config: { quotaByte: 2 ** 30 } }, "config.quotaByte"],
+  ] as const) {
+    const message = expect.stringContaining(`other options: ${name}.`);
+    await expect(openForTest({ ...options, ...other })).rejects.toMatchObject({ code: "invalid_request", message });
+  }
+  const secret = await readFile(join(root, "data/cluster.secret"), "utf8");
+  const restated = { secret, voter: true, voters: 3, mdns: false, handOverMs: 24_000 };
+  const second = await openForTest({ ...options, ...restated, config: { watchesMax: 50, isClockUnreliable: false } });
+  await first.close();
+  await second.put("key", "value");
+  // The node that the second caller has taken over keeps the quota, which that caller has not given.
+  expect(await (await openForTest({ ...options, config: { quotaBytes: 2 ** 30 } })).get("key")).toBe("value");
+}, 60_000);
+
+test.each([
+  [{ voters: 5 }, "options.listen is missing"],
+  [{ handOverMs: 2_000, config: { handOverMs: 3_000 } }, "differ"],
+  [{ config: { leaseDriftMs: 50, failoverMsMax: 60 } }, "has no effect"],
+  [{ config: { quotaByte: 1 } }, "options.config.quotaByte"],
+  [{ backups: { to: "copies", every: 1_000 } }, "every"],
+])("open refuses %j, which would have no effect", async (options, message) => {
+  await expect(openForTest({ directory: await scratchDirectory(), ...options })).rejects.toThrow(message);
+});

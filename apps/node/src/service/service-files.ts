@@ -2,6 +2,7 @@
 import { AspenError } from "@aspenjs/runtime";
 import { Argument, type Command } from "commander";
 import type { BackupOptions } from "../node-options.ts";
+import type { SettingValues } from "../settings/settings.ts";
 
 export const SUPERVISORS = ["systemd", "docker", "kubernetes"] as const;
 export type Supervisor = (typeof SUPERVISORS)[number];
@@ -21,6 +22,13 @@ const STOP_SECONDS = 60;
 const PORT = 7_600;
 const READY_FILE = "/tmp/ready";
 const PORT_CHECK = `require("net").connect(${PORT}).on("connect",()=>process.exit()).on("error",()=>process.exit(1))`;
+
+/** The settings that each file has, apart from those of backups and of a pod's own address. */
+export const SERVICE_SETTINGS: Readonly<Record<Supervisor, Partial<SettingValues>>> = {
+  systemd: { dataDir: "/var/lib/aspen", listen: [`:${PORT}`], secretFile: "/etc/aspen/cluster.secret" },
+  docker: { dataDir: "/var/lib/aspen", listen: [`:${PORT}`] },
+  kubernetes: { dataDir: "/var/lib/aspen/data", listen: [`:${PORT}`], foundingNodes: 3, readyFile: READY_FILE },
+};
 
 export function addServiceCommand(program: Command, onChosen: (supervisor: Supervisor) => void): void {
   program

@@ -62,7 +62,7 @@ export const SETTINGS = {
     section: "top",
     default: undefined,
     unset: "from the join ticket, or learned from a member",
-    help: "ID of the cluster, for the first start; a join ticket overrides it, and restore and recover ignore it",
+    help: "ID of the cluster, for the first start; a join ticket overrides it, and a restored or recovered cluster gets a new one",
   },
   nodeId: {
     ...COUNT,
@@ -128,7 +128,7 @@ export const SETTINGS = {
     ...MILLISECONDS,
     section: "raft",
     default: "off",
-    help: "enables leader leases, shortened by this allowance for clock drift; failover-ms-max then has no effect",
+    help: "enables leader leases, shortened by this allowance for clock drift; excludes failover-ms-max",
   },
   tickMs: {
     ...MILLISECONDS,

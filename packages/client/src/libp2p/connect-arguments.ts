@@ -60,10 +60,7 @@ const { anything: any } = argumentChecks.is;
  * The known option names. Any value passes here, because values are checked where they are used, for both forms of the
  * call.
  */
-const FIELDS = {
-  ticket: any,
-  peers: any,
-  secret: any,
+const FIELDS_BESIDE_TICKET = {
   endpoint: any,
   nearest: any,
   deadlineMs: any,
@@ -72,6 +69,7 @@ const FIELDS = {
   tracing: any,
   transport: any,
 };
+const FIELDS = { ticket: any, peers: any, secret: any, ...FIELDS_BESIDE_TICKET };
 const TRANSPORT_EXAMPLE = "connect(ticket, { transport: (context) => new Endpoint(backend, context) })";
 const EXAMPLE = 'connect(), connect(ticket) or connect({ ticket, endpoint: "localhost:7600" })';
 
@@ -89,7 +87,12 @@ export function readOptions(parameters: readonly unknown[], name = "connect"): O
     throw wrongCall("options.tracing must be true or false", "connect({ tracing: true })");
   }
   const logging = argumentChecks.is.isFields(logger) && isHostLogger(logger) && { logger: asLogger(logger) };
-  return { ...options, ...logging, ...addressOf("endpoint", options), ...addressOf("nearest", options) };
+  const addresses = { ...addressOf("endpoint", options), ...addressOf("nearest", options) };
+  const { endpoint, nearest = endpoint } = addresses;
+  if (endpoint !== undefined && nearest !== endpoint) {
+    throw wrongCall("options.nearest has no effect, because options.endpoint is the only address to use", EXAMPLE);
+  }
+  return { ...options, ...logging, ...addresses };
 }
 
 /**
@@ -130,6 +133,7 @@ function optionsOf(parameters: readonly unknown[]): OptionsWithTicket {
   const [first, second] = parameters;
   if (first === undefined || typeof first === "string" || typeof first === "function") {
     if (second !== undefined && !isOptions(second)) throw wrongCall("options must be an object", EXAMPLE);
+    if (second !== undefined) assertKnownOptions(second, FIELDS_BESIDE_TICKET, EXAMPLE);
     return { ...second, ticket: first as OptionsWithTicket["ticket"] };
   }
   if (!isOptions(first) || second !== undefined) throw wrongCall("give a ticket and options, or only options", EXAMPLE);

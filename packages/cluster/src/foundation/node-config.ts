@@ -135,6 +135,15 @@ export const NODE_CONFIG_DEFAULTS: NodeConfig = {
   quotaBytes: undefined,
 };
 
+/**
+ * Refuses a user's setting that another one switches off. With leader leases, a node always waits for the election timeout.
+ * @throws AspenError `invalid_request`
+ */
+export function assertSettingsApply({ leaseDriftMs, failoverMsMax }: NodeConfig): void {
+  if (leaseDriftMs === undefined || failoverMsMax === 0 || failoverMsMax === NODE_CONFIG_DEFAULTS.failoverMsMax) return;
+  throw new AspenError("invalid_request", "failoverMsMax has no effect with leaseDriftMs; set only one of them");
+}
+
 /** The defaults with these overrides. @throws AspenError `invalid_request`: the values are inconsistent */
 export function resolveNodeConfig(nodeId: NodeId, overrides: Partial<NodeConfig>): NodeConfig {
   const config = { ...NODE_CONFIG_DEFAULTS, ...overrides };

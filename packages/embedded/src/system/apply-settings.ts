@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { NODE_CONFIG_DEFAULTS, type AspenNode, type NodeConfig } from "@aspenjs/cluster";
 import { NodeBuilder, type NodeBuilderOptions } from "@aspenjs/cluster/default";
-import { cacheBytesOf, resolveNodeConfig } from "@aspenjs/cluster/internal";
+import { assertSettingsApply, cacheBytesOf, resolveNodeConfig } from "@aspenjs/cluster/internal";
 import { withBackends } from "@aspenjs/cluster/internal/default";
 import { dataPaths } from "@aspenjs/data-directory";
 import { readOrCreateOwnSecret } from "@aspenjs/data-directory/fs";
@@ -23,6 +23,7 @@ import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
 import { wrongOpenCall } from "../open-options.ts";
 import { EMBEDDED_MEMORY_BYTES } from "./node-memory.ts";
 import type { NodeStart } from "./own-backends.ts";
+import { VOTERS_DEFAULT } from "./setting-defaults.ts";
 import type { ThreadStart } from "./thread-messages.ts";
 
 /**
@@ -49,6 +50,9 @@ export async function openWithSettings(
   // This is checked here and not with the other options, because a caller that shares a directory may adopt `peers`.
   if (config.voter === false && peers.length === 0 && discoverySourcesOf(settings).length === 0) {
     throw wrongOpenCall("options.peers is missing: an instance with voter: false only joins a cluster");
+  }
+  if (!isListening && ![undefined, 1, VOTERS_DEFAULT].includes(config.voters)) {
+    throw wrongOpenCall("options.listen is missing: without it the node stays alone, whatever voters says");
   }
   await makeDirectory(directory);
   await closeToGroup(directory);
@@ -124,7 +128,9 @@ function configOf(given: Partial<NodeConfig>): NodeConfig {
     given.memoryBytesMax === undefined
       ? { cacheBytesMax: Math.floor(cacheBytesOf({ memoryBytesMax: EMBEDDED_MEMORY_BYTES }) ?? 0) }
       : {};
-  return resolveNodeConfig(1, { ...cache, ...Object.fromEntries(entries) });
+  const config = resolveNodeConfig(1, { ...cache, ...Object.fromEntries(entries) });
+  assertSettingsApply(config);
+  return config;
 }
 
 /**

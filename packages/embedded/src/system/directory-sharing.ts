@@ -12,8 +12,8 @@ import type { Duplex } from "node:stream";
 import { AspenError, type Clock } from "@aspenjs/runtime";
 import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import { dialDirectory, OwnerSilence, readLine, writeLine } from "@aspenjs/transport/internal/system";
-import { assertSameLogStore } from "../backend-options.ts";
 import type { KnownDirectory } from "./known-directory.ts";
+import { assertRunsWith } from "./running-settings.ts";
 import { ThreadHandle, type NodeEvents } from "./thread-handle.ts";
 import { asAspenError, type Progress, type Ready, type ThreadStart } from "./thread-messages.ts";
 import { NOT_SHARED_REASON } from "../compat/shared-directory.ts";
@@ -30,6 +30,8 @@ const SHARING =
 
 export class DirectorySharing {
   #start: ThreadStart;
+  /** The caller's own options. `#start` has those of the running node once the caller has joined it. */
+  readonly #given: ThreadStart["settings"];
   readonly #known: KnownDirectory;
   readonly #events: NodeEvents;
   readonly #clock: Clock;
@@ -46,6 +48,7 @@ export class DirectorySharing {
   /** @param isBackground if true, neither the node nor the sockets to it keep the process alive */
   constructor(start: ThreadStart, known: KnownDirectory, events: NodeEvents, clock: Clock, isBackground: boolean) {
     this.#start = start;
+    this.#given = start.settings;
     this.#known = known;
     const onWaiting = (reason: string): void => {
       if (this.#takeoverReason !== undefined) this.#takeoverReason = reason;
@@ -155,7 +158,7 @@ export class DirectorySharing {
       if (progress === undefined) return undefined;
       if (progress.kind === "waiting") this.#events.onWaiting((reason = progress.reason));
       else {
-        const ready = this.#adoptSettings(progress);
+        const ready = await this.#adoptSettings(progress);
         const takeover = closed.then(() => this.#takeOver());
         // Once the node is ready, it sends only one more message on this stream: when it closes, it asks whether
         // this caller will run the node next (see `successors.ts`).
@@ -204,25 +207,16 @@ export class DirectorySharing {
     }
   }
 
-  #adoptSettings(ready: Ready): Ready {
-    const { directory, settings, isTakeover } = this.#start;
+  async #adoptSettings(ready: Ready): Promise<Ready> {
+    const { directory, isTakeover } = this.#start;
     if (!ready.isShared && !isTakeover) {
       const details = { reason: "alreadyOpen" };
       throw new AspenError("conflict", `${directory} is open already. ${SHARING}`, { details });
     }
-    assertSameLogStore(directory, settings, ready.settings);
-    // For a later takeover, options that this caller left empty come from the running node. A script that gives only
-    // the directory thus keeps the node listening.
-    const given = Object.entries(settings).filter(([, value]) => !["[]", "{}"].includes(JSON.stringify(value ?? [])));
-    this.#start = { ...this.#start, settings: { ...ready.settings, ...Object.fromEntries(given) }, isTakeover: true };
-    const running = new Map(Object.entries(ready.settings));
-    const names = given.flatMap(([name, value]) =>
-      JSON.stringify(value) === JSON.stringify(running.get(name)) ? [] : name,
-    );
-    if (names.length > 0 && !isTakeover) {
-      const problem = `the node in ${directory} runs already, with other options: ${names.join(", ")}`;
-      process.emitWarning(`${problem}. They apply when all earlier users of the directory have ended`, "AspenWarning");
-    }
+    await assertRunsWith(directory, this.#given, ready.settings);
+    // A later takeover uses the options of the running node. A script that gives only the directory thus keeps the node
+    // listening.
+    this.#start = { ...this.#start, settings: ready.settings, isTakeover: true };
     return { ...ready, warning: undefined };
   }
 

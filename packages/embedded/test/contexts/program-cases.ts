@@ -1,4 +1,5 @@
 /** The callbacks of everything that an application opens besides the calls of a client. */
+import { renameSync } from "node:fs";
 import { BlobExchange } from "@aspenjs/blobs";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
 import { DocumentSync, viewKey } from "@aspenjs/docs-crdt";
@@ -60,10 +61,11 @@ export const PROGRAM_CASES: Record<string, (scene: Scene) => Promise<unknown>> =
 
   async "openLazily whose node fails"({ path, spy }) {
     const onError = spy("onError");
-    const owner = await open({ directory: path, shared: true });
-    // Only a node checks `config`, so the lazy client fails when it takes the directory over.
-    const client = openLazily({ directory: path, shared: true, config: { unknown: 1 } as never, onError });
+    const owner = await open({ directory: path, shared: true, onError: () => {} });
+    const client = openLazily({ directory: path, shared: true, onError });
     const watch = await elsewhere(() => client.watch("a"));
+    // The lazy client fails when it takes over a directory that is gone.
+    renameSync(path, `${path}-moved`);
     await Promise.all([elsewhere(() => owner.close()), onError.called, rejects(watch[Symbol.asyncIterator]().next())]);
     await elsewhere(() => client.close());
   },

@@ -205,19 +205,11 @@ test("a failing destination is no fault of the node, and a restore passes over d
   // The health check of every release counts these as faults.
   expect(details?.failingTasks).toBeUndefined();
   await again.close();
-  const alone = node(
-    "--data-dir",
-    "production",
-    "--listen",
-    "127.0.0.1:0",
-    "--ready-file",
-    "ready",
-    "--backups-to",
-    to,
-    "--backups-restore",
-    "latest",
-  );
-  for (const text of ["backups-restore has no effect", "has failed, and is tried again", "the node is ready"]) {
+  const flags = ["--data-dir", "production", "--listen", "127.0.0.1:0", "--ready-file", "ready", "--backups-to", to];
+  const errors = expect.stringContaining("backups-restore has no effect");
+  expect(await node(...flags, "--backups-restore", "latest").ended).toMatchObject({ exitCode: 2, errors });
+  const alone = node(...flags);
+  for (const text of ["has failed, and is tried again", "the node is ready"]) {
     await alone.logged(text);
   }
 });

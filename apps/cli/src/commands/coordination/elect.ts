@@ -4,6 +4,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { Option, type Command } from "commander";
 import type { ExitCode } from "../../exit-code.ts";
 import type { AspenCommand } from "../../invocation/aspen-command.ts";
+import { refuseOptions } from "../../invocation/unused-options.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import type { JsonValue, Report } from "../../output/report.ts";
 import { runUntilInterrupted } from "../../terminal/interruption.ts";
@@ -47,6 +48,7 @@ export function electCommand(): AspenCommand {
       if (isReading && (text !== undefined || words !== undefined)) {
         throw new UsageError("--leader, --listen and --list take no value and no command");
       }
+      if (isReading) refuseOptions(command, ["text", "timeout", "ttl", "label"], "with --leader, --listen or --list");
       if (options.list === true) return printLines(invocation, options, "elections", name);
       if (name === undefined) throw new UsageError("specify the name of the election, or --list");
       return isReading ? showLeader(invocation, name, options) : campaign(invocation, name, text, words, options);

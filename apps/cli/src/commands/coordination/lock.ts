@@ -1,6 +1,7 @@
 import { printable, UsageError } from "@aspenjs/operator/internal";
 import { Option, type Command } from "commander";
 import type { AspenCommand } from "../../invocation/aspen-command.ts";
+import { refuseOptions } from "../../invocation/unused-options.ts";
 import { splitAtCommand } from "./command-line.ts";
 import { HOLDING_NOTES, runHolding, timeoutOption, type Holding, type HoldingOptions } from "./holding.ts";
 import { printLines } from "./line-report.ts";
@@ -34,6 +35,7 @@ export function lockCommand(): AspenCommand {
       const { names, words } = splitAtCommand(command, 1);
       const [name] = names;
       if (options.list === true && words !== undefined) throw new UsageError("specify either --list or a command");
+      if (options.list === true) refuseOptions(command, ["shared", "wait", "timeout", "ttl", "label"], "with --list");
       if (options.list === true) return printLines(invocation, options, "locks", name);
       if (name === undefined) throw new UsageError("specify the name of the lock, or --list");
       if (words === undefined && (name === "ls" || name === "list")) {

@@ -5,6 +5,7 @@ import { parseListenAddress } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { repeatableArgParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
+import { refuseOptions } from "../../invocation/unused-options.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import { runUntilInterrupted } from "../../terminal/interruption.ts";
 import { DOCUMENT_ARGUMENT, openReplica, withDocument, type DocumentArgument } from "./document-argument.ts";
@@ -54,6 +55,7 @@ async function synchronize(
   invocation: Invocation,
   document: DocumentArgument,
   { watch = false, listen: ports = [], iroh = [], peer: peers = [] }: SyncOptions,
+  command: AspenCommand,
 ): Promise<void> {
   const listen = [...ports, ...iroh];
   const isKept = watch || listen.length > 0;
@@ -65,6 +67,7 @@ async function synchronize(
       "the nodes of the cluster synchronize their documents anyway; --watch, --listen and --peer are for a copy in a file",
     );
   }
+  refuseOptions(command, ["endpoint"], "on a copy in a file; use --peer");
   const replica = await openReplica(invocation, document);
   if (!isKept) return report(invocation, await replica.synchronizeWith({ peers }));
   return runUntilInterrupted(invocation.host, (signal) =>

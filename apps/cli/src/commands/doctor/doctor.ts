@@ -5,6 +5,7 @@ import { argParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
+import { refuseOptions } from "../../invocation/unused-options.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import { StepStatus } from "../../output/status-line.ts";
 import { watchForInterruption } from "../../terminal/interruption.ts";
@@ -36,6 +37,8 @@ export function doctorCommand(): AspenCommand {
     .run((invocation, { data }: DoctorOptions, command: AspenCommand) => {
       // Other commands and `aspen-node` name a node's directory with `--data-dir`, so people use that flag here too.
       const isDefault = command.getOptionValueSource("data") === "default";
+      refuseOptions(command, ["endpoint"], 'on "aspen doctor", which reads files; "aspen health" asks a node');
+      if (!isDefault) refuseOptions(command, ["dataDir"], "with --data");
       return examineAndPrint(invocation, isDefault ? (invocation.options.dataDir ?? data) : data);
     });
 }

@@ -10,6 +10,7 @@ import { printPieces, printWithValue } from "../../content/entry-content.ts";
 import { openValue } from "../../content/remote-source.ts";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
+import { refuseOptions } from "../../invocation/unused-options.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import { consistencyOption, fallbackOption, hintIfStale } from "../../invocation/read-options.ts";
 import { entryJson, entryLines, entryTable, labelJson } from "../../output/entry-output.ts";
@@ -67,7 +68,12 @@ A value above 1 MiB is printed by --file, and by -o raw of one key; otherwise it
     .run(get);
 }
 
-async function get(invocation: Invocation, words: readonly string[], named: GetArguments): Promise<ExitCode> {
+async function get(
+  invocation: Invocation,
+  words: readonly string[],
+  named: GetArguments,
+  command: AspenCommand,
+): Promise<ExitCode> {
   const { file, rev, revision = rev, compatible, prefix: prefixOption, keysOnly = false, ...options } = named;
   const { keys, prefix } = keysOrPrefix(words, prefixOption);
   if (prefix !== undefined) {
@@ -83,6 +89,7 @@ async function get(invocation: Invocation, words: readonly string[], named: GetA
   if (file !== undefined && others.length > 0) throw new UsageError("--file takes the value of one key");
   if (revision !== undefined) {
     if (others.length > 0 || file !== undefined) throw new UsageError("--revision takes one key, and no --file");
+    refuseOptions(command, ["consistency", "fallback"], "with --revision");
     return getPast(invocation, key, revision);
   }
   return invocation.withClient((client) => {

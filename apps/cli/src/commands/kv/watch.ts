@@ -11,6 +11,7 @@ import {
 import { Option, type Command } from "commander";
 import { argParser, countParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand, programOf } from "../../invocation/aspen-command.ts";
+import { refuseOptions } from "../../invocation/unused-options.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import { hintIfPrefixIsEmpty } from "../../invocation/read-options.ts";
 import { entryJson, entryLines } from "../../output/entry-output.ts";
@@ -76,6 +77,8 @@ the watch continues, unless --stop-on-failure is given. After Ctrl-C, a command 
       (invocation, first: string | undefined, others: readonly string[], options: WatchOptions, command: Command) => {
         const words = first === undefined ? [] : [first, ...others];
         const { key, program } = splitWatchWords(words, programOf(command).words, isRange(options));
+        if (program === undefined) refuseOptions(command, ["stopOnFailure"], "without a command after --");
+        else refuseOptions(command, ["prev", "progress"], "with a command, which gets only the new value");
         const { keys, prefix } = keysOrPrefix(key === undefined ? [] : [key], options.prefix);
         const range = { ...options, prefix };
         const request = requestOf(keys[0], range);

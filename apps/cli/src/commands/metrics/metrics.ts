@@ -3,6 +3,7 @@ import type { MetricFamily, NodeReading } from "@aspenjs/prometheus";
 import { AspenError } from "@aspenjs/runtime";
 import { countParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
+import { refuseOptions } from "../../invocation/unused-options.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import { limits } from "../../limits.ts";
 import type { Report } from "../../output/report.ts";
@@ -40,7 +41,8 @@ export function metricsCommand(): AspenCommand {
     .run(printOrServe);
 }
 
-async function printOrServe(invocation: Invocation, options: MetricsOptions): Promise<void> {
+async function printOrServe(invocation: Invocation, options: MetricsOptions, command: AspenCommand): Promise<void> {
+  if (!options.coordination) refuseOptions(command, ["prefix"], "with --no-coordination");
   const { cluster = false, serve, prefix, coordination } = options;
   const { host } = invocation;
   const { endpoint, deadlineMs } = invocation.options;

@@ -5,6 +5,7 @@ import { argParser, countParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
+import { refuseOptions } from "../../invocation/unused-options.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import { limits } from "../../limits.ts";
 import { Interruption } from "../../terminal/interruption.ts";
@@ -52,17 +53,17 @@ export function upCommand(): AspenCommand {
       ["aspen up --allowed-origins http://app.test:5173", "for pages that are not served from localhost"],
       ["aspen up --once", "exits with 0 if all nodes have the same data"],
     )
-    .run((invocation, options: UpOptions) =>
-      options.once === true ? selfTest(invocation, options) : run(invocation, options),
-    );
+    .run((invocation, options: UpOptions, command: AspenCommand) => {
+      refuseOptions(command, ["dataDir", "endpoint"], 'on "aspen up"; use --data and --port');
+      return options.once === true ? selfTest(invocation, options) : run(invocation, options);
+    });
 }
 
 /** Runs a local cluster in the foreground. The code for that is large, so it is imported only here. */
 async function run(invocation: Invocation, { nodes, data, port, allowedOrigins }: UpOptions): Promise<ExitCode> {
-  const { host, options } = invocation;
+  const { host } = invocation;
   // `--data-dir` is a global flag, but `aspen up` stores its cluster in the directory that `--data` names.
   // Existing scripts may pass `--data-dir`, so `up` only warns: using that directory would hide their data from them.
-  if (options.dataDir !== undefined) invocation.hint('aspen: "up" ignores --data-dir; set its directory with --data');
   const [{ runInForeground }, { ClusterDirectory }] = await Promise.all([
     import("./foreground.ts"),
     import("./local-cluster/cluster-directory.ts"),

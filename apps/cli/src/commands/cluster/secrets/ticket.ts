@@ -17,6 +17,7 @@ import { readSecretArgument } from "../../../arguments/secret-argument.ts";
 import { readTicketOf, TICKET_FORMS } from "../../../arguments/ticket-argument.ts";
 import { mintTicket } from "../../../admin-ticket.ts";
 import { AspenCommand } from "../../../invocation/aspen-command.ts";
+import { refuseOptions } from "../../../invocation/unused-options.ts";
 import type { Invocation } from "../../../invocation/invocation.ts";
 import type { Report } from "../../../output/report.ts";
 import { formatFields } from "../../../output/table.ts";
@@ -86,7 +87,8 @@ export function clusterTicketCommand(): AspenCommand {
       ["aspen cluster ticket --decode", "the ticket in use"],
       ["aspen cluster ticket --revoke 000102030405060708090a0b0c0d0e0f", "by ID, as printed by --decode"],
     )
-    .run(async (invocation, text: string | undefined, options: TicketOptions) => {
+    .run(async (invocation, text: string | undefined, options: TicketOptions, command: AspenCommand) => {
+      if (options.secretFile === undefined) refuseOptions(command, ["nodeFile"], "without --secret-file");
       if (options.decode === true) {
         const decoded = await (text === undefined ? invocation.findTicket() : readTicketOf(invocation, text));
         return invocation.print(await decodedReport(decoded));

@@ -4,6 +4,7 @@ import { Option } from "commander";
 import { argParser, countParser } from "../../../arguments/arg-parser.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";
 import { AspenCommand } from "../../../invocation/aspen-command.ts";
+import { refuseOptions } from "../../../invocation/unused-options.ts";
 import { limits } from "../../../limits.ts";
 import type { ImportOptions } from "./run-import.ts";
 import { HEADER_LINE_MAX, type CsvColumns } from "./source/csv-layout.ts";
@@ -63,7 +64,9 @@ export function kvImportCommand(): AspenCommand {
       "aspen kv import people.csv --columns email,name",
       ["aspen kv export | aspen kv import - --ticket-file other/ticket", "copy from one cluster to another"],
     )
-    .run(async (invocation, file: string, options: ImportOptions) => {
+    .run(async (invocation, file: string, options: ImportOptions, command: AspenCommand) => {
+      const { from = "csv" } = options;
+      if (from !== "csv") refuseOptions(command, ["columns", "delimiter", "headerLine"], `with --from ${from}`);
       const { runImport } = await import("./run-import.ts");
       return runImport(invocation, file, options);
     });
