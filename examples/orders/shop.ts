@@ -5,7 +5,7 @@ if (command === "place" && id !== undefined) {
   console.log(await orders.add({ items, waitMs: DAY_MS }, { id, once: true }));
 } else if (command === "approve" && id !== undefined) {
   await aspen.put(`approvals/${id}`, "yes");
-  await orders.wake(id, { sleep: false });
+  await orders.wake(id);
   console.log(await orders.result(id));
 } else {
   console.error("usage: shop.ts place ID ITEM... | approve ID");

@@ -71,7 +71,7 @@ test("show and wake name a sleep and its end, also in a paused queue", async () 
   expect((await aspen("show q snooze")).output).toContain("its snooze ends");
   await queue.pause();
   expect((await aspen("show q ada")).output).toMatch(/"trial" until \d{4}-/);
-  expect((await aspen("wake q ada")).output).toMatch(/ended early:\n +sleep "trial"/);
+  expect((await aspen("wake q ada --sleep trial")).output).toMatch(/ended early:\n +sleep "trial"/);
 });
 
 test.for(["--all", "--all --yes"])("wake %s spares sleeps, and says so", async (flags) => {
@@ -86,7 +86,7 @@ test.for(["--all", "--all --yes"])("wake %s spares sleeps, and says so", async (
 test.for([
   { words: "--all --include-sleeps", woken: ["ada", "backoff", "bob", "delay", "eve", "snooze"] },
   { words: "--all --sleep trial", woken: ["ada", "bob"] },
-  { words: "ada backoff", woken: ["ada", "backoff"] },
+  { words: "ada bob --sleep trial", woken: ["ada", "bob"] },
 ])("wake $words changes nothing without a confirmation", async ({ words, woken }) => {
   const { aspen, due } = await start();
   const line = `wake q ${words}`;
@@ -103,20 +103,36 @@ test("waking one job says which sleeps have ended, and a wrong name ends nothing
   for (const id of ["ada", "backoff", "unknown"]) expect((await aspen(`wake q ${id} --sleep typo`)).exitCode).toBe(3);
   expect(await due()).toEqual([]);
   expect((await aspen("wake q ada --sleep trial")).output).toMatch(/^woken 1 job.*\n +sleep "trial" until/);
-  expect(JSON.parse((await aspen("wake q eve -o json")).output).endedSleeps).toHaveLength(2);
+  for (const name of SLEEPS.eve) expect((await aspen(`wake q eve --sleep ${name}`)).exitCode).toBe(0);
   await work();
   expect((await aspen("wake q ada --sleep trial")).exitCode).toBe(3);
   for (const id of ["ada", "eve"]) expect((await queue.get(id))?.sleeps).toMatchObject([{ name: "later" }]);
 });
 
+test("a repeated wake ends the delay of a job, and not the sleep that follows", async () => {
+  const { work, aspen, due } = await start();
+  expect((await aspen("wake q delay")).exitCode).toBe(0);
+  await work();
+  expect(await aspen("wake q delay")).toMatchObject({
+    exitCode: 3,
+    errors: expect.stringMatching(/--sleep NAME[^]*"later"/),
+  });
+  expect(await due()).toEqual([]);
+});
+
+test("retry refuses an empty --error, which every dead letter would match", async () => {
+  const { aspen } = await start();
+  expect(await aspen("retry q --error ")).toMatchObject({ exitCode: 2, errors: expect.stringContaining("use --all") });
+});
+
 test("a sleep that begins while the question is open is not ended", async () => {
   const { queue, work, aspen, due } = await start();
   const slowly = answering(async () => {
-    for (const id of ["ada", "delay"]) await queue.wake(id);
+    await queue.wake("ada", { sleep: "trial" });
     await work();
     return "y";
   });
-  const { output } = await aspen("wake q ada bob delay -o json", slowly);
+  const { output } = await aspen("wake q ada bob --sleep trial -o json", slowly);
   expect(await due()).toEqual(["bob"]);
   expect(JSON.parse(output)).toMatchObject({ refused: ["ada"], endedSleeps: [{ id: "bob", name: "trial" }] });
 });

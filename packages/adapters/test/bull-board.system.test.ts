@@ -104,8 +104,8 @@ test("promoting all jobs spares those that sleep, whose titles name the sleep", 
   await worker.close();
   expect(await act("promote")).toBe("ok");
   expect((await show("status=delayed")).jobs).toMatchObject([{ id: "sleeps", name: 'q (sleep "trial")' }]);
-  expect(await act("sleeps/promote")).toBe("ok");
-  expect(await queue.count("waiting")).toBe(2);
+  expect(await act("sleeps/promote")).toMatch(/^405.*aspen queue wake --sleep/);
+  expect(await queue.count("waiting")).toBe(1);
 });
 
 test.for(["promote", "a/promote"])("%s retries a step, and spares the sleep that is its timeout", async (path) => {

@@ -117,9 +117,9 @@ export async function runOnPlainTimers({ program, children }, wakes) {
   const sleeping = new Map();
   const endTimes = [...wakes.map(({ atMs }) => atMs), ...children.map(({ endMs }) => endMs)];
   const timer = (ms) => (endTimes.push(clock.nowMs() + ms), wait(clock, ms));
-  const pause = (name, ms) =>
+  const pause = (name, ms, isBackoff = false) =>
     new Promise((resolve) => {
-      sleeping.set(name, { resolve, dueMs: clock.nowMs() + ms });
+      sleeping.set(name, { resolve, dueMs: clock.nowMs() + ms, isBackoff });
       void timer(ms).then(resolve);
     }).finally(() => sleeping.delete(name));
   const step = async (name, run, { attempts = 1, backoff } = {}) => {
@@ -129,12 +129,15 @@ export async function runOnPlainTimers({ program, children }, wakes) {
       } catch (error) {
         if (attempt === attempts) throw error;
       }
-      await pause(name, backoff.delayMs);
+      await pause(name, backoff.delayMs, true);
     }
   };
   for (const { atMs, sleep } of wakes) {
     clock.setTimer(atMs, () => {
-      const chosen = [...sleeping].filter(([name]) => (sleep ?? name) === name).map(([, each]) => each);
+      // A wake without a name ends only the backoffs of steps.
+      const chosen = [...sleeping].flatMap(([name, each]) =>
+        (sleep === undefined ? each.isBackoff : sleep === name) ? each : [],
+      );
       for (const { resolve } of chosen.toSorted((left, right) => left.dueMs - right.dueMs)) clock.defer(resolve);
     });
   }

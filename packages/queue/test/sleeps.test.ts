@@ -268,16 +268,34 @@ describe("a wake (QW5)", () => {
     expect(world.clock.nowMs()).toBe(5 * MINUTE_MS);
   });
 
-  test("ends 1,000 parallel sleeps", async () => {
-    const { world, work, wake, pass, result } = await withJob();
-    work(({ sleep }) =>
-      Promise.all(Array.from({ length: 1_000 }, (_, each) => sleep(`${each}`, 9 * MINUTE_MS + each))).then(() => 1),
+  test("ends the backoffs of 1,000 parallel steps", async () => {
+    const { world, work, wake, pass, result } = await withJob({ backoff: { delayMs: 9 * MINUTE_MS } });
+    const call = () => world.clock.nowMs() > 0 || Promise.reject(new Error("no"));
+    work(({ step }) =>
+      Promise.all(Array.from({ length: 1_000 }, (_, each) => step(`${each}`, call, {}))).then(() => 1),
     );
     await pass(1);
     await wake();
     await result();
     expect(world.clock.nowMs()).toBe(MINUTE_MS);
   });
+
+  test.for([30_000, 3 * MINUTE_MS])(
+    "that repeats an approval does not end the cool-off of %i ms",
+    async (coolOffMs) => {
+      const { world, work, wake, result } = await withJob();
+      work(async ({ sleep, step, snooze }) => {
+        await step("approval", () => world.clock.nowMs() > 0 || snooze(60 * MINUTE_MS));
+        await sleep("cool-off", coolOffMs);
+      });
+      for (const _click of [1, 2, 3]) {
+        await world.advance(1_000);
+        await wake();
+      }
+      await result();
+      expect(world.clock.nowMs()).toBe(1_000 + coolOffMs);
+    },
+  );
 });
 
 describe("a job that is suspended in memory (QW7)", () => {

@@ -191,7 +191,7 @@ test("a job that is woken in a paused queue is due at once, although its worker 
   const worker = queue.work(nap);
   await world.advance(100);
   await world.settle(queue.pause());
-  await wake();
+  await wake({ sleep: "nap" });
   await world.advance(100);
   await world.settle(worker.close());
   await world.settle(queue.resume());

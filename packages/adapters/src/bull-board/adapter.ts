@@ -15,7 +15,7 @@ import type {
 import { lazyClientOf, type ClientSource } from "../client.ts";
 import { mapInSteps } from "../items.ts";
 import { Lazy } from "../lazy.ts";
-import { boardJob, JOB_STATUSES, rejectUnsupported, sleepToEnd, statesOf } from "./board-job.ts";
+import { boardJob, JOB_STATUSES, rejectUnsupported, nextSleepOf, statesOf } from "./board-job.ts";
 
 const PAGE_JOBS_MAX = 1_000;
 
@@ -118,9 +118,9 @@ export class AspenAdapter<Job = unknown, Result = unknown> extends BaseAdapter {
     // All ids are collected first. Otherwise the listing would find a woken job again if it failed and was delayed.
     const ids: string[] = [];
     for await (const job of this.#list(["delayed"], PAGE_JOBS_MAX)) {
-      if (sleepToEnd(job) === undefined) ids.push(job.id);
+      if (nextSleepOf(job) === undefined) ids.push(job.id);
     }
-    await mapInSteps(ids, (id) => this.#queue.use((queue) => queue.wake(id, { sleep: false })));
+    await mapInSteps(ids, (id) => this.#queue.use((queue) => queue.wake(id)));
   }
 
   isPaused(): Promise<boolean> {

@@ -36,7 +36,7 @@ async function expectDone(action: Promise<boolean>): Promise<void> {
 }
 
 /** Returns the name of the job's first sleep, unless the retry of a step is due before it. */
-export function sleepToEnd({
+export function nextSleepOf({
   waitsFor,
   sleeps: [first] = [],
   dueAtMs = Infinity,
@@ -57,10 +57,15 @@ export function boardJob(queue: Queue<unknown>, info: JobInfo<unknown, unknown>)
   const { id, state, error, priority, group, addedAtMs, dueAtMs, endedAtMs: failedAtMs = 0 } = info;
   const delay = state === "delayed" && dueAtMs !== undefined ? dueAtMs - addedAtMs : 0;
   const opts = { delay, priority, ...(group === undefined ? {} : { group: { id: group } }) };
+  const sleep = nextSleepOf(info);
   return {
     opts,
     getState: async () => STATUSES[state],
-    promote: () => expectDone(queue.wake(id, { sleep: sleepToEnd(info) ?? false })),
+    // The board's request does not say which wait the operator has seen, so a second click could end a later sleep.
+    promote: () =>
+      sleep === undefined
+        ? expectDone(queue.wake(id))
+        : rejectUnsupported(`promote a job in the sleep "${sleep}"; name the sleep with aspen queue wake --sleep`),
     retry: () =>
       state === "dead"
         ? expectDone(queue.dead.retry(id, { failedAtMs }))

@@ -1,7 +1,8 @@
 /**
  * Ends the waits of a job early.
  *
- * A wake marks the stored sleeps that it ends, so it cannot end one that begins later (QW5). Only a snooze has no record.
+ * A wake ends the sleep that it names, or else the job's delay, backoffs and snooze. It marks the stored waits that it
+ * ends, so it cannot end one that begins later (QW5). Only a snooze has no record.
  * For that, a key below `wakes/` tells the worker that a snooze of the current run ends at once.
  */
 import type { TransactionOperation } from "@aspenjs/kv";
@@ -28,7 +29,8 @@ const MARKS_MAX = 300;
 
 interface Wake {
   readonly queue: AnyQueue;
-  readonly sleep: string | false | undefined;
+  /** The name of the sleep to end, or `false` to end the waits that are not sleeps. */
+  readonly sleep: string | false;
   readonly logTimeMs: number;
   readonly call: WaitOptions;
 }
@@ -41,8 +43,8 @@ export async function wakeJob(
   options?: Parameters<Queue<unknown>["wake"]>[1],
 ): Promise<boolean> {
   assertWaitOptions(options, ["sleep"]);
-  const { sleep, ...call } = options ?? {};
-  if (sleep !== undefined && sleep !== false) escapeName("sleep, unless it is false,", sleep);
+  const { sleep = false, ...call } = options ?? {};
+  if (sleep !== false) escapeName("sleep, unless it is false,", sleep);
   const wake = { queue, sleep, call, logTimeMs: await readLogTime(queue, call) };
   const { keys } = queue;
   const isWoken = await change(queue, id, call, (found) => {
@@ -89,7 +91,7 @@ async function wakeInWaitQueue(wake: Wake, found: Found, isInGroup: boolean): Pr
   if (isDelayed && sleeps === undefined && !isNamed) return makeDue(header.asleep);
   const waits = await chosenWaits(wake, found);
   if (sleeps === undefined) return waits.length > 0 ? markingSteps(wake, waits) : !isNamed;
-  const ended = sleeps.find(({ name }) => (sleep ?? name) === name);
+  const ended = sleeps.find(({ name }) => name === sleep);
   if (ended !== undefined || waits.length > 0) return [...(await markingSteps(wake, waits)), ...makeDue(ended?.name)];
   // The suspended handler may still be doing untracked work, and be about to snooze. `takeBack` reads this key.
   return !isNamed && [{ kind: "set", key: wokenKey(keys, header.origin ?? ""), value: NO_BYTES }, emptyMove(keys)];
@@ -99,7 +101,7 @@ async function chosenWaits({ queue, sleep, call }: Wake, { entry, header }: Foun
   const origin = originOf(entry, header);
   if (origin === undefined || (typeof sleep === "string" && (await hasEnded(queue, origin, sleep, call)))) return [];
   const waits = await readWaits(queue, origin, call);
-  return waits.filter(({ name, wait }) => sleep === undefined || sleep === (isSleep(wait) && name));
+  return waits.filter(({ name, wait }) => sleep === (isSleep(wait) && name));
 }
 
 /** Returns the steps that mark the waits as woken. Those that would not fit into one transaction are marked at once. */

@@ -117,8 +117,8 @@ test("a sleep is named in the list and in the question, and a wake ends no sleep
   queue.work(async (_job, { sleep }) => {
     for (const name of ["trial", "grace", "\u001b[2Jlast"]) await sleep(name, 14 * 86_400_000);
   });
-  const confirmTooLate = async () => {
-    await memory.clock.settle(queue.wake("ada"));
+  const confirmTooLate = async (options) => {
+    await memory.clock.settle(queue.wake("ada", options));
     await memory.clock.advance(2_000);
     await memory.press("y");
     expect(memory.text).toContain("has moved on");
@@ -132,7 +132,7 @@ test("a sleep is named in the list and in the question, and a wake ends no sleep
   expect(memory.text).toMatch(/^ada +0 +sleep "trial" +in 1[34]/m);
   await memory.press("r");
   expect(memory.text).toMatch(/sleep "trial" until[^]*14 d/);
-  await confirmTooLate();
+  await confirmTooLate({ sleep: "trial" });
   expect(memory.text).toContain('sleep "grace"');
   await memory.press("r", "y");
   await memory.clock.advance(4_000);

@@ -56,9 +56,12 @@ Of several dead letters with one ID, the last one that matches is retried.
 
 If a job has caught the error of a step and begun another step, such as a refund, the failed step is not repeated.
 With --repeat-failed-steps it is, so the job may ship an order that it has refunded.
+
+If a job has died because it left out a finished step, as after a rename, the retry accepts its new path.
 `)
     .examples("aspen queue retry emails --all", "aspen queue retry emails --error ECONNREFUSED --since 2h")
     .run((invocation, name: string, ids: string[], options: RetryOptions) => {
+      if (options.error === "") throw new UsageError("--error must not be empty; to retry all dead letters, use --all");
       const isFiltered = (options.error ?? options.since ?? options.until) !== undefined;
       if (isFiltered && ids.length > 0) {
         throw new UsageError("specify either the IDs of jobs or --error, --since and --until");

@@ -42,8 +42,8 @@ export function queueWakeCommand(): AspenCommand {
     .alias("promote")
     .summary("make delayed jobs due now")
     .description(
-      "Ends the delay, backoff, snooze or sleep of jobs. It exits with 3 if one has ended, is missing, or does not wait for\n" +
-        "the sleep that --sleep names.",
+      "Ends the delay, backoff or snooze of jobs, or the sleep that --sleep names. It exits with 3 if a job has ended, is\n" +
+        "missing, is not in that sleep, or waits only for a sleep that is not named.",
     )
     .argument("<name>", "the queue")
     .argument("[id...]", 'IDs from "aspen queue ls NAME"')
@@ -79,9 +79,8 @@ async function planWake(queue: Queue<Uint8Array>, ids: readonly string[], option
     const { id, sleeps = [] } = job;
     // A step can wait for its retry beside a sleep, such as its timeout. The command then ends only the backoff.
     const endsDelay = sleep === undefined && nextSleep(job) === undefined;
-    const endsSleeps = all ? includeSleeps : !endsDelay;
-    const ending = sleeps.filter(({ name }) => (sleep === undefined ? endsSleeps : name === sleep));
-    if (endsDelay || ending.length > 0) chosen.set(id, { sleeps: ending, endsDelay });
+    const ending = sleeps.filter(({ name }) => (sleep === undefined ? includeSleeps : name === sleep));
+    if (!all || endsDelay || ending.length > 0) chosen.set(id, { sleeps: ending, endsDelay });
     if (sleeps.length > 0 && ending.length === 0) spared.set(id, sleeps);
   }
   return { chosen, spared };
@@ -105,7 +104,9 @@ async function wake(
   const endedSleeps: (Sleep & { readonly id: string })[] = [];
   const apply = async (id: string): Promise<boolean> => {
     const { sleeps = [], endsDelay = false } = chosen.get(id) ?? {};
-    let isWoken = endsDelay && (await queue.wake(id, { sleep: false }));
+    // A job shows no sleeps once it is due, although its other sleeps go on.
+    if (sleep !== undefined && sleeps.length === 0) return queue.wake(id, { sleep });
+    let isWoken = endsDelay && (await queue.wake(id));
     for (const each of sleeps) {
       if (!(await queue.wake(id, { sleep: each.name }))) continue;
       endedSleeps.push({ id, ...each });
@@ -115,7 +116,7 @@ async function wake(
   };
   const missing =
     sleep === undefined
-      ? "it has ended, has left its sleep or does not exist"
+      ? "it has ended, does not exist, or is in a sleep, which only --sleep NAME ends"
       : `it is not in the sleep "${printable(sleep)}"`;
   const change = { verb: "woken", missing, apply } as const;
   const { changed, refused, exitCode } = await applyChange(invocation, [...chosen.keys()], all, change);
