@@ -31,8 +31,6 @@ describe("after fail in a step and a refund (QW6, QW10)", () => {
     "throws an error of its own": () => reject(new Error("refunded")),
     "calls fail with an error of its own": (_, { fail }) => fail(new Error("refunded")),
     sleeps: (_, { sleep }) => sleep("grace", 1_000),
-  };
-  const RETHROWS = {
     "throws the error": reject,
     "throws it as a cause": (cause) => reject(new Error("refunded", { cause })),
     "passes it to fail": (error, { fail }) => fail(error),
@@ -53,11 +51,6 @@ describe("after fail in a step and a refund (QW6, QW10)", () => {
     expect(errors.at(-1)).toMatch(/left out.*"refund"/);
   });
 
-  test.for(Object.keys(RETHROWS))("dead.retry ships if the handler %s", async (end) => {
-    const { retry, effects } = await withDeadJob(saga(RETHROWS[end]));
-    expect([await retry(), effects]).toEqual(["completed", ["refund", "ship"]]);
-  });
-
   test.for([0, 5_000].flatMap((lateMs) => ["directly", "in async functions"].map((how) => [lateMs, how])))(
     "a parcel that has failed %i ms later in a Promise.all, awaited %s, is not shipped either",
     async ([lateMs, how]) => {
@@ -71,6 +64,69 @@ describe("after fail in a step and a refund (QW6, QW10)", () => {
       expect([await retry(REPEAT), effects]).toEqual(["completed", ["refund", "ship 0", "ship 1"]]);
     },
   );
+});
+
+describe("after a step has failed, and the handler has refunded and thrown the failure (QW6)", () => {
+  const SAGAS = {
+    catch: ({ step }, ship, refund) => step("ship", ship).catch((error) => refund().then(() => reject(error))),
+    finally: ({ step }, ship, refund) => step("ship", ship).finally(refund),
+    "a step around both": (context, ...rest) => context.step("saga", () => SAGAS.catch(context, ...rest)),
+    "a retried step around both": (context, ...rest) => context.step("saga", () => SAGAS.catch(context, ...rest), {}),
+  };
+
+  test.for(Object.keys(SAGAS))("with %s, the job is dead at once, and only repeatFailedSteps ships", async (form) => {
+    const { queue, retry, effects, errors } = await withDeadJob(
+      ({ carrier, refund }) =>
+        (context) =>
+          SAGAS[form](context, carrier("ship", reject), () => refund(context)),
+      { attempts: 5 },
+    );
+    expect(await queue.dead.list()).toMatchObject([{ attempts: 1, error: expect.stringMatching(/^no address/) }]);
+    expect(errors[0]).toMatch(/step "ship".*attempts.*repeatFailedSteps/);
+    expect([await retry(), effects]).toEqual(["dead", ["refund"]]);
+    expect([await retry(REPEAT), effects]).toEqual(["completed", ["refund", "ship"]]);
+  });
+
+  test("a parcel that fails during the refund is not shipped either", async () => {
+    const { retry, effects } = await withDeadJob(({ world, carrier, refund }) => (context) => {
+      const ship = async (delayMs) =>
+        void (await context.step(`ship ${delayMs}`, () => wait(world, delayMs).then(carrier(delayMs, reject))));
+      const slowRefund = () => refund(context).then(() => wait(world, 9_000));
+      return Promise.all([0, 5_000].map(ship)).finally(slowRefund);
+    });
+    expect([await retry(), effects]).toEqual(["dead", ["refund"]]);
+  });
+
+  test("a refund that has failed too is retried with the job", async () => {
+    const { work, result, note, events } = await withJob();
+    work(({ step, attempt }) =>
+      step("ship", () => (note("ship"), reject(new Error("no address")))).catch(async (error) => {
+        await step("refund", () => (attempt > 1 ? note("refund") : reject(new Error("busy")))).catch(() => undefined);
+        throw error;
+      }),
+    );
+    await expect(result()).rejects.toThrow("no address");
+    expect(events).toEqual(["ship at 0", "refund at 0"]);
+  });
+});
+
+test.for([
+  ["an unknown field of list", (dead) => dead.list({ state: "dead" })],
+  ["an unknown field of retry", (dead) => dead.retry("a", { repeatSteps: true })],
+  ["an unknown field of retryAll", (dead) => dead.retryAll({ ids: [] })],
+  ["an unknown field of remove", (dead) => dead.remove("a", { olderThanMs: 1 })],
+  ["an empty list in retryAll", (dead) => dead.retryAll([])],
+  ["an empty list of errors", (dead) => dead.retryAll({ error: [] })],
+  ["an empty error", (dead) => dead.retryAll({ error: "" })],
+  ["a time of null in retry", (dead) => dead.retry("a", { failedAtMs: null })],
+  ["a time of null in remove", (dead) => dead.remove("a", { failedAtMs: null })],
+  ["an unknown field of wake", (_, queue) => queue.wake("a", { name: "nap" })],
+  ["an empty list of sleeps", (_, queue) => queue.wake("a", { sleep: [] })],
+  ["an empty name of a sleep", (_, queue) => queue.wake("a", { sleep: "" })],
+])("%s is refused, and the job stays dead", async ([, call]) => {
+  const { world, queue } = await withDeadJob(({ carrier }) => carrier("ship", reject));
+  await expect(world.settle(call(queue.dead, queue))).rejects.toMatchObject({ code: "invalid_request" });
+  expect((await queue.get("a")).state).toBe("dead");
 });
 
 test("QW6: dead.retry repeats a step that has called fail, if the handler has begun no other step", async () => {

@@ -6,13 +6,13 @@ import { withJob } from "./sleep-world.ts";
 
 const refuse = () => Promise.reject(new Error("no"));
 
-test("QW6: ten branches that each log and rethrow are all retried in one attempt", async () => {
+test("QW6: ten branches that each sleep and rethrow are all retried in one attempt", async () => {
   const { work, result } = await withJob({ attempts: 2 });
   let calls = 0;
-  work(({ step, attempt }) => {
+  work(({ step, sleep, attempt }) => {
     const branch = (_, each) =>
       step(`call ${each}`, () => (calls++, attempt > 1 || refuse())).catch((error) =>
-        step(`log ${each}`, () => 1).then(() => Promise.reject(error)),
+        sleep(`pause ${each}`, 1).then(() => Promise.reject(error)),
       );
     return Promise.all(Array.from({ length: 10 }, branch));
   });
@@ -20,11 +20,11 @@ test("QW6: ten branches that each log and rethrow are all retried in one attempt
   expect(calls).toBe(20);
 });
 
-test("QW6: a job whose retries only replay a failure says what to throw", async () => {
+test("QW6: a job whose retries only replay a failure says what to do", async () => {
   const { work, result, errors } = await withJob({ attempts: 2 });
   work(({ step }) => step("call", refuse).catch(() => step("log", () => 1).then(refuse)));
   await expect(result()).rejects.toThrow("dead");
-  expect(errors).toEqual(["no", expect.stringMatching(/step "call".*as a cause/), "no"]);
+  expect(errors).toEqual(["no", expect.stringMatching(/step "call".*repeatFailedSteps/), "no"]);
 });
 
 test("a step is not retried while a step inside it still runs", async () => {
@@ -85,7 +85,9 @@ test("QW10: a sleep that began before fail leads to no further step", async () =
 test("QW8: a run that leaves out a finished step is reported even if it is cancelled", async () => {
   const { world, queue, work, errors } = await withJob();
   work(({ step, sleep, attempt }) =>
-    step(`path ${attempt}`, () => 1).then(() => (attempt > 1 ? sleep("s", 30_000) : refuse())),
+    Promise.all([step(`path ${attempt}`, () => 1), step("other", () => 1)]).then(() =>
+      attempt > 1 ? sleep("s", 30_000) : refuse(),
+    ),
   );
   await world.advance(5_000);
   await world.settle(queue.cancel("a"));

@@ -64,7 +64,10 @@ export async function recordSagas(programs, random, { concurrency = 2, cancelTim
   const follow = async ({ id }, number) => {
     const cancel = () => (cancelled.add(id), note(owner, "cancel", id), void queue.cancel(id));
     if (cancelTimes[number] !== undefined) world.clock.setTimer(cancelTimes[number], cancel);
-    await queue.result(id).catch((error) => error.details?.state === "cancelled" || Promise.reject(error));
+    const isExpected = ({ details }) => details?.state === "cancelled" || details?.state === "dead";
+    await queue.result(id).catch((error) => isExpected(error) || Promise.reject(error));
+    const { state, error } = (await queue.get(id)) ?? {};
+    if (state === "dead") note(owner, error.code === "conflict" ? "refused" : "dead", error.message);
   };
   await world.settle(Promise.all(added.map(follow)), TTL_MS).then(
     () => note(owner, "completed"),
@@ -102,7 +105,7 @@ function countSlots(cancelled, onStart) {
   return { hooks, beginRun };
 }
 
-/** Returns what is wrong with a history. A handler that `mayDiverge` can take another path, but not silently. */
+/** Returns what is wrong with a history. A handler that `mayDiverge` can take another path, but not silently, and its job may die instead. */
 export function faultsOf(events, mayDiverge) {
   const faults = [];
   const namesOf = (wanted) => events.filter(({ kind }) => kind === wanted).map(({ name }) => name);
@@ -128,6 +131,8 @@ export function faultsOf(events, mayDiverge) {
   if (!mayDiverge && reports !== "") faults.push(`a deterministic handler was reported for ${reports}`);
   for (const ids of namesOf("overdrawn")) faults.push(`${ids} were in slots at once, beyond the concurrency`);
   for (const message of namesOf("unhandled")) faults.push(`a branch has had the unhandled rejection "${message}"`);
+  const deaths = [...namesOf("dead"), ...(mayDiverge ? [] : namesOf("refused"))];
+  for (const message of deaths) faults.push(`a job has died of "${message}"`);
   if (namesOf("completed").length === 0) faults.push("a job has not ended");
   return faults;
 }

@@ -3,6 +3,7 @@ import { amount } from "@aspenjs/helpers/amount";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DURATION_MS_MAX } from "./generated-handlers.ts";
+import { generateOrder, recordOrder } from "./generated-orders.ts";
 import { generateSaga } from "./generated-sagas.ts";
 import { faultsOf, recordSagas } from "./saga-judge.ts";
 
@@ -54,3 +55,20 @@ test.for([
     await fc.assert(property, { numRuns: amount({ small: 30, large: 1_000 }), examples: FOUND_SEEDS[family] });
   },
 );
+
+test.for([
+  ["no order is both refunded and shipped", (effects) => effects.includes("refund") && effects.includes("ship")],
+  ["no order is charged twice", (effects) => effects.indexOf("charge") !== effects.lastIndexOf("charge")],
+])("QW6, QW15: with rethrown failures, renamed steps and restarts, %s", { timeout: 600_000 }, async ([, isWrong]) => {
+  const property = fc.property(fc.noShrink(fc.noBias(fc.nat())), async (seed) => {
+    const random = new SeededRandom(seed);
+    const order = generateOrder(random);
+    const { history, effects, state } = await recordOrder(order, random);
+    const story = [JSON.stringify(order), ...history, `effects: ${effects.join()}`].join("\n");
+    expect(isWrong(effects), story).toBe(false);
+    // A job that always died would satisfy the property too.
+    const mustComplete = order.failures.ship === 0 && !history.some((event) => event.startsWith("rename"));
+    if (mustComplete) expect([state, effects], story).toEqual(["completed", ["charge", "ship", "notify"]]);
+  });
+  await fc.assert(property, { numRuns: amount({ small: 150, large: 3_000 }) });
+});

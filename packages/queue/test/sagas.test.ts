@@ -62,9 +62,7 @@ describe("a failure is not retried once the handler has acted on it (QW6)", () =
     const { work, result, service, effects } = await withServices();
     work(async ({ step, snooze }) => {
       await step("first", service("first", 1)).catch(() => step("second", service("second")));
-      await step("approval", () =>
-        step("ask", service("ask", 1)).catch(() => step("log", () => 1).then(() => snooze(1_000))),
-      );
+      await step("approval", () => step("ask", service("ask", 1)).catch(() => snooze(1_000)));
     });
     await result();
     expect(effects).toEqual(["second", "ask"]);
@@ -72,9 +70,9 @@ describe("a failure is not retried once the handler has acted on it (QW6)", () =
 
   test("does not include a second failure that Promise.all has hidden from the handler", async () => {
     const { work, result, service, effects } = await withServices({ attempts: 2 });
-    work(({ step }) =>
+    work(({ step, sleep }) =>
       Promise.all(["a", "b", "c"].map((name) => step(name, service(name, 1)))).catch(async (error) => {
-        for (const name of ["log", "alert"]) await step(name, () => 1);
+        for (const name of ["first", "second"]) await sleep(name, 1);
         throw error;
       }),
     );
@@ -154,12 +152,12 @@ describe("a finished step that a later run leaves out (QW8)", () => {
   };
   const DEPLOYS = {
     "changes nothing": [before, []],
-    "inserts a step": [(context) => context.step("new", () => 1).then(() => before(context)), []],
+    "inserts a sleep": [(context) => context.sleep("new", 1).then(() => before(context)), []],
     "fails once before its steps": [
       (context) => (context.attempt === 1 ? Promise.reject(new Error("no")) : before(context)),
       [],
     ],
-    "renames a step": [({ step, sleep }) => step("pay", () => 1).then(() => sleep("trial", 1)), ['"charge"']],
+    "removes a step": [({ sleep }) => sleep("trial", 1), ['"charge"']],
     "renames a sleep": [
       ({ step, sleep }) => step("charge", () => 1).then(() => sleep("test", 10 * LONG_MS)),
       ['"trial"'],
@@ -178,20 +176,21 @@ describe("a finished step that a later run leaves out (QW8)", () => {
     expect(leftOut(errors)).toEqual(DEPLOYS[deploy][1]);
   });
 
-  test.for(["the handler", "a step"])(
-    "of %s after a rethrown failure is reported with a code and the names",
-    async (scope) => {
-      const { work, result, service } = await withServices();
-      const reports = [];
-      const ship = ({ step }) =>
-        step("ship", service("ship", 1)).catch((error) => step("refund", () => 1).then(() => Promise.reject(error)));
-      work((context) => (scope === "a step" ? context.step("outer", () => ship(context), {}) : ship(context)), {
-        onError: (error, failure) => failure ?? reports.push(error),
-      });
-      await result();
-      expect(reports).toMatchObject([{ code: "conflict", details: { id: "a", leftOut: '"refund"' } }]);
-    },
-  );
+  test.for(["the handler", "a step"])("of %s after a failure is reported with a code and the names", async (scope) => {
+    const { work, result, service } = await withServices();
+    const reports = [];
+    const mail = service("mail", 1);
+    let runCount = 0;
+    const ship = async ({ step }) => {
+      if (++runCount === 1) await step("refund", () => 1);
+      await step("mail", mail);
+    };
+    work((context) => (scope === "a step" ? context.step("outer", () => ship(context), {}) : ship(context)), {
+      onError: (error, failure) => failure ?? reports.push(error),
+    });
+    await result();
+    expect(reports).toMatchObject([{ code: "conflict", details: { id: "a", leftOut: '"refund"' } }]);
+  });
 });
 
 describe("a time limit", () => {

@@ -95,24 +95,32 @@ describe("a caught failure (QW6)", () => {
 
   const REACTIONS = {
     "throws another error": fail,
-    "logs and throws it as a cause": ({ step }, cause) =>
-      step("log", () => 1).then(() => Promise.reject(new Error("outer", { cause }))),
-    "logs and throws it among others": ({ step }, error) =>
-      step("log", () => 1).then(() => Promise.reject(new AggregateError([error]))),
-    snoozes: ({ step, snooze }) => step("log", () => 1).then(() => snooze(MINUTE_MS)),
-    "sleeps, logs and rethrows": ({ step, sleep }, error) =>
-      sleep("s", 1)
-        .then(() => step("log", () => 1))
-        .then(() => Promise.reject(error)),
+    "throws it as a cause": (_, cause) => Promise.reject(new Error("outer", { cause })),
+    "throws it among others": (_, error) => Promise.reject(new AggregateError([error])),
+    snoozes: ({ snooze }) => snooze(MINUTE_MS),
+    "sleeps and rethrows": ({ sleep }, error) => sleep("s", LONG_MS).then(() => Promise.reject(error)),
   };
 
   test.for(Object.keys(REACTIONS))("is tried again if the handler then %s", async (reaction) => {
     const { work, result } = await withJob();
     let calls = 0;
-    work((context) =>
-      context.step("t", () => (++calls === 1 ? fail() : calls)).catch((error) => REACTIONS[reaction](context, error)),
-    );
+    work(async (context) => {
+      await context.step("t", () => ++calls > 1 || fail()).catch((error) => REACTIONS[reaction](context, error));
+      return context.step("next", () => calls);
+    });
     expect(await result()).toBe(2);
+  });
+
+  test.for(Object.keys(REACTIONS))("is final if the handler begins another step and %s", async (reaction) => {
+    const { work, pass, errors } = await withJob();
+    let calls = 0;
+    work((context) =>
+      context
+        .step("t", () => ++calls > 1 || fail())
+        .catch((error) => context.step("log", () => 1).then(() => REACTIONS[reaction](context, error))),
+    );
+    await pass(10);
+    expect([calls, errors.join()]).toEqual([1, expect.stringMatching(/step "t".*repeatFailedSteps/)]);
   });
 
   test("whose class the next process does not know costs no attempt when it is rethrown", async () => {

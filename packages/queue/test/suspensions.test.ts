@@ -64,7 +64,9 @@ describe("a job in a short sleep (QW7)", () => {
     const other = world.client().co.queue("q");
     let called;
     client.intercept = ({ command }, apply) =>
-      command?.kind === "transaction" ? (called ??= other[call]("a")).then(apply) : apply();
+      command?.kind === "transaction"
+        ? (called ??= other[call]("a", call === "wake" ? { sleep: "s" } : undefined)).then(apply)
+        : apply();
     if (end === "deadline") await world.advance(30_000);
     await world.settle(worker.close());
     expect([await Promise.resolve(called), events, (await queue.get("a")).state]).toEqual([
@@ -86,7 +88,7 @@ describe("a job in a short sleep (QW7)", () => {
       ),
     );
     await world.advance(1_000);
-    await wake();
+    await wake({ sleep: "s" });
     await world.advance(1_000);
     await world.settle(queue.pause());
     await pass(2);
@@ -113,12 +115,11 @@ describe("a job in a short sleep (QW7)", () => {
 
   test("reads fresh values through tx afterwards, however often it polls", async () => {
     const { world, work, result } = await withJob();
-    work(async ({ tx, sleep, step }) => {
+    work(async ({ tx, sleep }) => {
       for (let round = 0; round < 1_100 && (await tx.get("paid")) === undefined; round += 1) {
         await sleep(`${round}`, 10);
       }
-      const isPaid = (await tx.get("paid")) !== undefined;
-      return step("decide", () => isPaid);
+      return (await tx.get("paid")) !== undefined;
     });
     await world.advance(10_500);
     await world.store.write({ kind: "set", key: "paid", value: Buffer.from("1") });
@@ -130,7 +131,7 @@ describe("a job in a short sleep (QW7)", () => {
     const { kill } = workApart(nap);
     await world.advance(1_000);
     kill();
-    await wake();
+    await wake({ sleep: "s" });
     work(nap);
     expect(await result()).toBe(1);
     expect(world.clock.nowMs()).toBeLessThan(12_000);

@@ -36,7 +36,7 @@ interface Run {
   checked(check: () => void): void;
   noteMisuse(error: unknown): void;
   untilSiblingsEnd(step: Call, error: unknown): Promise<unknown>;
-  noteAttemptFailed(call: Call, error: unknown): void;
+  noteAttemptFailed(call: Call, error: unknown): boolean;
 }
 
 export interface StepWork {
@@ -67,6 +67,7 @@ export async function runStep(
     if (run.core.isGivingUp && run.core.hasSleptAside) return run.leaveWaiting(call);
     if (run.core.isGivingUp) throw noLongerAwaited();
   }
+  run.path.admit(run.journal, call);
   // If an earlier run has begun a backoff for this step, only its remaining time counts.
   let delayMs = (run.journal.waitOf(name)?.dueMs ?? 0) - run.host.nowMsMax();
   for (;;) {
@@ -92,15 +93,15 @@ export async function runStep(
     // although the handler may have undone it together with a parallel step that failed first (QW6).
     const isLate = isLast && run.core.isGivingUp && !run.host.isInterrupted;
     if (isInterruption(run, error) && !isLate) throw error;
-    if (isLast) {
+    const isFutile = run.noteAttemptFailed(call, error);
+    if (isLast || isFutile) {
       const order = run.journal.nextOrder();
       stageNote(run, call, settled, { order, fatal }, retry !== undefined);
+      if (isFutile) run.journal.keep(call, true);
       run.journal.stageWait(name, undefined);
-      run.noteAttemptFailed(call, error);
       await deliver(run, call, order);
       throw error;
     }
-    run.noteAttemptFailed(call, error);
     run.host.report(error, { step: name, attempt: failedCount });
     delayMs = backoffMsOf(retry.backoff, failedCount, run.context.random);
     await beginWait(run, call, delayMs, { failedCount, error: messageOf(error) });
@@ -169,6 +170,7 @@ async function orderOfResult(run: Run, call: Call, request: ResultRequest, waiti
 }
 
 async function replay(run: Run, call: Call, entry: JournalEntry | Note, isFinal: boolean): Promise<JournalEntry> {
+  run.journal.noteReached(entry);
   if (entry.isParallel || call.isParallel) await run.sequencer.inOrder(entry.order ?? 0, true);
   if (entry.isResultLost) {
     const message = `the step "${call.name}" is not repeated, and returns undefined, because its result had no JSON form`;
@@ -235,8 +237,8 @@ async function saveResult(run: Run, call: Call, value: JournalEntry): Promise<Jo
   return value;
 }
 
-function placeOf({ isParallel, isUnplaced, parent }: Call): Pick<JournalEntry, "isParallel" | "parent"> {
-  return { isParallel, parent: isParallel && !isUnplaced ? (parent?.name ?? null) : undefined };
+function placeOf({ isParallel, isSequential, isUnplaced, parent }: Call): JournalEntry {
+  return { isParallel, isSequential, parent: isParallel && !isUnplaced ? (parent?.name ?? null) : undefined };
 }
 
 function stageNote(
@@ -246,14 +248,14 @@ function stageNote(
   facts: Pick<Note, "order" | "fatal" | "isKept">,
   isFinal: boolean,
 ): void {
-  const { kind, name, repeat, isParallel } = call;
+  const { kind, name, repeat } = call;
   const entry = settled.status === "fulfilled" ? settled.value : { error: storedErrorOf(settled.reason) };
   call.note = {
     ...entry,
     kind: kind === "result" ? kind : "failure",
     name,
     repeat,
-    isParallel,
+    ...placeOf(call),
     isKept: false,
     attempt: run.host.attempt,
     ...facts,

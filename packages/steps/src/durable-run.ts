@@ -218,10 +218,15 @@ export class DurableRun implements Watcher {
     this.host.reportMisuse(error);
   }
 
-  /** Prepares the next attempt of a step, which repeats the calls inside it under the same names. */
-  noteAttemptFailed(call: Call, error: unknown): void {
-    for (const { name } of this.path.forgetInside(this.journal, call, error)) this.#lastCalls.delete(name);
+  /**
+   * Prepares the next attempt of a step, which repeats the calls inside it under the same names.
+   * @returns whether the step has thrown the final failure of a step inside it, as each further attempt would
+   */
+  noteAttemptFailed(call: Call, error: unknown): boolean {
+    const { calls, isFutile } = this.path.forgetInside(this.journal, call, error);
+    for (const { name } of calls) this.#lastCalls.delete(name);
     for (const [name, { isUnplaced }] of this.#lastCalls) if (isUnplaced) this.#lastCalls.delete(name);
+    return isFutile;
   }
 
   /**
@@ -272,7 +277,7 @@ export class DurableRun implements Watcher {
     const { host, sequencer } = this;
     switch (effect.kind) {
       case "keep":
-        return this.journal.keep(effect.call);
+        return this.journal.keep(effect.call, effect.isFollowed);
       case "flush":
         return void sequencer.pausedDuring(this.journal.flush());
       case "suspend":

@@ -6,7 +6,17 @@ export { noLongerAwaited, type StepWork } from "./durable-calls.ts";
 export { DurableRun } from "./durable-run.ts";
 export { causesOf, storedErrorOf } from "./errors/stored-error.ts";
 export { Journal, type JournalStore } from "./journal.ts";
-export { type JournalEntry, isSleep, type Note, NOTES, STEPS, type Wait, WAITS } from "./records.ts";
+export {
+  type JournalChange,
+  type JournalEntry,
+  isSleep,
+  type Note,
+  NOTES,
+  repetitionOf,
+  STEPS,
+  type Wait,
+  WAITS,
+} from "./records.ts";
 export type { DurableHost } from "./run-host.ts";
 export { TIMER_MS_MAX } from "./sequencer.ts";
 export { callStepFunction, currentStep, type StepFunction } from "./step-function.ts";

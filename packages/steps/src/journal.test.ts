@@ -62,6 +62,7 @@ describe("reading", () => {
 
 describe("writing", () => {
   const stale = { ...RESULT, isParallel: true, result: undefined, isStale: true };
+  const repeated = { kind: "repeated", name: "a", repeat: 0, order: 1, isKept: true };
   test.for([
     ["saveStep", ["a", { result: 1 }], { "waits/a": WAIT }, { "steps/a": { result: 1 }, "waits/a": null }],
     ["stageSleepOver", ["a", { order: 1 }], { "waits/a": WAIT }, { "steps/a": { order: 1 }, "waits/a": null }],
@@ -72,7 +73,14 @@ describe("writing", () => {
     ["keep", [{ name: "a" }], { "steps/a": { order: 1 } }, { "steps/a": { order: 1, isKept: true } }],
     ["keep", [{ name: "a" }], { "steps/a": { isKept: true } }, {}],
     ["keep", [{ name: "a" }], {}, {}],
-    ["forget", [[{ ...FAILURE, isParallel: true }], []], { "notes/1": FAILURE }, { "notes/1": null }],
+    ["forget", [[{ ...FAILURE, isParallel: true }], []], { "notes/1": FAILURE }, { "notes/1": repeated }],
+    ["saveStep", ["a", {}], { "notes/1": repeated }, { "steps/a": {}, "notes/1": null }],
+    [
+      "stageNote",
+      [{ ...FAILURE, order: 2 }],
+      { "notes/1": repeated },
+      { "notes/1": null, "notes/2": { ...FAILURE, order: 2 } },
+    ],
     ["forget", [[RESULT], []], { "notes/1": RESULT }, { "notes/1": null }],
     ["forget", [[{ ...RESULT, isParallel: true }], []], { "notes/1": RESULT }, { "notes/1": stale }],
     ["forget", [[], ["a", "b"]], { "steps/a": {}, "waits/b": WAIT }, { "steps/a": null, "waits/b": null }],

@@ -11,6 +11,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { escapeName, unescapeName } from "@aspenjs/store-kit/internal/primitives";
 import { endedWait } from "./compat/journal-entries.ts";
 import {
+  type JournalChange,
   type JournalEntry,
   endMsOf,
   isEarlierFailure,
@@ -18,6 +19,7 @@ import {
   type Note,
   NOTES,
   RECORD_CODEC,
+  repetitionOf,
   STEPS,
   type Wait,
   WAITS,
@@ -37,6 +39,8 @@ export interface JournalStore {
 }
 
 type NoteId = Pick<Note, "kind" | "name" | "repeat">;
+
+const ACCEPTED: NoteId = { kind: "accepted", name: "", repeat: 0 };
 
 export class Journal {
   /** The sleep that was over when the job was claimed, unless it has started anew since. */
@@ -92,6 +96,30 @@ export class Journal {
     return [...this.#steps, ...over.map(([name, { parent }]) => [name, { parent, isParallel: true }] as const)];
   }
 
+  /** The sequence numbers of the finished steps that a run may leave out, because `dead.retry` has accepted that. */
+  get acceptedOrders(): readonly number[] {
+    return this.noteOf(ACCEPTED)?.orders ?? [];
+  }
+
+  /** Returns the change that lets later runs leave out these steps too. */
+  acceptanceOf(orders: readonly number[]): JournalChange {
+    const order = this.noteOf(ACCEPTED)?.order ?? this.nextOrder();
+    const note: Note = { ...ACCEPTED, order, isKept: true, orders: [...this.acceptedOrders, ...orders] };
+    return [NOTES + order, note];
+  }
+
+  /** Records that a run has replayed this entry. It is then part of the job's path, which no later run may leave out. */
+  noteReached({ order = 0 }: JournalEntry): void {
+    const note = this.noteOf(ACCEPTED);
+    if (note?.orders?.includes(order))
+      this.stageNote({ ...note, orders: note.orders.filter((each) => each !== order) });
+  }
+
+  /** Whether an earlier call of this unfinished step has left a record. */
+  hasTried(name: string): boolean {
+    return this.#waits.has(name) || this.#parents.has(name) || this.#repetitionOf(name) !== undefined;
+  }
+
   hasFailureBefore(attempt: number): boolean {
     return this.notes.some((note) => isEarlierFailure(note, attempt));
   }
@@ -145,6 +173,7 @@ export class Journal {
     this.#parents.add(entry.parent);
     this.#steps.set(name, entry);
     this.stageWait(name, undefined);
+    this.#dropRepetition(name);
   }
 
   stageSleepOver(name: string, entry: JournalEntry): void {
@@ -160,7 +189,10 @@ export class Journal {
   }
 
   stageNote(note: Note): void {
-    if (note.kind === "failure") this.#names.delete(note.name);
+    if (note.kind === "failure") {
+      this.#names.delete(note.name);
+      this.#dropRepetition(note.name);
+    }
     if (this.#notes.size >= NOTES_MAX && !this.#notes.has(keyOf(note))) return;
     this.#notes.set(keyOf(note), note);
     this.#staged.set(NOTES + note.order, note);
@@ -171,19 +203,25 @@ export class Journal {
     this.#staged.set(NOTES + note.order, undefined);
   }
 
-  /** Records that the handler has acted on a note, or on the end of the sleep with this name (QW6). */
-  keep({ name, note }: { readonly name: string; readonly note?: Note }): void {
-    const record = note ?? this.#steps.get(name);
-    if (record === undefined || record.isKept) return;
-    if (note === undefined) this.stageSleepOver(name, { ...record, isKept: true });
-    else this.stageNote({ ...note, isKept: true });
+  /**
+   * Records that the handler has acted on a note, or on the end of the sleep with this name (QW6).
+   * @param isFollowed whether the note is a failure after which another step has begun
+   */
+  keep(call: { readonly name: string; readonly note?: Note }, isFollowed = false): void {
+    const note = call.note && (this.noteOf(call.note) ?? call.note);
+    const sleep = note === undefined ? this.#steps.get(call.name) : undefined;
+    if (sleep !== undefined && !sleep.isKept) this.stageSleepOver(call.name, { ...sleep, isKept: true });
+    if (note === undefined || (isFollowed ? note.isFollowed : note.isKept)) return;
+    this.stageNote({ ...note, isKept: true, ...(isFollowed && { isFollowed }) });
   }
 
   /** Makes the next run repeat the calls of these notes, and begin these sleeps anew. */
   forget(notes: readonly Note[], sleeps: readonly string[]): void {
     for (const note of notes) {
-      if (note.error === undefined && note.isParallel) this.stageNote({ ...note, result: undefined, isStale: true });
-      else this.dropNote(note);
+      const isStale = note.error === undefined && note.isParallel;
+      const next = isStale ? { ...note, result: undefined, isStale } : repetitionOf(note)[1];
+      this.dropNote(note);
+      if (next !== undefined) this.stageNote(next);
     }
     for (const name of sleeps) {
       if (this.#steps.delete(name)) this.#staged.set(pathOf(STEPS, name), undefined);
@@ -220,6 +258,15 @@ export class Journal {
       (error: unknown) => this.#store.onError(error),
     );
     return this.#flushed;
+  }
+
+  #repetitionOf(name: string): Note | undefined {
+    return this.noteOf({ kind: "repeated", name, repeat: 0 });
+  }
+
+  #dropRepetition(name: string): void {
+    const note = this.#repetitionOf(name);
+    if (note !== undefined) this.dropNote(note);
   }
 }
 

@@ -4,7 +4,7 @@
  *
  *     steps/NAME    a step that has succeeded, or a sleep that is over
  *     waits/NAME    a sleep that has begun, or the backoff of a step that will be tried again
- *     notes/ORDER   a step that has failed, the end of a `queue.result`, or a late call
+ *     notes/ORDER   a step that has failed, the end of a `queue.result`, or another fact that a later run needs
  */
 import { type Codec, json } from "@aspenjs/store-kit";
 import { withoutSorting } from "@aspenjs/store-kit/internal";
@@ -22,6 +22,8 @@ export interface JournalEntry {
   readonly order?: number;
   /** Whether other calls were pending at the same time. Only then does the order matter to a later run. */
   readonly isParallel?: true | undefined;
+  /** Whether the call ran beside no other call, except those that it is nested in and those nested in it (QW15). */
+  readonly isSequential?: boolean;
   readonly result?: unknown;
   readonly error?: StoredError;
   /** What the handler has read through `tx` while this and other steps ran. */
@@ -39,8 +41,12 @@ export interface JournalEntry {
 }
 
 export interface Note extends JournalEntry {
-  /** A `late` call was made after other asynchronous work, while a sleep was under way (QW3). */
-  readonly kind: "failure" | "result" | "late";
+  /**
+   * - `late`: the call was made after other asynchronous work, while a sleep was under way (QW3).
+   * - `repeated`: the step has failed and will run again, so it is not a new step (QW15).
+   * - `accepted`: the job has died because it left out finished steps, and may leave them out from now on (QW15).
+   */
+  readonly kind: "failure" | "result" | "late" | "repeated" | "accepted";
   readonly name: string;
   /** How many calls with this name the run had made before. */
   readonly repeat: number;
@@ -53,6 +59,19 @@ export interface Note extends JournalEntry {
    * Is set if the failure makes the job dead, because the step has called `fail` or its result has no JSON form (QW10).
    */
   readonly fatal?: "failed" | "refused" | undefined;
+  /** Marks a failure after which another step has begun, so that only `repeatFailedSteps` repeats the call (QW6). */
+  readonly isFollowed?: true;
+  /** In an `accepted` note: the sequence numbers of the steps that a run may leave out. */
+  readonly orders?: readonly number[];
+}
+
+/** A write of the record at this path, or its deletion if there is no record. */
+export type JournalChange = readonly [path: string, record: JournalEntry | undefined];
+
+/** Returns the change that makes the next run repeat the call of this note. */
+export function repetitionOf({ kind, name, repeat, order }: Note): readonly [path: string, record: Note | undefined] {
+  const isFirstFailure = kind === "failure" && repeat === 0;
+  return [NOTES + order, isFirstFailure ? { kind: "repeated", name, repeat, order, isKept: true } : undefined];
 }
 
 export interface Wait extends Pick<JournalEntry, "parent"> {

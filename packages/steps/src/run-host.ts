@@ -11,6 +11,8 @@ export interface DurableHost {
   readonly link: HandlerScope["link"];
   /** The first error that `fail` has thrown. */
   readonly fatalError: unknown;
+  /** The first key or prefix that the handler has read through `tx`. */
+  readonly firstRead: string | undefined;
   readonly signal: AbortSignal;
   /** Whether the attempt is over, or the handler has called `snooze` or misused a step. */
   readonly isInterrupted: boolean;

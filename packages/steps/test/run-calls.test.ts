@@ -36,7 +36,10 @@ describe("a step", () => {
   test("whose result has no JSON form keeps that failure until the job is dead (QW10)", async () => {
     const { run, step, stored } = loneRun();
     const error = await step("s", () => 1n).catch((reason) => reason);
-    expect(await run.prepareNextRun({ kind: "thrown", error })).toEqual({ kind: "dead", paths: ["notes/1"] });
+    expect(await run.prepareNextRun({ kind: "thrown", error })).toMatchObject({
+      kind: "dead",
+      changes: [["notes/1", { kind: "repeated" }]],
+    });
     expect(stored.get("notes/1").fatal).toBe("refused");
   });
 
@@ -81,7 +84,7 @@ describe("a step", () => {
     const { clock, step, sleep, delay, stored } = loneRun();
     track(step("outer", () => Promise.all([sleep("inner", 50), step("a", () => delay(5).then(refuse))])));
     await clock.advance(100);
-    expect([...stored.values()].map(({ name }) => name)).toEqual(["outer"]);
+    expect([...stored.values()].map(({ kind, name }) => `${kind} ${name}`)).toEqual(["repeated a", "failure outer"]);
   });
 });
 

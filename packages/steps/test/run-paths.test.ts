@@ -75,8 +75,9 @@ describe("rethrown failures (QW6)", () => {
       failureOf("a", { repeat, order: repeat + 1, isKept: repeat > 0 }),
     );
     const { run, step, stored } = loneRun(Object.fromEntries(notes.map((note) => [`notes/${note.order}`, note])));
-    const { paths } = await run.prepareNextRun({ kind: "fail", errors: [await caught(step("a"))] });
-    expect([paths.length, paths[0], paths]).toEqual([500, "notes/2", [...stored.keys()]]);
+    const { changes } = await run.prepareNextRun({ kind: "fail", errors: [await caught(step("a"))] });
+    const paths = changes.map(([path]) => path);
+    expect([paths.length, paths[0], paths]).toEqual([500, "notes/2", [...stored.keys()].slice(1)]);
   });
 
   test("are told apart from the handler's own errors, whatever fields those have", async () => {
@@ -94,11 +95,39 @@ test.for([
 ])(
   "QW8: a run that leaves out a step and throws is reported only if it has advanced: it %s",
   async ([, work, count]) => {
-    const { run, step, told } = loneRun({ "steps/old": {} });
+    const { run, step, told } = loneRun({ "steps/old": { isParallel: true } });
     await run.prepareNextRun({ kind: "thrown", error: await caught(step("new", work)) });
     expect(told.reports).toHaveLength(count);
   },
 );
+
+describe("a journal of release 0.8.0", () => {
+  // That release has repeated "ship" after the step "log", and has gone on without that step.
+  const RECORDS = { "steps/charge": { order: 1 }, "steps/log": { order: 3 }, "steps/ship": { order: 4 } };
+
+  test("QW15: lets a new step begin if that release has gone on without the step that is left out", async () => {
+    const { step } = loneRun(RECORDS);
+    for (const name of ["charge", "ship"]) await step(name);
+    expect(await step("notify")).toBe("notify");
+  });
+
+  test("QW15: lets no renamed step begin", async () => {
+    const { step } = loneRun(RECORDS);
+    await step("charge");
+    await expect(step("send")).rejects.toMatchObject({ code: "conflict", details: { leftOut: '"log", "ship"' } });
+  });
+
+  test.for([
+    ["a step", "dead", {}],
+    ["only a sleep", "retry", { isSleep: true }],
+  ])("QW6: with a failure that %s has followed leads to the outcome %s", async ([, kind, facts]) => {
+    const { run, step } = loneRun({
+      "notes/1": failureOf("ship", { isKept: true }),
+      "steps/next": { order: 2, ...facts },
+    });
+    expect(await run.prepareNextRun({ kind: "thrown", error: await caught(step("ship")) })).toMatchObject({ kind });
+  });
+});
 
 test("a sleep whose race has ended with a failure suspends nothing", async () => {
   const { clock, step, sleep, told } = loneRun();

@@ -1,4 +1,4 @@
-import { type KeyValueEntry, limits, type TransactionCommand, type TransactionOperation } from "@aspenjs/kv";
+import { type KeyValueEntry, limits, type TransactionCommand } from "@aspenjs/kv";
 import { epochMsOf } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { scanAll, type WaitOptions } from "@aspenjs/store-kit";
@@ -7,7 +7,7 @@ import { spanOf } from "../queue-counts.ts";
 import { exists, identityOf, isEmpty, NO_BYTES, originOf, prefixRange } from "../queue-keys.ts";
 import type { AnyQueue, QueueParts } from "../queue-parts.ts";
 import type { DeadJob, DeadLetters } from "../queue.ts";
-import { readFailureKeys } from "./stored-journal.ts";
+import { planRepetitions } from "./stored-journal.ts";
 import { changeAll } from "./bulk.ts";
 import { type Found, foundAt, idIn, infoOf, readJob } from "./find.ts";
 import { LIST_LIMIT_DEFAULT } from "./inspection.ts";
@@ -17,8 +17,8 @@ import { dropData } from "./job-steps.ts";
  * The error shown for a dead job that has none stored. In a full cluster, a job is moved to the dead letters unchanged.
  */
 const NO_REASON = { name: "Error", message: "the cluster was too full to store the error" };
-/** How many stored failures of one job a transaction deletes. The number of its operations is limited. */
-const DELETIONS_MAX = 500;
+/** How many stored failures of one job a transaction changes. The number of its operations is limited. */
+const REPETITIONS_MAX = 500;
 
 export async function listDead<Job>(
   queue: QueueParts<Job>,
@@ -57,6 +57,7 @@ type OptionsOf<Method extends "retry" | "remove"> = Parameters<DeadLetters<unkno
 export async function removeDead(queue: AnyQueue, id: string, options: OptionsOf<"remove"> = {}): Promise<boolean> {
   assertWaitOptions(options, ["failedAtMs"]);
   const { failedAtMs, ...call } = options ?? {};
+  assertFailedAtMs(failedAtMs);
   const removal = (found: Found) =>
     (failedAtMs ?? found.header.at) === found.header.at ? deadRemoval(queue, found) : undefined;
   return (await changeAll(queue, prefixRange(queue.keys.deadPrefix(id)), call, removal)) > 0;
@@ -85,14 +86,17 @@ async function retryCommand(
   const origin = originOf(entry, header);
   const { steps } = queue.storeJob({ ...settings, id, identity: identityOf(entry.key, header), origin }, payload);
   const compares = [exists(entry.key), isEmpty(queue.keys.idPrefix(id))];
-  const failures = repeatFailedSteps && origin !== undefined ? await readFailureKeys(queue, origin, call) : [];
-  const deletions = failures.map((key): TransactionOperation => ({ kind: "delete", key }));
-  // One transaction cannot delete thousands of keys, so the surplus is deleted first. Those writes also require that
-  // the job is still dead and its id is free, so a retry that is rejected deletes nothing.
-  while (deletions.length > DELETIONS_MAX) {
-    await queue.context.store.write(transaction(deletions.splice(0, DELETIONS_MAX), compares), call);
+  const repetitions = repeatFailedSteps && origin !== undefined ? await planRepetitions(queue, origin, call) : [];
+  // One transaction cannot change thousands of keys, so the surplus is changed first. Those writes also require that
+  // the job is still dead and its id is free, so a retry that is rejected changes nothing.
+  while (repetitions.length > REPETITIONS_MAX) {
+    await queue.context.store.write(transaction(repetitions.splice(0, REPETITIONS_MAX), compares), call);
   }
-  return transaction([{ kind: "delete", key: entry.key }, ...deletions, ...steps], compares);
+  return transaction([{ kind: "delete", key: entry.key }, ...repetitions, ...steps], compares);
+}
+
+function assertFailedAtMs(given: unknown): void {
+  if (given !== undefined) assertInteger("failedAtMs", given, 0, Number.MAX_SAFE_INTEGER);
 }
 
 function assertRepeatFailedSteps(given: unknown): void {
@@ -103,6 +107,7 @@ export async function retryDead(queue: AnyQueue, id: string, given: OptionsOf<"r
   assertWaitOptions(given, ["failedAtMs", "repeatFailedSteps"]);
   const { context, keys } = queue;
   const { failedAtMs, repeatFailedSteps = false, ...options } = given ?? {};
+  assertFailedAtMs(failedAtMs);
   assertRepeatFailedSteps(repeatFailedSteps);
   const newestFirst = { range: prefixRange(keys.deadPrefix(id)), reverse: true, pageEntries: 8 };
   let entry: KeyValueEntry | undefined;
@@ -127,13 +132,18 @@ export async function retryAllDead(
   options: Parameters<DeadLetters<unknown>["retryAll"]>[0] = {},
 ): Promise<number> {
   assertWaitOptions(options, ["error", "since", "until", "repeatFailedSteps"]);
-  const { error = "", since, until, repeatFailedSteps = false, ...call } = options ?? {};
+  const { error, since, until, repeatFailedSteps = false, ...call } = options ?? {};
   assertRepeatFailedSteps(repeatFailedSteps);
-  if (typeof error !== "string") throw new AspenError("invalid_request", "error is a text that the message contains");
+  if (error !== undefined && (typeof error !== "string" || error === "")) {
+    throw new AspenError(
+      "invalid_request",
+      "error is a text that the message contains, and is not empty; to retry all jobs, leave it out",
+    );
+  }
   const sinceMs = since === undefined ? -Infinity : epochMsOf("since", since);
   const untilMs = until === undefined ? Infinity : epochMsOf("until", until);
   const isChosen = ({ header: { at, error: message = "" } }: Found): boolean =>
-    at >= sinceMs && at <= untilMs && message.includes(error);
+    at >= sinceMs && at <= untilMs && message.includes(error ?? "");
   const isLastChosen = async (found: Found): Promise<boolean> => {
     const range = spanOf(`${found.entry.key}\u0000`, spanOf(queue.keys.deadPrefix(found.id)).end);
     for await (const later of scanAll(queue.context.store, { range }, call)) {

@@ -1,6 +1,6 @@
-/** Reads parts of a job's journal from the store, for callers that do not run the job. */
-import type { KeyValueEntry } from "@aspenjs/kv";
-import { type Note, NOTES, type Wait, WAITS } from "@aspenjs/steps/internal";
+/** Reads and changes parts of a job's journal from the store, for callers that do not run the job. */
+import type { KeyValueEntry, TransactionOperation } from "@aspenjs/kv";
+import { type JournalChange, type Note, NOTES, repetitionOf, type Wait, WAITS } from "@aspenjs/steps/internal";
 import type { WaitOptions } from "@aspenjs/store-kit";
 import { entriesUnder, unescapeName } from "@aspenjs/store-kit/internal/primitives";
 import { dataPrefix } from "./job-steps.ts";
@@ -30,12 +30,25 @@ export async function readWaits(
     .sort((left, right) => left.wait.dueMs - right.wait.dueMs);
 }
 
-/** Returns the keys of a job's failed steps, and of the results of other jobs that it has awaited in vain. */
-export async function readFailureKeys(
+type Write = Extract<TransactionOperation, { readonly kind: "set" | "delete" }>;
+
+/** Returns the operations that apply the changes to the journal below this prefix. */
+export function journalSteps(prefix: string, changes: readonly JournalChange[]): Write[] {
+  return changes.map(([path, record]) =>
+    record === undefined
+      ? { kind: "delete", key: prefix + path }
+      : { kind: "set", key: prefix + path, value: JSON_CODEC.encode(record) },
+  );
+}
+
+/** Returns the operations that make a job repeat its failed steps, and await the failed results of other jobs again. */
+export async function planRepetitions(
   { context, keys }: Subject,
   origin: string,
   options: WaitOptions,
-): Promise<string[]> {
-  const entries = await entriesUnder(context.store, dataPrefix(keys, origin) + NOTES, options);
-  return entries.filter(({ value }) => (JSON_CODEC.decode(value) as Note).error !== undefined).map(({ key }) => key);
+): Promise<Write[]> {
+  const prefix = dataPrefix(keys, origin);
+  const entries = await entriesUnder(context.store, prefix + NOTES, options);
+  const notes = entries.map(({ value }) => JSON_CODEC.decode(value) as Note);
+  return journalSteps(prefix, notes.filter(({ error }) => error !== undefined).map(repetitionOf));
 }

@@ -27,6 +27,10 @@ export class StepGuard {
     this.#refuse = refuse;
   }
 
+  get firstRead(): string | undefined {
+    return this.#reads[0];
+  }
+
   /** Calls the function of a step. */
   async during(name: string, run: () => unknown): Promise<JournalEntry> {
     const readCount = this.#reads.length;
@@ -109,5 +113,5 @@ export class HandlerDraft extends Draft {
 }
 
 function readInStep(step: string): string {
-  return `a retry would not check what tx reads during the step "${step}"; read it after the step, or read with the client`;
+  return `a retry would not check what tx reads during the step "${step}"; read it after the last step, or read with the client`;
 }

@@ -7,6 +7,7 @@ import {
   currentStep,
   type DurableHost,
   DurableRun,
+  type JournalChange,
   type JournalEntry,
   type Journal,
   type StepWork,
@@ -51,8 +52,8 @@ export interface RunHost {
 /** What `snooze` or `fail` has asked for. It holds even if the handler catches what they throw. */
 type Decision =
   | { readonly kind: "snooze"; readonly delayMs: number; readonly step: Call | undefined }
-  /** `paths` are the records of the journal that the outcome must delete. */
-  | { readonly kind: "fail"; readonly error: unknown; readonly paths?: readonly string[] };
+  /** `changes` of the journal must be stored together with the outcome. */
+  | { readonly kind: "fail"; readonly error: unknown; readonly paths?: readonly JournalChange[] };
 
 interface Thrown {
   readonly kind: "thrown";
@@ -108,6 +109,10 @@ export class HandlerRun<Job> implements DurableHost {
 
   get fatalError(): unknown {
     return this.#fatalErrors?.keys().next().value;
+  }
+
+  get firstRead(): string | undefined {
+    return this.#guard?.firstRead;
   }
 
   get isInterrupted(): boolean {
@@ -351,7 +356,9 @@ export class HandlerRun<Job> implements DurableHost {
     const errors = thrown === undefined ? refusals : [thrown.error, ...refusals];
     const sequel = await this.#steps.prepareNextRun(end.kind === "fail" ? { kind: "fail", errors } : end);
     if (sequel.kind === "repeat") return { kind: "repeat" };
-    return sequel.kind === "dead" && "error" in end ? { kind: "fail", error: end.error, paths: sequel.paths } : end;
+    if (end.kind === "snooze") return end;
+    const error = sequel.error ?? end.error;
+    return sequel.kind === "dead" ? { kind: "fail", error, paths: sequel.changes } : { ...end, error };
   }
 
   #reportMisuses(): void {

@@ -1,6 +1,6 @@
 import type { TransactionOperation } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";
-import { Journal, type JournalStore } from "@aspenjs/steps/internal";
+import { Journal, type JournalChange, type JournalStore } from "@aspenjs/steps/internal";
 import { messageOf } from "@aspenjs/steps/internal/errors";
 import { entriesUnder, retryInOutage } from "@aspenjs/store-kit/internal/primitives";
 import { isFull, waitForSpace } from "../full-store.ts";
@@ -8,7 +8,7 @@ import { lastUnder } from "../jobs/find.ts";
 import { dataPrefix } from "../jobs/job-steps.ts";
 import { prefixRange, stampIn } from "../queue-keys.ts";
 import { type AnyQueue, JSON_CODEC } from "../queue-parts.ts";
-import { readWaits } from "../jobs/stored-journal.ts";
+import { journalSteps, readWaits } from "../jobs/stored-journal.ts";
 import type { ClaimedJob } from "./claimed-job.ts";
 import type { WorkerParts } from "./worker-parts.ts";
 
@@ -60,9 +60,9 @@ export class JobData implements JournalStore {
     return this.#journalRead === undefined ? this.#host.claimed.job.header.asleep : this.#journalRead.sleptOut;
   }
 
-  /** Makes the transaction that stores the job's outcome also delete these records of the journal. */
-  deleteWithOutcome(paths: readonly string[]): void {
-    for (const key of paths.map((path) => this.#prefix + path)) this.#unstored.set(key, { kind: "delete", key });
+  /** Makes the transaction that stores the job's outcome also make these changes of the journal. */
+  deleteWithOutcome(changes: readonly JournalChange[]): void {
+    for (const step of journalSteps(this.#prefix, changes)) this.#unstored.set(step.key, step);
   }
 
   /** Returns the job's journal, which is read once in an attempt. */

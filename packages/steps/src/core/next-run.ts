@@ -2,7 +2,7 @@
  * Decides which calls a retry makes again (QW6, QW9). The same rules apply to a handler and to the function of a step,
  * and "the code" below means either. A note is the stored failure of a step, or a stored result of `queue.result`.
  */
-import { wasActedOn } from "../compat/journal-entries.ts";
+import { wasActedOn, wasFollowed } from "../compat/journal-entries.ts";
 import type { JournalEntry, Note } from "../records.ts";
 import type { Call } from "./open-calls.ts";
 import { rejectedTogether, rivalsOf } from "./waiters.ts";
@@ -29,6 +29,10 @@ export interface Past {
 export interface NextRun {
   /** The failed calls that have ended the code. */
   readonly causes: readonly Call[];
+  /** The causes that are not repeated, because another step has begun after them. */
+  readonly finalCauses: readonly Call[];
+  /** Whether the code would only replay its calls and throw a final failure again. */
+  readonly isFutile: boolean;
   readonly forgotten: readonly Note[];
   /** The failed steps that are not repeated because the failure of a parallel step is kept. See `failuresBeside`. */
   readonly kept: readonly Call[];
@@ -42,12 +46,18 @@ export function planNextRun(past: Past, setback: Setback, scope: "handler" | "st
     setback.kind === "snooze"
       ? causeOfSnooze(past, setback.step)
       : calls.filter(({ failure }) => failure !== undefined && setback.errors.includes(failure.error));
+  const [lastOrder, lastStepOrder] = [lastOrderOf(steps, true), lastOrderOf(steps, false)];
+  const finalOrders = new Set(notes.filter((note) => wasFollowed(note, lastStepOrder)).map(({ order }) => order));
+  const { finalCauses = [], others = [] } = Object.groupBy(causes, ({ note }) =>
+    finalOrders.has(Number(note?.order)) ? "finalCauses" : "others",
+  );
   // If the handler has called a failed step several times, as p-retry does, the next run repeats all of those calls.
-  const repeated = new Set(causes.map(({ name }) => name));
-  const lastOrder = Math.max(0, ...Array.from(steps.values(), ({ order = 0 }) => order));
+  const repeated = new Set(others.map(({ name }) => name));
   const stays = (note: Note): boolean =>
-    note.kind === "late" || (wasActedOn(note, lastOrder) && !repeated.has(note.name));
-  const kept = failuresBeside(calls, new Set(notes.filter(stays).map(({ order }) => order))).filter(
+    (note.kind !== "failure" && note.kind !== "result") ||
+    finalOrders.has(note.order) ||
+    (wasActedOn(note, lastOrder) && !repeated.has(note.name));
+  const kept = failuresBeside(calls, new Set(notes.filter(stays).map(({ order }) => order)), finalCauses).filter(
     ({ name }) => !repeated.has(name),
   );
   const keptOrders = new Set(kept.map(({ note }) => note?.order));
@@ -64,22 +74,28 @@ export function planNextRun(past: Past, setback: Setback, scope: "handler" | "st
     return rivalsOf(sleep).some((step) => step.kind === "step" && (repeats(step) || endedDuring(sleep, step)));
   };
   const restarted = calls.filter((call) => call.kind === "sleep" && startsAnew(call)).map(({ name }) => name);
-  return { causes, forgotten, kept, restarted };
+  const isFutile = finalCauses.length > 0 && !ownSteps.some((step) => step.endedAs !== undefined && repeats(step));
+  return { causes, finalCauses, isFutile, forgotten, kept, restarted };
+}
+
+function lastOrderOf(steps: Past["steps"], countsSleeps: boolean): number {
+  return Math.max(0, ...Array.from(steps.values(), ({ order = 0, isSleep }) => (countsSleeps || !isSleep ? order : 0)));
 }
 
 /**
  * Returns the other failed steps that are kept together with a kept failure: the members of the `Promise.all` that it
- * has rejected, and all steps that had begun before a `fail`. For example, if three parcels of an order fail, the
- * `catch` gets only the first error, but its refund covers all three parcels.
+ * has rejected, and all steps that had begun before a `fail` or before a final failure that the code has thrown. For
+ * example, if three parcels of an order fail, the `catch` gets only the first error, but its refund covers all three.
  * @param keptOrders the sequence numbers of the notes that stay
  */
-function failuresBeside(calls: readonly Call[], keptOrders: ReadonlySet<number>): Call[] {
+function failuresBeside(calls: readonly Call[], keptOrders: ReadonlySet<number>, finalCauses: readonly Call[]): Call[] {
   const failed = calls.filter(({ note }) => note?.kind === "failure");
   const { kept = [], others = [] } = Object.groupBy(failed, ({ note }) =>
     keptOrders.has(Number(note?.order)) ? "kept" : "others",
   );
   const members = new Set(kept.flatMap(rejectedTogether));
-  const failEnd = Math.min(...kept.flatMap(({ note, endedAs = 0 }) => (note?.fatal === "failed" ? endedAs : [])));
+  const ends = [...finalCauses, ...kept.filter(({ note }) => note?.fatal === "failed")];
+  const failEnd = Math.min(...ends.map(({ endedAs = 0 }) => endedAs));
   return others.filter((call) => members.has(call) || (failEnd < Infinity && call.endedBefore.calls < failEnd));
 }
 

@@ -1,5 +1,6 @@
 /** The calls of `step`, `sleep` and `queue.result` that a handler has made and that have not ended. */
 import type { Note } from "../records.ts";
+import { hasLostRace } from "./waiters.ts";
 
 /**
  * What a call is doing. A `busy` one reads or writes the journal, or is about to end. The function of a `running` step
@@ -39,6 +40,8 @@ export interface Call {
   /** Whether the step's latest backoff is so short that the job keeps its slot (QW13). */
   keepsSlot?: boolean;
   isParallel: true | undefined;
+  /** As in `JournalEntry`. A sleep that has lost a race does not count as running beside the call. */
+  isSequential: boolean;
   /** Marks a call that may lie inside any step that was running, because a library has lost its asynchronous context. */
   isUnplaced?: true;
   /** The position of this call among those that have ended, from 1. */
@@ -53,6 +56,8 @@ export class OpenCalls {
   /** Whether two calls were ever open at the same time. */
   hasOverlapped = false;
   readonly #calls = new Set<Call>();
+  /** The open calls that are still sequential. Each is nested in the one before it. */
+  readonly #sequence = new Set<Call>();
   readonly #repeats = new Map<string, number>();
   #ended = { calls: 0, sleeps: 0 };
 
@@ -82,7 +87,13 @@ export class OpenCalls {
       waiters: new Set(),
       state: "busy",
       isParallel: undefined,
+      isSequential: !this.some((open) => !isWithin(parent, open) && !(open.kind === "sleep" && hasLostRace(open))),
     };
+    for (const open of this.#sequence) {
+      open.isSequential = isWithin(parent, open);
+      if (!open.isSequential) this.#sequence.delete(open);
+    }
+    if (call.isSequential) this.#sequence.add(call);
     // Only the first open call can lack `isParallel`: if several calls are open, they all have it already.
     const [other] = this.#calls;
     if (other !== undefined) this.hasOverlapped = other.isParallel = call.isParallel = true;
@@ -95,6 +106,7 @@ export class OpenCalls {
   end(call: Call, isRacingSleep: boolean): void {
     const { calls, sleeps } = this.#ended;
     this.#calls.delete(call);
+    this.#sequence.delete(call);
     this.#ended = { calls: calls + 1, sleeps: sleeps + Number(isRacingSleep) };
     call.endedAs = calls + 1;
   }
@@ -122,4 +134,9 @@ export class OpenCalls {
   isOvertaken({ waiters, endedBefore }: Call, by: "calls" | "sleeps"): boolean {
     return waiters.size > 0 && this.#ended[by] > endedBefore[by];
   }
+}
+
+/** Whether the call is this step, or is nested in it at any depth. */
+function isWithin(call: Call | undefined, step: Call): boolean {
+  return call !== undefined && (call === step || isWithin(call.parent, step));
 }

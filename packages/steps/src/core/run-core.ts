@@ -52,8 +52,11 @@ export type RunEvent =
   | { readonly kind: "resumed" | "dropped" | "branchStopped" };
 
 export type RunEffect =
-  /** The handler has acted on the value or error of this call, so a retry must not forget it (QW6). */
-  | { readonly kind: "keep"; readonly call: Call }
+  /**
+   * The handler has acted on the value or error of this call, so a retry must not forget it (QW6). `isFollowed` means
+   * that the call has failed, and that another step has begun since.
+   */
+  | { readonly kind: "keep"; readonly call: Call; readonly isFollowed: boolean }
   | { readonly kind: "suspend"; readonly suspension: Suspension }
   /**
    * `strand` gives up a run whose handler awaits a sleep that can no longer end. `close` says that the handler has
@@ -81,7 +84,7 @@ export class RunCore {
   hasSleptAside = false;
   /** Whether the handler has ended without success. */
   isGivingUp = false;
-  /** The settled calls that the handler has not acted on yet, and that a retry would therefore make again. */
+  /** The settled calls that the handler has not acted on yet, and the failures that no other step has followed. */
   readonly #unkept = new Set<Call>();
   /** The waits that have begun since the run was started or resumed. */
   readonly #newWaits = new Set<Call>();
@@ -143,8 +146,11 @@ export class RunCore {
     this.calls.add(call);
     if (call.kind === "result") return [];
     const learned = [...this.#unkept].filter(({ waiters }) => waiters.size > 0);
-    for (const each of learned) this.#unkept.delete(each);
-    return learned.map((each) => ({ kind: "keep", call: each }));
+    return learned.map((each) => {
+      const isFollowed = each.failure !== undefined && call.kind === "step" && call.name !== each.name;
+      if (isFollowed || each.failure === undefined) this.#unkept.delete(each);
+      return { kind: "keep", call: each, isFollowed };
+    });
   }
 
   #onCallEnded(call: Call): void {

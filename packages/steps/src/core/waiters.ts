@@ -18,6 +18,11 @@ export function isAwaited({ waiters }: Call): boolean {
   return ![...waiters].every(isSettled);
 }
 
+/** Whether the call was awaited, but only by combinators that have settled without it. */
+export function hasLostRace(call: Call): boolean {
+  return call.waiters.size > 0 && !isAwaited(call);
+}
+
 /**
  * Whether the handler may continue when this call settles, without waiting for its other calls. That is not so inside
  * `Promise.all`.
