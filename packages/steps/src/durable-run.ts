@@ -74,6 +74,10 @@ export class DurableRun implements Watcher {
     return (this.#locks ??= new RunLocks()).released;
   }
 
+  get hasLocks(): boolean {
+    return (this.#locks?.size ?? 0) > 0;
+  }
+
   /** Whether the handler has ended or is interrupted. Its waits then never end. */
   get isEnding(): boolean {
     return this.core.phase === "finishing" || this.core.isClosed || this.host.isInterrupted;
@@ -248,15 +252,17 @@ export class DurableRun implements Watcher {
     const status = {
       nowMs: this.nowMs(),
       hasStaged: this.#journal?.hasStaged === true,
-      hasLocks: (this.#locks?.size ?? 0) > 0,
+      hasLocks: this.hasLocks,
       isInterrupted: this.host.isInterrupted,
       waitOf: (name: string) => this.journal.waitOf(name),
     };
     this.tell({ kind: "quiet", status });
+    this.host.onQuiet?.();
   }
 
   onAwaited(call: Call, promise: object): void {
     this.#unawaitedErrors?.delete(promise);
+    if (call.state === "outside") this.sequencer.check();
     if (call.state !== "waiting" || isAwaited(call)) return;
     // This wait may end before those for which the run is suspended.
     void this.untilRunning("untrackedWork");

@@ -34,6 +34,8 @@ export interface DurableHost {
   /** Is called when code of the handler is left in a call that will never end. */
   onLeftWaiting(): void;
   onStepEnded(name: string, entry: JournalEntry): void;
+  /** Is called when the handler has reacted to every call that has settled, or has begun to await a result. */
+  onQuiet?(): void;
   onSuspended(suspension: Suspension): void;
   /**
    * Is called when a suspended handler continues because something other than a sleep has ended. The host must then

@@ -9,7 +9,7 @@ import type { AnyQueue, QueueParts } from "../queue-parts.ts";
 import type { DeadJob, DeadLetters } from "../queue.ts";
 import { planRepetitions } from "./stored-journal.ts";
 import { changeAll } from "./bulk.ts";
-import { type Found, foundAt, idIn, infoOf, readJob } from "./find.ts";
+import { deadPrefixOf, type Found, foundAt, hasId, idIn, infoOf, readJob } from "./find.ts";
 import { LIST_LIMIT_DEFAULT } from "./inspection.ts";
 import { dropData } from "./job-steps.ts";
 
@@ -28,18 +28,21 @@ export async function listDead<Job>(
   const { context, keys } = queue;
   const { limit = LIST_LIMIT_DEFAULT, after, ...call } = options;
   assertInteger("the limit", limit, 1, limits.scanLimitMax);
-  const range = spanOf(after === undefined ? keys.dead : spanOf(keys.deadPrefix(after)).end, spanOf(keys.dead).end);
+  const start = after === undefined ? keys.dead : spanOf(await deadPrefixOf(queue, after, call)).end;
+  const range = spanOf(start, spanOf(keys.dead).end);
   const jobs: DeadJob<Job>[] = [];
+  let lastId: string | undefined;
   for await (const entry of scanAll(
     context.store,
     { range, pageEntries: Math.min(limit + 1, limits.scanLimitMax) },
     call,
   )) {
-    const id = idIn(keys.dead, entry.key);
+    const storedId = idIn(keys.dead, entry.key);
     // Several dead jobs may have the same id. They all go on one page, because the next page starts after that id.
-    if (jobs.length >= limit && id !== jobs.at(-1)?.id) break;
+    if (jobs.length >= limit && storedId !== lastId) break;
+    lastId = storedId;
     const found = await foundAt(queue, entry, call);
-    const { job, attempts, error: reason = NO_REASON } = infoOf(queue, id, "dead", found);
+    const { id, job, attempts, error: reason = NO_REASON } = infoOf(queue, storedId, "dead", found);
     jobs.push({ id, job, attempts, error: found.header.error ?? reason.message, reason, failedAtMs: found.header.at });
   }
   return jobs;
@@ -59,8 +62,8 @@ export async function removeDead(queue: AnyQueue, id: string, options: OptionsOf
   const { failedAtMs, ...call } = options ?? {};
   assertFailedAtMs(failedAtMs);
   const removal = (found: Found) =>
-    (failedAtMs ?? found.header.at) === found.header.at ? deadRemoval(queue, found) : undefined;
-  return (await changeAll(queue, prefixRange(queue.keys.deadPrefix(id)), call, removal)) > 0;
+    hasId(found, id) && (failedAtMs ?? found.header.at) === found.header.at ? deadRemoval(queue, found) : undefined;
+  return (await changeAll(queue, prefixRange(await deadPrefixOf(queue, id, call)), call, removal)) > 0;
 }
 
 /** Returns the transaction that puts a dead job back in the queue, with fresh attempts and its stored step results. */
@@ -109,15 +112,16 @@ export async function retryDead(queue: AnyQueue, id: string, given: OptionsOf<"r
   const { failedAtMs, repeatFailedSteps = false, ...options } = given ?? {};
   assertFailedAtMs(failedAtMs);
   assertRepeatFailedSteps(repeatFailedSteps);
-  const newestFirst = { range: prefixRange(keys.deadPrefix(id)), reverse: true, pageEntries: 8 };
+  const newestFirst = { range: prefixRange(await deadPrefixOf(queue, id, options)), reverse: true, pageEntries: 8 };
   let entry: KeyValueEntry | undefined;
   for await (const each of scanAll(context.store, newestFirst, options)) {
-    if (failedAtMs !== undefined && (await foundAt(queue, each, options)).header.at !== failedAtMs) continue;
+    const dead = await foundAt(queue, each, options);
+    if (!hasId(dead, id) || (failedAtMs ?? dead.header.at) !== dead.header.at) continue;
     entry = each;
     break;
   }
   if (entry === undefined) return false;
-  const found = { ...(await readJob(queue, entry, options)), id, entry };
+  const found = { ...(await readJob(queue, entry, options)), id: idIn(keys.dead, entry.key), entry };
   const ifFree = await retryCommand(queue, found, repeatFailedSteps, options);
   const [result] = (await context.store.write(transaction([ifFree], [exists(entry.key)]), options)).results;
   if (result?.kind !== "transaction") return false;

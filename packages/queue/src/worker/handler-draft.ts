@@ -8,7 +8,7 @@
 import type { DurableRun, JournalEntry } from "@aspenjs/steps/internal";
 import type { Context } from "@aspenjs/store-kit/internal/primitives";
 import type { AddOptions } from "../job-options.ts";
-import { childHash, type Parent } from "../jobs/derived-ids.ts";
+import { ChildHashes, type Parent } from "../jobs/derived-ids.ts";
 import type { QueueParts } from "../queue-parts.ts";
 import { Draft } from "../transactions/draft.ts";
 
@@ -82,7 +82,7 @@ export class StepGuard {
 export class HandlerDraft extends Draft {
   readonly #guard: StepGuard;
   readonly #parent: Parent;
-  #countsByQueue: Map<string, number> | undefined;
+  #hashes: ChildHashes | undefined;
 
   constructor(context: Context, signal: () => AbortSignal, guard: StepGuard, parent: Parent) {
     super(context, signal);
@@ -101,10 +101,7 @@ export class HandlerDraft extends Draft {
   }
 
   override addJob<Job>(queue: QueueParts<Job>, data: Job, options: AddOptions | undefined): void {
-    const counts = (this.#countsByQueue ??= new Map<string, number>());
-    const position = counts.get(queue.keys.prefix) ?? 0;
-    super.addJob(queue, data, options, childHash(queue, this.#parent, position));
-    counts.set(queue.keys.prefix, position + 1);
+    super.addJob(queue, data, options, (this.#hashes ??= new ChildHashes(this.#parent)));
   }
 
   #inOrder<Value>(read: Promise<Value>): Promise<Value> {

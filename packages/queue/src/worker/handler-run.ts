@@ -27,8 +27,10 @@ import { asError } from "../problems.ts";
 import type { JobContext } from "../queue.ts";
 import type { ClaimedJob } from "./claimed-job.ts";
 import { HandlerDraft, StepGuard } from "./handler-draft.ts";
+import type { HandlerSlot } from "./handler-slot.ts";
 import { type CheckedStep, jobContextOf } from "./job-context.ts";
 import type { JobData } from "./job-data.ts";
+import { ResultWaits } from "./result-waits.ts";
 import type { WorkerParts } from "./worker-parts.ts";
 
 /** The attempt in which a handler runs. */
@@ -37,6 +39,7 @@ export interface RunHost {
   readonly data: JobData;
   readonly claimed: ClaimedJob;
   readonly observer: { readonly trace: JobTrace | undefined } | undefined;
+  readonly slot: HandlerSlot;
   readonly mayHaveJournal: boolean;
   readonly logTimeMs: number;
   readonly logTimeMsMax: number;
@@ -44,7 +47,7 @@ export interface RunHost {
   onHandlerEnded(end: RunEnd): void;
   onSuspended(suspension: Suspension): void;
   onSelfWoken(): void;
-  readonly deadlocks: { check(): void; noteHandlerLeft(): void };
+  readonly deadlocks: { noteHandlerLeft(): void };
   /** Aborts the handler's signal, and gives a later run of this attempt a new one. */
   abortLosers(): void;
 }
@@ -84,8 +87,7 @@ export class HandlerRun<Job> implements DurableHost {
   #isStopped = false;
   /** The errors that make the job dead: errors that `fail` has thrown, and errors for a misused step. */
   #fatalErrors: Map<unknown, "failed" | "refused"> | undefined;
-  /** How many results of jobs in its own queue the handler awaits. */
-  #awaitedChildren = 0;
+  #results: ResultWaits | undefined;
   #state: "running" | "suspended" | "ended" = "running";
   #durable: DurableRun | undefined;
   #guard: StepGuard | undefined;
@@ -100,7 +102,7 @@ export class HandlerRun<Job> implements DurableHost {
   }
 
   get id(): string {
-    return this.#host.claimed.id;
+    return this.#host.claimed.publicId;
   }
 
   get attempt(): number {
@@ -121,7 +123,7 @@ export class HandlerRun<Job> implements DurableHost {
 
   /** What the handler is known to wait for. */
   get activity(): "step" | "children" | "unknown" {
-    if (this.#awaitedChildren > 0) return "children";
+    if (this.#results?.awaitsJobOf(this.#parts.queue.keys.prefix) === true) return "children";
     return this.#durable?.core.hasWorkingCall === true ? "step" : "unknown";
   }
 
@@ -133,11 +135,20 @@ export class HandlerRun<Job> implements DurableHost {
     return this.#state === "suspended";
   }
 
-  /** @param mayHaveChildren whether the queue keeps results, so that a handler can await another job of it */
-  start(mayHaveChildren: boolean): Promise<void> {
-    // `HANDLER_SCOPE` lets the calls that a handler makes find its run, in order to sleep or to await another job. A
-    // handler without the context argument cannot sleep, so it runs without the scope unless it may await a job.
-    if (this.#parts.takesOnlyJob && !mayHaveChildren) return this.#runJobHandler();
+  get isRunning(): boolean {
+    return this.#state === "running" && !this.signal.aborted;
+  }
+
+  get durable(): DurableRun | undefined {
+    return this.#durable;
+  }
+
+  get slot(): HandlerSlot {
+    return this.#host.slot;
+  }
+
+  start(): Promise<void> {
+    // `HANDLER_SCOPE` lets the calls that a handler makes find its run, in order to sleep or to await another job.
     return HANDLER_SCOPE.run({ link: this.link }, () => this.#runJobHandler());
   }
 
@@ -221,13 +232,12 @@ export class HandlerRun<Job> implements DurableHost {
   }
 
   result(request: ResultRequest): Promise<unknown> {
-    const count = Number(request.name.startsWith(this.#parts.queue.keys.prefix));
-    const wait = (signal?: AbortSignal): Promise<unknown> => {
-      this.#awaitedChildren += count;
-      this.#host.deadlocks.check();
-      return request.wait(signal).finally(() => (this.#awaitedChildren -= count));
-    };
-    return this.#parts.takesOnlyJob ? wait() : this.#steps.result({ ...request, wait });
+    this.#results ??= new ResultWaits(this, this.#parts.queue.context.retryClock);
+    return this.#results.result(request, this.#parts.takesOnlyJob ? undefined : this.#steps);
+  }
+
+  onQuiet(): void {
+    this.#results?.check();
   }
 
   trackLock(acquiring: Promise<HandlerLock | undefined>): void {
