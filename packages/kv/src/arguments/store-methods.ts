@@ -66,6 +66,7 @@ export const SCAN_FIELDS = {
   range,
   reverse: flag,
   keysOnly: flag,
+  omitLargeValues: nullableFlag,
   continuation: is.optional(is.string),
 };
 
@@ -110,7 +111,13 @@ export const STORE_METHODS = {
     request: request<ScanRequest>({ ...SCAN_FIELDS, limit: amount }),
   }),
   watch: requestSignature('watch({ filter: { kind: "prefix", prefix: "a/" } }, { signal })', {
-    request: request<WatchRequest>({ filter, fromRevision: amount, withPrevious: flag, progressEveryMs: amount }),
+    request: request<WatchRequest>({
+      filter,
+      fromRevision: amount,
+      withPrevious: flag,
+      progressEveryMs: amount,
+      omitLargeValues: nullableFlag,
+    }),
   }),
   keepLeaseAlive: signature("keepLeaseAlive(leaseId)", { leaseId: is.number, options: callOptions() }),
   getLease: requestSignature("getLease({ leaseId })", {
@@ -120,6 +127,13 @@ export const STORE_METHODS = {
     request: is.optional(request<ListLeasesRequest>({ ...READ_FIELDS, after: amount, limit: amount })),
   }),
 };
+
+const hash = is.satisfying(
+  "64 hexadecimal digits",
+  (value) => typeof value === "string" && /^[0-9a-f]{64}$/.test(value),
+);
+/** The further fields of a tag, a listed blob and the status of a blob. */
+const LISTED_BLOB = { fields: ["name", "keyCount", "state", "copies"], marks: [] };
 
 /** The further methods of a `LargeValueStore`. */
 export const LARGE_VALUE_METHODS = {
@@ -139,7 +153,7 @@ export const LARGE_VALUE_METHODS = {
   ),
   readBlob: {
     ...signature("readBlob(entry.blob)", {
-      blob: is.object({ hash: is.string, byteLength: is.count }),
+      blob: request({ hash, byteLength: is.count }, LISTED_BLOB),
       options: callOptions(),
     }),
     span: false as const,

@@ -93,7 +93,7 @@ export interface ScanPage {
 }
 
 /** Asks for one page of the entries in a range of keys. */
-export interface ScanRequest extends ReadOptions {
+export interface ScanRequest extends ReadOptions, ValueOptions {
   readonly range: KeyRange;
   /** The most entries to return. Default 1,000, at most 10,000. With 0, the scan only counts the keys. */
   readonly limit?: number;

@@ -1,5 +1,6 @@
 import type { KeyRange } from "../entries/key-range.ts";
 import type { KeyValueEntry, Revision } from "../entries/key-value-entry.ts";
+import type { ValueOptions } from "../reads/read.ts";
 
 /** The change of one key at one revision. */
 export type KeyChange =
@@ -25,7 +26,7 @@ export interface RevisionChanges {
 export type WatchFilter = KeyRange | { readonly kind: "key"; readonly key: string };
 
 /** Which keys to watch, and from which revision on. */
-export interface WatchRequest {
+export interface WatchRequest extends ValueOptions {
   readonly filter: WatchFilter;
   /** The first revision to report. Default: the next one after the watch has started. */
   readonly fromRevision?: Revision;

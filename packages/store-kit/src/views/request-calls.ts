@@ -117,29 +117,32 @@ export abstract class RequestCalls<Value, Item, Batch = TypedWatchBatch<Item>> e
   }
 
   async #get(request: GetRequest, options?: CallOptions): Promise<TypedGetResult<Item>> {
-    const result = await this.#coder.store.get(withDefault(request, this.#coder.consistency), options);
-    const [entry] = await this.#coder.entries([result.entry], options);
+    const coder = this.#coder.forRead(request);
+    const result = await coder.store.get(withDefault(request, coder.consistency), options);
+    const [entry] = await coder.entries([result.entry], options);
     return { ...result, entry };
   }
 
   async getMulti(request: GetMultiRequest, options?: CallOptions): Promise<TypedGetMultiResult<Item>> {
-    const result = await this.#coder.store.getMulti(withDefault(request, this.#coder.consistency), options);
-    return { ...result, entries: await this.#coder.entries(result.entries, options) };
+    const coder = this.#coder.forRead(request);
+    const result = await coder.store.getMulti(withDefault(request, coder.consistency), options);
+    return { ...result, entries: await coder.entries(result.entries, options) };
   }
 
   async #scan(request: TypedScanRequest, options?: CallOptions): Promise<TypedScanResult<Item>> {
-    this.#coder.assertScan(request);
-    const result = await this.#coder.store.scan(
-      withDefault(request, this.#coder.consistency),
-      scanOptionsFor(this.#coder.codec, options),
+    const coder = this.#coder.forRead(request);
+    coder.assertScan(request);
+    const result = await coder.store.scan(
+      withDefault(request, coder.consistency),
+      scanOptionsFor(coder.codec, options),
     );
-    return { ...result, entries: await this.#coder.entries(result.entries, options) };
+    return { ...result, entries: await coder.entries(result.entries, options) };
   }
 
   async *scanAll(request: TypedScanAllRequest, options?: CallOptions): AsyncGenerator<TypedEntry<Item>, void, void> {
     VIEW_SIGNATURES.scanAll.check(request, options);
-    this.#coder.assertScan(request);
-    const coder = this.#coder;
+    const coder = this.#coder.forRead(request);
+    coder.assertScan(request);
     const read = withDefault(request, coder.consistency);
     for await (const { entries } of scanPages(coder.store, read, scanOptionsFor(coder.codec, options))) {
       for (const entry of entries) {
@@ -190,7 +193,8 @@ export abstract class RequestCalls<Value, Item, Batch = TypedWatchBatch<Item>> e
   }
 
   async #watch(request: WatchRequest, options?: CallOptions): Promise<TypedWatch<Item>> {
-    return viewOfWatch(await this.#coder.store.watch(request, options), (batch) => this.#coder.batch(batch));
+    const coder = this.#coder.forRead(request);
+    return viewOfWatch(await coder.store.watch(request, options), (batch) => coder.batch(batch));
   }
 
   async #compared(result: CompareResult, options: CallOptions | undefined): Promise<TypedCompareResult<Item>> {
