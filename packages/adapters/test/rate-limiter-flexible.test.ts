@@ -95,7 +95,7 @@ test("it works in a union, and blocks in memory", async () => {
 
 test("a key from a limiter with a duration of 0 gets an end from a limiter with a duration", async () => {
   await using aspen = await openMemory();
-  await limiterOf(aspen, { duration: 0 }).consume("a", 2);
+  await limiterOf(await aspen.connect(), { duration: 0 }).consume("a", 2);
   const limiter = limiterOf(aspen);
   const [first] = await Promise.all([1, 2, 3].map(() => refusalOf(limiter.consume("a"))));
   expect(first).toMatchObject({ consumedPoints: 3, msBeforeNext: 60_000 });

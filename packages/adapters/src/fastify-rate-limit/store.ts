@@ -2,6 +2,7 @@ import type { ClientNamespace } from "@aspenjs/coordination";
 import { passToCallback, type Callback } from "../callback.ts";
 import { queuedNamespaceOf, type AdapterOptions, type ClientSource } from "../client.ts";
 import type { Lazy } from "../lazy.ts";
+import { sharedCountsError, withOwnCounts } from "../own-counts.ts";
 import { lifetimeOf, readWindow, windowKeyOf, windowOf } from "../windows.ts";
 
 /** A `FastifyRateLimitStore`. `ttl` is the time until the window ends, in milliseconds. */
@@ -19,6 +20,9 @@ export interface RateLimitStore {
 
 /** The part of the plugin's options, or of a route's, that concerns the store. */
 interface Settings {
+  readonly global?: boolean;
+  readonly groupId?: string;
+  readonly keyGenerator?: unknown;
   readonly continueExceeding?: boolean;
   readonly exponentialBackoff?: boolean;
   readonly routeInfo?: { readonly method?: string | readonly string[]; readonly url?: string };
@@ -33,6 +37,8 @@ type CountCallback = Parameters<RateLimitStore["read"]>[1];
 
 /**
  * Returns the class of a store that counts the requests of all processes. The default namespace is `fastify-rate-limit`.
+ * A second registration needs the option `namespace`, and a second `app.rateLimit(options)` or `app.createRateLimit(options)` a
+ * `groupId` or its own `keyGenerator`, because they would share the counts of the first.
  * @example
  * await app.register(rateLimit, { store: aspenStore(aspen), max: 100, timeWindow: 60_000 });
  */
@@ -41,27 +47,54 @@ export function aspenStore(
   options: AdapterOptions = {},
 ): new (options: object) => RateLimitStore {
   const keys = queuedNamespaceOf(client, options, "fastify-rate-limit");
+  const counts = {
+    source: client,
+    namespace: options.namespace ?? "fastify-rate-limit",
+    isNamed: options.namespace !== undefined,
+    example: 'aspenStore(aspen, { namespace: "admin" })',
+  };
   return class extends WindowStore {
     constructor(settings: Settings) {
-      super(keys, settings, "");
+      const owner = {};
+      const claim = (scope: string) => withOwnCounts(keys, { ...counts, scope, owner });
+      // Without `global`, the plugin counts only in the children of this store, which claim their own counts.
+      super(settings.global === false ? keys : claim(""), { claim, keyGenerators: new Set() }, settings, "");
     }
   };
 }
 
+/** What the stores of one registration of the plugin share. */
+interface Registration {
+  /** Claims the counts of a route, and returns their namespace. */
+  readonly claim: (route: string) => Lazy<ClientNamespace>;
+  /** The `keyGenerator` of each limiter that has neither a route nor a `groupId`. */
+  readonly keyGenerators: Set<unknown>;
+}
+
 class WindowStore implements RateLimitStore {
+  readonly #registration: Registration;
   readonly #keys: Lazy<ClientNamespace>;
   readonly #settings: Settings;
   readonly #route: string;
 
-  constructor(keys: Lazy<ClientNamespace>, settings: Settings, route: string) {
+  constructor(keys: Lazy<ClientNamespace>, registration: Registration, settings: Settings, route: string) {
+    this.#registration = registration;
     this.#keys = keys;
     this.#settings = settings;
     this.#route = route;
   }
 
   child(settings: Settings): RateLimitStore {
-    const { method = "", url = "" } = settings.routeInfo ?? {};
-    return new WindowStore(this.#keys, settings, `${this.#route}${String(method)} ${url}`);
+    const { claim, keyGenerators } = this.#registration;
+    // The limiters of `app.rateLimit(options)` and `app.createRateLimit(options)` have no route.
+    const { method = "", url = settings.groupId } = settings.routeInfo ?? {};
+    if (url === undefined) {
+      if (keyGenerators.has(settings.keyGenerator))
+        throw sharedCountsError('app.rateLimit({ max: 5, groupId: "logins" }), or a keyGenerator with a prefix');
+      keyGenerators.add(settings.keyGenerator);
+    }
+    const route = `${this.#route}${String(method)} ${url ?? ""}`;
+    return new WindowStore(claim(route), this.#registration, settings, route);
   }
 
   incr(key: string, callback: CountCallback, windowMs: number, max: number): void {

@@ -1,18 +1,33 @@
 import type { ClientNamespace } from "@aspenjs/coordination";
 import { queuedNamespaceOf, type AdapterOptions, type ClientSource } from "../client.ts";
 import type { Lazy } from "../lazy.ts";
+import { withOwnCounts } from "../own-counts.ts";
 import { lifetimeOf, windowOf } from "../windows.ts";
 
 /**
- * Counts the requests of all processes in fixed windows. The default namespace is `throttler`.
+ * Counts the requests of all processes in fixed windows. The default namespace is `throttler`. A second storage needs the
+ * option `namespace` while the first is in use, because it would share its counts.
  * @example
  * ThrottlerModule.forRoot({ throttlers: [{ limit: 10, ttl: 60_000 }], storage: new AspenThrottlerStorage(aspen) });
  */
 export class AspenThrottlerStorage {
   readonly #keys: Lazy<ClientNamespace>;
+  readonly #owner = { isClosed: false };
 
   constructor(client: ClientSource, options: AdapterOptions = {}) {
-    this.#keys = queuedNamespaceOf(client, options, "throttler");
+    this.#keys = withOwnCounts(queuedNamespaceOf(client, options, "throttler"), {
+      source: client,
+      namespace: options.namespace ?? "throttler",
+      scope: "",
+      isNamed: options.namespace !== undefined,
+      owner: this.#owner,
+      example: 'new AspenThrottlerStorage(aspen, { namespace: "admin" })',
+    });
+  }
+
+  /** NestJS calls this when the application closes. The next application, as in a test, may then use the same counts. */
+  onApplicationShutdown(): void {
+    this.#owner.isClosed = true;
   }
 
   /** Counts one request. The throttler passes durations in milliseconds, but expects seconds in the result. */

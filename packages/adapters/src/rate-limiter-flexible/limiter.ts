@@ -9,6 +9,7 @@ import {
 } from "rate-limiter-flexible";
 import { queuedNamespaceOf, type AdapterOptions, type ClientSource } from "../client.ts";
 import type { Lazy } from "../lazy.ts";
+import { withOwnCounts } from "../own-counts.ts";
 import { lifetimeOf, readWindow, windowKeyOf, windowOf } from "../windows.ts";
 
 /** The base class of the library's stores. It is taken from a subclass, because the library does not export it. */
@@ -23,7 +24,8 @@ export interface RateLimiterAspenOptions extends IRateLimiterStoreOptions, Adapt
 }
 
 /**
- * Counts the points of all processes in fixed windows. It takes the place of `RateLimiterRedis`.
+ * Counts the points of all processes in fixed windows. It takes the place of `RateLimiterRedis`. A second limiter needs a
+ * `keyPrefix` or a `namespace`, because it would share the counts of the first.
  * @example
  * const limiter = new RateLimiterAspen({ storeClient: aspen, points: 5, duration: 60 });
  */
@@ -34,11 +36,19 @@ export class RateLimiterAspen extends StoreLimiter {
   constructor(options: RateLimiterAspenOptions) {
     super(options);
     const { storeClient, namespace = "rate-limiter" } = options;
-    this.#keys = queuedNamespaceOf(storeClient, {}, namespace);
+    const keys = queuedNamespaceOf(storeClient, {}, namespace);
     const forRedis = REDIS_OPTIONS.find((name) => Reflect.get(options, name));
     if (forRedis !== undefined) {
       throw new AspenError("invalid_request", `${forRedis} works only with Redis; remove the option`);
     }
+    this.#keys = withOwnCounts(keys, {
+      source: storeClient,
+      namespace,
+      scope: this.keyPrefix,
+      isNamed: (options.keyPrefix ?? options.namespace) !== undefined,
+      owner: {},
+      example: 'new RateLimiterAspen({ storeClient, keyPrefix: "logins", points: 5, duration: 60 })',
+    });
   }
 
   /**
