@@ -5,8 +5,11 @@ import { assertFlagsAreUsed, assertServiceHasSettings } from "./unused-settings.
 
 function check(words: string, variables = {}): void {
   const line = readCommandLine(["node", "aspen-node", ...words.split(" ")]);
-  if (line.supervisor === undefined) assertFlagsAreUsed(line);
-  else assertServiceHasSettings(line.supervisor, line, variables);
+  if (line.supervisor === undefined) {
+    assertFlagsAreUsed(line);
+  } else {
+    assertServiceHasSettings(line.supervisor, line, variables);
+  }
 }
 
 test.each([
@@ -41,6 +44,7 @@ test("a service file refuses the settings of the environment too, except for the
 
 test.each(SUPERVISORS)("the file for %s has the values that may be restated", (supervisor) => {
   const text = serviceFile(supervisor, { node: "/bin/node", script: "/a.js", version: "1" });
-  for (const value of Object.values(SERVICE_SETTINGS[supervisor]))
+  for (const value of Object.values(SERVICE_SETTINGS[supervisor])) {
     expect(text).toMatch(new RegExp(`[ =]${String(value)}\\s`));
+  }
 });

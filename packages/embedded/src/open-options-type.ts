@@ -106,7 +106,8 @@ export interface OpenOptions {
   readonly callDeadlineMs?: number | undefined;
   /**
    * How long `close` may wait for other instances to take over this one's vote and data, from 1,000 to 3,600,000. It must
-   * cover the start of a replacement and the transfer. Set it 6 s below your platform's grace period. Default 24,000.
+   * cover the start of a replacement and the transfer. Running jobs get up to the first half of it. Set it 6 s below your
+   * platform's grace period. Default 24,000.
    */
   readonly handOverMs?: number | undefined;
   /** Aborts `open`. It has no effect once `open` has resolved. */

@@ -52,7 +52,7 @@ export function clusterTicketCommand(): AspenCommand {
     .addOption(new Option("--access <access>", "what the ticket allows").choices(TICKET_ACCESSES).default("read"))
     .option(
       "--prefix <prefix...>",
-      "restrict the ticket to keys with these prefixes; for its holder, no other keys exist",
+      "restrict the ticket to keys with these prefixes, each ending in a separator such as /; for its holder, no other keys exist",
       prefixParser("omit --prefix to issue a ticket for all keys"),
     )
     .option("--ttl <duration>", "lifetime of the ticket, such as 24h (default: unlimited)", argParser(parseDuration))
@@ -140,13 +140,13 @@ async function signTicket(
   });
 }
 
-async function issue(invocation: Invocation, { join, access, prefix = [], ttl }: TicketOptions): Promise<string> {
+async function issue(invocation: Invocation, { join, access, prefix, ttl }: TicketOptions): Promise<string> {
   if (join === true) {
     const ticket = await invocation.withClient((client) => client.joinTicket());
     invocation.hint("This ticket contains the cluster secret. Anyone who can read it has full access to the cluster.");
     return ticket;
   }
-  const request = ttl === undefined ? { access, keyPrefixes: prefix } : { access, keyPrefixes: prefix, ttlMs: ttl };
+  const request = { access, ...(prefix && { keyPrefixes: prefix }), ...(ttl === undefined ? {} : { ttlMs: ttl }) };
   return invocation.withClient((client) => client.issueTicket(request));
 }
 

@@ -43,6 +43,7 @@ export async function putBlob(
   await target.store.putStream(request, { signal });
   const { key } = request;
   const source = isBlobKey(key) ? await storedDirectoryAt(target, key, signal) : undefined;
-  if (source !== undefined)
+  if (source !== undefined) {
     await putBlob(target, { key, byteLength: source.byteLength, source, isDirectory: true }, signal);
+  }
 }

@@ -64,7 +64,9 @@ async function* untilNotText(records: AsyncIterable<ImportRecord>): AsyncGenerat
 
 /** @throws the error, unless it is about bytes that cannot be decoded */
 function notTextRecord(error: unknown): ImportRecord {
-  if (!(error instanceof NotTextError)) throw error;
+  if (!(error instanceof NotTextError)) {
+    throw error;
+  }
   const { line } = error;
   return { line, lastLine: line, byteLength: 0, endOffset: 0, outcome: badOutcome(notTextReason(error)) };
 }
@@ -137,13 +139,16 @@ async function* counted(
   let endOffset = 0;
   for await (const record of records) {
     const { outcome } = record;
-    if (outcome.kind === "part" ? outcome.part.offset === 0 : outcome.kind !== "empty" && outcome.kind !== "bound")
+    if (outcome.kind === "part" ? outcome.part.offset === 0 : outcome.kind !== "empty" && outcome.kind !== "bound") {
       count += 1;
+    }
     line = record.lastLine;
     endOffset = record.endOffset;
     yield record;
   }
-  if (count === expected) return;
+  if (count === expected) {
+    return;
+  }
   const keys = `it has ${formatCount(count)} keys, and --expect-keys says ${formatCount(expected)}`;
   const outcome = badOutcome(`the file is ${count < expected ? "incomplete" : "not the expected one"}: ${keys}`);
   yield { line, lastLine: line, byteLength: 0, endOffset, outcome };
@@ -165,10 +170,14 @@ async function withHead(
   let head = Buffer.alloc(0);
   while (head.byteLength < HEAD_BYTES) {
     const next = await iterator.next();
-    if (next.done === true) return { head, isWhole: true, chunks: rejoined(read, iterator) };
+    if (next.done === true) {
+      return { head, isWhole: true, chunks: rejoined(read, iterator) };
+    }
     read.push(next.value);
     head = Buffer.concat([head, next.value]);
-    if (next.value.includes(LINE_FEED) && (await isEnough(head.subarray(0, HEAD_BYTES)))) break;
+    if (next.value.includes(LINE_FEED) && (await isEnough(head.subarray(0, HEAD_BYTES)))) {
+      break;
+    }
   }
   return { head: head.subarray(0, HEAD_BYTES), isWhole: false, chunks: rejoined(read, iterator) };
 }
@@ -179,7 +188,9 @@ async function* rejoined(
 ): AsyncGenerator<Uint8Array, void, void> {
   try {
     yield* read;
-    for (let next = await rest.next(); next.done !== true; next = await rest.next()) yield next.value;
+    for (let next = await rest.next(); next.done !== true; next = await rest.next()) {
+      yield next.value;
+    }
   } finally {
     await rest.return?.();
   }
@@ -187,5 +198,7 @@ async function* rejoined(
 
 /** Turns carriage returns into line feeds, for files from classic Mac OS, whose lines end with CR alone. */
 async function* withLineFeeds(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
-  for await (const chunk of chunks) yield chunk.map((byte) => (byte === RETURN ? LINE_FEED : byte));
+  for await (const chunk of chunks) {
+    yield chunk.map((byte) => (byte === RETURN ? LINE_FEED : byte));
+  }
 }
