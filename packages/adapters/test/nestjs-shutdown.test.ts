@@ -198,6 +198,17 @@ test.each([600_000, undefined])(
   },
 );
 
+test("without shutdownTimeoutMs, a wait for a job ends after the time that the client gives to handlers", async () => {
+  const pdfs = client.queue("pdfs", KEPT);
+  const waiting = errorOf(pdfs.result((await pdfs.add("invoice")).id));
+  const hooks = { beforeApplicationShutdown: () => waiting };
+  await (await start({ shutdownTimeoutMs: undefined, closeClient: true, hooks })).close();
+  expect(await waiting).toMatchObject({
+    code: "shutting_down",
+    message: expect.stringContaining("of 5000 has passed"),
+  });
+});
+
 test("the time does not run on after a quick shutdown", async () => {
   const pdfs = client.queue("pdfs", KEPT);
   const { id } = await pdfs.add("invoice");

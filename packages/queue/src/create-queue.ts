@@ -1,6 +1,6 @@
 import { loadOnDemand } from "#platform/on-demand";
 import { keepUnproxied } from "@aspenjs/runtime/internal";
-import type { AsJson, WaitOptions } from "@aspenjs/store-kit";
+import type { WaitOptions } from "@aspenjs/store-kit";
 import { publicObject } from "@aspenjs/store-kit/internal";
 import {
   AnySignal,
@@ -16,7 +16,7 @@ import { type Concern, CONCERNS, enter, inOrder, isFree, isInWaitQueue, orderOf 
 import type { JobInfo } from "./job-info.ts";
 import { DEAD_METHODS, QUEUE_METHODS } from "./queue-methods.ts";
 import { QueueHandle, QueueParts, type AnyQueue } from "./queue-parts.ts";
-import type { Queue, QueueCounts, QueueOptions, WorkOptions } from "./queue.ts";
+import type { Queue, QueueCounts, QueueOptions, StoredResult, WorkOptions } from "./queue.ts";
 import { definitionOf } from "./schedules/definition.ts";
 import { startWorker } from "./worker/worker.ts";
 import type * as OnDemand from "./on-demand.ts";
@@ -43,10 +43,10 @@ export function createQueue<Job, Result>(
       assertWaitOptions({ signal });
       return inOrder(parts, concernOf(given[0] as string), signal, work);
     };
-  const awaitResult = onDemand((code) => code.awaitResult<AsJson<Result>>, CONCERNS.awaitJob);
+  const awaitResult = onDemand((code) => code.awaitResult<StoredResult<Result>>, CONCERNS.awaitJob);
   const result = (id: string, options?: WaitOptions, onPending?: () => void) =>
     waitForResult(parts, options, (timed) => awaitResult(id, onPending, timed));
-  const get = onDemand((code) => code.getJob<Job, AsJson<Result>>, CONCERNS.readJob);
+  const get = onDemand((code) => code.getJob<Job, StoredResult<Result>>, CONCERNS.readJob);
   const countOne = onDemand((code) => code.countOne, CONCERNS.readState);
   const members: Queue<Job, Result> = {
     name,
@@ -57,14 +57,15 @@ export function createQueue<Job, Result>(
       remove: onDemand((code) => code.removeDead, CONCERNS.changeJob),
     },
     add: async (job, options) => addOne(parts.newJob(job, options), options?.signal),
-    addMany: (jobs, options) => context.keyspace.delayClose(addMany(parts, jobs, options)),
+    addMany: (...[jobs, options]: Parameters<Queue<Job>["addMany"]>) =>
+      context.keyspace.delayClose(addMany(parts, jobs, options)),
     work: (handler, options) => startWorker(parts, handler, options as WorkOptions<Job>),
     get,
     result: (id, options) => {
       const request = () => resultRequest(parts, { get, result }, id, options);
-      return (currentHandler()?.result(request()) ?? result(id, options)) as Promise<AsJson<Result>>;
+      return (currentHandler()?.result(request()) ?? result(id, options)) as Promise<StoredResult<Result>>;
     },
-    list: onDemand((code) => code.listState<Job, AsJson<Result>>, CONCERNS.readState),
+    list: onDemand((code) => code.listState<Job, StoredResult<Result>>, CONCERNS.readState),
     // If an `add` is pending, `counts` is cheaper than `countOne`, because later calls of `add` need not wait for its
     // response.
     count: async (state, options) =>

@@ -126,7 +126,7 @@ export class QueueParts<Job> {
    * @param hashes is given for a job that a handler adds
    * @throws AspenError `invalid_request`, `key_too_large`, `value_too_large`
    */
-  newJob(job: Job, options?: AddOptions, hashes?: Pick<ChildHashes, "next">): NewJob {
+  newJob(job: Job, options?: AddOptions, hashes?: ChildHashes): NewJob {
     const given = this.#withTrace(this.#settingsOfJob(job, options));
     const { id, group, once, replace } = options ?? {};
     const encoded = this.payloadOf(job, JOB_BYTES_MAX);

@@ -3,6 +3,9 @@ import type { Transaction } from "./transactions/transaction.ts";
 import type { JobError, JobHindrance, JobInfo, JobPage, JobState, WorkerInfo } from "./job-info.ts";
 import type { AddedJob, AddOptions, JobOptions, JobTarget, KeepOptions, RetryOptions } from "./job-options.ts";
 
+/** A result as it comes back from JSON. `infer` keeps a queue with a known result assignable to `Queue<unknown, unknown>`. */
+export type StoredResult<Result> = [Result] extends [infer Known] ? AsJson<Known> : never;
+
 /** What a handler gets besides the job. */
 export interface JobContext {
   /**
@@ -22,12 +25,13 @@ export interface JobContext {
   readonly signal: AbortSignal;
   /**
    * A transaction whose changes commit together with the end of the job, exactly once. After a conflict the handler
-   * runs again.
+   * runs again. No step begins after a read through it, so read after the last step.
    */
   readonly tx: Transaction;
   /**
    * Calls the function and stores its result as JSON. Later runs of the job get that result instead of a call. Each
-   * step of a job needs its own name. Use `tx` only outside of steps.
+   * step of a job needs its own name. Use `tx` only outside of steps. A failure after which another step has begun is
+   * final: no retry of the job repeats it.
    *
    * With `options`, the step is retried by itself, which uses no attempt of the job. What they leave out comes from the
    * job's options. If the handler throws the error of the step's last attempt, the job is dead.
@@ -152,7 +156,7 @@ export interface DeadJob<Job> {
 /** The jobs that have used up their attempts. They stay until they are retried or removed, or as `keep` says. */
 export interface DeadLetters<Job> {
   /**
-   * Lists dead jobs in the order of their ids. `after` is the last id of the previous page. The default limit is 100.
+   * Lists dead jobs in the order of their ids. `after` is the last id of the previous page. Without `limit`, it lists all.
    */
   list(options?: WaitOptions & { readonly limit?: number; readonly after?: string }): Promise<DeadJob<Job>[]>;
   /**
@@ -160,8 +164,8 @@ export interface DeadLetters<Job> {
    * takes the last one, which `get` shows, unless `failedAtMs` chooses another. Fails with `conflict` while another job
    * with this id waits or runs.
    *
-   * A failed step is not repeated if the handler has caught its error and begun another step, such as a refund. With
-   * `repeatFailedSteps`, all failed steps run again.
+   * A failed step is not repeated if another step has begun after it, such as a refund. With `repeatFailedSteps`, all
+   * failed steps run again. If the job has died because it left out a finished step, the retry accepts its new path.
    * @returns `false` if there is no such dead job
    */
   retry(
@@ -260,9 +264,16 @@ export interface Queue<Job = unknown, Result = unknown, Input = never> extends J
    * many of the first jobs are certainly stored. `options` may be a function that gives each job its own options, such
    * as an id that makes the call safe to repeat.
    */
+  addMany(jobs: readonly Job[], options: (job: Job, position: number) => AddOptions): Promise<AddedJob[]>;
+  // This overload gives the function each job as it was passed, for example with its `Date`.
   addMany<Given extends Job | Input>(
     jobs: readonly Given[],
-    options?: Omit<JobOptions, "id" | "once"> | ((job: Given, position: number) => AddOptions),
+    options: (job: Given, position: number) => AddOptions,
+  ): Promise<AddedJob[]>;
+  /** Adds the jobs in order, up to 1,000 in a write, all with the same options. */
+  addMany(
+    jobs: readonly (Job | Input)[],
+    options?: Omit<JobOptions, "id" | "once"> | ((job: Job | Input, position: number) => AddOptions),
   ): Promise<AddedJob[]>;
   /** Starts a worker. A job is done when the handler returns, and its attempt has failed when the handler throws. */
   work(
@@ -270,19 +281,19 @@ export interface Queue<Job = unknown, Result = unknown, Input = never> extends J
     options?: WorkOptions<Job, Result>,
   ): Worker;
   /** The job with this id that waits or runs, or else the last one that has ended and is kept. */
-  get(id: string, options?: WaitOptions): Promise<JobInfo<Job, AsJson<Result>> | undefined>;
+  get(id: string, options?: WaitOptions): Promise<JobInfo<Job, StoredResult<Result>> | undefined>;
   /**
    * Waits for the end of a job, and returns what its handler has returned. It needs `keep.completed`. If
    * `replace: "next"` has put a job behind a started one, it waits for that newer job. A handler that only awaits this call
    * does not count towards `concurrency`.
    * @throws AspenError `conflict` if the job is dead or cancelled; `not_found` if it is unknown or not kept
    */
-  result(id: string, options?: WaitOptions): Promise<AsJson<Result>>;
+  result(id: string, options?: WaitOptions): Promise<StoredResult<Result>>;
   /** One page of the jobs in a state. `after` is `next` of the previous page. The default limit is 100. */
   list(
     state: JobState,
     options?: WaitOptions & { readonly limit?: number; readonly after?: string | undefined },
-  ): Promise<JobPage<Job, AsJson<Result>>>;
+  ): Promise<JobPage<Job, StoredResult<Result>>>;
   /** The number of jobs in a state. Unlike `counts`, it only reads. */
   count(state: JobState, options?: WaitOptions): Promise<number>;
   /**
@@ -291,8 +302,8 @@ export interface Queue<Job = unknown, Result = unknown, Input = never> extends J
    */
   cancel(id: string, options?: WaitOptions): Promise<boolean>;
   /**
-   * Ends what the job waits for now: its delay, backoff or snooze, or else the sleeps that it has begun. If the job runs,
-   * a snooze of this run ends at once. With a name as `sleep`, it ends only that sleep, and with `false`, it ends no sleep.
+   * Ends the job's delay, backoff or snooze. If the job runs, a snooze of this run ends at once. It ends a sleep only if
+   * `sleep` names it, and then ends nothing else.
    * @returns `false` if no such job waits or runs, or if the named sleep is not under way
    */
   wake(id: string, options?: WaitOptions & { readonly sleep?: string | false }): Promise<boolean>;

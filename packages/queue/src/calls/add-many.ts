@@ -9,15 +9,16 @@ import {
   startDeadline,
   transaction,
 } from "@aspenjs/store-kit/internal/primitives";
-import type { AddedJob, AddOptions, JobOptions } from "../job-options.ts";
+import type { AddedJob } from "../job-options.ts";
 import { addedJob, needsPlan, type NewJob, type QueueParts } from "../queue-parts.ts";
+import type { Queue } from "../queue.ts";
 import { addTogether } from "./add-groups.ts";
 import { inOrder, namesOfAdding } from "./queue-order.ts";
 
-export async function addMany<Job, Given extends Job>(
+export async function addMany<Job>(
   parts: QueueParts<Job>,
-  jobs: readonly Given[],
-  options: Omit<JobOptions, "id" | "once"> | ((job: Given, position: number) => AddOptions) | undefined,
+  jobs: readonly Job[],
+  options: Parameters<Queue<Job>["addMany"]>[1],
 ): Promise<AddedJob[]> {
   if (!Array.isArray(jobs)) throw new AspenError("invalid_request", "addMany takes an array of jobs");
   const isShared = typeof options !== "function";
@@ -25,7 +26,7 @@ export async function addMany<Job, Given extends Job>(
   // All jobs are validated before the first is written.
   const signals = new Set<AbortSignal | undefined>();
   let deadlineMs = Infinity;
-  const waiting: NewJob[] = Array.from(jobs as readonly Given[], (job, position) => {
+  const waiting: NewJob[] = Array.from(jobs as readonly Job[], (job, position) => {
     const own = isShared ? options : options(job, position);
     signals.add(own?.signal);
     if (own?.deadlineMs !== undefined) deadlineMs = Math.min(deadlineMs, checkedDeadline(own.deadlineMs));

@@ -55,8 +55,3 @@ export class ChildHashes {
     return hashOf(`child ${count} ${job}`);
   }
 }
-
-export function childHash({ context, keys }: AnyQueue, parent: Parent, position: number): Pick<ChildHashes, "next"> {
-  const parts = ["child", parent.id, parent.identity, context.keyspace.prefix + keys.prefix, position];
-  return { next: () => hashOf(JSON.stringify(parts)) };
-}

@@ -166,12 +166,7 @@ export class Draft {
     this.#change(key, { step: before?.step, amount: (before?.amount ?? 0) + amount });
   }
 
-  addJob<Job>(
-    queue: QueueParts<Job>,
-    data: Job,
-    options: AddOptions | undefined,
-    hashes?: Pick<ChildHashes, "next">,
-  ): void {
+  addJob<Job>(queue: QueueParts<Job>, data: Job, options: AddOptions | undefined, hashes?: ChildHashes): void {
     const job = queue.newJob(data, options, hashes);
     this.#assertOpen();
     this.onChange?.();

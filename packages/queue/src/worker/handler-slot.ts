@@ -1,5 +1,3 @@
-import { AnySignal } from "@aspenjs/store-kit/internal/primitives";
-
 type State =
   | { readonly kind: "held" | "given" | "over" }
   /** The handler has asked the worker for a slot. */
@@ -8,7 +6,7 @@ type State =
 /** The slot of a running handler, which gives it up while it only awaits the results of other jobs (QS5). */
 export class HandlerSlot {
   readonly #tell: (event: "awaitsResult" | "waitEnded") => void;
-  readonly #lost = new AnySignal();
+  readonly #lost = new AbortController();
   #state: State = { kind: "held" };
 
   constructor(tell: (event: "awaitsResult" | "waitEnded") => void) {

@@ -98,17 +98,18 @@ export const RETRIES: Scenario[] = [
   },
   {
     row: "removeAllOnComplete",
-    title: "the id of a completed job is free at once, and that of a failed job is not",
+    title: "the id of a completed job is free at once",
     async run(side) {
       await side.open(await side.use("removeAllOnComplete"));
-      await side.work(({ name }) => name === "bad" && fail());
-      for (const name of ["good", "good", "bad", "bad", "good"]) {
-        await addWithId(side, name);
+      await side.work();
+      for (const name of ["first", "second"]) {
+        // The guide says to leave out `once` in such a queue.
+        await (side.system === "aspen" ? side.add(name, { id: "x" }) : addWithId(side, name, "x"));
         await side.untilIdle();
       }
       return side.runs;
     },
-    both: ["good", "good", "bad", "good"],
+    both: ["first", "second"],
   },
   {
     row: "removeOnComplete",

@@ -31,7 +31,7 @@ export interface Job {
   readonly hasHugeStep: boolean;
   /** Whether the job's first attempt outlasts the worker's timeout and ignores the abort signal. */
   readonly isSlow: boolean;
-  readonly options: AddOptions;
+  readonly options: Omit<AddOptions, "runAt" | "signal">;
 }
 
 /** `waiting` includes delayed jobs, and those that wait for their group. `active` includes suspended jobs. */

@@ -105,7 +105,9 @@ export class QueueModel implements Model {
   }
 
   #drawJob({ random }: Program): Job {
-    return drawJob(random, (this.#jobCount += 1));
+    const job = drawJob(random, (this.#jobCount += 1));
+    // A queue that keeps no completed jobs rejects `once`.
+    return this.#keep.completed === undefined ? { ...job, options: { ...job.options, once: false } } : job;
   }
 
   /**
