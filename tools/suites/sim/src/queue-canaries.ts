@@ -142,7 +142,7 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
     name: "queue-closes-before-its-workers",
     why: "closing refuses the calls of handlers that still run",
     file: "packages/store-kit/src/primitives/context.ts",
-    find: "if (this.workers.size === 0) end();",
+    find: 'if (stops.length === 0 || how === "abortsHandlers") end();',
     replace: "if (true) end();",
   },
   {
