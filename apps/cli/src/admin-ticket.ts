@@ -7,6 +7,7 @@ import {
   type ClusterSecret,
   type TicketAccess,
 } from "@aspenjs/protocol";
+import { assertEndsInSeparator } from "@aspenjs/protocol/internal";
 
 export interface AdminTicketOptions {
   readonly secret: ClusterSecret;
@@ -29,8 +30,12 @@ export function mintAdminTicket(options: AdminTicketOptions): string {
   return mintTicket({ ...options, access: "admin", keyPrefixes: [] });
 }
 
-/** Signs a ticket with the cluster secret. It needs no node, so it also works before there is a cluster. */
+/**
+ * Signs a ticket with the cluster secret. It needs no node, so it also works before there is a cluster.
+ * @throws AspenError `invalid_request` for a prefix that ends in a letter or digit
+ */
 export function mintTicket({ secret, addresses, clusterId, access, keyPrefixes, expiresAtMs }: TicketOptions): string {
+  for (const prefix of keyPrefixes) assertEndsInSeparator(prefix);
   return encodeClientTicket(
     {
       id: randomBytes(protocolLimits.ticketIdBytes).toString("hex"),

@@ -116,8 +116,8 @@ test
     for (const key of ["shop/tea", "other/secret"]) {
       await cluster.client.store.write({ kind: "set", key, value: Buffer.from("green") });
     }
-    await open(await cluster.client.issueTicket({ access, keyPrefixes }));
     const isLimited = keyPrefixes.length > 0;
+    await open(await cluster.client.issueTicket({ access, ...(isLimited && { keyPrefixes }) }));
     const contents = isLimited ? FOR_PREFIXES : FOR_ALL_KEYS;
     await visitAll((name) => contents[name], isLimited ? /reading|not read|other\/|bob\// : /reading|not read/);
     terminal.press("3", "/", "e", "a");

@@ -34,7 +34,7 @@ test("a ticket for documents reaches no key of the cluster through an export or 
       () => document.get("app/password"),
       () => document.list(),
       () => document.changes().next(),
-      () => document.createTicket({ grants: [{ access: "read", prefix: "a" }] }),
+      () => document.createTicket({ grants: [{ access: "read", prefix: "app/" }] }),
       () => documents.remove(name),
     ];
     for (const call of refused) await expect(call(), `${name}: ${String(call)}`).rejects.toMatchObject(FORBIDDEN);

@@ -36,7 +36,7 @@ test.for([{ keyPrefixes: [] }, { keyPrefixes: ["a/"] }])(
   "between writes, it sees each lifetime (prefixes $keyPrefixes)",
   async ({ keyPrefixes }) => {
     await cluster.form(1, 2, 3);
-    const { store } = await cluster.connect(cluster.node(1).issueTicket({ access: "write", keyPrefixes }));
+    const { store } = await cluster.connect(cluster.ticket({ access: "write", keyPrefixes }));
     const { leaseId } = await store.write({ kind: "leaseGrant", ttlMs: 30_000 });
     await cluster.pass(10_000);
     const writes = [set("a/k", { ttlMs: 60_000 }), set("a/k", { leaseId }), set("a/k"), { kind: "delete", key: "a/k" }];

@@ -3,10 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { decodeDocumentTicket } from "@aspenjs/docs-crdt";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
-import { ClusterSecret } from "@aspenjs/protocol";
+import { ClusterSecret, encodeClientTicket } from "@aspenjs/protocol";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { MemoryHost, textBytes } from "../../test/memory-host.ts";
-import { mintTicket } from "../admin-ticket.ts";
 
 let workingDirectory: string;
 beforeAll(async () => {
@@ -23,7 +22,11 @@ async function hostWith(ticket: string, variables: Record<string, string> = {}):
 
 function blobTicket(): Promise<string> {
   const secret = ClusterSecret.parse("cd".repeat(32));
-  return mintTicket({ secret, addresses: ["/ip4/127.0.0.1/tcp/1"], access: "read", keyPrefixes: ["shared"] });
+  const place = { id: "0".repeat(32), clusterId: "memory", addresses: ["/ip4/127.0.0.1/tcp/1"] };
+  return encodeClientTicket(
+    { ...place, access: "read", keyPrefixes: ["shared"], expiresAtMs: undefined },
+    secret.ticketKey(),
+  );
 }
 
 describe.each(["@saved", "-", "env:GIVEN"])("%s gives the ticket", (argument) => {

@@ -1,12 +1,14 @@
 /** The dialogs that issue and revoke tickets. */
 import { parseDuration, UsageError } from "@aspenjs/operator/internal";
 import { TICKET_ACCESSES, type TicketAccess } from "@aspenjs/protocol";
+import { ticketPrefixesOf } from "@aspenjs/protocol/internal";
 import type { Dialog } from "../state/dialog.ts";
 import { ticketCodeLines } from "../view/qr-code.ts";
 
 interface TicketRequest {
   readonly access: TicketAccess | "join";
-  readonly keyPrefixes: readonly string[];
+  /** `undefined` for all keys. */
+  readonly keyPrefixes: readonly string[] | undefined;
   readonly ttlMs: number | undefined;
 }
 
@@ -15,7 +17,7 @@ export function issueTicketDialog(): Dialog {
     title: "Issue a ticket",
     fields: [
       { name: "access", label: "Access", initial: "read", hint: "read, write, admin, or join for a new node" },
-      { name: "prefixes", label: "Key prefixes", hint: "separated by spaces; empty for every key" },
+      { name: "prefixes", label: "Key prefixes", hint: "such as app/ users/ada/; empty for every key" },
       { name: "ttl", label: "Lifetime", initial: "24h", hint: "such as 30m, 24h or 7d; empty: it does not expire" },
     ],
     review: (values) => {
@@ -29,7 +31,7 @@ export function issueTicketDialog(): Dialog {
           proof: "join",
         };
       }
-      const keys = keyPrefixes.length === 0 ? "every key" : `keys that start with ${keyPrefixes.join(" or ")}`;
+      const keys = keyPrefixes === undefined ? "every key" : `keys that start with ${keyPrefixes.join(" or ")}`;
       const time = ttlMs === undefined ? "It does not expire." : `It expires after ${values["ttl"]?.trim()}.`;
       return {
         lines: [`The holder of the ticket gets ${access} access to ${keys}. ${time}`, "It is shown on this screen."],
@@ -38,10 +40,11 @@ export function issueTicketDialog(): Dialog {
     act: async (values, { cluster, options }) => {
       const { access, keyPrefixes, ttlMs } = requestOf(values);
       const { client } = cluster;
+      const limits = { ...(keyPrefixes && { keyPrefixes }), ...(ttlMs === undefined ? {} : { ttlMs }) };
       const ticket =
         access === "join"
           ? await client.joinTicket(options)
-          : await client.issueTicket({ access, keyPrefixes, ...(ttlMs === undefined ? {} : { ttlMs }), ...options });
+          : await client.issueTicket({ access, ...limits, ...options });
       const notes = [access === "join" ? "Keep it secret: it contains the cluster secret." : "Keep it secret."];
       return {
         kind: "page",
@@ -74,9 +77,11 @@ export function revokeTicketDialog(): Dialog {
 function requestOf({ access = "", prefixes = "", ttl = "" }: Readonly<Record<string, string>>): TicketRequest {
   const chosen = ([...TICKET_ACCESSES, "join"] as const).find((candidate) => candidate === access.trim());
   if (chosen === undefined) throw new UsageError(`the access is one of ${TICKET_ACCESSES.join(", ")} or join`);
+  const keyPrefixes = prefixes.match(/\S+/g) ?? undefined;
+  if (chosen === "join" && keyPrefixes !== undefined) throw new UsageError("a join ticket cannot have key prefixes");
   return {
     access: chosen,
-    keyPrefixes: prefixes.split(/\s+/).filter((prefix) => prefix !== ""),
+    keyPrefixes: keyPrefixes && ticketPrefixesOf(keyPrefixes),
     ttlMs: ttl.trim() === "" ? undefined : parseDuration(ttl.trim()),
   };
 }

@@ -37,6 +37,7 @@ import {
 } from "@aspenjs/protocol";
 import {
   ROTATION_STEPS,
+  ticketPrefixesOf,
   type GetKeyRequest,
   type GetLeaseStatusRequest,
   type GetMultiKeysRequest,
@@ -50,6 +51,7 @@ import {
 } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { utf8ByteLength } from "@aspenjs/runtime/internal";
+import { isKeyOfOneTicket } from "../compat/blob-tickets.ts";
 import { copyOf } from "./copy-argument.ts";
 
 const TICKET_ID = /^[0-9a-f]{32}$/;
@@ -59,8 +61,8 @@ const SECRET_NAME = /^[0-9a-f]{32}$/;
 export interface IssueTicketOptions {
   readonly access: TicketAccess;
   /**
-   * The ticket gives access only to keys that start with one of these prefixes. If there are none, it gives access to
-   * all keys.
+   * The ticket gives access only to keys that start with one of these prefixes. Each must end in a separator, such as
+   * `users/1/`. Leave the option out for a ticket for all keys; an empty list is rejected.
    */
   readonly keyPrefixes?: readonly string[];
   /** The lifetime of the ticket. Without it, the ticket does not expire. */
@@ -122,7 +124,9 @@ export function sqlQueryRequest(request: SqlQueryRequest, deadlineMs: number): S
   return { kind: "query", sql, parameters: values, consistency: consistencyOf(request) };
 }
 
-export function issueTicketRequest({ access, keyPrefixes = [], ttlMs }: IssueTicketOptions): IssueTicketRequest {
+export function issueTicketRequest({ access, keyPrefixes: given, ttlMs }: IssueTicketOptions): IssueTicketRequest {
+  // The ticket of a blob names one key. That key needs no separator, because all such keys have the same length.
+  const keyPrefixes = given?.length === 1 && given.every(isKeyOfOneTicket) ? [...given] : ticketPrefixesOf(given);
   if (!TICKET_ACCESSES.includes(access)) throw invalid(`an access is one of ${TICKET_ACCESSES.join(", ")}`);
   if (keyPrefixes.length > protocolLimits.ticketKeyPrefixesMax) {
     throw invalid(`a ticket has at most ${protocolLimits.ticketKeyPrefixesMax} key prefixes`);
@@ -131,7 +135,7 @@ export function issueTicketRequest({ access, keyPrefixes = [], ttlMs }: IssueTic
   if (ttlMs !== undefined && !(Number.isSafeInteger(ttlMs) && ttlMs >= 1 && ttlMs <= protocolLimits.ticketTtlMsMax)) {
     throw invalid(`a time to live is a whole number of milliseconds, at most ${protocolLimits.ticketTtlMsMax}`);
   }
-  return { kind: "issueTicket", access, keyPrefixes: [...keyPrefixes], ttlMs };
+  return { kind: "issueTicket", access, keyPrefixes, ttlMs };
 }
 
 export function rotateSecretRequest({ step, secretName }: RotateSecretOptions): RotateSecretRequest {

@@ -4,7 +4,7 @@
  */
 import type { Cell, Row, RowReader } from "@aspenjs/codec";
 import type { SigningKey } from "@aspenjs/protocol";
-import { SIGNATURE_BYTES } from "@aspenjs/protocol/internal";
+import { assertEndsInSeparator, SIGNATURE_BYTES } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { utf8ByteLength } from "@aspenjs/runtime/internal";
 import { keyBytes, type KeyId } from "../keys/key-id.ts";
@@ -28,6 +28,7 @@ export interface Grant {
 
 /** @throws AspenError `invalid_request` */
 export function assertGrantPrefix(prefix: string): void {
+  assertEndsInSeparator(prefix);
   const isValid = prefix.isWellFormed() && !prefix.includes("\0");
   if (isValid && utf8ByteLength(prefix) <= limits.grantPrefixBytesMax) return;
   const message = `the prefix of a grant is text of at most ${limits.grantPrefixBytesMax} bytes, without U+0000`;

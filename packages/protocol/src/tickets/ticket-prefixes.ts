@@ -2,7 +2,7 @@
 import { invalid } from "@aspenjs/kv/internal";
 
 /** A combining mark counts as a letter, because many scripts end their words with one. */
-const WORD_END = /[\p{L}\p{M}\p{N}]$/u;
+const LETTER_OR_DIGIT = /[\p{L}\p{M}\p{N}]/u;
 
 /**
  * Checks the option `keyPrefixes`, and returns the list for the ticket. That list is empty if the option is left out,
@@ -25,7 +25,8 @@ export function ticketPrefixesOf(keyPrefixes: readonly string[] | undefined): re
  * @throws AspenError `invalid_request`
  */
 export function assertEndsInSeparator(prefix: string): void {
-  if (!WORD_END.test(prefix)) return;
+  // The last character is tested alone, because a pattern that ends in `$` misses letters above U+FFFF in Node.js 26.
+  if (!LETTER_OR_DIGIT.test(Array.from(prefix).at(-1) ?? "")) return;
   const [given, longer, closed] = ["", "7", "/"].map((end) => JSON.stringify(prefix + end));
   throw invalid(`the prefix ${given} would also cover ${longer}; end it with a separator, as in ${closed}`);
 }

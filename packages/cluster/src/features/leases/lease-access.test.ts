@@ -83,7 +83,11 @@ describe("a ticket with key prefixes", () => {
     const store = await connect("a/", "c/");
     for (const chosen of [undefined, 77_000]) {
       const leaseId = await grant(store, chosen);
-      for (const successor of [store, await connect("c/", "a/"), await connect("")]) {
+      for (const successor of [
+        store,
+        await connect("c/", "a/"),
+        (await cluster.connect(cluster.ticket({ access: "write", keyPrefixes: [""] }))).store,
+      ]) {
         expect(await successor.keepLeaseAlive(leaseId)).toMatchObject({ leaseId, ttlMs: TTL_MS });
       }
       await expect((await connect("a/")).keepLeaseAlive(leaseId)).rejects.toMatchObject({ code: "not_found" });
@@ -123,10 +127,10 @@ describe("a ticket with key prefixes", () => {
 
   test("does not own a lease that has taken the number of its own one", async () => {
     const store = await connect("a/");
-    await grant(store, 78);
-    await store.write({ kind: "leaseRevoke", leaseId: 78 });
-    await grant(admin.store, 78);
-    await expect(grant(store, 78)).rejects.toMatchObject({ code: "conflict" });
-    await expect(store.keepLeaseAlive(78)).rejects.toMatchObject({ code: "not_found" });
+    await grant(store, 78_000);
+    await store.write({ kind: "leaseRevoke", leaseId: 78_000 });
+    await grant(admin.store, 78_000);
+    await expect(grant(store, 78_000)).rejects.toMatchObject({ code: "conflict" });
+    await expect(store.keepLeaseAlive(78_000)).rejects.toMatchObject({ code: "not_found" });
   });
 });

@@ -90,4 +90,7 @@ test("cluster ticket signs a ticket with the secret, without a connection", asyn
   });
   expect(host.connections).toEqual([]);
   expect((await host.run(...words)).exitCode).toBe(2);
+  const open = await host.run(...words, "users/1", "--node-file", "node.json");
+  expect(open).toMatchObject({ exitCode: 2, output: "" });
+  expect(open.errors).toContain('end it with a separator, as in "users/1/"');
 });

@@ -80,7 +80,7 @@ describe("rotate-secret", () => {
       expect(run).toMatchObject({ exitCode: 0, output: "an issued ticket\n" });
       expect(run.errors).toContain("waiting for node 4 to hold");
       expect(requests).toEqual(["look", `begin ${OLD}`, `begin ${OLD}`, "look", "look", `finish ${OLD}`]);
-      expect(host.issued).toEqual([{ access: "admin", keyPrefixes: [] }]);
+      expect(host.issued).toEqual([{ access: "admin" }]);
       expect(host.connections.map(({ ticket }) => ticket)).toEqual(["a ticket", "an issued ticket"]);
       expect(host.closedClients).toBe(2);
       expect(host.nowMs).toBeGreaterThanOrEqual(600_000);

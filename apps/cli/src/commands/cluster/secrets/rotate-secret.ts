@@ -107,7 +107,7 @@ async function rotateInOneRun(invocation: Invocation, clientsMs: number): Promis
   const begun = await invocation.withClient(async (client) => {
     const { current } = (await client.rotateSecret({ step: "look" })).rotation;
     if ((await shareNewSecret(invocation, client, current)) === undefined) return undefined;
-    return { secretName: current, ticket: await client.issueTicket({ access: "admin", keyPrefixes: [] }) };
+    return { secretName: current, ticket: await client.issueTicket({ access: "admin" }) };
   });
   if (begun === undefined) return EXIT_CODES.unavailable;
   const { secretName, ticket } = begun;

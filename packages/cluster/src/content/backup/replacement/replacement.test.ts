@@ -52,7 +52,7 @@ test("KRP1, KWF1: every kind of write is rejected at every node and under a new 
   const client = await cluster.connectTo(leaderId());
   const { leaseId } = await client.store.write({ kind: "leaseGrant", ttlMs: 600_000 });
   await client.documents.create("notes");
-  const scoped = await cluster.connect(await client.issueTicket({ access: "write", keyPrefixes: ["k"] }));
+  const scoped = await cluster.connect(cluster.ticket({ access: "write", keyPrefixes: ["k"] }));
   await replace();
   await cluster.pass(POLL_MS);
   expect(warnings.map(({ nodeId, detail }) => `${nodeId} ${detail}`).sort()).toEqual(
