@@ -23,11 +23,11 @@ export async function writeFirstTickets(
   logger.log("info", "start the other nodes with this file as --join-ticket-file; it holds the secret", {
     file: joinFile,
   });
-  while (!node.isInitialized) {
+  while (!node.hasFoundingId) {
     if (ending.aborted) return;
     await delay(POLL_MS);
   }
-  // The tickets are written now that the cluster is initialized, so that they name all members.
+  // The tickets are written now that the cluster is initialized, so that they name all members and the founding id.
   await replaceFile(joinFile, `${node.joinTicket()}\n`);
   await replaceFile(adminFile, `${node.issueTicket({ access: "admin" })}\n`);
   logger.log("info", "wrote an admin ticket for clients", { file: adminFile });

@@ -47,7 +47,9 @@ async function createSite() {
     async connect(address, options) {
       const [, , host, , , , expected] = address.split("/");
       const answeredBy = site.hosts.get(host);
-      if (answeredBy === expected) return inner.connect(cluster.network.addressOf(expected), options);
+      if (answeredBy !== undefined && answeredBy === (expected ?? answeredBy)) {
+        return inner.connect(cluster.network.addressOf(answeredBy), options);
+      }
       throw new AspenError("unavailable", "another peer has answered", { details: { answeredBy } });
     },
     async request(peerId, protocol, body, options) {
@@ -129,6 +131,40 @@ test("a client with an endpoint accepts only the peer that the endpoint names", 
   site.place(2);
   await expect(site.connect({ endpoint: addressOf("a", "peer-1") })).rejects.toMatchObject({ code: "unavailable" });
   expect(site.greeted).toEqual([]);
+});
+
+const BARE = "/dns/a/tcp/1";
+
+test.each([
+  ["an endpoint without a peer id", () => ({ endpoint: BARE })],
+  ["an endpoint with its own peer id", () => ({ endpoint: addressOf("a", "peer-2") })],
+  ["an address of the ticket without a peer id", (site) => ({ ticket: site.cluster.ticket({ addresses: [BARE] }) })],
+])("CC6: a peer at %s gets the ticket only after its proof", async (_, optionsOf) => {
+  const site = await createSite();
+  site.place(2);
+  const options = { ticket: site.ticket, ...optionsOf(site) };
+  site.prove = proving(site.cluster.ticket());
+  await expect(site.connect(options)).rejects.toMatchObject({ code: "unauthorized" });
+  expect([site.greeted, site.inner.connectedPeers]).toEqual([[], []]);
+
+  site.prove = proving(options.ticket);
+  await site.connect(options);
+  expect(site.greeted).toEqual(["peer-2 0"]);
+});
+
+test("a peer at an endpoint needs no proof if the ticket names it", async () => {
+  const site = await createSite();
+  site.place(1);
+  site.prove = throwing(new AspenError("unavailable", "no proof"));
+  await site.connect({ endpoint: BARE });
+  expect(site.greeted).toEqual(["peer-1 0"]);
+});
+
+test("a client does not stay with a node without a cluster that answers in place of a member", async () => {
+  const site = await createSite();
+  site.place(2);
+  site.cluster.namedMembers = [];
+  await expect(site.connect()).rejects.toMatchObject({ cause: { details: { reason: "unproven" } } });
 });
 
 test("CC7: a peer with an old ticket gets no renewed one, not even through the members that it names", async () => {

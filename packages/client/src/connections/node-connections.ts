@@ -2,9 +2,8 @@
  * Open connections to nodes that accepted the ticket.
  *
  * CC1  The first request on every new connection is a hello with the ticket.
- * CC2  A client ticket is a bearer token. It is sent only to the peer that the membership or an address in the ticket
- *      names, to the node that such an address names as its relay, and to a peer there that has proven the ticket (CC6).
- *      An address without a peer id names whichever peer answers.
+ * CC2  A client ticket is a bearer token. It is sent only to a peer that the membership or an address in the ticket
+ *      names, and to a peer that has proven the ticket (CC6). A local client leaves that check to its own node.
  * CC3  A node of another cluster gets no further request.
  */
 import { mustDecode } from "@aspenjs/codec/internal";
@@ -19,7 +18,7 @@ import { outsideContext, withoutToken } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { isUndialable, type ClientTransport } from "./client-transport.ts";
 import type { Endpoint, EndpointSelector } from "./endpoint-selector.ts";
-import { NodeTrust } from "./node-trust.ts";
+import { NodeTrust, type Dialed } from "./node-trust.ts";
 import { ReplacedClusterDetector } from "./replaced-cluster-detector.ts";
 import { MANY_CLIENTS, StandbyConnections } from "./standby-connections.ts";
 import { meansNoFeatures, sendsFeaturesWithHello } from "../compat/connections.ts";
@@ -244,12 +243,12 @@ export class NodeConnections {
    * member still fails, because that member is gone.
    */
   async #dialResponder(endpoint: Endpoint, { peerId, address }: Responder, failure: DialFailure): Promise<DialOutcome> {
-    const { endpoints, transport } = this.#options;
+    const { endpoints } = this.#options;
     // The reason why connecting has failed is dropped, because it may come from the peer (CC6).
     if ((await this.#connect(address).catch(dialFailureOf)) !== peerId) return failure;
-    const outcome = this.#byPeer.get(peerId) ?? (await this.#sendHello(peerId, false).catch(dialFailureOf));
+    const outcome = this.#byPeer.get(peerId) ?? (await this.#sendHello(peerId, "responder").catch(dialFailureOf));
     if (outcome.kind !== "open") {
-      if (!this.#byPeer.has(peerId) && this.#ownPeers.delete(peerId)) await transport.disconnect(peerId);
+      await this.#dropUnused(peerId);
       return outcome;
     }
     const reached = endpoint.node === undefined ? endpoint : endpoints.nodeEndpoint(outcome.nodeId);
@@ -270,7 +269,7 @@ export class NodeConnections {
       if (endpoint.node !== undefined && endpoint.node.peerId !== peerId) {
         return unreachable("another peer answered at the address of a member", { answeredBy: peerId });
       }
-      const open = this.#byPeer.get(peerId) ?? (await this.#sendHello(peerId));
+      const open = this.#byPeer.get(peerId) ?? (await this.#sendHello(peerId, endpoint.node ? "member" : "address"));
       if (open.kind !== "open") return open;
       if (endpoint.node !== undefined && endpoint.node.nodeId !== open.nodeId) {
         return unreachable("another node answered at the address of a member");
@@ -288,7 +287,10 @@ export class NodeConnections {
    */
   async #greetRelay(relay: string): Promise<void> {
     await this.#connect(relay)
-      .then(async (peerId) => this.#byPeer.get(peerId) ?? this.#sendHello(peerId))
+      .then(
+        async (peerId) =>
+          this.#byPeer.get(peerId) ?? this.#sendHello(peerId, this.#isMember(peerId) ? "member" : "address"),
+      )
       .catch((error: unknown) => {
         if (AspenError.isCode(error, "unauthorized")) throw error;
         this.#options.logger.log("debug", "greeting a relay failed", { error });
@@ -305,12 +307,21 @@ export class NodeConnections {
     throw new AspenError("shutting_down", "the client is closed");
   }
 
-  /** @param isNamed whether the client has dialed this very peer, and not another one at its address */
-  async #sendHello(peerId: PeerId, isNamed = true): Promise<DialOutcome> {
+  /** Closes a connection that this client has opened, unless the peer has accepted the ticket. */
+  async #dropUnused(peerId: PeerId): Promise<void> {
+    if (!this.#byPeer.has(peerId) && this.#ownPeers.delete(peerId)) await this.#options.transport.disconnect(peerId);
+  }
+
+  async #sendHello(peerId: PeerId, dialed: Dialed): Promise<DialOutcome> {
     const { transport, endpoints, clusterId, logger } = this.#options;
     // The ticket is read once, because a ticket function may return another one after the proof.
     const ticket = this.#options.ticket();
-    if (!isNamed || !this.#trust.trustsNamesFor(ticket)) await this.#trust.verify(peerId, ticket);
+    if (transport.isLocal !== true && !(dialed === "member" && this.#trust.trustsNamesFor(ticket))) {
+      await this.#trust.verify(peerId, ticket, dialed).catch(async (error: unknown) => {
+        await this.#dropUnused(peerId);
+        throw error;
+      });
+    }
     const deadlineMs = limits.helloTimeoutMs;
     const body = encodeClientCall({ deadlineMs, request: { kind: "hello", ticket } });
     const greeted = transport.request(peerId, PROTOCOL_IDS.client, body, { deadlineMs });
@@ -321,7 +332,7 @@ export class NodeConnections {
     if (hello.clusterId !== undefined && hello.clusterId !== clusterId()) {
       return { kind: "ticketRefused", error: ticketError("otherCluster") };
     }
-    if (!isNamed) {
+    if (dialed === "responder") {
       const features = async () => readFeatures(await this.#announceFeatures(peerId));
       await this.#trust.assertContinues(peerId, hello.nodes, features);
     }

@@ -1,7 +1,7 @@
 /**
- * Decides which peers may see the ticket. A peer is _named_ if the address or the member that the client has dialed has
- * its id. Any other peer, such as a node with a new disk at an old address, must first prove that it can compute the
- * ticket's signature (the protocol's SPEC.md, section 3).
+ * Decides which peers may see the ticket. A peer is _named_ if an address in the ticket has its id, or if the client has
+ * dialed it as a member. Any other peer, such as one at an `endpoint` or a node with a new disk at an old address, must
+ * first prove that it can compute the ticket's signature (the protocol's SPEC.md, section 3).
  *
  * CC6  A peer that is not named gets the ticket only after it has proven that very ticket. Until then, the client
  *      believes nothing that the peer sends, not even its errors.
@@ -18,6 +18,7 @@ import {
   decodeAdmissionAnswer,
   encodeAdmissionRequest,
   foundingIdOfFeatures,
+  isOfOtherCluster,
   isUnknownRequest,
   readSignedTicket,
   ticketProof,
@@ -36,6 +37,12 @@ interface NodeTrustOptions {
   readonly endpoints: Pick<EndpointSelector, "members">;
 }
 
+/**
+ * How the client has come to a peer: it has dialed a `member` by its id, or an `address` from the ticket or the options,
+ * or the peer is a `responder` that has answered in place of the expected one.
+ */
+export type Dialed = "member" | "address" | "responder";
+
 export class NodeTrust {
   readonly #options: NodeTrustOptions;
   /** The ticket that peers have proven so far, or `several` if they have proven more than one (CC7). */
@@ -46,21 +53,22 @@ export class NodeTrust {
     this.#options = options;
   }
 
-  /** Whether a named peer may see this ticket without a proof (CC7). */
+  /** Whether a member may see this ticket without a proof (CC7). */
   trustsNamesFor(ticket: Uint8Array): boolean {
     return this.#proven === undefined || (this.#proven !== "several" && equalBytes(this.#proven, ticket));
   }
 
   /**
    * Resolves if the ticket itself names the connected peer, or if the peer proves the ticket (CC6).
-   * @throws AspenError `unavailable`
+   * @throws AspenError `unavailable` if it does not. If the user has chosen the address, a peer with another secret or
+   * cluster id causes `unauthorized`, because waiting would not help.
    */
-  async verify(peerId: PeerId, ticketBytes: Uint8Array): Promise<void> {
+  async verify(peerId: PeerId, ticketBytes: Uint8Array, dialed: Dialed): Promise<void> {
     const { transport, random } = this.#options;
     const read = readSignedTicket(ticketBytes);
     if (read.kind === "refused") throw ticketError(read.reason);
     const { ticket, signature } = read.ticket;
-    if (ticket.addresses.some((address) => address.endsWith(`/p2p/${peerId}`))) return;
+    if (ticket.addresses.some((address) => address.split("/").includes(peerId))) return;
     const nonce = random.bytes(protocolLimits.nonceBytes);
     const request = encodeAdmissionRequest({ kind: "proveTicket", nonce, claims: claimsOf(ticket) });
     const proofs = await transport
@@ -68,10 +76,13 @@ export class NodeTrust {
       .then(readProofs)
       .catch((error: unknown) => {
         if (!(error instanceof AspenError)) throw error;
+        if (isOfOtherCluster(error)) return [];
         throw isUnknownRequest(error) ? noTicketProofError(peerId) : unprovenError(peerId);
       });
     const expected = ticketProof(signature, { nodePeerId: peerId, nonce });
-    if (!proofs.some((proof) => equalSecrets(proof, expected))) throw unprovenError(peerId);
+    if (!proofs.some((proof) => equalSecrets(proof, expected))) {
+      throw dialed === "address" ? strangerError() : unprovenError(peerId);
+    }
     this.#proven = this.trustsNamesFor(ticketBytes) ? ticketBytes : "several";
   }
 
@@ -81,7 +92,7 @@ export class NodeTrust {
   }
 
   /**
-   * Resolves if a proven node continues the cluster that the client has used so far (CC8).
+   * Resolves if a proven responder is a member, and continues the cluster that the client has used so far (CC8).
    * @param members the members that the node has named
    * @throws AspenError `unavailable`, and as `features`
    */
@@ -90,6 +101,7 @@ export class NodeTrust {
     members: readonly NodeRecord[],
     features: () => Promise<readonly string[]>,
   ): Promise<void> {
+    if (!members.some((member) => member.peerId === peerId)) throw unprovenError(peerId);
     const known = this.#options.endpoints.members.map(({ node }) => node?.peerId);
     if (known.length === 0 || members.some((member) => known.includes(member.peerId))) return;
     const own = this.#foundingId;
@@ -104,6 +116,14 @@ export class NodeTrust {
 function readProofs(bytes: Uint8Array): readonly Uint8Array[] {
   const answer = mustDecode(decodeAdmissionAnswer, bytes, "unavailable", "the peer's answer cannot be read");
   return answer.kind === "proveTicket" ? answer.proofs : [];
+}
+
+function strangerError(): AspenError {
+  const { code, details } = ticketError("otherCluster");
+  const message =
+    "the ticket was not signed by this cluster: the peer at that address cannot prove that it has the ticket's secret " +
+    "and cluster id, so it was not sent the ticket. Check the address; if the cluster or its secret was replaced, get a new ticket";
+  return new AspenError(code, message, { details });
 }
 
 function unprovenError(peerId: PeerId): AspenError {

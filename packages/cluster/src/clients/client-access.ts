@@ -1,6 +1,7 @@
 import type { NodeIdentity } from "@aspenjs/data-directory";
 import { isMember, type NodeId, type PeerId } from "@aspenjs/ports";
 import { removedNodeError, type HelloAnswer, type Permission, type Routing } from "@aspenjs/protocol/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { PeerDirectory } from "../core/network/peer-directory.ts";
 import { assertInScope } from "../core/tickets/key-scope.ts";
 import type { ShownTicket, TicketChecker } from "../core/tickets/ticket-checker.ts";
@@ -21,6 +22,9 @@ export interface ClientAccessDeps {
   /** Called when a client has shown a valid ticket. */
   readonly onGreeted: (peerId: PeerId) => void;
 }
+
+/** What a request needs of its ticket and of the node. A stream has no routing, and always needs the state. */
+type Demand<Request> = Permission<Request> & { readonly routing?: Routing };
 
 /**
  * Decides whether this node serves a client. The first request of a connection is a hello with a ticket; every later
@@ -47,8 +51,12 @@ export class ClientAccess {
    * Checks that the client's ticket permits the request, and returns the ticket.
    * @param reason replaces the message for a ticket that does not cover the keys
    */
-  authorize<Request>(permission: Permission<Request>, peerId: PeerId, request: Request, reason?: string): ShownTicket {
-    const ticket = this.#deps.tickets.ticketWith(permission.access, peerId);
+  authorize<Request>(permission: Demand<Request>, peerId: PeerId, request: Request, reason?: string): ShownTicket {
+    const { tickets, directory } = this.#deps;
+    const ticket = tickets.ticketWith(permission.access, peerId);
+    if (tickets.foundingOf(ticket) === "unknown" && !readsOnlyStatus(permission)) {
+      throw unknownFoundingError(directory.membership.voters.length > 0);
+    }
     // Most tickets are for all keys, and their requests need no list of keys.
     if (ticket.keyPrefixes.length > 0) assertInScope(ticket.keyPrefixes, permission.scope(request), reason);
     return ticket;
@@ -80,4 +88,18 @@ export class ClientAccess {
     if (!isServing || isRemoved()) throw removedNodeError();
     if (needs !== "member") assertApplying();
   }
+}
+
+function readsOnlyStatus<Request>({ access, routing }: Demand<Request>): boolean {
+  return access === "read" && routing !== undefined && routing.needs !== "state";
+}
+
+/** The error of a node that cannot tell yet whether its cluster has issued the ticket (KV4). Clients try another node. */
+function unknownFoundingError(hasCluster: boolean): AspenError {
+  if (hasCluster) {
+    const message = "this node is still catching up, and cannot check the ticket yet";
+    return new AspenError("unavailable", message, { details: { outcome: "not_applied" } });
+  }
+  const remedy = "to initialize a new one, use a ticket that is signed with --secret-file";
+  return new AspenError("not_initialized", `this node belongs to no cluster yet; ${remedy}`);
 }

@@ -20,7 +20,9 @@ type Network = Needs<"transport" | "directory" | "unauthenticated" | "keyring" |
  * both remote clients and the application that runs the node.
  */
 export function createClientEntrance(
-  node: Network & Needs<"raft" | "identity" | "config" | "observation" | "background" | "clock" | "random">,
+  node: Network &
+    Needs<"foundingId"> &
+    Needs<"raft" | "identity" | "config" | "observation" | "background" | "clock" | "random">,
   registry: { readonly isRemoved: boolean },
   explain: (error: unknown) => unknown,
 ) {

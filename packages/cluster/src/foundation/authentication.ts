@@ -11,7 +11,7 @@ export interface Authentication {
   readonly peerLogger: Logger;
   readonly keyring: Keyring;
   /** Tells apart clusters that were bootstrapped with the same secret. */
-  readonly foundingId: { readonly value: string | undefined };
+  readonly foundingId: { readonly value: string | undefined; ensure(): Promise<void> };
   readonly revoked: RevokedTickets;
   readonly tickets: TicketChecker;
   readonly unauthenticated: UnauthenticatedPeers;

@@ -5,6 +5,7 @@ import type {
   NodeObservation,
   RegisteredNode,
 } from "@aspenjs/kv";
+import { assertKnownOptions } from "@aspenjs/kv/internal";
 import type { NodeId, NodeMetrics, NodeRecord, NodeRole, Term } from "@aspenjs/ports";
 import type { LocalRoute } from "@aspenjs/transport/internal";
 import { assert, withoutToken } from "@aspenjs/runtime/internal";
@@ -12,6 +13,7 @@ import type { DocumentClient } from "@aspenjs/client";
 import type { CoreClient } from "@aspenjs/client/internal";
 import type { NodeIdentity } from "@aspenjs/data-directory";
 import type { TicketAccess } from "@aspenjs/protocol";
+import { ticketPrefixesOf } from "@aspenjs/protocol/internal";
 import type { RaftFailure } from "@aspenjs/raft";
 import type { LocalClientOptions } from "../clients/local/local-client.ts";
 import { LoneLeader } from "../features/keys/lone-leader.ts";
@@ -23,7 +25,7 @@ import type { NodeWithFeatures } from "./add-features.ts";
 /** What the bearer of a new ticket may do, with which keys, and for how long. */
 export interface IssueTicketOptions {
   readonly access: TicketAccess;
-  /** The ticket covers only keys with these prefixes. By default it covers all keys. */
+  /** The ticket covers only keys with these prefixes, which must end in a separator. By default it covers all keys. */
   readonly keyPrefixes?: readonly string[];
   readonly ttlMs?: number;
 }
@@ -227,8 +229,19 @@ export class AspenNode {
     this.bootstrap(options);
   }
 
-  issueTicket({ access, keyPrefixes = [], ttlMs }: IssueTicketOptions): string {
-    return this.#node.clients.issuer.issueClientTicket({ access, keyPrefixes, ttlMs });
+  /**
+   * Issues a client ticket. Until this node has received the state of its cluster, the ticket counts as signed offline.
+   * @throws AspenError `invalid_request` for an empty list of prefixes, or a prefix that is empty or lacks a separator
+   */
+  issueTicket(options: IssueTicketOptions): string {
+    assertKnownOptions(options, ["access", "keyPrefixes", "ttlMs"], 'node.issueTicket({ access: "read" })');
+    const { access, keyPrefixes, ttlMs } = options;
+    return this.#node.clients.issuer.issueClientTicket({ access, keyPrefixes: ticketPrefixesOf(keyPrefixes), ttlMs });
+  }
+
+  /** Whether this node knows the founding id, which ties the tickets that it issues to its cluster. @internal */
+  get hasFoundingId(): boolean {
+    return this.#node.foundingId.value !== undefined;
   }
 
   joinTicket(): string {

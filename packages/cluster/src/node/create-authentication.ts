@@ -48,6 +48,7 @@ export function createAuthentication(foundation: NodeFoundation & Pick<PeerRecor
     },
     keyring,
     revoked,
+    foundingId,
     // A member also shows a client ticket, on behalf of the application that runs it. When that ticket ends, the member
     // must stay connected.
     transport: {

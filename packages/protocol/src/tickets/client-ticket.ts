@@ -35,6 +35,11 @@ export interface ClientTicket {
   readonly keyPrefixes: readonly string[];
   /** Milliseconds since 1970; `undefined` for a ticket that does not expire. */
   readonly expiresAtMs: number | undefined;
+  /**
+   * The founding id of the cluster that has issued the ticket: 16 bytes as lower-case hex. A cluster that starts empty
+   * with the same secret has another one, and rejects the ticket. A ticket that was signed offline has none.
+   */
+  readonly foundingId?: string;
 }
 
 export interface SignedTicket {
@@ -44,10 +49,15 @@ export interface SignedTicket {
 
 const KIND = "aspenclient";
 const SIGNATURE_BYTES = 32;
+/**
+ * The founding id is encoded as the last address, because the layout of a ticket cannot change (PE3). A reader that does
+ * not know this form skips it as an address that cannot be dialed, and the signature still covers it.
+ */
+const FOUNDING_ADDRESS = /^\/founding\/([0-9a-f]{32})$/;
 
 /** Signs a ticket with the key from `ClusterSecret.ticketKey`, and returns its text. */
 export function encodeClientTicket(ticket: ClientTicket, ticketKey: KeyObject): string {
-  assert(ticket.addresses.length <= protocolLimits.ticketAddressesMax, "the addresses of a ticket fit their bound");
+  assert(addressCells(ticket).length <= protocolLimits.ticketAddressesMax, "the addresses of a ticket fit their bound");
   assert(
     ticket.keyPrefixes.length <= protocolLimits.ticketKeyPrefixesMax,
     "the key prefixes of a ticket fit their bound",
@@ -95,7 +105,9 @@ export function readTicketCells(row: RowReader): TicketOutcome<ClientTicket> {
   const access = row.word("access", TICKET_ACCESSES);
   const keyPrefixes = readKeyPrefixes(row);
   const expiresAtMs = row.optional((cells) => cells.integer("expiresAtMs"));
-  return { kind: "accepted", ticket: { id, clusterId, addresses, access, keyPrefixes, expiresAtMs } };
+  const foundingId = FOUNDING_ADDRESS.exec(addresses.at(-1) ?? "")?.[1];
+  const founding = foundingId !== undefined && { addresses: addresses.slice(0, -1), foundingId };
+  return { kind: "accepted", ticket: { id, clusterId, addresses, access, keyPrefixes, expiresAtMs, ...founding } };
 }
 
 /** @throws DecodeError */
@@ -111,8 +123,16 @@ export function ticketSignature(ticket: ClientTicket, ticketKey: KeyObject): Uin
   return hmacSha256(ticketKey, statement);
 }
 
-export function ticketCells({ id, clusterId, addresses, access, keyPrefixes, expiresAtMs }: ClientTicket): Row {
-  return [ticketIdCell(id), clusterId, addresses, access, keyPrefixes, expiresAtMs ?? null];
+export function ticketCells(ticket: ClientTicket): Row {
+  const { id, clusterId, access, keyPrefixes, expiresAtMs } = ticket;
+  return [ticketIdCell(id), clusterId, addressCells(ticket), access, keyPrefixes, expiresAtMs ?? null];
+}
+
+function addressCells({ addresses, foundingId }: ClientTicket): readonly string[] {
+  if (foundingId === undefined) return addresses;
+  const founding = `/founding/${foundingId}`;
+  assert(FOUNDING_ADDRESS.test(founding), "a founding id is 16 bytes in hex");
+  return [...addresses, founding];
 }
 
 /** @param ticketId 16 bytes as lower-case hex */

@@ -229,3 +229,12 @@ test("the first letters of a ticket name its kind", () => {
   expect(ticketKindOf("aspendocqaaa")).toBeUndefined();
   expect(ticketKindOf("password")).toBeUndefined();
 });
+
+test("PT6: the founding id is encoded as the last address, and is decoded apart from the addresses", () => {
+  const founded = { ...ticket, foundingId: "f1".repeat(16) };
+  const foundedText = encodeClientTicket(founded, ticketKey);
+  const addresses = [...ticket.addresses, `/founding/${founded.foundingId}`];
+  expect(foundedText).toBe(encodeClientTicket({ ...ticket, addresses }, ticketKey));
+  const verified = verifyClientTicket(bytesOf(foundedText), { ticketKey, nowMs: NOW_MS });
+  expect(verified).toStrictEqual({ kind: "accepted", ticket: founded });
+});

@@ -12,6 +12,7 @@ import { readSignedTicket } from "@aspenjs/protocol/internal";
 import { createLibp2pTransport, generateIdentity } from "@aspenjs/transport/libp2p";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { createProgramFolder } from "../../../../apps/node/test/node-program.ts";
+import { connectToDirectory } from "../../../../packages/client/src/system/connect-to-directory.ts";
 import { createPageTransport } from "../../../../packages/transport/src/websocket/create-page-transport.ts";
 
 vi.setConfig({ testTimeout: 240_000 });
@@ -40,11 +41,12 @@ async function startLoneNode(secret: string, listen = ["127.0.0.1:0"]) {
   const { root } = await createProgramFolder();
   const lines: string[] = [];
   const logger = { log: (_level: string, message: string) => void lines.push(message), child: () => logger };
-  const aspen = await open({ directory: join(root, "data"), listen, secret, logger, ...SLOW });
+  const directory = join(root, "data");
+  const aspen = await open({ directory, listen, secret, logger, ...SLOW });
   onTestFinished(() => aspen.close());
   await aspen.put("shop/greeting", "hello");
   const ticket = await aspen.issueTicket({ access: "admin" });
-  return { lines, ticket, address: claimsOf(ticket).addresses[0] ?? "" };
+  return { lines, ticket, directory, address: claimsOf(ticket).addresses[0] ?? "" };
 }
 
 test("a member that the ticket does not name is accepted over TCP, WebSockets and QUIC", async () => {
@@ -94,14 +96,25 @@ test("an impostor that relays everything to a member gets only the claims of the
   expect(received.filter(({ body }) => body.includes(Buffer.from(signed.ticket.signature)))).toEqual([]);
 });
 
-test("a node of another cluster at the address of a member is not sent the ticket", async () => {
+test("a node of another cluster at the address of a member, or at an endpoint, is not sent the ticket", async () => {
   const [own, other] = await Promise.all([startLoneNode(SECRET), startLoneNode("6f".repeat(32))]);
   const ticket = withAddresses(own.ticket, [other.address.replace(/[^/]+$/, own.address.split("/").at(-1) ?? "")]);
   await vi.waitFor(() => expect(readWith(ticket, { deadlineMs: 1_000 })).rejects.toMatchObject(UNPROVEN), PATIENT);
   const SEEN = "a client's ticket was refused";
   expect(other.lines).not.toContain(SEEN);
 
+  const bare = other.address.replace(/\/p2p\/[^/]+$/, "");
+  const refusal = { code: "unauthorized", message: expect.stringContaining("it was not sent the ticket") };
+  for (const endpoint of [other.address, bare]) {
+    await expect(readWith(own.ticket, { endpoint })).rejects.toMatchObject(refusal);
+  }
+  await expect(readWith(withAddresses(own.ticket, [bare]))).rejects.toMatchObject(refusal);
+  expect(await readWith(own.ticket, { nearest: bare })).toBe("hello");
+  const throughNode = connectToDirectory(own.directory, { endpoint: other.address, deadlineMs: 1_000 });
+  await expect(throughNode).rejects.toMatchObject({ code: "unavailable" });
+  expect(other.lines).not.toContain(SEEN);
+
   // This shows that the node logs a ticket that it is sent.
-  await expect(readWith(ticket, { endpoint: other.address })).rejects.toMatchObject({ code: "unauthorized" });
+  await expect(readWith(withAddresses(own.ticket, [other.address]))).rejects.toMatchObject({ code: "unauthorized" });
   await expect.poll(() => other.lines, PATIENT).toContain(SEEN);
 });

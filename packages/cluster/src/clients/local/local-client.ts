@@ -3,6 +3,7 @@ import { createCoreClient, type CoreClient } from "@aspenjs/client/internal";
 import type { LargeValueStore } from "@aspenjs/kv";
 import type { PeerId, ProtocolHandlers, Transport, TransportStream } from "@aspenjs/ports";
 import { AspenError, type Clock, type Logger, type Random } from "@aspenjs/runtime";
+import { withoutToken } from "@aspenjs/runtime/internal";
 import type { LocalRoute } from "@aspenjs/transport/internal";
 import { localCallerId } from "../../core/network/local-callers.ts";
 import type { PeerDirectory } from "../../core/network/peer-directory.ts";
@@ -92,10 +93,15 @@ export class LocalClient {
    * @throws AspenError
    */
   async route(address: string | undefined): Promise<LocalRoute> {
-    const { transport, issuer, forget, clock } = this.#deps;
+    const { transport, directory, issuer, forget, clock } = this.#deps;
     const { localPeerId } = transport;
     const peerId =
       address === undefined ? localPeerId : await transport.connect(address, { deadlineMs: limits.dialMs });
+    // The caller sends its ticket to this peer without asking for a proof, so this node vouches for the peer.
+    if (address !== undefined && !directory.isNode(peerId)) {
+      const message = `the peer at ${withoutToken(address)} is not a member of this node's cluster; check the address`;
+      throw new AspenError("unavailable", message);
+    }
     const forwarded = [...this.#handlers.keys()].map(
       (name) => [name, forwardingTo(this.borrowed, peerId, name, clock)] as const,
     );
@@ -104,7 +110,7 @@ export class LocalClient {
       peerId,
       callerId,
       handlers: address === undefined ? this.#handlers : new Map(forwarded),
-      ticket: () => issuer.issueClientTicket({ access: "admin", keyPrefixes: [], ttlMs: undefined }),
+      ticket: () => issuer.localTicket(),
       onLost: (listener) =>
         transport.onPeerEvent((event) => {
           if (event.kind === "disconnected" && event.peerId === peerId) listener();
@@ -132,8 +138,8 @@ export class LocalClient {
       random,
     });
     // Each connection gets a new ticket, so that it is signed with the current secret even after a rotation.
-    const ticket = () => issuer.issueClientTicket({ access: "admin", keyPrefixes: [], ttlMs: undefined });
     const nearest = transport.nodeAddress;
+    const ticket = () => issuer.localTicket(nearest);
     return createCoreClient({ ...options, ticket, nearest, transport, clock, random, logger, ownsTransport: true });
   }
 }

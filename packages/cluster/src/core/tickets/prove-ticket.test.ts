@@ -9,24 +9,23 @@ const nonce = new Uint8Array(32);
 const { signature } = readSignedTicket(clientTicketBytes(encodeClientTicket(claims, current)).bytes).ticket;
 const expected = ticketProof(signature, { nodePeerId: "node", nonce });
 
-function prove({ keys = [current], clusterId = "c1", members = ["node"] }) {
+function prove({ keys = [current], clusterId = "c1" }) {
   const node = {
     transport: { localPeerId: "node", addresses: [] },
-    directory: { isMember: (peerId) => members.includes(peerId), members: [] },
+    directory: { members: [] },
     identity: { clusterId },
     keyring: { refresh() {}, accepted: keys.map((ticketKey) => ({ ticketKey })) },
   };
   return proveTicket(node, { kind: "proveTicket", claims, nonce }).proofs;
 }
 
-test("KTP1: a member proves a ticket, although it has expired, until its secret is retired", () => {
+test("KTP1: a node, even without a cluster, proves a ticket, although it has expired, until its secret is retired", () => {
   expect(prove({})).toEqual([expected]);
   expect(prove({ keys: [next, current] })).toContainEqual(expected);
   expect(prove({ keys: [next] })).not.toContainEqual(expected);
 });
 
-test("KTP1: a node with the secret makes no proof in a restored cluster, or before it has joined", () => {
+test("KTP1: a node makes no proof in a restored cluster, or without a valid secret", () => {
   expect(() => prove({ clusterId: "restored" })).toThrow(expect.objectContaining({ code: "unauthorized" }));
-  expect(() => prove({ members: [] })).toThrow(expect.objectContaining({ code: "unavailable" }));
   expect(() => prove({ keys: [] })).toThrow(expect.objectContaining({ code: "unavailable" }));
 });

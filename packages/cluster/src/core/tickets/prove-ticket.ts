@@ -1,6 +1,6 @@
 /**
  * Invariants
- * KTP1  Only a member of the cluster that a ticket names proves that ticket, and only with the secrets that it accepts.
+ * KTP1  A node proves a ticket only if it has the ticket's cluster id, and only with the secrets that it accepts.
  */
 import type { NodeIdentity } from "@aspenjs/data-directory";
 import type { Transport } from "@aspenjs/ports";
@@ -12,15 +12,16 @@ import type { Keyring } from "../secrets/keyring.ts";
 
 export interface ProveTicketDeps {
   readonly transport: Pick<Transport, "localPeerId" | "addresses">;
-  readonly directory: Pick<PeerDirectory, "isMember" | "members">;
+  readonly directory: Pick<PeerDirectory, "members">;
   readonly identity: Pick<NodeIdentity, "clusterId">;
   readonly keyring: Pick<Keyring, "refresh" | "accepted">;
 }
 
 /**
- * Proves to a client that this node is a member of the cluster that has signed its ticket. Expiry and revocation are
- * not checked, so the response tells an unauthenticated peer nothing about them. The client learns them from its hello.
- * @throws AspenError `unauthorized` for a ticket of another cluster; `unavailable` if this node is not a member
+ * Proves to a client that this node has the secret that has signed its ticket. A node without a cluster does so too, so
+ * that it can be initialized and examined. Expiry, revocation and the founding id are not checked, so the response tells
+ * an unauthenticated peer nothing about them. The client learns them from its hello.
+ * @throws AspenError `unauthorized` for a ticket with another cluster id; `unavailable` if this node has no valid secret
  */
 export function proveTicket(
   { transport, directory, identity, keyring }: ProveTicketDeps,
@@ -28,9 +29,7 @@ export function proveTicket(
 ): AdmissionAnswer {
   if (claims.clusterId !== identity.clusterId) throw ticketError("otherCluster");
   keyring.refresh();
-  if (!directory.isMember(transport.localPeerId) || keyring.accepted.length === 0) {
-    throw new AspenError("unavailable", "this node is not a member of its cluster");
-  }
+  if (keyring.accepted.length === 0) throw new AspenError("unavailable", "this node has no valid cluster secret");
   const known = [...transport.addresses, ...directory.members.flatMap(({ addresses }) => addresses)];
   const challenge = { nodePeerId: transport.localPeerId, nonce };
   const proofs = keyring.accepted.map(({ ticketKey }) => proveClaims(claims, known, ticketKey, challenge));

@@ -8,6 +8,8 @@
  * KV2  When a ticket is no longer valid, the connections that showed it end, and with them their streams.
  * KV3  The features of a client belong to its connection. They last until it ends, whatever is sent on it later, because
  *      several callers share the connection of a member.
+ * KV4  A ticket that names a founding id is valid only in the cluster with that id. A node that does not know its own
+ *      founding id yet lets such a ticket read only the status of nodes.
  */
 import type { PeerId, Transport } from "@aspenjs/ports";
 import {
@@ -28,6 +30,7 @@ export interface TicketCheckerDeps {
   readonly clusterId: string;
   readonly keyring: Keyring;
   readonly revoked: RevokedTickets;
+  readonly foundingId: { readonly value: string | undefined };
   readonly transport: Pick<Transport, "disconnect">;
   /** Whether the peer is a member or a local caller, which get their tickets from their own node. */
   readonly makesOwnTickets: (peerId: PeerId) => boolean;
@@ -47,6 +50,9 @@ export interface ShownTicket extends ClientTicket, ClientFeatures {
   readonly secretName: string;
 }
 
+/** Why this node rejects a ticket. */
+type Refusal = TicketRefusal | "otherFounding";
+
 export class TicketChecker {
   readonly #deps: TicketCheckerDeps;
   readonly #shown = new Map<PeerId, ShownTicket>();
@@ -54,6 +60,8 @@ export class TicketChecker {
   #cancelCheck: CancelTimer | undefined;
   /** The revocations that all connections were last checked against. */
   #checkedList: RevokedTickets["list"] | undefined;
+  /** The founding id never changes, so requests need not read it from the state again. */
+  #foundingId: string | undefined;
 
   constructor(deps: TicketCheckerDeps) {
     this.#deps = deps;
@@ -67,9 +75,18 @@ export class TicketChecker {
   /** Verifies the ticket that a client shows, and logs a refusal. @throws AspenError `unauthorized` */
   verify(peerId: PeerId, ticketBytes: Uint8Array): ShownTicket {
     const outcome = this.#verify(ticketBytes);
-    if (outcome.kind === "accepted") return outcome.ticket;
-    this.#deps.logger.log("warn", "a client's ticket was refused", { peerId, reason: outcome.reason });
-    throw ticketError(outcome.reason);
+    if (outcome.kind === "accepted" && this.foundingOf(outcome.ticket) !== "other") return outcome.ticket;
+    const reason = outcome.kind === "accepted" ? "otherFounding" : outcome.reason;
+    this.#deps.logger.log("warn", "a client's ticket was refused", { peerId, reason });
+    throw refusalError(reason);
+  }
+
+  /** Compares the founding id in a ticket with this node's. A ticket without one fits every cluster with its secret. */
+  foundingOf({ foundingId }: ClientTicket): "fits" | "other" | "unknown" {
+    if (foundingId === undefined) return "fits";
+    this.#foundingId ??= this.#deps.foundingId.value;
+    if (this.#foundingId === undefined) return "unknown";
+    return foundingId === this.#foundingId ? "fits" : "other";
   }
 
   /** Stores the ticket of a connection, so that its later requests are checked against it. */
@@ -83,7 +100,7 @@ export class TicketChecker {
     const ticket = this.#shown.get(peerId);
     if (ticket === undefined) throw new AspenError("unauthorized", "send a hello with a ticket first");
     const refusal = this.#refusalOf(peerId, ticket);
-    if (refusal !== undefined) throw ticketError(refusal);
+    if (refusal !== undefined) throw refusalError(refusal);
     if (!allows(ticket.access, access)) throw new AspenError("forbidden", `this needs a ticket with ${access} access`);
     return ticket;
   }
@@ -165,8 +182,10 @@ export class TicketChecker {
     return { kind: "refused", reason: "badSignature" };
   }
 
-  /** Returns why a ticket is no longer valid: it has expired, its secret was retired, or it is revoked (KV1). */
-  #refusalOf(peerId: PeerId, { id, expiresAtMs, secretName }: ShownTicket): TicketRefusal | undefined {
+  /** Returns why a ticket that this node has accepted is no longer valid (KV1, KV4). */
+  #refusalOf(peerId: PeerId, ticket: ShownTicket): Refusal | undefined {
+    const { id, expiresAtMs, secretName } = ticket;
+    if (this.foundingOf(ticket) === "other") return "otherFounding";
     if (expiresAtMs !== undefined && expiresAtMs <= this.#deps.clock.wallMs()) return "expired";
     if (!this.#deps.keyring.isAccepted(secretName) && !this.#deps.makesOwnTickets(peerId)) return "badSignature";
     return this.#deps.revoked.has(id) ? "revoked" : undefined;
@@ -189,4 +208,11 @@ export class TicketChecker {
       if (this.#shown.size > 0) this.#checkLater();
     });
   }
+}
+
+function refusalError(refusal: Refusal): AspenError {
+  if (refusal !== "otherFounding") return ticketError(refusal);
+  const { code, message, details } = ticketError("otherCluster");
+  const cause = "this cluster has the same secret, but has started without the data of that one; get a new ticket";
+  return new AspenError(code, `${message}: ${cause}`, { details });
 }

@@ -22,6 +22,7 @@ test("a ticket names current addresses before recorded ones, and voters before l
   const issuer = new TicketIssuer({
     identity: { nodeId: 1, peerId: "peer-1", storeId: "store", clusterId: "cluster" },
     keyring: new Keyring({ store: new MemorySecretStore(ClusterSecret.generate(random)), state }),
+    foundingId: { value: "f1".repeat(16) },
     directory,
     transport: { localPeerId: "peer-1", addresses: ["/now/1"] },
     clock,

@@ -11,6 +11,7 @@ import { assertEndsInTime, issuedTicketId } from "./ticket-lineage.ts";
 export interface TicketIssuerDeps {
   readonly identity: NodeIdentity;
   readonly keyring: Keyring;
+  readonly foundingId: { readonly value: string | undefined };
   readonly directory: Pick<PeerDirectory, "membersForTicket">;
   readonly transport: Pick<Transport, "localPeerId" | "addresses">;
   readonly clock: Pick<Clock, "wallMs">;
@@ -24,6 +25,9 @@ export interface ClientTicketOptions {
   readonly ttlMs: number | undefined;
 }
 
+/** In a client ticket, the founding id takes the place of one address. */
+const ADDRESSES_MAX = protocolLimits.ticketAddressesMax;
+
 /** Makes tickets. They name addresses of every member, and are signed with the secret that the cluster prefers now. */
 export class TicketIssuer {
   readonly #deps: TicketIssuerDeps;
@@ -33,7 +37,7 @@ export class TicketIssuer {
   }
 
   /**
-   * Issues a client ticket.
+   * Issues a client ticket. It names the founding id if this node knows one, so that no later cluster accepts it (KV4).
    * @param issuer the ticket of the client that asks; left out for the application that runs this node, which has the
    * secret
    * @throws AspenError `forbidden`: it would outlive its issuer; `unauthorized`: this node has no valid secret
@@ -46,12 +50,25 @@ export class TicketIssuer {
     // A ticket normally descends from its issuer. During a rotation, a ticket of the new secret starts a new chain
     // instead, because it replaces the administrator's old one.
     const isFirst = issuer === undefined || (issuer.secretName !== name && issuer.keyPrefixes.length === 0);
-    const id = isFirst
-      ? Buffer.from(random.bytes(protocolLimits.ticketIdBytes)).toString("hex")
-      : issuedTicketId(issuer.id, random);
-    const { clusterId } = identity;
-    const addresses = this.#memberAddresses();
-    return encodeClientTicket({ id, clusterId, addresses, access, keyPrefixes, expiresAtMs }, ticketKey);
+    const id = isFirst ? this.#randomId() : issuedTicketId(issuer.id, random);
+    const foundingId = this.#deps.foundingId.value;
+    const place = { clusterId: identity.clusterId, addresses: this.#memberAddresses(ADDRESSES_MAX - 1) };
+    const founding = foundingId !== undefined && { foundingId };
+    return encodeClientTicket({ id, ...place, access, keyPrefixes, expiresAtMs, ...founding }, ticketKey);
+  }
+
+  /**
+   * Signs the admin ticket for one connection of a local caller. It stands for the secret and is not handed out, so it
+   * names no founding id, and a member that is still catching up accepts it too.
+   * @param ownAddresses further addresses by which the caller knows this node
+   * @throws AspenError `unauthorized`: this node has no valid secret
+   */
+  localTicket(...ownAddresses: readonly string[]): string {
+    const { ticketKey } = this.#presentSecret();
+    const addresses = [...ownAddresses, ...this.#memberAddresses(ADDRESSES_MAX - ownAddresses.length)];
+    const { clusterId } = this.#deps.identity;
+    const rights = { access: "admin", keyPrefixes: [], expiresAtMs: undefined } as const;
+    return encodeClientTicket({ id: this.#randomId(), clusterId, addresses, ...rights }, ticketKey);
   }
 
   /**
@@ -63,7 +80,12 @@ export class TicketIssuer {
       "a join ticket contains the cluster secret and does not expire; use an admin ticket without an expiry";
     if (issuer !== undefined) assertEndsInTime(issuer, undefined, remedy);
     const { clusterId } = this.#deps.identity;
-    return encodeJoinTicket({ clusterId, addresses: this.#memberAddresses(), secret: this.#presentSecret().secret });
+    const addresses = this.#memberAddresses(ADDRESSES_MAX);
+    return encodeJoinTicket({ clusterId, addresses, secret: this.#presentSecret().secret });
+  }
+
+  #randomId(): string {
+    return Buffer.from(this.#deps.random.bytes(protocolLimits.ticketIdBytes)).toString("hex");
   }
 
   #presentSecret(): KeyringSecret {
@@ -76,12 +98,9 @@ export class TicketIssuer {
    * Selects the addresses for a ticket: the first of every member, then the second ones, and so on, so that the ticket
    * works while any node is up.
    */
-  #memberAddresses(): readonly string[] {
+  #memberAddresses(countMax: number): readonly string[] {
     const { directory, transport } = this.#deps;
     const members = directory.membersForTicket(transport).map(({ addresses }) => addresses);
-    return selectAddressesOfNodes(
-      members.length > 0 ? members : [transport.addresses],
-      protocolLimits.ticketAddressesMax,
-    );
+    return selectAddressesOfNodes(members.length > 0 ? members : [transport.addresses], countMax);
   }
 }

@@ -5,6 +5,7 @@ import {
   type ChangeMembershipOptions,
   type ClusterController,
   type CommandResult,
+  type NodeSoftware,
   type PromoteLearnerOptions,
 } from "@aspenjs/kv";
 import {
@@ -42,6 +43,7 @@ import type { NodeConfig } from "../../foundation/node-config.ts";
 import { limits } from "../../limits.ts";
 import { waitUntil, withinDeadline } from "../../tasks/waiting.ts";
 import type { BootstrapAgreement } from "../bootstrap/bootstrap-agreement.ts";
+import { storesFoundingIdAtOnce, type FoundingId } from "../formation/founding-id.ts";
 import type { MemberContent } from "./member-content.ts";
 import { assertPromotable } from "./promotion.ts";
 
@@ -55,6 +57,8 @@ export interface LocalControllerDeps {
   readonly config: NodeConfig;
   readonly content: Pick<MemberContent, "prepare">;
   readonly agreement: BootstrapAgreement;
+  readonly foundingId: Pick<FoundingId, "ensure">;
+  readonly software?: NodeSoftware | undefined;
   readonly writeLevel: Pick<WriteLevelKeeper, "bootstrap" | "checkNewMember">;
   readonly roster: Pick<InstanceRoster, "isPermanentLearner">;
   readonly transport?: Pick<Transport, "addresses">;
@@ -172,6 +176,13 @@ export class LocalController implements ClusterController {
       const applied = others.length === 0 ? () => nextApply.wait() : undefined;
       await this.#waitUntil(deadlineOf(options), "a leader is elected", () => raft.view.leader, applied);
     });
+    // The founding id is stored before `init` returns, so that a ticket that this node issues next names it. If another
+    // node leads, that node stores the id.
+    if (storesFoundingIdAtOnce(this.#deps.software)) {
+      await this.#deps.foundingId.ensure().catch((error: unknown) => {
+        if (!AspenError.isCode(error, "not_leader")) throw error;
+      });
+    }
     return this.currentState();
   }
 

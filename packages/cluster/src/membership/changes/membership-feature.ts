@@ -7,7 +7,9 @@ import { LearnerPromoter } from "./learner-promoter.ts";
 import { LocalController, type LocalControllerDeps } from "./local-controller.ts";
 import { MemberContent, type MemberContentDeps } from "./member-content.ts";
 
-type MembershipNeeds = Needs<"identity" | "identityStore" | "nodeId" | "state" | "nextApply"> &
+type MembershipNeeds = Needs<
+  "identity" | "identityStore" | "nodeId" | "state" | "nextApply" | "foundingId" | "software"
+> &
   PeerRecords &
   Needs<"raft" | "transport" | "directory" | "peers" | "config" | "clock" | "logger">;
 

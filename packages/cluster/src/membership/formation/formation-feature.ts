@@ -26,7 +26,7 @@ import { OtherClusters } from "./other-clusters.ts";
 import { cloneError } from "./refusals.ts";
 import { VoterKeeper } from "./voter-keeper.ts";
 
-type FormationNeeds = Needs<"nodeId" | "identity" | "identityStore" | "discovery" | "state" | "config"> &
+type FormationNeeds = Needs<"nodeId" | "identity" | "identityStore" | "discovery" | "state" | "config" | "software"> &
   PeerRecords &
   Needs<"raft" | "transport" | "directory" | "peers" | "faults" | "nextApply" | "random" | "clock" | "logger">;
 

@@ -1,3 +1,4 @@
+import type { NodeSoftware } from "@aspenjs/kv";
 import { FOUNDING_ID_KEY } from "@aspenjs/protocol/internal";
 import { AspenError, type Random } from "@aspenjs/runtime";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
@@ -6,9 +7,17 @@ import { SystemValue } from "../../core/replication/system-value.ts";
 const ID_BYTES = 16;
 
 /**
+ * Whether a leader stores the founding id before anything asks for it. A node without a node registry, such as that of
+ * `openMemory`, waits for the first instance or ticket, so that only the writes of its application take revisions.
+ */
+export function storesFoundingIdAtOnce(software: NodeSoftware | undefined): boolean {
+  return software !== undefined;
+}
+
+/**
  * Tells two clusters with one secret apart. Their cluster ids are equal, because those follow from the secret, and
- * cannot change, because tickets name them. So the first leader that hears from an instance stores a random number,
- * also in an existing cluster that has none yet.
+ * cannot change, because tickets name them. So the first leader stores a random number, also in an existing cluster
+ * that has none yet.
  */
 export class FoundingId {
   readonly #stored: SystemValue<string>;

@@ -11,7 +11,7 @@ import { limits } from "../../limits.ts";
 import type { LocalController } from "../changes/local-controller.ts";
 import type { PeerRecords } from "../peers/peer-records.ts";
 import type { RegistryKeeper } from "../registry/registry-keeper.ts";
-import type { FoundingId } from "./founding-id.ts";
+import { storesFoundingIdAtOnce, type FoundingId } from "./founding-id.ts";
 import { timing } from "./timing.ts";
 import {
   AGREED,
@@ -26,7 +26,7 @@ import {
 
 export interface VoterKeeperDeps
   extends
-    Needs<"nodeId" | "raft" | "state" | "transport" | "config" | "clock" | "logger">,
+    Needs<"nodeId" | "raft" | "state" | "transport" | "config" | "software" | "clock" | "logger">,
     Pick<PeerRecords, "roster"> {
   readonly controller: LocalController;
   readonly registry: Pick<RegistryKeeper, "absencesMs">;
@@ -189,12 +189,12 @@ export class VoterKeeper {
   }
 
   /**
-   * Records the announced instances in the roster. Their invitations end, so that an instance stays out if an operator
-   * removes it later.
+   * Stores the founding id, and records the announced instances in the roster. Their invitations end, so that an
+   * instance stays out if an operator removes it later.
    */
   async #record(): Promise<void> {
-    const { raft, roster, foundingId, clock } = this.#deps;
-    if (this.#heard.size > 0) await foundingId.ensure();
+    const { raft, roster, foundingId, software, clock } = this.#deps;
+    if (this.#heard.size > 0 || storesFoundingIdAtOnce(software)) await foundingId.ensure();
     const ids = memberIds(raft.view.membership.membership);
     for (const [nodeId, { atMs }] of this.#heard) {
       if (!ids.includes(nodeId) || clock.nowMs() - atMs > 3 * limits.announcementPeriodMs) this.#heard.delete(nodeId);
