@@ -53,9 +53,9 @@ export const CLIENT_METHODS: MethodTable<Omit<CoreClient, keyof TextCalls>> = {
   // Without a path, `backup` returns a generator, so it checks its options itself, with `BACKUP_OPTIONS`.
   backup: sync(2),
   // Only the command line calls these.
-  describeBackups: { ...passThrough(1), span: false },
-  requestBackup: { ...passThrough(2), span: false },
-  resumeWrites: { ...passThrough(1), span: false },
+  describeBackups: { ...onlyOptions("describeBackups"), span: false },
+  requestBackup: { ...signature("requestBackup(undefined)", { after: text, options }), span: false },
+  resumeWrites: { ...onlyOptions("resumeWrites"), span: false },
 };
 
 export const BACKUP_OPTIONS = signature("for await (const bytes of backup()) …", {
@@ -139,11 +139,10 @@ const DOCUMENTS: MethodTable<Omit<DocumentClient, "open">> = {
 };
 
 const DOCUMENT_ENTRY = { fields: ["value", "byteLength", "author", "timeUs"], marks: ["author", "timeUs"] };
-const documentDeletion = request({ kind: is.anything, key }, DOCUMENT_ENTRY);
 const documentWrite = is.tagged("kind", {
   put: request({ kind: is.anything, key, value: is.bytes }, DOCUMENT_ENTRY),
-  delete: documentDeletion,
-  deletePrefix: documentDeletion,
+  delete: request({ kind: is.anything, key }, DOCUMENT_ENTRY),
+  deletePrefix: request({ kind: is.anything, key, all: flag }, DOCUMENT_ENTRY),
 });
 const grant = request({ access: is.oneOf(DOCUMENT_ACCESSES), prefix: is.string });
 
@@ -180,7 +179,9 @@ export function checkedDocuments(documents: DocumentClient, tracer?: Tracer): Do
     return Object.assign(calls, publicObject({ changes: sync(1) }, { changes }));
   };
   const calls = publicObject<Omit<DocumentClient, "open">>(DOCUMENTS, documents, { tracer, group: "documents" });
-  return Object.assign(calls, publicObject({ open: OPEN }, { open }));
+  const { ensure: ensureExists } = calls;
+  const ensure: DocumentClient["ensure"] = (...given) => ensureExists(...given).then(() => open(given[0]));
+  return Object.assign(calls, publicObject({ open: OPEN }, { open }), { ensure });
 }
 
 const SQL: MethodTable<SqlStore> = {

@@ -9,7 +9,7 @@ import type {
   SqlStore,
   StateCheck,
 } from "@aspenjs/kv";
-import type { NodeSummary } from "@aspenjs/kv/internal";
+import { refusalOfOptions, type NodeSummary } from "@aspenjs/kv/internal";
 import { encodeClientCall, PROTOCOL_IDS, type AnswerOfKind, type SecretRotationStatus } from "@aspenjs/protocol";
 import { AspenError, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { bindCallbacks } from "@aspenjs/runtime/internal";
@@ -236,8 +236,7 @@ class RemoteClient extends TextCalls {
   }
 
   close(): Promise<void> {
-    this.#closing ??= this.#close();
-    return this.#closing;
+    return refusalOfOptions("close", arguments) ?? (this.#closing ??= this.#close());
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -7,184 +7,25 @@ import { AspenError } from "@aspenjs/runtime";
 import { createNamespace, withStreams } from "@aspenjs/store-kit";
 import { afterAll, describe, expect, test } from "vitest";
 import { json, openMemory, withCodec } from "../src/index.ts";
-
-type Calls = Readonly<Record<string, readonly (readonly unknown[])[]>>;
-/** In a right call: a place that takes values of several types. */
-class Any {
-  readonly value: unknown;
-  constructor(value: unknown) {
-    this.value = value;
-  }
-}
+import * as calls from "./right-calls.ts";
+import { Any, bytes, expected, hash, isPlain, key, options, range, rebuilt, right, type Calls } from "./right-calls.ts";
 
 const aspen = await openMemory();
 afterAll(() => aspen.close());
 
-const [key, bytes, hash] = ["k", new Uint8Array(1), "0".repeat(64)];
-const options = { deadlineMs: new Any(5_000) };
-const range = { kind: "prefix", prefix: "k" };
-const expected = { kind: "modRevision", modRevision: 1 };
-const node = { nodeId: 9, peerId: "p", addresses: ["/memory/9"] };
-const steps = [
-  { kind: "set", key, value: bytes, returnPrevious: true },
-  { kind: "get", key },
-  { kind: "scan", range, limit: 1 },
-  { kind: "append", prefix: "q", value: bytes },
-  { kind: "move", from: "q", limit: 1 },
-  { kind: "add", key: "n", amount: 1 },
-];
-const compares = [
-  { target: "value", key, operator: "=", value: bytes },
-  { target: "count", range, operator: "=", number: 0 },
-];
-
-const READS: Calls = {
-  get: [[{ key, consistency: "stale" }, options]],
-  getMulti: [[{ keys: [key] }, options]],
-  scan: [[{ range: { kind: "range", start: "a", end: "b" }, limit: 1, reverse: true }, options]],
-  watch: [[{ filter: { kind: "key", key }, fromRevision: 1 }, options]],
-};
-const STORE: Calls = {
-  ...READS,
-  write: [
-    { kind: "set", key, value: bytes, ttlMs: 500 },
-    { kind: "setMulti", pairs: [{ key, value: bytes }] },
-    { kind: "delete", key },
-    { kind: "deleteMulti", keys: [key] },
-    { kind: "deleteRange", range },
-    { kind: "compareAndSwap", key, value: bytes, expected: { kind: "value", value: bytes } },
-    { kind: "compareAndDelete", key, expected },
-    { kind: "transaction", compares, success: steps, failure: [] },
-    { kind: "leaseGrant", ttlMs: 500 },
-    { kind: "leaseRevoke", leaseId: 1 },
-  ].map((command) => [command, options]),
-  keepLeaseAlive: [[1, options]],
-  getLease: [[{ leaseId: 1 }, options]],
-  listLeases: [[{ limit: 1 }, options]],
-};
-const STREAMS: Calls = {
-  putStream: [[{ key, source: new Any(bytes) }, options]],
-  getStream: [[{ key, start: 0 }, options]],
-  readBlob: [[{ hash, byteLength: 1 }, options]],
-};
-const convenienceMethods = (value: unknown): Calls => ({
-  get: [[key, { consistency: "stale" }]],
-  put: [[key, value, { ttlMs: 500 }]],
-  delete: [[key, options]],
-  ttl: [[key, options]],
-  count: [[key, options]],
-  deletePrefix: [[key, { all: true }]],
-  compareAndSwap: [[key, value, value, { keepLifetime: true }]],
-  scan: [[key, { limit: 1 }]],
-  watch: [[key, { fromRevision: 1 }]],
-  update: [[key, () => "1", { ttlMs: 500 }]],
-  mirror: [[key, options]],
-});
-const VIEWS: Calls = {
-  json: [[new Any(undefined)]],
-  text: [[new Any(undefined)]],
-  bytes: [[new Any(undefined)]],
-  withCodec: [[json()]],
-  namespace: [["a"]],
-};
-const value = new Any(1);
-const TYPED: Calls = {
-  ...READS,
-  scanAll: [[{ range, pageEntries: 5 }, options]],
-  put: [[{ key, value }, options]],
-  putMulti: [[[{ key, value }], options]],
-  delete: [[{ key }, options]],
-  compareAndSwap: [[{ key, value, expected }, options]],
-  compareAndDelete: [[{ key, expected }, options]],
-};
-const onlyOptions = (...names: string[]): Calls => Object.fromEntries(names.map((name) => [name, [[options]]]));
-
 const SUBJECTS: readonly (readonly [string, object, ...Calls[]])[] = [
-  [
-    "a client",
-    aspen,
-    convenienceMethods("1"),
-    VIEWS,
-    onlyOptions("joinTicket", "observe", "listNodes", "activity", "checkState", "backup"),
-    {
-      scanAll: [[{ range }, options]],
-      lease: [[{ ttlMs: 5_000 }]],
-      issueTicket: [[{ access: "read", keyPrefixes: [key], ttlMs: 500 }]],
-      revokeTicket: [["0".repeat(32), options]],
-      rotateSecret: [[{ step: "look" }, options]],
-    },
-  ],
-  ["the store of a client", aspen.store, STORE, STREAMS],
-  ["a store with added streams", withStreams(aspen.store), STORE, STREAMS],
-  ["a namespace", aspen.namespace("a"), STORE, convenienceMethods("1"), VIEWS],
-  ["a typed store", aspen.json(), TYPED, convenienceMethods(value)],
-  ["sql", aspen.sql, { query: [[{ sql: "SELECT ?", parameters: [new Any(1)] }, options]] }],
-  ["the log", aspen.log, { subscribe: [[{ fromIndex: 1, keyPrefixes: [key] }, options]] }],
-  [
-    "blobs",
-    aspen.blobs,
-    onlyOptions("startVerification", "verification"),
-    {
-      add: [[new Any(bytes), { tag: "t" }]],
-      get: [[hash, { start: 0 }, options]],
-      getDirectory: [[hash, { start: 0 }, options]],
-      list: [[{ after: hash, limit: 1 }, options]],
-      status: [[hash, options]],
-      delete: [[hash, options]],
-      collect: [[{ isDryRun: true }, options]],
-      ticket: [[hash, { ttlMs: 500 }]],
-    },
-  ],
-  [
-    "tags",
-    aspen.blobs.tags,
-    {
-      set: [["t", hash, options]],
-      get: [["t", options]],
-      list: [[{ prefix: "t" }, options]],
-      delete: [["t", options]],
-    },
-  ],
-  [
-    "documents",
-    aspen.documents,
-    onlyOptions("list"),
-    {
-      open: [["d"]],
-      ensure: [["e", options]],
-      create: [["d", { exportedPrefixes: ["x"] }]],
-      change: [["absent", { priority: 1, prefixes: ["x"] }, options]],
-      revokeTicket: [["absent", hash, options]],
-      remove: [["absent", options]],
-      originOf: [[key, options]],
-    },
-  ],
-  [
-    "a document",
-    aspen.documents.open("absent"),
-    onlyOptions("changes", "synchronize"),
-    {
-      get: [[key, options]],
-      put: [[key, new Any("text"), options]],
-      delete: [[key, options]],
-      write: [[[{ kind: "put", key, value: bytes }], options]],
-      list: [[{ prefix: key, limit: 1 }, options]],
-      createTicket: [[{ grants: [{ access: "read", prefix: "" }] }]],
-    },
-  ],
-  [
-    "the cluster",
-    aspen.cluster,
-    onlyOptions("currentState", "getMetrics", "triggerSnapshot", "getLeader"),
-    {
-      init: [[[node], options]],
-      addLearner: [[{ ...node, nodeId: new Any(0) }, options]],
-      promoteLearner: [[9, { force: true }]],
-      changeMembership: [[[9], options]],
-      removeNode: [[9, options]],
-      transferLeadership: [[9, options]],
-    },
-  ],
+  ["a client", aspen, calls.TEXT_KEYS, calls.VIEWS, calls.CLIENT],
+  ["the store of a client", aspen.store, calls.STORE, calls.STREAMS],
+  ["a store with added streams", withStreams(aspen.store), calls.STORE, calls.STREAMS],
+  ["a namespace", aspen.namespace("a"), calls.STORE, calls.TEXT_KEYS, calls.VIEWS],
+  ["a typed store", aspen.json(), calls.TYPED, calls.TYPED_KEYS],
+  ["sql", aspen.sql, calls.SQL],
+  ["the log", aspen.log, calls.LOG],
+  ["blobs", aspen.blobs, calls.BLOBS],
+  ["tags", aspen.blobs.tags, calls.TAGS],
+  ["documents", aspen.documents, calls.DOCUMENTS],
+  ["a document", aspen.documents.open("absent"), calls.DOCUMENT],
+  ["the cluster", aspen.cluster, calls.CLUSTER],
 ];
 
 const OTHERS = [undefined, null, 1, "text", true, 1n, Symbol("s"), {}, [null], bytes, () => 1];
@@ -195,20 +36,6 @@ const NULLABLE = new Set(["returnPrevious", "limit", "tag", "prefix"]);
 function typeOf(given: unknown): string {
   if (given === null || given instanceof Uint8Array) return String(given === null);
   return Array.isArray(given) ? "array" : typeof given;
-}
-
-function isPlain(given: unknown): given is Record<string, unknown> {
-  return typeof given === "object" && given !== null && !(given instanceof Uint8Array) && !(given instanceof Any);
-}
-
-function rebuilt(holder: object, change: (name: string, field: unknown) => unknown): unknown {
-  const fields = Object.entries(holder).map(([name, field]) => [name, change(name, field)] as const);
-  return Array.isArray(holder) ? fields.map(([, field]) => field) : Object.fromEntries(fields);
-}
-
-function right(given: unknown): unknown {
-  if (given instanceof Any) return given.value;
-  return isPlain(given) ? rebuilt(given, (_name, field) => right(field)) : given;
 }
 
 /** Copies with one place changed. `mayWork`: the new value may be right too, such as `undefined` for an option. */
@@ -245,8 +72,8 @@ async function errorOf(subject: object, method: string, given: unknown): Promise
 
 test.each(SUBJECTS)("%s refuses every argument of a wrong type", async (_name, subject, ...tables) => {
   const faults: string[] = [];
-  for (const [method, calls] of tables.flatMap((table) => Object.entries(table))) {
-    for (const { changed, path, mayWork } of calls.flatMap((call) => [...mutations(call, method)])) {
+  for (const [method, rows] of tables.flatMap((table) => Object.entries(table))) {
+    for (const { changed, path, mayWork } of rows.flatMap((call) => [...mutations(call, method)])) {
       const error = await errorOf(subject, method, changed);
       const isConvenienceMethod = "update" in subject && path.endsWith(`${method}.0 = 'text'`);
       if ((mayWork || isConvenienceMethod) && (error === undefined || error instanceof AspenError)) continue;
@@ -325,7 +152,7 @@ describe.each([
     const returnPrevious = null;
     const scan = { kind: "scan", range, limit: null, reverse: null, keysOnly: null };
     const success = [{ kind: "deleteRange", range, returnPrevious }, scan];
-    const calls: [object, string, ...unknown[]][] = [
+    const nullable: [object, string, ...unknown[]][] = [
       [store, "write", { kind: "set", key, value: bytes, returnPrevious }],
       [store, "get", { key, omitLargeValues: null, fallback: "local" }],
       [store, "getMulti", { keys: [key], omitLargeValues: null }],
@@ -344,7 +171,7 @@ describe.each([
       [aspen.blobs.tags, "list", { prefix: null, after: null }],
       [aspen.cluster, "getLeader"],
     ];
-    for (const [subject, method, ...given] of calls) {
+    for (const [subject, method, ...given] of nullable) {
       expect(await errorOf(subject, method, [...given, none]), method).toBeUndefined();
     }
   });

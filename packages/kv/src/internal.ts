@@ -12,7 +12,7 @@ export {
   SCAN_FIELDS,
   STORE_METHODS,
 } from "./arguments/store-methods.ts";
-export { assertNoSurplus, type ParameterCount } from "./arguments/surplus.ts";
+export { assertNoSurplus, refusalOfOptions, type ParameterCount } from "./arguments/surplus.ts";
 export { BLOB_SHARE_PREFIX, encodeValueBlob, VALUE_BLOB_START, withValueBlob } from "./blobs/blob-reference.ts";
 export { blobReaderOf, withWholeValues, type ReadBlob } from "./blobs/whole-values.ts";
 export { ASK_NEAREST } from "./call-options.ts";

@@ -1,6 +1,6 @@
 /** Builds the ordinary client over a connection that starts at the first call. `lifecycle.ts` says when it starts and stops. */
 import type { CallOptions } from "@aspenjs/kv";
-import { assertKnownOptions, assertNoSurplus, CALL_FIELDS } from "@aspenjs/kv/internal";
+import { assertKnownOptions, assertNoSurplus, CALL_FIELDS, refusalOfOptions } from "@aspenjs/kv/internal";
 import { AspenError, type Clock } from "@aspenjs/runtime";
 import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
@@ -146,7 +146,7 @@ class LazyConnection {
     defineStartedProperty(client, "clusterId", () => this.#options.tracker?.clusterId ?? this.#clusterId);
     return Object.assign(client, {
       ready: (...given: [CallOptions?]) => this.#asWork(() => this.#ready(given)),
-      close: () => (this.#closing ??= this.#asWork(close)),
+      close: (...given: unknown[]) => refusalOfOptions("close", given) ?? (this.#closing ??= this.#asWork(close)),
     });
   }
 

@@ -96,7 +96,7 @@ async function checkScenario(drawn: Scenario, counts: LogStreamCounts): Promise<
   const commit = (keys: readonly string[]) => keysOf.set(log.commit({ kind: "deleteMulti", keys }), keys);
   for (let count = 0; count < committedBefore; count += 1) commit(["a"]);
   for (const each of log.nodes) each.applyThrough(log.entries.length);
-  const request = { fromIndex, keyPrefixes, progressEveryMs: 100 };
+  const request = { fromIndex, ...(keyPrefixes.length > 0 && { keyPrefixes }), progressEveryMs: 100 };
   const reader = new SteppedReader(await clock.settle(client.log.subscribe(request)));
   for (const next of steps) await runStep(next, log, reader, commit);
   await readToEnd(log, reader);

@@ -1,7 +1,7 @@
 /** A cluster of one real node and its real clients, on a network in memory. */
 import { connectClient, type ConnectClientOptions } from "@aspenjs/client";
 import type { AspenNode } from "@aspenjs/cluster";
-import { argumentChecks, assertKnownOptions, wrongCall } from "@aspenjs/kv/internal";
+import { argumentChecks, assertKnownOptions, assertNoSurplus, refusalOfOptions, wrongCall } from "@aspenjs/kv/internal";
 import type { PeerGate } from "@aspenjs/ports";
 import { decodeClientTicket } from "@aspenjs/protocol";
 import { AspenError, type Clock } from "@aspenjs/runtime";
@@ -80,10 +80,12 @@ export class MemoryCluster {
     this.#node = node;
     const client = await this.#connect({});
     let closing: Promise<void> | undefined;
-    return Object.assign(client, { close: () => (closing ??= this.#close(node)) });
+    const close = (...given: unknown[]) => refusalOfOptions("close", given) ?? (closing ??= this.#close(node));
+    return Object.assign(client, { close });
   }
 
-  async #connect(options: MemoryConnectOptions): Promise<MemoryClient> {
+  async #connect(options: MemoryConnectOptions = {}): Promise<MemoryClient> {
+    assertNoSurplus<MemoryClient["connect"]>("connect", 1, arguments);
     assertKnownOptions(options, ["ticket", "deadlineMs"], "aspen.connect({ ticket })");
     const node = this.#node;
     if (node === undefined) throw new AspenError("shutting_down", "the store is closed");
@@ -124,10 +126,10 @@ export class MemoryCluster {
     peer.close = () => (closing ??= this.#closePeer(peer, closeClient));
     return Object.assign(client, {
       clock: this.#clock,
-      connect: (more: MemoryConnectOptions = {}) => this.#connect(more),
+      connect: (...given: Parameters<MemoryClient["connect"]>) => this.#connect(...given),
       disconnect: () => this.#disconnect(peer),
       reconnect: () => this.#reconnect(peer),
-      close: peer.close,
+      close: (...given: unknown[]) => refusalOfOptions("close", given) ?? peer.close(),
     });
   }
 

@@ -6,6 +6,7 @@ import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { createClient, type AspenClient } from "@aspenjs/client";
 import type { StartContext } from "@aspenjs/client/internal/lazy";
+import { refusalOfOptions } from "@aspenjs/kv/internal";
 import { looksLikeUrl } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock } from "@aspenjs/runtime";
 import { assertFilesCanSync, assertNodeIsPermitted, assertSqliteCanRun } from "@aspenjs/runtime/internal/fs";
@@ -56,7 +57,8 @@ export async function attachClient(
     await opening.repeat((call) => keyspaceOf(client.store).store.get({ key: "ready" }, call));
     opening.assertWanted();
     failure.addEventListener("abort", () => void report(stop, options, failure.reason as AspenError));
-    return Object.assign(client, { nodeId, handleUpgrade: node.upgrades.handle, close: stop });
+    const close = (...given: unknown[]) => refusalOfOptions("close", given) ?? stop();
+    return Object.assign(client, { nodeId, handleUpgrade: node.upgrades.handle, close });
   } catch (error) {
     await stop().catch((cause: unknown) => logStopFailure(options, cause));
     throw error;

@@ -17,8 +17,9 @@ export const COMMON_OPTIONS = {
  * @throws AspenError `invalid_request`
  */
 export function assertKnownOptions(options: unknown, known: readonly string[] | OptionShapes, example: string): void {
-  const isObject = typeof options === "object" && options !== null;
-  const problem = isObject ? (notASignal(options) ?? fieldProblem(options, known)) : is.mismatch("an object", options);
+  const problem = is.isFields(options)
+    ? (notASignal(options) ?? fieldProblem(options, known))
+    : is.mismatch("an object", options);
   if (problem !== undefined) throw wrongCall(`options${problem}`, example);
 }
 

@@ -60,3 +60,17 @@ function isCallback(given: ArrayLike<unknown>, receiver: unknown): boolean {
   if (given.length === 2) return receiver === undefined && typeof key === "number";
   return Array.isArray(all) ? all[key as number] === value : (all instanceof Map || all instanceof Set) && all.has(key);
 }
+
+/**
+ * Returns a rejected promise if `close` or `release` was called with options, which they do not take. Other arguments
+ * are allowed, because these methods also serve as listeners, as in `process.on("SIGTERM", close)`.
+ */
+export function refusalOfOptions(name: string, given: ArrayLike<unknown>): Promise<never> | undefined {
+  // The constructor's name identifies an object literal even if it comes from another realm, such as a `vm` context.
+  const isOptions = (value: unknown): boolean => value?.constructor?.name === "Object" || value instanceof AbortSignal;
+  if (!Array.from(given).some(isOptions)) return undefined;
+  const details = { outcome: "not_applied" };
+  return Promise.reject(
+    new AspenError("invalid_request", `${name} takes no options, and would ignore them`, { details }),
+  );
+}

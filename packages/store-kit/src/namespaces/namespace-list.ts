@@ -6,6 +6,7 @@ import {
   type KeyValueStore,
   type ReadOptions,
 } from "@aspenjs/kv";
+import { assertNoSurplus } from "@aspenjs/kv/internal";
 import { VIEW_SIGNATURES } from "../views/view-signatures.ts";
 import { createNamespace } from "../views/view.ts";
 import { NAME_SEPARATOR } from "./namespace-name.ts";
@@ -42,6 +43,7 @@ export async function* listNamespaces(
   request: ListNamespacesRequest = {},
   options: CallOptions = {},
 ): AsyncGenerator<NamespaceSummary, void, void> {
+  assertNoSurplus<typeof listNamespaces>("listNamespaces", 3, arguments);
   VIEW_SIGNATURES.store.check(store);
   VIEW_SIGNATURES.listNamespaces.check(request, options);
   const { within, counts = false, ...read } = request;

@@ -2,6 +2,8 @@ import { limits } from "@aspenjs/kv";
 import { assertKnownOptions } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 
+export { refusalOfOptions } from "@aspenjs/kv/internal";
+
 /** @throws AspenError `invalid_request` */
 export function assertInteger(what: string, value: unknown, min: number, max: number): asserts value is number {
   if (typeof value === "number" && Number.isInteger(value) && value >= min && value <= max) return;
@@ -47,19 +49,5 @@ export function assertOneOf(what: string, value: unknown, allowed: readonly unkn
   throw new AspenError(
     "invalid_request",
     `${what} is one of ${allowed.map((each) => JSON.stringify(each)).join(", ")}`,
-  );
-}
-
-/**
- * Returns a rejected promise if `close` or `release` was called with options, which they do not take. Other arguments
- * are allowed, because these methods also serve as listeners, as in `process.on("SIGTERM", close)`.
- */
-export function refusalOfOptions(name: string, given: ArrayLike<unknown>): Promise<never> | undefined {
-  // The constructor's name identifies an object literal even if it comes from another realm, such as a `vm` context.
-  const isOptions = (value: unknown): boolean => value?.constructor?.name === "Object" || value instanceof AbortSignal;
-  if (!Array.from(given).some(isOptions)) return undefined;
-  const details = { outcome: "not_applied" };
-  return Promise.reject(
-    new AspenError("invalid_request", `${name} takes no options, and would ignore them`, { details }),
   );
 }

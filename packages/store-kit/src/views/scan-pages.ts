@@ -6,7 +6,7 @@ import {
   type ScanRequest,
   type ScanResult,
 } from "@aspenjs/kv";
-import { assertScanLimit } from "@aspenjs/kv/internal";
+import { assertNoSurplus, assertScanLimit } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
 import { pagesAtOneRevision } from "../one-revision/pages-at-one-revision.ts";
@@ -35,6 +35,7 @@ export async function* scanPages(
   request: ScanAllRequest,
   options: CallOptions = {},
 ): AsyncGenerator<ScanResult, void, void> {
+  assertNoSurplus<typeof scanPages>("scanPages", 3, arguments);
   VIEW_SIGNATURES.store.check(store);
   VIEW_SIGNATURES.scanAll.check(request, options);
   const { pageEntries: limit = limits.scanLimitDefault, atOneRevision = false, ...scan } = request;
@@ -75,6 +76,7 @@ export async function* scanAll(
   request: ScanAllRequest,
   options: CallOptions = {},
 ): AsyncGenerator<KeyValueEntry, void, void> {
+  assertNoSurplus<typeof scanAll>("scanAll", 3, arguments);
   for await (const page of scanPages(store, request, options)) {
     for (const entry of page.entries) {
       throwIfAborted(options?.signal);

@@ -9,7 +9,7 @@ import type {
   ValueSource,
   ValueStream,
 } from "@aspenjs/kv";
-import { blobReaderOf, LARGE_VALUE_METHODS } from "@aspenjs/kv/internal";
+import { assertNoSurplus, blobReaderOf, LARGE_VALUE_METHODS } from "@aspenjs/kv/internal";
 import type { ValueBlob } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
 import { concatBytes } from "@aspenjs/runtime/internal";
@@ -42,6 +42,7 @@ const METHODS: MethodTable<Streams> = {
  * through memory, and the store's own size limit applies.
  */
 export function withStreams(store: KeyValueStore): LargeValueStore {
+  assertNoSurplus<typeof withStreams>("withStreams", 1, arguments);
   VIEW_SIGNATURES.store.check(store);
   const streams: LargeValueStore = {
     write: (command, options) => store.write(command, options),
