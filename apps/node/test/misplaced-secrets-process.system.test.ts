@@ -9,7 +9,7 @@ const { hex, clientTicket } = SAMPLE_SECRETS;
 
 async function start(words: readonly string[], variables: Record<string, string> = {}): Promise<NodeProgram> {
   const directory = await mkdtemp(join(tmpdir(), "aspen-secrets-"));
-  const program = new NodeProgram([...words, "--listen", "127.0.0.1:0"], directory, variables);
+  const program = new NodeProgram(words, directory, { ASPEN_LISTEN: "127.0.0.1:0", ...variables });
   onTestFinished(async () => {
     program.child.kill("SIGKILL");
     await program.ended;
