@@ -129,6 +129,13 @@ test.for([
   expect((await queue.get("a")).state).toBe("dead");
 });
 
+test("dead.list returns all dead jobs unless it has a limit", async () => {
+  const { world, queue, untilEnded } = await withDeadJob(() => () => reject(new Error("no")));
+  await world.settle(queue.addMany(Array(150).fill("job")));
+  await untilEnded();
+  expect([(await queue.dead.list()).length, (await queue.dead.list({ limit: 7 })).length]).toEqual([151, 7]);
+});
+
 test("QW6: dead.retry repeats a step that has called fail, if the handler has begun no other step", async () => {
   const { retry, effects } = await withDeadJob(
     ({ carrier }) =>

@@ -10,7 +10,6 @@ import type { DeadJob, DeadLetters } from "../queue.ts";
 import { planRepetitions } from "./stored-journal.ts";
 import { changeAll } from "./bulk.ts";
 import { deadPrefixOf, type Found, foundAt, hasId, idIn, infoOf, readJob } from "./find.ts";
-import { LIST_LIMIT_DEFAULT } from "./inspection.ts";
 import { dropData } from "./job-steps.ts";
 
 /**
@@ -26,8 +25,8 @@ export async function listDead<Job>(
 ): Promise<DeadJob<Job>[]> {
   assertWaitOptions(options, ["limit", "after"]);
   const { context, keys } = queue;
-  const { limit = LIST_LIMIT_DEFAULT, after, ...call } = options;
-  assertInteger("the limit", limit, 1, limits.scanLimitMax);
+  const { limit = Infinity, after, ...call } = options;
+  if (options.limit !== undefined) assertInteger("the limit", limit, 1, limits.scanLimitMax);
   const start = after === undefined ? keys.dead : spanOf(await deadPrefixOf(queue, after, call)).end;
   const range = spanOf(start, spanOf(keys.dead).end);
   const jobs: DeadJob<Job>[] = [];

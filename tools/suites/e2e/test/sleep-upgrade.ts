@@ -13,6 +13,7 @@ import {
   isLater,
   RELEASE_0_5_0,
   RELEASE_0_6_0,
+  RELEASE_0_7_0,
   type EarlierRelease,
 } from "../src/earlier-release.ts";
 import { InstanceProcess } from "../src/instance-process.ts";
@@ -81,6 +82,7 @@ export async function describeSleepUpgrade(release: EarlierRelease, resultCount 
     if (!isLater(release, RELEASE_0_5_0)) return;
     testHandlersWithStoredWaits(cluster);
     testKeptSleepers(cluster, isLater(release, RELEASE_0_6_0));
+    if (isLater(release, RELEASE_0_7_0)) testSagas(cluster);
   });
 }
 
@@ -120,7 +122,7 @@ function testSleeps({ queuesOf }: Cluster, resultCount: number): void {
     },
   );
 
-  test.for(ALL_PAIRS.flatMap((pair) => (["old", "new", "naming"] as const).map((by) => [...pair, by] as const)))(
+  test.for(ALL_PAIRS.flatMap((pair) => (["old", "new"] as const).map((by) => [...pair, by] as const)))(
     "a sleep of the %s release is listed, and ends under the %s one at a wake of the %s client",
     async ([from, to, by]) => {
       const queues = queuesOf(`woken ${from} ${to} ${by}`);
@@ -130,17 +132,14 @@ function testSleeps({ queuesOf }: Cluster, resultCount: number): void {
       const addedMs = Date.now();
       await queues[from].add(DAY_MS, { id: "a" });
       await runOnce(queues[from], handle);
-      expect([await queues.new.wake("a", { sleep: "next" }), await queues.new.wake("a", { sleep: false })]).toEqual([
-        false,
-        true,
-      ]);
+      expect([await queues.new.wake("a", { sleep: "next" }), await queues.new.wake("a")]).toEqual([false, true]);
       const job = await queues.new.get("a");
       expect(job).toMatchObject({ state: "delayed", sleeps: [{ name: "cool-off" }] });
       expect(job?.sleeps?.[0]?.untilMs).toBeGreaterThanOrEqual(addedMs + DAY_MS);
       expect(job?.sleeps?.[0]?.untilMs).toBeLessThanOrEqual(Date.now() + DAY_MS);
 
       const wakeByName = () => queues.new.wake("a", { sleep: "cool-off" });
-      expect(await (by === "naming" ? wakeByName() : queues[by].wake("a"))).toBe(true);
+      expect(await (by === "new" ? wakeByName() : queues.old.wake("a"))).toBe(true);
       await runOnce(queues[to], handle);
       expect([effects, await wakeByName()]).toEqual([["charge a", "ship a"], false]);
       expect(await queues.new.get("a")).toMatchObject({ state: "delayed", sleeps: [{ name: "next" }] });
@@ -261,6 +260,47 @@ function testHandlersWithStoredWaits({ queuesOf }: Cluster): void {
     await queues[from].wake("a", { sleep: "trial" });
     await queues[to].result("a");
     expect(effects).toEqual(["remind", "charge"]);
+  });
+}
+
+/** Journals in which a run has left out a step, or has acted on a failure. */
+function testSagas({ queuesOf }: Cluster): void {
+  test.concurrent.for(["old", "new"] as const)(
+    "a job of the old release dies of a renamed step, and the %s one finishes it after dead.retry",
+    async (to) => {
+      const queues = queuesOf(`renamed ${to}`);
+      const effects: string[] = [];
+      const handlerOf =
+        (name: string) =>
+        async (_: number, { step, sleep }: JobContext) => {
+          await step(name, () => effects.push(name));
+          await sleep("cool-off", DAY_MS);
+        };
+      await queues.old.add(0, { id: "a" });
+      await runOnce(queues.old, handlerOf("charge"));
+      await queues.new.wake("a", { sleep: "cool-off" });
+      await runOnce(queues.new, handlerOf("pay"));
+      expect([effects, await queues.old.dead.retry("a")]).toEqual([["charge"], true]);
+      await runOnce(queues[to], handlerOf("pay"));
+      expect([effects, (await queues[to].get("a"))?.state]).toEqual([["charge", "pay"], "completed"]);
+    },
+  );
+
+  test.concurrent("a job that the old release has retried after a step in its catch finishes its sleep", async () => {
+    const queues = queuesOf("logged");
+    const effects: string[] = [];
+    const ship = () => effects.push("ship") > 1 || Promise.reject(new Error("busy"));
+    const handle = async (_: number, { step, sleep }: JobContext) => {
+      await step("ship", ship).catch((error: Error) => step("log", () => 1).then(() => Promise.reject(error)));
+      await sleep("cool-off", DAY_MS);
+      await step("notify", () => effects.push("notify"));
+    };
+    await queues.old.add(0, { id: "a", attempts: 2, backoff: { delayMs: DAY_MS, delayMsMax: DAY_MS } });
+    for (const release of ["old", "old", "new"] as const) {
+      await runOnce(queues[release], handle);
+      await queues.old.wake("a");
+    }
+    expect([effects, (await queues.new.get("a"))?.state]).toEqual([["ship", "ship", "notify"], "completed"]);
   });
 }
 

@@ -90,7 +90,8 @@ async function expectHandOver(from: Release, to: Release, end: string, context: 
   await processes[to].call("work", ticket, name, jobs.length);
   for (const isTimed of [true, false]) {
     for (const job of jobs.filter((each) => each.isTimed === isTimed)) {
-      if (!isTimed) expect(await queue.wake(job.id), job.id).toBe(true);
+      const sleep = job.wait.kind === "sleep" && job.wait.name;
+      if (!isTimed) expect(await queue.wake(job.id, { sleep }), job.id).toBe(true);
       const result = await resultOf(job.id);
       expect(result, job.id).toMatchObject({ attempt: 1, outcomes: [OUTCOMES[job.wait.kind]] });
       expect(result.endedMs >= addedMs + job.wait.delayMs, job.id).toBe(isTimed);

@@ -74,6 +74,8 @@ const functions = {
   /** Runs one job. The worker keeps the handler in memory during the first sleep, and replays it after the second. */
   async work(id: string): Promise<void> {
     const queue = aspen.queue("orders");
+    const sleeps = ["short", "long"];
+    const wake = () => queue.wake(id, { sleep: sleeps.shift() ?? false });
     const worker = queue.work(
       async (_job, { attempt, step, sleep }) => {
         await step("charge", () => aspen.put("charged", "yes"));
@@ -83,7 +85,7 @@ const functions = {
         await sleep("long", 86_400_000);
         await step("ship", () => aspen.get("charged"));
       },
-      { ttlMs: 120_000, onFail() {}, onEnd: (_info, outcome) => void (outcome === "suspended" && queue.wake(id)) },
+      { ttlMs: 120_000, onFail() {}, onEnd: (_info, outcome) => void (outcome === "suspended" && wake()) },
     );
     await queue.untilEmpty();
     await worker.close();

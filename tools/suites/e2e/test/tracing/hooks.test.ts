@@ -71,8 +71,7 @@ test("a step that is retried by itself is reported and logged in its job's trace
 
 test("a job that takes another path is reported and logged in its trace", async () => {
   const { queue, seen, start, logger } = await watchHooks(async (_job, { attempt, step }) => {
-    await step(`step ${attempt}`, () => 1);
-    if (attempt === 1) fail();
+    if (attempt === 1) await step("first attempt", () => 1).then(fail);
   });
   await inSpan("request", () => queue.add(1, { attempts: 2, backoff: NO_BACKOFF }));
   const worker = await start();

@@ -116,7 +116,7 @@ test("a sleep ends all spans of its run, and a handler that goes on in memory is
       await inSpan("inside", () => expect(paths().filter((path) => /suspended.*OPEN/.test(path))).toEqual([]));
     });
     await inSpan("after", () => {});
-  });
+  }, "rest");
   const runs = [
     "(suspended)",
     "(suspended) > step outer",

@@ -14,9 +14,13 @@ export async function setUp(options = {}, faults = {}) {
   const recorder = recordSpans(faults);
   onTestFinished(() => aspen.close().finally(recorder[Symbol.dispose]));
   const queue = aspen.queue("q", { attempts: 1 });
-  const drain = async (handler: (job: unknown, context: JobContext) => unknown = () => {}) => {
+  /** @param sleep the sleep to end whenever a job is suspended. Without it, a snooze or a backoff is ended. */
+  const drain = async (
+    handler: (job: unknown, context: JobContext) => unknown = () => {},
+    sleep: string | false = false,
+  ) => {
     const worker = queue.work(handler, {
-      onEnd: ({ id }, outcome) => void (outcome === "suspended" && queue.wake(id)),
+      onEnd: ({ id }, outcome) => void (outcome === "suspended" && queue.wake(id, { sleep })),
     });
     await queue.untilEmpty();
     await worker.close();

@@ -3,6 +3,7 @@ import type { DeadJob, JobInfo, JobState, Queue } from "@aspenjs/coordination";
 import type { JobListing } from "@aspenjs/queue/internal";
 
 export const CALLS_AT_ONCE = 64;
+const DEAD_PAGE_JOBS = 100;
 
 export type ListedJob = JobListing & Partial<Pick<JobInfo, "dueAtMs" | "waitsFor" | "sleeps">>;
 
@@ -19,10 +20,10 @@ export async function* jobsIn(
 }
 
 export async function* deadJobs(queue: Queue<Uint8Array>): AsyncGenerator<DeadJob<Uint8Array>, void> {
-  let page = await queue.dead.list();
+  let page = await queue.dead.list({ limit: DEAD_PAGE_JOBS });
   for (let last = page.at(-1); last !== undefined; last = page.at(-1)) {
     yield* page;
-    page = await queue.dead.list({ after: last.id });
+    page = await queue.dead.list({ after: last.id, limit: DEAD_PAGE_JOBS });
   }
 }
 

@@ -205,13 +205,14 @@ export class Workers {
     const checkReady = (): boolean => (snoozes === "briefly" ? life.hasSnoozed : life.approval !== undefined);
     let isReady = checkReady();
     if (tx === "reads in a step") return this.#readInStep(run, context);
-    if (tx === "reads") await context.tx.get(TOTAL);
     if (tx === "reads") context.tx.add(TOTAL, 1);
     if (tx !== "unused") context.tx.add(effects + number, run.number);
     // All these handlers replace one job of a queue without workers, which must not make any of them run again (QT7).
     if (tx === "debounces") context.tx.enqueue(co.queue("debounced"), number, { id: "all", replace: "next" });
     if (life.steps.size > 0) await program.idle(WORK_MS_MAX);
     await Promise.all(steps.map((step) => this.#step(program, run, context, step)));
+    // No step begins after a read through `tx`, so the read follows the job's last step (QW16).
+    if (tx === "reads" && !hasHugeStep) await context.tx.get(TOTAL);
     if (life.job.sleepsMs.length > 0) {
       const since = ledger.revision;
       await this.#sleep(seat, run, context);
@@ -246,6 +247,7 @@ export class Workers {
     }
     if (attempt <= failures) throw FAILURE;
     if (hasHugeStep) await context.step(HUGE_STEP, () => run.number);
+    if (tx === "reads" && hasHugeStep) await context.tx.get(TOTAL);
     // A fault here delays the worker's acknowledgement, which is sent next, possibly until its lease has ended.
     riskFault(program, ["cut"]);
   }
