@@ -102,7 +102,7 @@ describe("after a step has failed, and the handler has refunded and thrown the f
     work(({ step, attempt }) =>
       step("ship", () => (note("ship"), reject(new Error("no address")))).catch(async (error) => {
         await step("refund", () => (attempt > 1 ? note("refund") : reject(new Error("busy")))).catch(() => undefined);
-        throw error;
+        return reject(error);
       }),
     );
     await expect(result()).rejects.toThrow("no address");

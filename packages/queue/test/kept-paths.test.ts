@@ -57,7 +57,7 @@ describe("a new step in a run that has left out a finished one (QW15)", () => {
   ])("is not the result of a deploy that %s", async ([, names, added]) => {
     const { deploy, effects } = await withDeploys();
     await deploy(sequence("charge mail z receipt"), 1);
-    expect([await deploy(sequence(names)), effects]).toEqual(["completed", ["charge", "mail", ...added]]);
+    expect([await deploy(sequence(names)), effects]).toEqual(["completed", ["charge", "mail"].concat(added)]);
   });
 
   const PLACES = {

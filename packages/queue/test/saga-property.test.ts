@@ -14,9 +14,10 @@ const FOUND_SEEDS = {
   // A step loses a race, and succeeds after the handler has thrown.
   retried: [[802], [838]],
   // A step is still running when another branch throws or snoozes.
-  unsteady: [[92], [176]],
+  // In the last, a run that dies of a left-out step has left out a parallel step too.
+  unsteady: [[92], [176], [178_637_657]],
   // A replayed failure ends the run while a branch that has slept is about to begin its step.
-  branching: [[187], [217]],
+  branching: [[187], [217], [1_624_307_642]],
 };
 
 const historyOf = (programs, events) =>

@@ -183,8 +183,11 @@ export class RunPath {
       ([, { order = 0 }]) => !accepted.has(order),
     );
     if (skipped.length === 0) return void this.#onPath.add(parent);
-    const error = skippedStepsError(this.#host.id, name, [...new Set(skipped.map(([each]) => each))]);
-    return { error, orders: skipped.map(([, { order = 0 }]) => order) };
+    // The error takes the place of the report (QW8), so it names the parallel steps that are left out too.
+    const reported = new Set(this.leftOut(journal, parent?.name));
+    const leftOut = [...skipped, ...finished.filter(([each, { isSleep }]) => reported.has(each) && !isSleep)];
+    const error = skippedStepsError(this.#host.id, name, [...new Set(leftOut.map(([each]) => each))]);
+    return { error, orders: [...new Set(leftOut.map(([, { order = 0 }]) => order))] };
   }
 
   /** Returns the thrown error, with the reason why no retry repeats the failed call that has caused it. */

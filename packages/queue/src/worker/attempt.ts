@@ -364,7 +364,7 @@ export class Attempt<Job> implements RunHost {
     // A handler that fails because the worker or its client is closing uses no attempt, and its job is returned (QA3).
     const isCutShort = signals.stopping.aborted && AspenError.isCode(end.error, "shutting_down");
     if (isCutShort || (signals.closing.aborted && end.kind === "thrown")) return this.#return();
-    if (end.kind === "fail" && end.paths !== undefined) this.data.deleteWithOutcome(end.paths);
+    if (end.kind === "fail" && end.changes !== undefined) this.data.changeWithOutcome(end.changes);
     this.#fail(end.error, end.kind === "fail");
   }
 

@@ -56,7 +56,7 @@ export interface RunHost {
 type Decision =
   | { readonly kind: "snooze"; readonly delayMs: number; readonly step: Call | undefined }
   /** `changes` of the journal must be stored together with the outcome. */
-  | { readonly kind: "fail"; readonly error: unknown; readonly paths?: readonly JournalChange[] };
+  | { readonly kind: "fail"; readonly error: unknown; readonly changes?: readonly JournalChange[] };
 
 interface Thrown {
   readonly kind: "thrown";
@@ -368,7 +368,7 @@ export class HandlerRun<Job> implements DurableHost {
     if (sequel.kind === "repeat") return { kind: "repeat" };
     if (end.kind === "snooze") return end;
     const error = sequel.error ?? end.error;
-    return sequel.kind === "dead" ? { kind: "fail", error, paths: sequel.changes } : { ...end, error };
+    return sequel.kind === "dead" ? { kind: "fail", error, changes: sequel.changes } : { ...end, error };
   }
 
   #reportMisuses(): void {

@@ -61,7 +61,7 @@ export class JobData implements JournalStore {
   }
 
   /** Makes the transaction that stores the job's outcome also make these changes of the journal. */
-  deleteWithOutcome(changes: readonly JournalChange[]): void {
+  changeWithOutcome(changes: readonly JournalChange[]): void {
     for (const step of journalSteps(this.#prefix, changes)) this.#unstored.set(step.key, step);
   }
 

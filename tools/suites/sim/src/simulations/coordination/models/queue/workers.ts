@@ -26,7 +26,7 @@ const TIMEOUT_MS = 250;
 /** How early a sleep may seem to end, because the cluster's time and its deadline are each rounded. */
 const ROUNDING_MS = 2;
 /** After `co.close()` is called, running job handlers get this much time before their signals abort. */
-const GRACE_MS = 1_000;
+const GRACE_MS = 5_000;
 const TOTAL = "effects/total";
 /**
  * The error of failing handlers. Its stack is empty, because it is stored with the job, and a real stack would make the
