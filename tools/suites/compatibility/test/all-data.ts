@@ -184,7 +184,7 @@ async function expectSleepingJob(aspen: AspenClient, asleepAtMs: number): Promis
     waitsFor: { kind: "snooze", untilMs: asleepAtMs + DAY_MS },
     steps: [{ name: "welcome" }, { name: "first day" }, { name: "remind" }],
   });
-  await trials.wake("trial");
+  await trials.wake("trial", { sleep: "last day" });
   const runs: string[][] = [];
   const worker = trials.work(async (name, { step, sleep }) => {
     const run = (stepName: string) => step(stepName, () => "ran now");

@@ -71,11 +71,11 @@ export async function expectJournals(aspen: Client, asleepAtMs: number, release:
     .poll(() => queue.get("parallel"), { timeout: 60_000 })
     .toMatchObject({ state: "delayed", sleeps: [{ name: "day 2" }] });
 
-  const finish = (id: string) => queue.wake(id).then(() => queue.result(id));
-  expect(await finish("parallel")).toEqual(["ran now", "ran now"]);
+  const finish = (id: string, sleep: string | false = "rest") => queue.wake(id, { sleep }).then(() => queue.result(id));
+  expect(await finish("parallel", "day 2")).toEqual(["ran now", "ran now"]);
   expect(await finish("race")).toBe("fast");
   expect(await finish("caught")).toEqual(["card declined", 402, "Error: no funds"]);
-  expect(await finish("retried")).toBe("Error: busy");
+  expect(await finish("retried", false)).toBe("Error: busy");
   expect(await finish("parent")).toBe("stored");
   expect(await finish("late")).toBe("stored");
 }

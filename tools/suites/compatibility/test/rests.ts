@@ -66,7 +66,8 @@ export async function expectRests(aspen: Pick<AspenClient, "queue">): Promise<vo
   expect(await queue.result("timed backoff")).toEqual(retried);
   expect(calls.filter((call) => /^(?:long|race)/.test(call))).toEqual([]);
 
-  const finish = (id: string) => queue.wake(id).then(() => queue.result(id));
+  const finish = (id: string) =>
+    queue.wake(id, id.endsWith("backoff") ? {} : { sleep: "rest" }).then(() => queue.result(id));
   expect(await finish("short backoff")).toEqual(retried);
   expect(await finish("in step")).toEqual(slept.with(-1, 2));
   expect(await finish("long sleep")).toEqual(slept);

@@ -43,8 +43,10 @@ export async function expectSagas(aspen: Pick<AspenClient, "queue">): Promise<vo
   expect([calls["refunding"], (await deadJobs())["refunding"]]).toEqual([["refund", "notify"], "no address"]);
   expect(leftOut).toEqual([]);
 
-  // "ship" has called `fail`, and the handler has ended. Release 0.7.0 has deleted the failure when the job died, even if
-  // the handler had not rethrown it. So a retry ships, and reports the refund.
-  expect([await retry("rethrown"), calls["rethrown"]]).toEqual(["shipped", ["ship", "notify"]]);
+  // "ship" has called `fail`, and the handler has ended. The release has deleted the failure of the job that rethrew it, so
+  // only the refund in its journal keeps "ship" from running.
+  await expect(retry("rethrown")).rejects.toMatchObject({ code: "conflict" });
   expect(leftOut).toEqual(['"refund"']);
+  await expect(retry("failed")).rejects.toMatchObject({ code: "conflict" });
+  expect([calls["rethrown"], calls["failed"]]).toEqual([undefined, undefined]);
 }

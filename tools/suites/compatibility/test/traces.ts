@@ -10,7 +10,7 @@ const DAY_MS = 86_400_000;
 export async function expectTraces(aspen: Pick<AspenClient, "queue">): Promise<void> {
   using recorder = recordSpans();
   const queue = aspen.queue("traced");
-  await queue.wake("asleep");
+  await queue.wake("asleep", { sleep: "rest" });
   await queue.dead.retry("dead");
   const worker = queue.work((_, { id, sleep }) => (id === "asleep" ? sleep("rest", DAY_MS) : undefined));
   await queue.untilEmpty();
