@@ -9,6 +9,7 @@ import { connect } from "@aspenjs/client/libp2p";
 import { UsageError } from "@aspenjs/operator/internal";
 import { DATA_DIRECTORY_DEFAULT, findTicket } from "@aspenjs/operator/internal/fs";
 import { createSystemClock } from "@aspenjs/runtime/system";
+import { withoutLargeContent } from "@aspenjs/store-kit/internal";
 import { ClusterLink } from "./cluster/cluster-link.ts";
 import type { Host } from "./cluster/resources.ts";
 import { Dashboard } from "./dashboard.ts";
@@ -54,8 +55,10 @@ export async function runDashboard({ ticket, ticketFile, dataDir, isAscii = fals
   const link = new ClusterLink({
     clock,
     findTicket: find,
-    connect: ({ ticket: text, ...options }) =>
-      dataDir === undefined ? connect(text, options) : connectToDirectory(dataDir, options),
+    connect: async ({ ticket: text, ...options }) =>
+      withoutLargeContent(
+        await (dataDir === undefined ? connect(text, options) : connectToDirectory(dataDir, options)),
+      ),
     updateView: (update) => dashboard.dispatch({ kind: "clusterChanged", update }),
     hasLeader: () => hasRecentLeader(dashboard),
   });

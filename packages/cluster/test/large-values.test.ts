@@ -2,7 +2,7 @@ import { compareKeys, limits, type KeyValueEntry } from "@aspenjs/kv";
 import { encodeValueBlob } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
-import { bytes, withCodec, type AspenClient } from "@aspenjs/client";
+import { bytes, scanAll, scanPages, withCodec, type AspenClient } from "@aspenjs/client";
 import { encodeClientCall, PROTOCOL_IDS } from "@aspenjs/protocol";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { NodeConfig } from "../src/foundation/node-config.ts";
@@ -96,7 +96,7 @@ test("getMulti, and the scans and watches of typed stores, return whole values",
 });
 
 describe("commands with large values", () => {
-  test("compare them by their hashes, and return references", async () => {
+  test("compare them by their hashes, and not by order", async () => {
     const client = await form();
     const [first, second] = [content(1), content(2)];
     await client.store.write({ kind: "set", key: "a", value: first });
@@ -104,7 +104,7 @@ describe("commands with large values", () => {
     const expected = (value: Uint8Array) => ({ kind: "value", value }) as const;
     expect(await client.store.write({ ...swap, expected: expected(second) })).toMatchObject({
       outcome: "conflict",
-      actual: { value: new Uint8Array(), blob: { byteLength: LARGE_BYTES } },
+      actual: { value: { byteLength: LARGE_BYTES }, blob: { byteLength: LARGE_BYTES } },
     });
     expect(await client.store.write({ ...swap, expected: expected(first) })).toMatchObject({ outcome: "ok" });
     const transaction = {
@@ -124,6 +124,51 @@ describe("commands with large values", () => {
     });
     const nested = { ...transaction, success: [{ ...transaction, compares: ordered }] };
     await expect(client.store.write(nested)).rejects.toMatchObject({ code: "invalid_request" });
+    const withSmall = { ...transaction, compares: [{ ...ordered[0], value: text.encode("m") }], success: [] };
+    await expect(client.store.write(withSmall)).rejects.toMatchObject({
+      code: "invalid_request",
+      details: { key: "a" },
+    });
+    await client.put("a", "b");
+    expect(await client.store.write(withSmall)).toMatchObject({ succeeded: true });
+  });
+
+  test.each([
+    ["of the store", (client) => client.store],
+    ["of a namespace", (client) => client.namespace("inner")],
+  ])("return them whole in every result %s, unless the read omits them", async (_, storeOf) => {
+    const store = storeOf(await form());
+    const [value, range] = [content(1), { kind: "prefix", prefix: "a" }] as const;
+    const set = { kind: "set", key: "a", value, returnPrevious: true } as const;
+    await store.write(set);
+    const read = async (how: object) => {
+      await using watch = await store.watch({ filter: range, withPrevious: true, ...how });
+      await store.write({ ...set, returnPrevious: false });
+      const [change] = (await watch[Symbol.asyncIterator]().next()).value.changes;
+      const pages = [
+        await store.scan({ range, ...how }),
+        ...(await Array.fromAsync(scanPages(store, { range, ...how }))),
+      ];
+      const all = await Array.fromAsync(scanAll(store, { range, atOneRevision: true, ...how }));
+      const { entry } = await store.get({ key: "a", ...how });
+      return [change.entry, change.previous, ...pages.flatMap(({ entries }) => entries), ...all, entry];
+    };
+    expect((await read({ omitLargeValues: true })).map((entry) => entry.value.byteLength)).toEqual([0, 0, 0, 0, 0, 0]);
+    const steps = [
+      { kind: "get", key: "a" },
+      { kind: "scan", range },
+    ];
+    const { results } = await store.write({ kind: "transaction", compares: [], success: steps, failure: [] });
+    const entries = [
+      ...(await read({})),
+      results[0].entry,
+      ...results[1].entries,
+      (await store.write(set)).previous,
+      (await store.write({ kind: "compareAndDelete", key: "a", expected: { kind: "modRevision", modRevision: 1_000 } }))
+        .actual,
+      ...(await store.write({ kind: "delete", key: "a", returnPrevious: true })).previous,
+    ];
+    expect(entries.map((entry) => isSame(entry.value, value))).toEqual(Array(11).fill(true));
   });
 
   test("keep a small value that looks like a reference apart from one", async () => {
@@ -141,9 +186,9 @@ describe("commands with large values", () => {
   });
 });
 
-test("a watch delivers the reference, whose content can be read for the grace period after an overwrite", async () => {
+test("a watch can deliver the reference, whose content can be read for the grace period after an overwrite", async () => {
   const client = await form();
-  const watch = await client.store.watch({ filter: { kind: "key", key: "a" } });
+  const watch = await client.store.watch({ filter: { kind: "key", key: "a" }, omitLargeValues: true });
   const value = content(1);
   await client.store.write({ kind: "set", key: "a", value });
   await client.store.write({ kind: "set", key: "a", value: text.encode("small") });

@@ -13,12 +13,13 @@ export type { Access } from "./order/range-locks.ts";
 export { keySetOfRange, standInKey, type KeySet } from "./order/key-set.ts";
 export type { QueuePlace } from "./order/queue-place.ts";
 export { detailsOf, valuesOnly, withDetails, type Call, type CallBody } from "./pipeline/call.ts";
-export { environmentOf, Keyspace, keyspaceOf, setEnvironment } from "./pipeline/keyspace.ts";
+export { environmentOf, Keyspace, keyspaceOf, setEnvironment, withoutLargeContent } from "./pipeline/keyspace.ts";
 export { LocalOrder } from "./pipeline/local-order.ts";
 export type { LifetimeChange, ReservedPlace, Pipeline } from "./pipeline/pipeline.ts";
 export { deleteInSteps } from "./convenience/delete-prefix.ts";
 export { frozenMap } from "./subscriptions/frozen-map.ts";
 export { Notifier } from "./subscriptions/notifier.ts";
+export { wholeResults } from "./views/whole-results.ts";
 export { TextCalls } from "./views/view.ts";
 export {
   publicClass,

@@ -1,10 +1,11 @@
 /**
  * Reads and prints the value of an entry, which may come from a watch or an earlier revision and need not be current.
  */
-import { limits as apiLimits, type CallOptions } from "@aspenjs/kv";
-import type { CheckedEntry } from "@aspenjs/operator/internal";
+import { limits as apiLimits, type CallOptions, type LargeValueStore } from "@aspenjs/kv";
+import type { CheckedEntry, CheckedStore } from "@aspenjs/operator/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { freeBytes } from "@aspenjs/runtime/internal";
+import { wholeResults } from "@aspenjs/store-kit/internal";
 import type { Invocation } from "../invocation/invocation.ts";
 import type { Report } from "../output/report.ts";
 import type { ClusterClient } from "../terminal/host.ts";
@@ -31,6 +32,16 @@ export async function contentOf(
       "nodes keep a replaced one for the time of their setting blob-grace-ms";
     throw new AspenError("compacted", message, { cause });
   }
+}
+
+/**
+ * Returns the store for a command that prints several values. With the `raw` format, its writes, scans and watches also
+ * read the content of large values. The other formats only describe such values.
+ */
+export function storeForLines({ options }: Invocation, store: CheckedStore): CheckedStore {
+  return options.output === "raw"
+    ? ({ ...store, ...wholeResults(store as unknown as LargeValueStore) } as CheckedStore)
+    : store;
 }
 
 /** Prints a report whose `raw` format is the value of the entry, byte for byte, or nothing if there is no entry. */

@@ -1,7 +1,7 @@
 /** Formats entries, leases, and the consistency and revision of a read, for the commands that print them. */
-import type { LeaseStatus, ReadLabel } from "@aspenjs/kv";
-import { encodeValueBlob } from "@aspenjs/kv/internal";
+import type { KeyValueEntry, LeaseStatus, ReadLabel } from "@aspenjs/kv";
 import { entryValueFields, printable, printableEntryValue, type CheckedEntry } from "@aspenjs/operator/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import type { JsonValue, TableView } from "./report.ts";
 import { itemTable, right } from "./table.ts";
 
@@ -56,8 +56,7 @@ export function entryTable(
 }
 
 /**
- * The `raw` format: key, tab, value byte for byte, line feed; or the key and a line feed. A large value appears as the
- * reference that the cluster stores in its place.
+ * The `raw` format: key, tab, value byte for byte, line feed; or the key and a line feed.
  */
 export function entryLines(
   entries: readonly CheckedEntry[],
@@ -67,9 +66,9 @@ export function entryLines(
   return Buffer.concat(entries.flatMap((entry) => [Buffer.from(`${entry.key}\t`), rawValue(entry), Buffer.from("\n")]));
 }
 
-/**
- * Returns an entry's value for a line of the `raw` format: its bytes, or for a large value, the reference to its blob.
- */
+/** Returns an entry's value for a line of the `raw` format. The entry must come from the store of `storeForLines`. */
 export function rawValue(entry: CheckedEntry): Uint8Array {
-  return entry.blob === undefined ? entry.value : encodeValueBlob(entry.blob);
+  const { value, blob } = entry as KeyValueEntry;
+  assert(blob === undefined || value.byteLength === blob.byteLength, "a large value is read before it is printed");
+  return value;
 }

@@ -49,7 +49,8 @@ export function createSystemHost(onConnected: () => void = () => {}): SystemHost
     connect: async (options) => {
       const client = await connect(options);
       onConnected();
-      return client;
+      const { withoutLargeContent } = await import("@aspenjs/store-kit/internal");
+      return withoutLargeContent(client);
     },
     onInterrupt: (listener) => interrupts.add(listener),
     openPrompt: openSystemPrompt,

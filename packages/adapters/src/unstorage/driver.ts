@@ -77,7 +77,7 @@ export function aspenDriver(client: ClientSource, options: DriverOptions = {}): 
       const { signal } = stop;
       // The watch asks for previous values, because the full name behind a deleted, hashed key is only in its value.
       const open = (): Promise<Watch> =>
-        keys.watch({ filter: { kind: "prefix", prefix: "" }, withPrevious: true }, { signal });
+        keys.watch({ filter: { kind: "prefix", prefix: "" }, withPrevious: true, omitLargeValues: true }, { signal });
       const opened = [await open()];
       watches.add(stop);
       const next = async () => eventsOf(keys, opened.pop() ?? (await open()));

@@ -12,6 +12,7 @@ import {
   limits,
   type KeyChange,
   type KeyValueEntry,
+  type ValueCompare,
   type WriteCommand,
   type WriteResult,
 } from "@aspenjs/kv";
@@ -49,14 +50,16 @@ export interface LargeValueCalls {
  */
 const SOME_HASH = "0".repeat(64);
 
+const NO_COMPARES: readonly ValueCompare[] = [];
+
 function isLarge(value: Uint8Array, inlineBytesMax: number): boolean {
   return value.byteLength > inlineBytesMax || decodeValueBlob(value) !== undefined;
 }
 
 /**
  * Stores the large values of a command as blobs, and resolves with the command with references in their place. Returns
- * `undefined` if the command has no large value. The command is validated first, so that nothing is stored for an
- * invalid one.
+ * `undefined` if the command has no large value, and compares no value by order. The command is validated first, so that
+ * nothing is stored for an invalid one.
  * @throws AspenError
  */
 export function withoutLargeValues(
@@ -64,11 +67,14 @@ export function withoutLargeValues(
   inlineBytesMax: number,
   calls: LargeValueCalls,
 ): Promise<WriteCommand> | undefined {
-  const uses = largeValuesOf(command, inlineBytesMax);
-  if (uses === undefined) return undefined;
+  const large = largeValuesOf(command, inlineBytesMax);
+  const ordered = orderComparesOf(command);
+  if (large === undefined && ordered.length === 0) return undefined;
+  const uses: ValueUses = large ?? new Map();
   const placeholderOf = ({ byteLength }: Uint8Array) => encodeValueBlob({ hash: SOME_HASH, byteLength });
   assertWriteCommand(mapCommandValues(command, (value) => (uses.has(value) ? placeholderOf(value) : value)));
-  assertNoOrder(command, uses);
+  const withLargeOperand = ordered.find(({ value }) => uses.has(value));
+  if (withLargeOperand !== undefined) throw orderRefusal(withLargeOperand);
   // The upload takes a while, in which the application may reuse its buffers.
   const copy = copyOf(command, new Map());
   return replaceValues(copy, largeValuesOf(copy, inlineBytesMax) ?? uses, calls);
@@ -93,11 +99,14 @@ async function replaceValues(
   // All reads begin at once, because a read that began after the write had taken its place in the queue would wait for
   // that write.
   const compared = [...values].filter(([, { use }]) => use !== "stored");
-  await Promise.all(
-    compared.map(async ([value, { key }]) => {
+  await Promise.all([
+    ...compared.map(async ([value, { key }]) => {
       if (!(await isInline(value, key, find))) references.set(value, encodeValueBlob(blobOf(value)));
     }),
-  );
+    ...orderComparesOf(command).map(async (compare) => {
+      if ((await find(compare.key))?.blob !== undefined) throw orderRefusal(compare);
+    }),
+  ]);
   for (const [value, { use }] of values) {
     if (use === "stored") references.set(value, encodeValueBlob(await store(value)));
   }
@@ -116,18 +125,23 @@ async function isInline(value: Uint8Array, key: string, find: LargeValueCalls["f
   return entry !== undefined && entry.blob === undefined;
 }
 
-/**
- * Rejects comparisons of a large value by order, such as `<`, because the state machine knows only the value's hash.
- */
-function assertNoOrder(command: WriteCommand, values: ReadonlyMap<Uint8Array, unknown>): void {
-  if (command.kind !== "transaction") return;
-  for (const step of [...command.success, ...command.failure]) {
-    if (step.kind === "transaction") assertNoOrder(step, values);
-  }
+/** Returns the comparisons of values by `<` or `>`, including those of nested transactions. */
+function orderComparesOf(command: WriteCommand): readonly ValueCompare[] {
+  if (command.kind !== "transaction") return NO_COMPARES;
+  const found: ValueCompare[] = [];
   for (const compare of command.compares) {
-    if (compare.target !== "value" || !values.has(compare.value) || "!=".includes(compare.operator)) continue;
-    throw new AspenError("invalid_request", `a large value can be compared by = and !=, not by ${compare.operator}`);
+    if (compare.target === "value" && !"!=".includes(compare.operator)) found.push(compare);
   }
+  for (const branch of [command.success, command.failure]) {
+    for (const step of branch) if (step.kind === "transaction") found.push(...orderComparesOf(step));
+  }
+  return found;
+}
+
+/** The state machine knows only the hash of a large value, so it would compare the hash instead. */
+function orderRefusal({ key, operator }: ValueCompare): AspenError {
+  const message = `a large value can be compared by = and !=, not by ${operator}`;
+  return new AspenError("invalid_request", message, { details: { key } });
 }
 
 function blobOf(value: Uint8Array): ValueBlob {

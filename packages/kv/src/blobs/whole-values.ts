@@ -18,8 +18,7 @@ export function blobReaderOf(store: KeyValueStore): ReadBlob | undefined {
 const READS_AT_A_TIME = 4;
 
 /**
- * Returns the entries with the content of their large values filled in. Scans, watches and the results of writes return
- * only references to such values.
+ * Returns the entries with the content of their large values filled in. Nodes return only references to such values.
  * @throws AspenError `value_too_large` beyond `largeValuesBytesMax`
  */
 export async function withWholeValues<Entry extends KeyValueEntry | undefined>(

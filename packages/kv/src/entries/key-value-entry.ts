@@ -20,8 +20,8 @@ export interface KeyValueEntry {
   /** Absent when the key has no lease. */
   readonly leaseId?: LeaseId;
   /**
-   * The blob that holds the content, if this is a large value. `get` and `getMulti` return the content in `value` too.
-   * Scans, watches and the results of writes leave `value` empty; the store's `readBlob` then reads the content.
+   * The blob that holds the content, if this is a large value. The content is in `value` too, unless the read has
+   * `omitLargeValues`. The store's `readBlob` then reads it.
    */
   readonly blob?: ValueBlob;
 }

@@ -13,7 +13,7 @@ export type SqlParameter = SqlCell | boolean;
 /**
  * One `SELECT` (`WITH` and `VALUES` included) or `EXPLAIN QUERY PLAN` over two views:
  *
- * - `kv(key, value, value_text, version, create_revision, mod_revision, lease_id)`
+ * - `kv(key, value, value_text, version, create_revision, mod_revision, lease_id, large_value)`
  * - `leases(lease_id, ttl_ms, deadline_ms, key_count)`, where `deadline_ms` is a log time
  */
 export interface SqlQueryRequest {

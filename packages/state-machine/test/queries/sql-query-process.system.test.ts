@@ -7,7 +7,16 @@ import { bytesOf, LogScript } from "../../src/testing/index.ts";
 import { newDirectory, openMachine } from "../sqlite/sqlite-subject.ts";
 import { ENDLESS, LARGE_QUERIES, LARGE_QUERY_DEADLINE_MS } from "./endless-queries.ts";
 
-const KV_COLUMNS = ["key", "value", "value_text", "version", "create_revision", "mod_revision", "lease_id"];
+const KV_COLUMNS = [
+  "key",
+  "value",
+  "value_text",
+  "version",
+  "create_revision",
+  "mod_revision",
+  "lease_id",
+  "large_value",
+];
 
 let directory: string;
 let machine: KeyValueStateMachine;

@@ -139,6 +139,14 @@ export function pin(store: KeyValueStore): KeyValueStore {
   return (epoch ?? tracer) === undefined ? store : keyspace.pinned().store;
 }
 
+/**
+ * Makes the client's `store` return only references to large values, as the store of its keyspace does. The command line
+ * and the dashboard describe such values, and must not download them for that.
+ */
+export function withoutLargeContent<Client extends { readonly store: KeyValueStore }>(client: Client): Client {
+  return Object.assign(client, { store: keyspaceOf(client.store).store });
+}
+
 export function environmentOf(store: KeyValueStore): StoreEnvironment {
   return keyspaceOf(store).environment;
 }

@@ -50,12 +50,12 @@ export interface TypedCompareAndDeleteRequest<Value> extends Omit<CompareAndDele
 }
 
 /**
- * A {@link ScanRequest} without `keysOnly`, because empty values could not be decoded. Scan the untyped store for keys
- * alone.
+ * A {@link ScanRequest} without `keysOnly` and `omitLargeValues`, because empty values could not be decoded. Scan the
+ * untyped store for keys alone.
  */
-export type TypedScanRequest = Omit<ScanRequest, "keysOnly">;
-/** A {@link ScanAllRequest} without `keysOnly`, because empty values could not be decoded. */
-export type TypedScanAllRequest = Omit<ScanAllRequest, "keysOnly">;
+export type TypedScanRequest = Omit<ScanRequest, "keysOnly" | "omitLargeValues">;
+/** A {@link ScanAllRequest} without `keysOnly` and `omitLargeValues`, because empty values could not be decoded. */
+export type TypedScanAllRequest = Omit<ScanAllRequest, "keysOnly" | "omitLargeValues">;
 
 /** A {@link GetResult} with a decoded value. */
 export type TypedGetResult<Value> = Typed<GetResult, "entry", TypedEntry<Value> | undefined>;

@@ -6,8 +6,11 @@ import type {
   ScanRequest,
   ValueOptions,
   WatchBatch,
+  WriteCommand,
+  WriteResult,
+  WriteResultOf,
 } from "@aspenjs/kv";
-import { blobReaderOf, withWholeValues, wrongCall } from "@aspenjs/kv/internal";
+import { blobReaderOf, mapResult, withWholeValues, wrongCall } from "@aspenjs/kv/internal";
 import { AspenError, AssertionFailure, type ErrorCode, type ErrorDetails } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { bytes, type Codec } from "../codecs/codec.ts";
@@ -117,29 +120,73 @@ export class ValueCoder<Value> {
   }
 }
 
-/** The coder for the request objects of clients and namespaces. It writes text or bytes, and returns what the store returns. */
+/**
+ * The coder for the request objects of clients and namespaces. It writes text or bytes, and returns the bytes of the
+ * store, with the content of large values.
+ */
 export class StoredValues extends ValueCoder<Uint8Array> {
-  constructor(keyspace: Keyspace) {
+  readonly #omitsLargeValues: boolean;
+
+  constructor(keyspace: Keyspace, omitsLargeValues = false) {
     super(keyspace, bytes());
+    this.#omitsLargeValues = omitsLargeValues;
   }
 
   override encode(key: string, value: Uint8Array | string): Uint8Array {
     return super.encode(key, typeof value === "string" ? text().encode(value) : value);
   }
 
-  override forRead(): this {
-    return this;
+  override forRead({ omitLargeValues }: ValueOptions): StoredValues {
+    return omitLargeValues === true ? new StoredValues(this.keyspace, true) : this;
   }
 
   override assertScan(): void {}
 
-  override entries<Entry>(entries: readonly Entry[]): Promise<Entry[]> {
-    return Promise.resolve([...entries]);
+  override entries<Entry extends KeyValueEntry | undefined>(
+    entries: readonly Entry[],
+    options?: CallOptions,
+    details?: ErrorDetails,
+  ): Promise<Entry[]> {
+    if (!entries.some((entry) => this.#needsContent(entry))) return Promise.resolve([...entries]);
+    return super.entries(entries, options, details) as Promise<Entry[]>;
   }
 
   override batch(batch: WatchBatch): Promise<WatchBatch> {
-    return Promise.resolve(batch);
+    const isWhole = batch.changes.every(
+      (change) =>
+        !this.#needsContent(change.previous) && (change.kind === "delete" || !this.#needsContent(change.entry)),
+    );
+    return isWhole ? Promise.resolve(batch) : (super.batch(batch) as Promise<WatchBatch>);
   }
+
+  /** Makes a write. One that returns no entries, such as an ordinary `set`, costs no further promise. */
+  write<Command extends WriteCommand>(command: Command, options?: CallOptions): Promise<WriteResultOf<Command>> {
+    const writing = this.store.write(command, options);
+    if (!mayReturnEntries(command)) return writing;
+    return writing.then((result) => this.#wholeResult(result, options)) as Promise<WriteResultOf<Command>>;
+  }
+
+  async #wholeResult(result: WriteResult, options: CallOptions | undefined): Promise<WriteResult> {
+    const large: KeyValueEntry[] = [];
+    mapResult(result, { entry: (entry) => void (this.#needsContent(entry) && large.push(entry)) });
+    if (large.length === 0) return result;
+    // A compare returns an entry only after a conflict.
+    const details =
+      result.kind === "compare" ? { outcome: "not_applied" } : { outcome: "applied", revision: result.revision };
+    const whole = await this.entries(large, options, details);
+    const byReference = new Map(large.map((entry, position) => [entry, whole[position]]));
+    return mapResult(result, { entry: (entry) => byReference.get(entry) });
+  }
+
+  #needsContent(entry: KeyValueEntry | undefined): boolean {
+    return entry?.blob !== undefined && !this.#omitsLargeValues;
+  }
+}
+
+function mayReturnEntries(command: WriteCommand): boolean {
+  const { kind } = command;
+  if (kind === "transaction" || kind === "compareAndSwap" || kind === "compareAndDelete") return true;
+  return "returnPrevious" in command && command.returnPrevious === true;
 }
 
 export function isSameBytes(left: Uint8Array | undefined, right: Uint8Array | undefined): boolean {

@@ -144,7 +144,7 @@ export abstract class TextCalls extends View<string, Uint8Array, WatchBatch> {
     return (this.#coder ??= new ValueCoder(keyspaceOf(this.keyValueStore()), text()));
   }
 
-  protected requestCoder(): ValueCoder<Uint8Array> {
+  protected requestCoder(): StoredValues {
     return (this.#requestCoder ??= new StoredValues(keyspaceOf(this.keyValueStore())));
   }
 }
@@ -188,7 +188,7 @@ class KeyNamespace extends TextCalls implements Namespace {
   }
 
   async write<Command extends WriteCommand>(command: Command, options?: CallOptions): Promise<WriteResultOf<Command>> {
-    return this.#store.write(command, options);
+    return this.requestCoder().write(command, options);
   }
 
   async keepLeaseAlive(leaseId: LeaseId, options?: CallOptions): Promise<LeaseStatus> {

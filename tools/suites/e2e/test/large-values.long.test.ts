@@ -144,8 +144,7 @@ test("an empty node in the place of a lost one gets all blobs that keys name", a
   const values = Array.from({ length: 4 }, () => random.bytes(3 * MIB));
   for (const [index, value] of values.entries()) await client.store.write({ kind: "set", key: `film/${index}`, value });
   await client.store.write({ kind: "delete", key: "film/0" });
-  const sql =
-    "SELECT key, value_text ->> 'size' AS size FROM kv WHERE value_text ->> 'hash' <> '' ORDER BY key LIMIT 1";
+  const sql = "SELECT key, large_value ->> 'size' AS size FROM kv WHERE large_value IS NOT NULL ORDER BY key LIMIT 1";
   expect((await client.sql.query({ sql }, { deadlineMs: 30_000 })).rows).toEqual([["film/1", 3 * MIB]]);
   await running.node(3).kill();
   running.nodes.delete(3);

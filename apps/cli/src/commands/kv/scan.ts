@@ -10,6 +10,7 @@ import {
 } from "@aspenjs/operator/internal";
 import { Option } from "commander";
 import { countParser } from "../../arguments/arg-parser.ts";
+import { storeForLines } from "../../content/entry-content.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import { consistencyOption, fallbackOption, hintIfStale } from "../../invocation/read-options.ts";
@@ -101,7 +102,9 @@ export async function scan(
     const limit = Math.min(limits.scanPageEntries, countMax - count);
     const continuation = last?.continuation;
     const request = { range, limit, reverse, keysOnly, ...readOptionsOf(options) };
-    last = await store.scan(continuation === undefined ? request : { ...request, continuation });
+    last = await storeForLines(invocation, store).scan(
+      continuation === undefined ? request : { ...request, continuation },
+    );
     if (last.consistency === "stale") stale ??= last;
     count += last.entries.length;
     await printer.page(last.entries);

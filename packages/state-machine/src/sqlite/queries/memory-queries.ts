@@ -5,7 +5,7 @@ import { openEmpty } from "../database/open-database.ts";
 import { createSchema } from "../database/state-schema.ts";
 import { SqlStatementGate, statementProblem } from "./sql-statement-gate.ts";
 import { boundValue, tableOf } from "./sql-task.ts";
-import { viewsFor } from "./sql-views.ts";
+import { createViews } from "./sql-views.ts";
 
 /**
  * Answers queries about a state in memory, with the same views and the same checks of statements as a node on disk. The
@@ -24,7 +24,8 @@ export class MemoryQueries {
       this.#copy = { database: copyOf(contents), appliedIndex: lastApplied.index };
     }
     const { database, appliedIndex } = this.#copy;
-    database.exec(`DROP VIEW IF EXISTS temp.kv; DROP VIEW IF EXISTS temp.leases; ${viewsFor(keyPrefixes, "by key")}`);
+    database.exec("DROP VIEW IF EXISTS temp.kv; DROP VIEW IF EXISTS temp.leases");
+    createViews(database, keyPrefixes, "by key");
     try {
       const bound = parameters.map(boundValue);
       return { ...tableOf(this.#gate.admit(sql, bound, database), bound), appliedIndex, revision };

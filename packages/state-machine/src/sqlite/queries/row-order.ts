@@ -10,7 +10,15 @@
  */
 import { clausesOf, tokensOf, type Clauses, type Token } from "./select-clauses.ts";
 
-const COLUMNS_BESIDE_KEY = new Set(["value", "value_text", "version", "create_revision", "mod_revision", "lease_id"]);
+const COLUMNS_BESIDE_KEY = new Set([
+  "value",
+  "value_text",
+  "version",
+  "create_revision",
+  "mod_revision",
+  "lease_id",
+  "large_value",
+]);
 /**
  * The aggregates whose result does not depend on the order of rows. `FILTER (…)` is listed because it looks like a
  * call.

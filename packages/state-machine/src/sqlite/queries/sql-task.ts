@@ -6,7 +6,7 @@ import { openReader } from "../database/open-database.ts";
 import { QueryVerifier } from "./query-verifier.ts";
 import { planOf, statementProblem, type ReadStatement, type SqlStatementGate } from "./sql-statement-gate.ts";
 import { unorderedQuery } from "./row-order.ts";
-import { viewsFor, type RowOrder } from "./sql-views.ts";
+import { createViews, type RowOrder } from "./sql-views.ts";
 
 /** A query as it is sent to the process that runs it. */
 export interface SqlTask {
@@ -39,7 +39,7 @@ export type SqlProcessMessage = { readonly kind: "started" } | SqlTaskOutcome;
 export function performSqlTask(task: SqlTask, gate: SqlStatementGate): SqlTaskOutcome {
   try {
     const { sql, order } = plannedQuery(task);
-    const database = openReader(task.databasePath, (opened) => opened.exec(viewsFor(task.keyPrefixes, order)));
+    const database = openReader(task.databasePath, (opened) => createViews(opened, task.keyPrefixes, order));
     try {
       // One read transaction covers everything, so that the rows and the reported log position belong to the same
       // commit.

@@ -6,14 +6,30 @@
  *
  * In the order of keys, SQLite looks up each row by itself when a query needs more than the key. Without an order it
  * reads the rows as they are stored.
+ *
+ * The content of a large value is not in the database, so reading its `value` or `value_text` fails the query. That check
+ * is outside the LIMIT, where SQLite makes it only for the rows that the query's own conditions leave.
  */
 import { Buffer } from "node:buffer";
+import { decodeValueBlob } from "@aspenjs/kv";
+import { VALUE_BLOB_START } from "@aspenjs/kv/internal";
 import { userKeyBounds, type KeyBounds } from "@aspenjs/kv-rules";
+import { AspenError } from "@aspenjs/runtime";
+import type { Database } from "better-sqlite3";
 import { EXPIRY_SQL } from "../database/expiry-sql.ts";
 
 export const VIEWED_TABLES: readonly string[] = ["entries", "leases", "applied"];
 
-const KV_COLUMNS = ["key", "value", "value_text", "version", "create_revision", "mod_revision", "lease_id"];
+const KV_COLUMNS = [
+  "key",
+  "value",
+  "value_text",
+  "version",
+  "create_revision",
+  "mod_revision",
+  "lease_id",
+  "large_value",
+];
 const LEASE_COLUMNS = ["lease_id", "ttl_ms", "deadline_ms", "key_count"];
 
 /**
@@ -24,7 +40,27 @@ export const DECOY_VIEWS: string = [emptyView("kv", KV_COLUMNS), emptyView("leas
 
 export type RowOrder = "by key" | "any";
 
-export function viewsFor(keyPrefixes: readonly string[], order: RowOrder): string {
+/** Whether a value begins like a reference to a blob. Only such values are passed to JavaScript, which is slow. */
+const MAY_BE_LARGE = `substr(value, 1, ${VALUE_BLOB_START.byteLength}) = X'${Buffer.from(VALUE_BLOB_START).toString("hex")}'`;
+const VALUE = `iif(${MAY_BE_LARGE}, small_value(key, value), value)`;
+
+export function createViews(database: Database, keyPrefixes: readonly string[], order: RowOrder): void {
+  database.function("small_value", { deterministic: true }, smallValue);
+  database.function("is_large", { deterministic: true }, (value: Uint8Array) =>
+    Number(decodeValueBlob(value) !== undefined),
+  );
+  database.exec(viewsFor(keyPrefixes, order));
+}
+
+function smallValue(key: string, value: Uint8Array): Uint8Array {
+  const blob = decodeValueBlob(value);
+  if (blob === undefined) return value;
+  const remedy = "Read it with get, and leave it out of the query with WHERE large_value IS NULL";
+  const message = `SQL cannot read the large value of key ${JSON.stringify(key)}. ${remedy}`;
+  throw new AspenError("value_too_large", message, { details: { key, size: blob.byteLength } });
+}
+
+function viewsFor(keyPrefixes: readonly string[], order: RowOrder): string {
   const fence = keyPrefixes.length === 0 ? "" : " LIMIT -1";
   const ofVisibleKeys =
     keyPrefixes.length === 0
@@ -32,8 +68,10 @@ export function viewsFor(keyPrefixes: readonly string[], order: RowOrder): strin
       : ` WHERE ${keyCount(keyPrefixes)} > 0 AND ${keyCount(keyPrefixes)} = ${keyCount([])}`;
   return `
 CREATE TEMP VIEW kv (${KV_COLUMNS.join(", ")}) AS
-  SELECT key, value, CAST(value AS TEXT), version, create_revision, mod_revision, lease_id
-  FROM main.entries WHERE ${order === "any" ? isVisibleInAnyOrder(keyPrefixes) : isVisibleByKey(keyPrefixes)}${fence};
+  SELECT key, ${VALUE}, CAST(${VALUE} AS TEXT), version, create_revision, mod_revision, lease_id,
+    iif(${MAY_BE_LARGE} AND is_large(value), CAST(value AS TEXT), NULL)
+  FROM (SELECT key, value, version, create_revision, mod_revision, lease_id
+    FROM main.entries WHERE ${order === "any" ? isVisibleInAnyOrder(keyPrefixes) : isVisibleByKey(keyPrefixes)}${fence}) AS kv;
 CREATE TEMP VIEW leases (${LEASE_COLUMNS.join(", ")}) AS
   SELECT lease.lease_id, lease.ttl_ms, max(lease.deadline_ms, applied.leases_extended_at_ms + lease.ttl_ms),
     ${keyCount(keyPrefixes)}

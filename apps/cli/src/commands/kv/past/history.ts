@@ -1,4 +1,6 @@
-import { printableEntryValue } from "@aspenjs/operator/internal";
+import { printableEntryValue, type CheckedStore } from "@aspenjs/operator/internal";
+import type { KeyValueEntry } from "@aspenjs/kv";
+import { withWholeValues } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { AspenCommand } from "../../../invocation/aspen-command.ts";
 import type { Invocation } from "../../../invocation/invocation.ts";
@@ -23,9 +25,13 @@ value of a key is always listed. If earlier changes are gone, the command says a
 
 async function printHistory(invocation: Invocation, key: string): Promise<void> {
   using interruption = watchForInterruption(invocation.host);
-  const history = await invocation.withClient(({ store }) => readKeyHistory(store, key, interruption.signal));
+  const { history, changes } = await invocation.withClient(async ({ store }) => {
+    const read = await readKeyHistory(store, key, interruption.signal);
+    const listed = withEarliestValue(read);
+    const isRaw = invocation.options.output === "raw";
+    return { history: read, changes: isRaw ? await withContents(store, listed, interruption.signal) : listed };
+  });
   const { current, firstRevision } = history;
-  const changes = withEarliestValue(history);
   if (changes.length === 0) {
     throw new AspenError(
       "not_found",
@@ -44,6 +50,20 @@ function withEarliestValue({ changes, current }: KeyHistory): readonly PastChang
   return [{ revision: before.modRevision, change: { kind: "put", entry: before } }, ...changes];
 }
 
+/** Reads the content of the large values, which only the `raw` format prints. */
+async function withContents(
+  store: CheckedStore,
+  changes: readonly PastChange[],
+  signal: AbortSignal,
+): Promise<readonly PastChange[]> {
+  const entries = changes.map(({ change }) => (change.kind === "put" ? (change.entry as KeyValueEntry) : undefined));
+  const whole = await withWholeValues(entries, store.readBlob.bind(store), { signal });
+  return changes.map((past, position) => {
+    const entry = whole[position];
+    return entry === undefined ? past : { ...past, change: { kind: "put", entry } };
+  });
+}
+
 function historyReport(changes: readonly PastChange[], { firstRevision, revision }: KeyHistory): Report {
   const lines = changes.map(changeJson);
   return {
@@ -59,7 +79,7 @@ function historyReport(changes: readonly PastChange[], { firstRevision, revision
   };
 }
 
-/** The revision, a tab, and the value byte for byte, or the reference to a large one. */
+/** The revision, a tab, and the value byte for byte. */
 function rawLine({ revision, change }: PastChange): Uint8Array[] {
   const value = change.kind === "put" ? rawValue(change.entry) : new Uint8Array();
   return [Buffer.from(`${revision}\t`), value, Buffer.from("\n")];

@@ -1,5 +1,6 @@
 import type { TransactionCommand } from "@aspenjs/kv";
 import { EXIT_CODES, type ExitCode } from "../../../exit-code.ts";
+import { storeForLines } from "../../../content/entry-content.ts";
 import { AspenCommand } from "../../../invocation/aspen-command.ts";
 import type { Invocation } from "../../../invocation/invocation.ts";
 import { limits } from "../../../limits.ts";
@@ -48,7 +49,7 @@ export function kvTxnCommand(): AspenCommand {
 }
 
 async function runTransaction(invocation: Invocation, command: TransactionCommand): Promise<ExitCode> {
-  const result = await invocation.withClient(({ store }) => store.write(command));
+  const result = await invocation.withClient(({ store }) => storeForLines(invocation, store).write(command));
   await invocation.print(transactionReport(command, result));
   for (const number of truncatedResults(result)) {
     invocation.hint(`result ${number} is truncated; use a larger --limit`);
