@@ -1,5 +1,5 @@
 /** Inspects keys and renews their lifetimes without transferring their values. */
-import type { CallOptions, KeyValueEntry, KeyValueStore, LeaseId } from "@aspenjs/kv";
+import type { CallOptions, GetLeaseResult, KeyValueEntry, KeyValueStore, LeaseId } from "@aspenjs/kv";
 import { assertUserKey } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
@@ -25,7 +25,7 @@ export async function headOf(
 }
 
 /**
- * Passes the key's lease to `use`, which returns `undefined` if there is no such lease.
+ * Passes the key's lease to `use`, which returns `undefined` if there is no such lease, or none that the ticket may use.
  * @returns `lasting` for a key without a lease, and `undefined` if the key does not exist
  */
 async function withLeaseOf<Result>(
@@ -49,6 +49,23 @@ async function withLeaseOf<Result>(
   }
 }
 
+/**
+ * Reads the lease that a key had a moment ago. A lease that the ticket may not use is returned as absent, because the key
+ * may have left it since. `withLeaseOf` then reads the key again.
+ */
+async function usableLease(
+  store: KeyValueStore,
+  leaseId: LeaseId,
+  options: CallOptions | undefined,
+): Promise<Pick<GetLeaseResult, "lease" | "keyCount">> {
+  try {
+    return await store.getLease({ leaseId }, options);
+  } catch (error) {
+    if (!AspenError.isCode(error, "forbidden")) throw error;
+    return { lease: undefined, keyCount: 0 };
+  }
+}
+
 export function ttlOf(keyspace: Keyspace, key: string, options: CallOptions | undefined): Promise<number | undefined> {
   assertUserKey(key);
   const { store } = keyspace;
@@ -61,7 +78,7 @@ export function ttlOf(keyspace: Keyspace, key: string, options: CallOptions | un
         return result.results[0].ttlMs;
       }
       return withLeaseOf(store, await headOf(store, key, subOptions), subOptions, Infinity, async (leaseId) => {
-        const { lease } = await store.getLease({ leaseId }, subOptions);
+        const { lease } = await usableLease(store, leaseId, subOptions);
         // The result is at least 1, so that it can be passed to `put`, which rejects 0 ("for ever" in many libraries).
         return lease && Math.max(1, lease.remainingMs);
       });
@@ -92,7 +109,7 @@ async function touchInOrder(
   const ttlMs = isKept || lifetime === Infinity ? undefined : lifetime;
   const renew = async (leaseId: LeaseId): Promise<boolean | undefined> => {
     if (!isKept) {
-      const { lease, keyCount } = await store.getLease({ leaseId }, call);
+      const { lease, keyCount } = await usableLease(store, leaseId, call);
       if (keyCount !== 1 || lease?.ttlMs !== ttlMs) return false;
     }
     try {
@@ -100,6 +117,8 @@ async function touchInOrder(
       return true;
     } catch (error) {
       if (AspenError.isCode(error, "not_found")) return undefined;
+      // The ticket may be read-only, or may have lost the use of the lease because the key has left it.
+      if (AspenError.isCode(error, "forbidden") && !(await usableLease(store, leaseId, call)).lease) return undefined;
       throw error;
     }
   };

@@ -216,7 +216,11 @@ function readValueEffect(key: string): Effect<KeysState> {
       const [entry] = (await store.getMulti({ keys: [key], omitLargeValues: true, fallback: "local" }, options))
         .entries;
       const leaseId = entry?.leaseId;
-      const read = leaseId === undefined ? undefined : await store.getLease({ leaseId, fallback: "local" }, options);
+      if (leaseId === undefined) return { key, entry, lease: undefined };
+      const read = await store.getLease({ leaseId, fallback: "local" }, options).catch((error: unknown) => {
+        // The value is shown without its lifetime if the lease also has keys that the ticket cannot read.
+        if (!AspenError.isCode(error, "forbidden")) throw error;
+      });
       return { key, entry, lease: read?.lease };
     },
     (state, value, { nowMs }) => ({

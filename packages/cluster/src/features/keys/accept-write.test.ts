@@ -1,4 +1,3 @@
-import { limits } from "@aspenjs/kv";
 import { WRITE_LEVEL_KEY, WRITE_LEVELS } from "@aspenjs/kv/internal";
 import { logCommandCells } from "@aspenjs/protocol/internal";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
@@ -94,14 +93,23 @@ function withForeignLease() {
 test.each([
   ["set", set("a/1"), set("a/1")],
   ["grant", GRANT, GRANT],
-  ["set under a foreign lease", { ...set("a/1"), leaseId: 4 }, { ...set("a/1"), leaseId: limits.leaseIdMax }],
-  ["revocation of a foreign lease", REVOKE, { ...REVOKE, leaseId: limits.leaseIdMax }],
-])("KA2: a %s by a ticket with prefixes reaches only its own session and leases", async (_name, command, action) => {
+])("a %s by a ticket with prefixes reaches only its own session", async (_name, command, action) => {
   for (const session of [SESSION, undefined]) {
     const { deps, proposed } = withForeignLease();
     await accept(deps, command, { session, ticket: SCOPED });
     expect(proposed).toMatchObject([{ action, session: session && { ...session, sessionId: 101 } }]);
   }
+});
+
+test.each([
+  ["a set under a foreign lease", { ...set("a/1"), leaseId: 4 }],
+  ["the revocation of a foreign lease", REVOKE],
+])("KA2: %s is forbidden, and is not proposed", async (_name, command) => {
+  const { deps, proposed } = withForeignLease();
+  await expect(accept(deps, command, { session: SESSION, ticket: SCOPED })).rejects.toMatchObject({
+    code: "forbidden",
+  });
+  expect(proposed).toEqual([]);
 });
 
 test("KA3: a lease that a ticket with prefixes is granted gets an owner", async () => {

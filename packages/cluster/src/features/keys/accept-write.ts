@@ -99,9 +99,9 @@ async function proposeChecked(
   if (command.kind === "leaseGrant") return overdue.write(command, () => access.grant(command, session));
   if (command.kind === "leaseRevoke") return overdue.write(command, () => access.revoke(command, session));
   if (command.kind === "transaction") access.assertVisibleLifetimes(command);
-  const action = await access.usableCommand(command);
-  const cells = logCommandCells(session === undefined ? { action } : { action, session });
-  return overdue.write(action, () => gatewayOf(deps, action).proposeWrite(action, cells, mayShareEntry));
+  await access.assertUsableIn(command);
+  const cells = logCommandCells(session === undefined ? { action: command } : { action: command, session });
+  return overdue.write(command, () => gatewayOf(deps, command).proposeWrite(command, cells, mayShareEntry));
 }
 
 function gatewayOf({ state, unfenced, fence }: WriteDeps, command: WriteCommand): ConsensusGateway {

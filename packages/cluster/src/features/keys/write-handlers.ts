@@ -52,10 +52,10 @@ export function writeHandlers(deps: WriteHandlerDeps): Handlers<"writes"> {
       assertLeaseId(leaseId);
       // Renewals share entries that the leader proposes itself, so they do not pass the fence.
       if (fence.isClosed) await fence.admit();
-      const usableId = await new LeaseAccess(state, ticket.keyPrefixes).usable(leaseId);
+      await new LeaseAccess(state, ticket.keyPrefixes).assertUsable(leaseId);
       // A renewal of an overdue key would bring it back.
-      await overdue.prepareRenewal(usableId);
-      const status = await leases.keepAlive(usableId);
+      await overdue.prepareRenewal(leaseId);
+      const status = await leases.keepAlive(leaseId);
       if (fence.isClosed) fence.assertNotRejecting();
       return status;
     },

@@ -5,8 +5,8 @@
  * Invariants
  * KA1  A ticket may use the leases that were created with it, or with another ticket whose keys it covers as well; and
  *      those that have keys, all of which it covers.
- * KA2  To a ticket that may not use a lease, the lease does not exist. The node substitutes an id that no lease has, so
- *      that the outcome is the same in every case, also in a branch of a transaction that is not taken.
+ * KA2  A call that names a lease which its ticket may not use fails with `forbidden`, also in a branch of a transaction that
+ *      is not taken. It learns nothing about the lease except that it exists.
  * KA3  The owner of a lease is an entry of the replicated state, under a system key that is bound to the lease. It ends
  *      with the lease, and clients neither see nor count it.
  */
@@ -35,7 +35,6 @@ export interface VisibleLease extends LeaseKeys {
   readonly lease: StoredLease | undefined;
 }
 
-const NO_LEASE: VisibleLease = { lease: undefined, keyCount: 0, keys: [] };
 /**
  * How many keys of a lease are checked first. That is enough to reject most foreign leases without reading all keys of
  * a large one.
@@ -47,8 +46,6 @@ export class LeaseAccess {
   readonly #state: Pick<ConsensusGateway, "machine" | "freshen" | "propose">;
   readonly #keyPrefixes: readonly string[];
   readonly #visible: VisibleKeys;
-  /** Caches the result for each lease, because a transaction may name one lease many times. */
-  readonly #checked = new Map<LeaseId, Promise<LeaseId>>();
 
   /** @param keyPrefixes the prefixes of the ticket; an empty list means all keys */
   constructor(state: Pick<ConsensusGateway, "machine" | "freshen" | "propose">, keyPrefixes: readonly string[]) {
@@ -79,15 +76,19 @@ export class LeaseAccess {
    * @throws AspenError as `RaftNode.propose`
    */
   async revoke(command: LeaseRevokeCommand, session?: SessionReference): Promise<CommandResult> {
-    const leaseId = await this.usable(command.leaseId);
-    const key = leaseOwnerKey(leaseId);
+    await this.assertUsable(command.leaseId);
+    const key = leaseOwnerKey(command.leaseId);
     if (this.#state.machine.get(key) !== undefined) await this.#state.propose({ kind: "delete", key });
-    return this.#state.propose({ ...command, leaseId }, session);
+    return this.#state.propose(command, session);
   }
 
-  /** Returns a lease and its keys as far as the ticket may see them. @param keysLimit how many of the keys to return */
+  /**
+   * Returns a lease and its keys as far as the ticket may see them.
+   * @param keysLimit how many of the keys to return
+   * @throws AspenError `forbidden`
+   */
   view(machine: KeyValueStateMachine, leaseId: LeaseId, keysLimit: number): VisibleLease {
-    if (!this.#mayUse(machine, leaseId)) return NO_LEASE;
+    if (this.#isForeign(machine, leaseId)) throw foreignLease(leaseId);
     const lease = machine.lease(leaseId);
     if (this.#keyPrefixes.length > 0) {
       const keys = keysOf(machine, leaseId, limits.changedKeysMax).keys.filter((key) => this.#visible.has(key));
@@ -96,40 +97,20 @@ export class LeaseAccess {
     return { lease, ...keysOf(machine, leaseId, keysLimit) };
   }
 
-  /**
-   * Returns the given id if the ticket may use the lease. Otherwise it returns an unused id, so that the lease seems
-   * not to exist (KA2).
-   * @throws AspenError as `RaftNode.readIndex`
-   */
-  usable(leaseId: LeaseId): Promise<LeaseId> {
-    const checked = this.#checked.get(leaseId) ?? this.#check(leaseId);
-    this.#checked.set(leaseId, checked);
-    return checked;
-  }
-
-  async #check(leaseId: LeaseId): Promise<LeaseId> {
-    if (this.#mayUse(this.#state.machine, leaseId)) return leaseId;
+  /** @throws AspenError `forbidden` if the lease exists and the ticket may not use it (KA2), or as `RaftNode.readIndex` */
+  async assertUsable(leaseId: LeaseId): Promise<void> {
+    if (this.#mayUse(this.#state.machine, leaseId)) return;
     // Check again on the current state, because the lease, its owner or its keys may be newer than what this node has
     // applied.
-    const machine = await this.#state.freshen("linearizable");
-    // The id of a lease that has ended is not replaced, because a repeated write must stay the same to get its first
-    // result.
-    if (machine.lease(leaseId) === undefined || this.#mayUse(machine, leaseId)) return leaseId;
-    return unusedNumber(machine);
+    if (this.#isForeign(await this.#state.freshen("linearizable"), leaseId)) throw foreignLease(leaseId);
   }
 
-  /**
-   * Replaces the ids of leases that the ticket may not use with an unused id, so that they seem not to exist (KA2).
-   * @throws AspenError as `usable`
-   */
-  async usableCommand(command: WriteCommand): Promise<WriteCommand> {
-    if (this.#keyPrefixes.length === 0) return command;
-    const named: LeaseId[] = [];
-    mapCommand(command, { lease: (leaseId) => void named.push(leaseId) });
-    if (named.length === 0) return command;
-    const usable = new Map<LeaseId, LeaseId>();
-    for (const leaseId of named) usable.set(leaseId, await this.usable(leaseId));
-    return mapCommand(command, { lease: (leaseId) => usable.get(leaseId) });
+  /** Checks each lease that a command names. @throws AspenError as `assertUsable` */
+  async assertUsableIn(command: WriteCommand): Promise<void> {
+    if (this.#keyPrefixes.length === 0) return;
+    const named = new Set<LeaseId>();
+    mapCommand(command, { lease: (leaseId) => void named.add(leaseId) });
+    for (const leaseId of named) await this.assertUsable(leaseId);
   }
 
   /**
@@ -168,6 +149,10 @@ export class LeaseAccess {
     }
   }
 
+  #isForeign(machine: KeyValueStateMachine, leaseId: LeaseId): boolean {
+    return !this.#mayUse(machine, leaseId) && machine.lease(leaseId) !== undefined;
+  }
+
   /**
    * A ticket may use a lease if it covers all prefixes of the ticket that created it, or if the lease has keys and it
    * covers them all (KA1).
@@ -198,12 +183,7 @@ function ownerOf(machine: KeyValueStateMachine, leaseId: LeaseId): readonly stri
   return tryDecode(decodeLeaseOwner, entry.value) ?? [];
 }
 
-/**
- * Returns the highest lease id that is not in use. It stays the same until a lease takes it, so that a repeated command
- * stays the same.
- */
-function unusedNumber(machine: KeyValueStateMachine): LeaseId {
-  let leaseId = limits.leaseIdMax;
-  while (machine.lease(leaseId) !== undefined) leaseId -= 1;
-  return leaseId;
+function foreignLease(leaseId: LeaseId): AspenError {
+  const message = `this ticket may not use lease ${leaseId}, which was created for other keys, or holds keys outside its prefixes`;
+  return new AspenError("forbidden", message);
 }
