@@ -2,7 +2,8 @@ import { compareKeys, limits, type KeyValueEntry } from "@aspenjs/kv";
 import { encodeValueBlob } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
-import { bytes, scanAll, scanPages, withCodec, type AspenClient } from "@aspenjs/client";
+import { bytes, scanPages, withCodec, type AspenClient } from "@aspenjs/client";
+import { scanAll } from "@aspenjs/store-kit";
 import { encodeClientCall, PROTOCOL_IDS } from "@aspenjs/protocol";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { NodeConfig } from "../src/foundation/node-config.ts";
@@ -65,7 +66,7 @@ test("a large value is read from every node as it was written, and scans name it
   await client.store.write({ kind: "set", key: "film", value });
   for (const nodeId of NODES) await expectValue(await cluster.connectTo(nodeId), "film", value);
   const { blob } = await entryOf(client, "film");
-  const page = await client.store.scan({ range: { kind: "prefix", prefix: "" } });
+  const page = await client.store.scan({ range: { kind: "prefix", prefix: "" }, omitLargeValues: true });
   expect(page.entries).toMatchObject([{ key: "film", value: new Uint8Array(), blob }]);
   expect(blob?.byteLength).toBe(value.byteLength);
 });
@@ -184,6 +185,24 @@ describe("commands with large values", () => {
     await expect(writing).rejects.toMatchObject({ code: "invalid_request" });
     expect(await hashesOnNodes()).toEqual([[], [], []]);
   });
+});
+
+test("a watch fails at previous values that the history has not kept, unless it omits large values", async () => {
+  const client = await form();
+  const request = { filter: { kind: "prefix", prefix: "" }, withPrevious: true } as const;
+  for (const key of ["a", "b", "c"]) await client.put(key, "x".repeat(400 * KIB));
+  const watches = [
+    await client.store.watch(request),
+    await client.text().watch(request),
+    await client.store.watch({ ...request, omitLargeValues: true }),
+  ];
+  const { revision } = await client.store.write({ kind: "deleteMulti", keys: ["a", "b", "c"] });
+  const reason = { code: "value_too_large", details: { revision } };
+  expect(await Promise.allSettled(watches.map((watch) => watch[Symbol.asyncIterator]().next()))).toMatchObject([
+    { reason },
+    { reason },
+    { value: { value: { revision } } },
+  ]);
 });
 
 test("a watch can deliver the reference, whose content can be read for the grace period after an overwrite", async () => {

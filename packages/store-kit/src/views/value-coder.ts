@@ -1,11 +1,12 @@
 import type {
   CallOptions,
+  KeyChange,
   KeyValueEntry,
   KeyValueStore,
   ReadConsistency,
   ScanRequest,
-  ValueOptions,
   WatchBatch,
+  WatchRequest,
   WriteCommand,
   WriteResult,
   WriteResultOf,
@@ -18,6 +19,9 @@ import { text } from "../codecs/text-codec.ts";
 import type { Keyspace } from "../pipeline/keyspace.ts";
 import type { TypedEntry, TypedWatchBatch } from "./typed-requests.ts";
 
+/** The fields of a read that say which values its result must contain. */
+type ValueOptions = Pick<WatchRequest, "omitLargeValues" | "withPrevious">;
+
 /** The data of a view: a prefix, a codec and a consistency. It converts values, and its errors name the key. */
 export class ValueCoder<Value> {
   readonly keyspace: Keyspace;
@@ -25,8 +29,10 @@ export class ValueCoder<Value> {
   readonly codec: Codec<Value>;
   /** The default of the view for reads that have the option `consistency` (AV6). */
   readonly consistency: ReadConsistency | undefined;
+  protected readonly read: ValueOptions | undefined;
 
-  constructor(keyspace: Keyspace, codec: Codec<Value>, consistency?: ReadConsistency) {
+  constructor(keyspace: Keyspace, codec: Codec<Value>, consistency?: ReadConsistency, read?: ValueOptions) {
+    this.read = read;
     this.consistency = consistency;
     this.keyspace = keyspace;
     this.store = keyspace.store;
@@ -63,9 +69,11 @@ export class ValueCoder<Value> {
    * Returns the coder for the results of a read.
    * @throws AspenError `invalid_request` for `omitLargeValues`, because the codec would decode such a value as an empty one
    */
-  forRead({ omitLargeValues }: ValueOptions): ValueCoder<Value> {
-    if (omitLargeValues !== true) return this;
-    throw wrongCall("a typed view cannot omit values", 'view.store.get({ key: "a", omitLargeValues: true })');
+  forRead(read: ValueOptions): ValueCoder<Value> {
+    if (read.omitLargeValues === true) {
+      throw wrongCall("a typed view cannot omit values", 'view.store.get({ key: "a", omitLargeValues: true })');
+    }
+    return read.withPrevious === true ? new ValueCoder(this.keyspace, this.codec, this.consistency, read) : this;
   }
 
   /**
@@ -100,6 +108,11 @@ export class ValueCoder<Value> {
   }
 
   async batch({ revision, changes }: WatchBatch): Promise<TypedWatchBatch<Value>> {
+    if (changes.some((change) => this.lacksPrevious(change))) {
+      const problem = `the previous values of revision ${revision} were too large for the history`;
+      const remedy = `Watch from revision ${revision + 1}, or watch the store with omitLargeValues to go on without them`;
+      throw new AspenError("value_too_large", `${problem}. ${remedy}`, { details: { revision } });
+    }
     const entries = changes.flatMap((change) => [change.kind === "put" ? change.entry : undefined, change.previous]);
     const typed = await this.entries(entries, undefined, { revision }).catch((error: unknown) => {
       if (!AspenError.isCode(error, "not_found")) throw error;
@@ -118,6 +131,12 @@ export class ValueCoder<Value> {
       }),
     };
   }
+
+  /** Whether the watch needs the previous entry of a key that had one, and the history has not kept it. */
+  protected lacksPrevious(change: KeyChange): boolean {
+    if (this.read?.withPrevious !== true || this.read.omitLargeValues === true) return false;
+    return change.previous === undefined && (change.kind === "delete" || change.entry.version > 1);
+  }
 }
 
 /**
@@ -125,19 +144,16 @@ export class ValueCoder<Value> {
  * store, with the content of large values.
  */
 export class StoredValues extends ValueCoder<Uint8Array> {
-  readonly #omitsLargeValues: boolean;
-
-  constructor(keyspace: Keyspace, omitsLargeValues = false) {
-    super(keyspace, bytes());
-    this.#omitsLargeValues = omitsLargeValues;
+  constructor(keyspace: Keyspace, read?: ValueOptions) {
+    super(keyspace, bytes(), undefined, read);
   }
 
   override encode(key: string, value: Uint8Array | string): Uint8Array {
     return super.encode(key, typeof value === "string" ? text().encode(value) : value);
   }
 
-  override forRead({ omitLargeValues }: ValueOptions): StoredValues {
-    return omitLargeValues === true ? new StoredValues(this.keyspace, true) : this;
+  override forRead(read: ValueOptions): StoredValues {
+    return read.omitLargeValues === true || read.withPrevious === true ? new StoredValues(this.keyspace, read) : this;
   }
 
   override assertScan(): void {}
@@ -154,7 +170,9 @@ export class StoredValues extends ValueCoder<Uint8Array> {
   override batch(batch: WatchBatch): Promise<WatchBatch> {
     const isWhole = batch.changes.every(
       (change) =>
-        !this.#needsContent(change.previous) && (change.kind === "delete" || !this.#needsContent(change.entry)),
+        !this.lacksPrevious(change) &&
+        !this.#needsContent(change.previous) &&
+        (change.kind === "delete" || !this.#needsContent(change.entry)),
     );
     return isWhole ? Promise.resolve(batch) : (super.batch(batch) as Promise<WatchBatch>);
   }
@@ -179,7 +197,7 @@ export class StoredValues extends ValueCoder<Uint8Array> {
   }
 
   #needsContent(entry: KeyValueEntry | undefined): boolean {
-    return entry?.blob !== undefined && !this.#omitsLargeValues;
+    return entry?.blob !== undefined && this.read?.omitLargeValues !== true;
   }
 }
 

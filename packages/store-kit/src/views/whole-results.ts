@@ -16,8 +16,8 @@ export function wholeResults(store: KeyValueStore): Pick<KeyValueStore, "write" 
       return { ...page, entries: await coder.forRead(request).entries(page.entries, options) };
     },
     async watch(request, options) {
-      const watch = await coder.store.watch(request, options);
-      return request.omitLargeValues === true ? watch : viewOfWatch(watch, (batch) => coder.batch(batch));
+      const reader = coder.forRead({ ...request });
+      return viewOfWatch(await coder.store.watch(request, options), (batch) => reader.batch(batch));
     },
   };
 }

@@ -147,7 +147,9 @@ export const watchCases: readonly KeyValueStoreCase[] = [
   }) => {
     await using watch = await store.watch({ filter: { kind: "prefix", prefix }, withPrevious: true });
     // With the previous values this is 7 MiB, more than clients and nodes buffer for a watch.
-    const values = Array.from({ length: 4 }, (_, round) => new Uint8Array(limits.valueBytesMax).fill(round));
+    // Each value leaves room for its key, so that the history keeps it as a previous value.
+    const byteLength = limits.valueBytesMax - 2 * limits.keyBytesMax;
+    const values = Array.from({ length: 4 }, (_, round) => new Uint8Array(byteLength).fill(round));
     for (const value of values) await store.write({ kind: "set", key: `${prefix}k`, value });
     await setAll(subject, [`${prefix}last`]);
     const batches = await take(watch, values.length + 1);
