@@ -44,3 +44,11 @@ describe("on the disk", () => {
     );
   }
 });
+
+test("lists without a limit have all blobs and tags, also beyond one page of the catalog", async () => {
+  const store = createMemoryBlobStore();
+  await Promise.all(Array.from({ length: 1_200 }, (_, number) => store.add(Buffer.from(String(number)))));
+  expect([store.list(), store.tags.list(), store.list({ limit: 5 })].map(({ length }) => length)).toEqual([
+    1_200, 1_200, 5,
+  ]);
+});

@@ -10,7 +10,7 @@ test("WG3: the time since which a blob is unused outlasts the process, and ends 
   onTestFinished(() => (now.mockRestore(), rm(directory, { recursive: true })));
   const lengthsAt = async (wallMs: number, work = async (_store): Promise<unknown> => undefined) => {
     now.mockReturnValue(wallMs);
-    const store = await openBlobStore({ directory, graceMs: 100 });
+    const store = await openBlobStore({ directory, graceMs: 100, references: () => [] });
     await work(store);
     await store.collectLongUnused();
     const contents = await Promise.all(store.list().map(({ hash }) => store.read(hash)));

@@ -78,3 +78,25 @@ test("with a ticket for some keys, no sequence can be named: it could list the b
   await limited.store.putStream({ key: "a/list", source: Buffer.from(secret.hash, "hex") });
   await expect(limited.blobs.get(secret.hash)).rejects.toMatchObject({ code: "not_found" });
 });
+
+test("a blob that is added without a tag stays until it is deleted", async () => {
+  const { hash } = await client.blobs.add(stream, { isDirectory: true });
+  await client.blobs.tags.set("also", hash);
+  await expect(client.blobs.delete(hash)).rejects.toMatchObject({ code: "conflict" });
+  await client.blobs.tags.delete("also");
+  const writer = await cluster.connect(cluster.ticket({ access: "write" }));
+  await expect(writer.blobs.delete(hash)).rejects.toMatchObject({ code: "forbidden" });
+  await cluster.pass(15 * 60_000);
+  await client.blobs.collect();
+  expect([await readDirectory(client, hash), (await client.blobs.status(hash))?.keyCount]).toEqual([true, 1]);
+  await client.blobs.delete(hash);
+  expect([await client.blobs.status(hash), (await client.blobs.tags.list()).items]).toEqual([undefined, []]);
+});
+
+test("adding without a tag fails if the ticket cannot keep the blob", async () => {
+  const limited = await cluster.connect(cluster.ticket({ keyPrefixes: ["blob-tags/app/"] }));
+  await expect(limited.blobs.add(stream)).rejects.toMatchObject({ code: "forbidden" });
+  const { hash } = await limited.blobs.add(stream, { tag: "app/1" });
+  expect(await limited.blobs.status(hash)).toMatchObject({ keyCount: 1 });
+  await expect(limited.blobs.status("0".repeat(64))).rejects.toMatchObject({ code: "forbidden" });
+});

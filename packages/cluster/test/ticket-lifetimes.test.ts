@@ -124,6 +124,7 @@ test("the tickets of one blob end independently, and one that is revoked or reje
   const root = await start(1);
   const { hash } = await root.blobs.add(new Uint8Array(5_000));
   const [long, revoked] = [await root.blobs.ticket(hash, { ttlMs: HOUR_MS }), await root.blobs.ticket(hash)];
+  await root.blobs.tags.delete(hash);
   await root.revokeTicket(revoked);
   const brief = await cluster.connect(await root.issueTicket({ access: "admin", ttlMs: HOUR_MS }));
   await expect(brief.blobs.ticket(hash)).rejects.toMatchObject(FORBIDDEN);

@@ -32,7 +32,8 @@ async function tagsByHash(
   const byHash = new Map<string, string[]>();
   try {
     const { items, isTruncated } = await tags.list({ limit: limits.blobTagsRead }, options);
-    for (const { name, hash } of items) byHash.set(hash, [...(byHash.get(hash) ?? []), name]);
+    // The tag that is named by the hash is left out, because the row has the hash already.
+    for (const { name, hash } of items) if (name !== hash) byHash.set(hash, [...(byHash.get(hash) ?? []), name]);
     return { byHash, hasAllTags: !isTruncated };
   } catch (error) {
     // The ticket may not allow reading the keys that store the tags.

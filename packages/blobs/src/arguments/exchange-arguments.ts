@@ -6,8 +6,9 @@ import {
   A_SIGNAL,
   anArray,
   anInteger,
-  anObject,
+  anExactObject,
   aNumber,
+  anObject,
   aText,
   optional,
   withMethods,
@@ -15,7 +16,7 @@ import {
 } from "@aspenjs/runtime/internal";
 import { assertRanges } from "../hash/byte-ranges.ts";
 import { limits } from "../limits.ts";
-import { A_STORE, A_TEXT, KEEPING_FIELDS } from "./store-arguments.ts";
+import { A_STORE, A_TEXT, BLOB_FIELDS, KEEPING_FIELDS } from "./store-arguments.ts";
 
 export const A_PEER_ID = aText({ nonEmpty: true });
 
@@ -33,7 +34,7 @@ function atMost(itemsMax: number, checkItem: ArgumentCheck): ArgumentCheck {
 export const ASKED_HASHES = atMost(limits.askedHashesMax, A_TEXT);
 const PROVIDERS = atMost(limits.providersMax, anObject({ peerId: A_PEER_ID, addresses: anArray(A_TEXT) }));
 
-export const EXCHANGE_DEPS = anObject({
+export const EXCHANGE_DEPS = anExactObject({
   store: A_STORE,
   served: optional(withMethods("a source of blobs", "status", "openShared")),
   transport: withMethods("a Transport", "handle", "request"),
@@ -43,14 +44,26 @@ export const EXCHANGE_DEPS = anObject({
   onDoubt: optional(A_FUNCTION),
 });
 
-export const FETCH_OPTIONS = anObject({
+const SOME_RANGES: ArgumentCheck = (ranges, name) => {
+  assertRanges(ranges, name);
+  if ((ranges as readonly unknown[]).length > 0) return;
+  throw new AspenError("invalid_request", `${name} is empty. To fetch the whole blob, leave it out`);
+};
+
+export const FETCH_OPTIONS = anExactObject({
   ...KEEPING_FIELDS,
   providers: PROVIDERS,
   findProviders: optional(A_FUNCTION),
-  ranges: optional(assertRanges),
+  ranges: optional(SOME_RANGES),
+  // `DocumentSync` passes this to every exchange. Only the exchange of a node reads it.
+  namedBy: optional(anObject()),
   priority: optional(aNumber({ min: -Infinity })),
 });
 
-export const CHALLENGED_BLOB = anObject({ hash: A_TEXT, byteLength: anInteger({ max: limits.blobBytesMax }) });
-export const CHALLENGE_OPTIONS = anObject({ providers: PROVIDERS, signal: optional(A_SIGNAL) });
+export const CHALLENGED_BLOB = anExactObject({
+  ...BLOB_FIELDS,
+  hash: A_TEXT,
+  byteLength: anInteger({ max: limits.blobBytesMax }),
+});
+export const CHALLENGE_OPTIONS = anExactObject({ providers: PROVIDERS, signal: optional(A_SIGNAL) });
 export const A_SAMPLER = withMethods("a Random", "below");

@@ -4,7 +4,7 @@ import {
   A_BOOLEAN,
   A_FUNCTION,
   A_SIGNAL,
-  anObject,
+  anExactObject,
   aNumber,
   aText,
   invalidArgument,
@@ -37,35 +37,52 @@ export const KEEPING_FIELDS = {
   onProgress: optional(A_FUNCTION),
 };
 export const ADD_FIELDS = { ...KEEPING_FIELDS, format: optional(A_FORMAT) };
-export const ADD_OPTIONS = anObject(ADD_FIELDS);
+export const ADD_OPTIONS = anExactObject(ADD_FIELDS);
 
 /** A negative grace period removes even content that was added before the clock was set back. */
 const A_GRACE_PERIOD = aNumber({ min: -Infinity });
 
 export const STORE_FIELDS = { graceMs: optional(A_GRACE_PERIOD), references: optional(A_FUNCTION) };
 
-export const STORE_PARTS = anObject({
+export const STORE_PARTS = anExactObject({
   catalog: withMethods("a BlobCatalog", "find", "write", "flush"),
   files: withMethods("ContentFiles", "stage", "open", "remove"),
   wallMs: A_FUNCTION,
-  options: anObject({ ...STORE_FIELDS, graceMs: A_GRACE_PERIOD }),
+  options: anExactObject({ ...STORE_FIELDS, graceMs: A_GRACE_PERIOD }),
   onClose: optional(A_FUNCTION),
 });
 
-export const VERIFY_OPTIONS = anObject({
+export const VERIFY_OPTIONS = anExactObject({
   range: optional(assertRange),
   signal: optional(A_SIGNAL),
   onVerified: optional(A_FUNCTION),
 });
 
-export const COLLECTION_OPTIONS = anObject({ isDryRun: optional(A_BOOLEAN) });
+export const COLLECTION_OPTIONS = anExactObject({ isDryRun: optional(A_BOOLEAN) });
+
+const UNCHECKED: ArgumentCheck = () => {};
+
+/** The fields of what Aspen returns about a blob. Any such result may be passed, or spread, where a blob is expected. */
+export const BLOB_FIELDS = Object.fromEntries(
+  ["hash", "format", "byteLength", "name", "kind", "isComplete", "keyCount", "state", "copies"]
+    .concat("providers", "receivedBytes")
+    .map((field) => [field, UNCHECKED]),
+);
+const A_BLOB = anExactObject(BLOB_FIELDS);
+
+/** Like `catalogReference`, but for an argument, which must have no unknown field. */
+export function checkedReference(reference: unknown, name: string): BlobReference {
+  const checked = catalogReference(reference, name);
+  A_BLOB(reference, name);
+  return checked;
+}
 
 /**
  * Returns a copy of a reference whose hash has the spelling of the catalog. With any other spelling, such as a CID, the
  * reference would protect nothing. Without a format, the blob is `raw`.
  * @throws AspenError `invalid_request`
  */
-export function checkedReference(reference: unknown, name: string): BlobReference {
+export function catalogReference(reference: unknown, name: string): BlobReference {
   if (typeof reference !== "object" || reference === null) throw invalidArgument(name, "{ hash, format }", reference);
   const { hash, format = "raw" } = reference as { readonly hash: string; readonly format?: BlobFormat };
   if (!BLOB_FORMATS.includes(format)) A_FORMAT(format, `${name}.format`);

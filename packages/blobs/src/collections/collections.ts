@@ -1,6 +1,6 @@
 import { AspenError } from "@aspenjs/runtime";
-import { anArray, anObject } from "@aspenjs/runtime/internal";
-import { A_STORE, A_TEXT, ADD_OPTIONS } from "../arguments/store-arguments.ts";
+import { anArray, anExactObject } from "@aspenjs/runtime/internal";
+import { A_STORE, A_TEXT, ADD_OPTIONS, BLOB_FIELDS } from "../arguments/store-arguments.ts";
 import { parseBlobHash, type BlobHash } from "../hash/blob-hash.ts";
 import type { AddedBlob, AddOptions, BlobStore } from "../store/blob-store.ts";
 import { assertChildName, decodeMeta, encodeNames } from "./collection-names.ts";
@@ -13,7 +13,7 @@ export interface CollectionChild {
   readonly hash: BlobHash;
 }
 
-const CHILDREN = anArray(anObject({ name: A_TEXT, hash: A_TEXT }));
+const CHILDREN = anArray(anExactObject({ ...BLOB_FIELDS, name: A_TEXT, hash: A_TEXT }));
 
 /** Adds a collection of blobs that the store has. Its hash covers the names, the order and the content of all. */
 export async function addCollection(

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/runtime";
-import { A_FUNCTION, anObject, optional } from "@aspenjs/runtime/internal";
+import { A_FUNCTION, anExactObject, optional } from "@aspenjs/runtime/internal";
 import {
   copyFile,
   diskSpace,
@@ -12,6 +12,7 @@ import {
   systemErrorCode,
 } from "@aspenjs/runtime/internal/fs";
 import type { BlobHash } from "../hash/blob-hash.ts";
+import { limits } from "../limits.ts";
 import { SqliteCatalog } from "../sqlite/sqlite-catalog.ts";
 import { BlobStore, type ListedBlob } from "../store/blob-store.ts";
 import { FsContentFiles } from "./fs-content-files.ts";
@@ -43,7 +44,7 @@ export type BlobStoreExamination =
   /** The temporary copy of the catalog does not fit into the scratch directory. */
   | { readonly kind: "noRoom"; readonly neededBytes: number; readonly availableBytes: number };
 
-const OPTIONS = anObject({ directory: A_PATH, scratchDirectory: A_PATH, onProgress: optional(A_FUNCTION) });
+const OPTIONS = anExactObject({ directory: A_PATH, scratchDirectory: A_PATH, onProgress: optional(A_FUNCTION) });
 
 /** Compares all complete blobs with their hashes. Changes nothing in the directory. */
 export async function examineBlobStore(options: ExamineBlobStoreOptions): Promise<BlobStoreExamination> {
@@ -111,9 +112,10 @@ async function examineContent(
 
 /** Yields the complete blobs of the store. Partial blobs are skipped: they are verified when their fetch continues. */
 function* completeBlobs(store: BlobStore): Generator<ListedBlob, undefined> {
-  for (let page = store.list(); page.length > 0;) {
+  const limit = limits.pageItemsMax;
+  for (let page = store.list({ limit }); page.length > 0;) {
     yield* page.filter(({ isComplete }) => isComplete);
     const last = page.at(-1);
-    page = last === undefined ? [] : store.list({ after: last.hash });
+    page = last === undefined ? [] : store.list({ after: last.hash, limit });
   }
 }

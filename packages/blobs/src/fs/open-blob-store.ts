@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { anObject } from "@aspenjs/runtime/internal";
+import { anExactObject } from "@aspenjs/runtime/internal";
 import { makeDirectory, realDirectory } from "@aspenjs/runtime/internal/fs";
 import { STORE_FIELDS } from "../arguments/store-arguments.ts";
 import { lockStore } from "../sqlite/lock-store.ts";
@@ -14,7 +14,7 @@ const GRACE_MS_DEFAULT = 300_000;
 export const CATALOG_FILE = "catalog.sqlite";
 const LOCK_FILE = "blobs.lock";
 export const CONTENT_FOLDER = "content";
-const OPTIONS = anObject({ ...STORE_FIELDS, directory: A_PATH });
+const OPTIONS = anExactObject({ ...STORE_FIELDS, directory: A_PATH });
 
 /** Where a blob store keeps its files, and what protects blobs from garbage collection. */
 export interface FsBlobStoreOptions extends Partial<BlobStoreOptions> {

@@ -2,7 +2,7 @@ import { stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { AspenError } from "@aspenjs/runtime";
 import { fileSource, listFiles, type OmittedFile } from "@aspenjs/runtime/fs";
-import { A_BOOLEAN, A_FUNCTION, anObject, optional } from "@aspenjs/runtime/internal";
+import { A_BOOLEAN, A_FUNCTION, anExactObject, optional } from "@aspenjs/runtime/internal";
 import { isMissingFile, makeDirectory, systemErrorCode, writeFile } from "@aspenjs/runtime/internal/fs";
 import { stageOutputDirectory, writeOutputFile, type OutputFile } from "@aspenjs/runtime/internal/output";
 import { A_STORE, ADD_FIELDS } from "../arguments/store-arguments.ts";
@@ -33,21 +33,22 @@ export interface AddDirectoryOptions extends AddPathOptions {
 }
 
 const PATH_FIELDS = { ...ADD_FIELDS, isReferenced: optional(A_BOOLEAN) };
-const FILE_OPTIONS = anObject(PATH_FIELDS);
-const DIRECTORY_OPTIONS = anObject({ ...PATH_FIELDS, onOmitted: optional(A_FUNCTION) });
+const FILE_OPTIONS = anExactObject(PATH_FIELDS);
+const DIRECTORY_OPTIONS = anExactObject({ ...PATH_FIELDS, onOmitted: optional(A_FUNCTION) });
 
 /** Adds a regular file. @throws AspenError `conflict` if it changes while it is read */
 export async function addFile(store: BlobStore, path: string, options: AddPathOptions = {}): Promise<AddedBlob> {
   A_STORE(store, "store");
   FILE_OPTIONS(options, "options");
+  const { isReferenced = false, ...adding } = options;
   const file = filePath(path);
   const { size } = await statExisting(file);
   const { files } = store;
   // A small file is simply read and added, because cloning it and hashing it on a thread would cost more.
   if (size <= PIECE_BYTES || files.stagePath === undefined) {
-    return await store.add(fileSource(file), options);
+    return await store.add(fileSource(file), adding);
   }
-  return await store.addFinished(await files.stagePath(file, options.isReferenced === true), options);
+  return await store.addFinished(await files.stagePath(file, isReferenced), adding);
 }
 
 /** Adds all regular files below a directory as one collection. Their names are their paths in it. */
@@ -61,7 +62,8 @@ export async function addDirectory(
   DIRECTORY_OPTIONS(options, "options");
   using hold = store.hold();
   const children: CollectionChild[] = [];
-  const { signal, isReferenced = false, onOmitted } = options;
+  const { isReferenced = false, onOmitted, ...adding } = options;
+  const { signal } = adding;
   const root = resolve(path);
   const { names, omitted } = await listFiles(root, assertChildName);
   for (const file of omitted) {
@@ -78,7 +80,7 @@ export async function addDirectory(
     });
     children.push({ name, hash });
   }
-  return await addCollection(store, children, options);
+  return await addCollection(store, children, adding);
 }
 
 /** Writes a blob to a path. A regular file at that path is replaced only when the whole blob has been written. */

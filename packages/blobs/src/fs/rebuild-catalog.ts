@@ -18,7 +18,8 @@ export async function rebuildCatalog(
   records: Iterable<{ readonly cells: readonly unknown[] }>,
 ): Promise<readonly string[]> {
   const written = [CATALOG_FILE];
-  const store = await openBlobStore({ directory: target });
+  // The node decides which of these blobs it needs, so adding them must not tag them.
+  const store = await openBlobStore({ directory: target, references: () => [] });
   try {
     for (const { cells } of records) {
       const [, content] = cells;

@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/runtime";
-import { anArray, anInteger, anObject, optional } from "@aspenjs/runtime/internal";
+import { anArray, anInteger, anExactObject, optional } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 
 /** The bytes from `start` up to, but not including, `end`. */
@@ -50,7 +50,7 @@ export function assertRanges(given: unknown, name = "ranges"): void {
   }
 }
 
-const BOUNDS = /* @__PURE__ */ anObject({ start: optional(anInteger()), end: optional(anInteger()) });
+const BOUNDS = /* @__PURE__ */ anExactObject({ start: optional(anInteger()), end: optional(anInteger()) });
 const RANGES = /* @__PURE__ */ anArray(assertRange);
 
 /** @throws AspenError `invalid_request` */

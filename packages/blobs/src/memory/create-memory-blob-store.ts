@@ -1,5 +1,5 @@
 import type { Clock } from "@aspenjs/runtime";
-import { anObject, optional, withMethods } from "@aspenjs/runtime/internal";
+import { anExactObject, optional, withMethods } from "@aspenjs/runtime/internal";
 import { STORE_FIELDS } from "../arguments/store-arguments.ts";
 import { BlobStore, type BlobStoreOptions } from "../store/blob-store.ts";
 import { MemoryCatalog } from "./memory-catalog.ts";
@@ -11,7 +11,7 @@ export interface MemoryBlobStoreOptions extends Partial<BlobStoreOptions> {
   readonly clock?: Clock;
 }
 
-const OPTIONS = anObject({ ...STORE_FIELDS, clock: optional(withMethods("a Clock", "wallMs")) });
+const OPTIONS = anExactObject({ ...STORE_FIELDS, clock: optional(withMethods("a Clock", "wallMs")) });
 
 /** Creates a blob store in memory, for tests and simulations. */
 export function createMemoryBlobStore(given: MemoryBlobStoreOptions = {}): BlobStore {

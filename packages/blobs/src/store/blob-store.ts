@@ -11,11 +11,12 @@ import { groupCountOf } from "../tree/geometry.ts";
 import { GroupRanges } from "../tree/group-ranges.ts";
 import { memoryContent } from "../tree/memory-content.ts";
 import { BlobReader } from "./blob-reader.ts";
+import { fileOf, lackError } from "./blob-records.ts";
 import { findDamage, type VerifyOptions } from "./damage-search.ts";
 import { GarbageCollection, type GarbageReport, type SweepOptions } from "./garbage-collection.ts";
 import { GroupCommit } from "./group-commit.ts";
 import { IncomingBlob } from "./incoming-blob.ts";
-import { assertPage, type PageRequest } from "./page.ts";
+import { A_PAGE, readPages, type PageRequest } from "./page.ts";
 import { Protections, type BlobHold } from "./protections.ts";
 import { assertPiece, piecesOf, type BlobSource } from "./source-pieces.ts";
 import { BlobTags } from "./tags.ts";
@@ -34,13 +35,19 @@ export interface BlobStoreParts {
 export interface BlobStoreOptions {
   /** New content survives garbage collections for this long without any protection. */
   readonly graceMs: number;
-  /** Lists the blobs that the application needs besides tags and holds. It is called once in each garbage collection. */
+  /**
+   * Lists the blobs that the application needs besides tags and holds. It is called once in each garbage collection. With
+   * this option, the application decides which blobs stay, so `add` sets no tag of its own.
+   */
   readonly references?: () => AsyncIterable<BlobReference> | Iterable<BlobReference>;
 }
 
 /** How new content is protected from garbage collection, and how to follow or cancel adding it. */
 export interface AddOptions {
-  /** Sets this tag together with the content, so that a garbage collection cannot come in between. */
+  /**
+   * Sets this tag together with the content, so that a garbage collection cannot come in between. Without a tag or a
+   * `hold`, the blob gets a tag that is named by its hash, and so stays until `delete` (WG4).
+   */
   readonly tag?: string;
   readonly hold?: BlobHold;
   readonly format?: BlobFormat;
@@ -164,8 +171,10 @@ export class BlobStore {
     const { byteLength, place, content } = finished;
     check.assertFitsFormat(byteLength, options.format);
     const hash = hashText(finished.hash);
-    const addition = { record: { hash, byteLength, place, addedMs: this.#parts.wallMs() }, options, content };
-    // Small additions share a transaction, unless they set a tag: a rejected tag must not fail other callers.
+    const isManaged = options.hold !== undefined || this.#parts.options.references !== undefined;
+    const record = { hash, byteLength, place, addedMs: this.#parts.wallMs() };
+    const addition = { record, options: isManaged ? options : { ...options, tag: options.tag ?? hash }, content };
+    // Small additions share a transaction, unless they name a tag: a rejected tag must not fail other callers.
     const isGrouped = place.kind === "inline" && options.tag === undefined;
     await (isGrouped ? this.#inlineAdditions.add(addition) : this.#commit([addition]));
     return { hash, format: options.format ?? "raw", byteLength };
@@ -192,10 +201,7 @@ export class BlobStore {
 
   async #openFound(hash: BlobHash, found: BlobRecord | undefined): Promise<OpenContent> {
     for (let record = found; ; record = this.catalog.find(hash)) {
-      if (record === undefined) throw new AspenError("not_found", `blob ${hash} is not in this store`);
-      if (record.place.kind === "partial") {
-        throw new AspenError("not_found", `blob ${hash} is not complete. Fetch it again to continue`);
-      }
+      if (record === undefined || record.place.kind === "partial") throw lackError(hash, record);
       try {
         return await this.#openRecord(record);
       } catch (error) {
@@ -256,11 +262,12 @@ export class BlobStore {
    * next fetch brings them (WS6). A file that was added by reference belongs to the user, and keeps its record.
    * @returns the number of damaged bytes. It is 0 if the content was removed or added again meanwhile, or if only its
    * hash tree was damaged, which is then rebuilt
+   * @throws AspenError `not_found` if the store does not have the whole blob
    */
   async verify(hash: BlobHash, options: VerifyOptions = {}): Promise<number> {
     check.VERIFY_OPTIONS(options, "options");
     const record = this.catalog.find(parseBlobHash(hash));
-    if (record === undefined || record.place.kind === "partial") return 0;
+    if (record === undefined || record.place.kind === "partial") throw lackError(hash, record);
     const { byteLength, place } = record;
     const groups = { start: 0, end: groupCountOf(byteLength) };
     const damaged = await this.#damageOf(record, options);
@@ -282,11 +289,15 @@ export class BlobStore {
     return damagedBytes;
   }
 
-  /** Returns one page of blobs, sorted by hash. Pass the last hash as `after` to get the next page. */
+  /** Returns the blobs, sorted by hash. With a `limit` it returns one page, and its last hash is the next `after`. */
   list(page: PageRequest = {}): readonly ListedBlob[] {
-    return this.catalog
-      .list(assertPage(page))
-      .map(({ hash, byteLength, place }) => ({ hash, byteLength, isComplete: place.kind !== "partial" }));
+    A_PAGE(page, "page");
+    const records = readPages(
+      page,
+      (bounds) => this.catalog.list(bounds),
+      ({ hash }) => hash,
+    );
+    return records.map(({ hash, byteLength, place }) => ({ hash, byteLength, isComplete: place.kind !== "partial" }));
   }
 
   /**
@@ -297,13 +308,15 @@ export class BlobStore {
     return this.#protections.hold();
   }
 
-  /** Removes one blob at once. @throws AspenError `conflict` if it is protected */
+  /** Removes one blob at once, with the tag of its hash. @throws AspenError `conflict` if anything else protects it */
   async delete(hash: BlobHash): Promise<void> {
     const target = parseBlobHash(hash);
-    if (this.catalog.find(target) === undefined) {
-      throw new AspenError("not_found", `blob ${target} is not in this store`);
-    }
-    const report = await this.#sweep({ isDryRun: false, mayRemove: (record) => record.hash === target });
+    if (this.catalog.find(target) === undefined) throw lackError(target, undefined);
+    const report = await this.#sweep({
+      isDryRun: false,
+      mayRemove: ({ hash: each }) => each === target,
+      deleted: target,
+    });
     if (report.removedBlobs > 0) return;
     throw new AspenError("conflict", `blob ${target} is protected by a tag, a hold or a sequence. Remove that first`);
   }
@@ -483,10 +496,6 @@ export class BlobStore {
 
 function referenceOf({ record, options }: Addition): BlobReference {
   return { hash: record.hash, format: options.format ?? "raw" };
-}
-
-function fileOf(record: Pick<BlobRecord, "place"> | undefined): string | undefined {
-  return record === undefined || record.place.kind === "inline" ? undefined : record.place.file;
 }
 
 /** Splits a large array into pieces, so that `add` can report progress and notice an aborted signal in between. */

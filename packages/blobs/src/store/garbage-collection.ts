@@ -7,7 +7,7 @@
  * protected is removed (WG2). Records go before their files, so that no record lacks its content (WS2). The ids refer
  * to SPEC.md.
  */
-import { checkedReference } from "../arguments/store-arguments.ts";
+import { catalogReference } from "../arguments/store-arguments.ts";
 import type { BlobHash, BlobReference } from "../hash/blob-hash.ts";
 import { limits } from "../limits.ts";
 import type { BlobCatalog, BlobRecord } from "../ports/catalog.ts";
@@ -37,6 +37,8 @@ export interface SweepOptions {
   readonly mayRemove: (record: BlobRecord) => boolean;
   /** If it is given, unprotected blobs that stay are recorded as unused since this time, unless they are already. */
   readonly unusedSinceMs?: number;
+  /** The blob that is being deleted. The tag that is named by its hash does not protect it, and is removed with it. */
+  readonly deleted?: BlobHash;
 }
 
 export class GarbageCollection {
@@ -62,10 +64,11 @@ export class GarbageCollection {
     const { catalog, holds, references } = this.#sources;
     for (const reference of holds) this.mark(reference);
     // A wrong item ends the run before anything is removed, because the blob that it was meant to keep would go.
-    for await (const item of references()) this.mark(checkedReference(item, "an item of options.references"));
+    for await (const item of references()) this.mark(catalogReference(item, "an item of options.references"));
     for (let after: string | undefined; ;) {
       const tags = catalog.listTags("", { after, count: limits.pageItemsMax });
-      for (const { reference } of tags) this.mark(reference);
+      for (const { name, reference } of tags)
+        if (name !== options.deleted || name !== reference.hash) this.mark(reference);
       after = tags.at(-1)?.name;
       if (after === undefined) break;
       await this.#markChildren();
@@ -73,7 +76,8 @@ export class GarbageCollection {
     return this.#sweep(options);
   }
 
-  async #sweep({ isDryRun, mayRemove, unusedSinceMs }: SweepOptions): Promise<GarbageReport> {
+  async #sweep(options: SweepOptions): Promise<GarbageReport> {
+    const { isDryRun, mayRemove } = options;
     const { catalog, removeFiles } = this.#sources;
     const report = { removedBlobs: 0, removedBytes: 0, keptBlobs: 0 };
     for (let after: string | undefined; ;) {
@@ -85,7 +89,7 @@ export class GarbageCollection {
       after = records.at(-1)?.hash;
       if (after === undefined) return report;
       const garbage = records.filter((record) => !this.#marked.has(record.hash) && mayRemove(record));
-      if (!isDryRun) this.#write(records, new Set(garbage), unusedSinceMs);
+      if (!isDryRun) this.#write(records, new Set(garbage), options);
       report.removedBlobs += garbage.length;
       report.keptBlobs += records.length - garbage.length;
       for (const { byteLength } of garbage) report.removedBytes += byteLength;
@@ -95,14 +99,22 @@ export class GarbageCollection {
     }
   }
 
-  #write(records: readonly BlobRecord[], garbage: ReadonlySet<BlobRecord>, unusedSinceMs: number | undefined): void {
+  #write(
+    records: readonly BlobRecord[],
+    garbage: ReadonlySet<BlobRecord>,
+    { unusedSinceMs, deleted }: SweepOptions,
+  ): void {
     const { catalog } = this.#sources;
     const changes = records.flatMap((record) => {
       if (garbage.has(record)) return { kind: "remove", hash: record.hash } as const;
       const sinceMs = this.#marked.has(record.hash) ? undefined : (record.unusedSinceMs ?? unusedSinceMs);
       return setUnusedSince(catalog, record, sinceMs);
     });
-    if (changes.length > 0) catalog.write(changes);
+    const untagged = [...garbage].filter(
+      ({ hash }) => hash === deleted && catalog.findTag(hash)?.reference.hash === hash,
+    );
+    if (changes.length === 0) return;
+    catalog.write([...untagged.map(({ hash }) => ({ kind: "untag", name: hash }) as const), ...changes]);
   }
 
   async #markChildren(): Promise<void> {

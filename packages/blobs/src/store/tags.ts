@@ -2,7 +2,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { A_TAG, A_TEXT, assertFitsFormat, checkedReference } from "../arguments/store-arguments.ts";
 import type { BlobReference } from "../hash/blob-hash.ts";
 import type { BlobCatalog, BlobTag, CatalogChange } from "../ports/catalog.ts";
-import { assertPage, type PageRequest } from "./page.ts";
+import { A_PREFIX_PAGE, readPages, type PageRequest } from "./page.ts";
 
 /**
  * The tags of a store. A tag is a name that protects a blob, and the children of a sequence, from garbage collection.
@@ -33,12 +33,16 @@ export class BlobTags {
     return tag && { ...tag.reference };
   }
 
-  /** Returns one page of the tags that start with `prefix`, sorted by the UTF-8 bytes of their names. */
+  /** Returns the tags that start with `prefix`, sorted by the UTF-8 bytes of their names. */
   list(page: PageRequest & { readonly prefix?: string } = {}): readonly BlobTag[] {
-    const bounds = assertPage(page);
+    A_PREFIX_PAGE(page, "page");
     const { prefix = "" } = page;
-    A_TEXT(prefix, "page.prefix");
-    return this.#catalog.listTags(prefix, bounds).map(({ name, reference }) => ({ name, reference: { ...reference } }));
+    const tags = readPages(
+      page,
+      (bounds) => this.#catalog.listTags(prefix, bounds),
+      ({ name }) => name,
+    );
+    return tags.map(({ name, reference }) => ({ name, reference: { ...reference } }));
   }
 
   /** @throws AspenError `not_found` if there is no tag `from`, and `conflict` if there is one called `to` */

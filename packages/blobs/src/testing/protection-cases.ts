@@ -63,6 +63,17 @@ export const protectionCases = [
     await store.delete(hash);
     equal(store.status(hash).kind, "absent");
   }),
+  test("WG4: a blob that is added without a tag stays until it is deleted", async (subject) => {
+    const store = await subject.open({ graceMs: 0 });
+    const { hash } = await store.add(sampleContent(10));
+    await store.tags.set("also", { hash, format: "raw" });
+    await refusal(store.delete(hash), "conflict");
+    await store.tags.delete("also");
+    equal((await store.collectGarbage()).removedBlobs, 0);
+    await store.delete(hash);
+    deepEqual([store.list(), store.tags.list()], [[], []]);
+    await refusal(store.verify(hash), "not_found");
+  }),
   test("a blob can be read to its end after it was deleted", async (subject) => {
     const store = await subject.open();
     const bytes = sampleContent(40 * GROUP_BYTES);

@@ -2,9 +2,9 @@ import { decodeRow, DecodeError, encodeRow } from "@aspenjs/codec";
 import type { PeerAddress } from "@aspenjs/ports";
 import { nodeLimits } from "@aspenjs/ports/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { anArray, anObject, aText, someBytes } from "@aspenjs/runtime/internal";
+import { anArray, anExactObject, anObject, aText, someBytes } from "@aspenjs/runtime/internal";
 import { base32 } from "multiformats/bases/base32";
-import { A_FORMAT, A_TEXT } from "../arguments/store-arguments.ts";
+import { A_FORMAT, A_TEXT, BLOB_FIELDS } from "../arguments/store-arguments.ts";
 import { HASH_BYTES } from "../blake3/blake3.ts";
 import { BLOB_FORMATS, hashBytes, hashText, parseBlobHash, type BlobReference } from "../hash/blob-hash.ts";
 import { limits } from "../limits.ts";
@@ -19,7 +19,8 @@ const VERSION = 1;
 const TICKET_BYTES_MAX = 65_536;
 
 /** The limits are those of `decodeBlobTicket`, so that every ticket that is written can be read. */
-const TICKET = anObject({
+const TICKET = anExactObject({
+  ...BLOB_FIELDS,
   format: A_FORMAT,
   providers: anArray(
     anObject({

@@ -108,6 +108,11 @@ export class Download {
       this.#presentBytes += presentBytes;
       onProgress?.({ byteLength: this.#byteLength, presentBytes: this.#presentBytes });
     };
+    // The hold keeps `add` from tagging the blob, because the options of the fetch decide how it is kept.
+    const add = async (content: Uint8Array): Promise<unknown> => {
+      using hold = store.hold();
+      return await store.add(content, { hold });
+    };
     this.#firstShare ??= this.#chooseFirstShare();
     const fetch = new BlobFetch({
       store,
@@ -115,7 +120,7 @@ export class Download {
       hash,
       ranges,
       firstShare: this.#firstShare,
-      addSmall: (content) => (pending === undefined ? store.add(content) : pending.add(store.add(content))),
+      addSmall: (content) => (pending === undefined ? add(content) : pending.add(add(content))),
       onSize: progress,
       onReceived: (receivedBytes) => {
         this.#receivedBytes += receivedBytes;

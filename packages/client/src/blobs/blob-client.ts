@@ -11,7 +11,7 @@ import type { ValueBlob } from "@aspenjs/ports";
 
 /** Options of `blobs.add`: how the uploaded blob is kept, and what kind of source it comes from. */
 export interface AddBlobOptions extends TransferOptions {
-  /** Names the blob, which then stays until the tag is deleted. */
+  /** Names the blob, which then stays until the tag is deleted. Default: its hash, a tag that `delete` removes too. */
   readonly tag?: string;
   /** The size of the source, if it is known. A node without room for this many bytes rejects the call at once. */
   readonly byteLength?: number;
@@ -71,7 +71,10 @@ export interface BlobTags {
  */
 export interface BlobClient {
   readonly tags: BlobTags;
-  /** Uploads a blob, and resolves when its content is durable on enough members. */
+  /**
+   * Uploads a blob, and resolves when its content is durable on enough members. It stays until it or its tag is deleted.
+   * @throws AspenError `forbidden` if the ticket may not write the tag
+   */
   add(source: ValueSource, options?: AddBlobOptions): Promise<ValueBlob>;
   /** Reads a blob or a range of it. Every piece is verified against the hash. @throws AspenError `not_found` */
   get(hash: string, range?: BlobRange, options?: TransferOptions): Promise<BlobContent>;
@@ -87,11 +90,14 @@ export interface BlobClient {
   ): Promise<BlobContent | undefined>;
   /** The blobs that the answering node knows, in the order of their hashes. */
   list(request?: BlobListRequest, options?: CallOptions): Promise<BlobList<StoredBlob>>;
-  /** Returns which members have a blob, or `undefined` if no member has it and no key refers to it. */
+  /**
+   * Returns which members have a blob, or `undefined` if no member has it and no key refers to it.
+   * @throws AspenError `forbidden` if the ticket has key prefixes, and none of its keys names the blob
+   */
   status(hash: string, options?: CallOptions): Promise<StoredBlobStatus | undefined>;
   /**
-   * Removes a blob from all members. Needs a ticket with access `admin`.
-   * @throws AspenError `not_found`; `conflict` while a key or a write needs it
+   * Removes a blob from all members, with the tag that is named by its hash. Needs a ticket with access `admin`.
+   * @throws AspenError `not_found`; `conflict` while another tag, a key or a write needs it
    */
   delete(hash: string, options?: CallOptions): Promise<void>;
   /**

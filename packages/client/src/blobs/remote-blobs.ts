@@ -82,9 +82,22 @@ export class RemoteBlobs implements BlobClient {
     const isStream = !(source instanceof Uint8Array);
     return this.#pipeline.runSubRequests(options, async (subOptions) => {
       const blob = writeBlob(this.#streams, isStream ? source : new Uint8Array(source), subOptions);
-      if (tag !== undefined) await this.#references.set({ key: TAG_PREFIX + tag }, blob, subOptions, isStream);
+      if (tag === undefined) await this.#tagByHash(await blob, subOptions);
+      else await this.#references.set({ key: TAG_PREFIX + tag }, blob, subOptions, isStream);
       return blob;
     });
+  }
+
+  /** Keeps a blob until `delete`, with a tag that is named by the blob's hash. */
+  async #tagByHash(blob: ValueBlob, options: CallOptions): Promise<void> {
+    try {
+      await this.#references.set({ key: TAG_PREFIX + blob.hash }, blob, options);
+    } catch (cause) {
+      if (!AspenError.isCode(cause, "forbidden")) throw cause;
+      const problem = `the blob is not kept, because the ticket may not write its tag ${TAG_PREFIX}${blob.hash}`;
+      const remedy = "Give it a tag that the ticket covers, or store the content as the value of a key";
+      throw new AspenError("forbidden", `${problem}. ${remedy}`, { details: cause.details, cause });
+    }
   }
 
   async get(hash: string, range: BlobRange = {}, options?: TransferOptions): Promise<BlobContent> {
@@ -102,7 +115,7 @@ export class RemoteBlobs implements BlobClient {
     // `onProgress` is dropped, because the progress of each file's blob says nothing about the whole directory.
     const { onProgress: _each, ...call } = options;
     const reads: BlobReads = {
-      sizeOf: async (child) => (await this.status(child, call))?.byteLength,
+      sizeOf: async (child) => (await this.#readableStatus(child, call))?.byteLength,
       read: (blob, range) => readBlob(this.#streams, blob, range, call),
     };
     return openDirectory(reads, parseBlobHash(hash), start);
@@ -122,8 +135,43 @@ export class RemoteBlobs implements BlobClient {
     return this.#driver.call({ kind: "blobStatus", hash: parseBlobHash(hash) }, options);
   }
 
-  async delete(hash: string, options?: CallOptions): Promise<void> {
-    const request = { kind: "deleteBlob", hash: parseBlobHash(hash) } as const;
+  /** Returns `undefined` also for a blob that the ticket does not reach, which a read reports like a missing one. */
+  async #readableStatus(hash: string, options: CallOptions | undefined): Promise<StoredBlobStatus | undefined> {
+    try {
+      return await this.status(hash, options);
+    } catch (error) {
+      if (AspenError.isCode(error, "forbidden") && error.details["hash"] !== undefined) return undefined;
+      throw error;
+    }
+  }
+
+  async delete(given: string, options?: CallOptions): Promise<void> {
+    const hash = parseBlobHash(given);
+    return this.#pipeline.runSubRequests(options, async (subOptions) => {
+      // The first attempt leaves the tag alone, so that a ticket that may not delete blobs changes nothing.
+      try {
+        await this.#deleteContent(hash, subOptions);
+      } catch (error) {
+        const tag = AspenError.isCode(error, "conflict") ? await this.tags.get(hash, subOptions) : undefined;
+        if (tag?.hash !== hash) throw error;
+        await this.#deleteWithTag(tag, subOptions);
+      }
+    });
+  }
+
+  /** Deletes the tag of `add` and then its blob. The tag is set again if something else still needs the blob. */
+  async #deleteWithTag({ name, ...blob }: BlobTag, options: CallOptions): Promise<void> {
+    await this.tags.delete(name, options);
+    try {
+      await this.#deleteContent(blob.hash, options);
+    } catch (error) {
+      if (AspenError.isCode(error, "conflict")) await this.#tagByHash(blob, options);
+      throw error;
+    }
+  }
+
+  async #deleteContent(hash: string, options: CallOptions): Promise<void> {
+    const request = { kind: "deleteBlob", hash } as const;
     const isDeleted = await this.#driver.run({ ...options, repeatability: "repeatable" }, async (call) => {
       const count = await this.#driver.request(call, request.kind, () => request);
       // An earlier attempt whose response was lost may have deleted the blob, so a count of zero is then a success too.
@@ -179,7 +227,7 @@ export class RemoteBlobs implements BlobClient {
   }
 
   async #existing(hash: string, options: CallOptions | undefined): Promise<ValueBlob> {
-    const status = await this.status(hash, options);
+    const status = await this.#readableStatus(hash, options);
     if (status !== undefined) return { hash: status.hash, byteLength: status.byteLength };
     throw new AspenError("not_found", `no node has blob ${hash}, or the ticket does not reach it`);
   }

@@ -216,6 +216,8 @@ export class NodeBuilder {
     const blobStore = await openBlobStore({
       directory: dataPaths(dataDirectory).blobs,
       graceMs: config.blobGraceMs ?? NODE_CONFIG_DEFAULTS.blobGraceMs,
+      // The node protects the blobs that it needs with holds, so adding one must not tag it.
+      references: () => [],
     });
     closers.push(() => blobStore.close());
     const documentFiles = new DocumentDirectory(dataPaths(dataDirectory).documents, stores.storageGuard);

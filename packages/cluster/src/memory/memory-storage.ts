@@ -57,7 +57,11 @@ export class MemoryStorage implements IdentityStore {
       directory: new PeerDirectory(),
       identityStore: this as IdentityStore,
       secrets: this.secrets,
-      blobStore: new BlobStore({ ...this.blobs, wallMs: () => clock.wallMs(), options: { graceMs } }),
+      blobStore: new BlobStore({
+        ...this.blobs,
+        wallMs: () => clock.wallMs(),
+        options: { graceMs, references: () => [] },
+      }),
       documentFiles: this.documents,
       measureDisk: async () => ({ ...NO_FILES, availableBytes: this.availableBytes }),
       observation: { driftBounds: DRIFT_BOUNDS_DEFAULT, diskAvailableBytes: async () => this.availableBytes },

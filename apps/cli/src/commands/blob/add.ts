@@ -31,10 +31,10 @@ export function blobAddCommand(): AspenCommand {
     .summary("store files and directories")
     .description(
       "Stores each file or directory as a blob, and prints its hash. Returns when enough members have it on disk. A blob\n" +
-        "that no tag and no key names is removed after a few minutes.",
+        'stays until "aspen blob rm", or with --tag until its tag is deleted.',
     )
     .argument("<path...>", "files and directories; - is standard input", repeatableArgParser(parsePath))
-    .option("--tag <name>", "name the blob, which keeps it", argParser(parseTagArgument))
+    .option("--tag <name>", "name the blob (default: its hash)", argParser(parseTagArgument))
     .notes(`
 The files of a directory are blobs of their own, which the directory keeps. Symbolic links, empty directories, owners and
 times are left out. So is a file whose name is not UTF-8, has a backslash or begins like "C:"; a warning names it. If a
@@ -89,13 +89,6 @@ async function add(
   if (missed.length > 0) {
     invocation.hint(`aspen: interrupted: ${missed.join(", ")} ${missed.length === 1 ? "was" : "were"} not added`);
     return EXIT_CODES.failed;
-  }
-  const [first] = added;
-  if (tag === undefined && first !== undefined) {
-    const subject = added.length === 1 ? "it is" : "they are";
-    invocation.hint(
-      `without a tag ${subject} removed after a few minutes; keep one with: aspen blob tag NAME ${first.hash}`,
-    );
   }
   return EXIT_CODES.ok;
 }

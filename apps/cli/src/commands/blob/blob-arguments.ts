@@ -35,6 +35,11 @@ export function parseTagArgument(text: string): string {
   return text;
 }
 
+/** Checks the name of an existing tag, which may be the hash of its blob. @throws UsageError */
+export function parseTagName(text: string): string {
+  return hashOf(text) ?? parseTagArgument(text);
+}
+
 function hashOf(text: string): string | undefined {
   return /^[0-9a-fA-F]{64}$/.test(text) ? text.toLowerCase() : undefined;
 }

@@ -34,7 +34,7 @@ async function addTagged(name: string, tag: string): Promise<string> {
 }
 
 describe("blob add", () => {
-  test("prints the hash of each file, and says how to keep it", async () => {
+  test("prints the hash of each file", async () => {
     const run = await host.run("blob", "add", "hello", "film", "-o", "json");
     expect(JSON.parse(run.output)).toMatchObject({
       blobs: [
@@ -42,8 +42,7 @@ describe("blob add", () => {
         { byteLength: FILM.byteLength, name: "film" },
       ],
     });
-    expect(run.errors).toContain(`aspen blob tag NAME ${HELLO_HASH}`);
-    expect((await host.run("blob", "add", "hello", "--tag", "a")).errors).toBe("");
+    expect(run.errors).toBe("");
   });
 
   test("reads standard input", async () => {

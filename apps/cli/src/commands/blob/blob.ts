@@ -13,8 +13,8 @@ export function blobCommand(): AspenCommand {
   return new AspenCommand("blob")
     .summary("store files and directories of any size")
     .description(
-      "Stores files and directories of any size under the BLAKE3 hash of their content. A blob stays while a tag or a key\n" +
-        "names it, and a few minutes longer.",
+      "Stores files and directories of any size under the BLAKE3 hash of their content. A blob stays until it or its tag\n" +
+        "is deleted.",
     )
     .examples(
       "aspen blob add film.mkv --tag films/1",

@@ -23,8 +23,8 @@ export function blobListCommand(): AspenCommand {
     .option("--limit <n>", "maximum number of blobs", countParser(1), limits.blobPageItems)
     .addOption(new Option("--all", "no maximum").conflicts("limit"))
     .notes(`
-KEYS counts the keys that name a blob: tags, tickets and large values. A blob without any is removed after a few minutes,
-unless it belongs to a directory.
+KEYS counts the keys that name a blob: tags, tickets and large values. "aspen blob add" without --tag counts as one. A
+blob without any is removed after a few minutes, unless it belongs to a directory.
 `)
     .examples("aspen blob ls", ["aspen blob ls --all -o raw", "only the hashes"])
     .run((invocation, { limit, all = false }: ListOptions) =>
@@ -70,7 +70,8 @@ async function tagsByHash({ tags }: BlobClient): Promise<TagsByHash | undefined>
   try {
     const readPage = (after: { readonly after?: string }, limit: number) => tags.list({ ...after, limit });
     const { items } = await readList<BlobTag>(readPage, ({ name }) => name, Number.POSITIVE_INFINITY);
-    for (const { name, hash } of items) byHash.set(hash, [...(byHash.get(hash) ?? []), name]);
+    // The tag that is named by the hash is left out, because the row has the hash already.
+    for (const { name, hash } of items) if (name !== hash) byHash.set(hash, [...(byHash.get(hash) ?? []), name]);
   } catch (error) {
     // The ticket may not allow reading the keys that store the tags. The blobs are then listed without tags.
     if (!AspenError.isCode(error, "forbidden")) throw error;

@@ -10,8 +10,10 @@ import { parseHashArgument } from "./blob-arguments.ts";
 
 export function blobRemoveCommand(): AspenCommand {
   return new AspenCommand("rm")
-    .summary("remove a blob that nothing names")
-    .description("Removes a blob from all members at once. Fails while a tag or a key names it. Needs an admin ticket.")
+    .summary("remove a blob")
+    .description(
+      "Removes a blob from all members at once. Fails while a key, or a tag other than its hash, names it. Needs an admin\nticket.",
+    )
     .argument("<hash>", "the hash of the blob", argParser(parseHashArgument))
     .examples("aspen blob untag films/1 && aspen blob rm HASH")
     .run(async (invocation, hash: string) => {
@@ -27,7 +29,7 @@ export function blobRemoveCommand(): AspenCommand {
 
 /** Returns a command that lists everything that refers to the blob. Tags and blob tickets are stored as keys too. */
 function keysCommand(hash: string): string {
-  return `aspen sql "SELECT key FROM kv WHERE value_text LIKE '%${hash}%'"`;
+  return `aspen sql "SELECT key FROM kv WHERE large_value LIKE '%${hash}%'"`;
 }
 
 export function blobCollectCommand(): AspenCommand {

@@ -2,7 +2,7 @@ import { formatBytes, printable } from "@aspenjs/operator/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
-import { parseHashArgument, parseTagArgument } from "./blob-arguments.ts";
+import { parseHashArgument, parseTagArgument, parseTagName } from "./blob-arguments.ts";
 
 export function blobTagCommand(): AspenCommand {
   return new AspenCommand("tag")
@@ -25,7 +25,11 @@ export function blobUntagCommand(): AspenCommand {
   return new AspenCommand("untag")
     .summary("delete a tag")
     .description("Deletes a tag. A blob that no other tag and no key names is removed after a few minutes.")
-    .argument("<name>", "the name of the tag", argParser(parseTagArgument))
+    .argument(
+      "<name>",
+      "the name of the tag, which is the hash for a blob that was added without one",
+      argParser(parseTagName),
+    )
     .examples("aspen blob untag films/1")
     .run(async (invocation, name: string) => {
       const isDeleted = await invocation.withClient(({ blobs }) => blobs.tags.delete(name));

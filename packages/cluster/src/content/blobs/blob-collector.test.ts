@@ -14,7 +14,7 @@ test.each([
   "a run with an upload (%s) and a scan of %i ms waits %i ms when it stops, and leaves %i unused blobs",
   async (hasUploaded, scanMs, stopMs, count) => {
     const clock = createVirtualClock();
-    const store = createMemoryBlobStore({ clock, graceMs: 0 });
+    const store = createMemoryBlobStore({ clock, graceMs: 0, references: () => [] });
     await store.add(new Uint8Array(1));
     const scan = () => sleep(clock, scanMs).then(() => (references.isScanned = true));
     const references = { isScanned: false, scan, refresh() {} };

@@ -144,7 +144,7 @@ export class BlobReplicas {
     const children = await store.childrenOf(hash).catch(async (error: unknown) => {
       if (!AspenError.isCode(error, "corrupt")) throw error;
       // Verification marks the damaged parts as missing.
-      await store.verify(hash);
+      if (store.status(hash).kind === "complete") await store.verify(hash);
       return undefined;
     });
     for (const [position, child] of (children ?? []).entries()) {

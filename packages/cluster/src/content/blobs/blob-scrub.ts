@@ -14,7 +14,7 @@ import { limits } from "../../limits.ts";
 import { asAspenError, type BackgroundFaults } from "../../tasks/background-faults.ts";
 
 export interface BlobScrubDeps {
-  readonly store: Pick<BlobStore, "list" | "verify">;
+  readonly store: Pick<BlobStore, "list" | "status" | "verify">;
   readonly pollScheduler?: Pick<Clock, "setTimer">;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -91,6 +91,7 @@ export class BlobScrub {
    */
   async verify(hash: string, options: Omit<VerifyOptions, "signal">): Promise<number> {
     const { store, onDamaged } = this.#deps;
+    if (store.status(hash).kind !== "complete") return 0;
     const damagedBytes = await store.verify(hash, { ...options, signal: this.#stopping.signal });
     if (damagedBytes > 0) onDamaged(hash, damagedBytes);
     return damagedBytes;

@@ -303,7 +303,10 @@ export class LargeValues implements MemberValues {
 
   async status(hash: string, ticket: BlobClientTicket): Promise<StoredBlobStatus | undefined> {
     const { references, store } = this.#deps;
-    if (!(await this.#mayReadContent(hash, ticket))) return undefined;
+    // The error is the same whether or not the blob exists, so that it reveals nothing about the blobs of others.
+    if (!(await this.#mayReadContent(hash, ticket))) {
+      throw new AspenError("forbidden", `no key that the ticket reaches names blob ${hash}`, { details: { hash } });
+    }
     let byteLength = references.find(hash)?.byteLength;
     const copies = await this.#onMembers(async (member): Promise<BlobCopy> => {
       const [status] =

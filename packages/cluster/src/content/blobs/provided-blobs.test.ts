@@ -9,7 +9,7 @@ import { ProvidedBlobs } from "./provided-blobs.ts";
 
 test("KV4: complete blobs are provided a few at a time, and withdrawn when they are gone", async () => {
   const clock = createVirtualClock();
-  const store = createMemoryBlobStore({ clock, graceMs: 0 });
+  const store = createMemoryBlobStore({ clock, graceMs: 0, references: () => [] });
   const cids: string[] = [];
   for (let size = 1; size <= limits.provisionsPerRound + 5; size += 1) {
     const { hash } = await store.add(new Uint8Array(size));

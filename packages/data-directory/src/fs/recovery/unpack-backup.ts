@@ -138,7 +138,8 @@ class StagedBlobs {
   }
 
   async add({ hash }: ValueBlob, content: AsyncIterable<Uint8Array>): Promise<void> {
-    this.#store ??= await openBlobStore({ directory: this.#directory });
+    // The node decides which of these blobs it needs, so adding them must not tag them.
+    this.#store ??= await openBlobStore({ directory: this.#directory, references: () => [] });
     this.isUsed = true;
     const added = await this.#store.add(content);
     if (added.hash !== hash) throw new AspenError("corrupt", `the backup has wrong content for the blob ${hash}`);

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { DocumentValues } from "./document-values.ts";
 
 test("values of a removed document are garbage, also after another document has failed", async () => {
-  const store = createMemoryBlobStore({ graceMs: 0 });
+  const store = createMemoryBlobStore({ graceMs: 0, references: () => [] });
   const removed = createMemoryDocument({ values: store });
   const failed = createMemoryDocument();
   await removed.put("film", new Uint8Array(5_000));

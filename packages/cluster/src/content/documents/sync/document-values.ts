@@ -57,8 +57,6 @@ export class DocumentValues implements ValueStore {
    * references.
    */
   protectAll(): void {
-    for (let page = this.#store.list(); page.length > 0; page = this.#store.list({ after: page.at(-1)?.hash ?? "" })) {
-      for (const { hash } of page) this.#hold.protect({ hash, format: "raw" });
-    }
+    for (const { hash } of this.#store.list()) this.#hold.protect({ hash, format: "raw" });
   }
 }

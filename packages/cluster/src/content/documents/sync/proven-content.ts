@@ -65,7 +65,7 @@ export function provenExchange({ exchange, directory, peers, random, find }: Pro
       // If the store had some or all of the blob already, the peer has not shown that it has the content, and must
       // answer a challenge.
       if (fetched.receivedBytes < fetched.byteLength) {
-        await exchange.challenge(fetched, { ...options, providers }, random);
+        await exchange.challenge(fetched, { providers, signal: options.signal }, random);
       }
       return fetched;
     },
