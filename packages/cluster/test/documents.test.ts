@@ -152,7 +152,7 @@ test("a ticket with key prefixes reaches only the documents that it names", asyn
   const refused = [
     notes.get("plans/1"),
     notes.list(),
-    notes.write([{ kind: "deletePrefix", key: "" }]),
+    notes.write([{ kind: "deletePrefix", key: "", all: true }]),
     notes.createTicket(),
     notes.changes().next(),
     secret.get("inbox/1"),
@@ -218,3 +218,20 @@ test("a value that does not fit in an entry is fetched by the other nodes, and s
 function addressOf(nodeId: number): string | undefined {
   return cluster.node(nodeId).addresses[0];
 }
+
+test("a document refuses empty prefixes and lists, and unknown fields on the handle of ensure", async () => {
+  cluster = new MemoryCluster();
+  await cluster.form(1);
+  const { documents } = await cluster.connect();
+  const notes = await documents.ensure("notes");
+  await notes.put("a", "1");
+  for (const call of [
+    () => notes.write([{ kind: "deletePrefix", key: "" }]),
+    () => notes.createTicket({ access: "read", prefix: "a/" } as never),
+    () => documents.change("notes", { prefixes: [] }),
+  ]) {
+    await expect(call()).rejects.toMatchObject({ code: "invalid_request" });
+  }
+  await notes.write([{ kind: "deletePrefix", key: "", all: true }]);
+  expect(await notes.get("a")).toBeUndefined();
+});

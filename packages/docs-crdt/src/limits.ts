@@ -39,7 +39,7 @@ export const limits = {
   /** How many awareness messages of one peer about one document are accepted in each `presencePeriodMs`. */
   presenceMessagesMax: 60,
   presencePeriodMs: 1_000,
-  /** How many entries one query returns at most. */
+  /** The highest `limit` of a query. A query without a limit returns all its results. */
   pageEntriesMax: 1_000,
   ticketBytesMax: 64 * KIB,
   /** How many grants a ticket, and so the author of a replica, can have. */

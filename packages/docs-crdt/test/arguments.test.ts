@@ -15,6 +15,11 @@ test.each<() => unknown>([
   () => notes.deletePrefix(wrong({ prefix: "a" })),
   () => notes.write(wrong({ kind: "delete", key: "a" })),
   () => notes.write([wrong({ kind: "set", key: "a", value: "b" })]),
+  () => notes.deletePrefix(""),
+  () => notes.deletePrefix("a/", wrong({ dryRun: true })),
+  () => notes.write([{ kind: "deletePrefix", key: "" }]),
+  () => notes.write([wrong({ kind: "put", key: "a", value: "b", ttlMs: 1 })]),
+  () => notes.createTicket({ grants: [] }),
   () => notes.get(wrong(1)),
   () => notes.readText(wrong()),
   () => notes.list(wrong("todos/")),
@@ -69,4 +74,28 @@ test("the peers of a replica's ticket stay as they are when the caller changes t
 test("a provider rejects an awareness without methods", () => {
   const refusal = expect.objectContaining({ code: "invalid_request" });
   expect(() => new YjsProvider(notes, "text", new Doc(), { awareness: wrong({}) })).toThrow(refusal);
+});
+
+test("a key outside the ticket is forbidden, and a range leaves it out", async () => {
+  const guest = createMemoryDocument({ ticket: notes.createTicket({ grants: [{ access: "read", prefix: "a/" }] }) });
+  const forbidden = expect.objectContaining({ code: "forbidden" });
+  expect(() => guest.get("b/1")).toThrow(forbidden);
+  await expect(guest.readText("b/1")).rejects.toEqual(forbidden);
+  await expect(guest.waitForContent("b/1")).rejects.toEqual(forbidden);
+  expect(viewKey(guest, "b/1").getSnapshot().error).toEqual(forbidden);
+  expect([guest.get("a/1"), guest.list()]).toEqual([undefined, []]);
+});
+
+test("queries without a limit return more than 1,000 results", async () => {
+  const board = createMemoryDocument();
+  await board.write(Array.from({ length: 1_001 }, (_, number) => ({ kind: "put", key: `c/${number}`, value: "" })));
+  expect([board.list({ prefix: "c/" }).length, board.entries().length]).toEqual([1_001, 1_001]);
+  expect(board.entries({ key: "c/1", prefix: "d/" })).toEqual([]);
+});
+
+test("an entry can be spread into a change", async () => {
+  const board = createMemoryDocument();
+  await board.put("a", "1");
+  await board.write(board.list().map((entry) => ({ ...entry, kind: "delete" })));
+  expect(board.list()).toEqual([]);
 });

@@ -179,11 +179,10 @@ test("DM7: a snapshot replaces nothing that its author may not write", async () 
   await append(owner, "trees");
   const spans = entriesOf(owner).flatMap((signed) => spanOf(signed) ?? []);
   for (const prefix of ["page/00", "other/00"]) {
-    const ticket = owner.createTicket({ grants: [{ access: "write", prefix }] });
+    const session = newSessionPrefix(owner, prefix);
+    const ticket = owner.createTicket({ grants: [{ access: "write", prefix: session }] });
     const guest = createMemoryDocument({ ticket, wallMs: () => 2 });
-    await guest.write(
-      segmentWrites(newSessionPrefix(guest, prefix), 0, segmentsOf(encodeSnapshot(Uint8Array.of(0, 0), spans))),
-    );
+    await guest.write(segmentWrites(session, 0, segmentsOf(encodeSnapshot(Uint8Array.of(0, 0), spans))));
     await synchronize(guest, owner);
     await owner.revoke(guest.author, { keepUntilMs: 0 });
   }

@@ -1,7 +1,7 @@
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect } from "vitest";
 import type { SharedDocument } from "../src/document/shared-document.ts";
-import { compareAge, type EntryHead } from "../src/entries/entry-head.ts";
+import { ageOf, compareAge } from "../src/entries/entry-head.ts";
 import type { SignedEntry } from "../src/entries/entry.ts";
 import { SignatureChecker } from "../src/keys/signature-checker.ts";
 import { createMemoryDocument } from "../src/memory/create-memory-document.ts";
@@ -72,13 +72,25 @@ export async function convergeAfterHistory(seed: number): Promise<void> {
   await meetAll(documents);
   const state = stateOf(owner);
   for (const document of documents) expect(stateOf(document), `seed ${seed}`).toEqual(state);
-  if (!isRevoked) expect(valuesOf(owner), `seed ${seed}`).toEqual(expectedValues(written));
+  if (isRevoked) return;
+  expect(valuesOf(owner), `seed ${seed}`).toEqual(expectedValues(written));
+  const kept = Array.from(owner.replica.set.entriesAfter(0), ({ signed }) => signed);
+  const isDeleted = (value: SignedEntry): boolean =>
+    value.entry.content.kind === "put" && written.some((each) => deletes(each, value));
+  expect(kept.filter(isDeleted), `seed ${seed}: DE8`).toEqual([]);
+}
+
+function deletes(deletion: SignedEntry, value: SignedEntry): boolean {
+  const { key, content } = deletion.entry;
+  const isCovering = content.kind === "deletePrefix" && value.entry.key.startsWith(key);
+  const isSame = content.kind === "delete" && value.entry.key === key;
+  return (isCovering || isSame) && compareAge(ageOf(deletion), ageOf(value)) > 0;
 }
 
 async function change(random: SeededRandom, document: SharedDocument, step: number): Promise<void> {
   const action = random.below(8);
-  if (action === 0) await document.deletePrefix(random.pick(PREFIXES));
-  else if (action === 1) await document.delete(random.pick(KEYS));
+  if (action === 0) await document.deletePrefix(random.pick(PREFIXES), { all: true });
+  else if (action <= 2) await document.delete(random.pick(KEYS));
   else await document.put(random.pick(KEYS), String(step));
 }
 
@@ -137,10 +149,6 @@ function expectedValues(written: readonly SignedEntry[]): Readonly<Record<string
     if (content?.kind === "put") values[key] = textOf(content.value);
   }
   return values;
-}
-
-function ageOf({ entry, hash }: SignedEntry): Pick<EntryHead, "hash" | "timeUs"> {
-  return { timeUs: entry.timeUs, hash };
 }
 
 function textOf(value: Uint8Array): string {

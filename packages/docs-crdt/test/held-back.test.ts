@@ -124,7 +124,7 @@ describe("DE7: a clock that was ahead", () => {
     await laptop.copy.put("title", "Oaks");
     await meet();
     laptop.time.skewMs = 0;
-    await laptop.copy.deletePrefix("");
+    await laptop.copy.deletePrefix("", { all: true });
     await laptop.copy.put("fresh", "1");
     await clock.advance(1_000);
     await owner.copy.put("other", "2");
@@ -146,14 +146,14 @@ describe("DE7: a clock that was ahead", () => {
   });
 });
 
-test("DS3: the content of a deleted value is not missed, until the author of the deletion is revoked", async () => {
+test("DS3: the content of an overwritten value is not missed, until the later author is revoked", async () => {
   const { owner, laptop } = pair();
   const other = machine(owner.copy.createTicket());
   await laptop.copy.put("photo", new Uint8Array(5_000));
   await synchronize(laptop.copy, owner.copy);
   expect(owner.copy.heldBack).toEqual(['this copy lacks the content of the key "photo"']);
   await synchronize(other.copy, owner.copy);
-  await other.copy.delete("photo");
+  await other.copy.put("photo", "none");
   await synchronize(other.copy, owner.copy);
   expect([owner.copy.missingContentCount, owner.copy.heldBack]).toEqual([0, []]);
   await owner.copy.revoke(other.copy.author, { keepUntilMs: 0 });

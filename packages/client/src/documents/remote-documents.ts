@@ -9,7 +9,7 @@ import {
   type DocumentWrite,
   type KeyOrigin,
 } from "@aspenjs/kv";
-import { assertDocumentName, assertUserKey } from "@aspenjs/kv/internal";
+import { assertDocumentName, assertUserKey, wrongCall } from "@aspenjs/kv/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 import { ifUnknownRequest, isUnknownRequest, type DocumentPosition } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
@@ -90,14 +90,12 @@ export class RemoteDocuments implements DocumentClient {
     assertDocumentName(name);
     const { ticket, deadlineMs: _deadline, signal: _signal, ...settings } = options;
     if (ticket !== undefined) assertTicketLength(ticket);
-    assertSettings(settings);
-    return this.#driver.call({ kind: "createDocument", name, ticket, settings }, options);
+    return this.#driver.call({ kind: "createDocument", name, ticket, settings: checkedSettings(settings) }, options);
   }
 
   async change(name: string, settings: DocumentSettingsChange, options?: CallOptions): Promise<DocumentStatus> {
     assertDocumentName(name);
-    assertSettings(settings);
-    return this.#driver.call({ kind: "changeDocument", name, settings }, options);
+    return this.#driver.call({ kind: "changeDocument", name, settings: checkedSettings(settings) }, options);
   }
 
   async revokeTicket(name: string, ticket: string, options?: CallOptions): Promise<void> {
@@ -219,6 +217,10 @@ function assertChanges(changes: readonly DocumentWrite[]): void {
   for (const change of changes) {
     if (change.kind === "deletePrefix") assertPrefixes([change.key]);
     else assertUserKey(change.key);
+    if (change.kind === "deletePrefix" && change.key === "" && change.all !== true) {
+      const example = 'document.write([{ kind: "deletePrefix", key: "", all: true }])';
+      throw wrongCall("the empty prefix deletes every key, so it needs all: true", example);
+    }
     if (change.kind !== "put") continue;
     byteLength += change.value.byteLength;
     if (change.value.byteLength <= apiLimits.valueBytesMax) continue;
@@ -231,6 +233,18 @@ function assertChanges(changes: readonly DocumentWrite[]): void {
     "batch_too_large",
     `the values of one write have at most ${apiLimits.commandBytesMax / 2} bytes`,
   );
+}
+
+/** Returns the settings as nodes store them, where an import without a filter has an empty list of prefixes. */
+function checkedSettings(settings: DocumentSettingsChange): DocumentSettingsChange {
+  assertSettings(settings);
+  if (settings.prefixes?.length === 0) {
+    throw wrongCall(
+      "prefixes is empty. To import all keys, name the empty prefix",
+      'documents.change("name", { prefixes: [""] })',
+    );
+  }
+  return settings.prefixes?.includes("") === true ? { ...settings, prefixes: [] } : settings;
 }
 
 function assertSettings({

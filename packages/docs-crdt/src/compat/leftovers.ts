@@ -8,22 +8,30 @@ import { Table } from "../rows/table.ts";
 const LEFTOVERS_MAX = 20_000;
 
 /**
- * Remembers the entries that a peer still has although a Yjs snapshot has replaced them here. Releases up to 0.3.0 keep
- * such entries for ever. Reconciliations with that peer count them as present, so that it finds the replicas equal (DX8
- * of SPEC.md).
+ * Remembers the entries that a peer still has although a Yjs snapshot or a deletion has removed them here. Releases up
+ * to 0.8.0 keep what another author has deleted, and releases up to 0.3.0 what a snapshot replaces. Reconciliations with
+ * that peer count these entries as present, so that it finds the replicas equal (DX8 of SPEC.md).
  */
 export class Leftovers {
   readonly #store = new MemoryRows();
   readonly #heads = new Table(this.#store, "e");
   readonly fingerprints = new FingerprintIndex(this.#heads, new Table(this.#store, "b"));
+  /** The ids of the entries that count only until the replicas are next found equal. */
+  #passing: Uint8Array[] = [];
   count = 0;
 
-  add(id: Uint8Array, hash: Uint8Array): void {
+  add(id: Uint8Array, hash: Uint8Array, { isPassing }: { readonly isPassing: boolean }): void {
     this.#remove(id);
     if (this.count >= LEFTOVERS_MAX) return;
     this.#heads.put(id, headBytes({ hash, timeUs: 0, position: 0 }));
     this.fingerprints.add(id, hash);
     this.count += 1;
+    if (isPassing) this.#passing.push(id);
+  }
+
+  forgetPassing(): void {
+    for (const id of this.#passing) this.#remove(id);
+    this.#passing = [];
   }
 
   /** Forgets the entries in the range for which `isKept` is false, and returns the shortened hashes of the others. */

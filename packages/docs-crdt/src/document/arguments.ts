@@ -2,7 +2,9 @@
 import { limits as apiLimits } from "@aspenjs/kv";
 import { assertKnownOptions, wrongCall } from "@aspenjs/kv/internal";
 import type { PeerAddress } from "@aspenjs/ports";
-import { anArray, anObject, aText, isBytes } from "@aspenjs/runtime/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { anArray, anObject, aText, isBytes, textByteLength } from "@aspenjs/runtime/internal";
+import { US_PER_MS } from "../entries/entry-check.ts";
 import { assertKey, type EntryKind } from "../entries/entry.ts";
 import { limits } from "../limits.ts";
 
@@ -13,6 +15,15 @@ const WRITE_EXAMPLES = new Map([
   ["delete", 'document.delete("title")'],
   ["deletePrefix", 'document.deletePrefix("todos/")'],
 ]);
+
+const WRITE_FIELDS = new Map([
+  ["put", ["kind", "key", "value"]],
+  ["blob", ["kind", "key", "hash", "byteLength"]],
+  ["delete", ["kind", "key"]],
+  ["deletePrefix", ["kind", "key", "all"]],
+]);
+/** The fields of an `Entry`, and of the values and changes that a cluster returns, which a change may be spread from. */
+const ENTRY_FIELDS = ["author", "timeUs", "content", "grant", "signature", "value", "byteLength"];
 
 export function assertDocument(document: unknown, example: string): void {
   if ((document as { replica?: unknown } | undefined)?.replica !== undefined) return;
@@ -42,14 +53,28 @@ export function assertOptionNames(options: unknown, names: readonly string[], ex
   assertKnownOptions(options, names, example);
 }
 
+interface GivenChange extends Readonly<Record<"value" | "all" | "author" | "timeUs", unknown>> {
+  readonly kind: EntryKind;
+  readonly key: string;
+}
+
 export function assertWrites(changes: unknown): void {
   if (!Array.isArray(changes)) throw wrongCall("the changes must be an array", WRITE);
   for (const change of changes) {
-    const { kind, key, value } = (change ?? {}) as { kind: EntryKind; key: string; value: unknown };
+    const { kind, key, value, all, author, timeUs } = (change ?? {}) as GivenChange;
     const example = WRITE_EXAMPLES.get(kind);
     if (example === undefined) throw wrongCall("the kind of a change is put, blob, delete or deletePrefix", WRITE);
     assertText("the key", key, example);
     assertKey(kind, key);
+    const isEntry = author !== undefined && timeUs !== undefined;
+    const known = [...(WRITE_FIELDS.get(kind) ?? []), ...(isEntry ? ENTRY_FIELDS : [])];
+    const unknown = Object.entries(change).find(([name, field]) => field !== undefined && !known.includes(name));
+    if (unknown !== undefined) throw wrongCall(`a change of the kind ${kind} has no field ${unknown[0]}`, example);
+    if (all !== undefined && typeof all !== "boolean") throw wrongCall("all must be true or false", example);
+    if (kind === "deletePrefix" && key === "" && all !== true) {
+      const problem = "the empty prefix deletes every key, so it needs all: true";
+      throw wrongCall(problem, 'document.deletePrefix("", { all: true })');
+    }
     if (kind === "blob") assertBlob(change as object, example);
     if (kind !== "put" || isBytes(value)) continue;
     if (typeof value !== "string") throw wrongCall("the value must be a string or a Uint8Array", example);
@@ -78,11 +103,12 @@ const TICKET_PEERS = anArray(
 export function assertTicketOptions(options: unknown): void {
   const example = 'document.createTicket({ grants: [{ access: "read", prefix: "" }], peers: [{ peerId, addresses }] })';
   assertOptions(options, { grants: "array", peers: "array" }, example);
-  const { grants = [], peers = [] } = options as {
+  const { grants, peers = [] } = options as {
     grants?: { access: string; expiresAtMs?: number }[];
     peers?: (PeerAddress | null)[];
   };
-  for (const grant of grants) {
+  if (grants?.length === 0) throw wrongCall("a ticket needs at least one grant", example);
+  for (const grant of grants ?? []) {
     assertOptions(grant, { access: "string", prefix: "string", expiresAtMs: "number" }, example);
     if (!Number.isInteger(grant.expiresAtMs ?? 0)) throw wrongCall("expiresAtMs must be an integer", example);
     if (!["read", "write"].includes(grant.access)) throw wrongCall('access is "read" or "write"', example);
@@ -91,4 +117,20 @@ export function assertTicketOptions(options: unknown): void {
     throw wrongCall("a peer has a peerId and addresses", example);
   }
   TICKET_PEERS(peers, "options.peers");
+}
+
+/** @throws AspenError `invalid_request` */
+export function assertTime(name: string, timeMs: number | undefined): void {
+  if (timeMs === undefined || (timeMs >= 0 && Number.isSafeInteger(timeMs * US_PER_MS))) return;
+  throw new AspenError("invalid_request", `${name} is a number of milliseconds since 1970`);
+}
+
+/** Whether the value of a change is too large for an entry, and so needs the store of values. */
+export function isLarge(change: { readonly kind: string; readonly value?: string | Uint8Array }): boolean {
+  if (change.kind !== "put") return change.kind === "blob";
+  const { value = "" } = change;
+  if (typeof value !== "string") return value.byteLength > limits.inlineBytesMax;
+  // A UTF-16 code unit takes one to three bytes in UTF-8, so the length alone decides for most texts.
+  if (value.length > limits.inlineBytesMax) return true;
+  return 3 * value.length > limits.inlineBytesMax && textByteLength(value) > limits.inlineBytesMax;
 }

@@ -1,7 +1,8 @@
 /** Checks the options with which a replica is opened. */
 import {
   A_FUNCTION,
-  anObject,
+  anExactObject,
+  aNumber,
   invalidArgument,
   optional,
   someBytes,
@@ -25,16 +26,25 @@ const FIELDS = {
   room: optional(withMethods("a DocumentRoom", "admitWrite", "admitEntries")),
 };
 
-/** The replica checks the ticket when it decodes it. */
-export const DOCUMENT_OPTIONS = anObject(FIELDS);
+const A_TICKET = optional((ticket) => void decodeDocumentTicket(ticket as string));
 
-/** Checks the options before a file or database is created, so that a wrong ticket or wrong keys leave none behind. */
-export const OPENING_OPTIONS: ArgumentCheck = (options, name) => {
-  DOCUMENT_OPTIONS(options, name);
-  const { ticket, keys } = options as ReplicaOptions;
-  if (ticket !== undefined && typeof ticket !== "function") decodeDocumentTicket(ticket);
-  if (keys !== undefined) decodeMembership(keys);
-};
+export const DOCUMENT_OPTIONS = anExactObject({ ...FIELDS, ticket: A_TICKET, ticketSinceMs: optional(aNumber()) });
+
+/**
+ * Returns the check for the options of a function that opens a stored replica, which also takes the fields `own`. Run it
+ * before a file or database is created, so that a wrong ticket or wrong keys leave none behind.
+ */
+export function openingOptions(own: Readonly<Record<string, ArgumentCheck>>): ArgumentCheck {
+  return anExactObject({
+    ...FIELDS,
+    ticket: (ticket, name) => (typeof ticket === "function" ? undefined : A_TICKET(ticket, name)),
+    keys: optional((keys, name) => {
+      SOME_BYTES(keys, name);
+      decodeMembership(keys as Uint8Array);
+    }),
+    ...own,
+  });
+}
 
 /** Returns options that share no bytes with the caller, and whose clock cannot put a wrong time into an entry. */
 export function ownOptions(options: ReplicaOptions): ReplicaOptions {

@@ -3,14 +3,14 @@
  *
  * Replicas receive entries in different orders and must still end up equal, so every rule here depends only on the
  * entries, not on their arrival. The set keeps the newest entry of each author for each key, and the newest of all
- * authors decides the value (DE3, DE4). A deletion covers one key or a whole prefix (DE5). A revocation removes the
- * later entries of its author (DG2), and a snapshot of a Yjs document removes the updates that it contains (DM7).
- * Keeping only the winner of each key would not do: if its author is revoked, the previous value has to reappear. The
- * ids refer to SPEC.md.
+ * authors decides the value (DE3, DE4). A deletion covers one key or a whole prefix (DE5), and removes the older entries
+ * of all authors there (DE8). A revocation removes the later entries of its author (DG2), and a snapshot of a Yjs
+ * document removes the updates that it contains (DM7). A value that another author has only overwritten stays, because
+ * it has to reappear if that author is revoked. The ids refer to SPEC.md.
  */
 import { AspenError } from "@aspenjs/runtime";
 import { joinBytes, textToBytes } from "@aspenjs/runtime/internal";
-import { compareAge, headBytes, headOf, type EntryHead } from "../entries/entry-head.ts";
+import { ageOf, compareAge, headBytes, headOf, type EntryAge, type EntryHead } from "../entries/entry-head.ts";
 import {
   ALL_IDS,
   authorOfId,
@@ -32,7 +32,9 @@ import { numberAt, numberBytes, Table } from "../rows/table.ts";
 import { SnapshotIndex } from "../snapshots/snapshot-index.ts";
 import { isSnapshotKey, placeOf } from "../snapshots/spans.ts";
 import { BlobReferences } from "./blob-references.ts";
+import { FormerDeletions } from "./former-deletions.ts";
 import { PrefixDeletions } from "./prefix-deletions.ts";
+import { RemovalLog } from "./removal-log.ts";
 
 export interface FoundHead {
   readonly id: Uint8Array;
@@ -45,17 +47,19 @@ interface LargeValue {
   readonly hash: string;
   readonly byteLength: number;
   readonly position: number;
-  /** Whether another author has overwritten or deleted the value. It is needed again only if that author is revoked. */
+  /** Whether another author has overwritten the value. It is needed again only if that author is revoked. */
   readonly isHidden: boolean;
 }
 
 /**
  * Is told of the entries that a revocation removes, so that it can set some of them aside. `blobHashes` lists the large
- * values that those entries still need.
+ * values that those entries still need. `noteErased` gets the time of the newest entry of other authors that a deletion
+ * has removed, or 0.
  */
 interface EntryKeeper {
   noteRevoked(head: EntryHead, revocation: Entry): void;
   noteRevokedSnapshot(head: EntryHead): void;
+  noteErased(deletion: Entry, newestUs: number): void;
   blobHashes(): Iterable<string>;
 }
 
@@ -66,6 +70,8 @@ function isSnapshotId(id: Uint8Array): boolean {
 export class EntrySet {
   readonly blobs: BlobReferences;
   readonly snapshots: SnapshotIndex = new SnapshotIndex(this);
+  readonly formerDeletions: FormerDeletions;
+  readonly removals = new RemovalLog();
   readonly #store: SortedStore;
   readonly #sums: Table;
   #fingerprints: FingerprintIndex | undefined;
@@ -90,6 +96,7 @@ export class EntrySet {
     this.#authors = new Table(store, "a");
     this.#rules = new Table(store, "d");
     this.blobs = new BlobReferences(store, () => keeper?.blobHashes() ?? []);
+    this.formerDeletions = new FormerDeletions(store, (entry) => this.isKept(entry));
     // A file loads its fingerprints at once, so that damage to them is found on opening. A store that browser tabs
     // share loads them at first use, so that a page need not read them all before it shows one key.
     if (sharingOf(store) === undefined) this.#fingerprints = new FingerprintIndex(this.#heads, this.#sums);
@@ -120,8 +127,9 @@ export class EntrySet {
     else this.#fingerprints?.reload(sums);
     if (this.#entries.isAmong(changed)) this.#lastPosition = this.#readLastPosition();
     const ids = this.#heads.among(changed);
-    if (ids === "all" || ids.some(isSnapshotId)) this.snapshots.forget({ isLoss: true });
+    if (ids === "all" || ids.some(isSnapshotId)) this.#noteLostSnapshot();
     if (!this.#rules.isAmong(changed)) return false;
+    this.removals.noteLoss();
     this.#readRules();
     return true;
   }
@@ -144,24 +152,47 @@ export class EntrySet {
     return timeUs <= (this.#revocations.get(author) ?? Number.POSITIVE_INFINITY);
   }
 
+  /** Whether the set has this entry, or a newer one of its author for the same key or for a prefix of it. */
+  isSuperseded(signed: SignedEntry): boolean {
+    const current = this.headOf(entryId(signed.entry));
+    return (current !== undefined && compareAge(current, ageOf(signed)) >= 0) || this.#isCoveredByAuthor(signed);
+  }
+
+  /** Whether this is an entry for a single key, and any author has deleted that key since (DE8). */
+  isDeleted(signed: SignedEntry): boolean {
+    const { key, content } = signed.entry;
+    return content.kind !== "revoke" && content.kind !== "deletePrefix" && this.isDeletedSince(key, ageOf(signed));
+  }
+
+  isDeletedSince(key: string, age: EntryAge): boolean {
+    if (this.hasDeletionSince(key, age)) return true;
+    const former = this.formerDeletions.newest(key);
+    return former !== undefined && compareAge(ageOf(former), age) > 0;
+  }
+
+  /** Like `isDeletedSince`, but counts only deletions that are entries of the set, and so reach every peer. */
+  hasDeletionSince(key: string, age: EntryAge): boolean {
+    const ofPrefix = this.#deletions.newest(key);
+    if (ofPrefix !== undefined && compareAge(ofPrefix, age) > 0) return true;
+    return [...this.headsIn(keyRange(key))].some(
+      ({ head }) => compareAge(head, age) > 0 && this.read(head).entry.content.kind === "delete",
+    );
+  }
+
   /**
-   * Adds a valid entry, unless its author has written something newer or a snapshot replaces it. Call it within a
-   * transaction.
+   * Adds a valid entry, unless its author has written something newer, or a deletion or a snapshot replaces it. Call it
+   * within a transaction.
    * @param hasContent for an entry with a large value, whether that value is in the blob store already
-   * @returns whether the set has changed
+   * @returns whether the set has changed, and so has one new position
    */
   add(signed: SignedEntry, hasContent = true): boolean {
     const { entry, hash, bytes } = signed;
+    if (this.isSuperseded(signed) || this.isDeleted(signed)) return this.#addFormer(signed);
+    if (this.snapshots.replaces(signed)) return false;
     const id = entryId(entry);
     const head: EntryHead = { hash, timeUs: entry.timeUs, position: this.#lastPosition + 1 };
     const current = this.headOf(id);
-    if (current !== undefined && compareAge(current, head) >= 0) return false;
-    if (entry.content.kind !== "revoke") {
-      const deletion = this.#deletions.newest(entry.key, entry.author);
-      if (deletion !== undefined && compareAge(deletion, head) > 0) return false;
-    }
-    if (this.snapshots.replaces(signed)) return false;
-    if (current !== undefined) this.#remove(id, current, entry.author);
+    if (current !== undefined) this.#replace(id, current);
     this.#lastPosition = head.position;
     this.#heads.put(id, headBytes(head));
     this.#entries.put(numberBytes(head.position), bytes);
@@ -171,7 +202,8 @@ export class EntrySet {
       this.blobs.setMissing(head.position, !hasContent);
     }
     this.fingerprints.add(id, hash);
-    if (entry.content.kind === "deletePrefix") this.#applyDeletion(id, entry, head);
+    if (entry.content.kind === "delete") this.#applyKeyDeletion(entry, head);
+    if (entry.content.kind === "deletePrefix") this.#applyPrefixDeletion(id, entry, head);
     if (entry.content.kind === "revoke") this.#applyRevocation(id, entry, entry.content.keepUntilUs);
     if (this.snapshots.isCompletedBy(entry)) this.#applySnapshots(entry.key);
     return true;
@@ -179,23 +211,36 @@ export class EntrySet {
 
   /**
    * Removes the updates that a snapshot replaces from the Yjs document to which `key` belongs. Only
-   * `compat/replaced-updates.ts` needs this. Call it within a transaction.
+   * `compat/obsolete-entries.ts` needs this. Call it within a transaction.
    */
   removeReplaced(key: string): void {
     const [newest] = this.snapshots.beside(key);
     const head = newest && this.headOf(newest.id);
     if (head === undefined) return;
-    // One entry of the snapshot is removed and added again to give it a new position. The last position then does not
-    // fall when the updates are removed, and subscribers learn of the change.
-    const signed = this.read(head);
-    this.#removeRows(entryId(signed.entry), head, signed.entry.author);
-    this.add(signed);
+    this.#renumber(head);
     this.#applySnapshots(key);
   }
 
-  /** Removes an entry. The same transaction must add another one, so that positions only grow. */
+  /**
+   * Removes the entries of this key that are deleted but still stored. Call it within a transaction.
+   * @returns whether the set has changed, and so has one new position
+   */
+  removeDeleted(key: string): boolean {
+    const deleted = [...this.headsIn(keyRange(key))].filter(({ head }) => this.isDeletedSince(key, head));
+    for (const found of deleted) this.#erase(found);
+    const deciding = deleted.length === 0 ? undefined : this.deciding(key);
+    if (deciding !== undefined) this.#renumber(deciding);
+    return deciding !== undefined;
+  }
+
+  /**
+   * Removes an entry, and the deletion that it has replaced. The same transaction must add another one, so that
+   * positions only grow.
+   */
   withdraw(entry: Entry, head: EntryHead): void {
     this.#remove(entryId(entry), head, entry.author);
+    this.formerDeletions.delete(entryId(entry));
+    this.removals.noteLoss();
   }
 
   *largeValues(): Generator<LargeValue> {
@@ -258,6 +303,11 @@ export class EntrySet {
     return newest;
   }
 
+  /** Returns the time that a new entry must exceed to decide the value of this key. */
+  newestTimeOf(key: string): number {
+    return Math.max(this.deciding(key)?.timeUs ?? 0, this.formerDeletions.newest(key)?.entry.timeUs ?? 0);
+  }
+
   /** Returns the time of the newest entry whose key starts with the prefix, or of a deletion that covers the prefix. */
   newestTimeBelow(prefix: string): number {
     let newestUs = this.deletionTimeUs(prefix);
@@ -277,17 +327,52 @@ export class EntrySet {
     return [{ key: entry.key, hash, byteLength, position, isHidden: this.deciding(entry.key)?.position !== position }];
   }
 
-  #applyDeletion(id: Uint8Array, { author, key }: Entry, head: EntryHead): void {
+  #isCoveredByAuthor(signed: SignedEntry): boolean {
+    const { key, author, content } = signed.entry;
+    const deletion = content.kind === "revoke" ? undefined : this.#deletions.newest(key, author);
+    return deletion !== undefined && compareAge(deletion, ageOf(signed)) > 0;
+  }
+
+  /** Handles an entry that a newer one replaces. The deletion of a key still removes what is older than itself (DE9). */
+  #addFormer(signed: SignedEntry): boolean {
+    if (signed.entry.content.kind !== "delete" || this.#isCoveredByAuthor(signed)) return false;
+    const current = this.headOf(entryId(signed.entry));
+    if (current !== undefined && compareAge(current, ageOf(signed)) === 0) return false;
+    this.formerDeletions.add(signed);
+    return this.removeDeleted(signed.entry.key);
+  }
+
+  #applyKeyDeletion(deletion: Entry, head: EntryHead): void {
+    let newestUs = 0;
+    for (const older of this.headsIn(keyRange(deletion.key))) {
+      if (compareAge(older.head, head) >= 0) continue;
+      newestUs = Math.max(newestUs, older.head.timeUs);
+      this.#erase(older);
+    }
+    this.#keeper?.noteErased(deletion, newestUs);
+  }
+
+  #applyPrefixDeletion(id: Uint8Array, deletion: Entry, head: EntryHead): void {
     this.#deletions.add(id, head);
     this.#rules.put(id);
-    for (const older of this.headsOf(author, prefixRange(key))) {
-      if (compareAge(older.head, head) < 0) this.#remove(older.id, older.head, author);
+    this.formerDeletions.deleteCovered(deletion, head);
+    let newestUs = 0;
+    for (const older of this.headsIn(prefixRange(deletion.key))) {
+      if (compareAge(older.head, head) >= 0) continue;
+      if (authorOfId(older.id) === deletion.author) this.#remove(older.id, older.head, deletion.author);
+      // The prefix deletions of other authors stay, because they are needed again if this author is revoked.
+      else if (isValueId(older.id)) {
+        newestUs = Math.max(newestUs, older.head.timeUs);
+        this.#erase(older);
+      }
     }
+    this.#keeper?.noteErased(deletion, newestUs);
   }
 
   #applyRevocation(id: Uint8Array, revocation: Entry, keepUntilUs: number): void {
     const author = revocation.key;
     this.#revocations.set(author, keepUntilUs);
+    this.removals.noteLoss();
     this.#rules.put(id);
     for (const written of this.headsOf(author, ALL_IDS)) {
       if (written.head.timeUs <= keepUntilUs) continue;
@@ -299,24 +384,57 @@ export class EntrySet {
 
   #applySnapshots(key: string): void {
     const prefix = placeOf(key)?.prefix ?? key;
-    this.snapshots.forget({ isLoss: false });
-    const replaced = [];
+    this.snapshots.forget();
     for (const { id, head } of this.headsIn(prefixRange(prefix))) {
       const isReplaced = placeOf(keyOfId(id))?.prefix === prefix && this.snapshots.replaces(this.read(head));
       if (!isReplaced) continue;
       this.#removeRows(id, head, authorOfId(id));
-      replaced.push({ id, hash: head.hash });
-    }
-    if (replaced.length > 0) {
-      this.snapshots.lastReplaced = replaced;
+      this.removals.add(id, head.hash);
       this.#store.eraseDeleted?.();
     }
-    this.snapshots.forget({ isLoss: false });
+    this.snapshots.forget();
+  }
+
+  /**
+   * Gives a stored entry the next position. A change that only removes entries needs this, because the last position
+   * must not fall, and because flushes and subscribers notice a change by its position.
+   */
+  #renumber(former: EntryHead): void {
+    const { entry, bytes } = this.read(former);
+    const id = entryId(entry);
+    const head = { ...former, position: (this.#lastPosition += 1) };
+    this.#heads.put(id, headBytes(head));
+    this.#entries.delete(numberBytes(former.position));
+    this.#entries.put(numberBytes(head.position), bytes);
+    this.blobs.setMissing(head.position, this.blobs.isMissing(former.position));
+    this.blobs.setMissing(former.position, false);
+    if (entry.content.kind !== "deletePrefix") return;
+    this.#deletions.add(id, head);
+    // The row is written again, so that other tabs read the new position.
+    this.#rules.put(id);
+  }
+
+  /** Removes an entry that a deletion covers. */
+  #erase({ id, head }: FoundHead): void {
+    this.#replace(id, head);
+    this.removals.add(id, head.hash);
+  }
+
+  /** Removes an entry in favour of a newer one, and remembers it if it is the deletion of a key. */
+  #replace(id: Uint8Array, head: EntryHead): void {
+    const signed = this.read(head);
+    if (signed.entry.content.kind === "delete") this.formerDeletions.add(signed);
+    this.#remove(id, head, signed.entry.author);
   }
 
   #remove(id: Uint8Array, head: EntryHead, author: KeyId): void {
     this.#removeRows(id, head, author);
-    if (isSnapshotId(id)) this.snapshots.forget({ isLoss: true });
+    if (isSnapshotId(id)) this.#noteLostSnapshot();
+  }
+
+  #noteLostSnapshot(): void {
+    this.snapshots.forget();
+    this.removals.noteLoss();
   }
 
   #removeRows(id: Uint8Array, { position, hash }: EntryHead, author: KeyId): void {

@@ -28,5 +28,6 @@ export function mergeReplica(target: Replica, source: Replica): void {
     // Revocations come first, because they decide which of the other entries are kept.
     for (const found of source.set.headsIn(ALL_IDS)) if (isRevocationId(found.id)) take(found);
     for (const found of source.set.headsIn(ALL_IDS)) take(found);
+    for (const deletion of source.set.formerDeletions.all()) if (set.isKept(deletion.entry)) set.add(deletion);
   });
 }

@@ -9,13 +9,13 @@
 import { equalBytes, joinBytes } from "@aspenjs/runtime/internal";
 import { US_PER_MS } from "../entries/entry-check.ts";
 import type { EntryHead } from "../entries/entry-head.ts";
-import { entryId } from "../entries/entry-id.ts";
+import { entryId, prefixRange } from "../entries/entry-id.ts";
 import { signEntry, storedEntry, type Entry, type SignedEntry } from "../entries/entry.ts";
 import { keyBytes, keyText, type KeyId } from "../keys/key-id.ts";
 import type { SortedStore } from "../ports/sorted-store.ts";
 import type { ChangedRows } from "../ports/store-sharing.ts";
 import { NO_BYTES } from "../rows/byte-order.ts";
-import { Table } from "../rows/table.ts";
+import { numberAt, numberBytes, Table } from "../rows/table.ts";
 import { placeOf } from "../snapshots/spans.ts";
 import type { EntrySet } from "./entry-set.ts";
 import { changesText } from "./held-back.ts";
@@ -47,6 +47,11 @@ export class OwnChanges {
    * entry's large value is missing, followed by the encoded entry.
    */
   readonly #aside: Table;
+  /**
+   * For each deletion of this replica, by id, the time of the newest entry of another author that it has removed. A
+   * deletion whose time is corrected must still cover that entry (DE7).
+   */
+  readonly #erased: Table;
   readonly #known: Set<KeyId>;
   #isDue = true;
 
@@ -56,6 +61,7 @@ export class OwnChanges {
   constructor(replica: ReplicaState, store: SortedStore, hasEquals: boolean) {
     this.#replica = replica;
     this.#authors = new Table(store, "o");
+    this.#erased = new Table(store, "u");
     this.#aside = new Table(store, "n");
     this.#foreign = hasEquals || replica.membership.owner !== undefined ? undefined : new Table(store, "r");
     this.#known = new Set([replica.membership.author.id]);
@@ -84,6 +90,22 @@ export class OwnChanges {
     for (const { position, signed } of set.entriesAfter(peerPositions.highest)) {
       if (this.#known.has(signed.entry.author) && !isInScope(prefixes, signed.entry)) this.#setAside(signed, position);
     }
+  }
+
+  noteErased(deletion: Entry, newestUs: number): void {
+    if (deletion.author !== this.#replica.membership.author.id) return;
+    // The deletion of a prefix takes over the rows of the deletions that it replaces.
+    const isPrefix = deletion.content.kind === "deletePrefix";
+    const erasedUs = Math.max(newestUs, isPrefix ? this.erasedUsBelow(deletion.key) : 0);
+    for (const { key } of isPrefix ? this.#erased.rows(prefixRange(deletion.key)) : []) this.#erased.delete(key);
+    if (erasedUs > 0) this.#erased.put(entryId(deletion), numberBytes(erasedUs));
+  }
+
+  /** Returns the time of the newest entry of another author below the prefix that this replica has deleted, or 0. */
+  erasedUsBelow(prefix: string): number {
+    let newestUs = 0;
+    for (const { value } of this.#erased.rows(prefixRange(prefix))) newestUs = Math.max(newestUs, numberAt(value, 0));
+    return newestUs;
   }
 
   noteReceived({ entry, hash }: SignedEntry): void {

@@ -7,17 +7,17 @@ import { limits } from "../limits.ts";
 import { assertOptions } from "./arguments.ts";
 import type { EntrySet } from "./entry-set.ts";
 
-/** Selects one page of a document's current values, in key order. */
+/** Selects among a document's current values, in key order. */
 export interface ValueQuery {
   readonly prefix?: string;
   /** Continues the listing after this key, which is the last key of the previous page. */
   readonly after?: string;
   readonly isDescending?: boolean;
-  /** The maximum number of results in the page. Default: 1,000. */
+  /** Returns a page of at most this many results, from 1 to 1,000. Default: all results. */
   readonly limit?: number;
 }
 
-/** Selects among what each author wrote last, including overwritten values and deletions. */
+/** Selects among what each author wrote last, including deletions and overwritten values. */
 export interface EntryQuery extends ValueQuery {
   readonly key?: string;
   readonly author?: KeyId;
@@ -55,7 +55,7 @@ export function listEntries(set: EntrySet, query: EntryQuery): readonly Entry[] 
   assertOptions(query, { ...VALUE_QUERY, key: "string", author: "string" }, 'document.entries({ key: "title" })');
   const limit = limitOf(query);
   if (query.author !== undefined) assertKeyId(query.author);
-  const range = query.key === undefined ? rangeOf(query) : keyRange(query.key);
+  const range = query.key === undefined ? rangeOf(query) : intersection(rangeOf(query), keyRange(query.key));
   const heads =
     query.author === undefined
       ? set.headsIn(range, query.isDescending)
@@ -63,12 +63,14 @@ export function listEntries(set: EntrySet, query: EntryQuery): readonly Entry[] 
   const entries: Entry[] = [];
   for (const { head } of heads) {
     if (entries.length >= limit) break;
-    entries.push(copyEntry(set.read(head).entry));
+    const signed = set.read(head);
+    if (!set.isDeleted(signed)) entries.push(copyEntry(signed.entry));
   }
   return entries;
 }
 
-function limitOf({ limit = limits.pageEntriesMax }: ValueQuery): number {
+function limitOf({ limit }: ValueQuery): number {
+  if (limit === undefined) return Number.POSITIVE_INFINITY;
   if (Number.isSafeInteger(limit) && limit >= 1 && limit <= limits.pageEntriesMax) return limit;
   throw new AspenError("invalid_request", `the limit of a page is a number from 1 to ${limits.pageEntriesMax}`);
 }
@@ -81,6 +83,10 @@ function rangeOf({ prefix = "", after, isDescending = false }: ValueQuery): IdRa
   const start = from.subarray(0, -1);
   if (isDescending) return { from: range.from, before: smaller(range.before, start) };
   return { from: larger(range.from, joinBytes([start, Uint8Array.of(0xff)])), before: range.before };
+}
+
+function intersection(left: IdRange, right: IdRange): IdRange {
+  return { from: larger(left.from, right.from), before: smaller(left.before, right.before) };
 }
 
 function smaller(left: Uint8Array, right: Uint8Array): Uint8Array {

@@ -46,10 +46,15 @@ export function redateEntries(replica: Replica, refused: readonly EntryHead[], r
  * key keeps the value that this replica shows. A prefix deletion gets the earliest time that covers what it has
  * deleted, so that it spares what others wrote since.
  */
-function correctedTimeUs({ set, clock }: Replica, entry: Entry, { position }: EntryHead, replacedUs: number): number {
+function correctedTimeUs(
+  { set, clock, own }: Replica,
+  entry: Entry,
+  { position }: EntryHead,
+  replacedUs: number,
+): number {
   const { key, content } = entry;
-  if (content.kind !== "deletePrefix") return clock.next(set.deciding(key)?.timeUs ?? 0);
-  let newestUs = Math.max(replacedUs, set.deletionTimeUs(key));
+  if (content.kind !== "deletePrefix") return clock.next(set.newestTimeOf(key));
+  let newestUs = Math.max(replacedUs, set.deletionTimeUs(key), own.erasedUsBelow(key));
   for (const { head } of set.headsIn(prefixRange(key))) {
     if (head.position < position) newestUs = Math.max(newestUs, head.timeUs);
   }

@@ -1,7 +1,7 @@
 import type { PeerAddress } from "@aspenjs/ports";
 import { SigningKey } from "@aspenjs/protocol";
 import { AspenError } from "@aspenjs/runtime";
-import { bytesToText, textByteLength, unlessAborted } from "@aspenjs/runtime/internal";
+import { bytesToText, unlessAborted } from "@aspenjs/runtime/internal";
 import { publicClass, sync, passThrough } from "@aspenjs/store-kit/internal";
 import { US_PER_MS, type EntryRefusal } from "../entries/entry-check.ts";
 import { ALL_IDS } from "../entries/entry-id.ts";
@@ -14,7 +14,15 @@ import type { SortedStore } from "../ports/sorted-store.ts";
 import { sharingOf } from "../ports/store-sharing.ts";
 import type { ValueStore } from "../ports/value-store.ts";
 import { decodeDocumentTicket, encodeDocumentTicket } from "../tickets/document-ticket.ts";
-import { assertOptionNames, assertOptions, assertText, assertTicketOptions, assertWrites } from "./arguments.ts";
+import {
+  assertOptionNames,
+  assertOptions,
+  assertText,
+  assertTicketOptions,
+  assertTime,
+  assertWrites,
+  isLarge,
+} from "./arguments.ts";
 import { A_STORE, DOCUMENT_OPTIONS, ownOptions } from "./document-options.ts";
 import { datedCount, expiryText, waitingHereText } from "./held-back.ts";
 import { encodeMembership } from "./membership.ts";
@@ -65,7 +73,8 @@ export type DocumentWrite =
   /** A value of more than 4 KiB that is in the blob store already. */
   | { readonly kind: "blob"; readonly key: string; readonly hash: string; readonly byteLength: number }
   | { readonly kind: "delete"; readonly key: string }
-  | { readonly kind: "deletePrefix"; readonly key: string };
+  /** The empty prefix deletes all keys, and needs `all`. */
+  | { readonly kind: "deletePrefix"; readonly key: string; readonly all?: boolean };
 
 /** An entry that this replica has stored, with the position from which `changes` can resume after it. */
 export interface DocumentChange {
@@ -91,7 +100,7 @@ export class SharedDocument {
         createTicket: sync(1),
         put: passThrough(2),
         delete: passThrough(1),
-        deletePrefix: passThrough(1),
+        deletePrefix: passThrough(2),
         write: passThrough(1),
         read: passThrough(1),
         readText: passThrough(1),
@@ -100,7 +109,7 @@ export class SharedDocument {
         revokeTicket: passThrough(1),
         copyTo: passThrough(1),
       },
-      this.prototype as Omit<SharedDocument, "writeAt">,
+      this.prototype as Omit<SharedDocument, "writeAt" | "find">,
     );
   }
 
@@ -116,6 +125,8 @@ export class SharedDocument {
   readonly pending = new PendingWrites();
   /** @internal */
   readonly unsaved = new UnsavedEdits();
+  /** What each Yjs provider still has to store before the replica closes. None of these rejects. @internal */
+  readonly beforeClose = new Set<() => Promise<void>>();
   readonly #store: SortedStore & { readonly usedBytes?: number };
   readonly #order = new WriteOrder();
 
@@ -162,9 +173,10 @@ export class SharedDocument {
     await this.write([{ kind: "delete", key }]);
   }
 
-  /** Deletes all keys that start with the prefix, as far as this replica has them. The empty prefix deletes all. */
-  async deletePrefix(prefix: string): Promise<void> {
-    await this.write([{ kind: "deletePrefix", key: prefix }]);
+  /** Deletes all keys that start with the prefix, as far as this replica has them. The empty prefix needs `all`. */
+  async deletePrefix(prefix: string, options: { readonly all?: boolean } = {}): Promise<void> {
+    assertOptions(options, { all: "boolean" }, 'document.deletePrefix("", { all: true })');
+    await this.write([{ kind: "deletePrefix", key: prefix, all: options.all === true }]);
   }
 
   /**
@@ -206,9 +218,19 @@ export class SharedDocument {
     }
   }
 
-  /** Returns the newest entry for the key, or `undefined` if the key has no value. */
+  /**
+   * Returns the newest entry for the key, or `undefined` if the key has no value.
+   * @throws AspenError `forbidden` if the ticket does not cover the key, so that the replica cannot know its value
+   */
   get(key: string): Entry | undefined {
     assertText("the key", key, 'document.get("title")');
+    const entry = this.find(key);
+    if (entry !== undefined || this.replica.prefixes.some((prefix) => key.startsWith(prefix))) return entry;
+    throw new AspenError("forbidden", `the ticket of this copy does not allow reading the key ${JSON.stringify(key)}`);
+  }
+
+  /** Like `get`, but a key outside the ticket has no value. @internal */
+  find(key: string): Entry | undefined {
     this.replica.assertUsable();
     return readValue(this.replica.set, key);
   }
@@ -237,7 +259,7 @@ export class SharedDocument {
     assertText("the key", key, example);
     assertOptionNames(options, ["signal"], example);
     for (;;) {
-      this.replica.assertUsable();
+      this.get(key);
       const { news, arrivals, set } = this.replica;
       const next = Promise.race([news.next, arrivals.next]);
       const head = set.deciding(key);
@@ -263,13 +285,13 @@ export class SharedDocument {
     ];
   }
 
-  /** The current values in the order of their keys. */
+  /** The current values in the order of their keys: all of them, or one page if the query has a `limit`. */
   list(query: ValueQuery = {}): readonly Entry[] {
     this.replica.assertUsable();
     return listValues(this.replica.set, query);
   }
 
-  /** Lists the last entry of each author for each key, including overwritten values and deletions. */
+  /** Lists the last entry of each author for each key, including deletions and overwritten values. */
   entries(query: EntryQuery = {}): readonly Entry[] {
     this.replica.assertUsable();
     return listEntries(this.replica.set, query);
@@ -294,6 +316,7 @@ export class SharedDocument {
       for (const change of this.replica.isTentative ? [] : set.entriesAfter(position)) {
         if (change.position > this.replica.durablePosition) break;
         position = change.position;
+        if (set.isDeleted(change.signed)) continue;
         yield { position, entry: copyEntry(change.signed.entry) };
         if (news.isOver) return;
         if (this.replica.isTentative) break;
@@ -403,6 +426,7 @@ export class SharedDocument {
   }
 
   async close(): Promise<void> {
+    for (const finish of this.beforeClose) await finish();
     await this.replica.close();
   }
 
@@ -455,7 +479,7 @@ export class SharedDocument {
   #sign(key: string, content: EntryContent, givenUs: number | undefined): SignedEntry {
     const { membership, clock, set } = this.replica;
     const { author, grants } = membership;
-    const replacedUs = content.kind === "deletePrefix" ? set.newestTimeBelow(key) : (set.deciding(key)?.timeUs ?? 0);
+    const replacedUs = content.kind === "deletePrefix" ? set.newestTimeBelow(key) : set.newestTimeOf(key);
     const timeUs = givenUs ?? clock.next(replacedUs);
     if (set.isRevoked(author.id)) throw new AspenError("forbidden", "the ticket of this copy was revoked");
     const covering = grants.filter(({ access, prefix }) => access === "write" && key.startsWith(prefix));
@@ -472,19 +496,4 @@ export class SharedDocument {
     if (owner !== undefined) return owner;
     throw new AspenError("forbidden", `only the copy that created the document can ${action}`);
   }
-}
-
-function isLarge(change: DocumentWrite): boolean {
-  if (change.kind !== "put") return change.kind === "blob";
-  const { value } = change;
-  if (typeof value !== "string") return value.byteLength > limits.inlineBytesMax;
-  // A UTF-16 code unit takes one to three bytes in UTF-8, so the length alone decides for most texts.
-  if (value.length > limits.inlineBytesMax) return true;
-  return 3 * value.length > limits.inlineBytesMax && textByteLength(value) > limits.inlineBytesMax;
-}
-
-/** @throws AspenError `invalid_request` */
-function assertTime(name: string, timeMs: number | undefined): void {
-  if (timeMs === undefined || (timeMs >= 0 && Number.isSafeInteger(timeMs * US_PER_MS))) return;
-  throw new AspenError("invalid_request", `${name} is a number of milliseconds since 1970`);
 }

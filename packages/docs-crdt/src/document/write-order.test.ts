@@ -22,7 +22,7 @@ function createReplica() {
 test.each([
   { name: "a put", later: { kind: "put", key: "k", value: "short" }, expected: "short" },
   { name: "a deletion", later: { kind: "delete", key: "k" }, expected: undefined },
-  { name: "a deletion of a prefix", later: { kind: "deletePrefix", key: "" }, expected: undefined },
+  { name: "a deletion of a prefix", later: { kind: "deletePrefix", key: "", all: true }, expected: undefined },
 ] as const)("$name does not overtake an earlier large value", async ({ later, expected }) => {
   const { document, unlock } = createReplica();
   unlock();

@@ -1,7 +1,7 @@
 import { joinBytes } from "@aspenjs/runtime/internal";
 import { compareBytes, nameOfBytes } from "../rows/byte-order.ts";
 import { NUMBER_BYTES, numberAt, numberBytes } from "../rows/table.ts";
-import { HASH_BYTES } from "./entry.ts";
+import { HASH_BYTES, type SignedEntry } from "./entry.ts";
 
 /** The metadata of an entry, which the index holds so that entries can be compared without reading them. */
 export interface EntryHead {
@@ -9,6 +9,13 @@ export interface EntryHead {
   readonly timeUs: number;
   /** The arrival number of the entry in this replica. Each added entry gets a higher one. */
   readonly position: number;
+}
+
+/** What decides which of two entries is newer. */
+export type EntryAge = Pick<EntryHead, "hash" | "timeUs">;
+
+export function ageOf({ entry, hash }: SignedEntry): EntryAge {
+  return { hash, timeUs: entry.timeUs };
 }
 
 export function headBytes({ hash, timeUs, position }: EntryHead): Uint8Array {
@@ -34,9 +41,6 @@ export function shortName(hash: Uint8Array): string {
  * Orders entries for "last writer wins": by time, then by hash (DE3 of SPEC.md). The result is positive if `left` is
  * newer, and 0 only for the same entry.
  */
-export function compareAge(
-  left: Pick<EntryHead, "hash" | "timeUs">,
-  right: Pick<EntryHead, "hash" | "timeUs">,
-): number {
+export function compareAge(left: EntryAge, right: EntryAge): number {
   return left.timeUs - right.timeUs || compareBytes(left.hash, right.hash);
 }

@@ -1,6 +1,7 @@
 import { assertNoSurplus } from "@aspenjs/kv/internal";
+import { anExactObject, aText } from "@aspenjs/runtime/internal";
 import { createSystemClock } from "@aspenjs/runtime/system";
-import { OPENING_OPTIONS } from "../document/document-options.ts";
+import { openingOptions } from "../document/document-options.ts";
 import { preloadOpening } from "../document/preloading.ts";
 import { firstTicket } from "../document/replica.ts";
 import type { DocumentOptions, SharedDocument } from "../document/shared-document.ts";
@@ -13,6 +14,9 @@ import { startDocument } from "./start-document.ts";
 import { IndexedDbValues } from "./values/indexeddb-values.ts";
 import { deleteWithValues } from "./values/value-database.ts";
 import { collectValueGarbage } from "./values/value-garbage.ts";
+
+const OPTIONS = openingOptions({ name: aText() });
+const DELETION_OPTIONS = anExactObject({ name: aText() });
 
 /** The name of a document in a browser, and the options that every document has. */
 export interface IndexedDbDocumentOptions extends DocumentOptions {
@@ -37,8 +41,8 @@ export async function openDocument(
 ): Promise<SharedDocument> {
   assertNoSurplus<typeof openDocument>("openDocument", 1, arguments);
   const databaseName = databaseNameOf(options);
-  OPENING_OPTIONS(options, "options");
-  const { ticket, ...others } = options;
+  OPTIONS(options, "options");
+  const { name: _name, ticket, ...others } = options;
   const store = await openStore(databaseName);
   try {
     const clock = createSystemClock();
@@ -64,6 +68,7 @@ export async function openDocument(
  */
 export async function deleteDocument(options: { readonly name: string }): Promise<void> {
   const databaseName = databaseNameOf(options);
+  DELETION_OPTIONS(options, "options");
   await deleteWithValues(databaseName, async () => {
     setMarked(databaseName, false);
     // The edits in localStorage are removed after a timeout too, because the browser still deletes the database later.

@@ -8,12 +8,12 @@
  * the entries that were added since, the "news" (DX6).
  *
  * Only the keys that both sides may have are compared (DX4), and a full message leaves the rest to the next one (DX5).
- * Entries that a snapshot has replaced count as present for a peer that still keeps them (DX8). The ids refer to
- * SPEC.md.
+ * Entries that a snapshot or a deletion has removed count as present for a peer that still keeps them (DX8). The ids
+ * refer to SPEC.md.
  */
 import { AspenError } from "@aspenjs/runtime";
 import { firstWhere, latin1ToBytes } from "@aspenjs/runtime/internal";
-import { ReplacedUpdates } from "../compat/replaced-updates.ts";
+import { ObsoleteEntries } from "../compat/obsolete-entries.ts";
 import type { FoundHead } from "../document/entry-set.ts";
 import type { Replica } from "../document/replica.ts";
 import { scopeRanges } from "../document/scope.ts";
@@ -94,7 +94,7 @@ export class Reconciler {
     this.#replica.admitDue();
     const { set } = this.#replica;
     const { lastPosition } = set;
-    const accepted = this.#other.accept(entries);
+    const { accepted, deletions } = this.#other.accept(entries);
     // Only the first `accepted` new positions came from the peer. Any later ones are local entries that were signed
     // again after a revocation (DG4), and still have to be sent.
     this.#other.noteReceived(lastPosition, lastPosition + accepted);
@@ -102,7 +102,11 @@ export class Reconciler {
     const isOpening = this.isOpening(parts);
     if (isOpening || (isFirst && parts.length > 0)) {
       const { opening } = this;
-      if (isOpening && parts.every(({ hashes }, index) => isSame(hashes, opening[index]?.hashes))) {
+      if (
+        isOpening &&
+        deletions.length === 0 &&
+        parts.every(({ hashes }, index) => isSame(hashes, opening[index]?.hashes))
+      ) {
         this.#other.noteEqual(set.lastPosition);
         return { accepted, isEqual: true, reply: { entries: [], parts: [] } };
       }
@@ -110,9 +114,9 @@ export class Reconciler {
       const news = hasNothing ? [] : this.#other.takeNews(this.#prefixes, lastPosition);
       // If the other side has just sent new entries, it may have more, so respond with all fingerprints again.
       const isTelling = news.length > 0 || (isOpening && accepted > 0);
-      if (isTelling) return { accepted, isEqual: false, reply: { entries: news, parts: opening } };
+      if (isTelling) return { accepted, isEqual: false, reply: { entries: [...deletions, ...news], parts: opening } };
     }
-    return { accepted, isEqual: false, reply: this.#compare(parts) };
+    return { accepted, isEqual: false, reply: this.#compare(parts, deletions) };
   }
 
   /** Whether these parts open a reconciliation: they are the fingerprints of all ranges that both sides share. */
@@ -126,8 +130,9 @@ export class Reconciler {
     );
   }
 
-  #compare(parts: readonly RangePart[]): SyncMessage {
-    const reply = new Reply();
+  #compare(parts: readonly RangePart[], deletions: readonly Uint8Array[] = []): SyncMessage {
+    const reply = new Reply(new ObsoleteEntries(this.#replica));
+    for (const bytes of deletions) reply.addEntry(bytes);
     for (const [index, part] of parts.entries()) {
       if (reply.isFull) {
         for (const range of this.#coveringRanges(parts.slice(index))) reply.addPart(this.#fingerprintOf(range));
@@ -135,7 +140,7 @@ export class Reconciler {
       }
       this.#respondToPart(part, reply);
     }
-    reply.replaced.removeFrom(this.#replica);
+    if (!this.#isSendOnly) reply.obsolete.remove();
     return reply;
   }
 
@@ -190,7 +195,7 @@ export class Reconciler {
   }
 
   /**
-   * Returns the shortened hashes of the entries `own`, and of the entries in the range that a snapshot has replaced
+   * Returns the shortened hashes of the entries `own`, and of the entries in the range that were removed
    * here but that the other side may still have.
    */
   #namesOf(range: IdRange, own: Iterable<FoundHead>, mayHave: (name: string) => boolean): ReadonlySet<string> {
@@ -222,8 +227,7 @@ export class Reconciler {
       if (!isSent(found) || this.#differences?.noteLacked(found.head) === true) continue;
       if (reply.isFull) return reply.addRest(this.#fingerprintOf({ from: found.id, before: range.before }));
       const signed = this.#replica.set.read(found.head);
-      if (!this.#replica.set.snapshots.replaces(signed)) reply.addEntry(signed.bytes);
-      else if (!this.#isSendOnly) reply.replaced.add(signed.entry.key);
+      if (!reply.obsolete.collect(signed)) reply.addEntry(signed.bytes);
     }
     return undefined;
   }
@@ -254,9 +258,13 @@ export class Reconciler {
 class Reply implements SyncMessage {
   readonly entries: Uint8Array[] = [];
   readonly parts: RangePart[] = [];
-  /** The entries that were not sent, because a snapshot replaces them. */
-  readonly replaced = new ReplacedUpdates();
+  /** The entries that were not sent, because a snapshot or a deletion replaces them. */
+  readonly obsolete: ObsoleteEntries;
   #byteLength = 0;
+
+  constructor(obsolete: ObsoleteEntries) {
+    this.obsolete = obsolete;
+  }
 
   get isFull(): boolean {
     return this.#byteLength >= limits.messageBytesTarget;

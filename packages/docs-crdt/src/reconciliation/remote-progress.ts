@@ -1,10 +1,11 @@
 import { tryDecode } from "@aspenjs/codec/internal";
 import type { Replica } from "../document/replica.ts";
+import type { RemovalLink } from "../document/removal-log.ts";
 import { acceptWithinRoom } from "../document/room.ts";
 import { isInScope } from "../document/scope.ts";
-import { shortName } from "../entries/entry-head.ts";
+import { ageOf, shortName } from "../entries/entry-head.ts";
 import { entryId } from "../entries/entry-id.ts";
-import { decodeEntry } from "../entries/entry.ts";
+import { decodeEntry, type SignedEntry } from "../entries/entry.ts";
 import { limits } from "../limits.ts";
 import type { DocumentRoom } from "../ports/document-room.ts";
 import { Leftovers } from "../compat/leftovers.ts";
@@ -38,8 +39,8 @@ export class RemoteProgress {
   /** The ranges of later positions whose entries came from the remote replica, and need not be sent back. */
   #received: Span[] = [];
   #undoCount: number;
-  /** During a reconciliation, the value that `snapshots.lastReplaced` had at the previous message. */
-  #seenReplaced: object | undefined;
+  /** During a reconciliation, where the log of removals ended at the previous message. */
+  #seenRemovals: RemovalLink | undefined;
   #leftovers: { readonly entries: Leftovers; readonly lossCount: number } | undefined;
 
   /** @param name identifies the remote replica, and must be the same each time the two synchronize */
@@ -58,38 +59,54 @@ export class RemoteProgress {
 
   /**
    * Adds entries that the remote replica has sent.
-   * @returns how many were new
+   * @returns how many were new, and the former deletions that the remote replica evidently lacks (DE9 of SPEC.md)
    * @throws AspenError if there is no room
    */
-  accept(entries: readonly Uint8Array[]): number {
+  accept(entries: readonly Uint8Array[]): { readonly accepted: number; readonly deletions: readonly Uint8Array[] } {
+    this.#forgetUndone();
     const { replica } = this;
     const accepted = acceptWithinRoom(replica, entries, (byteLength) =>
       this.#room?.admitEntries(byteLength, this.#name),
     );
-    const { snapshots } = replica.set;
+    // Entries that are removed during a reconciliation still count as present for this peer, which would otherwise
+    // conclude that they were refused.
+    const { removals } = replica.set;
+    for (const { id, hash } of removals.since(this.#seenRemovals)) this.#addLeftover(id, hash, { isPassing: true });
+    this.#seenRemovals = removals.end;
+    const deletions = new Map<string, Uint8Array>();
     for (const bytes of accepted < entries.length ? entries : []) {
       const signed = tryDecode(decodeEntry, bytes);
       if (signed === undefined || replica.incoming.isUnwanted(shortName(signed.hash))) continue;
-      if (snapshots.replaces(signed)) this.#addLeftover(entryId(signed.entry), signed.hash);
+      const deletion = this.#noteIfRemoved(signed);
+      if (deletion !== undefined) deletions.set(deletion.entry.key, deletion.bytes);
     }
-    // Entries that a snapshot removes during a reconciliation still count as present for this peer, which would
-    // otherwise conclude that they were refused.
-    if (this.#seenReplaced !== undefined && this.#seenReplaced !== snapshots.lastReplaced) {
-      for (const { id, hash } of snapshots.lastReplaced) this.#addLeftover(id, hash);
-    }
-    this.#seenReplaced = snapshots.lastReplaced;
-    return accepted;
+    return { accepted, deletions: [...deletions.values()] };
   }
 
-  #addLeftover(id: Uint8Array, hash: Uint8Array): void {
-    this.#leftovers = { entries: this.leftovers ?? new Leftovers(), lossCount: this.replica.set.snapshots.lossCount };
-    this.#leftovers.entries.add(id, hash);
+  /**
+   * Remembers an entry of the remote replica as a leftover, if a snapshot or a deletion has removed it here.
+   * @returns that deletion, if it is a former one, which no comparison would bring to the remote replica
+   */
+  #noteIfRemoved(signed: SignedEntry): SignedEntry | undefined {
+    const { set } = this.replica;
+    const { entry, hash } = signed;
+    const isReplaced = set.snapshots.replaces(signed);
+    if (!isReplaced && (set.isSuperseded(signed) || !set.isDeleted(signed))) return undefined;
+    // A former deletion may be lost on its way, so the next reconciliation has to find the entry again.
+    const isPassing = !isReplaced && !set.hasDeletionSince(entry.key, ageOf(signed));
+    this.#addLeftover(entryId(entry), hash, { isPassing });
+    return isPassing ? set.formerDeletions.newest(entry.key) : undefined;
   }
 
-  /** The entries that the remote replica still has although a snapshot has replaced them here. */
+  #addLeftover(id: Uint8Array, hash: Uint8Array, options: { readonly isPassing: boolean }): void {
+    this.#leftovers = { entries: this.leftovers ?? new Leftovers(), lossCount: this.replica.set.removals.lossCount };
+    this.#leftovers.entries.add(id, hash, options);
+  }
+
+  /** The entries that the remote replica still has although a snapshot or a deletion has removed them here. */
   get leftovers(): Leftovers | undefined {
     const known = this.#leftovers;
-    return known && known.lossCount === this.replica.set.snapshots.lossCount ? known.entries : undefined;
+    return known && known.lossCount === this.replica.set.removals.lossCount ? known.entries : undefined;
   }
 
   /**
@@ -125,7 +142,8 @@ export class RemoteProgress {
       if (byteLength > limits.messageBytesTarget) return { news, position, isAll: false };
       position = next;
       const isReceived = this.#received.some((span) => next > span.after && next <= span.until);
-      if (!isReceived && isInScope(prefixes, signed.entry)) news.push(signed.bytes);
+      if (isReceived || !isInScope(prefixes, signed.entry)) continue;
+      if (!this.replica.set.isDeleted(signed)) news.push(signed.bytes);
     }
     return { news, position, isAll: true };
   }
@@ -142,7 +160,8 @@ export class RemoteProgress {
   /** Records that the remote replica has all local entries up to this position. */
   noteEqual(position: number): void {
     this.#forgetUndone();
-    this.#seenReplaced = undefined;
+    this.#seenRemovals = undefined;
+    this.leftovers?.forgetPassing();
     let reached = position;
     for (const { after, until } of this.#received) if (after <= reached) reached = Math.max(reached, until);
     this.#received = this.#received.filter(({ until }) => until > reached);
@@ -158,6 +177,8 @@ export class RemoteProgress {
     if (this.#undoCount === this.replica.undoCount) return;
     this.#undoCount = this.replica.undoCount;
     this.#received = [];
+    this.#leftovers = undefined;
+    this.#seenRemovals = undefined;
     this.#position = this.replica.peerPositions.of(this.#name);
   }
 }

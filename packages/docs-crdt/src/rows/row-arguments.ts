@@ -1,9 +1,9 @@
 /** Checks the arguments of the public implementations of `SortedStore`. */
-import { A_BOOLEAN, anObject, matching, optional, someBytes } from "@aspenjs/runtime/internal";
+import { A_BOOLEAN, anExactObject, matching, optional, someBytes } from "@aspenjs/runtime/internal";
 
 export const SOME_BYTES = someBytes();
 
-export const A_ROW_RANGE = anObject({
+export const A_ROW_RANGE = anExactObject({
   from: SOME_BYTES,
   before: SOME_BYTES,
   limit: matching(

@@ -1,7 +1,7 @@
 /**
  * Finds the entries that the snapshot of a Yjs document contains and therefore replaces (DM7 of SPEC.md). It works
  * without Yjs, which nodes do not have. It stores no index rows, because a writer that does not know snapshots would
- * not update them (see `compat/replaced-updates.ts`).
+ * not update them (see `compat/obsolete-entries.ts`).
  */
 import { tryDecode } from "@aspenjs/codec/internal";
 import type { EntryHead } from "../entries/entry-head.ts";
@@ -27,13 +27,6 @@ interface Snapshot {
 const REMEMBERED_MAX = 1_000;
 
 export class SnapshotIndex {
-  /**
-   * Counts the times that a snapshot may have been removed without a newer one replacing it. The entries that it had
-   * replaced are then needed again.
-   */
-  lossCount = 0;
-  /** The entries that the latest snapshot has removed. Reconciliations that were under way still need to know them. */
-  lastReplaced: readonly { readonly id: Uint8Array; readonly hash: Uint8Array }[] = [];
   readonly #entries: Entries;
   readonly #byPrefix = new Map<string, readonly Snapshot[]>();
 
@@ -67,12 +60,9 @@ export class SnapshotIndex {
     return true;
   }
 
-  /** Clears the cache after a snapshot's entries have changed. `isLoss` says that a snapshot may have been removed. */
-  forget({ isLoss }: { readonly isLoss: boolean }): void {
+  /** Clears the cache after a snapshot's entries have changed. */
+  forget(): void {
     this.#byPrefix.clear();
-    if (!isLoss) return;
-    this.lossCount += 1;
-    this.lastReplaced = [];
   }
 
   /** Returns the complete snapshots of the Yjs document to which this key belongs, the newest first. */

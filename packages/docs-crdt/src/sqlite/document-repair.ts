@@ -9,9 +9,11 @@ import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { setImmediate as nextTick } from "node:timers/promises";
 import { AspenError } from "@aspenjs/runtime";
-import { A_FUNCTION, anObject, compareBytes, someBytes, textToBytes } from "@aspenjs/runtime/internal";
+import { A_BOOLEAN, A_FUNCTION, compareBytes, optional, someBytes, textToBytes } from "@aspenjs/runtime/internal";
 import { CheckedTable, renameOver, rm, syncDirectory } from "@aspenjs/runtime/internal/fs";
+import { openingOptions } from "../document/document-options.ts";
 import type { FoundHead } from "../document/entry-set.ts";
+import { FormerDeletions } from "../document/former-deletions.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { compareAge, headOf } from "../entries/entry-head.ts";
 import { entryId, isRevocationId, isValueId, keyOfId } from "../entries/entry-id.ts";
@@ -32,7 +34,12 @@ export interface RepairDocumentOptions extends SqliteDocumentOptions {
 }
 
 const ENTRIES_PER_TICK = 128;
-const OPTIONS = anObject({ path: A_PATH, keys: someBytes(), fetch: A_FUNCTION });
+const OPTIONS = openingOptions({
+  path: A_PATH,
+  isDirectoryLocked: optional(A_BOOLEAN),
+  keys: someBytes(),
+  fetch: A_FUNCTION,
+});
 
 /**
  * Repairs the file of a document that is not open. If it fails, the file keeps its content.
@@ -89,7 +96,9 @@ export async function salvageDocument(
     await rebuilt.replica.flush();
     const lost = heads.filter((found) => !hasEntry(rebuilt, found));
     const counted = rowsOf("b").reduce((sum, { value }) => sum + numberAt(value, 0), 0);
-    const unnamedCount = counted - rebuilt.entryCount - lost.length;
+    const { set } = rebuilt.replica;
+    const deleted = heads.filter(({ id, head }) => isValueId(id) && set.isDeletedSince(keyOfId(id), head));
+    const unnamedCount = counted - rebuilt.entryCount - lost.length - deleted.length;
     return {
       lostKeys: lost.map(({ id }) => (isRevocationId(id) ? "(a revocation)" : keyOfId(id))),
       unnamedCount: counted === 0 || unnamedCount < 0 ? undefined : unnamedCount,
@@ -128,10 +137,20 @@ async function salvage(path: string, rebuilt: SharedDocument): Promise<readonly 
       await nextTick();
     }
     rebuilt.replica.change(() => rebuilt.replica.own.copyFrom(store));
+    rebuilt.replica.accept(intactFormerDeletions(store));
     return lost;
   } finally {
     await store.close();
   }
+}
+
+/** Reads the former deletions up to the first damaged one. Losing the others loses no value, and peers send them again. */
+function intactFormerDeletions(store: SqliteStore): readonly Uint8Array[] {
+  const intact: Uint8Array[] = [];
+  unlessDamaged(() => {
+    for (const { bytes } of new FormerDeletions(store, () => true).all()) intact.push(bytes);
+  });
+  return intact;
 }
 
 /** Lists the entries that the file had, by position. It reads the index of heads, or the entries if that is damaged. */
@@ -161,11 +180,15 @@ function assertRestored(rebuilt: SharedDocument, lost: readonly FoundHead[]): vo
   throw damagedError(`${what} cannot be read, and no peer has sent it`);
 }
 
-/** Whether the replica has this entry, a newer one of its author for the same key, or a snapshot that replaces it. */
+/** Whether the replica has this entry, a newer one of its author for the same key, or what has removed it. */
 function hasEntry({ replica }: SharedDocument, { id, head }: FoundHead): boolean {
   const current = replica.set.headOf(id);
   if (current !== undefined && compareAge(current, head) >= 0) return true;
-  return isValueId(id) && replica.set.snapshots.covers(keyOfId(id), head.timeUs, spanAt(keyOfId(id), head.hash, 1));
+  if (!isValueId(id)) return false;
+  const key = keyOfId(id);
+  return (
+    replica.set.isDeletedSince(key, head) || replica.set.snapshots.covers(key, head.timeUs, spanAt(key, head.hash, 1))
+  );
 }
 
 function unlessDamaged<Result>(read: () => Result): Result | undefined {

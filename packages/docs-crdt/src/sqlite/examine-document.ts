@@ -1,6 +1,6 @@
 import { basename, join } from "node:path";
 import { AspenError } from "@aspenjs/runtime";
-import { anObject, aText, isError } from "@aspenjs/runtime/internal";
+import { anExactObject, aText, isError } from "@aspenjs/runtime/internal";
 import {
   copyFile,
   diskSpace,
@@ -40,7 +40,7 @@ export type DocumentExamination =
   /** The temporary copy of the file does not fit into the scratch directory. */
   | { readonly kind: "noRoom"; readonly neededBytes: number; readonly availableBytes: number };
 
-const OPTIONS = anObject({ path: A_PATH, documentId: aText(), scratchDirectory: A_PATH });
+const OPTIONS = anExactObject({ path: A_PATH, documentId: aText(), scratchDirectory: A_PATH });
 
 /** Reads a whole document, and verifies every row. It works on a copy, so the file's directory stays unchanged. */
 export async function examineDocument(options: ExamineDocumentOptions): Promise<DocumentExamination> {

@@ -1,11 +1,14 @@
 import { assertNoSurplus } from "@aspenjs/kv/internal";
 import { createSystemClock } from "@aspenjs/runtime/system";
+import { A_BOOLEAN, aText, optional } from "@aspenjs/runtime/internal";
 import { assertNoTicket } from "@aspenjs/runtime/internal/fs";
 import { assertText } from "../document/arguments.ts";
-import { OPENING_OPTIONS } from "../document/document-options.ts";
+import { openingOptions } from "../document/document-options.ts";
 import { firstTicket } from "../document/replica.ts";
 import { SharedDocument, type DocumentOptions } from "../document/shared-document.ts";
 import { SqliteStore } from "./sqlite-store.ts";
+
+const OPTIONS = openingOptions({ path: aText(), isDirectoryLocked: optional(A_BOOLEAN) });
 
 /** The file of a document, and the options that every document has. */
 export interface SqliteDocumentOptions extends DocumentOptions {
@@ -41,7 +44,7 @@ export async function openDocument(
     (given as Partial<typeof given> | undefined)?.path,
     'await openDocument({ path: "notes.sqlite", ticket })',
   );
-  OPENING_OPTIONS(given, "options");
+  OPTIONS(given, "options");
   const { path, isDirectoryLocked = false, ticket, wallMs = () => Date.now(), ...options } = given;
   assertNoTicket(path);
   const store = await SqliteStore.open(path, { isDirectoryLocked });

@@ -8,7 +8,7 @@ import { stat, type FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
 import { setImmediate as nextTick } from "node:timers/promises";
 import { AspenError } from "@aspenjs/runtime";
-import { A_BOOLEAN, A_FUNCTION, anObject, optional, SerialQueue } from "@aspenjs/runtime/internal";
+import { A_BOOLEAN, A_FUNCTION, anExactObject, optional, SerialQueue } from "@aspenjs/runtime/internal";
 import {
   CheckedTable,
   copyFile,
@@ -36,7 +36,7 @@ import BetterSqlite3, { type Database } from "better-sqlite3";
 /** Only files up to this size are rewritten with `VACUUM` to wipe deleted rows, because it blocks the event loop. */
 const REWRITTEN_BYTES_MAX = 8 * 1_048_576;
 
-const OPTIONS = anObject({ isDirectoryLocked: optional(A_BOOLEAN) });
+const OPTIONS = anExactObject({ isDirectoryLocked: optional(A_BOOLEAN) });
 
 /**
  * Runs the opening and closing of files one at a time. SQLite calls fsync on the event loop for both, and hundreds of

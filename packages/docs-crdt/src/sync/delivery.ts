@@ -184,7 +184,7 @@ class Delivery {
   }
 
   #assertNoneOwn(values: readonly LargeValue[]): void {
-    const own = values.find(({ key }) => this.#document.get(key)?.author === this.#document.author);
+    const own = values.find(({ key }) => this.#document.find(key)?.author === this.#document.author);
     if (own === undefined) return;
     const problem = `the value of ${JSON.stringify(own.key)} has more than ${limits.inlineBytesMax} bytes`;
     throw new AspenError("unsupported", `${problem}: pass a BlobExchange to DocumentSync as \`exchange\``);

@@ -5,8 +5,9 @@ import {
   A_LOGGER,
   A_SIGNAL,
   anArray,
-  anObject,
+  anExactObject,
   aNumber,
+  anObject,
   aText,
   optional,
   withMethods,
@@ -19,7 +20,7 @@ export const A_DIALER = withMethods("a Transport", "connect");
 export const A_DEADLINE = aNumber();
 const A_TRANSPORT = withMethods("a Transport", "handle", "request", "onPeerEvent");
 
-export const SYNC_DEPS = anObject({
+export const SYNC_DEPS = anExactObject({
   transport: A_TRANSPORT,
   clock: A_CLOCK,
   random: withMethods("a Random", "below"),
@@ -28,12 +29,14 @@ export const SYNC_DEPS = anObject({
   mayAsk: optional(A_FUNCTION),
   onReader: optional(A_FUNCTION),
   logger: optional(A_LOGGER),
+  withDocument: optional(A_FUNCTION),
+  isTracked: optional(A_FUNCTION),
 });
 
-export const ON_DEMAND_DEPS = anObject({ transport: A_TRANSPORT, clock: A_CLOCK, withDocument: A_FUNCTION });
+export const ON_DEMAND_DEPS = anExactObject({ transport: A_TRANSPORT, clock: A_CLOCK, withDocument: A_FUNCTION });
 
-export const SHARING_OPTIONS = anObject({
+export const SHARING_OPTIONS = anExactObject({
   gossip: optional(withMethods("an EntryGossip", "join", "publish", "peersOf")),
 });
 
-export const WAITING_OPTIONS = anObject({ signal: optional(A_SIGNAL) });
+export const WAITING_OPTIONS = anExactObject({ signal: optional(A_SIGNAL) });

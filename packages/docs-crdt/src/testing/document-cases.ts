@@ -28,7 +28,7 @@ export const documentCases: readonly AcceptanceCase<DocumentStoreSubject>[] = [
       deepEqual(keysOf(document.list()), ["other"]);
       await document.put("user/2", "new");
       deepEqual(keysOf(document.list()), ["other", "user/2"]);
-      await document.deletePrefix("");
+      await document.deletePrefix("", { all: true });
       deepEqual(document.list(), []);
     },
   },

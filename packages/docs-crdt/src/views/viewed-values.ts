@@ -112,7 +112,7 @@ export class ViewedValues<Value> {
     for (const key of new Set([...stored.keys(), ...shown.keys(), ...written])) {
       const change = document.pending.of(key);
       if (change === undefined) {
-        if (shown.has(key) && !stored.has(key)) contents.set(key, document.get(key)?.content);
+        if (shown.has(key) && !stored.has(key)) contents.set(key, document.find(key)?.content);
         continue;
       }
       this.#pending.set(key, change);
@@ -146,18 +146,14 @@ export class ViewedValues<Value> {
       if (isSweeping || (isInside && isSnapshotKey(key))) return this.#list(prefix);
       if (isInside) changed.add(key);
     }
-    return new Map(Array.from(changed, (key) => [key, document.get(key)]));
+    return new Map(Array.from(changed, (key) => [key, document.find(key)]));
   }
 
   #list(prefix: string): ReadonlyMap<string, Entry | undefined> {
     const { document } = this.#deps;
     const entries = new Map<string, Entry | undefined>(Array.from(this.#contents.keys(), (key) => [key, undefined]));
-    for (let page = document.list({ prefix }); ;) {
-      for (const entry of page) entries.set(entry.key, entry);
-      const last = page[limits.pageEntriesMax - 1];
-      if (last === undefined) return entries;
-      page = document.list({ prefix, after: last.key });
-    }
+    for (const entry of document.list({ prefix })) entries.set(entry.key, entry);
+    return entries;
   }
 
   #note(key: string, content: EntryContent | undefined): void {

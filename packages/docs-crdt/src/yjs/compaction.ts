@@ -8,8 +8,11 @@
  */
 import { tryDecode } from "@aspenjs/codec/internal";
 import { AspenError } from "@aspenjs/runtime";
+import { firstWhere } from "@aspenjs/runtime/internal";
 import {
   applyUpdate,
+  ContentDeleted,
+  createDeleteSetFromStructStore,
   decodeUpdate,
   Doc,
   encodeStateAsUpdate,
@@ -49,6 +52,12 @@ const SAVED_BYTES_MIN = 2_048;
 const FORMER_SPANS_SHARE = 0.25;
 const FORMER_SPANS_MIN = 128;
 
+/**
+ * When to write a snapshot. `ifDue` writes one if it saves enough space, and `ifDueOrDeleted` also if the stored updates
+ * contain deleted content (DM12 of SPEC.md).
+ */
+export type CompactionTime = "now" | "ifDue" | "ifDueOrDeleted";
+
 export class Compaction {
   readonly #document: SharedDocument;
   readonly #prefix: string;
@@ -78,29 +87,32 @@ export class Compaction {
     return this.#slackBytes <= 0;
   }
 
-  run(when: "now" | "ifDue"): Promise<void> {
+  run(when: CompactionTime): Promise<void> {
     this.#slackBytes = SAVED_BYTES_MIN;
     const running = this.idle.then(() => this.#run(when));
     this.idle = Promise.allSettled([running]);
     return running;
   }
 
-  async #run(when: "now" | "ifDue"): Promise<void> {
+  async #run(when: CompactionTime): Promise<void> {
     const stored = this.#read();
     const storedBytes = bytesOf(stored);
     const stateBytes = stateBytesOf(this.#doc);
     const slackBytes = Math.max(GROWTH_MAX * stateBytes, stateBytes + SAVED_BYTES_MIN) - storedBytes;
     // The minimum interval depends on the client id, so that replicas with the same edits seldom compact at once.
     this.#slackBytes = Math.max(slackBytes, Math.max(stateBytes, SAVED_BYTES_MIN) / (8 + (this.#doc.clientID % 16)));
-    if (when === "ifDue" && slackBytes > 0) return;
-    const { state, merged } = merge(stored, this.#doc);
+    const erasesDeleted = when === "ifDueOrDeleted" && this.#doc.gc;
+    if (when !== "now" && !erasesDeleted && slackBytes > 0) return;
+    const { state, merged, deletions } = merge(stored, this.#doc);
+    const isForced = when === "now" || (erasesDeleted && merged.some(({ update }) => hasContentIn(update, deletions)));
+    if (!isForced && slackBytes > 0) return;
     const entries = merged.flatMap((each) => each.entries);
     if (merged.length <= 1 && entries.every(({ key }) => isSnapshotKey(key))) return;
     const snapshot = encodeSnapshot(state, spansOf(merged, state.byteLength));
     if (snapshot.byteLength > UPDATE_BYTES_MAX) throw tooLargeError(snapshot.byteLength);
     const segments = segmentsOf(snapshot);
     const snapshotBytes = segments.reduce((sum, { bytes }) => sum + bytes.byteLength + ENTRY_OVERHEAD_BYTES, 0);
-    if (when === "ifDue" && bytesOf(merged) - snapshotBytes < Math.max(SAVED_BYTES_MIN, snapshotBytes / 4)) return;
+    if (!isForced && bytesOf(merged) - snapshotBytes < Math.max(SAVED_BYTES_MIN, snapshotBytes / 4)) return;
     // The snapshot is dated like its newest update, not now, so that a later deletion of the Yjs document covers it.
     const timeUs = entries.reduce(
       (newest, each) => Math.max(newest, each.timeUs + (isSnapshotKey(each.key) ? 1 : 0)),
@@ -122,11 +134,20 @@ function tooLargeError(size: number): AspenError {
   return new AspenError("value_too_large", `${problem}. ${remedy}`, { details: { size, max: UPDATE_BYTES_MAX } });
 }
 
+type DeleteSet = ReturnType<typeof createDeleteSetFromStructStore>;
+
+interface Merge {
+  readonly state: Uint8Array;
+  /** The updates that the state contains. */
+  readonly merged: readonly StoredUpdate[];
+  readonly deletions: DeleteSet;
+}
+
 /**
  * Merges the stored updates in a new Yjs document. The open one cannot be used, because it may hold deleted text for
  * undo, and edits that are revoked or not stored.
  */
-function merge(stored: readonly StoredUpdate[], { gc, gcFilter }: Doc): { state: Uint8Array; merged: StoredUpdate[] } {
+function merge(stored: readonly StoredUpdate[], { gc, gcFilter }: Doc): Merge {
   const doc = new Doc({ gc, gcFilter });
   const readable = stored.filter(({ update }) => isUpdate(update));
   transact(doc, (transaction) => {
@@ -141,8 +162,20 @@ function merge(stored: readonly StoredUpdate[], { gc, gcFilter }: Doc): { state:
     [...parseUpdateMeta(update).to].every(([client, clock]) => clock <= getState(doc.store, client)),
   );
   const state = encodeStateAsUpdate(doc);
+  const deletions = createDeleteSetFromStructStore(doc.store);
   doc.destroy();
-  return { state, merged };
+  return { state, merged, deletions };
+}
+
+/** Whether the update contains any content that these deletions cover. */
+function hasContentIn(update: Uint8Array, deletions: DeleteSet): boolean {
+  return decodeUpdate(update).structs.some((struct) => {
+    if (!(struct instanceof Item) || struct.content instanceof ContentDeleted) return false;
+    const { client, clock } = struct.id;
+    const ranges = deletions.clients.get(client) ?? [];
+    const range = ranges[firstWhere(ranges, (each) => each.clock + each.len > clock)];
+    return range !== undefined && range.clock < clock + struct.length;
+  });
 }
 
 function spansOf(merged: readonly StoredUpdate[], stateBytes: number): readonly Span[] {

@@ -56,7 +56,7 @@ export class SessionLog {
     if (tail === undefined) return undefined;
     const number = this.#nextNumber - tail.byteLength;
     // An entry that a snapshot has replaced must not be written again, because it may hold deleted text.
-    if (this.#document.get(segmentKey(this.sessionPrefix, number)) === undefined) return undefined;
+    if (this.#document.find(segmentKey(this.sessionPrefix, number)) === undefined) return undefined;
     const merged = mergeUpdates([tail, edits]);
     // The update is padded so that each version of the entry is longer than the last, which is how snapshots tell
     // versions apart. Merging neighbouring deletions may otherwise leave the length unchanged.

@@ -62,7 +62,7 @@ export class YjsEntries {
   includeReferenced(missing: ReadonlyMap<number, number>): readonly Uint8Array[] {
     if (this.#nested === undefined) {
       const nested = new NestedDocuments();
-      for (const entry of this.#list(`${this.#name}/`)) this.#noteNested(entry, nested);
+      for (const entry of this.#document.list({ prefix: `${this.#name}/` })) this.#noteNested(entry, nested);
       this.#nested = nested;
     }
     const name = this.#nested.findReferenced(missing, this.#included);
@@ -88,7 +88,8 @@ export class YjsEntries {
   *#entriesOf(name: string): Generator<Entry, void> {
     // Session ids begin with a digit, so listing by digit skips the entries of most nested documents.
     for (const digit of DIGITS) {
-      for (const entry of this.#list(`${name}/${digit}`)) if (nameOf(entry.key) === name) yield entry;
+      for (const entry of this.#document.list({ prefix: `${name}/${digit}` }))
+        if (nameOf(entry.key) === name) yield entry;
     }
   }
 
@@ -97,14 +98,5 @@ export class YjsEntries {
     if (name === undefined || !name.startsWith(`${this.#name}/`)) return;
     const update = this.#stored.add(entry)?.update;
     if (update !== undefined) nested.add(name, update);
-  }
-
-  *#list(prefix: string): Generator<Entry, void> {
-    for (let page = this.#document.list({ prefix }); ;) {
-      yield* page;
-      const last = page.at(-1);
-      if (last === undefined) return;
-      page = this.#document.list({ prefix, after: last.key });
-    }
   }
 }

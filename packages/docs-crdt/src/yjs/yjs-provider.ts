@@ -4,8 +4,8 @@
  * In a shared document the last writer of a key wins, so storing the Yjs state under one key would lose concurrent
  * edits. Instead, each editing session appends its updates under keys of its own (DM1), and the provider applies those
  * of all sessions. It also reports edits that cannot be stored (DM2), stores what the Yjs document had before (DM3),
- * keeps nested documents apart (DM4), rescues edits when a page closes (DM5), and detects edits that a revocation has
- * removed (DM6). The ids refer to SPEC.md.
+ * keeps nested documents apart (DM4), rescues edits when a page closes (DM5), detects edits that a revocation has
+ * removed (DM6), and erases deleted text when it ends (DM12). The ids refer to SPEC.md.
  */
 import { wrongCall } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
@@ -21,7 +21,7 @@ import { STORAGE_NAMES } from "../pages/storage-names.ts";
 import { shareWithTabs } from "../pages/tab-presence.ts";
 import { presenceOf } from "../presence/presence-table.ts";
 import { AwarenessBridge, type YjsAwareness } from "./awareness-bridge.ts";
-import { Compaction } from "./compaction.ts";
+import { Compaction, type CompactionTime } from "./compaction.ts";
 import { EditQueue } from "./edit-queue.ts";
 import { initialUpdate } from "./initial-content.ts";
 import { SessionLog } from "./session-log.ts";
@@ -101,6 +101,7 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
     if (awareness !== undefined) this.#join(awareness);
     this.whenSynced = this.#load(initial);
     this.whenSynced.catch(this.#onError);
+    document.beforeClose.add(this.#beforeClose);
   }
 
   /** Whether the Yjs document has edits that are not durable in this replica yet. */
@@ -121,7 +122,7 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
 
   /**
    * Replaces the stored edits by one snapshot of their result, which has no deleted text. The provider does this by
-   * itself before the edits take twice the space of that result.
+   * itself before the edits take twice the space of that result, and when it ends with deleted text in them.
    * @throws AspenError `forbidden` if the ticket does not allow writing; `value_too_large` if the result exceeds 16 MB
    */
   async compact(): Promise<void> {
@@ -130,8 +131,8 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
   }
 
   /**
-   * Removes this client from the awareness of others at once, stores the last edits, and stops the provider. The
-   * document, the Yjs document and the awareness stay open.
+   * Removes this client from the awareness of others at once, stores the last edits, erases deleted text from the
+   * replica, and stops the provider. The document, the Yjs document and the awareness stay open.
    */
   async destroy(): Promise<void> {
     this.#leave?.();
@@ -153,13 +154,22 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
       this.#stopping.abort();
       this.#edits?.close();
       this.#rescued?.close();
+      await this.#compact("ifDueOrDeleted");
+      this.#document.beforeClose.delete(this.#beforeClose);
     }
-    await this.#compactIfDue();
   }
 
-  async #compactIfDue(): Promise<void> {
+  /** Does the last work of `destroy` if the document closes first. Unsaved edits stay, so that a page can rescue them. */
+  readonly #beforeClose = async (): Promise<void> => {
+    this.#document.beforeClose.delete(this.#beforeClose);
+    // Failures are not reported here, because the loading and the edit queue have passed them to `onError`.
+    await Promise.allSettled([this.whenSynced.then(() => this.#edits?.flush())]);
+    await this.#compact("ifDueOrDeleted");
+  };
+
+  async #compact(when: CompactionTime): Promise<void> {
     try {
-      if (this.#isWriter) await this.#compaction.run("ifDue");
+      if (this.#isWriter) await this.#compaction.run(when);
     } catch (error) {
       // A closed replica or an invalid ticket is not reported: no edit is lost, and the next writer compacts.
       const isOver = error instanceof AspenError && ["shutting_down", "not_found", "forbidden"].includes(error.code);
@@ -217,7 +227,7 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
     const log = this.#log;
     const onSaved = (): void => {
       this.#rescued?.noteSaved();
-      if (this.#compaction.mayBeDue) void this.#compactIfDue();
+      if (this.#compaction.mayBeDue) void this.#compact("ifDue");
     };
     this.#edits = new EditQueue({
       document,
@@ -239,6 +249,8 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
     }
     this.#startRescue(this.#edits);
     void this.#follow(position);
+    // A tab that closes has no time to write a snapshot, so the next one that opens the text does it.
+    if (STORAGE_NAMES.has(document)) void this.#compact("ifDueOrDeleted");
   }
 
   #startRescue(edits: EditQueue): void {
@@ -308,7 +320,7 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
    */
   #isShown({ key, author, timeUs }: Entry): boolean {
     if (!key.startsWith(this.#prefix) || key.startsWith(this.#log.sessionPrefix)) return false;
-    const present = this.#document.get(key);
+    const present = this.#document.find(key);
     return present?.author === author && present.timeUs === timeUs;
   }
 

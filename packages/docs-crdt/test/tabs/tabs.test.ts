@@ -72,7 +72,7 @@ test("DI5: a full storage refuses a write, and the copy can still be opened, rea
   await document.put("kept", "1");
   const { fingerprint } = document;
   browser.isFull = true;
-  await expect(document.deletePrefix("")).rejects.toMatchObject({ code: "disk_full" });
+  await expect(document.deletePrefix("", { all: true })).rejects.toMatchObject({ code: "disk_full" });
   expect([await document.readText("kept"), document.fingerprint]).toEqual(["1", fingerprint]);
   const peer = createMemoryDocument({ ticket: document.createTicket() });
   await synchronize(await openTab(browser), peer);

@@ -23,7 +23,7 @@ const large = (byte: number): string => String.fromCodePoint(65 + byte).repeat(1
 
 /** A store of values that is no blob store, as that of a page. */
 function plainValues() {
-  const blobs = createMemoryBlobStore();
+  const blobs = createMemoryBlobStore({ references: () => [] });
   const store = {
     blobs,
     isFull: false,
@@ -416,7 +416,7 @@ test("a new ticket brings its peers and its keys, and replaces a revoked one", a
   const replica = await startReplica({ source }, { peers: [], grants: [{ access: "read", prefix: "a/" }] });
   await clock.advance(5_000);
   await replica.synced();
-  expect(replica.document.get("b/1")).toBeUndefined();
+  expect(replica.document.list({ prefix: "b/" })).toEqual([]);
   server.prefix = "";
   await clock.advance(35_000);
   expect(await replica.document.readText("b/1")).toBe("hidden");

@@ -79,7 +79,7 @@ export class ValueTransfers {
     // A value is fetched only if the peer's size matches the entry's, because a false size could make this replica
     // fetch more than expected.
     const available = missing.filter(({ hash, byteLength }) => sizes.get(hash) === byteLength);
-    const lost = missing.find(({ key, hash }) => !sizes.has(hash) && document.get(key)?.author === document.author);
+    const lost = missing.find(({ key, hash }) => !sizes.has(hash) && document.find(key)?.author === document.author);
     const [offered] = this.#offered.values();
     this.#settledMark = available.length === 0 && (lost ?? offered) === undefined ? mark : undefined;
     const failure = await this.#fetch(available, signal);

@@ -4,7 +4,10 @@ export interface DocumentImport {
   readonly priority: number;
   /** While it is `false`, the imported keys stay as they are. */
   readonly isEnabled: boolean;
-  /** Only keys with one of these prefixes are imported. An empty list means all keys. */
+  /**
+   * Only keys with one of these prefixes are imported. A status has an empty list if there is no such filter. A change
+   * refuses an empty list, and removes the filter with `[""]`.
+   */
   readonly prefixes: readonly string[];
   readonly excludedPrefixes: readonly string[];
 }
@@ -88,7 +91,8 @@ export type DocumentChange = DocumentValue | DocumentDeletion;
 /** One change to a document. A write applies a list of such changes together. */
 export type DocumentWrite =
   | { readonly kind: "put"; readonly key: string; readonly value: Uint8Array }
-  | { readonly kind: "delete" | "deletePrefix"; readonly key: string };
+  /** `all` allows `deletePrefix` with the empty prefix, which deletes every key. */
+  | { readonly kind: "delete" | "deletePrefix"; readonly key: string; readonly all?: boolean };
 
 /** All values of {@link DocumentAccess}. */
 export const DOCUMENT_ACCESSES = ["read", "write"] as const;

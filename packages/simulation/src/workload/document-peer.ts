@@ -137,24 +137,25 @@ export class DocumentPeer {
     const key = this.#random.pick(KEYS);
     const before = this.#document.get(key)?.timeUs ?? 0;
     this.writeCount += 1;
-    if (action === 2) return await this.#document.deletePrefix(this.#random.pick(PREFIXES));
+    if (action === 2) return await this.#document.deletePrefix(this.#random.pick(PREFIXES), { all: true });
     if (action === 3) await this.#document.delete(key);
     else if (action === 4) await this.#document.put(key, new Uint8Array(LARGE_BYTES).fill(this.#random.below(4)));
     else await this.#document.put(key, `${this.name} ${this.writeCount}`);
     const [written] = this.#document.entries({ author: this.#document.author, key });
-    if (written === undefined || written.timeUs <= before) {
+    // Another author's deletion may have removed the entry while it was becoming durable.
+    const timeUs = written?.timeUs ?? before + 1;
+    if (timeUs <= before || !this.#hasSince(key, timeUs)) {
       this.#options.onWrong(`${this.name}: a write to ${key} has changed nothing`);
     }
-    this.#acknowledged.set(key, written?.timeUs ?? 0);
+    this.#acknowledged.set(key, timeUs);
     return undefined;
   }
 
-  /** Whether this peer still has its own entry for the key, or a deletion that covers it, from `timeUs` or later. */
+  /** Whether this peer still has its own entry for the key, or anyone's deletion of that key, from `timeUs` or later. */
   #hasSince(key: string, timeUs: number): boolean {
-    return this.#document.entries({ author: this.#document.author }).some((entry) => {
-      const isCovering = entry.content.kind === "deletePrefix" && key.startsWith(entry.key);
-      return (entry.key === key || isCovering) && entry.timeUs >= timeUs;
-    });
+    const { author, replica } = this.#document;
+    if (replica.set.isDeletedSince(key, { timeUs, hash: new Uint8Array(0) })) return true;
+    return this.#document.entries({ author, key }).some((entry) => entry.timeUs >= timeUs);
   }
 
   /**

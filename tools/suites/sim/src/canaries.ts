@@ -423,7 +423,7 @@ export const CANARIES: readonly SimulationCanary[] = [
     name: "last-arrival-wins",
     why: "an entry of a document replaces a newer one if it arrives later",
     file: "packages/docs-crdt/src/document/entry-set.ts",
-    find: "if (current !== undefined && compareAge(current, head) >= 0) return false;",
+    find: "(current !== undefined && compareAge(current, ageOf(signed)) >= 0) || ",
     replace: "",
   },
   {

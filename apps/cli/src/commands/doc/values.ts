@@ -105,7 +105,7 @@ export function docDeleteCommand(): AspenCommand {
         }
         if (prefix === "") throw new UsageError("an empty --prefix matches every key; use --all to delete all keys");
         const changes = isRange
-          ? [{ kind: "deletePrefix", key: prefix ?? "" } as const]
+          ? [{ kind: "deletePrefix", key: prefix ?? "", all } as const]
           : keys.map((key) => ({ kind: "delete", key }) as const);
         await withDocument(invocation, document, (opened) => opened.write(changes));
         const text = isRange ? `everything below "${printable(prefix ?? "")}" is deleted` : `${keys.length} deleted`;

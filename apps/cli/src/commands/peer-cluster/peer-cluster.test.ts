@@ -14,7 +14,7 @@ test("a peer cluster is added, changed, listed and removed", async () => {
   await run("disable", "berlin");
   const { output } = await run("ls", "-o", "json");
   expect(JSON.parse(output)).toMatchObject({
-    peerClusters: [{ imported: { priority: 7, isEnabled: false, prefixes: [], excludedPrefixes: ["app/tmp/"] } }],
+    peerClusters: [{ imported: { priority: 7, isEnabled: false, prefixes: [""], excludedPrefixes: ["app/tmp/"] } }],
   });
   await run("enable", "berlin");
   expect((await run("status", "berlin")).output).toContain("berlin");

@@ -82,7 +82,7 @@ export function peerClusterFilterCommand(): AspenCommand {
       "aspen peer-cluster filter berlin",
       "all keys",
     ])
-    .run((invocation, name: string, { prefix = [], exclude = [] }: FilterOptions) =>
+    .run((invocation, name: string, { prefix = [""], exclude = [] }: FilterOptions) =>
       change(invocation, name, { prefixes: prefix, excludedPrefixes: exclude }, "has a new filter"),
     );
 }

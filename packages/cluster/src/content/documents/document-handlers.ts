@@ -88,7 +88,9 @@ export function documentHandlers(available: DocumentAccessDeps | undefined): Han
     scanDocument: onReplica(({ document }, request) => scan(document, request)),
     writeDocument: onReplica(async ({ document }, { changes }): Promise<undefined> => {
       await deps().fence.admit();
-      await deps().documents.writes.run(() => document.write(changes));
+      // The client has already refused an empty prefix without `all`, which requests do not carry.
+      const allowed = changes.map((change) => (change.kind === "deletePrefix" ? { ...change, all: true } : change));
+      await deps().documents.writes.run(() => document.write(allowed));
       const keys = changes.flatMap(({ kind, key }) => (kind === "put" ? key : []));
       await deps().documents.members.handOn(document, keys);
     }),

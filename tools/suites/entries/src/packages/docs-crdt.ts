@@ -76,7 +76,7 @@ const WRITES: Record<string, Call<Filled>> = {
   },
   "SharedDocument.createTicket": {
     args: () => [
-      { grants: [{ access: "read", prefix: "o", expiresAtMs: 5 }], peers: [{ peerId: "a", addresses: ["address"] }] },
+      { grants: [{ access: "read", prefix: "o/", expiresAtMs: 5 }], peers: [{ peerId: "a", addresses: ["address"] }] },
     ],
     run: ({ document }, options) => document.createTicket(options),
     accepts: { ...optionalAt(0), ...optionalFields("grants.0.prefix", "grants.0.expiresAtMs") },
@@ -393,6 +393,7 @@ export default {
     ...because("takes no arguments, and returns no data", WITHOUT_DATA),
     ...because("marked @internal", [
       "DocumentSync.compareTracked",
+      "SharedDocument.find",
       "SharedDocument.writeAt",
       "SqliteStore.eraseDeleted",
     ]),

@@ -129,7 +129,7 @@ export class MemberReplicas {
   ): Promise<void> {
     const { peers, clock } = this.#deps;
     for (const key of keys) {
-      const content = document.get(key)?.content;
+      const content = document.find(key)?.content;
       if (content?.kind !== "blob") continue;
       const question = { documentId: document.id, hash: content.hash, prefix: key };
       const isCurrent = (): boolean => !signal.aborted && hasContent(document, question);

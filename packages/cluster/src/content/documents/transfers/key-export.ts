@@ -72,7 +72,7 @@ export class KeyExport implements KeyComparison {
     // A directory cannot be exported, because it consists of several blobs.
     const isUnfit = blob !== undefined && (blob.format !== undefined || !this.#contents.isFit(blob.byteLength));
     this.#unfit.note(key, isUnfit);
-    const present = this.#document.get(key)?.content;
+    const present = this.#document.find(key)?.content;
     // An imported key is treated like a missing one and is not exported, so that clusters may import from each other
     // (DK2).
     if (entry === undefined || isUnfit || importedFrom(this.#machine, entry) !== undefined) {

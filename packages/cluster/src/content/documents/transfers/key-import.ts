@@ -184,7 +184,7 @@ export class KeyImport implements KeyComparison {
     const origin = entry && importedFrom(machine, entry);
     const isLocal = entry !== undefined && origin === undefined;
     const chosen = this.documents.filter((document) => isChosen(document, key));
-    const [provider, ...others] = chosen.filter(({ document }) => document.get(key) !== undefined);
+    const [provider, ...others] = chosen.filter(({ document }) => document.find(key) !== undefined);
     for (const { row } of this.documents) {
       const isProvider = row === provider?.row;
       this.#unfit.note(row.documentId, key, false);
@@ -227,7 +227,7 @@ export class KeyImport implements KeyComparison {
   }
 
   async #storedValueOf({ document }: TransferredDocument, key: string): Promise<StoredValue | "unfit" | "later"> {
-    const content = document.get(key)?.content;
+    const content = document.find(key)?.content;
     if (content?.kind === "put") {
       const { value } = content;
       if (decodeValueBlob(value) === undefined) return { value };
