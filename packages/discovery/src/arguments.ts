@@ -6,11 +6,15 @@ import {
   aNumber,
   aText,
   optional,
+  PORT_NAMES,
   someBytes,
   TIMER_MS_MAX,
   withMethods,
 } from "@aspenjs/runtime/internal";
 import { limits } from "./limits.ts";
+
+/** A program may spread one object with these fields into the options of every class. */
+export const COMMON_NAMES = ["clusterId", ...PORT_NAMES];
 
 export const checkText = aText();
 export const checkTexts = anArray(checkText);

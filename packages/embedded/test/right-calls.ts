@@ -139,8 +139,7 @@ export const DOCUMENTS: Calls = {
   originOf: [[key, options]],
 };
 export const DOCUMENT: Calls = {
-  ...onlyOptions("synchronize"),
-  changes: [[{ signal: new Any(new AbortController().signal) }]],
+  ...onlyOptions("changes", "synchronize"),
   get: [[key, options]],
   put: [[key, new Any("text"), options]],
   delete: [[key, options]],

@@ -58,7 +58,7 @@ export class MemoryGroup<State, Command, Result> {
     this.#machine = machine;
     this.names = names;
     this.random = new SeededRandom(seed);
-    this.network = createMemoryNetwork(this);
+    this.network = createMemoryNetwork({ clock: this.clock, random: this.random });
     this.network.setDelay({ kind: "uniform", minMs: 1, maxMs: 3 });
   }
 

@@ -65,6 +65,7 @@ export {
   matching,
   oneOf,
   optional,
+  PORT_NAMES,
   someBytes,
   withMethods,
   type ArgumentCheck,

@@ -1,5 +1,5 @@
 // For the other packages of Aspen. Any release may change or remove these names.
-export { checkClientOptions, TEXTS, TRANSPORT_FIELDS } from "./arguments/option-checks.ts";
+export { checkClientOptions, TEXTS, TRANSPORT_FIELDS, TRANSPORT_NAMES } from "./arguments/option-checks.ts";
 export { CallingEndpoint } from "./calling-endpoint.ts";
 export { Endpoint } from "./endpoint.ts";
 export { FRAME_KINDS } from "./frames/frame-kind.ts";

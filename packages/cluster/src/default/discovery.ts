@@ -86,14 +86,15 @@ export async function openDiscovery(
   );
   const key = SigningKey.fromIdentity(privateKey);
   const file = await PeerBookFile.open({
-    ...context,
+    ...commonOptionsOf(context),
     key,
     findLoss: context.storageGuard?.findLoss,
     path: dataPaths(dataDirectory).peers,
   });
   const { book } = file;
   const signing = {
-    ...context,
+    ...commonOptionsOf(context),
+    transport,
     key,
     book: book.announcements,
     mayHear: (hearer: PeerId) => directory.isMember(hearer) || directory.isAdmitted(hearer),
@@ -103,7 +104,7 @@ export async function openDiscovery(
   if (options.isMdnsUsed === true) sources.push(...(await mdnsSources(context)));
   if (options.isLibp2pMdnsUsed === true) {
     const { Libp2pMdnsDiscovery } = await import("@aspenjs/discovery/libp2p-mdns");
-    sources.push(new Libp2pMdnsDiscovery({ ...context, peerId }));
+    sources.push(new Libp2pMdnsDiscovery({ ...commonOptionsOf(context), peerId }));
     context.logger.log("info", "using the multicast DNS of libp2p");
   }
   const dhtOptions = options.dht ?? options.hashTable;
@@ -147,10 +148,10 @@ export function ownSettingsOf(
 async function mdnsSources(context: DiscoveryContext): Promise<readonly PeerDiscovery[]> {
   const { MdnsDiscovery } = await import("@aspenjs/discovery/mdns");
   const { localPeerId: peerId } = context.transport;
-  const own = new MdnsDiscovery({ ...context, peerId });
+  const own = new MdnsDiscovery({ ...commonOptionsOf(context), peerId });
   const clusterId = clusterIdOf(context.secret);
   if (clusterId === context.clusterId) return [own];
-  const source = new MdnsDiscovery({ ...context, clusterId, peerId });
+  const source = new MdnsDiscovery({ ...commonOptionsOf(context), clusterId, peerId });
   return [
     own,
     {
@@ -168,7 +169,7 @@ function askedSources(options: DiscoveryOptions, context: DiscoveryContext): Pee
   if (dnsNames.length + dnsServices.length > 0) {
     sources.push(
       new DnsDiscovery({
-        ...context,
+        ...commonOptionsOf(context),
         names: dnsNames,
         services: dnsServices,
         ...(dnsServers === undefined ? {} : { servers: dnsServers }),
@@ -193,7 +194,11 @@ async function gossipOfMembers({ directory, logger }: DiscoveryContext) {
  * Creates the DHT discovery. Its module is imported only here, because libp2p's DHT is as large as the rest of libp2p.
  */
 async function dhtSource(
-  { entrances = [], ...options }: DhtOptions & Pick<DhtNodeOptions, "services">,
+  {
+    entrances = [],
+    isDocumentGossipUsed: _isDocumentGossipUsed,
+    ...options
+  }: DhtOptions & Pick<DhtNodeOptions, "services">,
   context: DiscoveryContext,
   book: PeerBook,
 ): Promise<PeerDiscovery & ContentProviders & NonNullable<NodeDiscovery["dht"]>> {
@@ -201,7 +206,8 @@ async function dhtSource(
   const networkKey = context.secret.hashTableKey();
   const isWithoutCluster = (): boolean => context.directory.members.length === 0;
   return new DhtDiscovery({
-    ...context,
+    ...commonOptionsOf(context),
+    privateKey: context.privateKey,
     book: book.announcements,
     networkKey,
     entrances,
@@ -209,4 +215,8 @@ async function dhtSource(
     ...options,
     listen: await Promise.all(options.listen.map(withIpAddress)),
   });
+}
+
+function commonOptionsOf({ clusterId, clock, random, logger }: DiscoveryContext) {
+  return { clusterId, clock, random, logger };
 }

@@ -12,8 +12,8 @@
 import { copyData, tryDecode } from "@aspenjs/codec/internal";
 import type { PeerId } from "@aspenjs/ports";
 import type { Clock } from "@aspenjs/runtime";
-import { A_FUNCTION, anObject, aNumber, matching, optional } from "@aspenjs/runtime/internal";
-import { checkBookClock, checkBytes, checkDesired, checkText } from "../arguments.ts";
+import { A_FUNCTION, anExactObject, anObject, aNumber, matching, optional } from "@aspenjs/runtime/internal";
+import { checkBookClock, checkBytes, checkDesired, checkText, COMMON_NAMES } from "../arguments.ts";
 import { limits } from "../limits.ts";
 import { PeerTable } from "../peer-table.ts";
 import { RateLimit } from "../rate-limit.ts";
@@ -62,7 +62,10 @@ interface Entry extends KeptAnnouncement {
   readonly rate: RateLimit;
 }
 
-const checkOptions = anObject({ clusterId: checkText, clock: checkBookClock, onChange: optional(A_FUNCTION) });
+const checkOptions = anExactObject(
+  { clusterId: checkText, clock: checkBookClock, onChange: optional(A_FUNCTION) },
+  COMMON_NAMES,
+);
 const checkSet = matching("a Set", (value) => Object.prototype.toString.call(value) === "[object Set]");
 const checkExpiring = anObject({ expiresAtWallMs: aNumber() });
 

@@ -12,7 +12,7 @@ import { peerIdOfPublicKey, PUBLIC_KEY_BYTES } from "@aspenjs/codec/internal";
 import type { PeerId } from "@aspenjs/ports";
 import type { SigningKey } from "@aspenjs/protocol";
 import { SIGNATURE_BYTES, verifierOf } from "@aspenjs/protocol/internal";
-import { anArray, anInteger, anObject, matching } from "@aspenjs/runtime/internal";
+import { anArray, anExactObject, anInteger, matching } from "@aspenjs/runtime/internal";
 import { checkBytes, checkKey, checkText } from "../arguments.ts";
 import { limits } from "../limits.ts";
 import { isAddress } from "../peer-address.ts";
@@ -39,7 +39,7 @@ export interface Announcement extends AnnouncementStatement {
   readonly signature: Uint8Array;
 }
 
-const checkStatement = anObject({
+const checkStatement = anExactObject({
   sequence: anInteger(),
   expiresAtWallMs: anInteger(),
   addresses: anArray(

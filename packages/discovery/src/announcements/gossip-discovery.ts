@@ -11,11 +11,11 @@ import {
   A_FUNCTION,
   A_LOGGER,
   A_RANDOM,
-  anObject,
+  anExactObject,
   limitedLogger,
   withMethods,
 } from "@aspenjs/runtime/internal";
-import { checkBook, checkKey, checkText } from "../arguments.ts";
+import { checkBook, checkKey, checkText, COMMON_NAMES } from "../arguments.ts";
 import { limits } from "../limits.ts";
 import { ownAddresses } from "../peer-address.ts";
 import type { AnnouncementBook, RefusalReason } from "./announcement-book.ts";
@@ -58,16 +58,19 @@ type State =
       cancelTimer: CancelTimer;
     };
 
-const checkOptions = anObject({
-  transport: withMethods("a Transport", "handle", "onPeerEvent", "send"),
-  book: checkBook,
-  key: checkKey,
-  clusterId: checkText,
-  mayHear: A_FUNCTION,
-  clock: A_CLOCK,
-  random: A_RANDOM,
-  logger: A_LOGGER,
-});
+const checkOptions = anExactObject(
+  {
+    transport: withMethods("a Transport", "handle", "onPeerEvent", "send"),
+    book: checkBook,
+    key: checkKey,
+    clusterId: checkText,
+    mayHear: A_FUNCTION,
+    clock: A_CLOCK,
+    random: A_RANDOM,
+    logger: A_LOGGER,
+  },
+  COMMON_NAMES,
+);
 
 /** Finds peers through those that are connected already, which forward each other's signed announcements. */
 export class GossipDiscovery implements PeerDiscovery {

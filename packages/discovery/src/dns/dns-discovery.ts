@@ -6,8 +6,8 @@ import { Resolver } from "node:dns/promises";
 import { invalid } from "@aspenjs/kv/internal";
 import type { FoundPeer, PeerDiscovery, PeerId } from "@aspenjs/ports";
 import { AspenError, type CancelTimer, type Clock, type Logger } from "@aspenjs/runtime";
-import { A_CLOCK, A_FUNCTION, A_LOGGER, anObject, optional } from "@aspenjs/runtime/internal";
-import { checkPeriod, checkTexts } from "../arguments.ts";
+import { A_CLOCK, A_FUNCTION, A_LOGGER, anExactObject, optional } from "@aspenjs/runtime/internal";
+import { checkPeriod, checkTexts, COMMON_NAMES } from "../arguments.ts";
 import { limits } from "../limits.ts";
 import { isPeerId, ownAddresses, type NamedAddress } from "../peer-address.ts";
 import { lookUpAddresses, lookUpServices, type FailedLookup } from "./name-lookup.ts";
@@ -36,15 +36,18 @@ type State =
   | { readonly kind: "idle" }
   | { readonly kind: "running"; readonly onFound: (peer: FoundPeer) => void; cancelTimer: CancelTimer };
 
-const checkOptions = anObject({
-  names: optional(checkTexts),
-  services: optional(checkTexts),
-  peerAt: optional(A_FUNCTION),
-  servers: optional(checkTexts),
-  periodMs: checkPeriod,
-  clock: A_CLOCK,
-  logger: A_LOGGER,
-});
+const checkOptions = anExactObject(
+  {
+    names: optional(checkTexts),
+    services: optional(checkTexts),
+    peerAt: optional(A_FUNCTION),
+    servers: optional(checkTexts),
+    periodMs: checkPeriod,
+    clock: A_CLOCK,
+    logger: A_LOGGER,
+  },
+  COMMON_NAMES,
+);
 
 /** Finds peers in `dnsaddr` text records and SRV records, which it queries periodically. */
 export class DnsDiscovery implements PeerDiscovery {

@@ -8,8 +8,8 @@ import { isMissingFile, readAtMost, replaceFile, systemErrorCode } from "@aspenj
 import { DecodeError } from "@aspenjs/codec";
 import type { SigningKey } from "@aspenjs/protocol";
 import { aPath } from "@aspenjs/codec/internal";
-import { A_CLOCK, A_LOGGER, anObject, isError } from "@aspenjs/runtime/internal";
-import { checkKey, checkText } from "../arguments.ts";
+import { A_CLOCK, A_LOGGER, anExactObject, isError } from "@aspenjs/runtime/internal";
+import { checkKey, checkText, COMMON_NAMES } from "../arguments.ts";
 import { limits } from "../limits.ts";
 import { decodePeerBook, encodePeerBook } from "../peer-book/peer-book-record.ts";
 import { PeerBook, type PeerBookContents } from "../peer-book/peer-book.ts";
@@ -26,7 +26,10 @@ export interface PeerBookFileOptions {
   readonly logger: Logger;
 }
 
-const checkOptions = anObject({ path: aPath(), key: checkKey, clusterId: checkText, clock: A_CLOCK, logger: A_LOGGER });
+const checkOptions = anExactObject(
+  { path: aPath(), key: checkKey, clusterId: checkText, clock: A_CLOCK, logger: A_LOGGER },
+  [...COMMON_NAMES, "findLoss"],
+);
 
 /** Saves a peer book to a file. If the file is damaged or foreign, that is logged and the book starts empty. */
 export class PeerBookFile {

@@ -16,11 +16,12 @@ import {
   A_FUNCTION,
   A_LOGGER,
   A_RANDOM,
+  anExactObject,
   anObject,
   optional,
   someBytes,
 } from "@aspenjs/runtime/internal";
-import { checkBook, checkBytes, checkText, checkTexts } from "../arguments.ts";
+import { checkBook, checkBytes, checkText, checkTexts, COMMON_NAMES } from "../arguments.ts";
 import type { AnnouncementBook, Reception } from "../announcements/announcement-book.ts";
 import type { Announcement } from "../announcements/announcement.ts";
 import { ownAnnouncement } from "../announcements/own-announcement.ts";
@@ -63,20 +64,23 @@ interface Running {
 }
 
 const TARGET_BYTES = 32;
-const checkOptions = anObject({
-  privateKey: checkBytes,
-  clusterId: checkText,
-  networkKey: someBytes({ byteLength: 32 }),
-  listen: checkTexts,
-  entrances: checkTexts,
-  services: optional(anObject()),
-  isGossipUsed: optional(A_BOOLEAN),
-  isWithoutCluster: optional(A_FUNCTION),
-  book: checkBook,
-  clock: A_CLOCK,
-  random: A_RANDOM,
-  logger: A_LOGGER,
-});
+const checkOptions = anExactObject(
+  {
+    privateKey: checkBytes,
+    clusterId: checkText,
+    networkKey: someBytes({ byteLength: 32 }),
+    listen: checkTexts,
+    entrances: checkTexts,
+    services: optional(anObject()),
+    isGossipUsed: optional(A_BOOLEAN),
+    isWithoutCluster: optional(A_FUNCTION),
+    book: checkBook,
+    clock: A_CLOCK,
+    random: A_RANDOM,
+    logger: A_LOGGER,
+  },
+  COMMON_NAMES,
+);
 
 /** Finds peers in a Kademlia DHT that only the cluster's nodes join. One bootstrap address is enough. */
 export class DhtDiscovery implements PeerDiscovery, ContentProviders {

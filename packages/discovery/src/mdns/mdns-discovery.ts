@@ -11,11 +11,11 @@ import {
   A_FUNCTION,
   A_LOGGER,
   A_RANDOM,
-  anObject,
+  anExactObject,
   aText,
   optional,
 } from "@aspenjs/runtime/internal";
-import { checkPort, checkText } from "../arguments.ts";
+import { checkPort, checkText, COMMON_NAMES } from "../arguments.ts";
 import { limits } from "../limits.ts";
 import { isLoopback, ownAddresses } from "../peer-address.ts";
 import { RateLimit } from "../rate-limit.ts";
@@ -45,15 +45,18 @@ export interface MdnsDiscoveryOptions {
 const PORT = 5_353;
 /** A service instance is named by one DNS label (RFC 1035, section 2.3.4). */
 const LABEL_BYTES_MAX = 63;
-const checkOptions = anObject({
-  peerId: aText({ nonEmpty: true, bytesMax: LABEL_BYTES_MAX }),
-  clusterId: checkText,
-  clock: A_CLOCK,
-  random: A_RANDOM,
-  logger: A_LOGGER,
-  port: checkPort,
-  isLoopbackUsed: optional(A_BOOLEAN),
-});
+const checkOptions = anExactObject(
+  {
+    peerId: aText({ nonEmpty: true, bytesMax: LABEL_BYTES_MAX }),
+    clusterId: checkText,
+    clock: A_CLOCK,
+    random: A_RANDOM,
+    logger: A_LOGGER,
+    port: checkPort,
+    isLoopbackUsed: optional(A_BOOLEAN),
+  },
+  COMMON_NAMES,
+);
 
 interface Running {
   readonly kind: "running";

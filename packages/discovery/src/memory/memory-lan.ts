@@ -2,8 +2,8 @@
 import type { FoundPeer, PeerDiscovery, PeerId } from "@aspenjs/ports";
 import type { CancelTimer, Clock } from "@aspenjs/runtime";
 import { copyData } from "@aspenjs/codec/internal";
-import { A_CLOCK, A_FUNCTION, anObject, matching } from "@aspenjs/runtime/internal";
-import { checkFound, checkText } from "../arguments.ts";
+import { A_CLOCK, A_FUNCTION, anExactObject, matching } from "@aspenjs/runtime/internal";
+import { checkFound, checkText, COMMON_NAMES } from "../arguments.ts";
 import { limits } from "../limits.ts";
 import { ownAddresses } from "../peer-address.ts";
 
@@ -15,7 +15,7 @@ export interface MemoryDiscoveryOptions {
 }
 
 const ADVERTISEMENT_PERIOD_MS = limits.interfacePeriodMs * limits.looksPerAdvertisement;
-const checkOptions = anObject({ peerId: checkText, clusterId: checkText });
+const checkOptions = anExactObject({ peerId: checkText, clusterId: checkText }, COMMON_NAMES);
 const checkDiscovery = matching("a result of `createDiscovery`", (value) => value instanceof MemoryDiscovery);
 
 /** A local network for tests and simulations, in which peers find each other within one process. */

@@ -22,6 +22,7 @@ import {
   type WriteResultOf,
 } from "@aspenjs/kv";
 import {
+  assertKnownOptions,
   assertLeaseId,
   assertLeasePosition,
   assertReadEntries,
@@ -77,6 +78,7 @@ export interface MemoryKeyValueStoreOptions {
  * await store.write({ kind: "set", key: "tree", value: new TextEncoder().encode("aspen") });
  */
 export function createMemoryKeyValueStore(options: MemoryKeyValueStoreOptions = {}): KeyValueStore {
+  assertKnownOptions(options, ["clock"], "createMemoryKeyValueStore({ clock })");
   return setEnvironment(new MemoryKeyValueStore(options), plainEnvironment(options.clock));
 }
 

@@ -2,14 +2,14 @@ import { realpath, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { STORAGE_DONE, type LogStore, type StorageFault, type StorageOutcome } from "@aspenjs/ports";
 import { SILENT_LOGGER, type Logger } from "@aspenjs/runtime";
-import { A_FUNCTION, anInteger, anObject, optional } from "@aspenjs/runtime/internal";
+import { A_FUNCTION, anExactObject, anInteger, optional } from "@aspenjs/runtime/internal";
 import { isPresent, makeDirectory } from "@aspenjs/runtime/internal/fs";
 import { lockDirectory } from "@aspenjs/runtime/internal/locks";
 import { limits } from "../limits.ts";
 import { loadChainHasher, type ChainHasher } from "../rows/chain-hasher.ts";
 import type { ChainedLogStore } from "../store/chained-log-store.ts";
 import { openRowDisk, type LogStoreIdentity, type OpenLogStoreOutcome } from "../store/open-log-store.ts";
-import { DIRECTORY_FIELDS } from "../store/log-options.ts";
+import { CONTEXT_NAMES, DIRECTORY_FIELDS } from "../store/log-options.ts";
 import { corruptFault } from "../store/storage-faults.ts";
 import { claimDatabase, claimedFault, fileIds } from "./database-claim.ts";
 import { createDatabaseFile, removeStagedFiles } from "./database-creation.ts";
@@ -33,12 +33,15 @@ export interface LmdbLogStoreOptions extends LogStoreIdentity {
 }
 
 const LMDB_FIELDS = { ...DIRECTORY_FIELDS, mapBytes: optional(anInteger()) };
-const checkOptions = anObject(LMDB_FIELDS);
-const checkCompactOptions = anObject({
-  ...LMDB_FIELDS,
-  prepare: optional(A_FUNCTION),
-  onProgress: optional(A_FUNCTION),
-});
+const checkOptions = anExactObject(LMDB_FIELDS, CONTEXT_NAMES);
+const checkCompactOptions = anExactObject(
+  {
+    ...LMDB_FIELDS,
+    prepare: optional(A_FUNCTION),
+    onProgress: optional(A_FUNCTION),
+  },
+  CONTEXT_NAMES,
+);
 
 /** About what one row takes in the file besides its encoded entry: its hash, its key and LMDB's own fields. */
 const ROW_OVERHEAD_BYTES = 64;

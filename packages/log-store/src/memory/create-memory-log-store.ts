@@ -1,7 +1,7 @@
-import { anObject, optional, withMethods } from "@aspenjs/runtime/internal";
+import { anExactObject, optional, withMethods } from "@aspenjs/runtime/internal";
 import { loadChainHasher } from "../rows/chain-hasher.ts";
 import { openRowDisk, type LogStoreIdentity, type OpenLogStoreOutcome } from "../store/open-log-store.ts";
-import { IDENTITY_FIELDS } from "../store/log-options.ts";
+import { CONTEXT_NAMES, IDENTITY_FIELDS } from "../store/log-options.ts";
 import { MemoryDisk } from "./memory-disk.ts";
 
 /** The disk of an in-memory log, and which node it belongs to. */
@@ -10,7 +10,10 @@ export interface MemoryLogStoreOptions extends LogStoreIdentity {
   readonly disk?: MemoryDisk;
 }
 
-const checkOptions = anObject({ ...IDENTITY_FIELDS, disk: optional(withMethods("a MemoryDisk", "openOwnSession")) });
+const checkOptions = anExactObject(
+  { ...IDENTITY_FIELDS, disk: optional(withMethods("a MemoryDisk", "openOwnSession")) },
+  CONTEXT_NAMES,
+);
 
 /** Opens the log on a memory disk, or creates it. Rows, checks and faults are those of the stores on disks. */
 export async function createMemoryLogStore(options: MemoryLogStoreOptions): Promise<OpenLogStoreOutcome> {

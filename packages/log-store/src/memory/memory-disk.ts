@@ -6,8 +6,8 @@ import { STORAGE_DONE, type LogIndex, type StorageFault, type StorageOutcome } f
 import {
   A_BOOLEAN,
   A_FUNCTION,
+  anExactObject,
   anInteger,
-  anObject,
   assert,
   invalidArgument,
   oneOf,
@@ -53,9 +53,9 @@ interface Transaction {
 }
 
 const checkMode = oneOf("immediate", "manual");
-const checkOptions = anObject({ sync: optional(checkMode), onTransaction: optional(A_FUNCTION) });
+const checkOptions = anExactObject({ sync: optional(checkMode), onTransaction: optional(A_FUNCTION) });
 const checkCode = oneOf("disk_full", "io_failed");
-const checkCrash = anObject({ keptBatches: optional(anInteger()), isTorn: optional(A_BOOLEAN) });
+const checkCrash = anExactObject({ keptBatches: optional(anInteger()), isTorn: optional(A_BOOLEAN) });
 const checkIndex = anInteger();
 
 /** A deterministic disk that outlives its store, and crashes, fails or gets damaged when a test says so. */

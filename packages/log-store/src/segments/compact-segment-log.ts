@@ -1,8 +1,9 @@
 import { stat } from "node:fs/promises";
 import { STORAGE_DONE, type LogStore, type StorageFault, type StorageOutcome } from "@aspenjs/ports";
-import { A_FUNCTION, anObject, optional } from "@aspenjs/runtime/internal";
+import { A_FUNCTION, anExactObject, optional } from "@aspenjs/runtime/internal";
 import { openSegmentLogStore, SEGMENT_FIELDS, type SegmentLogStoreOptions } from "./open-segment-log-store.ts";
 import { findSegments } from "./segment-log.ts";
+import { CONTEXT_NAMES } from "../store/log-options.ts";
 
 /** Which closed log to compact, and what to purge from it. */
 export interface CompactSegmentLogOptions extends SegmentLogStoreOptions {
@@ -15,17 +16,18 @@ export type CompactSegmentLogOutcome =
   | { readonly kind: "compacted"; readonly bytesBefore: number; readonly bytesAfter: number }
   | { readonly kind: "fault"; readonly fault: StorageFault };
 
-const checkOptions = anObject({ ...SEGMENT_FIELDS, prepare: optional(A_FUNCTION) });
+const checkOptions = anExactObject({ ...SEGMENT_FIELDS, prepare: optional(A_FUNCTION) }, CONTEXT_NAMES);
 
 /** Opens a stopped node's log, lets `prepare` purge it, and removes the files that then have no entries left. */
 export async function compactSegmentLog(options: CompactSegmentLogOptions): Promise<CompactSegmentLogOutcome> {
   checkOptions(options, "options");
-  const opened = await openSegmentLogStore({ ...options, mustExist: true });
+  const { prepare, ...opening } = options;
+  const opened = await openSegmentLogStore({ ...opening, mustExist: true });
   if (opened.kind === "fault") return opened;
   let bytesBefore: number;
   try {
     bytesBefore = await segmentBytesIn(options.directory);
-    const prepared = (await options.prepare?.(opened.store)) ?? STORAGE_DONE;
+    const prepared = (await prepare?.(opened.store)) ?? STORAGE_DONE;
     if (prepared.kind === "fault") return prepared;
   } finally {
     await opened.store.close();

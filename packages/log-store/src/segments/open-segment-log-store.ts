@@ -2,13 +2,13 @@ import { realpath } from "node:fs/promises";
 import { crc32 } from "node:zlib";
 import type { StorageFault } from "@aspenjs/ports";
 import { SILENT_LOGGER, type Logger } from "@aspenjs/runtime";
-import { anObject, matching, optional } from "@aspenjs/runtime/internal";
+import { anExactObject, matching, optional } from "@aspenjs/runtime/internal";
 import { ifPresent, makeDirectory } from "@aspenjs/runtime/internal/fs";
 import { lockDirectory } from "@aspenjs/runtime/internal/locks";
 import { limits } from "../limits.ts";
 import { loadChainHasher, type ChainHasher } from "../rows/chain-hasher.ts";
 import { openRowDisk, type LogStoreIdentity, type OpenLogStoreOutcome } from "../store/open-log-store.ts";
-import { DIRECTORY_FIELDS } from "../store/log-options.ts";
+import { CONTEXT_NAMES, DIRECTORY_FIELDS } from "../store/log-options.ts";
 import { corruptFault } from "../store/storage-faults.ts";
 import { isLmdbNameTaken } from "./compat/lmdb-stand-in.ts";
 import { openSegments } from "./open-segments.ts";
@@ -35,7 +35,7 @@ const checkSegmentBytes = matching(
   (value) => value === Infinity || (Number.isSafeInteger(value) && Number(value) > 0),
 );
 export const SEGMENT_FIELDS = { ...DIRECTORY_FIELDS, segmentBytes: optional(checkSegmentBytes) };
-const checkOptions = anObject(SEGMENT_FIELDS);
+const checkOptions = anExactObject(SEGMENT_FIELDS, CONTEXT_NAMES);
 
 /**
  * Opens the log of one node, or creates it. It first reads and verifies the whole log. A log that is damaged, belongs

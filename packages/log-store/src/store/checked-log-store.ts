@@ -14,7 +14,7 @@ import type {
   StoredMembership,
 } from "@aspenjs/ports";
 import { AspenError, type TermRun } from "@aspenjs/runtime";
-import { anInteger, anObject, aNumber, optional, someBytes } from "@aspenjs/runtime/internal";
+import { anExactObject, anInteger, anObject, aNumber, optional, someBytes } from "@aspenjs/runtime/internal";
 import { COMMAND_BYTES_MAX } from "../rows/entry-codec.ts";
 import { assertLogWriteBatch, assertPurge, assertReset } from "./batch-validation.ts";
 import { ChainedLogStore } from "./chained-log-store.ts";
@@ -24,12 +24,15 @@ const checkIndex = anInteger();
 const checkSize = aNumber();
 const checkCommand = someBytes({ bytesMax: COMMAND_BYTES_MAX });
 export const checkHardState = anObject({ term: anInteger(), vote: optional(anInteger({ min: 1 })) });
-const checkBatch = anObject({
-  entries: checkEntries,
-  hardState: optional(checkHardState),
-  truncateFrom: optional(checkIndex),
-  committed: optional(checkIndex),
-});
+const checkBatch = anExactObject(
+  {
+    entries: checkEntries,
+    hardState: optional(checkHardState),
+    truncateFrom: optional(checkIndex),
+    committed: optional(checkIndex),
+  },
+  ["isAlone", "isBusy"],
+);
 
 export class CheckedLogStore extends ChainedLogStore {
   override get state(): LogState {

@@ -1,18 +1,18 @@
 /** The public functions for backends. The backends of this package call the unchecked ones. */
 import { logChecks } from "@aspenjs/codec/internal";
-import { anInteger, anObject, someBytes, withMethods } from "@aspenjs/runtime/internal";
+import { anExactObject, anInteger, anObject, someBytes, withMethods } from "@aspenjs/runtime/internal";
 import { checkHasher, HASH_BYTES, type ChainHasher } from "../rows/chain-hasher.ts";
 import { encodeHeader as encodeOwnHeader, type LogHeader } from "../rows/log-header.ts";
 import type { RowDisk } from "../rows/row-disk.ts";
 import { checkHardState } from "./checked-log-store.ts";
-import { IDENTITY_FIELDS } from "./log-options.ts";
+import { CONTEXT_NAMES, IDENTITY_FIELDS } from "./log-options.ts";
 import { openRowDisk, type LogStoreIdentity, type OpenLogStoreOutcome } from "./open-log-store.ts";
 
 const { logId } = logChecks();
 const hash = someBytes({ byteLength: HASH_BYTES });
 const state = anObject({ hardState: checkHardState, purged: logId, last: logId, committed: anInteger() });
 export const checkHeader = anObject({ storeId: IDENTITY_FIELDS.storeId, state, base: hash, tip: hash });
-const checkIdentity = anObject(IDENTITY_FIELDS);
+const checkIdentity = anExactObject(IDENTITY_FIELDS, CONTEXT_NAMES);
 const checkDisk = withMethods("a RowDisk", "readHeader", "readRow", "isEmpty", "adopt", "commit", "pause", "close");
 
 /** Encodes a header as one version byte, its row, and the BLAKE3 hash of both. */

@@ -1,5 +1,5 @@
 /** Checks of the options that the functions of all backends take. */
-import { A_BOOLEAN, A_FUNCTION, A_LOGGER, anObject, aText, optional } from "@aspenjs/runtime/internal";
+import { A_BOOLEAN, A_FUNCTION, A_LOGGER, anExactObject, aText, optional } from "@aspenjs/runtime/internal";
 import { aPath } from "@aspenjs/codec/internal";
 import { limits } from "../limits.ts";
 
@@ -8,6 +8,9 @@ export const IDENTITY_FIELDS = {
   mustExist: optional(A_BOOLEAN),
 };
 
+/** The internal option of every store, and the further fields of the context that a node gives to a store of its user. */
+export const CONTEXT_NAMES = ["isCallerTrusted", "dataDirectory", "logger"];
+
 export const DIRECTORY_FIELDS = { ...IDENTITY_FIELDS, directory: aPath(), logger: optional(A_LOGGER) };
 
-export const checkExamineOptions = anObject({ directory: aPath(), onProgress: optional(A_FUNCTION) });
+export const checkExamineOptions = anExactObject({ directory: aPath(), onProgress: optional(A_FUNCTION) });

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { types } from "node:util";
 import type { StateMachine, StorageFault } from "@aspenjs/ports";
-import { anObject, aText, matching } from "@aspenjs/runtime/internal";
+import { anExactObject, anObject, aText, matching } from "@aspenjs/runtime/internal";
 import {
   DirectoryGuard,
   ifPresent,
@@ -37,7 +37,7 @@ const A_METHOD = matching(
   (value) => typeof value === "function" && !types.isAsyncFunction(value) && !types.isGeneratorFunction(value),
 );
 const A_STATE = anObject({ apply: A_METHOD, save: A_METHOD, load: A_METHOD });
-const SOME_OPTIONS = anObject({ directory: aText({ nonEmpty: true }) });
+const SOME_OPTIONS = anExactObject({ directory: aText({ nonEmpty: true }) });
 
 /**
  * Makes a `StateMachine` with snapshots on disk of a state in memory. If the directory has a snapshot, it calls `load`.

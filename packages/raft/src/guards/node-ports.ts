@@ -4,7 +4,7 @@ import { A_FUNCTION, anObject, withMethods } from "@aspenjs/runtime/internal";
 import type { RaftListener, RaftNodeDeps } from "../node/raft-node-options.ts";
 import { takeRandom } from "./checked-core.ts";
 import { logId, storedMembership } from "./log-values.ts";
-import { checked, copyOf, maybe, recordOf, type Take } from "./take.ts";
+import { checked, copyOf, maybe, optionsOf, type Take } from "./take.ts";
 
 const port = (expected: string, ...methods: readonly string[]) => checked(withMethods(expected, ...methods));
 const callback = maybe(checked(A_FUNCTION));
@@ -19,7 +19,7 @@ const A_LISTENER = anObject({
   onFailed: callback,
 } satisfies Record<keyof RaftListener, Take>);
 
-export const takeDeps = recordOf<RaftNodeDeps<unknown>>({
+export const takeDeps = optionsOf<RaftNodeDeps<unknown>>({
   logStore: port("a LogStore", "append", "read", "termRuns"),
   stateMachine: takeStateMachine,
   transport: port("a Transport", "handle", "onPeerEvent"),

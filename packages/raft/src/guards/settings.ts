@@ -3,7 +3,7 @@ import { anInteger, aNumber, aText, matching, TIMER_MS_MAX } from "@aspenjs/runt
 import { raftConfigProblem, type RaftConfig } from "../core/config.ts";
 import { raftOptionsProblem, type RaftNodeOptions } from "../node/raft-node-options.ts";
 import { amount, integer, nodeId } from "./log-values.ts";
-import { checked, maybe, misfitError, recordOf, unionOf, type Take } from "./take.ts";
+import { checked, maybe, misfitError, optionsOf, unionOf, type Take } from "./take.ts";
 
 /** A limit on a number of things, which `Infinity` switches off. */
 const count = checked(
@@ -16,7 +16,7 @@ const durationMs = checked(aNumber({ max: TIMER_MS_MAX }));
 const ticks = checked(anInteger({ max: TIMER_MS_MAX }));
 const protocol = checked(aText({ nonEmpty: true }));
 
-const configFields = recordOf<RaftConfig>({
+const configFields = optionsOf<RaftConfig>({
   nodeId,
   tickMs: durationMs,
   heartbeatTicks: ticks,
@@ -35,7 +35,7 @@ const configFields = recordOf<RaftConfig>({
 } satisfies Record<keyof RaftConfig, Take>);
 
 /** Checks each option by itself, and not whether they fit together. */
-export const optionFields = recordOf<RaftNodeOptions>({
+export const optionFields = optionsOf<RaftNodeOptions>({
   nodeId,
   messageProtocol: maybe(protocol),
   snapshotProtocol: maybe(protocol),

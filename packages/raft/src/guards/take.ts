@@ -4,7 +4,15 @@
  * which use `@aspenjs/raft/internal`.
  */
 import { AspenError } from "@aspenjs/runtime";
-import { anArray, anObject, isBytes, oneOf, someBytes, type ArgumentCheck } from "@aspenjs/runtime/internal";
+import {
+  anArray,
+  anExactObject,
+  anObject,
+  isBytes,
+  oneOf,
+  someBytes,
+  type ArgumentCheck,
+} from "@aspenjs/runtime/internal";
 
 /** Checks an argument, and returns a copy that the caller cannot change. @throws AspenError */
 export type Take<Value = unknown> = (value: unknown, name: string) => Value;
@@ -54,6 +62,16 @@ export function recordOf<Value>(fields: Fields): Take<Value> {
       if (field in given) copy[field] = taken;
     }
     return copy as Value;
+  };
+}
+
+/** Like `recordOf`, but refuses other fields, as options must. */
+export function optionsOf<Value>(fields: Fields): Take<Value> {
+  const checkNames = anExactObject(Object.fromEntries(Object.keys(fields).map((field) => [field, () => {}])));
+  const take = recordOf<Value>(fields);
+  return (value, name) => {
+    checkNames(value, name);
+    return take(value, name);
   };
 }
 

@@ -108,15 +108,20 @@ export function anArray(checkItem: ArgumentCheck, { itemsMax = Infinity } = {}):
 /**
  * Checks the fields of an object, and refuses every other field that is not `undefined`. A misspelled option would
  * otherwise be ignored.
+ * @param unchecked further fields that pass: internal options, and those of an object that callers spread into the
+ * options, such as `PORT_NAMES`
  */
-export function anExactObject(fields: Readonly<Record<string, ArgumentCheck>>): ArgumentCheck {
+export function anExactObject(
+  fields: Readonly<Record<string, ArgumentCheck>>,
+  unchecked: readonly string[] = [],
+): ArgumentCheck {
   const checkFields = anObject(fields);
-  const names = new Set(Object.keys(fields));
+  const names = new Set([...Object.keys(fields), ...unchecked]);
   return (value, name) => {
     // Unknown fields are checked first, because a misspelled field explains why a declared one is missing.
     if (isObject(value)) {
       for (const field in value) {
-        if (!names.has(field) && value[field] !== undefined) throw unknownField(name, field, [...names]);
+        if (!names.has(field) && value[field] !== undefined) throw unknownField(name, field, Object.keys(fields));
       }
     }
     checkFields(value, name);
@@ -150,6 +155,9 @@ export function withMethods(expected: string, ...methods: readonly string[]): Ar
     if (missing !== undefined) throw invalidArgument(name, `${expected}, with a method ${missing}`, value);
   };
 }
+
+/** A program may spread one object with these ports into the options of several building blocks. */
+export const PORT_NAMES: readonly string[] = ["clock", "random", "logger"];
 
 export const A_SIGNAL: ArgumentCheck = /* @__PURE__ */ withMethods("an AbortSignal", "addEventListener");
 export const A_CLOCK: ArgumentCheck = /* @__PURE__ */ withMethods("a Clock", "nowMs", "setTimer");

@@ -6,6 +6,7 @@ import { AspenError } from "@aspenjs/runtime";
 import {
   A_BOOLEAN,
   anArray,
+  anExactObject,
   anInteger,
   anObject,
   aNumber,
@@ -28,7 +29,7 @@ export const checkIterable = matching(
 );
 const checkId = anInteger({ min: 1 });
 
-export const checkScanQuery = anObject({
+export const checkScanQuery = anExactObject({
   range: byKind({ prefix: anObject({ prefix: checkText }), range: anObject({ start: checkText, end: checkText }) }),
   limit: anInteger({ max: limits.scanLimitMax }),
   reverse: optional(A_BOOLEAN),

@@ -6,14 +6,14 @@ import { copyData, copyLogEntry, copyLogId } from "@aspenjs/codec/internal";
 import type { KeyValueStateMachine, SqlReader } from "@aspenjs/kv";
 import { assertSqlQuery } from "@aspenjs/kv/internal";
 import type { LogId } from "@aspenjs/ports";
-import { A_SIGNAL, anArray, anObject, aNumber, matching, optional, TIMER_MS_MAX } from "@aspenjs/runtime/internal";
+import { A_SIGNAL, anArray, anExactObject, aNumber, matching, optional, TIMER_MS_MAX } from "@aspenjs/runtime/internal";
 import type { ArgumentCheck } from "@aspenjs/runtime/internal";
 import { checkAmount, checkInteger, checkScanQuery, checkText, LOG, orderError } from "./arguments.ts";
 import { checkedReader, checkedSource, receiveChecked } from "./checked-snapshots.ts";
 
 const checkLimit: ArgumentCheck = (value, name) => (value === Infinity ? undefined : checkInteger(value, name));
-const checkBounds = anObject({ lower: checkText, upper: optional(checkText) });
-const checkReading = anObject({
+const checkBounds = anExactObject({ lower: checkText, upper: optional(checkText) });
+const checkReading = anExactObject({
   sql: checkText,
   parameters: anArray(matching("null, a boolean, a number, a bigint, text or bytes", (value) => value !== undefined)),
   keyPrefixes: anArray(checkText),

@@ -22,7 +22,7 @@ import type {
   StorageFault,
   TakeSnapshotOutcome,
 } from "@aspenjs/ports";
-import { anObject, optional, withMethods } from "@aspenjs/runtime/internal";
+import { anExactObject, optional, withMethods } from "@aspenjs/runtime/internal";
 import { checkedMachine } from "../checked/checked-machine.ts";
 import { decodeEntries } from "../decoded-entry.ts";
 import { leaseDeadlinesOf } from "../lease-deadlines.ts";
@@ -47,7 +47,11 @@ export interface MemoryStateMachineOptions {
 
 const CLOSED: StorageFault = { code: "closed", message: "the state machine is closed" };
 
-const checkOptions = anObject({ disk: optional(withMethods("a MemoryStateDisk", "kill", "cutPower")) });
+const checkOptions = anExactObject({ disk: optional(withMethods("a MemoryStateDisk", "kill", "cutPower")) }, [
+  "isCallerTrusted",
+  "dataDirectory",
+  "logger",
+]);
 
 /** Creates a state machine that keeps its state in memory, for tests and simulations. */
 export function createMemoryStateMachine(options: MemoryStateMachineOptions = {}): KeyValueStateMachine {

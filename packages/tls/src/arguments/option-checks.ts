@@ -1,9 +1,10 @@
 /** The checks of the options with which a transport is created. `resolveLimits` checks the values of `limits`. */
 import {
+  A_CLOCK,
   A_FUNCTION,
   A_RANDOM,
-  A_CLOCK,
   anArray,
+  anExactObject,
   anObject,
   aText,
   optional,
@@ -37,7 +38,10 @@ export const TRANSPORT_FIELDS: Readonly<Record<string, ArgumentCheck>> = {
   random: optional(A_RANDOM),
 };
 
-export const checkClientOptions: ArgumentCheck = anObject(TRANSPORT_FIELDS);
+/** The internal option of a transport, and the `peerId` that is spread into its options together with an identity's key. */
+export const TRANSPORT_NAMES: readonly string[] = ["background", "peerId"];
+
+export const checkClientOptions: ArgumentCheck = anExactObject(TRANSPORT_FIELDS, TRANSPORT_NAMES);
 
 export const checkEndpointOptions: ArgumentCheck = anObject({
   ...ENDPOINT_FIELDS,

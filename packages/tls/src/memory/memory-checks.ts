@@ -3,12 +3,14 @@ import {
   A_BOOLEAN,
   A_CLOCK,
   A_RANDOM,
+  anExactObject,
   anInteger,
   anObject,
   aNumber,
   aText,
   oneOf,
   optional,
+  PORT_NAMES,
   type ArgumentCheck,
 } from "@aspenjs/runtime/internal";
 import { ENDPOINT_FIELDS } from "../arguments/option-checks.ts";
@@ -19,13 +21,13 @@ const FIXED_DELAY = anObject({ ms: A_DURATION });
 const UNIFORM_DELAY = anObject({ minMs: A_DURATION, maxMs: A_DURATION });
 
 export const checkText: ArgumentCheck = aText();
-export const checkNetworkOptions: ArgumentCheck = anObject({ clock: A_CLOCK, random: A_RANDOM });
-export const checkTransportOptions: ArgumentCheck = anObject(ENDPOINT_FIELDS);
+export const checkNetworkOptions: ArgumentCheck = anExactObject({ clock: A_CLOCK, random: A_RANDOM }, PORT_NAMES);
+export const checkTransportOptions: ArgumentCheck = anExactObject(ENDPOINT_FIELDS, PORT_NAMES);
 export const checkPieceBytesMax: ArgumentCheck = optional(anInteger({ min: 1 }));
 export const checkCorruption: ArgumentCheck = optional(
-  anObject({ writesPerMillion: aNumber(), isDetected: A_BOOLEAN }),
+  anExactObject({ writesPerMillion: aNumber(), isDetected: A_BOOLEAN }),
 );
-export const checkPartition: ArgumentCheck = anObject({
+export const checkPartition: ArgumentCheck = anExactObject({
   how: oneOf("stall", "reset"),
   direction: oneOf("both", "left_to_right"),
 });

@@ -1,8 +1,8 @@
 import { publicKeyOfPeerId } from "@aspenjs/codec/internal";
 import type { PeerGate, PeerId, Transport } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
-import { anArray, anObject, invalidArgument, matching, optional } from "@aspenjs/runtime/internal";
-import { A_GATE, TEXTS, TRANSPORT_FIELDS } from "../arguments/option-checks.ts";
+import { anArray, anExactObject, invalidArgument, matching, optional } from "@aspenjs/runtime/internal";
+import { A_GATE, TEXTS, TRANSPORT_FIELDS, TRANSPORT_NAMES } from "../arguments/option-checks.ts";
 import { Endpoint } from "../endpoint.ts";
 import { createLinkParts } from "../links/link-parts.ts";
 import type { ClientTransportOptions } from "../transport-options.ts";
@@ -30,16 +30,19 @@ const PEER_IDS = anArray(
   ),
 );
 
-const checkOptions = anObject({
-  ...TRANSPORT_FIELDS,
-  listen: optional(TEXTS),
-  gate: (gate, name) => {
-    if (typeof gate !== "object" || gate === null) {
-      throw invalidArgument(name, "a list of peer ids, or a PeerGate", gate);
-    }
-    (Array.isArray(gate) ? PEER_IDS : A_GATE)(gate, name);
+const checkOptions = anExactObject(
+  {
+    ...TRANSPORT_FIELDS,
+    listen: optional(TEXTS),
+    gate: (gate, name) => {
+      if (typeof gate !== "object" || gate === null) {
+        throw invalidArgument(name, "a list of peer ids, or a PeerGate", gate);
+      }
+      (Array.isArray(gate) ? PEER_IDS : A_GATE)(gate, name);
+    },
   },
-});
+  TRANSPORT_NAMES,
+);
 
 /**
  * Creates a transport over TCP and TLS 1.3. It listens and dials after `start`.

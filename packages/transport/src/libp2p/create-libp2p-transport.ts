@@ -1,7 +1,7 @@
 import { isIrohAddress } from "@aspenjs/ports/internal";
 import { WithIroh } from "../links/with-iroh.ts";
-import { A_BOOLEAN, anObject, optional } from "@aspenjs/runtime/internal";
-import { Endpoint, TEXTS, TRANSPORT_FIELDS } from "@aspenjs/tls/internal";
+import { A_BOOLEAN, anExactObject, optional } from "@aspenjs/runtime/internal";
+import { Endpoint, TEXTS, TRANSPORT_FIELDS, TRANSPORT_NAMES, type ClientTransportOptions } from "@aspenjs/tls/internal";
 import { Relay } from "../relay.ts";
 import { assertListenAddresses, relaysAmong } from "./addresses.ts";
 import { createClientTransport } from "../client/create-client-transport.ts";
@@ -10,14 +10,17 @@ import { DirectBackend } from "../tls/direct-backend.ts";
 import { TcpPreference } from "../tls/tcp-preference.ts";
 import type { Libp2pTransportOptions } from "../links/transport-options.ts";
 
-const checkOptions = anObject({
-  ...TRANSPORT_FIELDS,
-  listen: TEXTS,
-  announce: optional(TEXTS),
-  allowedOrigins: optional(TEXTS),
-  isRelay: optional(A_BOOLEAN),
-  isPortMapped: optional(A_BOOLEAN),
-});
+const checkOptions = anExactObject(
+  {
+    ...TRANSPORT_FIELDS,
+    listen: TEXTS,
+    announce: optional(TEXTS),
+    allowedOrigins: optional(TEXTS),
+    isRelay: optional(A_BOOLEAN),
+    isPortMapped: optional(A_BOOLEAN),
+  },
+  [...TRANSPORT_NAMES, "upgrades"],
+);
 
 /**
  * An endpoint over TCP, WebSockets and QUIC. It listens after `start`.
@@ -29,7 +32,7 @@ const checkOptions = anObject({
 export async function createLibp2pTransport(options: Libp2pTransportOptions): Promise<Endpoint> {
   checkOptions(options, "options");
   const { listen, announce = [], isRelay = false } = options;
-  if (listen.length === 0 && announce.length === 0 && !isRelay) return createClientTransport(options);
+  if (listen.length === 0 && announce.length === 0 && !isRelay) return createClientTransport(clientOptionsOf(options));
   const parts = createLinkParts(options);
   const { clock, random, logger, limits } = parts;
   assertListenAddresses(listen, limits.relaysMax);
@@ -52,4 +55,10 @@ export async function createLibp2pTransport(options: Libp2pTransportOptions): Pr
   libp2p.attach(endpoint);
   if (isRelay) new Relay(endpoint, limits, (peerId) => endpoint.isDesired(peerId));
   return endpoint;
+}
+
+function clientOptionsOf(options: Libp2pTransportOptions): ClientTransportOptions {
+  const { listen: _listen, announce: _announce, allowedOrigins: _origins, ...others } = options;
+  const { isRelay: _isRelay, isPortMapped: _isPortMapped, upgrades: _upgrades, ...client } = others;
+  return client;
 }

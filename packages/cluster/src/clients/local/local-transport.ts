@@ -46,7 +46,7 @@ export class LocalTransport implements ClientTransport {
   constructor(options: LocalTransportOptions) {
     this.#options = options;
     const { transport, handlers, gate, callerId, forget } = options;
-    const network = createMemoryNetwork(options);
+    const network = createMemoryNetwork({ clock: options.clock, random: options.random });
     this.nodeAddress = network.addressOf(transport.localPeerId);
     this.#server = network.createTransport(transport.localPeerId, { gate });
     for (const [protocol, served] of handlers) this.#server.handle(protocol, served);

@@ -77,9 +77,9 @@ export interface CompactNodeLogOptions extends NodeLogOptions {
 }
 
 /** Compacts the log of a stopped node, and returns its size before and after. @throws AspenError */
-export async function compactNodeLog({ logStore, ...options }: CompactNodeLogOptions) {
+export async function compactNodeLog({ logStore, onProgress, ...options }: CompactNodeLogOptions) {
   const outcome = await (logStore === "lmdb"
-    ? (await importLmdb()).compactLmdbLog(options)
+    ? (await importLmdb()).compactLmdbLog({ ...options, onProgress })
     : compactSegmentLog(options));
   if (outcome.kind === "fault") throw faultError(outcome.fault);
   const { bytesBefore, bytesAfter } = outcome;

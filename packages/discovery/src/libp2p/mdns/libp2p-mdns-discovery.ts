@@ -7,8 +7,16 @@ import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import { start, stop, type Logger as Libp2pLogger, type PeerDiscovery as Libp2pSource } from "@libp2p/interface";
 import { mdns, type MulticastDNSComponents } from "@libp2p/mdns";
 import { multiaddr, type Multiaddr } from "@multiformats/multiaddr";
-import { A_CLOCK, A_FUNCTION, A_LOGGER, anObject, aText, limitedLogger, optional } from "@aspenjs/runtime/internal";
-import { checkPeriod, checkPort } from "../../arguments.ts";
+import {
+  A_CLOCK,
+  A_FUNCTION,
+  A_LOGGER,
+  anExactObject,
+  aText,
+  limitedLogger,
+  optional,
+} from "@aspenjs/runtime/internal";
+import { checkPeriod, checkPort, COMMON_NAMES } from "../../arguments.ts";
 import { limits } from "../../limits.ts";
 import { formatPeerAddress, isAddress, ownAddresses } from "../../peer-address.ts";
 import { RateLimit } from "../../rate-limit.ts";
@@ -26,15 +34,18 @@ export interface Libp2pMdnsOptions {
   readonly periodMs?: number;
 }
 
-const checkOptions = anObject({
-  peerId: aText({ nonEmpty: true, bytesMax: limits.peerIdBytesMax }),
-  clock: A_CLOCK,
-  logger: A_LOGGER,
-  // A DNS name has at most 253 bytes, of which the name of this peer and its dot take 64.
-  serviceName: optional(aText({ nonEmpty: true, bytesMax: 189 })),
-  port: checkPort,
-  periodMs: checkPeriod,
-});
+const checkOptions = anExactObject(
+  {
+    peerId: aText({ nonEmpty: true, bytesMax: limits.peerIdBytesMax }),
+    clock: A_CLOCK,
+    logger: A_LOGGER,
+    // A DNS name has at most 253 bytes, of which the name of this peer and its dot take 64.
+    serviceName: optional(aText({ nonEmpty: true, bytesMax: 189 })),
+    port: checkPort,
+    periodMs: checkPeriod,
+  },
+  COMMON_NAMES,
+);
 
 /** Finds programs on the local network that use `@libp2p/mdns`, and lets them find this one. */
 export class Libp2pMdnsDiscovery implements PeerDiscovery {
