@@ -7,7 +7,10 @@ export type KeyChange =
   | {
       readonly kind: "put";
       readonly entry: KeyValueEntry;
-      /** The entry before the change. Absent when there was none, it was not requested, or it was too large to keep. */
+      /**
+       * The entry before the change. Absent when there was none or it was not requested. If it was too large to keep, the
+       * watch of a client fails with `value_too_large`, unless it has `omitLargeValues`.
+       */
       readonly previous?: KeyValueEntry;
     }
   | {

@@ -10,7 +10,8 @@ import { assertNoSurplus, assertScanLimit } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
 import { pagesAtOneRevision } from "../one-revision/pages-at-one-revision.ts";
-import { pin } from "../pipeline/keyspace.ts";
+import { keyspaceOf, pin } from "../pipeline/keyspace.ts";
+import { StoredValues } from "./value-coder.ts";
 import { VIEW_SIGNATURES } from "./view-signatures.ts";
 
 /** A scan that reads page after page until the end of its range. */
@@ -36,6 +37,25 @@ export async function* scanPages(
   options: CallOptions = {},
 ): AsyncGenerator<ScanResult, void, void> {
   assertNoSurplus<typeof scanPages>("scanPages", 3, arguments);
+  for await (const page of storedPages(store, request, options)) {
+    yield { ...page, entries: await coderOf(store, request).entries(page.entries, options) };
+  }
+}
+
+/**
+ * Returns the coder that completes the entries of `storedPages` as `store.scan` would. The store of an application reads
+ * large values for the store of its keyspace, which returns references. Any other store's entries stay as they are.
+ */
+function coderOf(store: KeyValueStore, request: ScanAllRequest): StoredValues {
+  const keyspace = keyspaceOf(store);
+  return new StoredValues(keyspace, keyspace.store === store ? { omitLargeValues: true } : request);
+}
+
+async function* storedPages(
+  store: KeyValueStore,
+  request: ScanAllRequest,
+  options: CallOptions,
+): AsyncGenerator<ScanResult, void, void> {
   VIEW_SIGNATURES.store.check(store);
   VIEW_SIGNATURES.scanAll.check(request, options);
   const { pageEntries: limit = limits.scanLimitDefault, atOneRevision = false, ...scan } = request;
@@ -43,7 +63,7 @@ export async function* scanPages(
   if (limit === 0) throw new AspenError("invalid_request", "a page of a scan has at least one entry");
   throwIfAborted(options?.signal);
   for await (const page of (atOneRevision ? pagesAtOneRevision : currentPages)(
-    pin(store),
+    pin(keyspaceOf(store).store),
     { ...scan, limit },
     options ?? {},
   )) {
@@ -77,10 +97,12 @@ export async function* scanAll(
   options: CallOptions = {},
 ): AsyncGenerator<KeyValueEntry, void, void> {
   assertNoSurplus<typeof scanAll>("scanAll", 3, arguments);
-  for await (const page of scanPages(store, request, options)) {
+  for await (const page of storedPages(store, request, options)) {
     for (const entry of page.entries) {
       throwIfAborted(options?.signal);
-      yield entry;
+      // Large values are read one at a time, because those of a page may not fit into memory together.
+      if (entry.blob === undefined) yield entry;
+      else yield* await coderOf(store, request).entries([entry], options);
     }
   }
 }
