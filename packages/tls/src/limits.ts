@@ -165,7 +165,9 @@ export const limits: TransportLimits = {
 export function resolveLimits(overrides: Partial<TransportLimits> = {}): TransportLimits {
   const resolved = { ...limits, ...overrides };
   for (const [name, value] of Object.entries(resolved)) {
-    if (!Object.hasOwn(limits, name)) throw wrongCall(`limits.${name} is not a limit of a transport`);
+    // `writeFramesMax` is the one limit without a default.
+    const isKnown = Object.hasOwn(limits, name) || name === "writeFramesMax";
+    if (!isKnown) throw wrongCall(`limits.${name} is not a limit of a transport`);
     if (!Number.isSafeInteger(value) || value <= 0) {
       throw invalidArgument(`limits.${name}`, "a positive integer", value);
     }

@@ -127,7 +127,8 @@ const closed = subject({
       lmdb: { ...common, directory: lmdb, mapBytes: 2 ** 30 },
     };
   },
-  stored: ({ segments, lmdb }) => Promise.all([examineSegmentLog(segments), examineLmdbLog(lmdb)]),
+  stored: ({ segments, lmdb }) =>
+    Promise.all([examineSegmentLog({ directory: segments.directory }), examineLmdbLog({ directory: lmdb.directory })]),
   calls: {
     openSegmentLogStore: {
       args: ({ segments }) => [{ ...segments }],
