@@ -200,3 +200,8 @@ test("the key keeps the time that it has left, unless the options name another l
   await clock.advance(100);
   expect([await numbers.get("kept"), await numbers.get("renewed")]).toEqual([undefined, 2]);
 });
+
+test("it returns the new value as a read would, so a date in JSON is text", async () => {
+  const coupons = withCodec(createMemoryKeyValueStore({ clock: createVirtualClock() }), json<{ until: Date }>());
+  expect(await coupons.update("a", () => ({ until: new Date(0) }))).toEqual({ until: "1970-01-01T00:00:00.000Z" });
+});
