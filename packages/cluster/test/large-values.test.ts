@@ -190,13 +190,14 @@ describe("commands with large values", () => {
 test("a watch fails at previous values that the history has not kept, unless it omits large values", async () => {
   const client = await form();
   const request = { filter: { kind: "prefix", prefix: "" }, withPrevious: true } as const;
-  for (const key of ["a", "b", "c"]) await client.put(key, "x".repeat(400 * KIB));
+  const keys = Array.from({ length: 200 }, (_, number) => String(number));
+  await client.putMulti(keys.map((key) => ({ key, value: "x".repeat(8 * KIB) })));
   const watches = [
     await client.store.watch(request),
     await client.text().watch(request),
     await client.store.watch({ ...request, omitLargeValues: true }),
   ];
-  const { revision } = await client.store.write({ kind: "deleteMulti", keys: ["a", "b", "c"] });
+  const { revision } = await client.store.write({ kind: "deleteMulti", keys });
   const reason = { code: "value_too_large", details: { revision } };
   expect(await Promise.allSettled(watches.map((watch) => watch[Symbol.asyncIterator]().next()))).toMatchObject([
     { reason },

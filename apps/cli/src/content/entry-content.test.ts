@@ -1,4 +1,4 @@
-import { decodeValueBlob, limits } from "@aspenjs/kv";
+import { limits } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";
 import { expect, test, vi } from "vitest";
 import { MemoryHost, textBytes, type ProgramRun } from "../../test/memory-host.ts";
@@ -44,14 +44,11 @@ test("-o raw prints the large value of an earlier revision, of a failed swap and
   expect(outcomeOf(await host.run("put", "film", "x", "--prev", "-o", "raw"))).toEqual([0, "second"]);
 });
 
-test("the lines of a history have the reference to a large value, as those of a scan", async () => {
+test("the lines of a history have the content of large values", async () => {
   const { host } = await hostWithLargeValues();
-  const { output } = await host.run("kv", "history", "film", "-o", "raw");
-  const values = output
-    .trimEnd()
-    .split("\n")
-    .map((line) => decodeValueBlob(textBytes(line.slice("1\t".length))));
-  expect(values.map((blob) => blob?.byteLength)).toEqual([FIRST.byteLength, SECOND.byteLength]);
+  const { outputBytes } = await host.run("kv", "history", "film", "-o", "raw");
+  const lines = [Buffer.from("1\t"), FIRST, Buffer.from("\n2\t"), SECOND, Buffer.from("\n")];
+  expect(Buffer.concat(lines).equals(outputBytes)).toBe(true);
 });
 
 test("the command of a watch gets the large value of its own change", async () => {

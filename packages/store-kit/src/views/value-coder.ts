@@ -4,6 +4,7 @@ import type {
   KeyValueEntry,
   KeyValueStore,
   ReadConsistency,
+  ReadOptions,
   ScanRequest,
   WatchBatch,
   WatchRequest,
@@ -20,7 +21,7 @@ import type { Keyspace } from "../pipeline/keyspace.ts";
 import type { TypedEntry, TypedWatchBatch } from "./typed-requests.ts";
 
 /** The fields of a read that say which values its result must contain. */
-type ValueOptions = Pick<WatchRequest, "omitLargeValues" | "withPrevious">;
+type ValueOptions = Pick<WatchRequest, "omitLargeValues" | "withPrevious"> & ReadOptions;
 
 /** The data of a view: a prefix, a codec and a consistency. It converts values, and its errors name the key. */
 export class ValueCoder<Value> {
