@@ -215,7 +215,7 @@ export class AspenNode {
    * @param spentMs how much of `handOverMs` the application has used for its own part of the stop
    * @internal
    */
-  async handOver(onWaiting: (reason: string) => void, spentMs: number): Promise<void> {
+  async handOver(onWaiting: (reason: string) => void, spentMs = 0): Promise<void> {
     if (!this.#hasFailed) await this.#node.depart(onWaiting, spentMs);
   }
 
