@@ -30,7 +30,7 @@ test("a ticket for documents reaches no key of the cluster through an export or 
     const document = documents.open(name);
     const refused = [
       () => document.put("admins/linn", "yes"),
-      () => document.write([{ kind: "deletePrefix", key: "" }]),
+      () => document.write([{ kind: "deletePrefix", key: "", all: true }]),
       () => document.get("app/password"),
       () => document.list(),
       () => document.changes().next(),
@@ -98,11 +98,11 @@ test("a ticket for some keys gets no other key or blob by a transaction, a lease
   ];
   for (const call of refused) await expect(call(), String(call)).rejects.toMatchObject(FORBIDDEN);
   const attached = store.write({ ...transaction, success: [{ kind: "set", key: "app/a", value, leaseId }] });
-  await expect(attached).rejects.toMatchObject({ code: "not_found" });
-  expect(await store.getLease({ leaseId })).toMatchObject({ lease: undefined, keys: [] });
+  await expect(attached).rejects.toMatchObject(FORBIDDEN);
+  await expect(store.getLease({ leaseId })).rejects.toMatchObject(FORBIDDEN);
   await expect(blobs.get(blob.hash)).rejects.toMatchObject({ code: "not_found" });
   // Bytes that read as a reference stay these bytes.
   const reference = encodeValueBlob(blob);
   await store.write({ kind: "set", key: "app/b", value: reference });
-  expect(await blobs.status(blob.hash)).toBeUndefined();
+  await expect(blobs.status(blob.hash)).rejects.toMatchObject(FORBIDDEN);
 });

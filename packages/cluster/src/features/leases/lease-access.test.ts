@@ -53,31 +53,28 @@ async function outcomeOf(call: Promise<unknown>): Promise<unknown> {
 }
 
 describe("a ticket with key prefixes", () => {
-  test.each(Object.keys(CALLS))(
-    "KA2: %s responds for a lease of others as for one that does not exist",
-    async (name) => {
-      const call = CALLS[name] ?? expect.unreachable();
-      const [own, other] = [await connect("a/"), await connect("b/")];
-      const bound = await grant(other);
-      await other.write(set("b/1", bound));
-      const mixed = await grant(admin.store);
-      await admin.store.write({
-        kind: "transaction",
-        compares: [],
-        success: [set("a/1", mixed), set("b/2", mixed)],
-        failure: [],
-      });
-      const leases = { bound, mixed, empty: await grant(other), "an administrator's": await grant(admin.store) };
-      const missing = await outcomeOf(call(own, MISSING));
-      for (const [kind, leaseId] of Object.entries(leases)) {
-        const before = await admin.store.getLease({ leaseId, keysLimit: 10 });
-        expect([kind, await outcomeOf(call(own, leaseId))]).toEqual([kind, missing]);
-        const after = await admin.store.getLease({ leaseId, keysLimit: 10 });
-        expect([after.lease?.ttlMs, after.keys]).toEqual([TTL_MS, before.keys]);
-        expect(after.lease?.remainingMs).toBeLessThanOrEqual(before.lease?.remainingMs ?? 0);
-      }
-    },
-  );
+  test.each(Object.keys(CALLS))("KA2: %s is forbidden for a lease of others, and does not change it", async (name) => {
+    const call = CALLS[name] ?? expect.unreachable();
+    const [own, other] = [await connect("a/"), await connect("b/")];
+    const bound = await grant(other);
+    await other.write(set("b/1", bound));
+    const mixed = await grant(admin.store);
+    await admin.store.write({
+      kind: "transaction",
+      compares: [],
+      success: [set("a/1", mixed), set("b/2", mixed)],
+      failure: [],
+    });
+    const leases = { bound, mixed, empty: await grant(other), "an administrator's": await grant(admin.store) };
+    expect(await outcomeOf(call(own, MISSING))).not.toMatchObject({ code: "forbidden" });
+    for (const [kind, leaseId] of Object.entries(leases)) {
+      const before = await admin.store.getLease({ leaseId, keysLimit: 10 });
+      expect([kind, await outcomeOf(call(own, leaseId))]).toMatchObject([kind, { code: "forbidden" }]);
+      const after = await admin.store.getLease({ leaseId, keysLimit: 10 });
+      expect([after.lease?.ttlMs, after.keys]).toEqual([TTL_MS, before.keys]);
+      expect(after.lease?.remainingMs).toBeLessThanOrEqual(before.lease?.remainingMs ?? 0);
+    }
+  });
 
   test("KA1: uses the leases that it has created, and so does another ticket that reaches the same keys", async () => {
     const store = await connect("a/", "c/");
@@ -90,7 +87,7 @@ describe("a ticket with key prefixes", () => {
       ]) {
         expect(await successor.keepLeaseAlive(leaseId)).toMatchObject({ leaseId, ttlMs: TTL_MS });
       }
-      await expect((await connect("a/")).keepLeaseAlive(leaseId)).rejects.toMatchObject({ code: "not_found" });
+      await expect((await connect("a/")).keepLeaseAlive(leaseId)).rejects.toMatchObject({ code: "forbidden" });
       await store.write(set("a/1", leaseId));
       await store.write(set("c/1", leaseId));
       const lease = { lease: { leaseId }, keyCount: 2, keys: ["a/1", "c/1"] };
@@ -111,7 +108,7 @@ describe("a ticket with key prefixes", () => {
     expect(await store.getLease({ leaseId, keysLimit: 1 })).toMatchObject({ keyCount: 40, keys: ["a/100"] });
     await store.keepLeaseAlive(leaseId);
     await admin.store.write(set("b", leaseId));
-    await expect(store.keepLeaseAlive(leaseId)).rejects.toMatchObject({ code: "not_found" });
+    await expect(store.keepLeaseAlive(leaseId)).rejects.toMatchObject({ code: "forbidden" });
     await admin.store.write({ kind: "delete", key: "b" });
     expect(await store.write({ kind: "leaseRevoke", leaseId })).toMatchObject({ wasGranted: true, deletedCount: 40 });
   });
@@ -122,7 +119,7 @@ describe("a ticket with key prefixes", () => {
     expect(await (await connect("a/")).keepLeaseAlive(leaseId)).toMatchObject({ leaseId });
     for (const nodeId of [1, 2, 3]) await cluster.restartNode(nodeId);
     expect(await (await connect("a/")).keepLeaseAlive(leaseId)).toMatchObject({ leaseId });
-    await expect((await connect("b/")).keepLeaseAlive(leaseId)).rejects.toMatchObject({ code: "not_found" });
+    await expect((await connect("b/")).keepLeaseAlive(leaseId)).rejects.toMatchObject({ code: "forbidden" });
   });
 
   test("does not own a lease that has taken the number of its own one", async () => {
@@ -131,6 +128,6 @@ describe("a ticket with key prefixes", () => {
     await store.write({ kind: "leaseRevoke", leaseId: 78_000 });
     await grant(admin.store, 78_000);
     await expect(grant(store, 78_000)).rejects.toMatchObject({ code: "conflict" });
-    await expect(store.keepLeaseAlive(78_000)).rejects.toMatchObject({ code: "not_found" });
+    await expect(store.keepLeaseAlive(78_000)).rejects.toMatchObject({ code: "forbidden" });
   });
 });
