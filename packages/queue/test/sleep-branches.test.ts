@@ -1,6 +1,6 @@
 /** Sleeps in code that runs beside the rest of its handler. Vitest fails the run for any unhandled rejection. */
 import { describe, expect, test } from "vitest";
-import { setUp, sleep as wait } from "./queue-world.ts";
+import { sleep as wait } from "./queue-world.ts";
 import { LONG_MS, MINUTE_MS, withJob } from "./sleep-world.ts";
 
 describe("an unawaited branch (QW2)", () => {

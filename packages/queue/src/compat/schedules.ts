@@ -21,8 +21,9 @@ export function lastRunOf(
   { last, record, job }: ScheduleHeader,
   live?: { readonly id: string; readonly header: JobHeader },
 ): Schedule["lastRun"] {
-  if (live?.header.scheduledAt !== undefined)
+  if (live?.header.scheduledAt !== undefined) {
     return { atMs: live.header.scheduledAt, jobId: live.header.publicId ?? live.id };
+  }
   if (record?.last === last) return record.run;
   return last === 0 ? undefined : { atMs: last, ...(job.id !== undefined && { jobId: job.id }) };
 }

@@ -172,8 +172,9 @@ export async function clearJobs(
   const { states = ["waiting", "delayed"], olderThanMs = 0, ...call } = options;
   assertInteger("olderThanMs", olderThanMs, 0, Number.MAX_SAFE_INTEGER);
   if (!Array.isArray(states)) throw new AspenError("invalid_request", 'states is an array, such as ["dead"]');
-  if (states.length === 0)
+  if (states.length === 0) {
     throw new AspenError("invalid_request", 'states is empty; name at least one, as in ["dead"]');
+  }
   for (const state of states) assertOneOf("a state", state, JOB_STATES);
   const logTimeMs = await readLogTime(queue, call);
   const newestMs = olderThanMs === 0 ? Infinity : queue.context.clock.wallMs() - olderThanMs;

@@ -29,8 +29,9 @@ export async function awaitResult<Result>(
   };
   await followJobs(queue.context, options?.signal, { read });
   if (job.ended === undefined) {
-    if (job.predecessor === undefined && (await isBack(queue, id, options)))
+    if (job.predecessor === undefined && (await isBack(queue, id, options))) {
       return awaitResult(queue, id, onPending, options);
+    }
     throw new AspenError(
       "not_found",
       job.liveRevision === 0

@@ -134,7 +134,8 @@ export class WorkerCore<Job> {
     if (this.#newcomer !== undefined && !due.has(this.#newcomer)) this.#newcomer = undefined;
     while (due.size > 0 && this.#jobs.freeSlots > 0) {
       const [first] = due;
-      const job = this.#newcomer ?? (first as Job);
+      assert(first !== undefined, "a set that is not empty has a first member");
+      const job = this.#newcomer ?? first;
       if (this.#isAwaiting(job)) this.#goOn(job);
       else this.#admit(job, false);
       this.#newcomer = undefined;
