@@ -11,6 +11,7 @@ import {
   anObject,
   aText,
   optional,
+  PORT_NAMES,
   withMethods,
   type ArgumentCheck,
 } from "@aspenjs/runtime/internal";
@@ -34,15 +35,18 @@ function atMost(itemsMax: number, checkItem: ArgumentCheck): ArgumentCheck {
 export const ASKED_HASHES = atMost(limits.askedHashesMax, A_TEXT);
 const PROVIDERS = atMost(limits.providersMax, anObject({ peerId: A_PEER_ID, addresses: anArray(A_TEXT) }));
 
-export const EXCHANGE_DEPS = anExactObject({
-  store: A_STORE,
-  served: optional(withMethods("a source of blobs", "status", "openShared")),
-  transport: withMethods("a Transport", "handle", "request"),
-  clock: A_CLOCK,
-  mayRead: optional(A_FUNCTION),
-  mayPush: optional(A_FUNCTION),
-  onDoubt: optional(A_FUNCTION),
-});
+export const EXCHANGE_DEPS = anExactObject(
+  {
+    store: A_STORE,
+    served: optional(withMethods("a source of blobs", "status", "openShared")),
+    transport: withMethods("a Transport", "handle", "request"),
+    clock: A_CLOCK,
+    mayRead: optional(A_FUNCTION),
+    mayPush: optional(A_FUNCTION),
+    onDoubt: optional(A_FUNCTION),
+  },
+  PORT_NAMES,
+);
 
 const SOME_RANGES: ArgumentCheck = (ranges, name) => {
   assertRanges(ranges, name);
@@ -50,15 +54,17 @@ const SOME_RANGES: ArgumentCheck = (ranges, name) => {
   throw new AspenError("invalid_request", `${name} is empty. To fetch the whole blob, leave it out`);
 };
 
-export const FETCH_OPTIONS = anExactObject({
-  ...KEEPING_FIELDS,
-  providers: PROVIDERS,
-  findProviders: optional(A_FUNCTION),
-  ranges: optional(SOME_RANGES),
-  // `DocumentSync` passes this to every exchange. Only the exchange of a node reads it.
-  namedBy: optional(anObject()),
-  priority: optional(aNumber({ min: -Infinity })),
-});
+/** `DocumentSync` passes `namedBy` to every exchange, and only the exchange of a node reads it. */
+export const FETCH_OPTIONS = anExactObject(
+  {
+    ...KEEPING_FIELDS,
+    providers: PROVIDERS,
+    findProviders: optional(A_FUNCTION),
+    ranges: optional(SOME_RANGES),
+    priority: optional(aNumber({ min: -Infinity })),
+  },
+  ["namedBy"],
+);
 
 export const CHALLENGED_BLOB = anExactObject({
   ...BLOB_FIELDS,

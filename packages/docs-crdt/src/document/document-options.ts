@@ -2,7 +2,6 @@
 import {
   A_FUNCTION,
   anExactObject,
-  aNumber,
   invalidArgument,
   optional,
   someBytes,
@@ -28,7 +27,7 @@ const FIELDS = {
 
 const A_TICKET = optional((ticket) => void decodeDocumentTicket(ticket as string));
 
-export const DOCUMENT_OPTIONS = anExactObject({ ...FIELDS, ticket: A_TICKET, ticketSinceMs: optional(aNumber()) });
+export const DOCUMENT_OPTIONS = anExactObject({ ...FIELDS, ticket: A_TICKET }, ["ticketSinceMs"]);
 
 /**
  * Returns the check for the options of a function that opens a stored replica, which also takes the fields `own`. Run it

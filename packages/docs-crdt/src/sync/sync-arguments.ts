@@ -10,6 +10,7 @@ import {
   anObject,
   aText,
   optional,
+  PORT_NAMES,
   withMethods,
 } from "@aspenjs/runtime/internal";
 
@@ -20,20 +21,24 @@ export const A_DIALER = withMethods("a Transport", "connect");
 export const A_DEADLINE = aNumber();
 const A_TRANSPORT = withMethods("a Transport", "handle", "request", "onPeerEvent");
 
-export const SYNC_DEPS = anExactObject({
-  transport: A_TRANSPORT,
-  clock: A_CLOCK,
-  random: withMethods("a Random", "below"),
-  exchange: optional(withMethods("a BlobExchange", "fetch")),
-  mayShare: optional(A_FUNCTION),
-  mayAsk: optional(A_FUNCTION),
-  onReader: optional(A_FUNCTION),
-  logger: optional(A_LOGGER),
-  withDocument: optional(A_FUNCTION),
-  isTracked: optional(A_FUNCTION),
-});
+export const SYNC_DEPS = anExactObject(
+  {
+    transport: A_TRANSPORT,
+    clock: A_CLOCK,
+    random: withMethods("a Random", "below"),
+    exchange: optional(withMethods("a BlobExchange", "fetch")),
+    mayShare: optional(A_FUNCTION),
+    mayAsk: optional(A_FUNCTION),
+    onReader: optional(A_FUNCTION),
+    logger: optional(A_LOGGER),
+  },
+  ["withDocument", "isTracked"],
+);
 
-export const ON_DEMAND_DEPS = anExactObject({ transport: A_TRANSPORT, clock: A_CLOCK, withDocument: A_FUNCTION });
+export const ON_DEMAND_DEPS = anExactObject(
+  { transport: A_TRANSPORT, clock: A_CLOCK, withDocument: A_FUNCTION },
+  PORT_NAMES,
+);
 
 export const SHARING_OPTIONS = anExactObject({
   gossip: optional(withMethods("an EntryGossip", "join", "publish", "peersOf")),
