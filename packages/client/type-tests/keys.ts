@@ -86,9 +86,9 @@ await users.putMulti(expiring);
 // @ts-expect-error: the prefix would not narrow the range
 await store.scan(narrowed);
 
-// What releases have accepted.
+// Any command, and entries that are spread into one.
 await store.write(anyCommand);
-await store.write({ kind: "set", ...entry, comment: "harmless" });
+await store.write({ kind: "set", ...entry });
 await store.write({ kind: "delete", ...entry });
 await store.write({ kind: "setMulti", pairs: [entry] });
 await users.putMulti(await users.scan());

@@ -60,7 +60,9 @@ const operation: fc.Arbitrary<TransactionOperation> = fc.oneof(
     { requiredKeys: ["kind", "key", "value", "ttlMs"], ...plain },
   ),
   fc.record({ kind: kind("delete"), key, returnPrevious: yes }, { requiredKeys: ["kind", "key"], ...plain }),
-  fc.record({ kind: kind("deleteRange"), range, returnPrevious: yes }, { requiredKeys: ["kind", "range"], ...plain }),
+  fc
+    .record({ kind: kind("deleteRange"), range, returnPrevious: yes }, { requiredKeys: ["kind", "range"], ...plain })
+    .map((step) => (step.range.kind === "prefix" && step.range.prefix === "" ? { ...step, all: true } : step)),
   fc.record(
     {
       kind: kind("scan"),

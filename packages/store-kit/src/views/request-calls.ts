@@ -6,6 +6,7 @@ import type {
   GetMultiRequest,
   GetRequest,
   Revision,
+  ScanRequest,
   SetMultiResult,
   WatchRequest,
 } from "@aspenjs/kv";
@@ -130,7 +131,7 @@ export abstract class RequestCalls<Value, Item, Batch = TypedWatchBatch<Item>> e
   }
 
   async #scan(request: TypedScanRequest, options?: CallOptions): Promise<TypedScanResult<Item>> {
-    const coder = this.#coder.forRead(request);
+    const coder = this.#coder.forRead(request as ScanRequest);
     coder.assertScan(request);
     const result = await coder.store.scan(
       withDefault(request, coder.consistency),
@@ -141,7 +142,7 @@ export abstract class RequestCalls<Value, Item, Batch = TypedWatchBatch<Item>> e
 
   async *scanAll(request: TypedScanAllRequest, options?: CallOptions): AsyncGenerator<TypedEntry<Item>, void, void> {
     VIEW_SIGNATURES.scanAll.check(request, options);
-    const coder = this.#coder.forRead(request);
+    const coder = this.#coder.forRead(request as ScanRequest);
     coder.assertScan(request);
     const read = withDefault(request, coder.consistency);
     for await (const { entries } of scanPages(coder.store, read, scanOptionsFor(coder.codec, options))) {
