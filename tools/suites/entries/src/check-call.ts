@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { inspect, isDeepStrictEqual } from "node:util";
 import { AspenError } from "@aspenjs/runtime";
+import { ignorableValue, type IgnorableKind } from "./ignored-input.ts";
 import { overwrite } from "./overwrite.ts";
 import type { Call, Subject } from "./table.ts";
 import { placesIn, replaced, sampleOf, wrongKinds, type Kind } from "./wrong-values.ts";
@@ -24,7 +25,13 @@ const CALL_TIMEOUT_MS = 30_000;
 const ITEMS_MAX = 10_000;
 const REFUSAL_CODE = /^invalid_request$|_too_large$/;
 
-export async function checkCall(subject: Subject, call: Call<unknown>, sampling: Sampling): Promise<CallReport> {
+/** @param name the name of the row, such as `Store.deletePrefix` */
+export async function checkCall(
+  name: string,
+  subject: Subject,
+  call: Call<unknown>,
+  sampling: Sampling,
+): Promise<CallReport> {
   const directory = mkdtempSync(join(tmpdir(), "aspen-entries-"));
   const world: unknown = await subject.setUp({ directory });
   const stored = async (result?: unknown): Promise<unknown> =>
@@ -34,7 +41,7 @@ export async function checkCall(subject: Subject, call: Call<unknown>, sampling:
   try {
     const before = await stored();
     const thrown: string[] = [];
-    for await (const [label, args] of wrongArguments(world, call, sampling)) {
+    for await (const [label, args] of wrongArguments(name, world, call, sampling)) {
       wrongCalls += 1;
       const outcome = await attempt(() => call.run(world, ...(args as never[])));
       if (outcome.kind === "returned") await call.dispose?.(outcome.result as never);
@@ -66,6 +73,7 @@ export async function checkCall(subject: Subject, call: Call<unknown>, sampling:
 }
 
 async function* wrongArguments(
+  name: string,
   world: unknown,
   call: Call<unknown>,
   { seed, samples }: Sampling,
@@ -77,11 +85,15 @@ async function* wrongArguments(
         yield [`${path.join(".")} as ${kind} ${shown(wrong)}`, replaced(valid, path, wrong) as unknown[]];
       }
     }
+    const isOptional = isAccepted(call, path, "undefined");
+    const [kind, changed] = ignorableValue({ label: `${name} ${path.join(".")}`, value, isOptional }) ?? [];
+    if (kind === undefined || isAccepted(call, path, kind)) continue;
+    yield [`${path.join(".")} as ${kind} ${shown(changed)}`, replaced(valid, path, changed) as unknown[]];
   }
   for (const [position, args] of (call.refused?.(world) ?? []).entries()) yield [`refused[${position}]`, args];
 }
 
-function isAccepted(call: Call<unknown>, path: readonly string[], kind: Kind): boolean {
+function isAccepted(call: Call<unknown>, path: readonly string[], kind: Kind | IgnorableKind): boolean {
   return Object.entries(call.accepts ?? {}).some(([pattern, kinds]) => {
     const names = pattern.split(".");
     if (!names.every((name, depth) => depth < path.length && (name === "*" || name === path[depth]))) return false;

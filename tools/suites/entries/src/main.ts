@@ -16,7 +16,7 @@ const { values: flags, positionals } = parseArgs({
   },
 });
 const sampling = { seed: Number(flags.seed), samples: Number(flags.samples) };
-if (!Number.isInteger(sampling.seed) || !(sampling.samples >= 1)) throw new Error("--seed and --samples take integers");
+if (!Number.isInteger(sampling.seed) || !(sampling.samples >= 0)) throw new Error("--seed and --samples take integers");
 const allNames = readdirSync(new URL("packages", import.meta.url)).filter((file) => file.endsWith(".ts"));
 
 for (const name of positionals.length > 0 ? positionals : allNames.map((file) => file.replace(/\.ts$/, ""))) {
@@ -25,7 +25,7 @@ for (const name of positionals.length > 0 ? positionals : allNames.map((file) =>
   let wrongCalls = 0;
   for (const [label, subject] of Object.entries(table.subjects)) {
     for (const [row, call] of Object.entries(subject.calls).filter(([key]) => key.includes(flags.only))) {
-      const report = await checkCall(subject, call, sampling);
+      const report = await checkCall(row, subject, call, sampling);
       calls += 1;
       wrongCalls += report.wrongCalls;
       printProblems(`${name}, ${label}, ${row}`, report.problems, PROBLEMS_SHOWN_MAX);

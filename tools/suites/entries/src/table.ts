@@ -1,4 +1,5 @@
 /** How a package's table describes its public calls. The README has an example. */
+import type { IgnorableKind } from "./ignored-input.ts";
 import type { Kind } from "./wrong-values.ts";
 
 export { whole } from "./parts.ts";
@@ -12,7 +13,7 @@ export interface Call<World> {
    */
   run(world: World, ...args: never[]): unknown;
   /** For a path such as `1.limit` or `0.*.data`, the further kinds of value that are valid there. */
-  readonly accepts?: Readonly<Record<string, readonly Kind[] | "anything">>;
+  readonly accepts?: Readonly<Record<string, readonly (Kind | IgnorableKind)[] | "anything">>;
   /** Further lists of arguments that the call must refuse. */
   refused?(world: World): readonly (readonly unknown[])[];
   /** Closes what the valid call has opened. */

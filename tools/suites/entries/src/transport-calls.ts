@@ -24,6 +24,10 @@ export const systemPorts = () => ({ clock: whole(createSystemClock()), random: w
 export const optionalAt = (...paths: string[]) =>
   Object.fromEntries(paths.map((path) => [path, ["undefined"] as const]));
 
+/** Lists that may be left out, and that mean "none" when they are empty. */
+export const noneAt = (...paths: string[]) =>
+  Object.fromEntries(paths.map((path) => [path, ["undefined", "empty"] as const]));
+
 export const TRANSPORT_DEFAULTS = optionalAt(
   ...["gate.heldBytesMax", "logger", "limits", "privateKey", "clock", "random"].map((name) => `0.${name}`),
 );
@@ -75,9 +79,13 @@ async function connectPeers(create: (name: string) => Transport | Promise<Transp
 
 const callOptions = () => ({ ...PROMPT, signal: whole(new AbortController().signal) });
 
-/** A deadline may have passed already, or never pass. */
+/**
+ * A deadline may have passed already, or never pass. A transport does not look for further fields, because every request
+ * of a node passes through these methods.
+ */
 const optionsAt = (position: number) =>
   ({
+    [position]: ["unknownField"],
     [`${position}.deadlineMs`]: ["negative", "fraction", "infinity"],
     [`${position}.signal`]: ["undefined"],
   }) as const;

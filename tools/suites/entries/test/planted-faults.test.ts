@@ -7,20 +7,24 @@ import { subject } from "../src/table.ts";
 /** A list of byte strings that defends itself, except for one fault. */
 function listWith(fault: string) {
   const items: Uint8Array[] = [];
-  const check = (bytes: unknown, times: unknown): void => {
+  const check = (bytes: unknown, options: { times?: unknown } | undefined): void => {
+    const times = options?.times;
+    if (fault !== "ignores an unknown field" && Object.hasOwn(Object(options), "unknownField")) {
+      throw new AspenError("invalid_request", "wrong");
+    }
     if (fault === "takes a fraction" && typeof times === "number" && times % 1 === 0.5) return;
     if (bytes instanceof Uint8Array && Number.isInteger(times) && (times as number) > 0) return;
     if (fault === "stores before it checks") items.push(new Uint8Array(0));
     throw fault === "has no code" ? new TypeError("wrong") : new AspenError("invalid_request", "wrong");
   };
   const add = async (bytes: Uint8Array, options: { times: number }): Promise<Uint8Array> => {
-    await Promise.resolve(check(bytes, options?.times));
+    await Promise.resolve(check(bytes, options));
     const item = fault === "keeps the argument" ? bytes : bytes.slice();
     items.push(item);
     return fault === "returns its own bytes" ? item : item.slice();
   };
   const addOrThrow: typeof add = (bytes, options) => {
-    check(bytes, options?.times);
+    check(bytes, options);
     return add(bytes, options);
   };
   return { items, add: fault === "throws" ? addOrThrow : add, clear() {} };
@@ -43,7 +47,7 @@ function subjectWith(fault: string) {
 async function problemsWith(fault: string): Promise<string> {
   const list = subjectWith(fault);
   const reports = await Promise.all(
-    Object.values(list.calls).map((call) => checkCall(list, call, { seed: 1, samples: 2 })),
+    Object.values(list.calls).map((call) => checkCall("List.add", list, call, { seed: 1, samples: 2 })),
   );
   return reports.flatMap(({ problems }) => problems).join("\n");
 }
@@ -55,6 +59,7 @@ test("a function that defends itself has no problems", async () => {
 test.each([
   ["takes a fraction", /^1\.times as fraction .*: was accepted/],
   ["stores before it checks", /^the wrong calls changed what is stored$/],
+  ["ignores an unknown field", /^1 as unknownField .*: was accepted/],
   ["has no code", /failed without a code/],
   ["throws", /threw, and did not reject$/],
   ["keeps the argument", /^it keeps the caller's bytes$/],

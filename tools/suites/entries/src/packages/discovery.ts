@@ -199,6 +199,7 @@ function source<Source extends PeerDiscovery>(
 const list = (): unknown[] => [[`${ADDRESS}/p2p/${peerId}`]];
 const transport = whole({ connectedPeers: [], handle: nothing, onPeerEvent: () => nothing, send: nothing });
 const book = (): AnnouncementBook => new AnnouncementBook({ clusterId, clock });
+const NONE = ["undefined", "empty"] as const;
 const PERIOD = { "0.periodMs": ["undefined", "fraction"] } as const;
 const byCid = (name: "provide" | "withdraw" | "findProviders"): [string, Call<DhtDiscovery>] => [
   `DhtDiscovery.${name}`,
@@ -236,7 +237,7 @@ const SOURCES = {
         },
       ],
       run: (_, options) => new DnsDiscovery(options),
-      accepts: { ...optionalAt("names", "services", "servers"), ...PERIOD },
+      accepts: { "0.names": NONE, "0.services": NONE, "0.servers": NONE, ...PERIOD },
     },
     { opensSockets: true },
   ),
@@ -279,7 +280,7 @@ const SOURCES = {
         },
       ],
       run: (_, options) => new DhtDiscovery(options),
-      accepts: optionalAt("services", "isGossipUsed", "isWithoutCluster"),
+      accepts: { "0.services": ["undefined", "unknownField"], ...optionalAt("isGossipUsed", "isWithoutCluster") },
     },
     { opensSockets: true, calls: Object.fromEntries([byCid("provide"), byCid("withdraw"), byCid("findProviders")]) },
   ),

@@ -159,7 +159,7 @@ const functions = subject({
       args: () => [{ nodeId: 1 }],
       run: (_, options) => withdrawn.raftOptionsProblem(options),
       // It returns a text for a wrong field.
-      accepts: { "0.*": "anything" },
+      accepts: { "0": ["unknownField"], "0.*": "anything" },
     },
     termToWitness: {
       args: () => [whole(new raft.RaftCore(config(), random, startOf([])).view), 1, ["peer-2"]],

@@ -179,6 +179,7 @@ const queried = subject({
       run: ({ machine }, reading) => must(machine.sql).read(reading),
       accepts: {
         "0.parameters.*": ["null", "boolean", "number", "bigint", "string"],
+        "0.keyPrefixes.*": ["empty"],
         "0.deadlineMs": ["fraction"],
         "0.signal": OMITTED,
       },
@@ -351,7 +352,7 @@ const replica = subject({
     ReplicaState: {
       args: () => [canonical().state, [[7, 1]], limitsOf()],
       run: (_, saved, counts, limits) => new ReplicaState(saved, counts, limits),
-      accepts: { "0": OMITTED, "1": OMITTED, ...limitsAt(2) },
+      accepts: { "0": OMITTED, "1": [...OMITTED, "empty"], ...limitsAt(2) },
     },
     "ReplicaState.saved": { args: () => [], run: ({ state }) => [state.saved(), state.lastApplied, state.membership] },
     "ReplicaState.apply": {
@@ -362,7 +363,7 @@ const replica = subject({
     SessionTable: {
       args: () => [canonical().state.sessions, limitsOf("session")],
       run: (_, saved, limits) => new SessionTable(saved, limits),
-      accepts: { "0": OMITTED, ...limitsAt(1) },
+      accepts: { "0": [...OMITTED, "empty"], ...limitsAt(1) },
     },
     "SessionTable.expire": { args: () => [1], run: ({ state }, timeMs) => state.sessions.expire(timeMs) },
     "SessionTable.open": {

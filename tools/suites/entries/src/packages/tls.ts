@@ -7,7 +7,7 @@ import {
   connectedPeers,
   identities,
   OPEN_GATE,
-  optionalAt,
+  noneAt,
   systemPorts,
   TRANSPORT_DEFAULTS,
   UNCHECKED_METHODS,
@@ -21,7 +21,7 @@ const creation = subject({
         { ...commonOptions(), ...systemPorts(), privateKey: privateKey.slice(), listen: [ANY_PORT] },
       ],
       run: (_world, options) => createTlsTransport(options),
-      accepts: { ...TRANSPORT_DEFAULTS, ...optionalAt("0.listen") },
+      accepts: { ...TRANSPORT_DEFAULTS, ...noneAt("0.listen") },
       refused: () => [
         [{ gate: OPEN_GATE, listen: ["127.0.0.1:7000"] }],
         [{ gate: OPEN_GATE, limits: { bodyBytesMax: 2 ** 30 } }],

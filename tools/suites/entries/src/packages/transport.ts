@@ -15,6 +15,7 @@ import {
   connectedPeers,
   identities,
   OPEN_GATE,
+  noneAt,
   optionalAt,
   systemPorts,
   TRANSPORT_DEFAULTS,
@@ -41,7 +42,8 @@ const creation = subject({
       run: (_world, options) => createLibp2pTransport(options),
       accepts: {
         ...TRANSPORT_DEFAULTS,
-        ...optionalAt("0.announce", "0.allowedOrigins", "0.isRelay", "0.isPortMapped"),
+        ...noneAt("0.announce", "0.allowedOrigins"),
+        ...optionalAt("0.isRelay", "0.isPortMapped"),
       },
       refused: () => [[{ gate: OPEN_GATE, listen: ["127.0.0.1:7000"] }]],
       dispose: stop,
@@ -53,7 +55,10 @@ const creation = subject({
       ],
       run: (_world, backend, options) => new Endpoint(backend, options),
       accepts: {
-        ...optionalAt("1.gate.heldBytesMax", "1.logger", "1.limits", "1.relays"),
+        ...optionalAt("1.gate.heldBytesMax", "1.logger", "1.limits"),
+        ...noneAt("1.relays"),
+        // The options are usually the whole context that a node gives to a transport.
+        "1": ["unknownField"],
         // A backend need not know its addresses before it has started.
         "0.addresses": "anything",
         "1.relays.*.peerId": ["surrogate"],
