@@ -111,8 +111,8 @@ export class Journal {
   /** Records that a run has replayed this entry. It is then part of the job's path, which no later run may leave out. */
   noteReached({ order = 0 }: JournalEntry): void {
     const note = this.noteOf(ACCEPTED);
-    if (note?.orders?.includes(order))
-      this.stageNote({ ...note, orders: note.orders.filter((each) => each !== order) });
+    if (note?.orders?.includes(order) !== true) return;
+    this.stageNote({ ...note, orders: note.orders.filter((each) => each !== order) });
   }
 
   /** Whether an earlier call of this unfinished step has left a record. */
