@@ -148,7 +148,10 @@ interface EnvironmentRequest {
 }
 
 /** `store.write`. A grant asks the store behind a wrapper for its environment: in both arguments, in case one is replaced. */
-export function askingWrite(store: KeyValueStore, environment: StoreEnvironment): KeyValueStore["write"] {
+export function askingWrite(
+  store: Pick<KeyValueStore, "write">,
+  environment: StoreEnvironment,
+): KeyValueStore["write"] {
   return (command, options) => {
     if (command.kind !== "leaseGrant" || !(environment instanceof WrapperEnvironment)) {
       return store.write(command, options);

@@ -72,7 +72,8 @@ export class MirrorSource<Value> {
 
   /** Watches the range and calls `apply` with each later revision. It ends only by throwing. */
   async follow(apply: (step: Step<Value>) => void): Promise<never> {
-    const watch = await this.#store.watch(watchWithProgress(this.#range, this.#revision + 1), this.#options);
+    const request = { ...watchWithProgress(this.#range, this.#revision + 1), omitLargeValues: true };
+    const watch = await this.#store.watch(request, this.#options);
     for await (const { revision, changes } of watch) {
       if (revision <= this.#revision) continue;
       const updates: KeyUpdate<Value>[] = [];

@@ -12,6 +12,7 @@ export interface ChangeFeedRequest {
   /** The feed reports the changes after this revision, which is that of the scan's first page. */
   readonly after: Revision;
   readonly withPrevious: boolean;
+  readonly omitLargeValues: boolean;
   /** Called with the changes of each revision. If it throws, the feed fails. */
   readonly onBatch: (batch: WatchBatch) => void;
 }
@@ -48,8 +49,11 @@ export class ChangeFeed {
     if (revision <= this.#revision) return;
     if (this.#failure !== undefined) throw this.#failure.error;
     if (this.#watch !== undefined) return;
-    const { range, after, withPrevious } = this.#request;
-    this.#watch = await this.#store.watch({ ...watchWithProgress(range, after + 1), withPrevious }, this.#options);
+    const { range, after, withPrevious, omitLargeValues } = this.#request;
+    this.#watch = await this.#store.watch(
+      { ...watchWithProgress(range, after + 1), withPrevious, omitLargeValues },
+      this.#options,
+    );
     void this.#read(this.#watch);
   }
 

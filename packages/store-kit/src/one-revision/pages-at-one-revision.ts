@@ -60,7 +60,13 @@ export async function* restoredPages(
   const earlier = new EarlierEntries(revision, request);
   const feed = new ChangeFeed(
     store,
-    { range: request.range, after: revision, withPrevious: true, onBatch: (batch) => earlier.record(batch) },
+    {
+      range: request.range,
+      after: revision,
+      withPrevious: true,
+      omitLargeValues: request.omitLargeValues === true,
+      onBatch: (batch) => earlier.record(batch),
+    },
     options,
   );
   const unconfirmed: { readonly page: ScanResult; readonly bytes: number }[] = [];

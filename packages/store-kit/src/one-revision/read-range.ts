@@ -41,7 +41,7 @@ export interface RangeContent {
 
 /**
  * Returns the entries of a range as of one revision that the store had during the call. The deadline applies to each
- * page.
+ * page. Large values are returned as references.
  */
 export async function readRange(
   store: KeyValueStore,
@@ -59,7 +59,7 @@ export async function readRange(
 
 async function readOnce(store: KeyValueStore, request: RangeRequest, options: CallOptions): Promise<RangeContent> {
   const { range, limit = Infinity, reverse = false } = request;
-  const scan = { range, reverse, limit: Math.max(1, Math.min(limit, limits.scanLimitMax)) };
+  const scan = { range, reverse, limit: Math.max(1, Math.min(limit, limits.scanLimitMax)), omitLargeValues: true };
   let page = await store.scan(scan, options);
   const first = page.revision;
   const read = [...page.entries];
@@ -71,7 +71,11 @@ async function readOnce(store: KeyValueStore, request: RangeRequest, options: Ca
   const onBatch = ({ changes }: WatchBatch): void => {
     for (const change of changes) latest.set(changedKey(change), change.kind === "put" ? change.entry : undefined);
   };
-  const feed = new ChangeFeed(store, { range, after: first, withPrevious: false, onBatch }, options);
+  const feed = new ChangeFeed(
+    store,
+    { range, after: first, withPrevious: false, omitLargeValues: true, onBatch },
+    options,
+  );
   try {
     for (let newest = first, { continuation } = page; ;) {
       page = await readLaterPage(store, { ...scan, continuation }, first, options);

@@ -49,6 +49,8 @@ export interface CallDetails {
   readonly access?: "readValues" | "none";
   /** Whether the values that a read returns may be views of one shared buffer. */
   readonly borrowsValues?: boolean;
+  /** Whether the result of a write needs only the references to large values, as a read with `omitLargeValues` does. */
+  readonly omitsLargeValues?: boolean;
 }
 
 /**

@@ -7,6 +7,7 @@ import { askingWrite } from "../environment/environment.ts";
 import { PLATFORM_RANDOM } from "../environment/platform.ts";
 import type { MethodScope } from "../methods/method-table.ts";
 import { withDetails } from "../pipeline/call.ts";
+import { referenceResults } from "../pipeline/reference-results.ts";
 import { keyspaceOf, setEnvironment, type Keyspace } from "../pipeline/keyspace.ts";
 import { LazyState } from "../pipeline/lazy-state.ts";
 import { assertOptions } from "./arguments.ts";
@@ -289,19 +290,21 @@ class ContextEnvironment extends ClientEnvironment {
  * Returns a new object that forwards to the store, so that the context can attach its own environment (clocks and
  * clean-ups) without changing the user's object.
  */
-function viewOf({ store, environment }: Keyspace, clock: Clock, usesClusterTime: boolean): KeyValueStore {
+function viewOf(keyspace: Keyspace, clock: Clock, usesClusterTime: boolean): KeyValueStore {
+  const { store, environment } = keyspace;
+  const references = referenceResults(keyspace);
   const clusterTime = usesClusterTime ? store.clusterTime?.bind(store) : undefined;
-  const write = askingWrite(store, environment);
+  const write = askingWrite(references, environment);
   const view: KeyValueStore = {
     clusterTime,
     write: clusterTime ? write : async (command, options) => write(withDurations(command, clock.wallMs()), options),
     get: (request, options) => store.get(request, unordered(options)),
     getMulti: (request, options) => store.getMulti(request, unordered(options)),
-    scan: (request, options) => store.scan(request, unordered(options)),
+    scan: (request, options) => references.scan(request, unordered(options)),
     keepLeaseAlive: (leaseId, options) => store.keepLeaseAlive(leaseId, options),
     getLease: (request, options) => store.getLease(request, unordered(options)),
     listLeases: (request, options) => store.listLeases(request, options),
-    watch: (request, options) => store.watch(request, options),
+    watch: (request, options) => references.watch(request, options),
   };
   return Object.assign(view, { readBlob: blobReaderOf(store) });
 }

@@ -17,6 +17,7 @@ import { AspenError, AssertionFailure, type ErrorCode, type ErrorDetails } from 
 import { assert } from "@aspenjs/runtime/internal";
 import { bytes, type Codec } from "../codecs/codec.ts";
 import { text } from "../codecs/text-codec.ts";
+import { detailsOf } from "../pipeline/call.ts";
 import type { Keyspace } from "../pipeline/keyspace.ts";
 import type { TypedEntry, TypedWatchBatch } from "./typed-requests.ts";
 
@@ -181,7 +182,7 @@ export class StoredValues extends ValueCoder<Uint8Array> {
   /** Makes a write. One that returns no entries, such as an ordinary `set`, costs no further promise. */
   write<Command extends WriteCommand>(command: Command, options?: CallOptions): Promise<WriteResultOf<Command>> {
     const writing = this.store.write(command, options);
-    if (!mayReturnEntries(command)) return writing;
+    if (!mayReturnEntries(command) || detailsOf(options).omitsLargeValues === true) return writing;
     return writing.then((result) => this.#wholeResult(result, options)) as Promise<WriteResultOf<Command>>;
   }
 
