@@ -39,9 +39,7 @@ export async function contentOf(
  * read the content of large values. The other formats only describe such values.
  */
 export function storeForLines({ options }: Invocation, store: CheckedStore): CheckedStore {
-  return options.output === "raw"
-    ? ({ ...store, ...wholeResults(store as unknown as LargeValueStore) } as CheckedStore)
-    : store;
+  return options.output === "raw" ? { ...store, ...wholeResults(store as unknown as LargeValueStore) } : store;
 }
 
 /** Prints a report whose `raw` format is the value of the entry, byte for byte, or nothing if there is no entry. */

@@ -89,8 +89,9 @@ class WindowStore implements RateLimitStore {
     // The limiters of `app.rateLimit(options)` and `app.createRateLimit(options)` have no route.
     const { method = "", url = settings.groupId } = settings.routeInfo ?? {};
     if (url === undefined) {
-      if (keyGenerators.has(settings.keyGenerator))
+      if (keyGenerators.has(settings.keyGenerator)) {
         throw sharedCountsError('app.rateLimit({ max: 5, groupId: "logins" }), or a keyGenerator with a prefix');
+      }
       keyGenerators.add(settings.keyGenerator);
     }
     const route = `${this.#route}${String(method)} ${url ?? ""}`;
