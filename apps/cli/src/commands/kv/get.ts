@@ -164,7 +164,8 @@ async function getSeveral(
   keys: readonly string[],
   { consistency, ...fallback }: GetOptions,
 ): Promise<ExitCode> {
-  const result = await store.getMulti({ keys, consistency, omitLargeValues: true, ...fallback });
+  const omitLargeValues = invocation.options.output !== "raw";
+  const result = await store.getMulti({ keys, consistency, omitLargeValues, ...fallback });
   hintIfStale(invocation, consistency, result);
   const missing = keys.filter((_key, position) => result.entries[position] === undefined);
   await invocation.print(getMultiReport(result, missing));

@@ -288,7 +288,17 @@ describe("a large value", () => {
     const { output } = await host.run("kv", "scan", "-o", "jsonl");
     expect(JSON.parse(output)).toMatchObject({ key: "film", blob: { byteLength: value.byteLength } });
     expect(output).not.toContain('"value"');
-    expect((await host.run("kv", "scan", "-o", "raw")).output).toMatch(/^film\t\{"aspenBlob":1,.*"size":2500000\}\n$/);
+  });
+
+  test("appears whole in the lines of -o raw", async () => {
+    const large = "x".repeat(2_500_000);
+    const host = new MemoryHost({ input: [new TextEncoder().encode(large)] });
+    await host.run("kv", "put", "film");
+    await host.run("kv", "put", "other", "1");
+    for (const words of [["scan"], ["get", "film", "other"], ["history", "film"]]) {
+      const { output } = await host.run("kv", ...words, "-o", "raw");
+      expect(output.includes(`\t${large}\n`), words[0]).toBe(true);
+    }
   });
 
   test("is restored from an export", async () => {

@@ -10,6 +10,7 @@ import {
 } from "@aspenjs/operator/internal";
 import { Option, type Command } from "commander";
 import { argParser, countParser } from "../../arguments/arg-parser.ts";
+import { storeForLines } from "../../content/entry-content.ts";
 import { AspenCommand, programOf } from "../../invocation/aspen-command.ts";
 import { refuseOptions } from "../../invocation/unused-options.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
@@ -88,7 +89,7 @@ the watch continues, unless --stop-on-failure is given. After Ctrl-C, a command 
         }
         return invocation.withClient(async (client) => {
           if (program !== undefined) return runForChanges(invocation, client, request, { ...options, words: program });
-          await watch(invocation, client.store, request, {
+          await watch(invocation, storeForLines(invocation, client.store), request, {
             countMax: options.count,
             handle: (batch) => print(invocation, batch),
           });
