@@ -18,7 +18,7 @@ const NODE_IDS = [1, 2, 3];
 
 /** Blobs in memory, and the large values of a store that consist of them. A cluster behaves likewise. */
 export class MemoryBlobs {
-  readonly content = createMemoryBlobStore();
+  readonly content = createMemoryBlobStore({ references: () => [] });
   /** What the members answer, one after the other. */
   plannedVerifications: readonly (readonly MemberBlobVerification[])[] = [];
   #verifications: (readonly MemberBlobVerification[])[] = [];
@@ -109,7 +109,12 @@ export class MemoryBlobs {
       },
       getMulti: async (request, options) => {
         const result = await store.getMulti(request, options);
-        return { ...result, entries: result.entries.map((entry) => entry && withValueBlob(entry)) };
+        const entries = result.entries.map(async (stored) => {
+          const entry = stored && withValueBlob(stored);
+          if (entry?.blob === undefined || request.omitLargeValues === true) return entry;
+          return { ...entry, value: await this.content.read(entry.blob.hash) };
+        });
+        return { ...result, entries: await Promise.all(entries) };
       },
       scan: async (request, options) => {
         const result = await store.scan(request, options);

@@ -5,11 +5,8 @@ import { assertFlagsAreUsed, assertServiceHasSettings } from "./unused-settings.
 
 function check(words: string, variables = {}): void {
   const line = readCommandLine(["node", "aspen-node", ...words.split(" ")]);
-  if (line.supervisor === undefined) {
-    assertFlagsAreUsed(line);
-  } else {
-    assertServiceHasSettings(line.supervisor, line, variables);
-  }
+  if (line.supervisor === undefined) assertFlagsAreUsed(line);
+  else assertServiceHasSettings(line.supervisor, line, variables);
 }
 
 test.each([

@@ -25,9 +25,7 @@ export class AspenCommand extends Command {
   }
 
   subcommands(...commands: readonly Command[]): this {
-    for (const command of commands) {
-      this.addCommand(command);
-    }
+    for (const command of commands) this.addCommand(command);
     return this;
   }
 
@@ -59,9 +57,7 @@ export class Program extends AspenCommand {
 }
 
 export function programOf(command: Command): Program {
-  if (command instanceof Program) {
-    return command;
-  }
+  if (command instanceof Program) return command;
   assert(command.parent !== null, "every command belongs to the program");
   return programOf(command.parent);
 }

@@ -113,14 +113,9 @@ function operandsOf(words: readonly string[]): readonly (readonly [string, numbe
   const operands: (readonly [string, number])[] = [];
   for (let position = 0; position < words.length; position += 1) {
     const word = words[position] ?? "";
-    if (word === "--") {
-      break;
-    }
-    if (OPTIONS_WITH_VALUE.has(word)) {
-      position += 1;
-    } else if (!word.startsWith("-")) {
-      operands.push([word, position]);
-    }
+    if (word === "--") break;
+    if (OPTIONS_WITH_VALUE.has(word)) position += 1;
+    else if (!word.startsWith("-")) operands.push([word, position]);
   }
   return operands;
 }

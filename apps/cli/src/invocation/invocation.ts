@@ -68,17 +68,12 @@ export class Invocation {
    */
   reserve(isReserved: { readonly output: boolean; readonly errors: boolean }): void {
     const { output, errors } = this.host.terminal;
-    if (isReserved.output) {
-      this.#reportStream = isReserved.errors ? undefined : errors;
-    } else if (isReserved.errors) {
-      this.#hintStream = output;
-    }
+    if (isReserved.output) this.#reportStream = isReserved.errors ? undefined : errors;
+    else if (isReserved.errors) this.#hintStream = output;
   }
 
   async print(report: Report): Promise<void> {
-    if (this.#reportStream !== undefined) {
-      await printReport(this.#reportStream, this.options.output, report);
-    }
+    if (this.#reportStream !== undefined) await printReport(this.#reportStream, this.options.output, report);
   }
 
   /** Reports a change that has no result value. With `-o raw` it prints nothing. */

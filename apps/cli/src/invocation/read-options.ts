@@ -20,9 +20,7 @@ export function hintIfStale(
   requested: ReadConsistency,
   { consistency, revision }: ReadLabel,
 ): void {
-  if (consistency !== "stale" || requested === "stale") {
-    return;
-  }
+  if (consistency !== "stale" || requested === "stale") return;
   invocation.hint(`aspen: stale: no leader answered in time; showing the data of one node at revision ${revision}`);
 }
 
@@ -31,7 +29,5 @@ export function hintIfStale(
  * give access to them refuse it instead.
  */
 export function hintIfPrefixIsEmpty(invocation: Invocation, prefixes: readonly string[]): void {
-  if (prefixes.includes("")) {
-    invocation.hint("an empty --prefix matches every key");
-  }
+  if (prefixes.includes("")) invocation.hint("an empty --prefix matches every key");
 }

@@ -10,14 +10,10 @@ import type { Command } from "commander";
 export function refuseOptions(command: Command, names: readonly string[], reason: string): void {
   for (const option of command.options) {
     const name = option.attributeName();
-    if (!names.includes(name) || command.getOptionValueSource(name) !== "cli") {
-      continue;
-    }
+    if (!names.includes(name) || command.getOptionValueSource(name) !== "cli") continue;
     if (command.getOptionValue(name) !== option.defaultValue) {
       throw new UsageError(`${option.long} has no effect ${reason}`);
     }
   }
-  if (command.parent !== null) {
-    refuseOptions(command.parent, names, reason);
-  }
+  if (command.parent !== null) refuseOptions(command.parent, names, reason);
 }

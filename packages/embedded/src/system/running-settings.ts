@@ -28,8 +28,9 @@ export async function assertRunsWith(directory: string, given: NodeSettings, run
 function valuesOf(settings: object, prefix = ""): Map<string, unknown> {
   const entries = Object.entries(settings).flatMap(([name, value]: [string, unknown]): [string, unknown][] => {
     // An empty list of addresses stands for a missing option, but an empty list of origins admits no page.
-    if (Array.isArray(value))
+    if (Array.isArray(value)) {
       return value.length > 0 || name === "allowedOrigins" ? [[name, value.map(String).toSorted()]] : [];
+    }
     if (typeof value === "object" && value !== null) return [...valuesOf(value, `${name}.`)];
     return value === undefined ? [] : [[prefix + name, value]];
   });

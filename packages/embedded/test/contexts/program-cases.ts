@@ -152,8 +152,8 @@ export const PROGRAM_CASES: Record<string, (scene: Scene) => Promise<unknown>> =
       new DocumentSync({ ...ports, transport: there }),
     ];
     const store = createMemoryBlobStore();
-    void new BlobExchange({ ...ports, store, transport: here, mayRead: () => mayRead(true) });
-    const exchange = new BlobExchange({ ...ports, store: createMemoryBlobStore(), transport: there });
+    void new BlobExchange({ clock: ports.clock, store, transport: here, mayRead: () => mayRead(true) });
+    const exchange = new BlobExchange({ clock: ports.clock, store: createMemoryBlobStore(), transport: there });
     const { hash } = await store.add(new Uint8Array(100_000), { onProgress: spy("onProgress of add") });
     await elsewhere(async () => {
       await Promise.all([here.start(), there.start()]);

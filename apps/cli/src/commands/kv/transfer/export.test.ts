@@ -33,9 +33,7 @@ test("importing an export restores the same pairs, and exporting them again give
   await fc.assert(
     fc.property(contents, async (pairs) => {
       const store = new MemoryBlobs(createMemoryKeyValueStore()).store;
-      for (const [key, value] of Object.entries(pairs)) {
-        await store.write({ kind: "set", key, value });
-      }
+      for (const [key, value] of Object.entries(pairs)) await store.write({ kind: "set", key, value });
       const text = await exported(store);
       const copy = await imported(text);
       expect(await exported(copy)).toBe(text);
@@ -49,9 +47,7 @@ test("importing an export restores the same pairs, and exporting them again give
 test("lines are sorted by the bytes of the keys, not in the order of JavaScript strings", async () => {
   const store = new MemoryBlobs(createMemoryKeyValueStore()).store;
   const names = ["\u{1F332}", "\uFFFD", "a", "B", "é"];
-  for (const key of names) {
-    await store.write({ kind: "set", key, value: textBytes(key) });
-  }
+  for (const key of names) await store.write({ kind: "set", key, value: textBytes(key) });
   const lines = (await exported(store)).trimEnd().split("\n");
   const order = lines.map((line) => (JSON.parse(line) as { readonly key: string }).key);
   expect(order).toEqual(names.toSorted(compareKeys));
@@ -87,9 +83,7 @@ async function busyHost(write: (store: LargeValueStore) => Promise<unknown>) {
   }
   const scan = store.scan.bind(store);
   vi.spyOn(store, "scan").mockImplementation(async (request) => {
-    if (request.continuation !== undefined) {
-      await write(store);
-    }
+    if (request.continuation !== undefined) await write(store);
     return scan(request);
   });
   return { host, store };

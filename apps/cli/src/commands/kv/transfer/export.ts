@@ -66,9 +66,7 @@ short. Only its owner can read the file.
         { consistency, snapshot }: Omit<ExportOptions, "prefix">,
       ) => {
         const options = { prefix: prefix ?? "", consistency, snapshot };
-        if (file !== undefined && file !== "-") {
-          return exportToFile(invocation, file, options);
-        }
+        if (file !== undefined && file !== "-") return exportToFile(invocation, file, options);
         const { output } = invocation.host.terminal;
         output.makePrivate?.();
         invocation.hint(`${formatCount(await exportTo(invocation, output, file, options))} keys exported`);
@@ -88,9 +86,7 @@ async function exportToFile(invocation: Invocation, file: string, options: Expor
     invocation.hint(`${formatCount(pairs)} keys exported to ${file}`);
     return EXIT_CODES.ok;
   } catch (error) {
-    if (!signal.aborted) {
-      throw error;
-    }
+    if (!signal.aborted) throw error;
     invocation.hint(`aspen: interrupted: ${file} was not written`);
     return EXIT_CODES.failed;
   }
@@ -113,17 +109,11 @@ async function exportTo(
     let pairs = 0;
     using _status = showTransfer(invocation.host, () => ({ pairs }));
     for await (const chunk of exportRecords(client, options)) {
-      if (signal?.aborted === true) {
-        return pairs;
-      }
-      if (chunk.text !== "") {
-        await target.write(chunk.text);
-      }
+      if (signal?.aborted === true) return pairs;
+      if (chunk.text !== "") await target.write(chunk.text);
       pairs += chunk.pairs;
     }
-    if (pairs === 0 && file !== "-") {
-      assertNoFile(options.prefix, file);
-    }
+    if (pairs === 0 && file !== "-") assertNoFile(options.prefix, file);
     await target.write(`${EXPORT_END}\n`);
     return pairs;
   });
@@ -135,9 +125,7 @@ async function exportTo(
  * @throws UsageError if the prefix looks like a file name and the file argument does not
  */
 function assertNoFile(prefix: string, file: string | undefined): void {
-  if (!looksLikeFile(prefix) || (file !== undefined && looksLikeFile(file))) {
-    return;
-  }
+  if (!looksLikeFile(prefix) || (file !== undefined && looksLikeFile(file))) return;
   const [keys, meant] = file === undefined ? ["all keys", '""'] : ["the keys with the other prefix", commandWord(file)];
   throw new UsageError(
     `nothing was exported: no key starts with "${prefix}"; ` +
@@ -180,17 +168,13 @@ export async function* exportRecords(
         const current = await client.store.getStream({ key: entry.key, consistency });
         const isOutdated = snapshot && current?.entry.modRevision !== entry.modRevision;
         const content = isOutdated ? await earlierContent(client, entry.key, entry.blob) : current;
-        if (content !== undefined) {
-          yield* exportContent(entry.key, content);
-        }
+        if (content !== undefined) yield* exportContent(entry.key, content);
       }
       yield { text: lines.join(""), pairs: lines.length };
       page = await next;
     }
   } catch (error) {
-    if (!AspenError.isCode(error, "lagged")) {
-      throw error;
-    }
+    if (!AspenError.isCode(error, "lagged")) throw error;
     const message = `${error.message}, or use --no-snapshot to read each page at its own revision`;
     throw new AspenError("lagged", message, { details: error.details, cause: error });
   } finally {
@@ -207,9 +191,7 @@ async function earlierContent({ blobs }: ExportSource, key: string, { hash }: Va
   try {
     return await blobs.get(hash);
   } catch (error) {
-    if (!AspenError.isCode(error, "not_found")) {
-      throw error;
-    }
+    if (!AspenError.isCode(error, "not_found")) throw error;
     const message = "a large value changed during the export, and its earlier content is gone; start it again";
     throw new AspenError("lagged", message, { details: { key }, cause: error });
   }
@@ -222,17 +204,13 @@ async function* exportDirectory(
   { hash }: ValueBlob,
 ): AsyncGenerator<ExportChunk, void, void> {
   const content = await blobs.getDirectory(hash);
-  if (content !== undefined) {
-    return yield* exportParts({ key, isDirectory: true }, content);
-  }
+  if (content !== undefined) return yield* exportParts({ key, isDirectory: true }, content);
   const message = `the directory of the key ${JSON.stringify(key)} is gone, or the ticket does not reach its files`;
   throw new AspenError("not_found", message, { details: { key } });
 }
 
 async function* exportContent(key: string, stream: BlobContent): AsyncGenerator<ExportChunk, void, void> {
-  if (stream.byteLength > apiLimits.valueBytesMax) {
-    return yield* exportParts({ key }, stream);
-  }
+  if (stream.byteLength > apiLimits.valueBytesMax) return yield* exportParts({ key }, stream);
   const value = await new PieceReader(stream).takeAll(stream.byteLength);
   yield { text: `${formatRecord({ key, value })}\n`, pairs: 1 };
 }

@@ -23,18 +23,12 @@ export function checkReport(
 }
 
 export function explainLosses(invocation: Invocation, { skipped, expired, withoutLease, withoutFlags }: Tally): void {
-  if (skipped > 0) {
-    invocation.hint(`skipped because of their type: ${keyCountText(skipped)}`);
-  }
-  if (expired > 0) {
-    invocation.hint(`skipped because their time to live had ended: ${keyCountText(expired)}`);
-  }
+  if (skipped > 0) invocation.hint(`skipped because of their type: ${keyCountText(skipped)}`);
+  if (expired > 0) invocation.hint(`skipped because their time to live had ended: ${keyCountText(expired)}`);
   if (withoutLease > 0) {
     invocation.hint(`imported without a lease, whose time the export does not contain: ${keyCountText(withoutLease)}`);
   }
-  if (withoutFlags > 0) {
-    invocation.hint(`imported without flags: ${keyCountText(withoutFlags)}`);
-  }
+  if (withoutFlags > 0) invocation.hint(`imported without flags: ${keyCountText(withoutFlags)}`);
 }
 
 function keyCountText(count: number): string {

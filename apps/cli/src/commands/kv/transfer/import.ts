@@ -66,9 +66,7 @@ export function kvImportCommand(): AspenCommand {
     )
     .run(async (invocation, file: string, options: ImportOptions, command: AspenCommand) => {
       const { from = "csv" } = options;
-      if (from !== "csv") {
-        refuseOptions(command, ["columns", "delimiter", "headerLine"], `with --from ${from}`);
-      }
+      if (from !== "csv") refuseOptions(command, ["columns", "delimiter", "headerLine"], `with --from ${from}`);
       const { runImport } = await import("./run-import.ts");
       return runImport(invocation, file, options);
     });
@@ -107,9 +105,7 @@ function parseEncoding(text: string): string {
  */
 function parseColumns(text: string): CsvColumns {
   const [key = "", value = "", ...others] = text.split(",").map((name) => name.trim());
-  if (key !== "" && value !== "" && others.length === 0) {
-    return { key, value };
-  }
+  if (key !== "" && value !== "" && others.length === 0) return { key, value };
   throw new UsageError(`"${text}" does not name two columns, as in id,text`);
 }
 
@@ -118,11 +114,7 @@ function parseColumns(text: string): CsvColumns {
  * @throws UsageError
  */
 function parseDelimiter(text: string): string {
-  if (text === "tab" || text === String.raw`\t`) {
-    return "\t";
-  }
-  if (/^[\t !#-~]$/.test(text)) {
-    return text;
-  }
+  if (text === "tab" || text === String.raw`\t`) return "\t";
+  if (/^[\t !#-~]$/.test(text)) return text;
   throw new UsageError(`"${text}" is not a separator; use one character such as "," or ";", or the word tab`);
 }

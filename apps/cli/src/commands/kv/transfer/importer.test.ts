@@ -117,9 +117,7 @@ test("IB2: a batch of large values has fewer pairs", async () => {
   const store = createMemoryKeyValueStore();
   const counting = storeWith(store, {
     write: (command) => {
-      if (command.kind === "setMulti") {
-        sizes.push(command.pairs.length);
-      }
+      if (command.kind === "setMulti") sizes.push(command.pairs.length);
       return store.write(command);
     },
   });
@@ -180,9 +178,7 @@ describe("IB3: a run that ends early reports its progress", () => {
     const failing = storeWith(inner, {
       write: async (command) => {
         calls += 1;
-        if (calls === 2) {
-          throw new AspenError("disk_full", "no room");
-        }
+        if (calls === 2) throw new AspenError("disk_full", "no room");
         return inner.write(command);
       },
     });

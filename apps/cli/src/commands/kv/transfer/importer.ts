@@ -108,9 +108,7 @@ export class Importer {
     const end = await this.#read(records);
     // The last, partly filled batch is sent even after an invalid record, so that all valid records before it are
     // written.
-    if (this.#failure === undefined) {
-      await this.#send();
-    }
+    if (this.#failure === undefined) await this.#send();
     await Promise.all(this.#inFlight);
     const outcome = this.#failure === undefined ? end : { kind: "failed" as const, error: this.#failure };
     return { ...this.progress, ...outcome };
@@ -121,31 +119,21 @@ export class Importer {
     const iterator = records[Symbol.asyncIterator]();
     try {
       for (let next = await iterator.next(); next.done !== true; next = await iterator.next()) {
-        if (signal.aborted || this.#failure !== undefined) {
-          break;
-        }
+        if (signal.aborted || this.#failure !== undefined) break;
         const { outcome, ...place } = next.value;
-        if (outcome.kind === "bad") {
-          return { kind: "badLine", line: place.line, reason: outcome.reason };
-        }
+        if (outcome.kind === "bad") return { kind: "badLine", line: place.line, reason: outcome.reason };
         this.#tally = tallied(this.#tally, outcome);
-        if (outcome.kind !== "pair" && outcome.kind !== "part") {
-          continue;
-        }
+        if (outcome.kind !== "pair" && outcome.kind !== "part") continue;
         if (outcome.kind === "part" || (isBlobKey(outcome.pair.key) && outcome.ttlMs === undefined)) {
           const first = outcome.kind === "part" ? outcome.part : onlyPart(outcome.pair);
           const end = await this.#writeLarge(first, place, iterator);
-          if (end !== undefined) {
-            return end;
-          }
+          if (end !== undefined) return end;
           continue;
         }
         const { pair, ttlMs } = outcome;
         this.#add(ttlMs === undefined ? pair : { ...pair, ttlMs }, place);
         const isFull = this.#batch.pairs.size >= batchPairs || this.#batch.bytes >= limits.importBatchBytesMax;
-        if (isFull) {
-          await this.#send();
-        }
+        if (isFull) await this.#send();
       }
     } finally {
       await iterator.return?.();
@@ -164,24 +152,16 @@ export class Importer {
     const { signal } = this.#options;
     await this.#send();
     await Promise.all(this.#inFlight);
-    if (this.#failure !== undefined) {
-      return undefined;
-    }
+    if (this.#failure !== undefined) return undefined;
     const value = new LargeValueLines(first, place, records);
     this.#large = value;
     const { key, byteLength, isDirectory = false } = first;
     try {
       await putBlob(this.#options, { key, byteLength, isDirectory, source: value.content() }, signal);
     } catch (error) {
-      if (signal.aborted) {
-        return { kind: "interrupted" };
-      }
-      if (value.problem !== undefined) {
-        return { kind: "badLine", ...value.problem };
-      }
-      if (!(error instanceof AspenError)) {
-        throw error;
-      }
+      if (signal.aborted) return { kind: "interrupted" };
+      if (value.problem !== undefined) return { kind: "badLine", ...value.problem };
+      if (!(error instanceof AspenError)) throw error;
       this.#failure ??= error;
       return undefined;
     } finally {
@@ -197,9 +177,7 @@ export class Importer {
 
   #add(pair: KeyValuePair | TimedPair, place: RecordPlace): void {
     const batch = this.#batch;
-    if (batch.records === 0) {
-      this.#lastRead.nextLine = place.line;
-    }
+    if (batch.records === 0) this.#lastRead.nextLine = place.line;
     this.#lastRead = batch;
     batch.pairs.set(pair.key, pair);
     batch.bytes += place.byteLength;
@@ -210,37 +188,25 @@ export class Importer {
 
   async #send(): Promise<void> {
     const batch = this.#batch;
-    if (batch.records === 0) {
-      return;
-    }
+    if (batch.records === 0) return;
     this.#batch = emptyBatch();
     await this.#waitForRoom(batch);
-    if (this.#failure !== undefined) {
-      return;
-    }
+    if (this.#failure !== undefined) return;
     this.#sent.push(batch);
     const writing = this.#write(batch);
     this.#inFlight.add(writing);
-    for (const key of batch.pairs.keys()) {
-      this.#keysInFlight.set(key, writing);
-    }
+    for (const key of batch.pairs.keys()) this.#keysInFlight.set(key, writing);
     const settled = (): void => {
       this.#inFlight.delete(writing);
-      for (const key of batch.pairs.keys()) {
-        this.#keysInFlight.delete(key);
-      }
+      for (const key of batch.pairs.keys()) this.#keysInFlight.delete(key);
     };
     // `#write` rejects only because of a bug, which is reported where `#inFlight` is awaited.
     writing.then(settled, settled);
   }
 
   async #waitForRoom(batch: Batch): Promise<void> {
-    while (this.#inFlight.size >= this.#options.concurrency) {
-      await Promise.race(this.#inFlight);
-    }
-    for (const key of batch.pairs.keys()) {
-      await this.#keysInFlight.get(key);
-    }
+    while (this.#inFlight.size >= this.#options.concurrency) await Promise.race(this.#inFlight);
+    for (const key of batch.pairs.keys()) await this.#keysInFlight.get(key);
   }
 
   /** Writes one batch. An error of the cluster is not thrown, but kept in `#failure`, which ends the import. */
@@ -251,17 +217,13 @@ export class Importer {
     const writes: Promise<unknown>[] = pairs
       .filter(isWrittenAlone)
       .map((pair) => store.write({ kind: "set", ...pair }));
-    if (together.length > 0) {
-      writes.push(store.write({ kind: "setMulti", pairs: together }));
-    }
+    if (together.length > 0) writes.push(store.write({ kind: "setMulti", pairs: together }));
     // Even if one write fails, the batch counts as in flight until all of its writes have ended.
     await Promise.allSettled(writes);
     try {
       await Promise.all(writes);
     } catch (error) {
-      if (!(error instanceof AspenError)) {
-        throw error;
-      }
+      if (!(error instanceof AspenError)) throw error;
       this.#failure ??= error;
       return;
     }
@@ -270,9 +232,7 @@ export class Importer {
 
   #written(batch: Batch): void {
     batch.isWritten = true;
-    while (this.#sent[0]?.isWritten === true) {
-      this.#lastWritten = this.#sent.shift() ?? batch;
-    }
+    while (this.#sent[0]?.isWritten === true) this.#lastWritten = this.#sent.shift() ?? batch;
     this.#pairsWritten += batch.records;
     this.#options.onProgress?.(this.progress);
   }

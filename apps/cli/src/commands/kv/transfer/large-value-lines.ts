@@ -29,32 +29,22 @@ export class LargeValueLines {
    */
   async *content(): AsyncGenerator<Uint8Array, undefined> {
     const { key, byteLength } = this.#first;
-    if (this.#first.offset !== 0) {
-      throw this.#refuse("the parts of this value before it are missing");
-    }
+    if (this.#first.offset !== 0) throw this.#refuse("the parts of this value before it are missing");
     yield this.#first.value;
     for (let offset = this.#first.value.byteLength; offset < byteLength;) {
       const next = await this.#records.next();
-      if (next.done === true) {
-        throw this.#refuse("the rest of this value is missing");
-      }
+      if (next.done === true) throw this.#refuse("the rest of this value is missing");
       this.#lastPlace = next.value;
       const { outcome: record } = next.value;
-      if (record.kind === "empty") {
-        continue;
-      }
-      if (record.kind === "bad") {
-        throw this.#refuse(record.reason);
-      }
+      if (record.kind === "empty") continue;
+      if (record.kind === "bad") throw this.#refuse(record.reason);
       const isNext =
         record.kind === "part" &&
         record.part.key === key &&
         record.part.byteLength === byteLength &&
         record.part.isDirectory === this.#first.isDirectory &&
         record.part.offset === offset;
-      if (!isNext) {
-        throw this.#refuse("the next part of the value before it is missing");
-      }
+      if (!isNext) throw this.#refuse("the next part of the value before it is missing");
       yield record.part.value;
       offset += record.part.value.byteLength;
     }

@@ -45,19 +45,13 @@ export function formatPart({ key, byteLength, offset, value, isDirectory }: Valu
 
 export function parseRecord(line: Uint8Array): RecordOutcome {
   const text = decodeText(line);
-  if (text === undefined) {
-    return badOutcome("the line is not valid UTF-8");
-  }
-  if (text.trim() === "") {
-    return { kind: "empty" };
-  }
+  if (text === undefined) return badOutcome("the line is not valid UTF-8");
+  if (text.trim() === "") return { kind: "empty" };
   let record: unknown;
   try {
     record = JSON.parse(text);
   } catch (error) {
-    if (!(error instanceof SyntaxError)) {
-      throw error;
-    }
+    if (!(error instanceof SyntaxError)) throw error;
     const isCut = /^\s*\{/.test(text) && !text.includes("}");
     return badOutcome(`the line is not valid JSON, as in ${EXAMPLE}${isCut ? "; it is incomplete" : ""}`);
   }
@@ -67,9 +61,7 @@ export function parseRecord(line: Uint8Array): RecordOutcome {
 }
 
 function readFields(fields: ReadonlyMap<string, unknown>, text: string): RecordOutcome {
-  if (fields.has("aspenExport")) {
-    return readBound(fields);
-  }
+  if (fields.has("aspenExport")) return readBound(fields);
   const isPart = fields.has("size") && fields.has("offset");
   const names = isPart ? ["key", "directory", "size", "offset", "valueBase64"] : ["key", "value", "valueBase64"];
   const unknown = [...fields.keys()].find((name) => !names.includes(name));
@@ -78,19 +70,13 @@ function readFields(fields: ReadonlyMap<string, unknown>, text: string): RecordO
     return badOutcome(`unknown field "${unknown}"; a line has only "key" and "value" or "valueBase64"${hint}`);
   }
   const key = fields.get("key");
-  if (typeof key !== "string") {
-    return badOutcome('"key" must be a string');
-  }
+  if (typeof key !== "string") return badOutcome('"key" must be a string');
   if (fields.has("value") === fields.has("valueBase64")) {
     return badOutcome('a line must have either "value" or "valueBase64"');
   }
   const value = fields.has("value") ? readText(fields.get("value")) : readBase64(fields.get("valueBase64"));
-  if (typeof value === "string") {
-    return badOutcome(value);
-  }
-  if (stringCount(text) > (isPart ? fields.size + 2 : 2 * fields.size)) {
-    return badOutcome("a field occurs twice");
-  }
+  if (typeof value === "string") return badOutcome(value);
+  if (stringCount(text) > (isPart ? fields.size + 2 : 2 * fields.size)) return badOutcome("a field occurs twice");
   if (value.byteLength > limits.valueBytesMax) {
     return badOutcome(`the value has ${value.byteLength} bytes, more than the limit of ${limits.valueBytesMax}`);
   }
@@ -103,12 +89,8 @@ function readBound(fields: ReadonlyMap<string, unknown>): RecordOutcome {
   if (typeof format === "number" && format > FORMAT) {
     return badOutcome(`the export has format ${format}; import it with the release of Aspen that wrote it`);
   }
-  if (bound === "begin" && format === FORMAT && fields.size === 2) {
-    return { kind: "bound", bound };
-  }
-  if (bound === "end" && fields.size === 1) {
-    return { kind: "bound", bound };
-  }
+  if (bound === "begin" && format === FORMAT && fields.size === 2) return { kind: "bound", bound };
+  if (bound === "end" && fields.size === 1) return { kind: "bound", bound };
   return badOutcome(`the line is neither ${EXPORT_BEGIN} nor ${EXPORT_END}`);
 }
 
@@ -116,9 +98,7 @@ function readPart(pair: KeyValuePair, fields: ReadonlyMap<string, unknown>): Rec
   const byteLength = fields.get("size");
   const offset = fields.get("offset");
   const isDirectory = fields.get("directory");
-  if (isDirectory !== undefined && isDirectory !== true) {
-    return badOutcome('"directory" must be true');
-  }
+  if (isDirectory !== undefined && isDirectory !== true) return badOutcome('"directory" must be true');
   const sizeAbove = isDirectory ? 0 : limits.valueBytesMax;
   if (typeof byteLength !== "number" || !Number.isSafeInteger(byteLength) || byteLength <= sizeAbove) {
     return badOutcome(`"size" must be an integer above ${sizeAbove}`);
@@ -138,9 +118,8 @@ function readPart(pair: KeyValuePair, fields: ReadonlyMap<string, unknown>): Rec
 function stringCount(text: string): number {
   let count = 0;
   for (let start = text.indexOf('"'); start !== -1; start = text.indexOf('"', start + 1)) {
-    do {
-      start = text.indexOf('"', start + 1);
-    } while (isEscaped(text, start));
+    do start = text.indexOf('"', start + 1);
+    while (isEscaped(text, start));
     count += 1;
   }
   return count;
@@ -148,17 +127,13 @@ function stringCount(text: string): number {
 
 function isEscaped(text: string, position: number): boolean {
   let before = position;
-  while (text[before - 1] === "\\") {
-    before -= 1;
-  }
+  while (text[before - 1] === "\\") before -= 1;
   return (position - before) % 2 === 1;
 }
 
 /** Returns the bytes, or the reason why the field is invalid. */
 function readText(text: unknown): Uint8Array | string {
-  if (typeof text !== "string") {
-    return '"value" must be a string';
-  }
+  if (typeof text !== "string") return '"value" must be a string';
   return text.isWellFormed() ? encodeText(text) : '"value" has an unpaired surrogate';
 }
 

@@ -47,9 +47,7 @@ export async function runImport(invocation: Invocation, file: string, options: I
 }
 
 async function openSource(file: string, host: Host): Promise<Source> {
-  if (file === "-") {
-    return { name: "standard input", chunks: host.terminal.input.chunks(), bytesTotal: undefined };
-  }
+  if (file === "-") return { name: "standard input", chunks: host.terminal.input.chunks(), bytesTotal: undefined };
   const source = await openLocalFile(file, host, "import its files one by one");
   return { name: file, chunks: source.pieces(), bytesTotal: source.byteLength };
 }
@@ -59,9 +57,7 @@ function openSourceRecords({ source, options, signal }: Import): Promise<OpenedR
 }
 
 function explain({ invocation, source }: Import, notes: readonly (string | undefined)[]): void {
-  for (const note of notes) {
-    if (note !== undefined) invocation.hint(`${source.name}: ${printable(note)}`);
-  }
+  for (const note of notes) if (note !== undefined) invocation.hint(`${source.name}: ${printable(note)}`);
 }
 
 async function check(
@@ -83,9 +79,7 @@ async function dryRun(task: Import): Promise<ExitCode> {
     invocation.hint(`aspen: interrupted: ${source.name} was not checked completely`);
     return EXIT_CODES.failed;
   }
-  for (const { line, reason } of found.problems) {
-    invocation.hint(`${source.name}:${line}: ${printable(reason)}`);
-  }
+  for (const { line, reason } of found.problems) invocation.hint(`${source.name}:${line}: ${printable(reason)}`);
   explainLosses(invocation, found.tally);
   await invocation.print(checkReport(found, found.format));
   return found.problems.length === 0 ? EXIT_CODES.ok : EXIT_CODES.failed;
@@ -99,18 +93,12 @@ async function dryRun(task: Import): Promise<ExitCode> {
 async function writablePrefixes(invocation: Invocation): Promise<readonly string[]> {
   const isNamed = (invocation.options.ticket ?? invocation.options.ticketFile) !== undefined;
   const text = await invocation.findTicket().catch((error: unknown) => {
-    if (isNamed || !(error instanceof UsageError)) {
-      throw error;
-    }
+    if (isNamed || !(error instanceof UsageError)) throw error;
     invocation.hint("no ticket was found, so the right to write these keys is not checked");
   });
-  if (text === undefined) {
-    return [];
-  }
+  if (text === undefined) return [];
   const outcome = decodeClientTicket(text);
-  if (outcome.kind === "refused") {
-    throw ticketError(outcome.reason);
-  }
+  if (outcome.kind === "refused") throw ticketError(outcome.reason);
   assertMayImport(outcome.ticket, Date.now());
   return outcome.ticket.keyPrefixes;
 }
@@ -120,23 +108,17 @@ async function importSource(task: Import): Promise<ExitCode> {
   const ticket = await invocation.findTicket();
   return invocation.withTicket(ticket, invocation.options.endpoint, async (client) => {
     const startedAtMs = invocation.host.nowMs();
-    if (source.bytesTotal === undefined) {
-      return write(task, client, startedAtMs);
-    }
+    if (source.bytesTotal === undefined) return write(task, client, startedAtMs);
     const decoded = decodeClientTicket(ticket);
     const { problems, format } = await check(task, decoded.kind === "refused" ? [] : decoded.ticket.keyPrefixes);
     // One invalid line of JSON Lines does not reject the whole file: the lines before it are written.
     const refusal = problems.find(({ isOfOneLine }) => !isOfOneLine);
-    if (refusal === undefined && !signal.aborted) {
-      return write(task, client, startedAtMs);
-    }
+    if (refusal === undefined && !signal.aborted) return write(task, client, startedAtMs);
     const outcome = outcomeWithoutWrites(signal.aborted ? undefined : refusal, source.name);
     await invocation.print(
       importReport({ outcome, tally: NOTHING_LOST, format }, invocation.host.nowMs() - startedAtMs),
     );
-    if (refusal === undefined || signal.aborted) {
-      return explainEnd(invocation, outcome, source.name);
-    }
+    if (refusal === undefined || signal.aborted) return explainEnd(invocation, outcome, source.name);
     invocation.hint(`aspen: ${refusal.code}: ${source.name}:${refusal.line}: ${printable(refusal.reason)}`);
     invocation.hint(`  nothing was written${problems.length > 1 ? "; --dry-run lists more problems" : ""}`);
     return EXIT_CODES.failed;
@@ -145,13 +127,9 @@ async function importSource(task: Import): Promise<ExitCode> {
 
 function outcomeWithoutWrites(problem: Problem | undefined, name: string): ImportOutcome {
   const progress = { pairsWritten: 0, writtenThrough: 0 };
-  if (problem === undefined) {
-    return { ...progress, kind: "interrupted" };
-  }
+  if (problem === undefined) return { ...progress, kind: "interrupted" };
   const { code, line, reason } = problem;
-  if (code === "invalid_request") {
-    return { ...progress, kind: "badLine", line, reason };
-  }
+  if (code === "invalid_request") return { ...progress, kind: "badLine", line, reason };
   return { ...progress, kind: "failed", error: new AspenError(code, `${name}:${line}: ${reason}`) };
 }
 
@@ -161,9 +139,7 @@ async function write(task: Import, { store, blobs }: ImportTarget, startedAtMs: 
   const importer = new Importer({ store, blobs, batchPairs: options.batch, concurrency: options.concurrency, signal });
   const transferred = () => ({ pairs: importer.progress.pairsWritten, bytes: importer.bytesDone });
   const { records, format, notes } = await openSourceRecords(task);
-  if (source.bytesTotal === undefined) {
-    explain(task, notes);
-  }
+  if (source.bytesTotal === undefined) explain(task, notes);
   const status = showTransfer(host, transferred, source.bytesTotal);
   const outcome = await importer.runRecords(records).finally(() => status.end());
   const { tally } = importer;

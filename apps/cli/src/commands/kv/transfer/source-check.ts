@@ -37,12 +37,8 @@ export interface SourceCheck {
  * @throws AspenError the error that the cluster would answer with
  */
 export function assertMayImport({ access, expiresAtMs }: ClientTicket, nowMs: number): void {
-  if (expiresAtMs !== undefined && expiresAtMs <= nowMs) {
-    throw ticketError("expired");
-  }
-  if (!allows(access, "write")) {
-    throw new AspenError("forbidden", "an import needs a ticket with write access");
-  }
+  if (expiresAtMs !== undefined && expiresAtMs <= nowMs) throw ticketError("expired");
+  if (!allows(access, "write")) throw new AspenError("forbidden", "an import needs a ticket with write access");
 }
 
 /**
@@ -65,24 +61,18 @@ export async function checkRecords(
     const key = outcome.kind === "pair" ? outcome.pair.key : outcome.kind === "part" ? outcome.part.key : undefined;
     // Once a problem is known, leftover parts of a large value are skipped, because each would only repeat that
     // problem.
-    if (outcome.kind === "part" && outcome.part.offset > 0 && problems.length > 0) {
-      continue;
-    }
+    if (outcome.kind === "part" && outcome.part.offset > 0 && problems.length > 0) continue;
     const problem = outcome.kind === "pair" ? undefined : await problemOf(record, iterator);
-    if (problem !== undefined) {
-      problems.push({ ...problem, code: "invalid_request" });
-    } else if (key === undefined) {
-      continue;
-    } else if (keyPrefixes.length > 0 && !keyPrefixes.some((prefix) => key.startsWith(prefix))) {
+    if (problem !== undefined) problems.push({ ...problem, code: "invalid_request" });
+    else if (key === undefined) continue;
+    else if (keyPrefixes.length > 0 && !keyPrefixes.some((prefix) => key.startsWith(prefix))) {
       const reason = `the ticket does not reach the key ${JSON.stringify(key)}; it reaches ${JSON.stringify(keyPrefixes)}`;
       problems.push({ line, reason, code: "forbidden", isOfOneLine: false });
     } else {
       pairs += 1;
       repeats.add(key, line);
     }
-    if (problems.length === limits.importProblemsMax) {
-      break;
-    }
+    if (problems.length === limits.importProblemsMax) break;
   }
   return { pairs, problems, tally, repeats };
 }
@@ -92,21 +82,15 @@ async function problemOf(
   rest: AsyncIterator<ImportRecord>,
 ): Promise<Omit<Problem, "code"> | undefined> {
   const { line, outcome } = record;
-  if (outcome.kind === "bad") {
-    return { line, reason: outcome.reason, isOfOneLine: outcome.isOfOneLine === true };
-  }
-  if (outcome.kind !== "part") {
-    return undefined;
-  }
+  if (outcome.kind === "bad") return { line, reason: outcome.reason, isOfOneLine: outcome.isOfOneLine === true };
+  if (outcome.kind !== "part") return undefined;
   const value = new LargeValueLines(outcome.part, record, rest);
   try {
     const parts = value.content();
-    while ((await parts.next()).done !== true) {}
+    while ((await parts.next()).done !== true);
     return undefined;
   } catch (error) {
-    if (value.problem === undefined) {
-      throw error;
-    }
+    if (value.problem === undefined) throw error;
     return { ...value.problem, isOfOneLine: false };
   }
 }
@@ -123,9 +107,7 @@ class KeyRepeats {
   }
 
   get note(): string | undefined {
-    if (this.#count === 0) {
-      return undefined;
-    }
+    if (this.#count === 0) return undefined;
     const count = `${this.#isFull ? "at least " : ""}${formatCount(this.#count)}`;
     return `values that replace an earlier one of the same key: ${count}; the first is ${this.#first}`;
   }
@@ -137,9 +119,7 @@ class KeyRepeats {
   add(key: string, line: number): void {
     const earlier = this.#lines.get(key);
     if (earlier !== undefined) {
-      if (this.#count === 0) {
-        this.#first = `${JSON.stringify(key)}, in the lines ${earlier} and ${line}`;
-      }
+      if (this.#count === 0) this.#first = `${JSON.stringify(key)}, in the lines ${earlier} and ${line}`;
       this.#count += 1;
     } else if (!this.#isFull) {
       this.#lines.set(key, line);

@@ -83,17 +83,11 @@ export async function findCsvLayout(
     rowsAt: await rowFinder(head),
   };
   const isNumbered = /^\d+$/.test(columns.key) && /^\d+$/.test(columns.value);
-  if (isNumbered) {
-    return numberedLayout(table, Number(columns.key), Number(columns.value), headerLine);
-  }
+  if (isNumbered) return numberedLayout(table, Number(columns.key), Number(columns.value), headerLine);
   for (let line = headerLine ?? 1; line <= (headerLine ?? HEADER_LINE_MAX); line += 1) {
     const found = table.delimiters.flatMap((one) => namedLayout(table, columns, { line, delimiter: one, headerLine }));
-    if (found.length > 1) {
-      return ambiguity(table.delimiters);
-    }
-    if (found.length === 1) {
-      return found[0];
-    }
+    if (found.length > 1) return ambiguity(table.delimiters);
+    if (found.length === 1) return found[0];
   }
   return undefined;
 }
@@ -118,9 +112,7 @@ async function rowFinder(head: Uint8Array): Promise<RowFinder> {
       });
       return { rows, isValid: true };
     } catch (error) {
-      if (!(error instanceof CsvError)) {
-        throw error;
-      }
+      if (!(error instanceof CsvError)) throw error;
       // An unclosed quote is no error here, because only the start of the file is parsed, which may end inside a value.
       return { rows, isValid: error.code === "CSV_QUOTE_NOT_CLOSED" };
     }
@@ -141,16 +133,12 @@ function namedLayout(table: Table, columns: CsvColumns, attempt: Attempt): reado
   const { line, delimiter, headerLine } = attempt;
   const start = table.lineStarts[line - 1];
   const header = start === undefined ? undefined : table.rowsAt(start, delimiter, 1).rows[0];
-  if (header === undefined) {
-    return [];
-  }
+  if (header === undefined) return [];
   const keys = columnsNamed(header.cells, columns.key);
   const values = columnsNamed(header.cells, columns.value);
   const keyColumn = keys[0];
   const valueColumn = values[0];
-  if (keyColumn === undefined || valueColumn === undefined) {
-    return [];
-  }
+  if (keyColumn === undefined || valueColumn === undefined) return [];
   if (keys.length > 1 || values.length > 1) {
     const choice = `--columns ${keyColumn + 1},${valueColumn + 1} --header-line ${line}`;
     return [`several columns are named "${keys.length > 1 ? columns.key : columns.value}"; choose, as in ${choice}`];
@@ -191,25 +179,19 @@ function numberedLayout(
 ): CsvLayout | string | undefined {
   const hasHeader = headerLine !== undefined && headerLine > 0;
   const start = table.lineStarts[hasHeader ? headerLine - 1 : SEPARATOR_LINE.test(table.text) ? 1 : 0];
-  if (key === 0 || value === 0 || key === value || start === undefined) {
-    return undefined;
-  }
+  if (key === 0 || value === 0 || key === value || start === undefined) return undefined;
   const readings = table.delimiters.flatMap((delimiter) => {
     const { rows: all, isValid } = table.rowsAt(start, delimiter, COMPARED_ROWS_MAX);
     const rows = all.filter(({ cells, end }) => !isBlank(cells) && (table.isWhole || end < table.text.length));
     const first = rows[0] ?? all.find(({ cells }) => !isBlank(cells));
-    if (first === undefined || first.cells.length < Math.max(key, value)) {
-      return [];
-    }
+    if (first === undefined || first.cells.length < Math.max(key, value)) return [];
     // Only a row with too few columns rules a separator out. One with too many may just have a value without quotes.
     const fits = isValid && rows.every(({ cells }) => cells.length >= Math.max(key, value));
     return [{ delimiter, first, fits }];
   });
   const fitting = readings.length === 1 ? readings : readings.filter(({ fits }) => fits);
   const [reading] = fitting;
-  if (readings.length === 0) {
-    return undefined;
-  }
+  if (readings.length === 0) return undefined;
   if (reading === undefined || fitting.length > 1) {
     return ambiguity((reading === undefined ? readings : fitting).map(({ delimiter }) => delimiter));
   }

@@ -45,28 +45,20 @@ export async function* csvRecords(
     lastByte = data.at(-1) ?? lastByte;
     error = await new Promise((resolve) => void parser.write(data, resolve));
     yield* records.splice(0);
-    if (error instanceof Error) {
-      break;
-    }
+    if (error instanceof Error) break;
   }
   if (!(error instanceof Error)) {
     isUnended = lastByte !== LINE_FEED && lastByte !== RETURN;
     error = await new Promise((resolve) => void parser.end(resolve));
     yield* records;
   }
-  if (!(error instanceof Error)) {
-    return;
-  }
-  if (!(error instanceof CsvError)) {
-    throw error;
-  }
+  if (!(error instanceof Error)) return;
+  if (!(error instanceof CsvError)) throw error;
   yield { line, lastLine: line, byteLength: 0, endOffset, outcome: badOutcome(syntaxProblem(error.code, rowBytesMax)) };
 }
 
 function syntaxProblem(code: string, rowBytesMax: number): string {
-  if (code === "CSV_QUOTE_NOT_CLOSED") {
-    return "the file is incomplete, or a double quote in this row is never closed";
-  }
+  if (code === "CSV_QUOTE_NOT_CLOSED") return "the file is incomplete, or a double quote in this row is never closed";
   if (code === "CSV_MAX_RECORD_SIZE") {
     return `the row is longer than ${rowBytesMax} bytes, or a double quote in it is never closed`;
   }
@@ -74,9 +66,7 @@ function syntaxProblem(code: string, rowBytesMax: number): string {
 }
 
 function lineEndCount(cell: Buffer): number {
-  if (!cell.includes(LINE_FEED) && !cell.includes(RETURN)) {
-    return 0;
-  }
+  if (!cell.includes(LINE_FEED) && !cell.includes(RETURN)) return 0;
   return cell.toString("latin1").match(/\r\n|\n|\r/g)?.length ?? 0;
 }
 
@@ -86,9 +76,7 @@ function lineEndCount(cell: Buffer): number {
  */
 function rowOutcome(row: readonly Buffer[], layout: CsvLayout, isUnended: boolean): RecordOutcome {
   const { keyColumn, valueColumn, columnCount, guessedNames } = layout;
-  if (row.every((cell) => cell.toString().trim() === "")) {
-    return { kind: "empty" };
-  }
+  if (row.every((cell) => cell.toString().trim() === "")) return { kind: "empty" };
   if (row.slice(columnCount).some((cell) => cell.byteLength > 0)) {
     return badOutcome(
       `the row has ${row.length} columns, and the table ${columnCount}; a text with the separator needs double quotes`,

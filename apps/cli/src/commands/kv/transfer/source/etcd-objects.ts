@@ -30,13 +30,9 @@ export class EtcdReader implements ObjectReader {
     this.#entries += 1;
     const outcome = entryOutcome(text);
     const withheld = this.#withheld;
-    if (withheld === undefined || outcome.kind !== "pair") {
-      return [outcome];
-    }
+    if (withheld === undefined || outcome.kind !== "pair") return [outcome];
     withheld.push(outcome);
-    if (outcome.pair.value.byteLength === 0) {
-      return withheld.length < WITHHELD_KEYS_MAX ? [] : this.end();
-    }
+    if (outcome.pair.value.byteLength === 0) return withheld.length < WITHHELD_KEYS_MAX ? [] : this.end();
     this.#withheld = undefined;
     return withheld;
   }
@@ -48,9 +44,7 @@ export class EtcdReader implements ObjectReader {
     const entries = this.#entries;
     this.#entries = 0;
     const fields = fieldsOf(text);
-    if (typeof fields === "string") {
-      return [badOutcome(fields)];
-    }
+    if (typeof fields === "string") return [badOutcome(fields)];
     const other = otherField(fields, ANSWER_FIELDS);
     if (other !== undefined || (fields["header"] === undefined && fields["kvs"] === undefined)) {
       return [
@@ -59,9 +53,7 @@ export class EtcdReader implements ObjectReader {
     }
     // The HTTP interface writes numbers as text.
     const count = Number(fields["count"] ?? 0);
-    if (this.#isPartAllowed || (fields["more"] !== true && !(count > entries))) {
-      return [];
-    }
+    if (this.#isPartAllowed || (fields["more"] !== true && !(count > entries))) return [];
     const part = count > entries ? `${formatCount(entries)} of ${formatCount(count)} keys` : "only a part of the keys";
     const advice = `dump them without a limit: ${COMMAND}; or import this part with --allow-partial`;
     return [badOutcome(`the dump is incomplete: it has ${part}; ${advice}`)];
@@ -70,9 +62,7 @@ export class EtcdReader implements ObjectReader {
   end(): readonly RecordOutcome[] {
     const count = this.#withheld?.length ?? 0;
     this.#withheld = undefined;
-    if (count === 0) {
-      return [];
-    }
+    if (count === 0) return [];
     const reason = "the dump is incomplete: its keys have no values, as with --keys-only";
     return [badOutcome(`${reason}; if the values are really empty, use --allow-partial`)];
   }
@@ -80,25 +70,15 @@ export class EtcdReader implements ObjectReader {
 
 function entryOutcome(text: Uint8Array): RecordOutcome {
   const fields = fieldsOf(text);
-  if (typeof fields === "string") {
-    return badOutcome(fields);
-  }
+  if (typeof fields === "string") return badOutcome(fields);
   const other = otherField(fields, ENTRY_FIELDS);
-  if (other !== undefined) {
-    return badOutcome(`the entries of etcd have no field ${other}`);
-  }
+  if (other !== undefined) return badOutcome(`the entries of etcd have no field ${other}`);
   const key = base64Field(fields, "key");
   const value = base64Field(fields, "value");
-  if (typeof key === "string") {
-    return badOutcome(key);
-  }
-  if (typeof value === "string") {
-    return badOutcome(value);
-  }
+  if (typeof key === "string") return badOutcome(key);
+  if (typeof value === "string") return badOutcome(value);
   const name = decodeText(key);
-  if (name === undefined) {
-    return badOutcome(`the key ${JSON.stringify(fields["key"])} is not text in UTF-8`);
-  }
+  if (name === undefined) return badOutcome(`the key ${JSON.stringify(fields["key"])} is not text in UTF-8`);
   const hasLease = fields["lease"] !== undefined && fields["lease"] !== 0 && fields["lease"] !== "0";
   return pairOutcome({ key: name, value }, hasLease ? { loss: "lease" } : {});
 }

@@ -17,16 +17,12 @@ export async function* withWholeExports(
       yield record;
       continue;
     }
-    if (outcome.bound === "begin" && beginLine !== undefined) {
-      yield { ...record, outcome: cutOff() };
-    }
+    if (outcome.bound === "begin" && beginLine !== undefined) yield { ...record, outcome: cutOff() };
     if (outcome.bound === "end" && beginLine === undefined) {
       yield { ...record, outcome: badOutcome("the file is incomplete: the export that ends here has no begin line") };
     }
     beginLine = outcome.bound === "begin" ? line : undefined;
     yield record;
   }
-  if (last !== undefined && beginLine !== undefined) {
-    yield { ...last, line: last.lastLine, outcome: cutOff() };
-  }
+  if (last !== undefined && beginLine !== undefined) yield { ...last, line: last.lastLine, outcome: cutOff() };
 }

@@ -16,23 +16,12 @@ export function firstFields(text: string, inside?: string): FieldStarts {
   const fields = new Map<string, string>();
   let depth = 0;
   for (const { 0: token, 1: name, 2: start, index } of text.matchAll(TOKENS)) {
-    if (token === "{") {
-      depth += 1;
-    }
-    if (token === "}") {
-      depth -= 1;
-    }
-    if (token === "}" && depth <= 0) {
-      break;
-    }
-    if (depth !== 1 || name === undefined || start === undefined) {
-      continue;
-    }
-    if (inside === undefined) {
-      fields.set(name, start);
-    } else if (name === inside && "[{".includes(start)) {
-      return firstFields(text.slice(index + token.length));
-    }
+    if (token === "{") depth += 1;
+    if (token === "}") depth -= 1;
+    if (token === "}" && depth <= 0) break;
+    if (depth !== 1 || name === undefined || start === undefined) continue;
+    if (inside === undefined) fields.set(name, start);
+    else if (name === inside && "[{".includes(start)) return firstFields(text.slice(index + token.length));
   }
   return fields;
 }

@@ -54,13 +54,9 @@ export function pairOutcome(
 ): RecordOutcome {
   try {
     assertUserKey(pair.key);
-    if (extra.ttlMs !== undefined) {
-      assertLeaseTtl(extra.ttlMs);
-    }
+    if (extra.ttlMs !== undefined) assertLeaseTtl(extra.ttlMs);
   } catch (error) {
-    if (error instanceof AspenError) {
-      return badOutcome(error.message);
-    }
+    if (error instanceof AspenError) return badOutcome(error.message);
     throw error;
   }
   return { kind: "pair", pair, ...extra };
@@ -81,15 +77,9 @@ export interface Tally {
 export const NOTHING_LOST: Tally = { skipped: 0, expired: 0, withoutLease: 0, withoutFlags: 0 };
 
 export function tallied(tally: Tally, outcome: RecordOutcome): Tally {
-  if (outcome.kind === "skipped") {
-    return { ...tally, skipped: tally.skipped + 1 };
-  }
-  if (outcome.kind === "expired") {
-    return { ...tally, expired: tally.expired + 1 };
-  }
-  if (outcome.kind !== "pair" || outcome.loss === undefined) {
-    return tally;
-  }
+  if (outcome.kind === "skipped") return { ...tally, skipped: tally.skipped + 1 };
+  if (outcome.kind === "expired") return { ...tally, expired: tally.expired + 1 };
+  if (outcome.kind !== "pair" || outcome.loss === undefined) return tally;
   return outcome.loss === "lease"
     ? { ...tally, withoutLease: tally.withoutLease + 1 }
     : { ...tally, withoutFlags: tally.withoutFlags + 1 };

@@ -12,12 +12,8 @@ export function fieldsOf(object: Uint8Array, reviver?: (name: string, value: unk
   try {
     return JSON.parse(Buffer.from(object).toString(), reviver) as Fields;
   } catch (error) {
-    if (error instanceof RangeError) {
-      return "the object is nested too deeply";
-    }
-    if (error instanceof SyntaxError) {
-      return NOT_JSON;
-    }
+    if (error instanceof RangeError) return "the object is nested too deeply";
+    if (error instanceof SyntaxError) return NOT_JSON;
     throw error;
   }
 }

@@ -48,9 +48,7 @@ export async function* jsonObjectRecords(
   for await (const chunk of chunks) {
     const canContinue = finder.read(chunk);
     yield* finder.records.splice(0);
-    if (!canContinue) {
-      return;
-    }
+    if (!canContinue) return;
   }
   finder.end();
   yield* finder.records;
@@ -92,32 +90,21 @@ class ObjectFinder {
     try {
       this.#tokenize(chunk);
     } catch (error) {
-      if (!(error instanceof TokenizerError)) {
-        throw error;
-      }
-      if (this.#isInObject) {
-        this.#add([badOutcome(NOT_JSON)], this.#objectLine);
-      } else {
-        this.#add([this.#stray()]);
-      }
+      if (!(error instanceof TokenizerError)) throw error;
+      if (this.#isInObject) this.#add([badOutcome(NOT_JSON)], this.#objectLine);
+      else this.#add([this.#stray()]);
       return false;
     }
     const max = this.#place === "envelope" ? ENVELOPE_BYTES_MAX : this.#options.objectBytesMax;
-    if ([...this.#envelope, ...this.#uncut].reduce((sum, piece) => sum + piece.byteLength, 0) <= max) {
-      return true;
-    }
+    if ([...this.#envelope, ...this.#uncut].reduce((sum, piece) => sum + piece.byteLength, 0) <= max) return true;
     this.#add([badOutcome(`the object that starts here has no end within ${max} bytes`)], this.#objectLine);
     return false;
   }
 
   end(): void {
-    if (this.#place !== "outside") {
-      this.#add([badOutcome(CUT)]);
-    } else if (Buffer.concat(this.#uncut).toString().trim() !== "") {
-      this.#add([this.#stray()]);
-    } else {
-      this.#add(this.#options.reader.end?.() ?? []);
-    }
+    if (this.#place !== "outside") this.#add([badOutcome(CUT)]);
+    else if (Buffer.concat(this.#uncut).toString().trim() !== "") this.#add([this.#stray()]);
+    else this.#add(this.#options.reader.end?.() ?? []);
   }
 
   get #isInObject(): boolean {
@@ -135,19 +122,13 @@ class ObjectFinder {
       const byte = chunk[at] ?? 0;
       const isInEscape = this.#isAfterBackslash || byte === BACKSLASH;
       this.#isAfterBackslash = isInEscape && !this.#isAfterBackslash;
-      if (byte >= SPACE && byte <= DELETE && !isInEscape) {
-        continue;
-      }
+      if (byte >= SPACE && byte <= DELETE && !isInEscape) continue;
       const isLineEnd = byte === LINE_FEED || byte === RETURN;
       ascii[at] = isLineEnd || byte === TAB ? SPACE : UNDERSCORE;
-      if (!isLineEnd) {
-        continue;
-      }
+      if (!isLineEnd) continue;
       this.#tokenizer.write(ascii.subarray(start, at + 1));
       start = at + 1;
-      if (byte === RETURN || (chunk[at - 1] ?? this.#lastByte) !== RETURN) {
-        this.#line += 1;
-      }
+      if (byte === RETURN || (chunk[at - 1] ?? this.#lastByte) !== RETURN) this.#line += 1;
     }
     this.#tokenizer.write(ascii.subarray(start));
     this.#lastByte = chunk.at(-1) ?? this.#lastByte;
@@ -159,32 +140,20 @@ class ObjectFinder {
     if (token === TokenType.LEFT_BRACE && (isInList || enclosure !== "[")) {
       this.#place = isInList || enclosure === "" ? "record" : "envelope";
       this.#objectLine = this.#line;
-    } else if (token === TokenType.LEFT_BRACKET && !isInList && enclosure === "[") {
-      this.#place = "list";
-    } else if (token === TokenType.RIGHT_BRACKET && isInList) {
-      this.#place = enclosure === "[" ? "outside" : "envelope";
-    } else if (token !== TokenType.COMMA) {
-      throw new TokenizerError("not an object");
-    }
+    } else if (token === TokenType.LEFT_BRACKET && !isInList && enclosure === "[") this.#place = "list";
+    else if (token === TokenType.RIGHT_BRACKET && isInList) this.#place = enclosure === "[" ? "outside" : "envelope";
+    else if (token !== TokenType.COMMA) throw new TokenizerError("not an object");
     this.#depth = 1;
     this.#cut(this.#isInObject ? offset : offset + 1);
   }
 
   #takeInObject({ token, value, offset }: ParsedTokenInfo): void {
     const { enclosure, reader } = this.#options;
-    if (token === TokenType.STRING) {
-      this.#lastString = value;
-    }
-    if (token === TokenType.LEFT_BRACE || token === TokenType.LEFT_BRACKET) {
-      this.#depth += 1;
-    }
-    if (token === TokenType.RIGHT_BRACE || token === TokenType.RIGHT_BRACKET) {
-      this.#depth -= 1;
-    }
+    if (token === TokenType.STRING) this.#lastString = value;
+    if (token === TokenType.LEFT_BRACE || token === TokenType.LEFT_BRACKET) this.#depth += 1;
+    if (token === TokenType.RIGHT_BRACE || token === TokenType.RIGHT_BRACKET) this.#depth -= 1;
     if (this.#place === "record") {
-      if (this.#depth > 0) {
-        return;
-      }
+      if (this.#depth > 0) return;
       this.#place = enclosure === "" ? "outside" : "list";
       this.#add(reader.object(this.#cut(offset + 1)), this.#objectLine);
     } else if (this.#depth === 0) {

@@ -22,17 +22,13 @@ export async function* lineRecords(
 
 function lineOutcome(line: Uint8Array, hasLineEnd: boolean): RecordOutcome {
   const outcome = parseRecord(line);
-  if (outcome.kind !== "bad") {
-    return outcome;
-  }
+  if (outcome.kind !== "bad") return outcome;
   // This tells a truncated line from a merely invalid one: outside its strings, a truncated object has no closing
   // brace, even if an editor has added a line break.
   const syntax = Buffer.from(line)
     .toString("latin1")
     .replaceAll(/\\./g, "")
     .replaceAll(/"[^"]*("|$)/g, "");
-  if (!syntax.includes("{") || syntax.includes("}")) {
-    return { ...outcome, isOfOneLine: true };
-  }
+  if (!syntax.includes("{") || syntax.includes("}")) return { ...outcome, isOfOneLine: true };
   return hasLineEnd ? outcome : badOutcome("the file is incomplete: it ends inside this line");
 }

@@ -6,9 +6,7 @@ import { openRecords, type SourceOptions } from "./open-records.ts";
 const GUESSED: SourceOptions = { format: undefined, encoding: undefined, columns: undefined, otherTypes: undefined };
 
 async function* pieces(bytes: Uint8Array, size: number): AsyncGenerator<Uint8Array> {
-  for (let start = 0; start < bytes.byteLength; start += size) {
-    yield bytes.subarray(start, start + size);
-  }
+  for (let start = 0; start < bytes.byteLength; start += size) yield bytes.subarray(start, start + size);
 }
 
 /** `key=value` for each pair, and `line: reason` for what cannot be read. */
@@ -17,12 +15,8 @@ async function read(source: string | Uint8Array, options: Partial<SourceOptions>
   const { format, records } = await openRecords(pieces(bytes, size), { ...GUESSED, ...options });
   const items: string[] = [];
   for (const { line, outcome } of await collected(records)) {
-    if (outcome.kind === "pair") {
-      items.push(`${outcome.pair.key}=${decodeText(outcome.pair.value)}`);
-    }
-    if (outcome.kind === "bad") {
-      items.push(`${line}: ${outcome.reason}`);
-    }
+    if (outcome.kind === "pair") items.push(`${outcome.pair.key}=${decodeText(outcome.pair.value)}`);
+    if (outcome.kind === "bad") items.push(`${line}: ${outcome.reason}`);
   }
   return { format, items };
 }
@@ -89,9 +83,7 @@ describe.each(FILES)("%s: %s", (format, _name, text) => {
   });
 
   test("the chunks do not matter", async () => {
-    for (const size of [1, 7]) {
-      expect(await read(text, {}, size)).toEqual({ format, items: PAIRS });
-    }
+    for (const size of [1, 7]) expect(await read(text, {}, size)).toEqual({ format, items: PAIRS });
   });
 });
 
@@ -215,9 +207,7 @@ test.each<[string, SourceOptions, readonly string[]]>([
   [`${ETCD}\n${ETCD}\n`, {}, [...PAIRS, ...PAIRS]],
   ['[{"key":"folder/","flags":0,"value":""}]', {}, ["folder/="]],
 ])("%j with %j has one reading", async (text, options, pairs) => {
-  for (const size of [1, 65_536]) {
-    expect((await read(text, options, size)).items).toEqual(pairs);
-  }
+  for (const size of [1, 65_536]) expect((await read(text, options, size)).items).toEqual(pairs);
 });
 
 test.each([1, 65_536])("escapes end no string and a wrong one hides no later record, in chunks of %d", async (size) => {

@@ -64,9 +64,7 @@ async function* untilNotText(records: AsyncIterable<ImportRecord>): AsyncGenerat
 
 /** @throws the error, unless it is about bytes that cannot be decoded */
 function notTextRecord(error: unknown): ImportRecord {
-  if (!(error instanceof NotTextError)) {
-    throw error;
-  }
+  if (!(error instanceof NotTextError)) throw error;
   const { line } = error;
   return { line, lastLine: line, byteLength: 0, endOffset: 0, outcome: badOutcome(notTextReason(error)) };
 }
@@ -146,9 +144,7 @@ async function* counted(
     endOffset = record.endOffset;
     yield record;
   }
-  if (count === expected) {
-    return;
-  }
+  if (count === expected) return;
   const keys = `it has ${formatCount(count)} keys, and --expect-keys says ${formatCount(expected)}`;
   const outcome = badOutcome(`the file is ${count < expected ? "incomplete" : "not the expected one"}: ${keys}`);
   yield { line, lastLine: line, byteLength: 0, endOffset, outcome };
@@ -170,14 +166,10 @@ async function withHead(
   let head = Buffer.alloc(0);
   while (head.byteLength < HEAD_BYTES) {
     const next = await iterator.next();
-    if (next.done === true) {
-      return { head, isWhole: true, chunks: rejoined(read, iterator) };
-    }
+    if (next.done === true) return { head, isWhole: true, chunks: rejoined(read, iterator) };
     read.push(next.value);
     head = Buffer.concat([head, next.value]);
-    if (next.value.includes(LINE_FEED) && (await isEnough(head.subarray(0, HEAD_BYTES)))) {
-      break;
-    }
+    if (next.value.includes(LINE_FEED) && (await isEnough(head.subarray(0, HEAD_BYTES)))) break;
   }
   return { head: head.subarray(0, HEAD_BYTES), isWhole: false, chunks: rejoined(read, iterator) };
 }
@@ -188,9 +180,7 @@ async function* rejoined(
 ): AsyncGenerator<Uint8Array, void, void> {
   try {
     yield* read;
-    for (let next = await rest.next(); next.done !== true; next = await rest.next()) {
-      yield next.value;
-    }
+    for (let next = await rest.next(); next.done !== true; next = await rest.next()) yield next.value;
   } finally {
     await rest.return?.();
   }
@@ -198,7 +188,5 @@ async function* rejoined(
 
 /** Turns carriage returns into line feeds, for files from classic Mac OS, whose lines end with CR alone. */
 async function* withLineFeeds(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
-  for await (const chunk of chunks) {
-    yield chunk.map((byte) => (byte === RETURN ? LINE_FEED : byte));
-  }
+  for await (const chunk of chunks) yield chunk.map((byte) => (byte === RETURN ? LINE_FEED : byte));
 }

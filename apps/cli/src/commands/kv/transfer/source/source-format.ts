@@ -44,9 +44,7 @@ export async function layoutOf(head: Uint8Array, options: FormatOptions, isWhole
   const { format, columns, delimiter, headerLine } = options;
   const text = Buffer.from(head).toString().trimStart();
   const problem = foreignProblem(text);
-  if (problem !== undefined) {
-    return unknown(problem);
-  }
+  if (problem !== undefined) return unknown(problem);
   if (text === "") {
     const isNeverEmpty = format === "etcd" || format === "consul" || format === "object";
     return isNeverEmpty ? unknown("the file is empty, so its export has failed") : { kind: "lines" };
@@ -55,24 +53,14 @@ export async function layoutOf(head: Uint8Array, options: FormatOptions, isWhole
   const isTable = format === "csv" || (format === undefined && (columns ?? delimiter ?? headerLine) !== undefined);
   if (isTable || (format === undefined && !isJson)) {
     const csv = await findCsvLayout(head, options, isWhole);
-    if (csv === undefined) {
-      return unknown(isTable ? noColumns(options) : noFormat(text));
-    }
+    if (csv === undefined) return unknown(isTable ? noColumns(options) : noFormat(text));
     return typeof csv === "string" ? unknown(csv) : { kind: "table", csv };
   }
   const chosen = format ?? jsonFormat(text);
-  if (typeof chosen !== "string") {
-    return chosen;
-  }
-  if (!isJson) {
-    return unknown(notJson(chosen));
-  }
-  if (chosen === "jsonl" && isObjectOnOneLine(text)) {
-    return { kind: "lines" };
-  }
-  if (text.startsWith("[")) {
-    return { kind: "objects", format: chosen, enclosure: "[" };
-  }
+  if (typeof chosen !== "string") return chosen;
+  if (!isJson) return unknown(notJson(chosen));
+  if (chosen === "jsonl" && isObjectOnOneLine(text)) return { kind: "lines" };
+  if (text.startsWith("[")) return { kind: "objects", format: chosen, enclosure: "[" };
   // An object with a `key` is a single entry of etcd, as `jq '.kvs[]'` prints it. Any other is a whole response.
   const isAnswer = chosen === "etcd" && !firstFields(text).has("key");
   return { kind: "objects", format: chosen, enclosure: isAnswer ? "{[" : "" };
@@ -84,9 +72,7 @@ export async function layoutOf(head: Uint8Array, options: FormatOptions, isWhole
  */
 export async function isRecognised(head: Uint8Array, options: FormatOptions): Promise<boolean> {
   const layout = await layoutOf(head, options, false);
-  if (layout.kind === "table") {
-    return layout.csv.isSettled;
-  }
+  if (layout.kind === "table") return layout.csv.isSettled;
   return layout.kind === "lines" && /^\s*\{.*\}[ \t\r]*\n/.test(Buffer.from(head).toString());
 }
 
@@ -104,9 +90,7 @@ export function notTextReason({ problem, start }: NotTextError): string {
 
 function noColumns({ columns, headerLine }: CsvOptions): string {
   const lines = headerLine === undefined ? "no line has" : `line ${headerLine} does not have`;
-  if (columns !== undefined) {
-    return `${lines} the columns ${columns.key} and ${columns.value}`;
-  }
+  if (columns !== undefined) return `${lines} the columns ${columns.key} and ${columns.value}`;
   return `${lines} the column names "key" and "value"; name the columns, as in --columns id,text, or --columns 1,2`;
 }
 
@@ -117,12 +101,8 @@ function noFormat(text: string): string {
 }
 
 function notJson(format: JsonFormat): string {
-  if (format === "etcd") {
-    return `this is not JSON; export the keys with: ${ETCD_COMMAND}`;
-  }
-  if (format === "consul") {
-    return "this is not JSON; export the keys with: consul kv export";
-  }
+  if (format === "etcd") return `this is not JSON; export the keys with: ${ETCD_COMMAND}`;
+  if (format === "consul") return "this is not JSON; export the keys with: consul kv export";
   return "this is not JSON";
 }
 
@@ -133,26 +113,16 @@ function notJson(format: JsonFormat): string {
 function jsonFormat(text: string): JsonFormat | Unknown {
   const fields = firstFields(text);
   const isNumber = (name: string): boolean => NUMBER_START.test(fields.get(name) ?? "");
-  if (isEtcdEntry(fields) || isEtcdEntry(firstFields(text, "kvs"))) {
-    return "etcd";
-  }
+  if (isEtcdEntry(fields) || isEtcdEntry(firstFields(text, "kvs"))) return "etcd";
   const header = firstFields(text, "header");
-  if (header.has("cluster_id") || (header.has("revision") && fields.get("kvs") === "[")) {
-    return "etcd";
-  }
+  if (header.has("cluster_id") || (header.has("revision") && fields.get("kvs") === "[")) return "etcd";
   if (fields.get("kvs") === "[") {
     return unknown(`"kvs" lacks the revisions of a dump of etcd; if its keys and values are base64, use --from etcd`);
   }
-  if (isNumber("db") && fields.has("key") && fields.has("type")) {
-    return "redis";
-  }
-  if (!(fields.has("key") && isNumber("flags")) && !(fields.has("Key") && isNumber("Flags"))) {
-    return "jsonl";
-  }
+  if (isNumber("db") && fields.has("key") && fields.has("type")) return "redis";
+  if (!(fields.has("key") && isNumber("flags")) && !(fields.has("Key") && isNumber("Flags"))) return "jsonl";
   const isAsOfConsul = text.startsWith("[") || fields.has("ModifyIndex");
-  if (isAsOfConsul && [...fields.keys()].every((name) => CONSUL_FIELDS.has(name))) {
-    return "consul";
-  }
+  if (isAsOfConsul && [...fields.keys()].every((name) => CONSUL_FIELDS.has(name))) return "consul";
   return unknown(
     `the entries have "flags", but this is not what Consul exports; if the values are base64, use --from consul; ` +
       `if they are text, keep only the fields "key" and "value": jq -c '{key, value}'`,
@@ -176,26 +146,16 @@ function isObjectOnOneLine(text: string): boolean {
  * Recognises files that cannot be imported, such as archives and snapshots, and returns advice on what to do instead.
  */
 function foreignProblem(text: string): string | undefined {
-  if (text.startsWith("\u001F\u008B")) {
-    return "the file is compressed; use: gunzip -c FILE | aspen kv import -";
-  }
-  if (text.startsWith("PK\u0003\u0004")) {
-    return "this is a workbook or a ZIP archive; save the table as CSV";
-  }
-  if (/^aspen-backup \d+\n/.test(text)) {
-    return 'this is a backup of a cluster; "aspen-node restore" reads it';
-  }
+  if (text.startsWith("\u001F\u008B")) return "the file is compressed; use: gunzip -c FILE | aspen kv import -";
+  if (text.startsWith("PK\u0003\u0004")) return "this is a workbook or a ZIP archive; save the table as CSV";
+  if (/^aspen-backup \d+\n/.test(text)) return 'this is a backup of a cluster; "aspen-node restore" reads it';
   if (text.startsWith("SQLite format 3\0")) {
     return 'this is a database of SQLite; if it is the copy of a document, "aspen doc ls" reads it';
   }
   if (/^REDIS00\d\d[^\w,;|\t]/.test(text)) {
     return "this is a snapshot of Redis; convert it with: redis-dump, or rdb -c json FILE";
   }
-  if (/^\*\d+\r\n\$\d+\r\n/.test(text)) {
-    return "this is the log of Redis; export its keys with redis-dump";
-  }
-  if (text.startsWith("```")) {
-    return "the file starts with ```, which is not data; remove the lines with it";
-  }
+  if (/^\*\d+\r\n\$\d+\r\n/.test(text)) return "this is the log of Redis; export its keys with redis-dump";
+  if (text.startsWith("```")) return "the file starts with ```, which is not data; remove the lines with it";
   return undefined;
 }

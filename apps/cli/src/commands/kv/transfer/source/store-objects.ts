@@ -27,21 +27,13 @@ const TTL_GONE = -2;
 /** Reads one entry from the output of `consul kv export`, or from the response of Consul's HTTP interface. */
 export function consulOutcomes(text: Uint8Array): readonly RecordOutcome[] {
   const fields = fieldsOf(text);
-  if (typeof fields === "string") {
-    return [badOutcome(fields)];
-  }
+  if (typeof fields === "string") return [badOutcome(fields)];
   const [keyName, valueName, flagsName] = "Key" in fields ? ["Key", "Value", "Flags"] : ["key", "value", "flags"];
   const key = fields[keyName];
-  if (typeof key !== "string" || key === "") {
-    return [badOutcome(`the entry has no "${keyName}"`)];
-  }
-  if (!(valueName in fields)) {
-    return [badOutcome(`the entry has no "${valueName}", which Consul always exports`)];
-  }
+  if (typeof key !== "string" || key === "") return [badOutcome(`the entry has no "${keyName}"`)];
+  if (!(valueName in fields)) return [badOutcome(`the entry has no "${valueName}", which Consul always exports`)];
   const value = base64Field(fields, valueName);
-  if (typeof value === "string") {
-    return [badOutcome(value)];
-  }
+  if (typeof value === "string") return [badOutcome(value)];
   const hasFlags = typeof fields[flagsName] === "number" && fields[flagsName] !== 0;
   return [pairOutcome({ key, value }, hasFlags ? { loss: "flags" } : {})];
 }
@@ -65,15 +57,11 @@ export class RedisReader implements ObjectReader {
 
   object(text: Uint8Array): readonly RecordOutcome[] {
     const fields = fieldsOf(text);
-    if (typeof fields === "string") {
-      return [badOutcome(fields)];
-    }
+    if (typeof fields === "string") return [badOutcome(fields)];
     const mayBeDump = "key" in fields && "value" in fields && REDIS_TYPES.has(fields["type"]);
     // A numeric `db` or `ttl` marks a line of redis-dump, because redis-cli prints all values of a hash as strings.
     const hasNumbers = typeof fields["db"] === "number" || typeof fields["ttl"] === "number";
-    if (mayBeDump && hasNumbers && otherField(fields, REDIS_FIELDS) === undefined) {
-      this.#isDump ??= true;
-    }
+    if (mayBeDump && hasNumbers && otherField(fields, REDIS_FIELDS) === undefined) this.#isDump ??= true;
     if (this.#format === "redis" && this.#isDump !== true && (mayBeDump || (hasNumbers && "key" in fields))) {
       const reason = "the object may be one key of redis-dump, or have a key in each field";
       return [badOutcome(`${reason}; use --from redis-dump or --from object`)];
@@ -81,48 +69,32 @@ export class RedisReader implements ObjectReader {
     this.#isDump ??= false;
     // Values that will be stored as JSON are parsed again with their exact numbers, so that no digits are lost.
     const exact = this.#otherTypes === "json" ? fieldsOf(text, withExactNumbers) : fields;
-    if (typeof exact === "string") {
-      return [badOutcome(exact)];
-    }
-    if (this.#isDump) {
-      return [this.#dumpOutcome(fields, exact["value"])];
-    }
+    if (typeof exact === "string") return [badOutcome(exact)];
+    if (this.#isDump) return [this.#dumpOutcome(fields, exact["value"])];
     return Object.entries(exact).map(([key, value]) => this.#pair(key, value, {}));
   }
 
   #dumpOutcome(fields: Fields, value: unknown): RecordOutcome {
     const { db, key } = fields;
     const ttl = fields["ttl"] ?? TTL_NEVER;
-    if (typeof key !== "string" || value === undefined) {
-      return badOutcome('a line of redis-dump has "key" and "value"');
-    }
-    if (typeof ttl !== "number") {
-      return badOutcome('"ttl" must be a number of seconds');
-    }
+    if (typeof key !== "string" || value === undefined) return badOutcome('a line of redis-dump has "key" and "value"');
+    if (typeof ttl !== "number") return badOutcome('"ttl" must be a number of seconds');
     this.#database ??= db;
     if (db !== this.#database) {
       const reason = `the key ${JSON.stringify(key)} is in database ${String(db)}, and those before it in ${String(this.#database)}`;
       return badOutcome(`${reason}; import each database from a file of its own: jq -c 'select(.db == 0)' FILE`);
     }
-    if (ttl === 0 || ttl === TTL_GONE) {
-      return { kind: "expired" };
-    }
+    if (ttl === 0 || ttl === TTL_GONE) return { kind: "expired" };
     return this.#pair(key, value, ttl === TTL_NEVER ? {} : { ttlMs: Math.round(ttl * 1_000) });
   }
 
   #pair(key: string, value: unknown, extra: { readonly ttlMs?: number }): RecordOutcome {
     if (typeof value === "string") {
-      if (!value.isWellFormed()) {
-        return badOutcome(`the value of ${JSON.stringify(key)} has an unpaired surrogate`);
-      }
+      if (!value.isWellFormed()) return badOutcome(`the value of ${JSON.stringify(key)} has an unpaired surrogate`);
       return pairOutcome({ key, value: encodeText(value) }, extra);
     }
-    if (this.#otherTypes === "skip") {
-      return { kind: "skipped" };
-    }
-    if (this.#otherTypes === "json") {
-      return pairOutcome({ key, value: encodeText(JSON.stringify(value)) }, extra);
-    }
+    if (this.#otherTypes === "skip") return { kind: "skipped" };
+    if (this.#otherTypes === "json") return pairOutcome({ key, value: encodeText(JSON.stringify(value)) }, extra);
     const type = value === null ? "null" : typeof value === "object" ? "a set, list or hash" : `a ${typeof value}`;
     const reason = `the value of ${JSON.stringify(key)} is not text, but ${type}`;
     return badOutcome(`${reason}; --other-types json stores such values as JSON, --other-types skip omits them`);
