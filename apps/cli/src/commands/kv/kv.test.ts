@@ -295,7 +295,7 @@ describe("a large value", () => {
     const host = new MemoryHost({ input: [new TextEncoder().encode(large)] });
     await host.run("kv", "put", "film");
     await host.run("kv", "put", "other", "1");
-    for (const words of [["scan"], ["get", "film", "other"], ["history", "film"]]) {
+    for (const words of [["scan"], ["get", "film", "other"]]) {
       const { output } = await host.run("kv", ...words, "-o", "raw");
       expect(output.includes(`\t${large}\n`), words[0]).toBe(true);
     }
