@@ -6,6 +6,7 @@ import type {
   ReadConsistency,
   ReadOptions,
   ScanRequest,
+  TransactionOperation,
   WatchBatch,
   WatchRequest,
   WriteCommand,
@@ -20,6 +21,8 @@ import { text } from "../codecs/text-codec.ts";
 import { detailsOf } from "../pipeline/call.ts";
 import type { Keyspace } from "../pipeline/keyspace.ts";
 import type { TypedEntry, TypedWatchBatch } from "./typed-requests.ts";
+
+const RETURNING_KINDS: ReadonlySet<string> = new Set(["get", "scan", "move", "compareAndSwap", "compareAndDelete"]);
 
 /** The fields of a read that say which values its result must contain. */
 type ValueOptions = Pick<WatchRequest, "omitLargeValues" | "withPrevious"> & ReadOptions;
@@ -186,16 +189,17 @@ export class StoredValues extends ValueCoder<Uint8Array> {
     return writing.then((result) => this.#wholeResult(result, options)) as Promise<WriteResultOf<Command>>;
   }
 
-  async #wholeResult(result: WriteResult, options: CallOptions | undefined): Promise<WriteResult> {
+  #wholeResult(result: WriteResult, options: CallOptions | undefined): WriteResult | Promise<WriteResult> {
     const large: KeyValueEntry[] = [];
     mapResult(result, { entry: (entry) => void (this.#needsContent(entry) && large.push(entry)) });
     if (large.length === 0) return result;
     // A compare returns an entry only after a conflict.
     const details =
       result.kind === "compare" ? { outcome: "not_applied" } : { outcome: "applied", revision: result.revision };
-    const whole = await this.entries(large, options, details);
-    const byReference = new Map(large.map((entry, position) => [entry, whole[position]]));
-    return mapResult(result, { entry: (entry) => byReference.get(entry) });
+    return this.entries(large, options, details).then((whole) => {
+      const byReference = new Map(large.map((entry, position) => [entry, whole[position]]));
+      return mapResult(result, { entry: (entry) => byReference.get(entry) });
+    });
   }
 
   #needsContent(entry: KeyValueEntry | undefined): boolean {
@@ -203,10 +207,9 @@ export class StoredValues extends ValueCoder<Uint8Array> {
   }
 }
 
-function mayReturnEntries(command: WriteCommand): boolean {
-  const { kind } = command;
-  if (kind === "transaction" || kind === "compareAndSwap" || kind === "compareAndDelete") return true;
-  return "returnPrevious" in command && command.returnPrevious === true;
+function mayReturnEntries(step: WriteCommand | TransactionOperation): boolean {
+  if (step.kind === "transaction") return step.success.some(mayReturnEntries) || step.failure.some(mayReturnEntries);
+  return RETURNING_KINDS.has(step.kind) || ("returnPrevious" in step && step.returnPrevious === true);
 }
 
 export function isSameBytes(left: Uint8Array | undefined, right: Uint8Array | undefined): boolean {

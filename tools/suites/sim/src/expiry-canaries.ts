@@ -36,7 +36,7 @@ export const EXPIRY_CANARIES: readonly (Canary & { readonly why: string })[] = [
     name: "keep-alive-revives-a-key",
     why: "a key that has expired gets its time to live again",
     file: `${FEATURES}/keys/write-handlers.ts`,
-    find: "await overdue.prepareRenewal(usableId);",
+    find: "await overdue.prepareRenewal(leaseId);",
     replace: "",
   },
   {
