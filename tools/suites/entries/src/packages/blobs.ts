@@ -149,7 +149,7 @@ const STORE_CALLS: Record<string, Call<Filled>> = {
   "BlobTags.list": {
     args: () => [{ prefix: "k", after: "a", limit: 5 }],
     run: ({ store }, page) => store.tags.list(page),
-    accepts: optionalAt(0),
+    accepts: { ...optionalAt(0), "0.prefix": ["undefined", "empty"] },
   },
   "BlobTags.rename": { args: () => ["kept", "moved"], run: ({ store }, from, to) => store.tags.rename(from, to) },
   "BlobTags.delete": { args: () => ["kept"], run: ({ store }, name) => store.tags.delete(name) },
@@ -256,6 +256,7 @@ const exchanges = subject({
         "1.*": ["undefined"],
         "1.ranges.0.*": ["undefined"],
         "1.priority": ["negative", "fraction", "infinity"],
+        "1.providers": ["undefined", "empty"],
       },
       refused: ({ sender }) => [[sender.hash, {}]],
     },

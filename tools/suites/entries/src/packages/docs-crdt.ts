@@ -79,7 +79,12 @@ const WRITES: Record<string, Call<Filled>> = {
       { grants: [{ access: "read", prefix: "o/", expiresAtMs: 5 }], peers: [{ peerId: "a", addresses: ["address"] }] },
     ],
     run: ({ document }, options) => document.createTicket(options),
-    accepts: { ...optionalAt(0), ...optionalFields("grants.0.prefix", "grants.0.expiresAtMs") },
+    accepts: {
+      ...optionalAt(0),
+      ...optionalFields("grants.0.expiresAtMs"),
+      "0.grants.0.prefix": ["undefined", "empty"],
+      "0.peers": ["undefined", "empty"],
+    },
     refused: () => [[{ peers: [{ peerId: "a", addresses: Array.from({ length: 17 }, () => "address") }] }]],
   },
   "SharedDocument.revoke": {
@@ -132,7 +137,7 @@ const READS: Record<string, Call<Filled>> = {
   viewPrefix: {
     args: ({ document }) => [document, "o", viewOptions()],
     run: (_, document, prefix, options) => [...viewPrefix(document, prefix, options).getSnapshot().values()],
-    accepts: optionalAt(2),
+    accepts: { "1": ["empty"], ...optionalAt(2) },
   },
   decodeDocumentTicket: { args: ({ ticket }) => [ticket], run: (_, text) => decodeDocumentTicket(text) },
 };
