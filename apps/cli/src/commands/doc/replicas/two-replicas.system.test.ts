@@ -83,8 +83,8 @@ test("two replicas exchange large values without a cluster, and keep no replaced
   expect((await ok(`get ${OWNER} ours -o raw`)).outputBytes.equals(ours)).toBe(true);
   await ok(`del ${OWNER} ours theirs`);
   await ok("sync a.aspendoc");
-  // The owner keeps the value of the other author, which a revocation could show again.
-  expect([await photosOf("a.aspendoc"), await photosOf(OWNER)]).toEqual([0, 1]);
+  // The deletion erases the value of the other author too.
+  expect([await photosOf("a.aspendoc"), await photosOf(OWNER)]).toEqual([0, 0]);
 });
 
 test("content that no replica has is named, and not waited for once its key is deleted", async () => {
