@@ -55,6 +55,11 @@ export class ClusterAccess {
     this.#inUse = { ...read, text };
   }
 
+  /** Whether the ticket comes from a function. */
+  get isRenewable(): boolean {
+    return typeof this.#current().text !== "string";
+  }
+
   /** The ticket for a new connection. */
   ticketBytes(): Uint8Array {
     const { text, bytes } = this.#current();

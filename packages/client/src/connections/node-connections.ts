@@ -49,6 +49,8 @@ export interface NodeConnectionsOptions {
   readonly endpoints: EndpointSelector;
   /** The ticket for a new connection. */
   readonly ticket: () => Uint8Array;
+  /** Whether the ticket comes from a function, and so may be another one at the next dial. */
+  readonly isRenewable?: () => boolean;
   /** Called when a node that is not a known member answers at an address, while no member is connected. */
   readonly onForeignNode?: () => void;
   readonly clusterId: () => string;
@@ -249,7 +251,8 @@ export class NodeConnections {
     const outcome = this.#byPeer.get(peerId) ?? (await this.#sendHello(peerId, "responder").catch(dialFailureOf));
     if (outcome.kind !== "open") {
       await this.#dropUnused(peerId);
-      return outcome;
+      // The cluster may have started empty. Calls then keep trying if the ticket function can return a ticket for it.
+      return isOfOtherCluster(outcome.error) && this.#options.isRenewable?.() === true ? failure : outcome;
     }
     const reached = endpoint.node === undefined ? endpoint : endpoints.nodeEndpoint(outcome.nodeId);
     if (reached !== undefined) endpoints.markConnected(reached, outcome.nodeId);
