@@ -497,5 +497,3 @@ export class BlobStore {
 function referenceOf({ record, options }: Addition): BlobReference {
   return { hash: record.hash, format: options.format ?? "raw" };
 }
-
-/** Splits a large array into pieces, so that `add` can report progress and notice an aborted signal in between. */

@@ -67,8 +67,9 @@ export class GarbageCollection {
     for await (const item of references()) this.mark(catalogReference(item, "an item of options.references"));
     for (let after: string | undefined; ;) {
       const tags = catalog.listTags("", { after, count: limits.pageItemsMax });
-      for (const { name, reference } of tags)
+      for (const { name, reference } of tags) {
         if (name !== options.deleted || name !== reference.hash) this.mark(reference);
+      }
       after = tags.at(-1)?.name;
       if (after === undefined) break;
       await this.#markChildren();

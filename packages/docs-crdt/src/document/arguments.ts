@@ -68,7 +68,9 @@ export function assertWrites(changes: unknown): void {
     assertKey(kind, key);
     const isEntry = author !== undefined && timeUs !== undefined;
     const known = [...(WRITE_FIELDS.get(kind) ?? []), ...(isEntry ? ENTRY_FIELDS : [])];
-    const unknown = Object.entries(change).find(([name, field]) => field !== undefined && !known.includes(name));
+    const unknown = Object.entries(change as object).find(
+      ([name, field]) => field !== undefined && !known.includes(name),
+    );
     if (unknown !== undefined) throw wrongCall(`a change of the kind ${kind} has no field ${unknown[0]}`, example);
     if (all !== undefined && typeof all !== "boolean") throw wrongCall("all must be true or false", example);
     if (kind === "deletePrefix" && key === "" && all !== true) {

@@ -88,8 +88,9 @@ export class YjsEntries {
   *#entriesOf(name: string): Generator<Entry, void> {
     // Session ids begin with a digit, so listing by digit skips the entries of most nested documents.
     for (const digit of DIGITS) {
-      for (const entry of this.#document.list({ prefix: `${name}/${digit}` }))
+      for (const entry of this.#document.list({ prefix: `${name}/${digit}` })) {
         if (nameOf(entry.key) === name) yield entry;
+      }
     }
   }
 
