@@ -123,7 +123,7 @@ test
     terminal.press("3", "/", "e", "a");
     await terminal.shows(/found in .*\n[^]*shop\/tea/);
     terminal.press("Enter", "4");
-    terminal.type("SELECT count(*) AS n FROM kv WHERE value_text = 'green'");
+    terminal.type("SELECT count(*) AS n FROM kv WHERE large_value IS NULL AND value_text = 'green'");
     terminal.press("Enter");
     await terminal.shows(isLimited ? /^n\n1$/m : /^n\n2$/m);
     terminal.press("Escape");
