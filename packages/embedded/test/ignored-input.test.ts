@@ -6,6 +6,7 @@
  * `tools/suites/entries` makes the same changes to the calls of the single packages.
  */
 import { setTimeout as delay } from "node:timers/promises";
+import { inspect } from "node:util";
 import { AspenError } from "@aspenjs/runtime";
 import * as kit from "@aspenjs/store-kit";
 import { expect, test } from "vitest";
@@ -102,7 +103,7 @@ class Explorer {
           const what = `${change.kind} at ${change.path}`;
           if (AspenError.isCode(error, "invalid_request")) refusals.push([what, error.message]);
           else if (change.kind !== "empty" || (error !== undefined && !(error instanceof AspenError))) {
-            fault(`${what}: ${error ?? "was accepted"}`);
+            fault(`${what}: ${inspect(error ?? "was accepted")}`);
           } else this.acceptedEmpty.add(change.path);
         }
         // A wrong call counts as refused only if the right one does not fail in the same way.

@@ -87,8 +87,9 @@ const storeMutants: readonly StoreMutant[] = [
         },
         async write(command, store) {
           const result = await store.write(command);
-          if (command.kind === "set")
+          if (command.kind === "set") {
             cache.set(command.key, (await store.get({ key: command.key })).entry as KeyValueEntry);
+          }
           return result;
         },
       };

@@ -26,7 +26,7 @@ import type {
   ShortForms,
   WatchOptions,
 } from "../convenience/short-forms.ts";
-import { scanPages } from "./scan-pages.ts";
+import { scanPages, type ScanAllRequest } from "./scan-pages.ts";
 import type {
   TypedCompareAndDeleteRequest,
   TypedCompareAndSwapRequest,
@@ -39,7 +39,6 @@ import type {
   TypedPair,
   TypedPutRequest,
   TypedPutResult,
-  TypedScanAllRequest,
   TypedScanRequest,
   TypedScanResult,
   TypedWatch,
@@ -130,8 +129,8 @@ export abstract class RequestCalls<Value, Item, Batch = TypedWatchBatch<Item>> e
     return { ...result, entries: await coder.entries(result.entries, options) };
   }
 
-  async #scan(request: TypedScanRequest, options?: CallOptions): Promise<TypedScanResult<Item>> {
-    const coder = this.#coder.forRead(request as ScanRequest);
+  async #scan(request: ScanRequest, options?: CallOptions): Promise<TypedScanResult<Item>> {
+    const coder = this.#coder.forRead(request);
     coder.assertScan(request);
     const result = await coder.store.scan(
       withDefault(request, coder.consistency),
@@ -140,9 +139,9 @@ export abstract class RequestCalls<Value, Item, Batch = TypedWatchBatch<Item>> e
     return { ...result, entries: await coder.entries(result.entries, options) };
   }
 
-  async *scanAll(request: TypedScanAllRequest, options?: CallOptions): AsyncGenerator<TypedEntry<Item>, void, void> {
+  async *scanAll(request: ScanAllRequest, options?: CallOptions): AsyncGenerator<TypedEntry<Item>, void, void> {
     VIEW_SIGNATURES.scanAll.check(request, options);
-    const coder = this.#coder.forRead(request as ScanRequest);
+    const coder = this.#coder.forRead(request);
     coder.assertScan(request);
     const read = withDefault(request, coder.consistency);
     for await (const { entries } of scanPages(coder.store, read, scanOptionsFor(coder.codec, options))) {
