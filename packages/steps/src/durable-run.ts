@@ -15,9 +15,8 @@ import {
   type HandlerLock,
   type ResultRequest,
 } from "@aspenjs/store-kit/internal/primitives";
-import type { Call, OpenCalls } from "./core/open-calls.ts";
+import { type Call, isAwaited, type OpenCalls } from "./core/open-calls.ts";
 import { IN_MEMORY_MS_MAX, RunCore, type RunEffect, type RunEvent, type Suspension } from "./core/run-core.ts";
-import { isAwaited } from "./core/waiters.ts";
 import { copyOf, runResult, runSleep, runStep, type StepWork } from "./durable-calls.ts";
 import type { Journal } from "./journal.ts";
 import { LateCalls } from "./late-calls.ts";

@@ -1,8 +1,8 @@
 // For the other packages of Aspen. Any release may change or remove these names.
 export { ATTEMPTS_DEFAULT, backoffMsOf } from "./backoff.ts";
-export { type Call, OpenCalls } from "./core/open-calls.ts";
+export { type Call, isAwaited, OpenCalls } from "./core/open-calls.ts";
 export { IN_MEMORY_MS_MAX, type Suspension } from "./core/run-core.ts";
-export { isAwaited, isWorking } from "./core/waiters.ts";
+export { isWorking } from "./core/waiters.ts";
 export { noLongerAwaited, type StepWork } from "./durable-calls.ts";
 export { DurableRun } from "./durable-run.ts";
 export { causesOf, storedErrorOf } from "./errors/stored-error.ts";

@@ -3,9 +3,9 @@
  * pages. Also leases that renew themselves, and maps that stay current. They need neither a cluster nor a client.
  * @packageDocumentation
  */
-export type { AsJson, JsonInput } from "./codecs/as-json.ts";
+export type { AsJson, JsonInput, JsonValue } from "./codecs/as-json.ts";
 export { bytes, type Codec } from "./codecs/codec.ts";
-export { json, type JsonValue } from "./codecs/json-codec.ts";
+export { json } from "./codecs/json-codec.ts";
 export type { StandardSchema, StandardSchemaOutput } from "./codecs/standard-schema.ts";
 export { text } from "./codecs/text-codec.ts";
 export type { Lease, LeaseOptions } from "./leases/lease.ts";
@@ -15,7 +15,7 @@ export { openMirror } from "./mirrors/open-mirror.ts";
 export type { Namespace } from "./namespaces/namespace.ts";
 export { listNamespaces, type ListNamespacesRequest, type NamespaceSummary } from "./namespaces/namespace-list.ts";
 export { namespacePrefix } from "./namespaces/namespace-name.ts";
-export { scanAll, scanPages, type ScanAllRequest } from "./views/scan-pages.ts";
+export { scanAll, scanPages } from "./views/scan-pages.ts";
 export type {
   Change,
   ChangeWatch,
@@ -45,6 +45,7 @@ export type {
   TypedPutRequest,
   TypedPutResult,
   TypedScanAllRequest,
+  ScanAllRequest,
   TypedScanRequest,
   TypedScanResult,
   TypedWatch,

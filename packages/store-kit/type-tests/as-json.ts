@@ -1,7 +1,7 @@
 /** The types of values that pass through JSON. This file is never run: the `types` step checks it. */
 import { expectTypeOf } from "vitest";
-import type { AsJson, JsonInput } from "../src/codecs/as-json.ts";
-import { json, type JsonValue } from "../src/codecs/json-codec.ts";
+import type { AsJson, JsonInput, JsonValue } from "../src/codecs/as-json.ts";
+import { json } from "../src/codecs/json-codec.ts";
 
 interface Tree {
   readonly name: string;

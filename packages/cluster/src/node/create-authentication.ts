@@ -10,7 +10,7 @@ import { isInitialized, type NodeFoundation } from "../foundation/node-parts.ts"
 import { limits } from "../limits.ts";
 import { AdmissionService } from "../membership/admission/admission-service.ts";
 import { PeerConnections } from "../membership/admission/peer-connections.ts";
-import { FoundingId } from "../membership/formation/founding-id.ts";
+import { FoundingId } from "../membership/bootstrap/founding-id.ts";
 import type { PeerRecords } from "../membership/peers/peer-records.ts";
 
 /** Creates the parts that authenticate peers by the cluster secret, and clients by their tickets. */

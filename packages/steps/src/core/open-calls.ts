@@ -1,6 +1,5 @@
 /** The calls of `step`, `sleep` and `queue.result` that a handler has made and that have not ended. */
 import type { Note } from "../records.ts";
-import { hasLostRace } from "./waiters.ts";
 
 /**
  * What a call is doing. A `busy` one reads or writes the journal, or is about to end. The function of a `running` step
@@ -139,4 +138,19 @@ export class OpenCalls {
 /** Whether the call is this step, or is nested in it at any depth. */
 function isWithin(call: Call | undefined, step: Call): boolean {
   return call !== undefined && (call === step || isWithin(call.parent, step));
+}
+
+/** Whether the waiter is a combinator that has settled, and so waits for no other member. */
+export function isSettled(waiter: Waiter): boolean {
+  return waiter.kind === "member" && (waiter.onDone.isCalled || waiter.onFailed.isCalled);
+}
+
+/** Whether some code still waits for the call. That excludes the loser of a race. */
+export function isAwaited({ waiters }: Call): boolean {
+  return ![...waiters].every(isSettled);
+}
+
+/** Whether the call was awaited, but only by combinators that have settled without it. */
+function hasLostRace(call: Call): boolean {
+  return call.waiters.size > 0 && !isAwaited(call);
 }

@@ -5,8 +5,8 @@
  */
 import { unreachable } from "@aspenjs/runtime/internal";
 import { endMsOf, type Wait } from "../records.ts";
-import { type Call, OpenCalls } from "./open-calls.ts";
-import { abandonedWaiters, isAwaited, isWorking, mayWinRace, onlySleeps } from "./waiters.ts";
+import { type Call, isAwaited, OpenCalls } from "./open-calls.ts";
+import { abandonedWaiters, isWorking, mayWinRace, onlySleeps } from "./waiters.ts";
 
 /** A handler stays in memory during a sleep of up to this length, and also keeps its slot during such a backoff. */
 export const IN_MEMORY_MS_MAX = 60_000;

@@ -7,21 +7,7 @@
  * that is wrapped in an async function appears only as an `await`. Untracked work, which is any work outside of steps,
  * does not appear at all.
  */
-import type { Call, Callback, OpenCalls, Waiter } from "./open-calls.ts";
-
-function isSettled(waiter: Waiter): boolean {
-  return waiter.kind === "member" && (waiter.onDone.isCalled || waiter.onFailed.isCalled);
-}
-
-/** Whether some code still waits for the call. That excludes the loser of a race. */
-export function isAwaited({ waiters }: Call): boolean {
-  return ![...waiters].every(isSettled);
-}
-
-/** Whether the call was awaited, but only by combinators that have settled without it. */
-export function hasLostRace(call: Call): boolean {
-  return call.waiters.size > 0 && !isAwaited(call);
-}
+import { isAwaited, isSettled, type Call, type Callback, type OpenCalls, type Waiter } from "./open-calls.ts";
 
 /**
  * Whether the handler may continue when this call settles, without waiting for its other calls. That is not so inside

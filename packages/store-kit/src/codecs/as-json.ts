@@ -1,4 +1,11 @@
-import type { JsonValue } from "./json-codec.ts";
+/** Any value that JSON can represent. */
+export type JsonValue =
+  | null
+  | boolean
+  | number
+  | string
+  | readonly JsonValue[]
+  | { readonly [name: string]: JsonValue };
 
 /**
  * The type of a value after it was written as JSON and read again. A `Date` is a string, a method is gone, and

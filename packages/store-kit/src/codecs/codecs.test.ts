@@ -4,7 +4,8 @@ import { refusalOf } from "../../test/refusal-of.ts";
 import { bytes as toBytes } from "../../test/store-requests.ts";
 import { treeSchema, type Tree } from "../../test/tree-schema.ts";
 import { bytes, type Codec } from "./codec.ts";
-import { json, type JsonValue } from "./json-codec.ts";
+import { json } from "./json-codec.ts";
+import type { JsonValue } from "./as-json.ts";
 import type { StandardSchema } from "./standard-schema.ts";
 import { text } from "./text-codec.ts";
 

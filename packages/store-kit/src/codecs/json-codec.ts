@@ -1,20 +1,11 @@
 import { AspenError, type ErrorCode, type ErrorDetails } from "@aspenjs/runtime";
 import { isPromise } from "@aspenjs/runtime/internal";
 import { VIEW_SIGNATURES } from "../views/view-signatures.ts";
-import type { AsJson, JsonInput } from "./as-json.ts";
+import type { AsJson, JsonInput, JsonValue } from "./as-json.ts";
 import { borrowing } from "./borrowed-values.ts";
 import type { Codec } from "./codec.ts";
 import type { StandardIssue, StandardSchema, StandardSchemaOutput } from "./standard-schema.ts";
 import { decodeText, encodeText } from "./text-codec.ts";
-
-/** Any value that JSON can represent. */
-export type JsonValue =
-  | null
-  | boolean
-  | number
-  | string
-  | readonly JsonValue[]
-  | { readonly [name: string]: JsonValue };
 
 /** Limits on how many schema issues, and how much text, an error includes. */
 const ISSUES_SHOWN_MAX = 10;

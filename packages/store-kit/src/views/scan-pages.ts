@@ -11,20 +11,9 @@ import { AspenError } from "@aspenjs/runtime";
 import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
 import { pagesAtOneRevision } from "../one-revision/pages-at-one-revision.ts";
 import { keyspaceOf, pin } from "../pipeline/keyspace.ts";
+import type { ScanAllRequest } from "./typed-requests.ts";
 import { StoredValues } from "./value-coder.ts";
 import { VIEW_SIGNATURES } from "./view-signatures.ts";
-
-/** A scan that reads page after page until the end of its range. */
-export interface ScanAllRequest extends Omit<ScanRequest, "limit"> {
-  /** Entries per page, 1 to 10,000. Default 1,000. */
-  readonly pageEntries?: number;
-  /**
-   * Returns every page as of the revision of the first, whatever is written meanwhile. While the store changes, the scan
-   * watches its range and reads up to 32 MiB ahead, and pages may have more or fewer entries than `pageEntries`. It fails
-   * with `lagged` if one write replaces more than 1 MiB of entries that it has not reached, or all writes together 256 MiB.
-   */
-  readonly atOneRevision?: boolean;
-}
 
 /**
  * Yields all pages of a scan. Without `atOneRevision`, each page is read at its own revision, and only when the reader

@@ -18,9 +18,8 @@ import type {
   Watch,
   WatchRequest,
 } from "@aspenjs/kv";
-import type { AsJson, JsonInput } from "../codecs/as-json.ts";
+import type { AsJson, JsonInput, JsonValue } from "../codecs/as-json.ts";
 import type { Codec } from "../codecs/codec.ts";
-import type { JsonValue } from "../codecs/json-codec.ts";
 import type { StandardSchema, StandardSchemaOutput } from "../codecs/standard-schema.ts";
 import type {
   Change,
@@ -32,13 +31,13 @@ import type {
   ShortForms,
   WatchOptions,
 } from "../convenience/short-forms.ts";
-import type { ScanAllRequest } from "./scan-pages.ts";
 import type {
   TypedCompareAndDeleteRequest,
   TypedCompareAndSwapRequest,
   TypedEntry,
   TypedPair,
   TypedPutRequest,
+  ScanAllRequest,
 } from "./typed-requests.ts";
 import type { TypedStore } from "./typed-store.ts";
 

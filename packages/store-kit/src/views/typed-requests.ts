@@ -14,7 +14,6 @@ import type {
   SetResult,
   WatchBatch,
 } from "@aspenjs/kv";
-import type { ScanAllRequest } from "./scan-pages.ts";
 import type { WatchView } from "./watch-view.ts";
 
 type Typed<Holder, Name extends keyof Holder, Type> = Omit<Holder, Name> & Readonly<Record<Name, Type>>;
@@ -54,6 +53,18 @@ export interface TypedCompareAndDeleteRequest<Value> extends Omit<CompareAndDele
  * untyped store for keys alone.
  */
 export type TypedScanRequest = Omit<ScanRequest, "keysOnly" | "omitLargeValues">;
+/** A scan that reads page after page until the end of its range. */
+export interface ScanAllRequest extends Omit<ScanRequest, "limit"> {
+  /** Entries per page, 1 to 10,000. Default 1,000. */
+  readonly pageEntries?: number;
+  /**
+   * Returns every page as of the revision of the first, whatever is written meanwhile. While the store changes, the scan
+   * watches its range and reads up to 32 MiB ahead, and pages may have more or fewer entries than `pageEntries`. It fails
+   * with `lagged` if one write replaces more than 1 MiB of entries that it has not reached, or all writes together 256 MiB.
+   */
+  readonly atOneRevision?: boolean;
+}
+
 /** A {@link ScanAllRequest} without `keysOnly` and `omitLargeValues`, because empty values could not be decoded. */
 export type TypedScanAllRequest = Omit<ScanAllRequest, "keysOnly" | "omitLargeValues">;
 

@@ -23,9 +23,8 @@ import type {
   SetMultiResult,
   WatchRequest,
 } from "@aspenjs/kv";
-import type { AsJson, JsonInput } from "../codecs/as-json.ts";
+import type { AsJson, JsonInput, JsonValue } from "../codecs/as-json.ts";
 import type { Codec } from "../codecs/codec.ts";
-import type { JsonValue } from "../codecs/json-codec.ts";
 import type { StandardSchema, StandardSchemaOutput } from "../codecs/standard-schema.ts";
 import type {
   Change,

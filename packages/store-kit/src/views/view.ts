@@ -23,9 +23,9 @@ import {
   wrongCall,
   type ReadBlob,
 } from "@aspenjs/kv/internal";
-import type { AsJson, JsonInput } from "../codecs/as-json.ts";
+import type { AsJson, JsonInput, JsonValue } from "../codecs/as-json.ts";
 import { bytes, type Codec } from "../codecs/codec.ts";
-import { json, type JsonValue } from "../codecs/json-codec.ts";
+import { json } from "../codecs/json-codec.ts";
 import type { StandardSchema, StandardSchemaOutput } from "../codecs/standard-schema.ts";
 import { text } from "../codecs/text-codec.ts";
 import { publicClass, sync } from "../methods/method-table.ts";

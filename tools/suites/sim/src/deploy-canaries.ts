@@ -77,7 +77,7 @@ export const DEPLOY_CANARIES: readonly (Canary & { readonly why: string })[] = [
   {
     name: "foundings-look-alike",
     why: "two clusters with one secret do not notice each other",
-    file: `${CLUSTER}/membership/formation/founding-id.ts`,
+    file: `${CLUSTER}/membership/bootstrap/founding-id.ts`,
     find: "this.#random.bytes(ID_BYTES)",
     replace: "new Uint8Array(ID_BYTES)",
   },

@@ -43,7 +43,7 @@ import type { NodeConfig } from "../../foundation/node-config.ts";
 import { limits } from "../../limits.ts";
 import { waitUntil, withinDeadline } from "../../tasks/waiting.ts";
 import type { BootstrapAgreement } from "../bootstrap/bootstrap-agreement.ts";
-import { storesFoundingIdAtOnce, type FoundingId } from "../formation/founding-id.ts";
+import { storesFoundingIdAtOnce, type FoundingId } from "../bootstrap/founding-id.ts";
 import type { MemberContent } from "./member-content.ts";
 import { assertPromotable } from "./promotion.ts";
 

@@ -18,7 +18,7 @@ import type { RegistryKeeper } from "../registry/registry-keeper.ts";
 import { withoutPeerId } from "./address-reports.ts";
 import { ClusterFormation } from "./cluster-formation.ts";
 import type { FormationView } from "./formation-view.ts";
-import { FoundingId } from "./founding-id.ts";
+import { FoundingId } from "../bootstrap/founding-id.ts";
 import { LeaderCalls } from "./leader-calls.ts";
 import { MemberSearch } from "./member-search.ts";
 import { MemberSurvey } from "./member-survey.ts";

@@ -16,7 +16,7 @@ import type { NodeWarnings } from "../../foundation/node-warnings.ts";
 import { limits } from "../../limits.ts";
 import { addressOf } from "./address-reports.ts";
 import type { Stranger } from "./formation-view.ts";
-import type { FoundingId } from "./founding-id.ts";
+import type { FoundingId } from "../bootstrap/founding-id.ts";
 import type { MemberSurvey } from "./member-survey.ts";
 import { NEVER_MERGED } from "./refusals.ts";
 import { timing } from "./timing.ts";

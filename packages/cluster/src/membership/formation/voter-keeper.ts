@@ -11,7 +11,7 @@ import { limits } from "../../limits.ts";
 import type { LocalController } from "../changes/local-controller.ts";
 import type { PeerRecords } from "../peers/peer-records.ts";
 import type { RegistryKeeper } from "../registry/registry-keeper.ts";
-import { storesFoundingIdAtOnce, type FoundingId } from "./founding-id.ts";
+import { storesFoundingIdAtOnce, type FoundingId } from "../bootstrap/founding-id.ts";
 import { timing } from "./timing.ts";
 import {
   AGREED,
