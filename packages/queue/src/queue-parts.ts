@@ -24,7 +24,6 @@ import type {
   Retention,
   RetryOptions,
 } from "./job-options.ts";
-import type { ChildHashes } from "./jobs/derived-ids.ts";
 import { generatedId, PRIORITY_MAX, QueueKeys } from "./queue-keys.ts";
 import type { QueueOptions } from "./queue.ts";
 import { DERIVED_ID, type JobHeader, type StoredJob } from "./stored-job.ts";
@@ -48,6 +47,11 @@ const ID_BYTES_MAX = 256;
 export const JOB_BYTES_MAX = 64 * 1_048_576;
 
 export type JobSettings = Omit<JobHeader, "at">;
+
+/** Gives the jobs that a handler adds their hashes (QI2). `jobs/derived-ids.ts` implements it. */
+export interface JobHashes {
+  next(queue: AnyQueue, settings: JobSettings, payload: Uint8Array): string;
+}
 
 export interface NewJob {
   /** The job's id, or `undefined` if it will be derived from the key that the store chooses. */
@@ -126,7 +130,7 @@ export class QueueParts<Job> {
    * @param hashes is given for a job that a handler adds
    * @throws AspenError `invalid_request`, `key_too_large`, `value_too_large`
    */
-  newJob(job: Job, options?: AddOptions, hashes?: ChildHashes): NewJob {
+  newJob(job: Job, options?: AddOptions, hashes?: JobHashes): NewJob {
     const given = this.#withTrace(this.#settingsOfJob(job, options));
     const { id, group, once, replace } = options ?? {};
     const encoded = this.payloadOf(job, JOB_BYTES_MAX);

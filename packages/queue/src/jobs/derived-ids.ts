@@ -3,7 +3,7 @@
  * a restore. SPEC.md has the invariants QI1 to QI5.
  */
 import { sha256 } from "@aspenjs/runtime/internal/crypto";
-import type { AnyQueue, JobSettings } from "../queue-parts.ts";
+import type { AnyQueue, JobHashes, JobSettings } from "../queue-parts.ts";
 
 const HASH_BYTES = 16;
 
@@ -38,7 +38,7 @@ export function sharedIdOf(publicId: string): string | undefined {
  * Computes the hashes of the jobs that one run of a handler adds. A hash depends on the job itself and not on its position.
  * For example, if a handler adds the invoices 1 and 2, and only 2 after a restore, invoice 2 gets the same hash both times.
  */
-export class ChildHashes {
+export class ChildHashes implements JobHashes {
   readonly #parent: Parent;
   /** How many equal jobs the run has added. */
   readonly #counts = new Map<string, number>();

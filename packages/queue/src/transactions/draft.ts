@@ -18,8 +18,7 @@ import { assertLeaseBinding, assertUserKey, blobReaderOf, integerOf, withWholeVa
 import { AspenError } from "@aspenjs/runtime";
 import type { Context } from "@aspenjs/store-kit/internal/primitives";
 import type { AddOptions } from "../job-options.ts";
-import type { ChildHashes } from "../jobs/derived-ids.ts";
-import { nameOf, needsPlan, type NewJob, type QueueParts } from "../queue-parts.ts";
+import { type JobHashes, nameOf, needsPlan, type NewJob, type QueueParts } from "../queue-parts.ts";
 
 interface Change {
   /** The last `set` or `delete` of the key. */
@@ -166,7 +165,7 @@ export class Draft {
     this.#change(key, { step: before?.step, amount: (before?.amount ?? 0) + amount });
   }
 
-  addJob<Job>(queue: QueueParts<Job>, data: Job, options: AddOptions | undefined, hashes?: ChildHashes): void {
+  addJob<Job>(queue: QueueParts<Job>, data: Job, options: AddOptions | undefined, hashes?: JobHashes): void {
     const job = queue.newJob(data, options, hashes);
     this.#assertOpen();
     this.onChange?.();
