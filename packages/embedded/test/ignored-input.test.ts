@@ -214,7 +214,7 @@ test("no call ignores an unknown field, an empty list or an empty prefix, on any
     scanAll: [[store, { range }, options]],
     scanPages: [[store, { range }, options]],
     openLease: [[store, options]],
-    openMirror: [[store, new Any(kit.json()), key, options]],
+    openMirror: [[store, new Any(kit.bytes()), key, options]],
     coordinate: [[store, { ttlMs: 5_000 }]],
     openMemory: [[{ realTime: true }]],
   };

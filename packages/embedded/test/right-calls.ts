@@ -77,7 +77,7 @@ const convenienceMethods = (value: unknown): Calls => ({
   scan: [[key, { limit: 1 }]],
   watch: [[key, { fromRevision: 1 }]],
   update: [[key, () => undefined, { ttlMs: 500 }]],
-  mirror: [[key, options]],
+  mirror: [[key, { ...options, onError: new Any(() => {}) }]],
 });
 export const VIEWS: Calls = {
   json: [[new Any(undefined)]],
