@@ -66,7 +66,7 @@ function atTime(aspen: AspenClient, wallMs: number): Pick<AspenClient, "queue"> 
 }
 
 async function expectContent(aspen: AspenClient, { release, keysFile }: Sample): Promise<void> {
-  const { entries } = await aspen.store.scan({ range: { kind: "prefix", prefix: "" } });
+  const { entries } = await aspen.store.scan({ range: { kind: "prefix", prefix: "" }, omitLargeValues: true });
   const rows = entries
     .filter(({ key }) => !WORKER_KEY.test(key))
     .map(({ key, value, createRevision, modRevision, version, leaseId = 0 }) =>

@@ -28,7 +28,7 @@ async function startNode(dataDirectory: string, secretFile: string): Promise<Asp
 }
 
 async function expectAllData({ store, blobs, documents }: AspenClient): Promise<void> {
-  const { entries } = await store.scan({ range: { kind: "prefix", prefix: "" } });
+  const { entries } = await store.scan({ range: { kind: "prefix", prefix: "" }, omitLargeValues: true });
   expect(Object.fromEntries(entries.map(({ key, value }) => [key, textOf(value)]))).toEqual({
     "grüße/🌲": "Bäume",
     "blob-tags/kept": "",

@@ -18,6 +18,7 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     parsePath: "refuses the empty text, and returns any other as it is",
     parseHashArgument: "takes 64 hexadecimal digits, and nothing else",
     parseTagArgument: "refuses the empty text and hashes, and returns any other as it is",
+    parseTagName: "only joins the two above",
   },
   "packages/store-kit": {
     decodeWith: "only calls the codec of a user, and reads no byte itself",

@@ -1,5 +1,6 @@
 import { coordinate } from "@aspenjs/coordination";
 import { AspenError } from "@aspenjs/runtime";
+import { keyspaceOf } from "@aspenjs/store-kit/internal";
 import { expect, test, vi } from "vitest";
 import { MemoryDashboard, type MemoryDashboardOptions } from "../../../test/memory-dashboard.ts";
 
@@ -196,7 +197,7 @@ test("services are filtered, and a refusal says what to do", async () => {
   await go("svc WEB");
   expect(memory.text).toMatch(/^web +1 \{"port":81\}/m);
   expect(memory.text).not.toContain("api");
-  vi.spyOn(memory.client.store, "scan").mockRejectedValue(new AspenError("forbidden", "no"));
+  vi.spyOn(keyspaceOf(memory.client.store).store, "scan").mockRejectedValue(new AspenError("forbidden", "no"));
   await go("services other/");
   expect(memory.text).toContain("the ticket may not read all of other/");
 });
