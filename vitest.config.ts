@@ -30,8 +30,7 @@ const USES_BOTH_CORES = /^tools\/suites\/(sim|fuzz)\//;
  * These long tests run one file at a time. Each keeps many instances busy, which must hand over their votes and renew
  * their leases within the real deadlines of the product.
  */
-const NEEDS_THE_MACHINE =
-  /\/(service-example\/|backups\/(lost-disks|two-releases)|backups-upgrade\.|upgrades-from-|embedded-upgrade\.|platforms\/)/;
+const NEEDS_THE_MACHINE = /\/(service-example\/|backups\/lost-disks|embedded-upgrade\.|platforms\/)/;
 /**
  * Node.js loads these modules itself, as it does for users. It compiles each once for all processes of a run, whereas Vitest's
  * loader compiles them again for each test file, and makes every use of an import a call.

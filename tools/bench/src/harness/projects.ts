@@ -1,20 +1,13 @@
-/** The installations that a command compares: the working tree and earlier releases. */
+/** The installations that a command compares: the working tree and the last release. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Command, InvalidArgumentError, program } from "commander";
-import {
-  hasRelease,
-  LAST_RELEASE,
-  RELEASE_0_5_0,
-  RELEASE_0_6_0,
-  type EarlierRelease,
-} from "../../../suites/e2e/src/earlier-release.ts";
+import { hasRelease, LAST_RELEASE, type EarlierRelease } from "../../../suites/e2e/src/earlier-release.ts";
 import { buildProject } from "../../../packaging/built-project.ts";
 import { installCommit, installFromGit } from "../../../packaging/git-installation.ts";
 import { TemporaryDirectory } from "./clean-up.ts";
 
-const RELEASES = [RELEASE_0_5_0, RELEASE_0_6_0, LAST_RELEASE];
-const VERSIONS = ["current", ...RELEASES.map(({ version }) => version)];
+const VERSIONS = ["current", LAST_RELEASE.version];
 
 export const VERSION_CHOICES = `some of ${VERSIONS.join(", ")}, or projects in which aspen is installed`;
 
@@ -51,8 +44,7 @@ export function versionList(text: string): readonly string[] {
 /** Returns the project for an item of `versionList`, which is built or installed first unless the item is a folder. */
 export async function prepareVersion(version: string): Promise<string> {
   if (version === "current") return builtTree();
-  const release = RELEASES.find((known) => known.version === version);
-  return release === undefined ? version : installedRelease(release);
+  return version === LAST_RELEASE.version ? installedRelease(LAST_RELEASE) : version;
 }
 
 /** Installs the working tree as a user would, which takes much longer than building it. Returns the project. */

@@ -3,7 +3,7 @@ import { renderTable } from "../harness/table.ts";
 import { mergeTables } from "./merge-tables.ts";
 
 function tableOf(cell: string, title = "64 callers"): string {
-  return renderTable(["load", "0.6.0"], [[title, cell]]);
+  return renderTable(["load", "0.8.0"], [[title, cell]]);
 }
 
 test.each([

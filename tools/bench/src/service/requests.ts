@@ -1,4 +1,4 @@
-/** The ordinary requests of the service. They use only calls that release 0.5.0 has, and no key of a disturbance. */
+/** The ordinary requests of the service. They use no key of a disturbance. */
 import type { AspenClient } from "@aspenjs/client";
 import { inParallel } from "../harness/callers.ts";
 import type { Request } from "./open-loop.ts";

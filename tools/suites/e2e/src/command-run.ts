@@ -11,8 +11,6 @@ export interface CommandRunOptions {
   readonly deadline?: string;
   /** A command prefix, such as `ip netns exec NAME`. It must run the command under its own process id. */
   readonly wrapper?: readonly string[];
-  /** The main file of `aspen`. Default: that of the current sources. */
-  readonly main?: string;
 }
 
 /** A running `aspen` process: what it has printed so far, and how it ends. */
@@ -22,12 +20,12 @@ export class CommandRun {
   readonly exitCode: Promise<number | null>;
 
   constructor(words: readonly string[], options: CommandRunOptions) {
-    const { ticket, input = "", deadline = "30s", wrapper = [], main = MAIN } = options;
+    const { ticket, input = "", deadline = "30s", wrapper = [] } = options;
     const command = [
       ...wrapper,
       process.execPath,
       "--conditions=@aspenjs/source",
-      main,
+      MAIN,
       ...words,
       "--deadline",
       deadline,

@@ -27,62 +27,16 @@ export interface EarlierRelease {
   readonly commit: string;
 }
 
-export const RELEASE_0_1_0: EarlierRelease = {
-  version: "0.1.0",
-  commit: "3c5f71e11dea31cd5ef149bb84820d6ad27fff4f",
-};
-
-/** The release that writes data directories of format 2, which have files of changes next to the state file. */
-export const RELEASE_OF_FORMAT_2: EarlierRelease = {
-  version: "0.2.0",
-  commit: "3bad18559d79e2cf2e97de10e4422b8647d956eb",
-};
-
-export const RELEASE_0_3_0: EarlierRelease = {
-  version: "0.3.0",
-  commit: "764d0208a720035674cd7d9b63f190d18227418b",
-};
-
-/** The last release without batches of writes in its log. */
-export const RELEASE_0_4_0: EarlierRelease = {
-  version: "0.4.0",
-  commit: "843f6da44ac7ac1b660263132db20048ecae120c",
-};
-
-/** The last release in which the `sleep` of a job throws, and stores no deadline. */
-export const RELEASE_0_5_0: EarlierRelease = {
-  version: "0.5.0",
-  commit: "c3144fd964a124d5de058bc5b91295d8698853f4",
-};
-
-/** The last release without automatic backups and `voter: false`. */
-export const RELEASE_0_6_0: EarlierRelease = {
-  version: "0.6.0",
-  commit: "7a98ae46aacfa2bf1670d297efaa78477610a8ec",
-};
-
-/** The last release in which a job gives up its slot during a short backoff of a step. */
-export const RELEASE_0_7_0: EarlierRelease = {
-  version: "0.7.0",
-  commit: "470f9919d472c6951136e4d16b80e1c408f12cdc",
-};
-
 export const LAST_RELEASE: EarlierRelease = {
   version: "0.8.0",
   commit: "baa0da7d6023cc9cc6bc800670344d9fd44ec253",
 };
 
-export function isLater(release: EarlierRelease, than: EarlierRelease): boolean {
-  return release.version.localeCompare(than.version, "en", { numeric: true }) > 0;
-}
-
 /** The main files of a release. */
 export interface EarlierPrograms {
-  /** The main file of the command line `aspen`. */
-  readonly aspen: string;
   /** The main file of the server `aspen-node`. */
   readonly node: string;
-  /** The module that exports `open`. It exists from release 0.3.0 on. */
+  /** The module that exports `open`. */
   readonly embedded: string;
 }
 
@@ -99,7 +53,6 @@ export async function installRelease(release: EarlierRelease): Promise<EarlierPr
   const directory = join(CACHE, `${release.commit}-${process.platform}-${process.arch}`);
   if (!existsSync(directory)) await installOnceInRun(release, directory);
   return {
-    aspen: join(directory, "apps/cli/src/main.ts"),
     node: join(directory, "apps/node/src/main.ts"),
     embedded: join(directory, "packages/embedded/src/index.ts"),
   };

@@ -8,7 +8,7 @@ import { connect, open, type AspenClient, type OpenOptions } from "@aspenjs/embe
 import { expect, onTestFinished, test, vi, type TestContext } from "vitest";
 import { freePorts } from "../../../support/helpers/free-ports.ts";
 import { eventually, within } from "../src/bounded-wait.ts";
-import { hasRelease, installRelease, isLater, RELEASE_0_3_0, type EarlierRelease } from "../src/earlier-release.ts";
+import { hasRelease, installRelease, type EarlierRelease } from "../src/earlier-release.ts";
 import { sharesEntries } from "../src/write-batches.ts";
 
 const PROGRAM = join(import.meta.dirname, "programs/busy-instance.ts");
@@ -21,13 +21,8 @@ const WRITES_BETWEEN_STEPS = 10;
 /** The pause between the writes of an instance. At this rate, three instances keep two cores busy. */
 export const PAUSE_MS = 20;
 
-export function startInstance(
-  { module, version }: typeof CURRENT,
-  name: string,
-  options: OpenOptions,
-  pauseMs = PAUSE_MS,
-) {
-  const words = ["--conditions=@aspenjs/source", PROGRAM, module, name, JSON.stringify(options), version, `${pauseMs}`];
+export function startInstance({ module }: typeof CURRENT, name: string, options: OpenOptions, pauseMs = PAUSE_MS) {
+  const words = ["--conditions=@aspenjs/source", PROGRAM, module, name, JSON.stringify(options), `${pauseMs}`];
   const child = spawn(process.execPath, words);
   const ended = once(child, "close");
   const kill = async (): Promise<void> => {
@@ -120,8 +115,7 @@ export function testEmbeddedUpgrade(release: EarlierRelease, pauseMs = PAUSE_MS)
     await holder.queue("later").add("soon", { delayMs: 5_000 });
     const runs: object[] = [];
     holder.queue("later").work((job) => runs.push({ job, isEarly: Date.now() < soonMs }));
-    // The leader is upgraded last, as the manual advises, because a node of 0.3.0 can move the log's clock ahead when
-    // it is elected.
+    // The leader is upgraded last, as the manual advises.
     const { membership } = await holder.cluster.currentState();
     const leader = await vi.waitUntil(() => holder.cluster.getLeader(), STEP_MS_MAX);
     const followers = membership.nodes.filter(({ nodeId }) => nodeId !== leader.nodeId);
@@ -139,15 +133,6 @@ export function testEmbeddedUpgrade(release: EarlierRelease, pauseMs = PAUSE_MS)
       }
       running[place] = startInstance(CURRENT, `current-${place}`, old.options, pauseMs);
       await Promise.all(running.map((instance) => instance.advance()));
-      if (node !== followers[0] || !isLater(release, RELEASE_0_3_0)) continue;
-      // As long as some member is not upgraded, an instance can be rolled back to the earlier release.
-      for (const [name, library] of Object.entries({ returned: embedded, again: CURRENT })) {
-        const leaving = running[place] ?? expect.fail("the copy runs");
-        await leaving.stop();
-        earlier.push(leaving);
-        running[place] = startInstance(library, name, old.options, pauseMs);
-        await Promise.all(running.map((instance) => instance.advance()));
-      }
     }
     await expect.poll(() => runs, { timeout: STEP_MS_MAX }).toEqual([{ job: "soon", isEarly: false }]);
     expect(hold.isHeld, hold.signal.reason?.message).toBe(true);
@@ -203,67 +188,4 @@ export function testJoiningInstance(release: EarlierRelease, pauseMs = PAUSE_MS)
     await expect.poll(voters, { timeout: STEP_MS_MAX }).toContain(aspen.nodeId);
     expect(await voters()).toHaveLength(3);
   }, 900_000);
-}
-
-export function testRefusedReturn(release: EarlierRelease): void {
-  test(`release ${release.version} refuses a directory whose log has batches, also after a crash, and changes nothing`, async ({
-    skip,
-  }) => {
-    const { embedded, root } = await prepareRelease(release, skip);
-    const options = { directory: join(root, "lone") };
-    const earlier = startInstance(embedded, "earlier", options);
-    await earlier.advance();
-    await earlier.stop();
-    const current = startInstance(CURRENT, "current", options);
-    await current.advance();
-    await current.kill();
-    const refusal = "has format version 5; this release knows versions up to 3";
-    await expect(startInstance(embedded, "returned", options).advance()).rejects.toThrow(refusal);
-    await using aspen = await open(options);
-    const keys = [...earlier.acknowledged(), ...current.acknowledged()].map((item) => `keys/${item}`);
-    expect(await aspen.getMany(keys)).toEqual(keys.map(() => "1"));
-  }, 300_000);
-}
-
-export function testReturn(release: EarlierRelease): void {
-  test(`release ${release.version} and this one take turns on a directory that this one has created`, async ({
-    skip,
-  }) => {
-    const { embedded, root } = await prepareRelease(release, skip);
-    const options = { directory: join(root, "lone") };
-    const instances = [];
-    for (const [place, code] of [CURRENT, embedded, CURRENT].entries()) {
-      const instance = startInstance(code, `start-${place}`, options);
-      await instance.advance();
-      await instance.stop();
-      instances.push(instance);
-    }
-    await using aspen = await open(options);
-    const keys = instances.flatMap((instance) => instance.acknowledged()).map((item) => `keys/${item}`);
-    expect(await aspen.getMany(keys)).toEqual(keys.map(() => "1"));
-  }, 300_000);
-}
-
-export function testReturnUntilTtlStep(release: EarlierRelease): void {
-  test(`a node can return to release ${release.version} until a transaction has read a time to live`, async ({
-    skip,
-  }) => {
-    const { embedded, root } = await prepareRelease(release, skip);
-    const options = { directory: join(root, "lone") };
-    for (const [place, code] of [embedded, CURRENT, embedded].entries()) {
-      const instance = startInstance(code, `start-${place}`, options);
-      await instance.advance();
-      await instance.stop();
-    }
-    {
-      await using aspen = await open(options);
-      const success = [{ kind: "get", key: "k", onlyTtl: true }] as const;
-      await vi.waitFor(
-        () => aspen.store.write({ kind: "transaction", compares: [], success, failure: [] }),
-        STEP_MS_MAX,
-      );
-    }
-    const refusal = "has format version 5; this release knows versions up to 4";
-    await expect(startInstance(embedded, "returned", options).advance()).rejects.toThrow(refusal);
-  }, 300_000);
 }

@@ -7,7 +7,7 @@ import * as current from "@aspenjs/embedded";
 import type { LogAction, LogRecord, TransactionOperation } from "@aspenjs/kv";
 import { expect, onTestFinished, test, type TestContext } from "vitest";
 import { freePort } from "../../../support/helpers/free-ports.ts";
-import { hasRelease, installRelease, isLater, RELEASE_0_4_0, type EarlierRelease } from "../src/earlier-release.ts";
+import { hasRelease, installRelease, type EarlierRelease } from "../src/earlier-release.ts";
 
 type Client = current.AspenClient;
 
@@ -103,15 +103,12 @@ function batchedWriters(records: readonly LogRecord[]): readonly string[] {
 }
 
 export function testMixedClients(release: EarlierRelease): void {
-  const hasBatches = isLater(release, RELEASE_0_4_0);
-
   test(
     `a client of release ${release.version} writes, watches and follows the log next to batches`,
     async ({ skip }) => {
       const { ofOld, ofNew } = await expectEqualViews(await connectBoth(release, skip, "current"));
-      expect(batchedWriters(ofNew)).toEqual(hasBatches ? ["new", "old"] : ["new"]);
-      // A client that knows no batches gets each of them as one transaction.
-      expect(batchedWriters(ofOld)).toEqual(hasBatches ? ["new", "old"] : []);
+      expect(batchedWriters(ofNew)).toEqual(["new", "old"]);
+      expect(batchedWriters(ofOld)).toEqual(["new", "old"]);
     },
     TEST_MS_MAX,
   );
@@ -120,7 +117,7 @@ export function testMixedClients(release: EarlierRelease): void {
     `the current client writes, watches and follows the log on a node of release ${release.version}`,
     async ({ skip }) => {
       const { ofNew } = await expectEqualViews(await connectBoth(release, skip, "earlier"));
-      expect(batchedWriters(ofNew)).toEqual(hasBatches ? ["new", "old"] : []);
+      expect(batchedWriters(ofNew)).toEqual(["new", "old"]);
     },
     TEST_MS_MAX,
   );

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import * as current from "@aspenjs/embedded";
 import { expect, onTestFinished, test } from "vitest";
 import { freePorts } from "../../../support/helpers/free-ports.ts";
-import { hasRelease, installRelease, RELEASE_0_3_0, type EarlierRelease } from "../src/earlier-release.ts";
+import { hasRelease, installRelease, type EarlierRelease } from "../src/earlier-release.ts";
 
 const JOBS = Array.from({ length: 40 }, (_, job) => job);
 const RETRY = { backoff: { delayMs: 1 } };
@@ -23,8 +23,6 @@ export function testQueueUpgrade(release: EarlierRelease): void {
     await using aspen = await current.connect(await node.issueTicket({ access: "write" }));
     const old = node.queue<number>("q", RETRY);
     const queue = aspen.queue<number>("q", { ...RETRY, keep: KEEP });
-    const canCancel = release !== RELEASE_0_3_0;
-    expect("cancel" in old).toBe(canCancel);
     const optionsOf = (job: number) => (job % 2 === 0 ? {} : { group: `g${job % 3}` });
     await old.addMany(JOBS.slice(0, 20), optionsOf);
     await queue.addMany(JOBS.slice(20), optionsOf);
@@ -45,17 +43,12 @@ export function testQueueUpgrade(release: EarlierRelease): void {
         }),
     );
     const [inOld = "", inNew = ""] = await Promise.all(firstIds);
-    // If the earlier release can cancel jobs, each release cancels a job that the other one is running.
-    if (canCancel) {
-      expect([await queue.cancel(inOld), await node.queue("q", { keep: KEEP }).cancel(inNew)]).toEqual([true, true]);
-    } else {
-      await expect(queue.cancel(inOld)).rejects.toMatchObject({ code: "unsupported" });
-      expect([await queue.cancel(inNew), (await queue.get(inOld))?.state]).toEqual([true, "active"]);
-    }
+    // Each release cancels a job that the other one is running.
+    expect([await queue.cancel(inOld), await node.queue("q", { keep: KEEP }).cancel(inNew)]).toEqual([true, true]);
     go.resolve();
     await queue.untilEmpty();
     const cancelled = (await queue.list("cancelled")).jobs.map(({ job }) => job);
-    expect(cancelled).toHaveLength(canCancel ? 2 : 1);
+    expect(cancelled).toHaveLength(2);
     expect(await Promise.all(JOBS.map((job) => aspen.get(`done/${job}`)))).toEqual(
       JOBS.map((job) => (cancelled.includes(job) ? undefined : "1")),
     );

@@ -4,16 +4,7 @@ import type { NodeId } from "@aspenjs/ports";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { within } from "../src/bounded-wait.ts";
 import { CountingWriter } from "../src/counting-writer.ts";
-import {
-  hasRelease,
-  installRelease,
-  isLater,
-  RELEASE_0_1_0,
-  RELEASE_0_3_0,
-  RELEASE_0_4_0,
-  RELEASE_OF_FORMAT_2,
-  type EarlierRelease,
-} from "../src/earlier-release.ts";
+import { hasRelease, installRelease, type EarlierRelease } from "../src/earlier-release.ts";
 import { NodeProcess, ProcessCluster } from "../src/process-cluster.ts";
 import { sharesEntries, writeInOneTurn } from "../src/write-batches.ts";
 
@@ -103,22 +94,18 @@ export async function describeRollingUpgrade(release: EarlierRelease): Promise<v
 
 function defineTests(release: EarlierRelease): void {
   let cluster: ProcessCluster;
-  let earlierMain: string;
-  // Concurrent writes lead to batches in the log, which would prevent the rollback to release 0.1.0 that is tested
-  // below. So they are made only when upgrading from release 0.4.0 or a later one.
-  const writesInTurns = isLater(release, RELEASE_0_3_0);
 
   beforeAll(async () => {
-    earlierMain = (await installRelease(release)).node;
-    cluster = await ProcessCluster.form(NODES.length, LEASES.before, [], earlierMain);
+    const { node } = await installRelease(release);
+    cluster = await ProcessCluster.form(NODES.length, LEASES.before, [], node);
   }, 900_000);
 
   afterAll(async () => {
     await cluster?.close();
   }, 60_000);
 
-  /** Restarts a node with the same address and data. It runs `main`, or the current sources if that is `undefined`. */
-  async function replace(nodeId: NodeId, main: string | undefined, flags: readonly string[]): Promise<void> {
+  /** Restarts a node from the current sources, with the same address and data. */
+  async function replace(nodeId: NodeId, flags: readonly string[]): Promise<void> {
     const before = cluster.nodes.get(nodeId);
     await before?.stop();
     const node = new NodeProcess({
@@ -126,7 +113,6 @@ function defineTests(release: EarlierRelease): void {
       dataDirectory: join(cluster.directory, String(nodeId)),
       secretFile: cluster.secretFile,
       flags,
-      ...(main === undefined ? {} : { main }),
       ...(before?.listen === undefined ? {} : { listen: before.listen }),
     });
     cluster.nodes.set(nodeId, node);
@@ -146,13 +132,13 @@ function defineTests(release: EarlierRelease): void {
     const reader = new LeaseReader();
     await writer.start();
     reader.start(await connect(), writer);
-    const stopTurns = writesInTurns ? keepWritingInTurns(await connect()) : undefined;
+    const stopTurns = keepWritingInTurns(await connect());
     await writer.advancedBy(WRITES_BETWEEN_STEPS);
     for (const step of steps) {
       await step();
       await writer.advancedBy(WRITES_BETWEEN_STEPS);
     }
-    await stopTurns?.();
+    await stopTurns();
     await reader.stop();
     const { acknowledged, errors } = await writer.stop();
     // The value -1 is written to end the watch, because the watch may already have delivered the last real count.
@@ -173,79 +159,19 @@ function defineTests(release: EarlierRelease): void {
     expect(states).toEqual(NODES.map(() => states[0]));
   }
 
-  async function expectBatches(hasBatches: boolean): Promise<void> {
+  async function expectBatches(): Promise<void> {
     const client = await cluster.connect({ deadlineMs: 60_000 });
-    const key = `${TURNS}/probe`;
-    if (hasBatches) await expect.poll(() => sharesEntries(client, key), { timeout: 60_000 }).toBe(true);
-    else expect(await sharesEntries(client, key)).toBe(false);
-  }
-
-  const hasFormat3 = release === RELEASE_0_3_0 || release === RELEASE_0_4_0;
-  if (hasFormat3) testTimelyWayBack();
-  function testTimelyWayBack(): void {
-    test("until the last node is replaced, the log has no batches, and the way back goes unnoticed", async () => {
-      await expectNoTrace([
-        () => replace(1, undefined, LEASES.before),
-        () => replace(2, undefined, LEASES.before),
-        async () => void (await (await cluster.connect({ deadlineMs: 60_000 })).cluster.transferLeadership(1)),
-        () => expectBatches(false),
-        () => replace(1, earlierMain, LEASES.before),
-        () => replace(2, earlierMain, LEASES.before),
-      ]);
-    }, 600_000);
+    await expect.poll(() => sharesEntries(client, `${TURNS}/probe`), { timeout: 60_000 }).toBe(true);
   }
 
   test("callers notice nothing, while lease settings change as well", async () => {
     await expectNoTrace([
-      () => replace(1, undefined, LEASES.disabled),
-      () => replace(2, undefined, LEASES.impatient),
-      () => replace(3, undefined, LEASES.patient),
-      ...(writesInTurns ? [() => expectBatches(true)] : []),
-      () => replace(1, undefined, LEASES.before),
-      () => replace(2, undefined, LEASES.disabled),
+      () => replace(1, LEASES.disabled),
+      () => replace(2, LEASES.impatient),
+      () => replace(3, LEASES.patient),
+      expectBatches,
+      () => replace(1, LEASES.before),
+      () => replace(2, LEASES.disabled),
     ]);
-  }, 600_000);
-
-  if (hasFormat3) return testLateWayBack();
-  function testLateWayBack(): void {
-    test("a node that goes back after that is refused, and has everything when it is replaced again", async () => {
-      await expectBatches(true);
-      await expect(replace(1, earlierMain, LEASES.before)).rejects.toThrow("this release knows versions up to 3");
-      await replace(1, undefined, LEASES.before);
-      expect(await cluster.entriesAt(1)).toEqual(await cluster.entriesAt(2));
-    }, 600_000);
-  }
-
-  // A data directory of format 2 is converted at the first start of this release, so it cannot be rolled back.
-  const isFinal = release === RELEASE_OF_FORMAT_2;
-  test(
-    `the way back ${isFinal ? "is refused" : "goes unnoticed, with equal lease settings"}`,
-    () => (isFinal ? expectNoWayBack() : expectWayBack()),
-    600_000,
-  );
-
-  async function expectNoWayBack(): Promise<void> {
-    await expect(replace(1, earlierMain, LEASES.before)).rejects.toThrow("this release knows versions up to 2");
-  }
-
-  async function expectWayBack(): Promise<void> {
-    await Promise.all(NODES.map((nodeId) => replace(nodeId, undefined, LEASES.before)));
-    await expectNoTrace(NODES.map((nodeId) => () => replace(nodeId, earlierMain, LEASES.before)));
-  }
-
-  // The next test is only for release 0.1.0, because later releases already support large values.
-  if (release !== RELEASE_0_1_0) return;
-  test("large values are refused until the last node is replaced, and can be written then", async () => {
-    const write = { kind: "set", key: "large", value: new Uint8Array(2_000_000).fill(7) } as const;
-    const { store } = await cluster.connect({ deadlineMs: 60_000 });
-    for (const nodeId of NODES) {
-      await expect(store.write(write)).rejects.toMatchObject({
-        code: "value_too_large",
-        message: expect.stringContaining("Upgrade"),
-      });
-      await replace(nodeId, undefined, LEASES.before);
-    }
-    await store.write(write);
-    expect((await store.get({ key: "large" })).entry?.value).toEqual(write.value);
   }, 600_000);
 }

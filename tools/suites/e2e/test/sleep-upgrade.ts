@@ -1,4 +1,4 @@
-/** Sleeping jobs during a deploy from release 0.5.0 or later. In 0.5.0, `sleep` throws and stores no deadline. */
+/** Sleeping jobs during a deploy from the last release. */
 import { mkdtemp, rm } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
@@ -7,15 +7,7 @@ import { setImmediate } from "node:timers/promises";
 import * as current from "@aspenjs/embedded";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { freePorts } from "../../../support/helpers/free-ports.ts";
-import {
-  hasRelease,
-  installRelease,
-  isLater,
-  RELEASE_0_5_0,
-  RELEASE_0_6_0,
-  RELEASE_0_7_0,
-  type EarlierRelease,
-} from "../src/earlier-release.ts";
+import { hasRelease, installRelease, type EarlierRelease } from "../src/earlier-release.ts";
 import { InstanceProcess } from "../src/instance-process.ts";
 import type { SleepingWorker } from "./programs/sleeping-worker.ts";
 
@@ -44,7 +36,7 @@ function queueOf(client: Pick<Awaited<ReturnType<typeof current.connect>>, "queu
   return client.queue<number>(name, OPTIONS);
 }
 
-/** Returns a handler as it was written for 0.5.0, which lets the error of its sleep through. */
+/** Returns a handler that lets the error of its sleep through. */
 function orderHandler(effects: string[]) {
   return async (delayMs: number, { id, step, sleep }: JobContext): Promise<number> => {
     await step("charge", () => effects.push(`charge ${id}`));
@@ -79,10 +71,9 @@ export async function describeSleepUpgrade(release: EarlierRelease, resultCount 
     const cluster = useCluster(release);
     testSleeps(cluster, resultCount);
     testHandlersWithPlainSteps(cluster);
-    if (!isLater(release, RELEASE_0_5_0)) return;
     testHandlersWithStoredWaits(cluster);
-    testKeptSleepers(cluster, isLater(release, RELEASE_0_6_0));
-    if (isLater(release, RELEASE_0_7_0)) testSagas(cluster);
+    testKeptSleepers(cluster);
+    testSagas(cluster);
   });
 }
 
@@ -182,7 +173,6 @@ function testSleeps({ queuesOf }: Cluster, resultCount: number): void {
   });
 }
 
-/** Handlers that release 0.5.0 can run. */
 function testHandlersWithPlainSteps({ queuesOf }: Cluster): void {
   test.concurrent.for(DEPLOYS)(
     "a job in a backoff of the %s release repeats only its failed step under the %s one",
@@ -223,7 +213,7 @@ function testHandlersWithPlainSteps({ queuesOf }: Cluster): void {
   );
 }
 
-/** Handlers that need release 0.6.0, because they have parallel sleeps or steps with attempts of their own. */
+/** Handlers with parallel sleeps or steps with attempts of their own. */
 function testHandlersWithStoredWaits({ queuesOf }: Cluster): void {
   test.concurrent.for(DEPLOYS)(
     "a step in a backoff of the %s release has one attempt left under the %s one",
@@ -304,8 +294,8 @@ function testSagas({ queuesOf }: Cluster): void {
   });
 }
 
-/** A new worker keeps the handlers of short sleeps in memory, with records that release 0.6.0 does not read. */
-function testKeptSleepers({ queuesOf, ticket }: Cluster, readsRests: boolean): void {
+/** A new worker keeps the handlers of short sleeps in memory. */
+function testKeptSleepers({ queuesOf, ticket }: Cluster): void {
   test.concurrent.for(["killed", "closed"])(
     "an old worker finishes the short sleepers of a new one that was %s",
     async (end) => {
@@ -317,7 +307,7 @@ function testKeptSleepers({ queuesOf, ticket }: Cluster, readsRests: boolean): v
       );
       await child.call("work", ticket(), end);
       const addedMs = Date.now();
-      // A worker of 0.6.0 counts the kill as a crash, which must not end a job that has only one attempt.
+      // The kill must not end a job that has only one attempt.
       await queue.add(KEPT_MS, { id: "woken" });
       await queue.add(3 * SHORT_MS, { id: "timed" });
       await untilDelayed(queuesOf(end).new, 2);
@@ -341,8 +331,7 @@ function testKeptSleepers({ queuesOf, ticket }: Cluster, readsRests: boolean): v
     expect(await queues.old.cancel("cancelled")).toBe(true);
     // This job ends after the time at which the cancelled one would have shipped.
     await queues.old.add(3 * SHORT_MS, { id: "timed" });
-    const state = readsRests ? "delayed" : "active";
-    expect(await queues.old.get("all")).toMatchObject({ state, sleeps: [{ name: "cool-off" }] });
+    expect(await queues.old.get("all")).toMatchObject({ state: "delayed", sleeps: [{ name: "cool-off" }] });
     expect([await queues.old.wake("all"), await queues.old.wake("named", { sleep: "cool-off" })]).toEqual([true, true]);
     const ids = ["all", "named", "timed"];
     for (const id of ids) expect(await queues.old.result(id)).toBeLessThan(addedMs + KEPT_MS);

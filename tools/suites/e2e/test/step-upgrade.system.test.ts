@@ -1,11 +1,11 @@
-/** Workers of release 0.7.0 and of this one, each in a process of its own, on a node of release 0.7.0. */
+/** Workers of the last release and of this one, each in a process of its own, on a node of the last release. */
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as current from "@aspenjs/embedded";
 import { afterAll, beforeAll, describe, expect, test, vi, type TestContext } from "vitest";
-import { hasRelease, installRelease, RELEASE_0_7_0 } from "../src/earlier-release.ts";
+import { hasRelease, installRelease, LAST_RELEASE } from "../src/earlier-release.ts";
 import { InstanceProcess } from "../src/instance-process.ts";
 import { CURRENT } from "./embedded-upgrade.ts";
 import type { SteppingJob, SteppingResult, SteppingWorker, Wait } from "./programs/stepping-worker.ts";
@@ -28,7 +28,7 @@ let ticket: string;
 let aspen: current.AspenClient;
 
 async function startNode(): Promise<void> {
-  modules = { old: (await installRelease(RELEASE_0_7_0)).embedded, new: CURRENT.module };
+  modules = { old: (await installRelease(LAST_RELEASE)).embedded, new: CURRENT.module };
   const earlier = createRequire(import.meta.url)(modules.old) as typeof current;
   root = await mkdtemp(join(tmpdir(), "aspen-step-upgrade-"));
   resources.defer(() => rm(root, { recursive: true }));
@@ -132,7 +132,7 @@ async function expectSharedQueue(context: TestContext): Promise<void> {
   expect([await processes.old.call("close"), await processes.new.call("close")]).toEqual([[], []]);
 }
 
-describe.skipIf(!(await hasRelease(RELEASE_0_7_0)))("steps beside release 0.7.0", { timeout: TEST_MS_MAX }, () => {
+describe.skipIf(!(await hasRelease(LAST_RELEASE)))("steps beside the last release", { timeout: TEST_MS_MAX }, () => {
   beforeAll(startNode, 900_000);
   afterAll(() => resources.disposeAsync());
 

@@ -1,4 +1,4 @@
-/** Nodes that also listen for pages, as the clients on Node.js and those of earlier releases see them. */
+/** Nodes that also listen for pages, as the clients on Node.js see them. */
 import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
@@ -13,8 +13,6 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 
 import { P256_IDENTITY } from "../../../support/helpers/certificates.ts";
 import { buildPrograms } from "../../../support/test-runner/bundle-programs.ts";
 import { freePort } from "../../../support/helpers/free-ports.ts";
-import { CommandRun } from "../src/command-run.ts";
-import { hasRelease, installRelease, RELEASE_0_1_0, RELEASE_OF_FORMAT_2 } from "../src/earlier-release.ts";
 import { ProcessCluster } from "../src/process-cluster.ts";
 
 const PRINT_LOADED = fileURLToPath(new URL("programs/print-loaded-modules.ts", import.meta.url));
@@ -99,16 +97,6 @@ describe("nodes behind proxies with TLS", () => {
     const status = await aspen(ticket, "cluster", "status");
     expect(status).toEqual({ stdout: expect.stringContaining("leader"), hasLoadedLibp2p: false });
   });
-
-  test.for([RELEASE_0_1_0, RELEASE_OF_FORMAT_2])(
-    "a client of release $version works with the ticket",
-    async (release, { skip }) => {
-      skip(!(await hasRelease(release)), `this clone lacks the commit ${release.commit}`);
-      const main = (await installRelease(release)).aspen;
-      const run = new CommandRun(["kv", "put", "release", release.version], { ticket, main });
-      expect(await run.ended()).toMatchObject({ exitCode: 0, errors: "" });
-    },
-  );
 });
 
 test("300 clients connect over WebSockets from one address at once, up to clients-max", async () => {

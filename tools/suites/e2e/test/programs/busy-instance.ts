@@ -1,6 +1,6 @@
 /**
- * One instance of a service. Its arguments are the module that exports `open`, a name, the options as JSON, the
- * module's release, and the pause between writes. Until its input ends, it works on a queue, adds keys and jobs, and
+ * One instance of a service. Its arguments are the module that exports `open`, a name, the options as JSON, and the
+ * pause between writes. Until its input ends, it works on a queue, adds keys and jobs, and
  * prints how many are acknowledged. If any call fails, it exits with code 1. After a line of input it stops
  * that work early, and prints "resting".
  */
@@ -9,10 +9,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import type * as Embedded from "@aspenjs/embedded";
 
-const [module = "", name = "", options = "", version = "", pauseMs = ""] = process.argv.slice(2);
+const [module = "", name = "", options = "", pauseMs = ""] = process.argv.slice(2);
 const { open } = (await import(pathToFileURL(module).href)) as typeof Embedded;
-/** Release 0.3.0 does not keep the order of a client's concurrent writes to one key when the leader changes. */
-const keepsWriteOrder = version !== "0.3.0";
 process.stdin.resume();
 
 await using aspen = await open(JSON.parse(options) as Embedded.OpenOptions);
@@ -22,11 +20,9 @@ await aspen.documents.open(name).put("author", name);
 const queue = aspen.queue<string>("jobs");
 const worker = queue.work((job, { tx }) => tx.add(`done/${job}`, 1), { concurrency: 4 });
 for (let count = 0; !process.stdin.readableEnded && !process.stdin.readableDidRead; count += 1) {
-  // These concurrent writes are batched into one log entry as soon as all members run a release that supports it.
+  // These concurrent writes are batched into one log entry.
   const key = `keys/${name}/${count}`;
-  const firstPut = aspen.put(key, "0");
-  if (!keepsWriteOrder) await firstPut;
-  await Promise.all([firstPut, aspen.put(key, "1"), queue.add(`${name}/${count}`)]);
+  await Promise.all([aspen.put(key, "0"), aspen.put(key, "1"), queue.add(`${name}/${count}`)]);
   process.stdout.write(`${count + 1}\n`);
   await sleep(Number(pauseMs));
 }

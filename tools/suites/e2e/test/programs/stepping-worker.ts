@@ -1,5 +1,5 @@
 /**
- * A worker of any release from 0.7.0 on, for `step-upgrade.system.test.ts`. Each call of a step's function appends a line
+ * A worker of either release, for `step-upgrade.system.test.ts`. Each call of a step's function appends a line
  * to a file, which outlives a kill.
  *
  *     stepping-worker.ts MODULE NAME FILE

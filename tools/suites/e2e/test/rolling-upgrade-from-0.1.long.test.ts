@@ -1,4 +1,0 @@
-import { RELEASE_0_1_0 } from "../src/earlier-release.ts";
-import { describeRollingUpgrade } from "./rolling-upgrade.ts";
-
-await describeRollingUpgrade(RELEASE_0_1_0);
