@@ -91,9 +91,6 @@ const layers = {
     "state-machine",
     "transport",
   ],
-  // These two only re-export released names: see the rule old-packages-are-not-imported
-  api: ["kv", "kv-rules", "ports", "store-kit", "store-tests"],
-  "coordination-core": ["store-kit"],
 };
 
 /**
@@ -163,8 +160,6 @@ const YJS_SIMULATION = "^tools/suites/sim/src/simulations/yjs/";
 const IROH_RELAY = "^packages/iroh/src/system/relay/";
 /** Entries for programs, which need adapters. The tests of `connect` and `embedded` check what those load at once. */
 const MAIN_ENTRY = "^packages/(connect|embedded|iroh|replicate|s3|tls)/src/index\\.ts$";
-/** The packages that only re-export the names that earlier releases had there. */
-const OLD_PACKAGES = "^packages/(api|coordination-core)/";
 
 /** @param {string} folder */
 const sourcesOf = (folder) => ({ path: `^${folder}/`, pathNot: TEST_FILES });
@@ -219,24 +214,6 @@ export default {
     ...clusterRules(TEST_FILES),
     ...clientRules(TEST_FILES),
     ...adapterRules,
-    {
-      name: "old-packages-are-not-imported",
-      comment: "they only keep the import paths of earlier releases working: import the package that declares the name",
-      severity: "error",
-      from: { pathNot: [OLD_PACKAGES, "^tools/suites/compatibility/"] },
-      to: { path: OLD_PACKAGES },
-    },
-    {
-      name: "old-packages-only-re-export",
-      comment: "an index.ts and a deprecated.ts may only re-export, which the check of a package's anatomy enforces",
-      severity: "error",
-      from: {},
-      module: {
-        path: `${OLD_PACKAGES}src/`,
-        pathNot: "/(index|deprecated)\\.ts$",
-        numberOfDependentsLessThan: 100,
-      },
-    },
     {
       name: "backends-know-no-keys",
       comment:

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { scopeOf } from "./change-scope.ts";
 
-const PACKAGES = ["apps/cli", "packages/coordination", "packages/coordination-core"];
+const PACKAGES = ["apps/cli", "packages/kv", "packages/kv-rules"];
 
 test("a change in a package selects no other package and no tool", () => {
-  expect(scopeOf(["packages/coordination-core/src/index.ts"], PACKAGES)).toEqual({
-    packages: ["packages/coordination-core"],
+  expect(scopeOf(["packages/kv-rules/src/index.ts"], PACKAGES)).toEqual({
+    packages: ["packages/kv-rules"],
     otherPaths: [],
     toolFolders: [],
   });

@@ -21,7 +21,7 @@ for (const { folder, directory, manifest } of readWorkspace()) {
   const files = listFiles(directory);
   const readText = (path: string): string => readFileSync(join(directory, path), "utf8");
   const indexes = files
-    .filter((path) => /^src\/(.+\/)?(index|browser|internal|deprecated|common-names)\.ts$/.test(path))
+    .filter((path) => /^src\/(.+\/)?(index|browser|internal|common-names)\.ts$/.test(path))
     .map((path) => [path, readText(path)]);
   const problems = anatomyProblems(
     {

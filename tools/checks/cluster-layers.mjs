@@ -73,7 +73,7 @@ export const clusterRules = (testFiles) => [
     // A rule about modules also finds a file without imports. It needs a number of dependents, and 100 is the highest.
     module: {
       path: CLUSTER,
-      pathNot: [`${CLUSTER}(index|internal|deprecated|limits)\\.ts$`, clusterFiles(clusterLayers.flat()), testFiles],
+      pathNot: [`${CLUSTER}(index|internal|limits)\\.ts$`, clusterFiles(clusterLayers.flat()), testFiles],
       numberOfDependentsLessThan: 100,
     },
   },

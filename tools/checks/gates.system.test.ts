@@ -27,7 +27,7 @@ function createWorkspace(): void {
     cpSync(join(ROOT_DIRECTORY, name), join(root, name), { recursive: true });
   }
   write("package.json", JSON.stringify({ name: "gates", private: true, type: "module" }));
-  for (const name of ["api", "codec", "kv", "log-store", "ports", "raft"]) writePackage(name);
+  for (const name of ["codec", "kv", "log-store", "ports", "raft"]) writePackage(name);
   for (const name of ["lmdb", "fast-check"]) writeDriver(name);
   symlinkSync(join(ROOT_DIRECTORY, "node_modules/@types"), join(root, "node_modules/@types"));
 }
@@ -62,9 +62,6 @@ function writeDriver(name: string): void {
 const LAYER_BREACHES: readonly (readonly [rule: string, path: string, statement: string])[] = [
   ["layer-packages-raft", "raft/src/sibling.ts", 'import "@aspenjs/log-store";'],
   ["layer-packages-ports", "ports/src/upwards.ts", 'import type { noun as other } from "@aspenjs/codec";'],
-  ["old-packages-are-not-imported", "kv/src/old-path.ts", 'import "@aspenjs/api";'],
-  ["old-packages-are-not-imported", "raft/test/old-path.test.ts", 'import "@aspenjs/api";'],
-  ["old-packages-only-re-export", "coordination-core/src/code.ts", "export {};"],
   ["backends-know-no-keys", "raft/src/keys.ts", 'import "@aspenjs/kv";'],
   ["layer-unlisted", "mystery/src/noun.ts", 'import "@aspenjs/ports";'],
   ["cluster-layer-foundation", "cluster/src/foundation/upwards.ts", 'import type { Part } from "../node/part.ts";'],
@@ -241,7 +238,7 @@ const OWN_RULE_CASES: readonly OwnRuleCase[] = [
   ["packages/raft/src/compat/old-peer.ts", OLD_PEER_CODE, []],
   ["packages/raft/src/sqlite/compat/old-peer.ts", OLD_PEER_CODE, []],
   ["packages/raft/src/old-peer.test.ts", OLD_PEER_CODE, []],
-  ["packages/raft/src/deprecated.ts", "// Earlier releases exported these names.\nexport {};", []],
+  ["packages/raft/src/migrations/old-format.ts", OLD_PEER_CODE, []],
   ["packages/client/src/tracing/scope-version.ts", 'export const SCOPE_VERSION = "0.8.0";', []],
   ["apps/cli/src/exit-code.ts", 'export const isUsage = code === "invalid_request";', []],
   [

@@ -10,7 +10,7 @@ export interface PackageView {
   /** Every file of the package, relative to it. */
   readonly files: readonly string[];
   readonly readme: string | undefined;
-  /** Text of every `index.ts`, `browser.ts`, `internal.ts`, `deprecated.ts` and `common-names.ts` under `src`, by path. */
+  /** Text of every `index.ts`, `browser.ts`, `internal.ts` and `common-names.ts` under `src`, by path. */
   readonly indexes: Readonly<Record<string, string>>;
 }
 
@@ -117,15 +117,14 @@ function fileProblems({ files, indexes }: PackageView): string[] {
 
 /**
  * Whether the text has only comments and `export { … } from "…"`, with or without `type`. `export *` is allowed from a
- * few modules that keep the same rule: `deprecated.ts`, `common-names.ts`, and the entries of the client and of
- * coordination.
+ * few modules that keep the same rule: `common-names.ts`, and the entries of the client and of coordination.
  */
 export function isNamedExportsOnly(text: string): boolean {
   const code = text.replaceAll(/\/\*[\s\S]*?\*\//g, "").replaceAll(/\/\/.*$/gm, "");
   return (
     code
       .replaceAll(
-        /export (type )?(\{[^}]*\}|\* as \w+) from "[^"]+";|export (type )?\* from "(\.\/(deprecated|common-names)\.ts|@aspenjs\/(client\/libp2p|coordination))";/g,
+        /export (type )?(\{[^}]*\}|\* as \w+) from "[^"]+";|export (type )?\* from "(\.\/common-names\.ts|@aspenjs\/(client\/libp2p|coordination))";/g,
         "",
       )
       .trim() === ""

@@ -88,7 +88,7 @@ const steps: readonly Step[] = [
   },
   {
     name: "api",
-    purpose: "the API reports are current, public names have doc comments, no deprecated name is imported",
+    purpose: "the API reports are current, public names have doc comments, no page imports an internal name",
     commands: [["node", "tools/checks/api-report/main.ts", "--check"]],
   },
   {

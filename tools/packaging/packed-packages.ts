@@ -18,7 +18,7 @@ import { checkClientSize } from "./page-bundles.ts";
  */
 const INLINED: Readonly<Record<string, string>> = { raft: "codec" };
 /** The entry points that have only types. Any other that exports no value was built wrongly. */
-const ONLY_TYPES = ["@aspenjs/coordination-core", "@aspenjs/steps"];
+const ONLY_TYPES = ["@aspenjs/steps"];
 const LIMITS = { connect: { packagesMax: 10 }, raft: { packagesMax: 3 } };
 
 /**
@@ -104,7 +104,7 @@ async function checkEntryPoints(project: string, environment: "node" | "standard
   await check(`import ${title}`, "node", ["--input-type=module", "--eval", code], { cwd: project });
 }
 
-/** Runs the unchanged README examples of earlier releases against the current packages. */
+/** Runs the unchanged README examples of the last release against the current packages. */
 async function runReleasedExamples(project: string): Promise<void> {
   const releases = join(ROOT_DIRECTORY, "tools/suites/compatibility/releases");
   const files = globSync("*/examples/*.txt", { cwd: releases }).sort();

@@ -36,5 +36,4 @@ export type { BlobGate } from "./transfer/blob-server.ts";
 export type { BlobTicket } from "./transfer/blob-ticket.ts";
 export type { BlobExchangeDeps, FetchOptions } from "./transfer/exchange-options.ts";
 export type { FetchedBlob, FetchProgress, ProviderOutcome, ProviderReport } from "./transfer/fetch-report.ts";
-export * from "./deprecated.ts";
 export type { BlobSource } from "./store/source-pieces.ts";

@@ -23,4 +23,3 @@ export type { DocumentFiles } from "./foundation/document-files.ts";
 export type { NodeDiscovery } from "./foundation/node-discovery.ts";
 export type { DiskUsage } from "./core/space/space-budget.ts";
 export type { TraceStep } from "./core/replication/trace-step.ts";
-export * from "./deprecated.ts";

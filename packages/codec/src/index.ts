@@ -6,4 +6,3 @@
 export { DecodeError, type Cell, type Row } from "./cbor/cell.ts";
 export { RowReader } from "./rows/row-reader.ts";
 export { decodeRow, encodeRow } from "./rows/row.ts";
-export * from "./deprecated.ts";

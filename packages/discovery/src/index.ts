@@ -22,4 +22,3 @@ export type {
 } from "./announcements/announcement-book.ts";
 export type { GossipDiscoveryOptions } from "./announcements/gossip-discovery.ts";
 export type { PeerBookContents, PeerBookOptions } from "./peer-book/peer-book.ts";
-export * from "./deprecated.ts";

@@ -37,4 +37,3 @@ export type { DocumentSyncDeps, SharingOptions } from "./sync/document-sync.ts";
 export type { DocumentTicket } from "./tickets/document-ticket.ts";
 export type { OnDemandSyncDeps } from "./sync/on-demand-sync.ts";
 export type { DocumentViewOptions, KeySnapshot, PrefixSnapshot } from "./views/document-views.ts";
-export * from "./deprecated.ts";

@@ -14,4 +14,3 @@ export type { LogHeader } from "./rows/log-header.ts";
 export type { LogStoreIdentity, OpenLogStoreOutcome } from "./store/open-log-store.ts";
 export type { RowDisk, RowRead } from "./rows/row-disk.ts";
 export type { StoredRow } from "./rows/stored-row.ts";
-export * from "./deprecated.ts";

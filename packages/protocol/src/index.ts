@@ -28,4 +28,3 @@ export type { ClientTicket, TicketAccess } from "./tickets/client-ticket.ts";
 export type { JoinTicket } from "./tickets/join-ticket.ts";
 export type { TicketCheck } from "./tickets/ticket-check.ts";
 export type { TicketBytesOutcome, TicketKind, TicketOutcome, TicketRefusal } from "./tickets/ticket-text.ts";
-export * from "./deprecated.ts";

@@ -21,4 +21,3 @@ export type { RaftFailure, RaftListener, RaftNodeDeps, RaftNodeOptions, RaftPeer
 export type { CreateRaftNodeOutcome } from "./guards/checked-node.ts";
 export type { ReadMode } from "./node/pending/read-table.ts";
 export type { UnsealedCommand } from "./node/pending/proposal-queue.ts";
-export * from "./deprecated.ts";

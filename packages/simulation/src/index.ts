@@ -26,4 +26,3 @@ export type { Scenario, ScenarioOptions, ScenarioReport } from "./scenario/run-s
 export { ScenarioCluster as Stage } from "./scenario/scenario-cluster.ts";
 export type { ShrunkRun as Shrunk } from "./run/shrink-run.ts";
 export type { RunEnvironment as RunSurroundings } from "./run/simulate-run.ts";
-export * from "./deprecated.ts";

@@ -15,4 +15,3 @@ export type { SavedSession, SessionResult } from "./sessions/session-row.ts";
 export type { SavedState } from "./replica-state.ts";
 export type { SavedChanges } from "./history/change-row.ts";
 export type { HistoryLimits, SessionLimits, StateLimits } from "./limits.ts";
-export * from "./deprecated.ts";

@@ -12,4 +12,3 @@ export type { LinkReceiver, SessionLink } from "@aspenjs/tls/internal";
 export type { SessionBackend } from "@aspenjs/tls/internal";
 export type { SessionLoad } from "@aspenjs/tls/internal";
 export type { TransportLimits } from "@aspenjs/tls/internal";
-export * from "./deprecated.ts";

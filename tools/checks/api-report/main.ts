@@ -1,6 +1,6 @@
 /**
  * Writes `api-report.md` of each package; with `--check` it writes nothing. Then it fails if a report is outdated, a
- * public name has no doc comment, code imports a deprecated name, or a document shows a deprecated or internal one.
+ * public name has no doc comment, or a document imports an internal name.
  *
  *     node tools/checks/api-report/main.ts [--check]
  */

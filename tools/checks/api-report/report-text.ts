@@ -22,12 +22,10 @@ function entrySection(entry: Entry, entries: readonly Entry[], printed: Set<Decl
     printed.add(declared);
     return name === declared.name ? declared.signature : `// Exported as ${name}.\n${declared.signature}`;
   });
-  const deprecated = entry.names.filter(({ isDeprecated }) => isDeprecated).map(({ name }) => `- \`${name}\``);
   return [
     `## ${entry.specifier}`,
     `Public names: ${names.length}`,
     ...(lines.length === 0 ? [] : [codeBlock(lines)]),
-    ...(deprecated.length === 0 ? [] : ["Deprecated:", deprecated.join("\n")]),
   ].join("\n\n");
 }
 

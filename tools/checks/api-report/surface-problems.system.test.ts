@@ -18,7 +18,7 @@ export class Basket {
 }
 export const till = 1;
 `;
-const INDEX = `export { Basket, buy } from "./shop.ts";\nexport * from "./deprecated.ts";\n`;
+const INDEX = `export { Basket, buy } from "./shop.ts";\n`;
 const FILES = {
   "README.md": 'import { buy } from "@aspenjs/shop";',
   "packages/shop/package.json": '{ "type": "module" }',
@@ -26,7 +26,6 @@ const FILES = {
   "packages/shop/src/shop.ts": SHOP,
   "packages/shop/src/index.ts": INDEX,
   "packages/shop/src/internal.ts": 'export { till } from "./shop.ts"; export * as all from "./shop.ts";',
-  "packages/shop/src/deprecated.ts": 'export { /** @deprecated Internal. */ till } from "./shop.ts";',
   "apps/market/src/main.ts": 'import { till } from "@aspenjs/shop/internal";',
 };
 const REPORT = "packages/shop/api-report.md";
@@ -61,11 +60,10 @@ function change(path: keyof typeof FILES, text: string): void {
   onTestFinished(() => writeFileSync(join(root, path), FILES[path]));
 }
 
-test("a report has inferred signatures, the types that they use, and the names that are deprecated", () => {
+test("a report has inferred signatures, and the types that they use", () => {
   expect(surfaceProblems(unchanged)).toEqual([]);
   const report = readFileSync(join(root, REPORT), "utf8");
   expect(report).toContain("```ts\nclass Basket {\n  add(): void;\n}\nfunction buy(price: Price): boolean;\n```");
-  expect(report).toContain("Deprecated:\n\n- `till`\n");
   expect(report).toContain("interface Price {\n  readonly cents: number;\n}");
 });
 
@@ -80,19 +78,6 @@ test("a new public name outdates the report, and needs a doc comment", async () 
     OUTDATED,
     "@aspenjs/shop: till is public and has no doc comment",
   ]);
-});
-
-test.each([
-  ["apps/market/src/main.ts", 'import {\n  buy,\n  type till as cash,\n} from "@aspenjs/shop";'],
-  ["apps/market/src/main.ts", 'export { till } from "@aspenjs/shop";'],
-  ["apps/market/src/main.ts", 'const { till: cash } = await import("@aspenjs/shop");'],
-  ["apps/market/src/main.ts", 'const cash = (await import("@aspenjs/shop")).till;'],
-  ["packages/shop/src/shop.ts", 'import { till } from "./index.ts";'],
-  ["packages/shop/README.md", 'import { till } from "@aspenjs/shop";'],
-  ["README.md", 'import { till } from "aspen/shop";'],
-] as const)("%s may not import a deprecated name: %s", (path, text) => {
-  change(path, text);
-  expect(surfaceProblems(unchanged)).toEqual([`${path} imports till from @aspenjs/shop, where it is deprecated`]);
 });
 
 test("a README may not import an internal name", () => {

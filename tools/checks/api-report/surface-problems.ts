@@ -1,5 +1,5 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { join, posix } from "node:path";
+import { join } from "node:path";
 import { listFiles, type WorkspacePackage } from "../../support/helpers/workspace.ts";
 import { namedImports } from "./imports.ts";
 import { reportText } from "./report-text.ts";
@@ -24,11 +24,11 @@ export function surfaceProblems(surface: Surface): string[] {
   const read = (path: string): string => readFileSync(join(root, path), "utf8").replaceAll("\r\n", "\n");
   const outdated = reports(surface).filter(({ path, text }) => !existsSync(join(root, path)) || read(path) !== text);
   const files = SEARCHED_FOLDERS.flatMap((folder) => listFiles(join(root, folder)).map((path) => `${folder}/${path}`));
-  const importers = ["README.md", ...files].filter((path) => /\.(tsx?|mjs|md)$/.test(path));
+  const pages = ["README.md", ...files].filter((path) => path.endsWith(".md"));
   return [
     ...outdated.map(({ path }) => `${path} is outdated: run pnpm tool api-report, and review the difference`),
     ...entries.flatMap(undocumentedNames),
-    ...importers.flatMap((path) => importProblems(path, read(path), entries)),
+    ...pages.flatMap((path) => importProblems(path, read(path), entries)),
   ];
 }
 
@@ -48,24 +48,14 @@ function undocumentedNames(entry: Entry): string[] {
 }
 
 function importProblems(path: string, text: string, entries: readonly Entry[]): string[] {
-  // A `deprecated.ts` exists to keep old names exported, so it may import deprecated ones.
-  if (path.endsWith("/deprecated.ts")) return [];
   return namedImports(text).flatMap(({ specifier, name }) => {
-    const entry = importedEntry(path, specifier, entries);
-    if (entry === undefined) return [];
-    if (entry.names.some((exported) => exported.name === name && exported.isDeprecated)) {
-      return [`${path} imports ${name} from ${entry.specifier}, where it is deprecated`];
-    }
-    const isShownToUsers = path.endsWith(".md") && !isReadmeOfInternalPackage(path, entry, entries);
-    return isShownToUsers && isInternal(entry) ? [`${path} shows users ${name} of ${entry.specifier}`] : [];
+    const entry = importedEntry(specifier, entries);
+    const isHidden = entry !== undefined && isInternal(entry) && !isReadmeOfInternalPackage(path, entry, entries);
+    return isHidden ? [`${path} shows users ${name} of ${entry.specifier}`] : [];
   });
 }
 
-function importedEntry(path: string, specifier: string, entries: readonly Entry[]): Entry | undefined {
-  if (specifier.startsWith(".")) {
-    const source = posix.join(posix.dirname(path), specifier);
-    return entries.find((entry) => entry.source === source);
-  }
+function importedEntry(specifier: string, entries: readonly Entry[]): Entry | undefined {
   // An installation from git is imported as `aspen` or `aspen/NAME`, which map to the scoped packages.
   const scoped = specifier === "aspen" ? "@aspenjs/embedded" : specifier.replace(/^aspen\//, "@aspenjs/");
   return entries.find((entry) => entry.specifier === scoped);

@@ -24,7 +24,6 @@ export interface Declared {
 
 export interface ExportedName {
   readonly name: string;
-  readonly isDeprecated: boolean;
   readonly declared: Declared;
 }
 
@@ -134,12 +133,6 @@ function exportReader(checker: ts.TypeChecker, output: string): (file: ts.Source
     ts.forEachChild(node, (child) => void found.push(...referencesIn(child)));
     return found;
   };
-  /** Whether any re-export on the way to the declaration is marked as deprecated, which is what an editor shows. */
-  const isDeprecated = (symbol: ts.Symbol): boolean => {
-    if (symbol.declarations?.every((node) => ts.getJSDocDeprecatedTag(node) !== undefined) === true) return true;
-    const next = (symbol.flags & ts.SymbolFlags.Alias) === 0 ? undefined : checker.getImmediateAliasedSymbol(symbol);
-    return next !== undefined && isDeprecated(next);
-  };
   return (file) => {
     const module = checker.getSymbolAtLocation(file);
     const names = (module === undefined ? [] : checker.getExportsOfModule(module)).map((symbol) => {
@@ -147,7 +140,7 @@ function exportReader(checker: ts.TypeChecker, output: string): (file: ts.Source
       if (declared === undefined) {
         throw new Error(`${symbol.name} of ${relative(output, file.fileName)} is not declared`);
       }
-      return { name: symbol.name, isDeprecated: isDeprecated(symbol), declared };
+      return { name: symbol.name, declared };
     });
     return names.sort(byName);
   };
@@ -189,6 +182,6 @@ export function isInternal({ specifier }: Pick<Entry, "specifier">): boolean {
   return specifier.split(/[/ ]/).includes("internal");
 }
 
-export function publicNames(entry: Entry): ExportedName[] {
-  return isInternal(entry) ? [] : entry.names.filter(({ isDeprecated }) => !isDeprecated);
+export function publicNames(entry: Entry): readonly ExportedName[] {
+  return isInternal(entry) ? [] : entry.names;
 }

@@ -1,6 +1,6 @@
 /**
  * Writes the API reference of all public entry points to `docs/api`, with TypeDoc. It fails on any warning, and if a
- * public name has no page. Deprecated names are left out.
+ * public name has no page.
  *
  *     pnpm docs:api
  */
@@ -61,10 +61,7 @@ async function createApplication(): Promise<Application> {
   return Application.bootstrapWithPlugins(options, [new TSConfigReader()]);
 }
 
-/**
- * Writes a module with an entry's description and its public names only, because TypeDoc would not notice that a
- * re-export is deprecated.
- */
+/** Writes a module with an entry's description and names, so that TypeDoc lists it under its installed name. */
 function writePublicModule(entry: (typeof entries)[number], position: number): string {
   const description = /^\/\*\*(.*?)@packageDocumentation/s.exec(readFileSync(entry.file, "utf8"))?.[1] ?? "";
   const names = publicNames(entry).map(({ name }) => name);

@@ -155,7 +155,7 @@ const TSC = "tsc --strict --skipLibCheck --target es2021 --types node";
  */
 const TYPES = `
   import { open } from "aspen";
-  import { scanAll } from "aspen/api/views";
+  import { scanAll } from "aspen/store-kit";
   // @ts-expect-error
   void open({ directory: "data" }).then((aspen) => aspen.put(1, ""));
   // @ts-expect-error
@@ -193,14 +193,14 @@ const ENTRY_POINTS = `
   const require = createRequire(import.meta.url);
   const folder = "../node_modules/aspen/dist/exports/";
   const names = globSync("**/*.js", { cwd: folder }).map((file) => file.slice(0, -3));
-  assert(names.includes("api/views"));
+  assert(names.includes("runtime/system"));
   for (const name of names.filter((name) => !/yjs|bull-board|express-session|rate-limiter-flexible|socket-io/.test(name))) {
     const imported = await import("aspen/" + name);
     const expected = Object.keys(imported);
     assert.deepEqual(Object.keys(require(folder + name + ".cjs")).sort(), expected, name);
     for (const key of expected) assert.equal(require("aspen/" + name)[key], imported[key]);
   }
-  assert.equal(require("aspen").AspenError, require("aspen/api").AspenError);
+  assert.equal(require("aspen").AspenError, require("aspen/runtime").AspenError);
   assert.equal(require("aspen").AspenError.name, "AspenError");`;
 
 export const HOSTS: Readonly<Record<string, Host>> = {

@@ -17,4 +17,3 @@ export type {
 
 export { compactDataDirectory, type CompactDataDirectoryOptions } from "./compaction.ts";
 export { readOrCreateSecretFile, readSecretFile } from "@aspenjs/data-directory/fs";
-export * from "./deprecated.ts";

@@ -6,4 +6,3 @@ export { DhtDiscovery } from "./dht-discovery.ts";
 
 export type { DhtDiscoveryOptions } from "./dht-discovery.ts";
 export type { DhtNodeOptions } from "./dht-node.ts";
-export * from "./deprecated.ts";

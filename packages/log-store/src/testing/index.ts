@@ -14,4 +14,3 @@ export type { CrashExpectation, CrashReport, CrashRunOptions } from "./crash/cra
 export type { CrashWriterOptions } from "./crash/crash-writer.ts";
 export type { LogOperation } from "./model-log.ts";
 export type { LogStoreSubject } from "./cases/log-store-subject.ts";
-export * from "./deprecated.ts";

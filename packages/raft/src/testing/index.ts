@@ -6,4 +6,3 @@ export { replay } from "./scenario.ts";
 export { ScenarioCluster } from "./scenario-cluster.ts";
 export { ScenarioDisk } from "./scenario-disk.ts";
 export type { EffectObserver, Envelope, ScenarioNode } from "./scenario-cluster.ts";
-export * from "./deprecated.ts";

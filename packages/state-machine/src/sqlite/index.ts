@@ -12,4 +12,3 @@ export type { FlushBounds } from "./flush-bounds.ts";
 export type { SnapshotExamination } from "./snapshots/examine-snapshots.ts";
 export type { ExamineSqliteStateOptions, StateExamination, StateExaminationStep } from "./examine-sqlite-state.ts";
 export type { OpenSqliteStateMachineOutcome, SqliteStateMachineOptions } from "./open-sqlite-state-machine.ts";
-export * from "./deprecated.ts";

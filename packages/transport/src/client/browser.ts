@@ -5,4 +5,3 @@
 export { createPageTransport as createClientTransport } from "../websocket/create-page-transport.ts";
 
 export type { ClientTransportOptions } from "@aspenjs/tls/internal";
-export * from "./deprecated.ts";

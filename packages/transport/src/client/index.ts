@@ -5,4 +5,3 @@
 export { createClientTransport } from "./create-client-transport.ts";
 
 export type { ClientTransportOptions } from "@aspenjs/tls/internal";
-export * from "./deprecated.ts";

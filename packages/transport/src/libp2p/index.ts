@@ -8,4 +8,3 @@ export { assertListenAddresses, peerIdOfAddress, relaysAmong } from "./addresses
 
 export type { Identity } from "@aspenjs/tls";
 export type { Libp2pTransportOptions } from "../links/transport-options.ts";
-export * from "./deprecated.ts";

@@ -6,4 +6,3 @@ export { transportCases } from "@aspenjs/tls/internal/testing";
 export { createSeededRandom } from "@aspenjs/tls/internal/testing";
 
 export type { HarnessEndpointOptions, TransportHarness } from "@aspenjs/tls/internal/testing";
-export * from "./deprecated.ts";

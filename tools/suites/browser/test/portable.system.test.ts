@@ -20,7 +20,6 @@ const ENTRIES = {
   kv: ["", "/internal"],
   "store-kit": ["", "/internal", "/internal/primitives"],
   "store-tests": [""],
-  api: ["", "/testing", "/views"],
   "kv-rules": ["", "/internal", "/memory"],
   codec: ["", "/internal"],
   protocol: ["", "/internal"],
@@ -82,7 +81,7 @@ const specifiers = Object.entries(ENTRIES).flatMap(([name, paths]) => paths.map(
 test.each(specifiers)("%s loads without Node.js", async (specifier) => {
   const code = await bundle(join(ROOT_DIRECTORY, sources.get(specifier) ?? expect.fail("no such entry")));
   // Safari has no `Symbol.dispose`. The suite of the key-value store tests `await using` itself.
-  expect(code.includes("__using(")).toBe(["@aspenjs/store-tests", "@aspenjs/api/testing"].includes(specifier));
+  expect(code.includes("__using(")).toBe(specifier === "@aspenjs/store-tests");
   expect(Object.keys(run(code))).not.toEqual([]);
 });
 

@@ -3,7 +3,7 @@ import { Command } from "commander";
 import { afterEach, expect, test, vi } from "vitest";
 import { runProgram } from "../../../../apps/cli/src/program.ts";
 import { readCommandLine } from "../../../../apps/node/src/command-line.ts";
-import { releasedFile, RELEASES } from "./releases.ts";
+import { programFile } from "./programs.ts";
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -44,8 +44,8 @@ function missingFrom(command: Command, words: readonly string[]): string[] {
   ];
 }
 
-test.each(RELEASES)("release %s: every command still takes its arguments and flags", async (release) => {
-  const recorded = readFileSync(releasedFile(release, "commands.json"), "utf8");
+test("every command of the last release still takes its arguments and flags", async () => {
+  const recorded = readFileSync(programFile("commands.json"), "utf8");
   const released = Object.entries(JSON.parse(recorded) as Record<string, string>);
   const aspen = await commandOf("parseAsync", () => runProgram([], host));
   const aspenNode = await commandOf("parse", () => readCommandLine(["node", "aspen-node"]));

@@ -9,7 +9,7 @@ const COMMENT = /^ *\/\*\*[\s\S]*?\*\/\n/gm;
 const PRIVATE_MEMBER = /^ *(?:#private;|private (?!constructor).*)\n/gm;
 const SPECIFIER = /(?<=from "|import\(")[^"]+/g;
 
-/** `entryFile("@aspenjs/api/fs")` has the exports of that entry point. */
+/** `entryFile("@aspenjs/raft/fs")` has the exports of that entry point. */
 export const entryFile = (entryPoint: string): string => `${entryPoint.replaceAll("/", "-")}.d.ts`;
 
 /** Writes what the entry points of the packages reach to `target`. `scratch` gets the output of the compiler. */

@@ -5,7 +5,8 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { runCommand } from "../../../support/helpers/run-command.ts";
 import { entryPoints, readWorkspace, ROOT_DIRECTORY } from "../../../support/helpers/workspace.ts";
 import { entryFile, writeDeclarations } from "./declarations.ts";
-import { releasedEntries, releasedFile, RELEASES, unpack } from "./releases.ts";
+import { documentedNames, LAST_RELEASE, programFile } from "./programs.ts";
+import { unpack } from "./releases.ts";
 
 /**
  * `Lost` is the union of the paths that a program could use in the old type and not in the new one. Plain assignability
@@ -36,10 +37,7 @@ function genericNames(directory: string): ReadonlySet<string> {
 
 const importedName = (name: string): string => (name === "default" ? "default as defaultExport" : name);
 
-/** The client example of 0.1.0 passes bytes as a ticket key. It runs, but that release declared a `KeyObject` too. */
-const OLD_MISTAKE = /^ {2}new Uint8Array\(32\),$/m;
-
-/** Has the declarations of each release in a folder, and the current ones in `today`. */
+/** Has the declarations of the last release in `released`, and the current ones in `today`. */
 const directory = mkdtempSync(join(tmpdir(), "aspen-types-"));
 
 beforeAll(async () => {
@@ -68,39 +66,34 @@ async function expectToTypeCheck(programs: Readonly<Record<string, string>>): Pr
   expect({ output, exitCode }).toEqual({ output: "", exitCode: 0 });
 }
 
-test.each(RELEASES)("release %s: its examples type-check, and so does an import of every name", async (release) => {
-  const examples = globSync("*.txt", { cwd: releasedFile(release, "examples") }).map((file): [string, string] => [
+test("the examples of the last release type-check, and so does an import of every documented name", async () => {
+  const examples = globSync("*.txt", { cwd: programFile("examples") }).map((file): [string, string] => [
     `example-${file.replace(".txt", ".ts")}`,
-    readFileSync(releasedFile(release, `examples/${file}`), "utf8").replace(OLD_MISTAKE, "// @ts-expect-error\n$&"),
+    readFileSync(programFile(`examples/${file}`), "utf8"),
   ]);
   // With `verbatimModuleSyntax`, a value that has become a type cannot be imported without `type`.
-  const imports = releasedEntries(release).map(([entryPoint, { values, types }]): [string, string] => [
+  const imports = documentedNames().map(([entryPoint, { values, types }]): [string, string] => [
     `names-${entryFile(entryPoint).replace(".d.ts", ".ts")}`,
     `import { ${[...values.map(importedName), ...types.map((name) => `type ${name}`)].join(", ")} } from "${entryPoint}";`,
   ]);
-  // A release lacks the examples that an earlier one has recorded.
-  expect(examples.length).toBeGreaterThan(RELEASES.indexOf(release) >= RELEASES.indexOf("0.5.0") ? 0 : 10);
+  expect(examples.length).toBeGreaterThan(25);
   await expectToTypeCheck(Object.fromEntries([...examples, ...imports]));
 });
 
-// The declarations of 0.1.0 are not recorded.
-test.each(RELEASES.slice(1))(
-  "release %s: types keep their members, and functions their number of parameters",
-  async (release) => {
-    cpSync(unpack(release, "types.tar.gz"), join(directory, release), { recursive: true });
-    const generic = genericNames(join(directory, release));
-    const lines = releasedEntries(release).flatMap(([entryPoint, { values, types }], entry) => {
-      const file = entryFile(entryPoint).replace(".d.ts", ".ts");
-      const compare = (prefix: string, name: string): string =>
-        `nothing<Lost<${prefix}old${entry}.${name}, ${prefix}new${entry}.${name}, "${entryPoint} ${name}">>();`;
-      return [
-        `import type * as old${entry} from "./${release}/${file}";`,
-        `import type * as new${entry} from "./today/${file}";`,
-        ...values.map((name) => compare("typeof ", name)),
-        ...types.filter((name) => !generic.has(name)).map((name) => compare("", name)),
-      ];
-    });
-    expect(lines.length).toBeGreaterThan(1_000);
-    await expectToTypeCheck({ "comparison.ts": COMPARISON + lines.join("\n") });
-  },
-);
+test("documented types keep their members, and functions their number of parameters", async () => {
+  cpSync(unpack(LAST_RELEASE, "types.tar.gz"), join(directory, "released"), { recursive: true });
+  const generic = genericNames(join(directory, "released"));
+  const lines = documentedNames().flatMap(([entryPoint, { values, types }], entry) => {
+    const file = entryFile(entryPoint).replace(".d.ts", ".ts");
+    const compare = (prefix: string, name: string): string =>
+      `nothing<Lost<${prefix}old${entry}.${name}, ${prefix}new${entry}.${name}, "${entryPoint} ${name}">>();`;
+    return [
+      `import type * as old${entry} from "./released/${file}";`,
+      `import type * as new${entry} from "./today/${file}";`,
+      ...values.map((name) => compare("typeof ", name)),
+      ...types.filter((name) => !generic.has(name)).map((name) => compare("", name)),
+    ];
+  });
+  expect(lines.length).toBeGreaterThan(400);
+  await expectToTypeCheck({ "comparison.ts": COMPARISON + lines.join("\n") });
+});

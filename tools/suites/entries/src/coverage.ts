@@ -11,7 +11,7 @@ const BUILT_IN_PROTOTYPES = new Set<unknown>([
   ...[Object, Function, Array, Error, Map, Set, RegExp, Uint8Array, EventTarget].map((type) => type.prototype),
 ]);
 
-/** A public function. Several names of one function, such as a deprecated one, need only one row. */
+/** A public function. Several names of one function need only one row. */
 export type PublicFunction = readonly [name: string, implementation: unknown];
 
 export async function exportedFunctions(packageName: string): Promise<PublicFunction[]> {

@@ -337,19 +337,6 @@ const functions = subject({
   },
 });
 
-const HASHING_PARTS = Object.entries({
-  Blake3: ["rootOfGroup", "parentValue", "isParentValue", "isGroupValue", "groupValues"],
-  BlobHasher: ["update", "finish"],
-  DirectoryHasher: ["update", "finish"],
-  GroupRanges: ["of", "add", "addAll", "remove", "touches", "covers", "missingIn", "common", "heldIn"],
-  SliceVerifier: ["accept"],
-  assertChildName: [],
-  decodeDirectoryIndex: [],
-  encodeDirectoryIndex: [],
-  memoryContent: [],
-  readSlice: ["next", "return", "throw"],
-}).flatMap(([name, methods]) => [name, ...methods.map((method) => `${name}.${method}`)]);
-
 const INTERNAL_METHODS = [
   "addStaged",
   "addFinished",
@@ -367,8 +354,5 @@ export default {
     "between peers": exchanges,
     "without a store": functions,
   },
-  unchecked: Object.fromEntries([
-    ...HASHING_PARTS.map((name) => [name, "a deprecated part of hashing, which stores nothing"] as const),
-    ...INTERNAL_METHODS.map((name) => [`BlobStore.${name}`, "marked @internal"] as const),
-  ]),
+  unchecked: Object.fromEntries(INTERNAL_METHODS.map((name) => [`BlobStore.${name}`, "marked @internal"])),
 } satisfies Table;

@@ -402,7 +402,6 @@ export default {
       "SharedDocument.writeAt",
       "SqliteStore.eraseDeleted",
     ]),
-    ...because("a deprecated helper that stores nothing", ["coveringPrefixes", "visibleChanges", "visibleValue"]),
     YjsProvider: "needs the library yjs; packages/docs-crdt/test/arguments.test.ts tries wrong arguments",
     SqliteStore: "its constructor is private",
     deleteDocument: "needs a browser; it checks its one option before it looks for IndexedDB",

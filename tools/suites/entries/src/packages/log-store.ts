@@ -12,7 +12,6 @@ const hasher = await loadChainHasher();
 const logger = whole(SILENT_LOGGER);
 const storeId = "node-1";
 const OMITTED = ["undefined"] as const;
-const DEPRECATED = "It is deprecated, and was never meant for users.";
 
 function command(index: number, term = 2, bytes: Uint8Array = Buffer.from("oak")): LogEntry {
   return { term, index, payload: { kind: "command", command: bytes } };
@@ -283,9 +282,6 @@ const parts = subject({
   },
 });
 
-const TERM_RUNS = ["", ".push", ".termAt", ".truncateFrom", ".purgeThrough"].map((name) => `TermRuns${name}`);
-const DEPRECATED_NAMES = [...TERM_RUNS, "assertLogWriteBatch", "decodeEntry", "emptyHeader", "encodeEntry"];
-
 export default {
   subjects: {
     "in memory": opened(() => createMemoryLogStore({ storeId })),
@@ -297,7 +293,6 @@ export default {
     "the parts of backends": parts,
   },
   unchecked: {
-    ...Object.fromEntries(DEPRECATED_NAMES.map((name) => [name, DEPRECATED])),
     "MemoryDisk.copyFrom": "It is internal.",
     "MemoryDisk.openOwnSession": "It is internal.",
   },

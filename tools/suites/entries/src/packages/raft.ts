@@ -5,7 +5,6 @@ import { createMemoryLogStore } from "@aspenjs/log-store/memory";
 import type { LogEntry, Membership, SnapshotSink, SnapshotSource, StateMachine } from "@aspenjs/ports";
 import * as raft from "@aspenjs/raft";
 import { openStateMachine, type OpenStateMachineOutcome } from "@aspenjs/raft/fs";
-import type * as internal from "@aspenjs/raft/internal";
 import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
@@ -17,8 +16,6 @@ const OPTIONAL_DURATION = [...ABSENT, "fraction"] as const;
 const AMOUNT = ["fraction", "infinity"] as const;
 const TOO_LARGE = new Uint8Array(9 * 2 ** 20);
 
-/** The deprecated names of the public entry point, with the types of their internal forms. */
-const withdrawn = raft as unknown as typeof internal;
 const clock = whole(createSystemClock());
 const random = whole(createSystemRandom());
 
@@ -150,22 +147,6 @@ const functions = subject({
         [config(), random, { ...startOf([]), memberships: [] }],
       ],
     },
-    assertRaftConfig: {
-      args: () => [config()],
-      run: (_, settings) => withdrawn.assertRaftConfig(settings),
-      accepts: CONFIG_ACCEPTS,
-    },
-    raftOptionsProblem: {
-      args: () => [{ nodeId: 1 }],
-      run: (_, options) => withdrawn.raftOptionsProblem(options),
-      // It returns a text for a wrong field.
-      accepts: { "0": ["unknownField"], "0.*": "anything" },
-    },
-    termToWitness: {
-      args: () => [whole(new raft.RaftCore(config(), random, startOf([])).view), 1, ["peer-2"]],
-      run: (_, view, applied, witnesses) => withdrawn.termToWitness(view, applied, witnesses),
-    },
-    LatencyRecorder: { args: () => [8], run: (_, samplesMax) => new withdrawn.LatencyRecorder(samplesMax) },
     openStateMachine: {
       args: ({ directory }) => [listState(), { directory: join(directory, "state") }],
       run: (_, state, options) => openStateMachine(state, options),
@@ -176,24 +157,6 @@ const functions = subject({
       ],
       dispose: (opened: OpenStateMachineOutcome<number>) => opened.kind === "opened" && opened.machine.close(),
     },
-  },
-});
-
-const recorder = subject({
-  setUp: () => new withdrawn.LatencyRecorder(8),
-  stored: (latency) => latency.summary(),
-  calls: {
-    "LatencyRecorder.record": {
-      args: () => [1],
-      run: (latency, ms) => latency.record(ms),
-      accepts: { 0: ["fraction"] },
-    },
-    "LatencyRecorder.shortestMs": {
-      args: () => [1],
-      run: (latency, n) => latency.shortestMs(n),
-      accepts: { 0: AMOUNT },
-    },
-    "LatencyRecorder.summary": { args: () => [], run: (latency) => latency.summary() },
   },
 });
 
@@ -432,6 +395,6 @@ const machine = subject({
 });
 
 export default {
-  subjects: { functions, recorder, core, creation, "a new node": newNode, "a leader": leader, machine },
+  subjects: { functions, core, creation, "a new node": newNode, "a leader": leader, machine },
   unchecked: { "RaftNode.stop": "It takes no argument, and each row of a node calls it at its end." },
 } satisfies Table;

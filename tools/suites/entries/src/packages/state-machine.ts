@@ -422,15 +422,6 @@ const replica = subject({
   },
 });
 
-const DEPRECATED = [
-  ...["actionDigest", "applyWrite", "changeHistoryProblem", "collectScanPage", "decodeChanges", "decodeSession"],
-  ...["decodeSnapshotMeta", "encodeSession", "encodeSnapshotMeta", "keptChanges", "prefixEnd", "scanBounds"],
-  ...["snapshotOrderProblem", "stateFileNames", "FileLock", "SqliteStateBuilder"],
-  ...["forWriting", "forReading"].map((name) => `FileLock.${name}`),
-  ...["create", "add", "change", "leaseKeyCounts", "keyCount", "finish", "discard"].map(
-    (name) => `SqliteStateBuilder.${name}`,
-  ),
-];
 const INTERNAL = [
   "ChangeHistory.attach",
   "ChangeHistory.noteStored",
@@ -455,7 +446,6 @@ export default {
     "the parts of backends": replica,
   },
   unchecked: {
-    ...Object.fromEntries(DEPRECATED.map((name) => [name, "It is deprecated, and was never meant for users."])),
     ...Object.fromEntries(INTERNAL.map((name) => [name, "It is internal."])),
   },
 } satisfies Table;

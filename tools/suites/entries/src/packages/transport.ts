@@ -181,7 +181,5 @@ export default {
     ...Object.fromEntries(
       FAULT_QUERIES.map((name) => [`NetworkFaults.${name}`, "it only looks a route up, and runs for every write"]),
     ),
-    createSystemClock: "it takes no argument, and belongs to runtime",
-    createSystemRandom: "it takes no argument, and belongs to runtime",
   },
 } satisfies Table;
