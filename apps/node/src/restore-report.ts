@@ -50,7 +50,7 @@ export function originalWarning({ pausesQueues }: { readonly pausesQueues: boole
   const advice = pausesQueues
     ? "if you resume the queues here"
     : "once this node has workers; stop the original first, or restore again with --pause-queues";
-  return `warning: the original cluster has markers at the destination, so it may still run. Its jobs would run twice ${advice}`;
+  return `warning: the original cluster has signs of life at the destination, so it may still run. Its jobs would run twice ${advice}`;
 }
 
 export function firstBackupNote(location: string): string {

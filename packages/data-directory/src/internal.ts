@@ -19,14 +19,13 @@ export {
   backupOfName,
   backupPrefix,
   FILE_PREFIX,
-  heartbeatFileName,
   recordName,
   secretFileName,
   writeSmallFile,
   type HeartbeatState,
   type SecretFile,
 } from "./backups/destination-files.ts";
-export { endLife, latestOf, lifeName, listLives, type LifeOwner } from "./backups/life-files.ts";
+export { endLife, latestOf, lifeName, listLives, removeLife, type LifeOwner } from "./backups/life-files.ts";
 export {
   currentSeries,
   historyOf,

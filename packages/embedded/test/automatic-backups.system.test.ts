@@ -1,4 +1,4 @@
-/** Automatic backups and restores on real disks. The simulation has the cases that wait for the markers of a crash. */
+/** Automatic backups and restores on real disks. The simulation has the cases that wait for the heartbeats of a crash. */
 import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -56,7 +56,7 @@ test("three instances that have lost their disks restore once, and each tells it
   await Promise.all([old[0].put("key", "kept"), old[1].put("large", large), old[2].documents.create("notes")]);
   await backedUp();
   await Promise.all(old.map((aspen) => aspen.close()));
-  expect(await files(".marker")).toEqual([]);
+  expect(await files(".serving")).toEqual([]);
   const before = await files();
 
   const restored = await startAll("new");

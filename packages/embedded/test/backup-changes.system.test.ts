@@ -36,7 +36,7 @@ async function service() {
   const backedUp = () => expect.poll(() => files(".backup"), PATIENT).not.toEqual([]);
   const crash = async () => {
     const copy = join(root, "crashed");
-    await cp(to, copy, { recursive: true, filter: (path) => !/\.marker|aspen\.life-|\.unfinished/.test(path) });
+    await cp(to, copy, { recursive: true, filter: (path) => !/aspen\.life-|\.unfinished/.test(path) });
     return copy;
   };
   const problems = () => warnings.filter((each) => each.startsWith("ASPEN_BACKUP"));

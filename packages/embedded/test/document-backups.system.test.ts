@@ -79,7 +79,7 @@ test("KAD2: a document outlives kill -9 and the loss of the disk", async () => {
   child.kill("SIGKILL");
   await once(child, "exit");
   // This spares the restore its wait for the signs of life to end.
-  for (const name of await files(/\.marker$|^aspen\.life/)) await rm(join(to, name));
+  for (const name of await files(/^aspen\.life/)) await rm(join(to, name));
   expect(await files(/\.backup$/)).toHaveLength(1);
   expect(await textOf(await start(), "notes", "film")).toBe(FILM);
 });

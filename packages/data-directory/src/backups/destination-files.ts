@@ -1,7 +1,7 @@
 /**
  * The names and contents of the files at a destination of backups. The backups of one cluster are a series. A series
- * also has one record, which says where it comes from, files that name its secrets, and one heartbeat file for each
- * running node. A node rewrites its heartbeat file, `aspen-SERIES.NODE.marker`, regularly to show that it still runs.
+ * also has one record, which says where it comes from, files that name its secrets, and the life files of
+ * its running nodes (see `life-files.ts`).
  * BACKUPS.md of `@aspenjs/cluster` describes the format.
  */
 import type { BackupDestination } from "@aspenjs/ports";
@@ -55,7 +55,7 @@ export function backupName(seriesId: string, number: number, createdMs: number):
   return `${backupPrefix(seriesId)}${String(number).padStart(NUMBER_DIGITS, "0")}-${time}.backup`;
 }
 
-/** Returns the prefix of the names of a series' backups. It does not match the record or the heartbeat files. */
+/** Returns the prefix of the names of a series' backups. It does not match the record or the secret files. */
 export function backupPrefix(seriesId: string): string {
   return `${FILE_PREFIX}${seriesId}-`;
 }
@@ -66,10 +66,6 @@ export function isSeriesId(text: string): boolean {
 
 export function recordName(seriesId: string): string {
   return `${FILE_PREFIX}${seriesId}.json`;
-}
-
-export function heartbeatFileName(seriesId: string, nodeId: number): string {
-  return `${FILE_PREFIX}${seriesId}.${nodeId}.marker`;
 }
 
 export function secretFileName({ seriesId, secretName, status }: SecretFile): string {
@@ -92,19 +88,16 @@ export function backupOfName(name = ""): BackupName | undefined {
   return Number.isNaN(createdMs) ? undefined : { name, seriesId, number: Number(number), createdMs, date };
 }
 
-/** Returns the series to which a record or a heartbeat file belongs, and `undefined` for any other file. */
-export function seriesOfSmallFile(name: string): string | undefined {
-  return /^aspen-([\da-f]{16})\.(?:json|\d+\.marker)$/.exec(name)?.[1];
+/** Returns `undefined` for a name that `recordName` does not make. */
+export function seriesOfRecord(name: string): string | undefined {
+  return /^aspen-([\da-f]{16})\.json$/.exec(name)?.[1];
 }
 
-/** Writes a record, a heartbeat file, or a secret file (without fields). @throws AspenError as the destination */
+/** Writes a record, or a secret file or life file (without fields). @throws AspenError as the destination */
 export function writeSmallFile(
   destination: BackupDestination,
   name: string,
-  fields:
-    | SeriesRecord
-    | { readonly state: HeartbeatState; readonly renewal: string; readonly process?: string }
-    | undefined,
+  fields: SeriesRecord | undefined,
   signal: AbortSignal,
 ): Promise<void> {
   async function* content(): AsyncGenerator<Uint8Array, void> {
@@ -121,18 +114,8 @@ export function recordOfText(text: string): SeriesRecord | undefined {
   return areNames ? { secretName, origin, replaces } : undefined;
 }
 
-/** Parses a heartbeat file. A damaged file counts as `serving`, the state that blocks the most actions of other nodes. */
-export function heartbeatStateOfText(text: string): HeartbeatState {
-  const { state } = fieldsOf(text);
-  return state === "leaderless" || state === "restoring" ? state : "serving";
-}
-
-/** Returns the process that wrote a heartbeat file, if the file names one (see `compat/first-series-format.ts`). */
-export function heartbeatProcessOfText(text: string): unknown {
-  return fieldsOf(text)["process"];
-}
-
-function fieldsOf(text: string): Readonly<Record<string, unknown>> {
+/** Parses the text of a small file. A damaged file has no fields. */
+export function fieldsOf(text: string): Readonly<Record<string, unknown>> {
   try {
     const fields = Object(JSON.parse(text)) as Record<string, unknown>;
     return fields["format"] === FORMAT ? fields : {};

@@ -1,10 +1,11 @@
 /**
- * Life files are the second way in which a process shows that it runs, beside its heartbeat file. The process regularly
- * writes a new life file, and removes the previous one. The name contains all information, so no life file is rewritten
- * or read, and they also work in a bucket that locks its files. The names do not begin with `FILE_PREFIX`, because in
- * such a bucket they pile up, and would slow down every listing.
+ * Life files are the heartbeat by which a process shows that it runs. The process regularly writes a new life file, and
+ * removes its oldest one. The name contains all information, so no life file is rewritten or read, and they also work
+ * in a bucket that locks its files. The names do not begin with `FILE_PREFIX`, because in such a bucket they pile up,
+ * and would slow down every listing.
  */
 import type { BackupDestination } from "@aspenjs/ports";
+import { markerName } from "../migrations/marker-files.ts";
 import { writeSmallFile, type HeartbeatState } from "./destination-files.ts";
 
 /** One run of one node. */
@@ -59,22 +60,21 @@ export async function listLives(
   return [...Map.groupBy(files, (file) => lifePrefix(file)).values()] as unknown as Life[];
 }
 
+/** Removes the files of a process that has ended. @throws AspenError as the destination */
+export async function removeLife(destination: BackupDestination, life: Life, signal: AbortSignal): Promise<void> {
+  // A marker of the node is removed first, because it would count as a heartbeat without the life files.
+  await destination.remove(markerName(latestOf(life)), signal);
+  for (const { name } of life) await destination.remove(name, signal);
+}
+
 /**
  * Removes the files of a process that has ended. If that fails, it adds a life file with the state `stopped`, so that
  * no restore waits for the process.
- * @param heartbeatFile the name of the process's heartbeat file. It is removed first, because without life files it
- * would count as a heartbeat again
  * @throws AspenError as the destination, if that file cannot be written either
  */
-export async function endLife(
-  destination: BackupDestination,
-  life: Life,
-  heartbeatFile: string | undefined,
-  signal: AbortSignal,
-): Promise<void> {
+export async function endLife(destination: BackupDestination, life: Life, signal: AbortSignal): Promise<void> {
   try {
-    if (heartbeatFile !== undefined) await destination.remove(heartbeatFile, signal);
-    for (const { name } of life) await destination.remove(name, signal);
+    await removeLife(destination, life, signal);
   } catch (error) {
     const latest = latestOf(life);
     if (signal.aborted) throw error;

@@ -30,16 +30,16 @@ export interface StoredBackup extends BackupName {
 }
 
 /**
- * The evidence that a node runs: the life files of its process or, if there are none, its heartbeat file. `text` changes
- * at each renewal, so a node whose `text` stays the same for a long time has stopped.
+ * The evidence that a node runs: the life files of its process. `text` changes at each renewal, so a node whose
+ * `text` stays the same for a long time has stopped.
  */
 export interface Heartbeat {
   readonly name: string;
   readonly nodeId: number;
   readonly text: string;
   readonly state: HeartbeatState;
-  /** The life files, and the name of the heartbeat file if the same process has written it. */
-  readonly life?: { readonly files: Life; readonly heartbeatFileName: string | undefined };
+  /** It is missing for a marker (see `migrations/marker-files.ts`). */
+  readonly life?: Life;
 }
 
 /** A record or heartbeat file that is listed, but cannot be read. */

@@ -2,16 +2,14 @@ import type { BackupDestination } from "@aspenjs/ports";
 import { readBackup, type BackupItem } from "@aspenjs/protocol";
 import { AspenError } from "@aspenjs/runtime";
 import { freeBytes, isError } from "@aspenjs/runtime/internal";
+import { markerName, ownerOfMarker, stateOfMarker } from "../migrations/marker-files.ts";
 import {
   backupOfName,
   FILE_PREFIX,
-  heartbeatFileName,
-  heartbeatProcessOfText,
-  heartbeatStateOfText,
   recordName,
   recordOfText,
   secretFileOfName,
-  seriesOfSmallFile,
+  seriesOfRecord,
 } from "./destination-files.ts";
 import { endLife, latestOf, lifePrefix, listLives, type Life } from "./life-files.ts";
 import type { Heartbeat, Series, UnreadableFile } from "./lineage.ts";
@@ -40,9 +38,10 @@ export async function listSeries(
     return backup === undefined ? [] : { ...backup, byteLength };
   });
   backups.sort((left, right) => (left.name < right.name ? 1 : -1));
+  const superseded = new Set([...livesById.values()].flat().map((life) => markerName(latestOf(life))));
   const names = files
     .map(({ name }) => name)
-    .filter((name) => seriesOfSmallFile(name) !== undefined)
+    .filter((name) => seriesOfSmallFile(name) !== undefined && !superseded.has(name))
     .sort();
   const texts: SmallFile[] = [];
   for (let at = 0; at < names.length; at += READS_AT_ONCE) {
@@ -66,44 +65,32 @@ export async function listSeries(
   return all.filter(isUsed);
 }
 
+function seriesOfSmallFile(name: string): string | undefined {
+  return seriesOfRecord(name) ?? ownerOfMarker(name)?.seriesId;
+}
+
 function parseSmallFiles(
   id: string,
   files: readonly SmallFile[],
   lives: readonly Life[],
 ): Pick<Series, "record" | "heartbeats" | "unreadable"> {
   const read = files.filter((file) => "text" in file);
-  // A locked bucket may archive a heartbeat file. That is no problem if the node also writes life files.
-  const superseded = lives.map((life) => heartbeatFileName(id, latestOf(life).nodeId));
-  const unreadable = files.filter((file) => "problem" in file).filter(({ name }) => !superseded.includes(name));
+  const unreadable = files.filter((file) => "problem" in file);
   const recordFile = read.find(({ name }) => name === recordName(id));
   const record = recordFile && recordOfText(recordFile.text);
   if (recordFile !== undefined && record === undefined) {
     unreadable.push({ name: recordFile.name, problem: `${recordFile.name} is damaged` });
   }
-  const heartbeatFiles = read.filter((file) => file !== recordFile);
-  return { record, heartbeats: heartbeatsOf(heartbeatFiles, lives), unreadable };
-}
-
-/**
- * Returns one heartbeat for each running process. A heartbeat file counts only if its process has no life files, because
- * a bucket that locks its files keeps the first text of the heartbeat file for ever.
- */
-function heartbeatsOf(files: readonly { name: string; text: string }[], lives: readonly Life[]): readonly Heartbeat[] {
-  const processes = new Map(files.map((file) => [file, heartbeatProcessOfText(file.text)]));
-  const alone = files.filter((file) => !lives.some((life) => latestOf(life).process === processes.get(file)));
+  const ofMarkers = read.flatMap(({ name, text }) => {
+    const owner = ownerOfMarker(name);
+    return owner === undefined ? [] : { name, text, nodeId: owner.nodeId, state: stateOfMarker(text) };
+  });
   const ofLives = lives.flatMap((life) => {
     const latest = latestOf(life);
-    const { name: text, nodeId, process, state } = latest;
-    const written = files.find((file) => processes.get(file) === process)?.name;
-    return state === "stopped"
-      ? []
-      : { name: lifePrefix(latest), nodeId, text, state, life: { files: life, heartbeatFileName: written } };
+    const { name: text, nodeId, state } = latest;
+    return state === "stopped" ? [] : { name: lifePrefix(latest), nodeId, text, state, life };
   });
-  const nodeIdOf = (name: string): number => Number(name.split(".")[1]);
-  return [
-    ...alone.map((file) => ({ ...file, nodeId: nodeIdOf(file.name), state: heartbeatStateOfText(file.text) })),
-    ...ofLives,
-  ];
+  return { record, heartbeats: [...ofMarkers, ...ofLives], unreadable };
 }
 
 /** Removes the files of a node that has ended. @throws AspenError as the destination */
@@ -112,9 +99,7 @@ export function removeHeartbeat(
   { name, life }: Heartbeat,
   signal: AbortSignal,
 ): Promise<void> {
-  return life === undefined
-    ? destination.remove(name, signal)
-    : endLife(destination, life.files, life.heartbeatFileName, signal);
+  return life === undefined ? destination.remove(name, signal) : endLife(destination, life, signal);
 }
 
 /** Returns `undefined` if the file was removed after it was listed. */

@@ -7,7 +7,7 @@
  * KBS2  A cluster is replaced only by a restore or a recovery of its own data. An empty start, a copied volume and a
  *       cluster with another secret replace none.
  */
-import { isRestoreWithoutIds } from "../compat/first-series-format.ts";
+import { isRestoreWithoutIds } from "../migrations/first-series-format.ts";
 import { backupOfName, isSeriesId, type SeriesRecord } from "./destination-files.ts";
 import { isForeign, secretNamesOf, type OwnSecrets, type SeriesSecrets } from "./series-secrets.ts";
 
@@ -27,7 +27,7 @@ export function predecessorIdsOf({
 export function succeeds(series: SeriesSecrets, old: SeriesSecrets): boolean {
   if (series.id === old.id || series.record?.replaces.includes(old.id) !== true) return false;
   // An instance without a secret may restore a series that has a configured secret but no secret file that says so
-  // (see `compat/first-series-format.ts`). Such a restore does not replace the cluster.
+  // (see `migrations/first-series-format.ts`). Such a restore does not replace the cluster.
   const names = secretNamesOf(old);
   return !isConfigured(old) || isConfigured(series) || secretNamesOf(series).some((name) => names.includes(name));
 }

@@ -32,7 +32,7 @@ const REMEDIES: ReadonlyMap<string, string> = new Map([
   [BACKUP_TASKS.documents, `keep the disks of the nodes until the documents are stored; ${CHECK_DESTINATION}`],
   [
     BACKUP_TASKS.marker,
-    "let this node write to the destination; without markers, empty nodes elsewhere may restore the running cluster",
+    "let this node write to the destination; without its heartbeat, empty nodes elsewhere may restore the running cluster",
   ],
   [BACKUP_TASKS.cleanUp, "allow the nodes to delete files at the destination; backups go on until it is full"],
   [

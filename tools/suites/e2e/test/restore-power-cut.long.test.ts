@@ -24,7 +24,7 @@ test("after a power cut in a restore, the next start has all data", async () => 
   const backedUp = await open({ directory: original, backups: { to: backups } });
   await expect.poll(() => readdir(backups), { timeout: 60_000 }).toContainEqual(expect.stringMatching(/\.backup$/));
   await backedUp.close();
-  // Each start gets its own copy of the destination, so that it does not wait for the marker of the one before.
+  // Each start gets its own copy of the destination, so that it does not wait for the heartbeat of the one before.
   const copyFor = (directory: string) =>
     cp(backups, `${directory}-to`, { recursive: true }).then(() => `${directory}-to`);
 

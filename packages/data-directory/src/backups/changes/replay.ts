@@ -94,7 +94,7 @@ export class Replay {
     const entry = entries.find(({ key }) => key === CHANGE_CURSOR_KEY);
     if (entry === undefined) return;
     const cursor = changeCursorOf(entry);
-    // The cursor may be left from the series that this cluster was restored from (see `compat/first-series-format.ts`).
+    // The cursor may be left from the series that this cluster was restored from (see `migrations/first-series-format.ts`).
     if (cursor.seriesId === this.#options.backup.seriesId) this.#cursor = cursor;
   }
 

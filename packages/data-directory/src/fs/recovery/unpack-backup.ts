@@ -7,7 +7,7 @@ import { decodeDocumentCatalog, DOCUMENT_CATALOG_KEY } from "@aspenjs/protocol/i
 import { AspenError } from "@aspenjs/runtime";
 import type { Replay, ReplayTarget } from "../../backups/changes/replay.ts";
 import { scanBackup } from "../../backups/read-destination.ts";
-import { WITHOUT_DOCUMENTS } from "../../compat/backup-without-documents.ts";
+import { WITHOUT_DOCUMENTS } from "../../migrations/backup-without-documents.ts";
 import { dataPaths } from "../../data-paths.ts";
 import { assertRoom } from "../directory/disk-room.ts";
 import { BootstrapNode, type BootstrapNodeOptions } from "./bootstrap-node.ts";

@@ -12,7 +12,7 @@ const KEYS = Array.from({ length: 100 }, (_, index) => `keys/${index}`);
 const LARGE = randomBytes(7_000_000).toString("base64");
 const NAP_MS = 90_000;
 /** The instances wait for 75 s after a kill, and the test may notice the start of that wait late. */
-const MARKER_WAIT_MS_MIN = 70_000;
+const SILENCE_MS_MIN = 70_000;
 const STALL = { kind: "stall", afterBytes: 200_000 } as const;
 
 let server: SeaweedFs;
@@ -38,7 +38,7 @@ test.concurrent("a kill in the middle of an upload, with more than 1,000 other o
 
   service.inject();
   const waitedMs = await expectRestore(service, last);
-  expect(waitedMs).toBeGreaterThan(MARKER_WAIT_MS_MIN);
+  expect(waitedMs).toBeGreaterThan(SILENCE_MS_MIN);
   expect(waitedMs).toBeLessThan(120_000);
   await until(async () => !(await folder.unfinished()).includes(last.failedName));
   await until(async () => !(await folder.names(".backup")).includes(last.names[0] ?? ""));
@@ -85,7 +85,7 @@ test.concurrent("a full destination, a clean stop, and wrong credentials", async
   }
   expect((await service.close()).every(warnsOf("stops before the latest changes"))).toBe(true);
   expect(await folder.names(".backup")).toEqual(last.names);
-  expect(await folder.names(".marker")).toEqual([]);
+  expect(await folder.names(".serving")).toEqual([]);
 
   service.inject();
   const wrong = { AWS_SECRET_ACCESS_KEY: "wrong" };
@@ -106,7 +106,7 @@ test.concurrent("a full destination, a clean stop, and wrong credentials", async
   expect((await service.reports()).filter(({ clusterId }) => clusterId !== undefined)).toEqual([]);
   await service.kill();
 
-  expect(await expectRestore(service, last, { keepsDisks: true })).toBeLessThan(MARKER_WAIT_MS_MIN);
+  expect(await expectRestore(service, last, { keepsDisks: true })).toBeLessThan(SILENCE_MS_MIN);
 });
 
 async function startAndFill(service: Service): Promise<void> {

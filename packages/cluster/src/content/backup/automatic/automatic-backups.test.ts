@@ -52,11 +52,11 @@ async function restoredBy(secrets, damaged = []) {
   return plan.kind === "restore" ? plan.backup.number : plan.reason;
 }
 
-/** Makes the destination refuse to overwrite files other than `.marker` files. @returns the rejected names */
+/** Makes the destination refuse to overwrite files. @returns the rejected names */
 function lock(destination) {
   const refused = [];
   destination.write = async (name, ...rest) => {
-    if (name.endsWith(".marker") || (await memory.list(name, rest[1])).length === 0) return memory.write(name, ...rest);
+    if ((await memory.list(name, rest[1])).length === 0) return memory.write(name, ...rest);
     refused.push(name);
     throw failure("forbidden");
   };
@@ -324,8 +324,8 @@ test.each([
   ["a configured secret", true, /^$/, [1, WAITS, WAITS]],
   ["a configured secret, whose record is lost", true, /json$/, [1, WAITS, WAITS]],
   ["a generated secret", false, /^$/, [1, WAITS, 1]],
-  ["release 0.7.0", true, /configured$/, [1, WAITS, 1]],
-  ["release 0.7.0, whose record is lost", true, /(configured|json)$/, [WAITS, WAITS, 1]],
+  ["a cluster that wrote no secret files", true, /configured$/, [1, WAITS, 1]],
+  ["a cluster that wrote no secret files, whose record is lost", true, /(configured|json)$/, [WAITS, WAITS, 1]],
 ])(
   "KAR5: the same, another and a generated secret meet a series of %s",
   async (_name, isConfigured, lost, expected) => {
@@ -442,7 +442,8 @@ test.each([".json", ".marker"])("a rival's %s that cannot be read is named, and 
   const [{ id }] = await list();
   const { destination, warnings } = start({ clusterId: "second", secrets: holding(B), restore: "none" });
   destination.read = archiving((name) => name.includes(id) && name.endsWith(end));
-  // The rival is of release 0.7.0, which has only its `.marker` file.
+  // A marker counts only if its node has no life files.
+  await memory.write(`aspen-${id}.1.marker`, ReadableStream.from([Uint8Array.of(1)]), new AbortController().signal);
   destination.list = async (...values) =>
     (await memory.list(...values)).filter(({ name }) => !name.includes(`life-${id}`));
   await pass(3.5 * MINUTE);
@@ -450,7 +451,7 @@ test.each([".json", ".marker"])("a rival's %s that cannot be read is named, and 
   expect(warnings).toContainEqual(expect.stringMatching(`${id}.*${end} cannot be read`));
 });
 
-test("an idle node needs few requests, and writes no file twice except its .marker file", async () => {
+test("an idle node needs few requests, and writes no file twice", async () => {
   const { destination, stop } = start({ everyMs: 120 * MINUTE });
   const refused = lock(destination);
   await pass(MINUTE);
@@ -460,8 +461,8 @@ test("an idle node needs few requests, and writes no file twice except its .mark
   }
   await pass(60 * MINUTE);
   const counts = Object.entries(Object.groupBy(calls, String)).map(([method, { length }]) => [method, length]);
-  // With two followers, each of which writes and removes as much, that makes 1,860 in an hour.
-  expect(Object.fromEntries(counts)).toEqual({ list: 240, write: 360, remove: 180 });
+  // With two followers, each of which writes and removes as much, that makes 1,560 in an hour.
+  expect(Object.fromEntries(counts)).toEqual({ list: 480, write: 180, remove: 180 });
   await stop();
   expect([refused, await memory.list("aspen.life", new AbortController().signal)]).toEqual([[], []]);
 });
@@ -480,6 +481,23 @@ test("in a bucket that locks every file, a node shows that it runs, and that it 
   }
   await stop();
   expect([texts.size, (await list())[0].heartbeats, warnings]).toEqual([6, [], []]);
+});
+
+test.each(["crashed", "stopped"])("a node removes the marker that its %s process of 0.8.0 has left", async (end) => {
+  const { signal } = new AbortController();
+  const markers = async () => (await memory.list("", signal)).filter(({ name }) => name.endsWith(".marker"));
+  const earlier = start();
+  await pass(1_000);
+  expect(await markers()).toEqual([]);
+  const [{ id }] = await list();
+  await memory.write(`aspen-${id}.1.marker`, ReadableStream.from([Uint8Array.of(1)]), signal);
+  earlier.destination.remove = () => Promise.reject(failure("forbidden"));
+  if (end === "crashed") earlier.destination.write = async () => {};
+  await earlier.stop();
+  expect((await list())[0].heartbeats).toHaveLength(end === "crashed" ? 1 : 0);
+  start({ disk: earlier.disk });
+  await pass(1_000);
+  expect([await markers(), (await list())[0].heartbeats.length]).toEqual([[], 1]);
 });
 
 test("a node that starts again ends the life files of its crashed process", async () => {

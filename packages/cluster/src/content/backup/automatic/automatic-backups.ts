@@ -214,7 +214,11 @@ export class AutomaticBackups {
     const removal = this.restorer?.isDecided === true ? undefined : this.#heartbeatWriter.set(undefined);
     const reported = removal?.catch((error: unknown) => {
       const fields = { reason: asAspenError(error).message, waitMs: timing.silenceMs };
-      logger.log("warn", "the backup marker cannot be removed, so a restore would have to wait", fields);
+      logger.log(
+        "warn",
+        "the signs of life next to the backups cannot be removed, so a restore would have to wait",
+        fields,
+      );
     });
     await waitAtMost(clock, timing.cleanUpMs, reported);
     this.#heartbeatWriter.close(stopped);

@@ -35,7 +35,6 @@ import type { BackupLedger, LedgerBackup } from "@aspenjs/protocol/internal";
 import { AspenError, type Random } from "@aspenjs/runtime";
 import { bytesToHex } from "@aspenjs/runtime/internal";
 import { sha256 } from "@aspenjs/runtime/internal/crypto";
-import { REPLACED_BECOMES_READ_ONLY } from "../../../compat/upgrade-advice.ts";
 import type { Liveness } from "./heartbeat-tracker.ts";
 import { timing } from "../parts/timing.ts";
 
@@ -222,7 +221,7 @@ export function rivalProblem(view: BackupView, location: string): string | undef
   const files = `this cluster has aspen-${own.id}*, and the other aspen-${rival.id}*`;
   if (predecessorIdsOf(own).includes(rival.id)) {
     return (
-      `the cluster that this one has replaced runs again, and uses ${location}. ${REPLACED_BECOMES_READ_ONLY}. ` +
+      `the cluster that this one has replaced runs again, and uses ${location}. It becomes read-only when it has a leader. ` +
       `Stop it, and keep its disks if you need its last writes: ${files}`
     );
   }

@@ -3,7 +3,6 @@ import {
   latestOf,
   lifeName,
   listLives,
-  heartbeatFileName,
   writeSmallFile,
   type LifeOwner,
   type HeartbeatState,
@@ -11,12 +10,16 @@ import {
 import type { BackupDestination } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
 import { bytesToHex, SerialQueue } from "@aspenjs/runtime/internal";
-import { REWRITE_MARKER_STEP, rewriteMarkerFile } from "../../../compat/backups.ts";
 import type { Needs } from "../../../foundation/feature.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
 import { timing } from "../parts/timing.ts";
 
 const RANDOM_BYTES = 8;
+/**
+ * A process keeps this many life files. With only one, a listing that overlaps a renewal could miss both the new file
+ * and the removed one, and the node would seem to have stopped.
+ */
+export const LIFE_FILES_KEPT = 2;
 
 export interface HeartbeatContent {
   readonly seriesId: string;
@@ -26,7 +29,6 @@ export interface HeartbeatContent {
 /** What this process has last written, or tried to write. */
 interface Shown {
   readonly owner: LifeOwner;
-  readonly name: string;
   readonly state: HeartbeatState;
   /** When the write began, if it has succeeded. */
   readonly writtenMs: number | undefined;
@@ -34,8 +36,7 @@ interface Shown {
 
 /**
  * Writes this node's heartbeat to the destination of backups, so that empty nodes do not restore a cluster that still
- * runs. Each renewal writes a new life file, and removes the previous one. It also calls `rewriteMarkerFile`, whose
- * failure is only logged.
+ * runs. Each renewal writes a new life file, and removes the oldest one.
  */
 export class HeartbeatWriter {
   readonly #deps: Needs<"nodeId" | "clock" | "random" | "logger"> & { readonly destination: BackupDestination };
@@ -45,6 +46,8 @@ export class HeartbeatWriter {
   readonly #process: string;
   /** The optional steps whose failure is logged already. */
   readonly #failing = new Set<string>();
+  /** The life files that this process has written and not removed, with the oldest first. */
+  readonly #written: string[] = [];
   #count = 0;
   #shown: Shown | undefined;
   /** The series in which the files of this node's earlier processes have been dealt with. */
@@ -90,16 +93,13 @@ export class HeartbeatWriter {
     const isFresh = startMs - (last?.writtenMs ?? -Infinity) < timing.renewalMs - timing.renewalRetryMs;
     if (last?.state === state && isFresh) return;
     const owner = { seriesId, nodeId, process: this.#process };
-    const shown = { owner, state, name: lifeName(owner, (this.#count += 1), state), writtenMs: undefined };
+    const name = lifeName(owner, (this.#count += 1), state);
+    const shown = { owner, state, writtenMs: undefined };
     this.#shown = shown;
-    const attempted = this.#attempt(REWRITE_MARKER_STEP, rewriteMarkerFile(this.#deps, owner, state, signal));
-    try {
-      await writeSmallFile(destination, shown.name, undefined, signal);
-    } finally {
-      await attempted;
-    }
+    await writeSmallFile(destination, name, undefined, signal);
     this.#shown = { ...shown, writtenMs: startMs };
-    if (last !== undefined) await this.#attempt("remove a sign of life", destination.remove(last.name, signal));
+    const oldest = this.#written.push(name) > LIFE_FILES_KEPT ? this.#written.shift() : undefined;
+    if (oldest !== undefined) await this.#attempt("remove a sign of life", destination.remove(oldest, signal));
     if (this.#tidiedSeriesId === seriesId) return;
     this.#tidiedSeriesId = seriesId;
     await this.#attempt("end the signs of life of an earlier process", this.#endEarlierProcesses(owner, signal));
@@ -108,7 +108,7 @@ export class HeartbeatWriter {
   async #endEarlierProcesses({ seriesId, nodeId }: LifeOwner, signal: AbortSignal): Promise<void> {
     const { destination } = this.#deps;
     for (const life of await listLives(destination, { seriesId, nodeId }, signal)) {
-      if (latestOf(life).process !== this.#process) await endLife(destination, life, undefined, signal);
+      if (latestOf(life).process !== this.#process) await endLife(destination, life, signal);
     }
   }
 
@@ -116,18 +116,15 @@ export class HeartbeatWriter {
   async #end(owner: LifeOwner, signal: AbortSignal): Promise<void> {
     const { destination } = this.#deps;
     this.#shown &&= this.#shown.owner === owner ? { ...this.#shown, writtenMs: undefined } : this.#shown;
-    const stopped = writeSmallFile(destination, lifeName(owner, (this.#count += 1), "stopped"), undefined, signal);
-    const unmarked = destination.remove(heartbeatFileName(owner.seriesId, owner.nodeId), signal);
-    const [stop, removal] = await Promise.allSettled([stopped, unmarked]);
-    // The life files stay while the `.marker` file does, because that file would count again without them.
+    const name = lifeName(owner, (this.#count += 1), "stopped");
+    const [stop] = await Promise.allSettled([writeSmallFile(destination, name, undefined, signal)]);
     const tidy = async (): Promise<void> => {
-      if (removal.status === "rejected") throw asAspenError(removal.reason);
       // Those of the node's earlier processes are still there if no renewal of this one has succeeded.
       for (const life of await listLives(destination, { seriesId: owner.seriesId, nodeId: owner.nodeId }, signal)) {
-        await endLife(destination, life, undefined, signal);
+        await endLife(destination, life, signal);
       }
     };
-    await (stop.status === "fulfilled" ? this.#attempt("remove its marker", tidy()) : tidy());
+    await (stop.status === "fulfilled" ? this.#attempt("remove its signs of life", tidy()) : tidy());
   }
 
   /** Awaits a step that a locked bucket rejects each time, and logs only the first of several failures. */

@@ -1,7 +1,8 @@
-import { latestOf, listLives, heartbeatFileName, type Series } from "@aspenjs/data-directory/internal";
+import { latestOf, listLives, removeLife, type Series } from "@aspenjs/data-directory/internal";
 import type { BackupParts } from "../../../foundation/backup-parts.ts";
 import type { Needs } from "../../../foundation/feature.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
+import { LIFE_FILES_KEPT } from "./heartbeat-writer.ts";
 
 /**
  * Removes the life files that their writers could not remove, such as those whose lock in the bucket has ended since.
@@ -15,18 +16,12 @@ export async function pruneLifeFiles(
   signal: AbortSignal,
 ): Promise<void> {
   const lives = await listLives(destination, {}, signal);
-  const running = lives.map(latestOf).filter(({ state }) => state !== "stopped");
   for (const life of lives) {
-    const { seriesId, nodeId, state } = latestOf(life);
+    const { seriesId, state } = latestOf(life);
     if (foreign.some(({ id }) => id === seriesId)) continue;
-    const names = life.map(({ name }) => name);
-    // The `.marker` file is removed first, because it would count again without the life files. A later process may
-    // have taken it over.
-    const isTakenOver = running.some((other) => other.seriesId === seriesId && other.nodeId === nodeId);
-    const legacyFile = isTakenOver ? [] : [heartbeatFileName(seriesId, nodeId)];
-    const removed = state === "stopped" ? [...legacyFile, ...names] : names.slice(0, -1);
     try {
-      for (const name of removed) await destination.remove(name, signal);
+      if (state === "stopped") await removeLife(destination, life, signal);
+      else for (const { name } of life.slice(0, -LIFE_FILES_KEPT)) await destination.remove(name, signal);
     } catch (error) {
       signal.throwIfAborted();
       logger.log("debug", "old signs of life cannot be removed yet", { reason: asAspenError(error).message });

@@ -1,7 +1,7 @@
 /** Cases that the simulation of restores reaches rarely or never. */
 import { setImmediate } from "node:timers/promises";
 import { createMemoryDestination } from "@aspenjs/data-directory";
-import { backupName, listSeries, heartbeatFileName, writeSmallFile } from "@aspenjs/data-directory/internal";
+import { backupName, lifeName, listSeries, writeSmallFile } from "@aspenjs/data-directory/internal";
 import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { sleep } from "@aspenjs/runtime/internal";
@@ -13,12 +13,13 @@ import { Restorer } from "./restorer.ts";
 const SERIES = "a".repeat(16);
 const BACKUP = backupName(SERIES, 1, 0);
 const { signal } = new AbortController();
+const lifeFile = (seriesId: string, count = 1) => lifeName({ seriesId, nodeId: 2, process: "0" }, count, "serving");
 
 async function start(files: string[], { stageMs = 10_000, role = "initiator" } = {}) {
   const clock = createVirtualClock();
   const memory = createMemoryDestination();
   const destination = { ...memory };
-  const write = (name) => writeSmallFile(memory, name, { state: "serving", renewal: `${clock.nowMs()}` }, signal);
+  const write = (name) => writeSmallFile(memory, name, undefined, signal);
   for (const name of files) await write(name);
   const calls = [];
   const staged = { commit: async () => calls.push("commit"), discard: async () => calls.push("discard") };
@@ -57,12 +58,12 @@ test.each([
 ])(
   "a heartbeat file that cannot be removed stops a long restore only if it changes (%s)",
   async (changes, expected) => {
-    const { destination, calls, write, pass } = await start([BACKUP, heartbeatFileName(SERIES, 2)], {
+    const { destination, calls, write, pass } = await start([BACKUP, lifeFile(SERIES)], {
       stageMs: 60_000,
     });
     destination.remove = forbid;
     await pass(100_000);
-    if (changes) await write(heartbeatFileName(SERIES, 2));
+    if (changes) await write(lifeFile(SERIES, 2));
     await pass(40_000);
     expect(calls).toEqual(expected);
   },
@@ -81,14 +82,12 @@ test("a claim that cannot be removed does not delay the step back from a damaged
   expect(calls).toEqual(["damage", "restart"]);
 });
 
-test("a heartbeat file that cannot be read holds up a restore, and is named", async () => {
-  const { destination, memory, restorer, calls, pass } = await start([BACKUP, heartbeatFileName(SERIES, 2)]);
+test("a marker that cannot be read holds up a restore, and is named", async () => {
+  const marker = `aspen-${SERIES}.2.marker`;
+  const { destination, memory, restorer, calls, pass } = await start([BACKUP, marker]);
   destination.read = (name) => memory.read(name, AbortSignal.abort(new AspenError("forbidden", "archived")));
   await pass(200_000);
-  expect([calls, restorer.blockingReason]).toEqual([
-    [],
-    expect.stringContaining(`${heartbeatFileName(SERIES, 2)} cannot be read`),
-  ]);
+  expect([calls, restorer.blockingReason]).toEqual([[], expect.stringContaining(`${marker} cannot be read`)]);
 });
 
 test("a node shows its new series and its stop although no file can be removed", async () => {
@@ -102,13 +101,27 @@ test("a node shows its new series and its stop although no file can be removed",
   expect(await running()).toEqual([]);
 });
 
+test("a listing that overlaps a renewal finds the node, although it misses the new and the removed file", async () => {
+  const { memory, heartbeatWriter, pass } = await start([]);
+  const renew = () => pass(20_000).then(() => heartbeatWriter.set({ seriesId: SERIES, state: "serving" }));
+  await renew();
+  await renew();
+  // A directory is listed in two steps: first the names, and then the size of each file that is still there.
+  const list = async (prefix) => {
+    const before = await memory.list(prefix, signal);
+    await renew();
+    return (await memory.list(prefix, signal)).filter(({ name }) => before.some((file) => file.name === name));
+  };
+  expect(await listSeries({ ...memory, list }, signal)).toMatchObject([{ heartbeats: [{ state: "serving" }] }]);
+});
+
 test("a listing that arrives late does not decide a restore, because another node may have restored meanwhile", async () => {
   const { destination, memory, clock, calls, write, pass } = await start([BACKUP]);
   await pass(5_000);
   destination.list = async (prefix) => (await Promise.all([memory.list(prefix, signal), sleep(clock, 90_000)]))[0];
   await pass(85_000);
   destination.list = memory.list;
-  await write(heartbeatFileName("b".repeat(16), 2));
+  await write(lifeFile("b".repeat(16)));
   await pass(20_000);
   expect(calls).toEqual(["discard"]);
 });

@@ -158,13 +158,14 @@ export class Restorer implements BootstrapGuard {
     const { backups, keyring, transport, clock, random, signal } = this.#deps;
     const { destination, restore } = backups;
     const attempt = this.#attempt;
-    const lives = await listLives(destination, {}, signal);
     const askedMs = clock.nowMs();
+    const lives = await listLives(destination, {}, signal);
+    // A locked bucket keeps every life file, and a month of them takes minutes to list.
+    const listingMs = lives.reduce((sum, { length }) => sum + length, 0) * LISTING_MS_PER_FILE;
     const all = (await listSeries(destination, signal, lives)).filter(({ id }) => id !== this.#blankLedger?.seriesId);
     const [unreadable] = unreadableHeartbeatFiles(all);
     if (unreadable !== undefined) throw new AspenError("unavailable", unreadable.problem);
-    // A locked bucket keeps every life file, and a month of them takes minutes to list.
-    this.#heartbeats.note(all, clock.nowMs(), lives.reduce((sum, { length }) => sum + length, 0) * LISTING_MS_PER_FILE);
+    this.#heartbeats.note(all, clock.nowMs(), listingMs);
     const plan = planRestore({
       location: destination.location,
       all,
@@ -203,7 +204,7 @@ export class Restorer implements BootstrapGuard {
     ) {
       // While a slow listing runs, this node's claim may lapse, and the late response would miss the claim of another
       // node.
-      const isCurrent = clock.nowMs() - askedMs < 2 * timing.pollMs;
+      const isCurrent = clock.nowMs() - askedMs < 2 * timing.pollMs + listingMs;
       if (isCurrent && !signal.aborted) this.#attempt = { ...attempt, kind: "decided" };
     }
     return timing.emptyPollMs;
@@ -246,7 +247,7 @@ export class Restorer implements BootstrapGuard {
     try {
       for (const heartbeat of heartbeats) await removeHeartbeat(backups.destination, heartbeat, signal);
     } catch (error) {
-      logger.log("warn", "the markers of ended nodes cannot be removed", { reason: asAspenError(error).message });
+      logger.log("warn", "the signs of life of ended nodes cannot be removed", { reason: asAspenError(error).message });
     }
   }
 

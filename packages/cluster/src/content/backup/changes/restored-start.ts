@@ -12,7 +12,7 @@ import {
   type ChangeCursor,
   type RestoreNote,
 } from "@aspenjs/protocol/internal";
-import { noteOfRestore } from "../../../compat/backups.ts";
+import { noteOfRestore } from "../../../migrations/restore-note.ts";
 
 const SCAN_BYTES = 65_536;
 

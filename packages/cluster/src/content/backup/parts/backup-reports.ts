@@ -1,6 +1,6 @@
 import { backupOfName, dateOfMoment } from "@aspenjs/data-directory/internal";
 import { BACKUP_TASKS as TASKS, type BackupLedger, type RestoreNote } from "@aspenjs/protocol/internal";
-import { noteOfRestore } from "../../../compat/backups.ts";
+import { noteOfRestore } from "../../../migrations/restore-note.ts";
 import type { Needs } from "../../../foundation/feature.ts";
 import type { NodeWarning, NodeWarnings } from "../../../foundation/node-warnings.ts";
 

@@ -112,7 +112,7 @@ test("KRP3: a replaced cluster leaves the destination alone, and stays read-only
   await cluster.pass(2 * POLL_MS);
   const before = await names();
   await cluster.pass(400_000);
-  expect([await names(), before.filter((name) => name.endsWith(".marker"))]).toEqual([before, []]);
+  expect([await names(), before.filter((name) => name.startsWith("aspen.life-"))]).toEqual([before, []]);
   expect(warnings).toMatchObject([{ code: "ASPEN_OTHER_CLUSTER", message: expect.stringContaining("resume-writes") }]);
   await cluster.node(1).stop();
   await restartAlone({ backups: undefined });

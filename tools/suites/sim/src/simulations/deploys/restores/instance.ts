@@ -150,7 +150,7 @@ export class Instance extends Copy {
         process,
         fault: () => this.fault ?? this.group.fault,
         onWrite: (name) => this.#noteWrite(name),
-        onOverwrite: (name) => this.#run.expect("write-once", name.endsWith(".marker"), `${name} is written twice`),
+        onOverwrite: (name) => this.#run.expect("write-once", false, `${name} is written twice`),
         onRead: (name) => void (name.endsWith(".backup") && (backupName = name)),
         onRemove: (name) => model.noteRemoved(this.cluster, name),
       }),

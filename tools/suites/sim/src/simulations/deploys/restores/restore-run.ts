@@ -131,7 +131,7 @@ export class RestoreRun extends Deployment {
       this.expect(
         "one-restore",
         other.isDown || other.group.fault !== undefined || other.cluster.replacedRevision !== undefined,
-        `${problem} and can renew its marker`,
+        `${problem} and can renew its heartbeat`,
       );
     }
   }

@@ -131,7 +131,7 @@ export const RESTORE_STEPS: Readonly<Record<string, RestoreStep>> = {
     const staging = new Group(run);
     await staging.startOneByOne();
     if (random.below(2) === 0) {
-      // The markers stand still during a fault that hits both groups, and the empty group gets through first.
+      // The heartbeats stand still during a fault that hits both groups, and the empty group gets through first.
       await run.pass(random.below(10_000));
       service.fault = staging.fault = random.pick(FAULTS);
       await run.pass(80_000);
@@ -169,7 +169,7 @@ export const RESTORE_STEPS: Readonly<Record<string, RestoreStep>> = {
       service.instances.filter((each) => each !== survivor),
     );
     const { cluster, storableState } = survivor;
-    // Either the survivor answers the new instances, or only its marker tells of it.
+    // Either the survivor answers the new instances, or only its heartbeat tells of it.
     if (random.below(2) === 0) run.service = new Group(run);
     else service.fault = random.pick([undefined, "outage"]);
     await run.service.startOneByOne();
@@ -207,14 +207,13 @@ export async function loseDisksCleanly(run: RestoreRun): Promise<void> {
   await run.service.loseDisks("close");
 }
 
-/** Waits until the cluster has removed the markers that earlier steps have left, which would delay a restore. */
+/** Waits until the cluster has removed the life files that earlier steps have left, which would delay a restore. */
 export async function awaitCleanUp(run: RestoreRun): Promise<void> {
   const { service, destination } = run;
-  const isOwn = (name: string): boolean =>
-    service.instances.some(({ machine }) => name.includes(`.${machine.nodeId}.`));
-  await run.within(AFTER_CRASH_MS, "markers", () => {
-    const left = destination.namesOf("marker").find((name) => !isOwn(name));
-    return left && `${left} is not removed`;
+  const isOwn = (nodeId: number): boolean => service.instances.some(({ machine }) => machine.nodeId === nodeId);
+  await run.within(AFTER_CRASH_MS, "heartbeats", () => {
+    const left = destination.livingNodeIds.find((nodeId) => !isOwn(nodeId));
+    return left === undefined ? undefined : `the life file of node ${left} is not removed`;
   });
 }
 
@@ -231,8 +230,7 @@ async function duringRestore(run: RestoreRun): Promise<Instance> {
   const { random, destination } = run;
   await loseDisksCleanly(run);
   run.service.start();
-  const hasClaimed = ({ machine }: Instance): boolean =>
-    destination.namesOf("marker").some((name) => name.includes(`.${machine.nodeId}.`));
+  const hasClaimed = ({ machine }: Instance): boolean => destination.livingNodeIds.includes(machine.nodeId);
   const restorer = await run.first(
     random.pick([hasClaimed, "unpacking", "unpacked", "decided", "committed", "committed"] as const),
   );

@@ -6,7 +6,7 @@ import { Group } from "./group.ts";
 import { AFTER_CRASH_MS, AT_ONCE_MS, type RestoreRun } from "./restore-run.ts";
 import { awaitCleanUp, loseDisksCleanly, restart, TEMPTATION_MS, type RestoreStep } from "./restore-steps.ts";
 
-/** How long empty instances take to restore a cluster that has left no marker. */
+/** How long empty instances take to restore a cluster that has left no life file. */
 const RESTORE_MS = 15_000;
 
 export const SECRET_STEPS: Readonly<Record<string, RestoreStep>> = {

@@ -51,8 +51,16 @@ export class VirtualDestination {
     this.delayMsMax = random.pick([2, 30, 150]);
   }
 
-  namesOf(kind: "backup" | "marker" | "changes"): readonly string[] {
+  namesOf(kind: "backup" | "changes"): readonly string[] {
     return [...this.#files.keys()].filter((name) => name.endsWith(`.${kind}`));
+  }
+
+  /** The nodes that have a life file which does not say `stopped`. */
+  get livingNodeIds(): readonly number[] {
+    const names = [...this.#files.keys()].filter(
+      (name) => name.startsWith("aspen.life-") && !name.endsWith(".stopped"),
+    );
+    return names.map((name) => Number(name.split("-")[2]));
   }
 
   /** Cuts the end off a file, or flips one of its bits. */

@@ -1,9 +1,9 @@
 /**
- * How a series that release 0.7.0 writes at a destination differs from a current series:
+ * How a series that release 0.7.0 has written at a destination differs from a current series:
  *
  * - Its record lists no series ids in `replaces`. That release keeps the ids that it finds there, and ignores them.
  * - It does not say that its secret is configured, so an instance without a secret may restore it.
- * - Its heartbeat files name no process, and its nodes write no life files.
+ * - Its nodes have left `.marker` files instead of life files (see `marker-files.ts`).
  * - Its backups have no change cursor of their own, so no files of changes continue them. They keep the cursor of the
  *   series from which the cluster was restored, if there is one.
  */
