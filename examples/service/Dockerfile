@@ -3,7 +3,7 @@ FROM node:26-bookworm-slim
 WORKDIR /app
 COPY aspen-*.tgz ./
 # Only backups in S3 need the client of AWS.
-RUN npm init --yes && npm pkg set type=module && npm install --ignore-scripts @aws-sdk/client-s3@3.1203.0 ./aspen-*.tgz \
+RUN npm init --yes && npm pkg set type=module && npm install --ignore-scripts @aws-sdk/client-s3@3.1204.0 ./aspen-*.tgz \
   && npm cache clean --force \
   && install --directory --owner=node --group=node /data /backups
 COPY server.ts worker.ts ./

@@ -59,7 +59,7 @@ test("two caches of Keyv 6 cannot share a store, which has one namespace", async
 
 test("cache-manager shares what it has computed", async () => {
   await using aspen = await openMemory();
-  const [one, two] = [1, 2].map(() => createCache({ stores: [new Keyv(new KeyvAspen(aspen))], ttl: 600_000 }));
+  const [one, two] = [1, 2].map(() => createCache({ stores: [new Keyv6(new KeyvAspen(aspen))], ttl: 600_000 }));
   expect([await one.wrap(URL, () => 1), await two.wrap(URL, () => 2)]).toEqual([1, 1]);
 });
 
