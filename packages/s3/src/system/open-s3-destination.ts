@@ -40,7 +40,7 @@ async function loadSdk(): Promise<Sdk> {
   try {
     return (await import(/* webpackIgnore: true */ /* @vite-ignore */ name)) as Sdk;
   } catch (cause) {
-    const remedy = `run "npm install ${name}@3.1203.0" where Aspen is installed, with -g if that is global`;
+    const remedy = `run "npm install ${name}@3.1204.0" where Aspen is installed, with -g if that is global`;
     const message = `the client for S3 cannot be loaded; ${remedy} (${String(cause).split("\n")[0]})`;
     throw new AspenError("unsupported", message, { cause });
   }
