@@ -1,5 +1,5 @@
 /** Fakes of the parts of a node that `acceptWrite` and `acceptBatch` use. */
-import { encodeValueBlob, WRITE_LEVEL_MAX } from "@aspenjs/kv/internal";
+import { encodeValueBlob } from "@aspenjs/kv/internal";
 import { decodeBatchItems, decodeLogCommand, stampLogCommand } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 
@@ -15,7 +15,7 @@ export const nameOf = (command) => command.key ?? command.kind;
  * `proposed` has what has reached consensus, and `admitted` what the space guard was asked. The result of a write is its
  * name. The guard rejects keys that end with "full". The node translates session numbers by adding 100.
  */
-export function createWriteDeps(level = WRITE_LEVEL_MAX) {
+export function createWriteDeps() {
   const proposed = [];
   const admitted = [];
   const state = {
@@ -47,10 +47,6 @@ export function createWriteDeps(level = WRITE_LEVEL_MAX) {
       },
     },
     sessions: { resolve: async (session) => ({ ...session, sessionId: session.sessionId + 100 }) },
-    writeLevel: {
-      has: (needed) => needed <= level,
-      require: () => Promise.reject(new AspenError("unsupported", "a member has an earlier release")),
-    },
     largeValues: { write: (_blobs, _ticket, propose) => propose() },
   };
   return { deps, proposed, admitted };

@@ -37,12 +37,4 @@ export interface IdentityStore {
    * are durable when it resolves. Without this method, the node joins only a cluster with the id of its first start.
    */
   learnClusterId?(clusterId: string): Promise<void>;
-  /**
-   * Records that the log may hold batches of writes from now on, so that releases that do not know them refuse to
-   * start.
-   * @internal
-   */
-  recordBatches?(): Promise<void>;
-  /** Records that the log may hold gets of a time to live. It is called after `recordBatches`. @internal */
-  recordTtlSteps?(): Promise<void>;
 }

@@ -14,7 +14,6 @@ export { drawFaultPlan } from "./faults/fault-plan.ts";
 export { SimulatedProcess, TURN_US_MAX } from "./machine/simulated-process.ts";
 export { OPERATIONS } from "./operator/operator-tasks.ts";
 export { Operator } from "./operator/operator.ts";
-export { drawWriteLevel } from "./options/draw-write-level.ts";
 export { FAULT_POINTS } from "./options/parse-run-options.ts";
 export { sumMetrics } from "./run/run-metrics.ts";
 

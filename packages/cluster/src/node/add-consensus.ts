@@ -13,6 +13,7 @@ import { NextApply } from "../core/replication/next-apply.ts";
 import { TermGate } from "../core/replication/term-gate.ts";
 import { WriteTrace } from "../core/replication/trace-step.ts";
 import { WriteFence } from "../core/replication/write-fence.ts";
+import { assertSupportsRequiredLevel } from "../core/replication/write-level-keeper.ts";
 import { SpaceGuard } from "../core/space/space-guard.ts";
 import { StorageWatch } from "../core/space/storage-watch.ts";
 import { raftOptions, resolveNodeConfig, type NodeConfig } from "../foundation/node-config.ts";
@@ -31,12 +32,14 @@ export type CreateAspenNodeOutcome =
 
 /**
  * Creates a node over any transport, log store and state machine. It does not listen before `start`.
- * @throws AspenError `invalid_request`: the configuration is inconsistent
+ * @throws AspenError `invalid_request`: the configuration is inconsistent; `unsupported`: the state machine lacks a
+ * member that a node requires
  */
 export async function createAspenNode(
   given: AspenNodeParts,
   overrides: Partial<NodeConfig> = {},
 ): Promise<CreateAspenNodeOutcome> {
+  assertSupportsRequiredLevel(given.stateMachine);
   const { identity } = given.identityStore;
   const { nodeId } = identity;
   const config = resolveNodeConfig(nodeId, overrides);

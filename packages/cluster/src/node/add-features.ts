@@ -85,7 +85,7 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
     writeLevels,
     leasing,
     expiring,
-    keysFeature(node, { leases, overdue, writeLevel, largeValues }),
+    keysFeature(node, { leases, overdue, largeValues }),
     watchesFeature(node, { clients }),
     serviceOf("peer discovery", node.knownPeers),
     observation,

@@ -56,21 +56,18 @@ export interface KeyValueStateMachine extends StateMachine<CommandResult> {
   readonly firstRevision: Revision;
   /**
    * Whether the four methods that read leases also find the leases of keys with a time to live, as `AllLeases` of
-   * `@aspenjs/kv-rules` does. Unless this is true on all members, such keys count towards the limit of leases.
+   * `@aspenjs/kv-rules` does. A node requires it.
    */
-  readonly hasExpiryIndex?: boolean | undefined;
+  readonly hasExpiryIndex: boolean;
   /**
    * Whether `apply` accepts log entries that hold several writes, as `decodeEntries` and `ReplicaState` of
-   * `@aspenjs/state-machine` do. Unless this is true on all members, each write takes a log entry of its own.
+   * `@aspenjs/state-machine` do. A node requires it.
    */
-  readonly appliesBatches?: boolean | undefined;
+  readonly appliesBatches: boolean;
   get(key: string): KeyValueEntry | undefined;
   scan(query: ScanQuery): ScanPage;
-  /**
-   * The first system entries from the key `lower` up to, but not including, `upper`. Unless all members have this method, a
-   * cluster has at most 1,000 documents.
-   */
-  scanSystem?(bounds: { readonly lower: string; readonly upper: string }, limit: number): ScanPage;
+  /** The first system entries from the key `lower` up to, but not including, `upper`. */
+  scanSystem(bounds: { readonly lower: string; readonly upper: string }, limit: number): ScanPage;
   lease(leaseId: LeaseId): StoredLease | undefined;
   /**
    * Like `lease`, but it also says whether the lease ends with its only key. Without this method, files of changes record

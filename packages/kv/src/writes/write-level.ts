@@ -28,6 +28,8 @@ export const WRITE_LEVELS = {
   ttlStep: 6,
   /** No leader gives a vote to an instance with `voter: false`. It shares its level with `ttlStep`. */
   permanentLearners: 6,
+  /** Every node supports this level, and a leader raises its cluster to it before it serves. */
+  required: 6,
 } as const;
 
 export const WRITE_LEVEL_MAX: number = WRITE_LEVELS.ttlStep;

@@ -9,7 +9,6 @@ import {
 } from "@aspenjs/cluster";
 import { MemoryStorage } from "@aspenjs/cluster/internal";
 import type { KeyValueStateMachine } from "@aspenjs/kv";
-import { WRITE_LEVEL_MAX } from "@aspenjs/kv/internal";
 import { createMemoryLogStore, MemoryDisk } from "@aspenjs/log-store/memory";
 import type { LogStore, Membership, NodeId, NodeRecord, PeerId, StorageFault, Transport } from "@aspenjs/ports";
 import { PROTOCOL_IDS, type ClusterSecret } from "@aspenjs/protocol";
@@ -51,8 +50,6 @@ export interface NodeEnvironment {
   readonly config: Partial<NodeConfig>;
   readonly processSettings: readonly Partial<NodeConfig>[];
   readonly transportLimits: TransportLimits;
-  /** The highest write level that the state machines support. Default: that of this release. */
-  readonly writeLevel?: number | undefined;
   /** What precedes the node id in a peer id. Default: `peer-`. @internal */
   readonly peerIdPrefix?: string | undefined;
   /** Receives errors that no correct program has, such as an uncaught exception. */
@@ -346,13 +343,13 @@ export class SimulatedNode {
   }
 
   #observeStateMachine(process: SimulatedProcess, machine: KeyValueStateMachine): KeyValueStateMachine {
-    const { observer, time, writeLevel = WRITE_LEVEL_MAX } = this.#environment;
+    const { observer, time } = this.#environment;
     const pace = (): Promise<void> => {
       const delayUs = this.#diskRandom.below(this.#pace.current.workUsMax + 1);
       if (delayUs === 0) return Promise.resolve();
       return new Promise((resolve) => time.after(delayUs, () => process.run(resolve)));
     };
-    return observeStateMachine({ machine, nodeId: this.nodeId, observer, pace, writeLevel });
+    return observeStateMachine({ machine, nodeId: this.nodeId, observer, pace });
   }
 
   #createIdentityStore(process: SimulatedProcess): IdentityStore {

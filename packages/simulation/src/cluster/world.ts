@@ -32,8 +32,6 @@ export interface WorldOptions {
   readonly observers: readonly ClusterObserver[];
   /** Overrides limits of the state machine, on virtual disks only. */
   readonly stateLimits?: Partial<StateLimits> | undefined;
-  /** The highest write level that the state machines support. Default: that of this release. */
-  readonly writeLevel?: number | undefined;
   /** What precedes the node id in a peer id. Default: `peer-`. @internal */
   readonly peerIdPrefix?: string | undefined;
   /** Creates the disk for a node's state machine. Default: a virtual disk in memory. */
@@ -108,7 +106,6 @@ export class World {
       config: options.config,
       processSettings: options.processSettings ?? [],
       transportLimits: this.transportLimits,
-      writeLevel: options.writeLevel,
       peerIdPrefix: options.peerIdPrefix,
       onBug: (who, error) => this.failWith("uncaught", error, `${who}: `),
       onFailed: (node) => this.time.after(RESTART_US, () => this.startAgain(node)),

@@ -1,5 +1,4 @@
 import type { CommandResult, KeyValueStateMachine } from "@aspenjs/kv";
-import { WRITE_LEVELS } from "@aspenjs/kv/internal";
 import type { ApplyOutcome, FlushOutcome, LogEntry, NodeId, SnapshotMeta, SnapshotSink } from "@aspenjs/ports";
 import { decorate, INSTANT_READS } from "../decorate.ts";
 import type { ObserverMethods } from "../observation/combined-observer.ts";
@@ -9,15 +8,13 @@ export interface ObservedStateMachineInit {
   readonly machine: KeyValueStateMachine;
   readonly nodeId: NodeId;
   readonly observer: ObserverMethods;
-  /** The highest write level to support. The wrapper hides the members that a node needs for higher levels. */
-  readonly writeLevel: number;
   /** Resolves after the simulated duration of some work; never if the process has ended. */
   readonly pace: () => Promise<void>;
 }
 
 /** Reports the changes of a state machine to an observer, and gives each operation a simulated duration. */
 export function observeStateMachine(init: ObservedStateMachineInit): KeyValueStateMachine {
-  const { machine, nodeId, observer, pace, writeLevel } = init;
+  const { machine, nodeId, observer, pace } = init;
   /** Adds simulated time before and after a flush. Entries that are applied during the second wait are not flushed. */
   const paced = async (flush: () => Promise<FlushOutcome>): Promise<FlushOutcome> => {
     await pace();
@@ -25,11 +22,7 @@ export function observeStateMachine(init: ObservedStateMachineInit): KeyValueSta
     await pace();
     return outcome;
   };
-  const optional = [
-    ...(writeLevel >= WRITE_LEVELS.documentRows ? (["scanSystem"] as const) : []),
-    ...(writeLevel >= WRITE_LEVELS.batches ? (["appliesBatches"] as const) : []),
-  ];
-  return decorate(machine, [...INSTANT_READS, ...optional, "checksum", "openSnapshot", "close"], {
+  return decorate(machine, [...INSTANT_READS, "checksum", "openSnapshot", "close"], {
     sql: new SimulatedSql(machine, pace),
     /**
      * Applies one entry at a time, so that observers see the effect of each. No event runs in between. The entries are

@@ -3,7 +3,6 @@ import type { NodeConfig } from "@aspenjs/cluster";
 import { GENERAL_FAULTS, LEASE_FAULTS } from "../faults/fault-catalogue.ts";
 import { drawFaultPlan, type PlannedFault } from "../faults/fault-plan.ts";
 import type { RouteQuality } from "../network/network-conditions.ts";
-import { drawWriteLevel } from "./draw-write-level.ts";
 import { assertRunChoices, FAULT_POINTS, parseRunOptions } from "./parse-run-options.ts";
 import { SESSION_IDLE_MS_MAX, type RunChoices, type RunOptions } from "./run-options.ts";
 
@@ -78,7 +77,6 @@ function draw(seed: number, choices: RunChoices): RunOptions {
     quality: drawQuality(random.child("quality")),
     pace: { syncUsMin: 100, syncUsMax: 200 + random.below(20_000), workUsMax: random.pick([0, 3_000, 40_000]) },
     historyRevisionsMax: random.pick([4, 16, 64]),
-    writeLevel: drawWriteLevel(seed),
     chaosMs,
     hasFaultPoints: isAllowed(FAULT_POINTS),
     plan: [

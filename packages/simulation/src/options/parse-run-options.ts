@@ -1,10 +1,8 @@
 import { NODE_CONFIG_DEFAULTS, type NodeConfig } from "@aspenjs/cluster";
-import { WRITE_LEVEL_MAX } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { stateMachineLimits } from "@aspenjs/state-machine";
 import { faultNamed } from "../faults/fault-catalogue.ts";
 import type { PlannedFault } from "../faults/fault-plan.ts";
-import { WRITE_LEVEL_MIN } from "./draw-write-level.ts";
 import type { RunChoices, RunOptions } from "./run-options.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -53,8 +51,6 @@ export function parseRunOptions(value: unknown): RunOptions {
     lockHolderCount: whole(fields, "lockHolderCount", 0, 1_000),
     watcherCount: whole(fields, "watcherCount", 0, 1_000),
     historyRevisionsMax: whole(fields, "historyRevisionsMax", 1, stateMachineLimits.historyRevisionsMax),
-    writeLevel:
-      fields["writeLevel"] === undefined ? undefined : whole(fields, "writeLevel", WRITE_LEVEL_MIN, WRITE_LEVEL_MAX),
     groupCount: whole(fields, "groupCount", 1, 1_000),
     thinkMsMax: whole(fields, "thinkMsMax", 1, COUNT_MAX),
     config: parseConfig(fields["config"]),

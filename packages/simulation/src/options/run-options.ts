@@ -28,8 +28,6 @@ export interface RunOptions {
   readonly pace: DiskPace;
   /** The number of past revisions whose changes the state machine keeps for watchers. */
   readonly historyRevisionsMax: number;
-  /** The highest write level that the nodes support. From 5 on, writes share log entries. Default: the highest. */
-  readonly writeLevel?: number | undefined;
   /** Duration of the chaos phase: many clients, and many faults at the same time. */
   readonly chaosMs: number;
   /** The faults of the chaos phase. */

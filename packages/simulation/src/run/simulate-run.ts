@@ -48,7 +48,7 @@ export interface RunEnvironment {
 export async function simulateRun(options: RunOptions, environment: RunEnvironment = {}): Promise<RunReport> {
   await compileHashFunctions();
   const isVirtual = environment.createStateDisk === undefined;
-  const { seed, config, processSettings, quality, pace, driftPpmMax, historyRevisionsMax, writeLevel } = options;
+  const { seed, config, processSettings, quality, pace, driftPpmMax, historyRevisionsMax } = options;
   const checkers = createCheckers({
     areChecksumsInstant: isVirtual,
     sessionIdleMsMax: isVirtual ? SESSION_IDLE_MS_MAX : stateMachineLimits.sessionIdleMsMax,
@@ -66,7 +66,6 @@ export async function simulateRun(options: RunOptions, environment: RunEnvironme
     pace,
     driftPpmMax,
     stateLimits,
-    writeLevel,
     observers,
     ...environment,
   });

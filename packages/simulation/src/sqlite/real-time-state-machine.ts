@@ -17,7 +17,7 @@ export function inRealTime(machine: KeyValueStateMachine, time: VirtualTime): Re
     if (isAbandoned) void handle.close();
     else handles.add(handle);
   };
-  return decorate(machine, [...INSTANT_READS, "scanSystem", "appliesBatches"], {
+  return decorate(machine, INSTANT_READS, {
     async abandon() {
       isAbandoned = true;
       for (const handle of handles) await handle.close();

@@ -140,7 +140,6 @@ export class TurnWriter {
       case "ttl": {
         const timed = { ...set, ttlMs: TTL_MS };
         if (this.#writeCount % 2 === 0) return timed;
-        // Below its write level, the get makes this write fail among the others of its batch.
         return {
           kind: "transaction",
           compares: [],

@@ -1,6 +1,5 @@
-import type { KeyValueStateMachine, NodeSoftware } from "@aspenjs/kv";
-import { WRITE_LEVELS, writeLevelFeatures } from "@aspenjs/kv/internal";
-import { rollbackFeaturesOf } from "../../compat/rollback.ts";
+import type { KeyValueStateMachine } from "@aspenjs/kv";
+import { WRITE_LEVELS } from "@aspenjs/kv/internal";
 
 /**
  * The feature of encrypted session numbers, which only tickets for the same keys can use; see
@@ -25,14 +24,6 @@ export const MANY_CLIENTS = "manyClients";
  * documents adds `LARGE_VALUES` or `DOCUMENTS`.
  */
 export const FEATURES: readonly string[] = [SESSION_NUMBERS];
-
-/**
- * Returns the features from which the leader learns the highest write level (format of log commands) that this node
- * supports.
- */
-export function writeFeaturesOf(machine: KeyValueStateMachine, software: NodeSoftware | undefined): readonly string[] {
-  return [...writeLevelFeatures(highestLevelOf(machine)), ...rollbackFeaturesOf(software)];
-}
 
 /** The highest write level that a node with this state machine supports. */
 export function highestLevelOf(machine: KeyValueStateMachine): number {

@@ -46,7 +46,7 @@ export class ConsensusGateway {
   /**
    * As `propose`, for the write of a client.
    * @param cells the encoded session and write
-   * @param mayShareEntry whether it may be part of a batch, which needs the write level of batches
+   * @param mayShareEntry whether it may be part of a batch
    */
   proposeWrite(write: WriteCommand, cells: Uint8Array, mayShareEntry: boolean): Promise<CommandResult> {
     if (write.kind === "deleteRange" && this.#deps.background !== undefined) {

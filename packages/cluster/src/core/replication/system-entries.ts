@@ -19,9 +19,9 @@ export function* systemEntries(
   let lower = compareKeys(after, prefix) < 0 ? prefix : `${after}\0`;
   // The first page is small, because many callers want only the first few entries.
   for (let limit = 4; compareKeys(lower, upper) < 0; limit = PAGE_ENTRIES) {
-    const page = machine.scanSystem?.({ lower, upper }, limit);
-    yield* page?.entries ?? [];
-    if (page?.isTruncated !== true) return;
+    const page = machine.scanSystem({ lower, upper }, limit);
+    yield* page.entries;
+    if (!page.isTruncated) return;
     lower = `${page.entries.at(-1)?.key}\0`;
   }
 }

@@ -1,115 +1,98 @@
-import type { LogRecord, WriteCommand } from "@aspenjs/kv";
-import type { NodeId } from "@aspenjs/ports";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { MemoryCluster } from "../../../test/memory-cluster.ts";
-import { forEarlierClient } from "../../compat/log-records.ts";
-import { PeerClient } from "../network/peer-client.ts";
+import { WRITE_LEVEL_KEY, writeLevelFeatures } from "@aspenjs/kv/internal";
+import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
+import { createMemoryStateMachine } from "@aspenjs/state-machine/memory";
+import { expect, test } from "vitest";
+import { limits } from "../../limits.ts";
+import { createAspenNode } from "../../node/add-consensus.ts";
+import { LeaderTerm } from "./leader-terms.ts";
+import { WriteLevelKeeper } from "./write-level-keeper.ts";
 
-const value = new Uint8Array();
-const SWAP = { kind: "compareAndSwap", key: "k", value, expected: { kind: "absent" }, ttlMs: 60_000 } as const;
-const ADD = { kind: "add", key: "n", amount: 1 } as const;
-const transactionOf = (...success: Extract<WriteCommand, { kind: "transaction" }>["success"]) =>
-  ({ kind: "transaction", compares: [], success, failure: [] }) as const;
+const recordOf = (nodeId) => ({ nodeId, peerId: `peer-${nodeId}`, addresses: [] });
 
-let cluster: MemoryCluster;
-/** These nodes say that they run an earlier release. */
-let earlier: Set<NodeId>;
-
-const raisedCount = (): number => cluster.lines.filter(({ message }) => message.includes("write level, and")).length;
-
-beforeEach(() => {
-  cluster = new MemoryCluster();
-  earlier = new Set();
-  const listFeatures = Reflect.get(PeerClient.prototype, "listFeatures");
-  vi.spyOn(PeerClient.prototype, "listFeatures").mockImplementation(async function (this: PeerClient, member) {
-    const features = await listFeatures.call(this, member);
-    return earlier.has(member.nodeId) ? [] : features;
+/** The keeper of node 1, which supports level 8. `supported` has the levels of the other nodes that respond. */
+function createScene(level = 6) {
+  const clock = createVirtualClock();
+  const scene = { level, supported: new Map(), nodes: [1, 2, 3].map(recordOf), commit: async () => {} };
+  const keeper = new WriteLevelKeeper({
+    state: {
+      machine: { get: (key) => (key === WRITE_LEVEL_KEY ? { value: Uint8Array.of(scene.level) } : undefined) },
+      freshen: async () => {},
+      async propose(action) {
+        await scene.commit();
+        scene.level = action.level;
+      },
+    },
+    raft: { view: { membership: { membership: scene } } },
+    peers: {
+      async listFeatures({ nodeId }) {
+        if (!scene.supported.has(nodeId)) throw new AspenError("unavailable", "the node is down");
+        return writeLevelFeatures(scene.supported.get(nodeId));
+      },
+    },
+    localPeerId: "peer-1",
+    levelMax: 8,
+    logger: SILENT_LOGGER,
   });
-});
+  const lead = () => keeper.raiseInTerm(new LeaderTerm(clock));
+  return Object.assign(scene, { keeper, lead, nextTry: () => clock.advance(limits.writeLevelPeriodMs) });
+}
 
-afterEach(async () => {
-  await cluster.close();
-  vi.restoreAllMocks();
-});
-
-test("KWL2: a new cluster takes new commands from its first write, also without one member", async () => {
-  await cluster.form(1, 2, 3);
-  await cluster.node(1).stop();
-  const { store } = await cluster.connectTo(2);
-  expect(await store.write(SWAP)).toMatchObject({ outcome: "ok" });
-});
-
-test("KWL1, KWL2: a mixed cluster names the members to upgrade, and turns the commands on after that", async () => {
-  earlier = new Set([2, 3]);
-  await cluster.form(1, 2, 3);
-  const { store } = await cluster.connect();
-  const keeping = { kind: "set", key: "k", value, keepLifetime: true } as const;
-  const counting = { target: "count", range: { kind: "prefix", prefix: "" }, operator: "=", number: 0 } as const;
-  const nested = transactionOf(transactionOf({ kind: "get", key: "k" }));
-  for (const command of [
-    SWAP,
-    keeping,
-    transactionOf(keeping),
-    transactionOf(ADD),
-    nested,
-    { ...transactionOf(), compares: [counting] },
-  ]) {
-    await expect(store.write(command)).rejects.toMatchObject({
-      code: "unsupported",
-      message: expect.stringContaining("Upgrade nodes 2, 3"),
-    });
+test("KWL2: a later level is used once every member has said that it supports it", async () => {
+  const scene = createScene();
+  scene.supported.set(2, 8);
+  await scene.lead();
+  const levels = [scene.level];
+  for (const supported of [6, 7, 9]) {
+    scene.supported.set(3, supported);
+    await scene.nextTry();
+    levels.push(scene.level);
   }
-  await store.write({ kind: "set", key: "released", value, ttlMs: 60_000 });
-  earlier.delete(2);
-  await cluster.pass(5_000);
-  expect(raisedCount()).toBe(0);
-  earlier.delete(3);
-  await cluster.eventually(() => expect(raisedCount()).toBe(1));
-  await cluster.node(3).stop();
-  expect(await store.write(SWAP)).toMatchObject({ outcome: "ok" });
-  await cluster.pass(61_000);
-  expect((await store.getMulti({ keys: ["released", "k"] })).entries).toEqual([undefined, undefined]);
+  expect(levels).toEqual([6, 6, 7, 8]);
 });
 
-test("KWL2: a member that has never responded keeps the level down", async () => {
-  earlier.add(3);
-  await cluster.form(1, 2, 3);
-  await cluster.node(3).stop();
-  earlier.clear();
-  const { store } = await cluster.connectTo(1);
-  await expect(store.write(SWAP, { deadlineMs: 5_000 })).rejects.toThrow("the release of node 3 is not known");
+test("KWL2: a node that joins while the members are asked keeps the level down", async () => {
+  const scene = createScene();
+  scene.supported.set(2, 8).set(3, 8);
+  const raising = scene.lead();
+  scene.nodes = [...scene.nodes, recordOf(4)];
+  await raising;
+  expect(scene.level).toBe(6);
 });
 
-test("KWL3: afterwards a node of an earlier release cannot join", async () => {
-  await cluster.form(1);
-  const { record } = await cluster.startNode(2);
-  earlier.add(2);
-  const { controller } = cluster.node(1);
-  await expect(controller.addLearner(record)).rejects.toMatchObject({
+test("KWL1: after a full disk has prevented the required level, it is raised although members are down", async () => {
+  const scene = createScene(2);
+  scene.commit = () => Promise.reject(new AspenError("disk_full", "the disk is full"));
+  await scene.lead();
+  scene.commit = async () => {};
+  await scene.nextTry();
+  expect(scene.level).toBe(6);
+});
+
+test.each([
+  ["the required level", 0, 5],
+  ["the level of the cluster", 7, 6],
+])("KWL3: a node that lacks %s cannot join", async (_name, level, supported) => {
+  const scene = createScene(level);
+  scene.supported.set(4, supported).set(5, supported + 1);
+  expect(await scene.keeper.checkNewMember(recordOf(4))).toThrow(`node 4 supports only write level ${supported}`);
+  expect(await scene.keeper.checkNewMember(recordOf(5))).not.toThrow();
+});
+
+test("KWL3: a node cannot join while a level that it lacks is being proposed", async () => {
+  const scene = createScene();
+  scene.supported.set(2, 8).set(3, 8).set(4, 6);
+  const assertSupported = await scene.keeper.checkNewMember(recordOf(4));
+  scene.commit = () => Promise.reject(new AspenError("timeout", "the outcome is unknown"));
+  await scene.lead();
+  expect(assertSupported).toThrow("Upgrade it first");
+});
+
+test.each(["hasExpiryIndex", "appliesBatches", "scanSystem"])("a state machine without %s is refused", async (name) => {
+  const { hasExpiryIndex, appliesBatches, scanSystem } = createMemoryStateMachine();
+  const stateMachine = { hasExpiryIndex, appliesBatches, scanSystem, [name]: undefined };
+  await expect(createAspenNode({ stateMachine })).rejects.toMatchObject({
     code: "unsupported",
-    message: expect.stringContaining("node 2 runs an earlier release"),
+    message: expect.stringContaining(`write level 6, and lacks ${name}`),
   });
-  earlier.clear();
-  expect((await controller.addLearner(record)).membership.learners).toEqual([2]);
-});
-
-test("KWL4: with a data directory of release 0.1.0, the level rises only for a command that needs it", async () => {
-  await cluster.startNode(1);
-  await cluster.startNode(2, { software: { release: "0.3.0", dataVersion: 1 } });
-  await cluster.node(1).controller.init(cluster.records([1, 2]));
-  await cluster.pass(5_000);
-  expect(raisedCount()).toBe(0);
-  await (await cluster.connect()).store.write(SWAP);
-  expect(raisedCount()).toBe(1);
-});
-
-test("KF4: a log subscriber of an earlier release gets what it can decode", () => {
-  const recordOf = (action: WriteCommand, isPartial: boolean): LogRecord =>
-    ({ kind: "command", index: 1, term: 1, logTimeMs: 0, action, isPartial }) as const;
-  const seen = (action: WriteCommand) => forEarlierClient(recordOf(action, false));
-  const set = { kind: "set", key: "k", value, keepLifetime: false } as const;
-  expect(seen(set)).toEqual(recordOf(set, false));
-  expect(seen(SWAP)).toEqual(recordOf({ kind: SWAP.kind, key: "k", value, expected: SWAP.expected }, true));
-  expect(seen(transactionOf(ADD, { ...set, keepLifetime: true }))).toEqual(recordOf(transactionOf(set), true));
-  expect(seen(transactionOf(ADD))).toBeUndefined();
 });

@@ -126,8 +126,6 @@ export class ObsoleteRevocations {
   /** Returns the ids of those tickets from which no recorded ticket of a document descends (KTK5). */
   async #idsWithoutDocuments(revocations: readonly Revocation[]): Promise<ReadonlySet<string>> {
     const { state, clock } = this.#deps;
-    // A state machine that cannot list the records cannot show that a revocation is obsolete.
-    if (state.machine.scanSystem === undefined) return new Set();
     const unused = Map.groupBy(revocations, ({ ticketId }) => nameOfTicket(ticketId));
     let count = 0;
     for (const { value } of systemEntries(state.machine, documentIssuersKey(""))) {

@@ -1,5 +1,5 @@
 import { limits } from "@aspenjs/kv";
-import { WRITE_LEVEL_KEY, WRITE_LEVELS } from "@aspenjs/kv/internal";
+import { WRITE_LEVEL_KEY } from "@aspenjs/kv/internal";
 import { decodeLogBatch, encodeLogBatch, logCommandCells } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
@@ -53,16 +53,15 @@ test("a group states the number and the weight of its writes", async () => {
 });
 
 describe.each([
-  { way: "in groups", level: WRITE_LEVELS.batches, ticket: TICKET },
-  { way: "under a ticket with prefixes", level: WRITE_LEVELS.batches, ticket: SCOPED },
-  { way: "before all members know batches", level: WRITE_LEVELS.batches - 1, ticket: TICKET },
-])("$way", ({ level, ticket }) => {
+  { way: "in groups", ticket: TICKET },
+  { way: "under a ticket with prefixes", ticket: SCOPED },
+])("$way", ({ ticket }) => {
   test.each([
     ["FS1: a write without room", set("a/full"), FULL.code],
     ["FS1: a large value without room", setBlob("a/full"), FULL.code],
     ["a write to a system key", set(WRITE_LEVEL_KEY), ticket === SCOPED ? "forbidden" : "invalid_request"],
   ])("%s fails alone, and does not reach the log", async (_name, command, code) => {
-    const { deps, proposed } = createWriteDeps(level);
+    const { deps, proposed } = createWriteDeps();
     const outcomes = await acceptBatch(deps, itemsOf([command, set("a/1"), command, set("a/2"), command]), ticket);
     const failure = { kind: "failed", error: { code } };
     expect(outcomes).toMatchObject([failure, "a/1", failure, "a/2", failure]);
@@ -70,23 +69,17 @@ describe.each([
   });
 
   test("a node without a space guard takes every write", async () => {
-    const { deps } = createWriteDeps(level);
+    const { deps } = createWriteDeps();
     expect(await acceptBatch({ ...deps, space: undefined }, itemsOf([set("a/full")]), ticket)).toEqual(["a/full"]);
   });
 
   test("a large value is not written before its blob is checked", async () => {
-    const { deps, proposed } = createWriteDeps(level);
+    const { deps, proposed } = createWriteDeps();
     const error = new AspenError("not_found", "no such blob");
     deps.largeValues.write = () => Promise.reject(error);
     const outcomes = await acceptBatch(deps, itemsOf([setBlob("a/1"), set("a/2")]), ticket);
     expect([outcomes, namesOf(proposed)]).toEqual([[{ kind: "failed", error }, "a/2"], ["a/2"]]);
   });
-});
-
-test("no write shares an entry before all members know batches", async () => {
-  const { deps, proposed } = createWriteDeps(WRITE_LEVELS.batches - 1);
-  await acceptBatch(deps, itemsOf([set("a"), set("b")]), TICKET);
-  expect(proposed.map(({ mayShareEntry }) => mayShareEntry)).toEqual([false, false]);
 });
 
 test("a ticket with prefixes writes only its own keys, and has its sessions translated", async () => {

@@ -4,7 +4,7 @@
  * they have arrived.
  */
 import { mustDecode } from "@aspenjs/codec/internal";
-import { assertWriteCommand, keySetOfWrite, WRITE_LEVELS, writeLevelOf } from "@aspenjs/kv/internal";
+import { assertWriteCommand, keySetOfWrite } from "@aspenjs/kv/internal";
 import { decodeBatchItems, type BatchItem } from "@aspenjs/protocol/internal";
 import { writtenBlobs } from "../../clients/written-blobs.ts";
 import { batchWeightOf } from "../../core/replication/batch-weight.ts";
@@ -30,10 +30,9 @@ export async function acceptBatch(deps: WriteDeps, items: Uint8Array, ticket: Sh
  */
 function proposeAll(deps: WriteDeps, items: Uint8Array, ticket: ShownTicket): Promise<Outcomes>[] {
   const writes = mustDecode(decodeBatchItems, items, "invalid_request", (why) => `not a batch of writes: ${why}`);
-  const mayShareEntry = deps.writeLevel.has(WRITE_LEVELS.batches);
   // Writes under a ticket with key prefixes cannot go into the log as encoded, because their session and lease numbers
   // must be translated first. A closed fence lets only some writes pass.
-  const mayGroup = ticket.keyPrefixes.length === 0 && mayShareEntry && !deps.fence.isClosed;
+  const mayGroup = ticket.keyPrefixes.length === 0 && !deps.fence.isClosed;
   const outcomes: Promise<Outcomes>[] = [];
   const onResponses: (() => void)[] = [];
   let group = { start: 0, end: 0, writeCount: 0, weight: 0 };
@@ -65,7 +64,7 @@ function proposeAll(deps: WriteDeps, items: Uint8Array, ticket: ShownTicket): Pr
       } else {
         endGroup(write.end);
         const cells = items.subarray(write.start, write.end);
-        outcomes.push(acceptOne(deps, { ...write, cells, ticket, mayShareEntry }));
+        outcomes.push(acceptOne(deps, { ...write, cells, ticket, mayShareEntry: true }));
       }
     } catch (error) {
       endGroup(write.end);
@@ -77,15 +76,13 @@ function proposeAll(deps: WriteDeps, items: Uint8Array, ticket: ShownTicket): Pr
 }
 
 /**
- * Runs the checks of `acceptWrite` synchronously, for a cluster whose members all support batches.
- * @returns `false` if the write references blobs, whose check is asynchronous, needs a higher write level, or
- * touches overdue keys
+ * Runs the checks of `acceptWrite` synchronously.
+ * @returns `false` if the write references blobs, whose check is asynchronous, or touches overdue keys
  * @throws AspenError
  */
-function admitAtOnce({ space, writeLevel, overdue }: WriteDeps, { command, start, end }: BatchItem): boolean {
+function admitAtOnce({ space, overdue }: WriteDeps, { command, start, end }: BatchItem): boolean {
   assertWriteCommand(command);
-  if (writtenBlobs(command) !== undefined || !writeLevel.has(writeLevelOf(command))) return false;
-  if (!overdue.admits(command)) return false;
+  if (writtenBlobs(command) !== undefined || !overdue.admits(command)) return false;
   space?.admitWrite(command, end - start);
   return true;
 }

@@ -1,6 +1,5 @@
-import { WRITE_LEVEL_KEY, WRITE_LEVELS } from "@aspenjs/kv/internal";
+import { WRITE_LEVEL_KEY } from "@aspenjs/kv/internal";
 import { logCommandCells } from "@aspenjs/protocol/internal";
-import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { mockFunction } from "../../../test/mock-function.ts";
 import { BLOB, createWriteDeps, set, setBlob, TICKET } from "../../../test/write-deps.ts";
@@ -11,7 +10,6 @@ const ORDERED = { ...SESSION, after: [1] };
 const SCOPED = { ...TICKET, keyPrefixes: ["a/"] };
 const GRANT = { kind: "leaseGrant", ttlMs: 5_000 };
 const REVOKE = { kind: "leaseRevoke", leaseId: 4 };
-const KEEPING = { ...set("a/1"), keepLifetime: true };
 
 async function accept(deps, command, { session, ticket = TICKET, mayShareEntry = false } = {}) {
   const cells = logCommandCells({ action: command, session });
@@ -22,13 +20,6 @@ test.each([
   { name: "a write to a system key", command: set(WRITE_LEVEL_KEY), code: "invalid_request" },
   { name: "FS1: a write without room", command: set("full"), code: "resource_exhausted" },
   { name: "FS1: a large value without room", command: setBlob("full"), code: "resource_exhausted" },
-  { name: "a write that a member cannot apply", command: KEEPING, level: WRITE_LEVELS.first, code: "unsupported" },
-  {
-    name: "an order that a member cannot keep",
-    session: ORDERED,
-    level: WRITE_LEVELS.writeOrder - 1,
-    code: "unsupported",
-  },
   {
     name: "an earlier client's reference",
     command: setBlob("a"),
@@ -41,35 +32,24 @@ test.each([
     parts: { largeValues: undefined },
     code: "invalid_request",
   },
-])("$name is rejected, and does not reach the log", async ({ command = set("a"), level, parts, code, ...write }) => {
-  const { deps, proposed } = createWriteDeps(level);
+])("$name is rejected, and does not reach the log", async ({ command = set("a"), parts, code, ...write }) => {
+  const { deps, proposed } = createWriteDeps();
   await expect(accept({ ...deps, ...parts }, command, write)).rejects.toMatchObject({ code });
   expect(proposed).toEqual([]);
 });
 
 test.each([
-  { name: "without a session", level: WRITE_LEVELS.first, mayShareEntry: false },
-  { name: "with a session", session: SESSION, level: WRITE_LEVELS.first, mayShareEntry: false },
-  { name: "with an order", session: ORDERED, level: WRITE_LEVELS.writeOrder, mayShareEntry: false },
-  { name: "of a batch", session: ORDERED, level: WRITE_LEVELS.batches, mayShareEntry: true },
-])("a write $name is charged and proposed at once, as it arrived", async ({ level, session, mayShareEntry }) => {
-  const { deps, proposed, admitted } = createWriteDeps(level);
+  { name: "without a session", mayShareEntry: false },
+  { name: "with a session", session: SESSION, mayShareEntry: false },
+  { name: "with an order", session: ORDERED, mayShareEntry: false },
+  { name: "of a batch", session: ORDERED, mayShareEntry: true },
+])("a write $name is charged and proposed at once, as it arrived", async ({ session, mayShareEntry }) => {
+  const { deps, proposed, admitted } = createWriteDeps();
   const command = set("a");
   const result = accept(deps, command, { session, mayShareEntry });
   expect(proposed).toEqual([{ names: ["a"], command, action: command, session, mayShareEntry }]);
   expect(admitted).toEqual([["a", logCommandCells({ action: command, session }).byteLength]]);
   expect(await result).toBe("a");
-});
-
-test("a write waits for the write level that it needs, and is then checked for space", async () => {
-  const { deps, proposed, admitted } = createWriteDeps(WRITE_LEVELS.first);
-  const raised = Promise.withResolvers();
-  deps.writeLevel.require = mockFunction(() => raised.promise);
-  const result = accept(deps, KEEPING);
-  await createVirtualClock().advance(0);
-  expect([deps.writeLevel.require.mock.calls, proposed]).toEqual([[[WRITE_LEVELS.coordination]], []]);
-  raised.resolve();
-  expect([await result, admitted.length]).toEqual(["a/1", 1]);
 });
 
 test("a large value is proposed only when its blobs are safe", async () => {

@@ -3,14 +3,13 @@
  * passes.
  */
 import type { CommandResult, TransactionOperation, WriteCommand } from "@aspenjs/kv";
-import { assertWriteCommand, WRITE_LEVELS, writeLevelOf } from "@aspenjs/kv/internal";
+import { assertWriteCommand } from "@aspenjs/kv/internal";
 import type { ValueBlob } from "@aspenjs/ports";
 import type { SessionReference } from "@aspenjs/protocol";
 import { logCommandCells } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { writtenBlobs } from "../../clients/written-blobs.ts";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
-import type { WriteLevelKeeper } from "../../core/replication/write-level-keeper.ts";
 import type { WriteFence } from "../../core/replication/write-fence.ts";
 import type { SpaceGuard } from "../../core/space/space-guard.ts";
 import type { ShownTicket } from "../../core/tickets/ticket-checker.ts";
@@ -36,7 +35,6 @@ export interface WriteDeps {
   readonly space?: Pick<SpaceGuard, "admitWrite">;
   readonly overdue: Pick<OverdueKeys, "write" | "admits" | "countRemovals">;
   readonly sessions: SessionNumbers;
-  readonly writeLevel: Pick<WriteLevelKeeper, "has" | "require" | "rejectAndRaise">;
   /** `undefined` on a node that rejects large values. */
   readonly largeValues: LargeValueWriter | undefined;
 }
@@ -48,7 +46,7 @@ export interface IncomingWrite {
   readonly cells: Uint8Array;
   /** The client's ticket, which has been checked to cover the keys of the command. */
   readonly ticket: ShownTicket;
-  /** Whether the write may share a log entry with others: it arrived in a batch, and all members support batches. */
+  /** Whether the write may share a log entry with others, because it arrived in a batch. */
   readonly mayShareEntry: boolean;
 }
 
@@ -57,20 +55,9 @@ export interface IncomingWrite {
  * for no extra promise here.
  */
 export function acceptWrite(deps: WriteDeps, write: IncomingWrite): Promise<CommandResult> {
-  const { writeLevel } = deps;
-  assertWriteCommand(write.command);
-  if (write.session?.after !== undefined && !writeLevel.has(WRITE_LEVELS.writeOrder)) {
-    throw new AspenError("unsupported", "not every member can order writes; send this one after the earlier ones");
-  }
-  const level = writeLevelOf(write.command);
-  if (writeLevel.has(level)) return admit(deps, write);
-  if (level === WRITE_LEVELS.ttlStep) return writeLevel.rejectAndRaise(level);
-  return writeLevel.require(level).then(() => admit(deps, write));
-}
-
-function admit(deps: WriteDeps, write: IncomingWrite): Promise<CommandResult> {
   const { space, largeValues } = deps;
   const { command, cells, ticket } = write;
+  assertWriteCommand(command);
   space?.admitWrite(command, cells.byteLength);
   const blobs = writtenBlobs(command);
   if (blobs === undefined) return propose(deps, write);

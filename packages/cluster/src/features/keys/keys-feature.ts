@@ -7,7 +7,7 @@ import { writeHandlers, type WriteHandlerDeps } from "./write-handlers.ts";
 export function keysFeature(
   node: Needs<"nodeId" | "raft" | "state" | "gate" | "space" | "directory" | "peers" | "tickets" | "clock" | "random"> &
     Needs<"clientState" | "fence">,
-  uses: Pick<WriteHandlerDeps, "leases" | "overdue" | "writeLevel" | "largeValues">,
+  uses: Pick<WriteHandlerDeps, "leases" | "overdue" | "largeValues">,
 ) {
   const { nodeId, state, clientState, fence, space, directory, peers, clock, random } = node;
   const others = () => directory.membership.nodes.filter((member) => member.nodeId !== nodeId);

@@ -1,4 +1,4 @@
-import { assertLeaseId, assertUserKey, WRITE_LEVELS, writeRefusalError } from "@aspenjs/kv/internal";
+import { assertLeaseId, assertUserKey, writeRefusalError } from "@aspenjs/kv/internal";
 import { writeRequestCells } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import type { Handlers } from "../../foundation/request-handlers.ts";
@@ -15,7 +15,7 @@ export interface WriteHandlerDeps extends WriteDeps {
 
 /** Creates the handlers of the requests that change the state, and so go through consensus. */
 export function writeHandlers(deps: WriteHandlerDeps): Handlers<"writes"> {
-  const { state, unfenced, fence, leases, overdue, sessions, writeLevel } = deps;
+  const { state, unfenced, fence, leases, overdue, sessions } = deps;
   return {
     write: ({ session, command }, { incoming, ticket }) =>
       acceptWrite(deps, { session, command, cells: writeRequestCells(incoming.body), ticket, mayShareEntry: false }),
@@ -30,8 +30,7 @@ export function writeHandlers(deps: WriteHandlerDeps): Handlers<"writes"> {
     },
     async setLifetime({ key, modRevision, ttlMs }) {
       assertUserKey(key);
-      // Waiting for the write level also brings this node's state up to date for the read below.
-      await writeLevel.require(WRITE_LEVELS.coordination);
+      await state.freshen("linearizable");
       await overdue.end({ keys: [key] });
       const entry = state.machine.get(key);
       if (entry?.modRevision !== modRevision) return false;

@@ -3,6 +3,7 @@ import { CLOCK_RECORD_KEY } from "@aspenjs/protocol/internal";
 import { AspenError, type Logger } from "@aspenjs/runtime";
 import { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import { LeaderTerms, type LeaderDuty, type LeaderTerm } from "../../core/replication/leader-terms.ts";
+import { raiseToRequiredLevel } from "../../core/replication/write-level-keeper.ts";
 import type { Feature, Needs } from "../../foundation/feature.ts";
 import { limits } from "../../limits.ts";
 import { asAspenError } from "../../tasks/background-faults.ts";
@@ -11,7 +12,7 @@ import type { Outage } from "../leases/lease-timing.ts";
 import { endAbandonedLeases } from "../leases/abandoned-leases.ts";
 import { AGREEMENT_MS } from "./clock-offsets.ts";
 import { TimeKeeper } from "./time-keeper.ts";
-import { lastCommandOf, type LastCommand } from "../../compat/void-clock-record.ts";
+import { lastCommandOf, type LastCommand } from "../../migrations/void-clock-record.ts";
 
 type TimeNeeds = Needs<"nodeId" | "config" | "raft" | "state" | "gate" | "logClock" | "testClock"> &
   Needs<"logStore" | "isTakeover" | "transport" | "peers" | "clock" | "logger">;
@@ -33,6 +34,11 @@ export function timeFeature(node: TimeNeeds) {
     terms.beginDuties();
   };
 
+  // The level is raised after the time is set, because every command carries a stamp of log time (KTI3).
+  const beginServing = async (term: LeaderTerm): Promise<void> => {
+    if (!term.isOver) await tryToRaiseLevel(state, logger);
+    if (!term.isOver) gate.open();
+  };
   const openTerm: LeaderDuty = async (term) => {
     if (current?.term !== term) {
       const deps = { ...node, state, logger, lastCommand, isSteadySince, onJump: gate.checkClock };
@@ -41,20 +47,19 @@ export function timeFeature(node: TimeNeeds) {
     const own = current;
     own.outage ??= await own.keeper.catchUp();
     await prepareToServe({ ...node, logger }, state, { ...own, outage: own.outage });
-    if (!term.isOver) gate.open();
+    await beginServing(term);
   };
   const openUncountedTerm: LeaderDuty = async (term) => {
     await tryToDeleteRecord(state, logger);
-    if (!term.isOver) gate.open();
+    await beginServing(term);
   };
-  const duties = node.testClock === undefined ? [isCounting ? openTerm : openUncountedTerm] : [];
+  const duties = node.testClock === undefined ? [isCounting ? openTerm : openUncountedTerm] : [beginServing];
   const terms = new LeaderTerms({ state, clock, logger, duties });
 
   const noteRole = (isLeading: boolean, term: Term): void => {
     if (isLeading && isCounting) lastCommand = lastCommandOf(node.logStore);
     gate.noteRole(isLeading, term);
     terms.setLeading(isLeading);
-    if (isLeading && duties.length === 0) gate.open();
   };
   const feature = {
     name: "time",
@@ -110,6 +115,16 @@ async function tryToDeleteRecord(state: ConsensusGateway, logger: Logger): Promi
   } catch (error) {
     if (!isLasting(error)) throw error;
     logger.log("warn", "the record of the clocks cannot be deleted", { reason: error.message });
+  }
+}
+
+/** Raises the write level (KWL1). After a lasting fault, `WriteLevelKeeper` tries again while the leader serves. */
+async function tryToRaiseLevel(state: ConsensusGateway, logger: Logger): Promise<void> {
+  try {
+    await raiseToRequiredLevel(state);
+  } catch (error) {
+    if (!isLasting(error)) throw error;
+    logger.log("warn", "the write level cannot be raised yet", { reason: error.message });
   }
 }
 

@@ -33,7 +33,7 @@ import {
   type Reading,
   type Readings,
 } from "./clock-offsets.ts";
-import { isVoid, type LastCommand } from "../../compat/void-clock-record.ts";
+import { isVoid, type LastCommand } from "../../migrations/void-clock-record.ts";
 
 export interface TimeKeeperDeps extends Needs<"nodeId" | "raft" | "logClock" | "peers" | "clock" | "logger"> {
   /** Access to the state that bypasses `TermGate`, which holds other writes back until the time is set. */

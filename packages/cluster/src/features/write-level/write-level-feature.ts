@@ -1,20 +1,10 @@
-import { writeFeaturesOf } from "../../core/network/features.ts";
+import { WRITE_LEVEL_MAX, writeLevelFeatures } from "@aspenjs/kv/internal";
 import type { LeaderDuty } from "../../core/replication/leader-terms.ts";
 import { WriteLevelKeeper } from "../../core/replication/write-level-keeper.ts";
 import type { Needs } from "../../foundation/feature.ts";
-import { recordingLevel } from "./level-record.ts";
 
-export function writeLevelFeature(
-  node: Needs<"identity" | "identityStore" | "software" | "raft" | "state" | "peers" | "logger">,
-) {
-  const features = writeFeaturesOf(node.state.machine, node.software);
-  const writeLevel = new WriteLevelKeeper({ ...node, localPeerId: node.identity.peerId, features });
-  const leaderDuty: LeaderDuty = (term) => writeLevel.beginTerm(term);
-  return {
-    name: "write level",
-    offers: writeLevel.features,
-    leaderDuty,
-    writeLevel,
-    ...recordingLevel(node, writeLevel),
-  };
+export function writeLevelFeature(node: Needs<"identity" | "raft" | "state" | "peers" | "logger">) {
+  const writeLevel = new WriteLevelKeeper({ ...node, localPeerId: node.identity.peerId, levelMax: WRITE_LEVEL_MAX });
+  const leaderDuty: LeaderDuty = (term) => writeLevel.raiseInTerm(term);
+  return { name: "write level", offers: writeLevelFeatures(WRITE_LEVEL_MAX), leaderDuty, writeLevel };
 }

@@ -4,7 +4,6 @@ import {
   compileHashFunctions,
   createCheckers,
   drawFaultPlan,
-  drawWriteLevel,
   FaultInjector,
   GENERAL_FAULTS,
   Operator,
@@ -119,7 +118,7 @@ class CoordinationRun {
     const observers = [checkers.history, checkers.exactlyOnce, ledger];
     // Half of the runs keep a short change history, so that a watch that was cut off must read the state again.
     const stateLimits = { historyRevisionsMax: seed % 2 === 0 ? 8 : 1_000 };
-    this.world = new World({ ...CLUSTER, seed, observers, stateLimits, writeLevel: drawWriteLevel(seed), onTraceLine });
+    this.world = new World({ ...CLUSTER, seed, observers, stateLimits, onTraceLine });
     this.#ledger = ledger;
     for (const [name, create] of Object.entries(MODELS)) {
       const expect = (holds: boolean, problem: string): void => void (holds || this.world.fail(name, problem));

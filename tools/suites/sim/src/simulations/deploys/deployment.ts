@@ -1,5 +1,4 @@
 import { MemorySecretStore } from "@aspenjs/cluster";
-import { WRITE_LEVEL_MAX } from "@aspenjs/kv/internal";
 import type { NodeId } from "@aspenjs/ports";
 import type { ClusterSecret } from "@aspenjs/protocol";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
@@ -30,8 +29,6 @@ export class Deployment implements CopyEvents {
    */
   readonly hasOneName: boolean;
   readonly voterCount: number;
-  /** The highest write level that the instances support. */
-  readonly writeLevel: number;
   /** The instances of the service that should run. */
   copies: Copy[] = [];
   /** The instances with `voter: false` that should run. They are a deployment of their own, to which no name leads. */
@@ -46,8 +43,7 @@ export class Deployment implements CopyEvents {
   #copyCount = 0;
   #hostCount = 0;
 
-  constructor(world: World, discovery?: VirtualDiscovery, writeLevel = WRITE_LEVEL_MAX) {
-    this.writeLevel = writeLevel;
+  constructor(world: World, discovery?: VirtualDiscovery) {
     this.world = world;
     this.discovery = discovery;
     this.random = world.random.child("deploys");

@@ -3,13 +3,7 @@ import { isLogBatch } from "@aspenjs/protocol/internal";
 import { NEVER, ratio, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { assert } from "@aspenjs/runtime/internal";
 import type { TraceLine } from "@aspenjs/simulation";
-import {
-  compileHashFunctions,
-  drawWriteLevel,
-  World,
-  type ClusterObserver,
-  type WorldOptions,
-} from "@aspenjs/simulation/internal";
+import { compileHashFunctions, World, type ClusterObserver, type WorldOptions } from "@aspenjs/simulation/internal";
 import type { SuiteReport } from "../coordination/simulate-coordination.ts";
 import { VirtualDiscovery } from "./virtual-discovery.ts";
 import { expectEntries, expectValues } from "./acknowledged.ts";
@@ -71,7 +65,6 @@ export function simulateScript(script: DeployScript, seed: number, onTraceLine?:
 async function simulate(profile: Profile, seed: number, onTraceLine: OnTraceLine | undefined): Promise<SuiteReport> {
   await compileHashFunctions();
   const cluster = drawCluster(new SeededRandom(seed).child("options"));
-  const writeLevel = drawWriteLevel(seed);
   const batches = new BatchCounter();
   // A node ignores a discovered peer unless its id has only letters and digits.
   const peerIdPrefix = profile.hasDiscovery ? "peer" : undefined;
@@ -79,7 +72,6 @@ async function simulate(profile: Profile, seed: number, onTraceLine: OnTraceLine
   const world = new World({
     ...cluster,
     seed,
-    writeLevel,
     observers: [batches, new WorkerVotes(() => deployment)],
     peerIdPrefix,
     onTraceLine,
@@ -87,7 +79,7 @@ async function simulate(profile: Profile, seed: number, onTraceLine: OnTraceLine
   const discovery = profile.hasDiscovery
     ? new VirtualDiscovery(world.time, world.network.conditions, world.random.child("discovery"))
     : undefined;
-  const deployment: Deployment = new Deployment(world, discovery, writeLevel);
+  const deployment: Deployment = new Deployment(world, discovery);
   const { counts } = deployment;
   for (const name of Object.keys(profile.firstStarts)) counts[`first start: ${name}`] = 0;
   for (const name of Object.keys({ ...profile.steps, ...LAST_STEPS })) counts[`step: ${name}`] = 0;

@@ -1,4 +1,3 @@
-import { WRITE_LEVELS } from "@aspenjs/kv/internal";
 import type { LogEntry, NodeId } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import type { ClusterObserver } from "@aspenjs/simulation/internal";
@@ -66,20 +65,14 @@ export class WorkerVotes implements ClusterObserver {
   }
 }
 
-/** Runs the step beside two workers. In a cluster of an earlier write level, it checks instead that they stay out. */
+/** Runs the step beside two workers. */
 function withWorkers(step: Step): Step {
   return async (deployment) => {
     const workers = [deployment.addWorker(), deployment.addWorker()];
     for (const worker of workers) deployment.start(worker);
-    if (deployment.writeLevel >= WRITE_LEVELS.permanentLearners) {
-      await deployment.until("liveness", () => workers.find(({ running }) => running === undefined)?.waitsFor);
-      await step(deployment);
-      await deployment.votersRun();
-    } else {
-      await deployment.until("advice", () => workers.find(({ waitsFor }) => !waitsFor.includes("Upgrade"))?.waitsFor);
-      const hasJoined = workers.some(({ machine }) => machine.node?.isInitialized === true);
-      deployment.expect("members", !hasJoined, "a worker has joined a cluster whose leaders could promote it");
-    }
+    await deployment.until("liveness", () => workers.find(({ running }) => running === undefined)?.waitsFor);
+    await step(deployment);
+    await deployment.votersRun();
     await deployment.stop(workers, deployment.random.pick(["close", "killed"] as const));
     deployment.workers = [];
   };

@@ -3,7 +3,6 @@ import type { PlannedFault, TraceLine } from "@aspenjs/simulation";
 import {
   compileHashFunctions,
   drawFaultPlan,
-  drawWriteLevel,
   FaultInjector,
   GENERAL_FAULTS,
   Operator,
@@ -55,7 +54,7 @@ class ExpiryRun {
     // Applying entries takes time, so that a backlog lasts while calls arrive.
     const pace = { ...CLUSTER.pace, workUsMax: this.#random.pick([1_000, 8_000, 25_000]) };
     const observers = [this.#lifetimes];
-    this.world = new World({ ...CLUSTER, seed, pace, observers, writeLevel: drawWriteLevel(seed), onTraceLine });
+    this.world = new World({ ...CLUSTER, seed, pace, observers, onTraceLine });
     for (const what of [...Object.keys(CALLS), ...Object.values(CIRCUMSTANCES)]) this.#count(metOverdue(what), 0);
     for (const name of FAULTS) this.#count(`faults: ${name}`, 0);
     for (const event of ["keys expired", "granted leases expired", "writes in batches"]) this.#count(event, 0);

@@ -39,17 +39,11 @@ export function lastCommandOf(log: LogStore): LastCommand {
  * since.
  * @throws AspenError if the state cannot be read
  */
-export function isVoid(
-  record: ClockRecord,
-  last: LastCommand,
-  machine: Pick<KeyValueStateMachine, "get" | "scanSystem">,
-): boolean {
+export function isVoid(record: ClockRecord, last: LastCommand, machine: Pick<KeyValueStateMachine, "get">): boolean {
   if (last.term <= record.term) return false;
   if (last.kind === "inLog") return true;
   // A later term was compacted, so its commands are unknown. The record still holds if two things are true. It has a
   // trusted offset, so it comes from a release whose leaders delete it when they do not count downtime. And the write
-  // level shows that no member runs release 0.3.0 or earlier, which never counts downtime. A state machine without
-  // `scanSystem` stays one level lower.
-  const level = machine.scanSystem === undefined ? WRITE_LEVELS.writeOrder : WRITE_LEVELS.documentRows;
-  return record.trustedOffsetMs === undefined || writeLevelIn(machine) < level;
+  // level shows that no member runs release 0.3.0 or earlier, which never counts downtime.
+  return record.trustedOffsetMs === undefined || writeLevelIn(machine) < WRITE_LEVELS.documentRows;
 }

@@ -9,6 +9,6 @@ test.each([
   ["release 0.3.0 may have led the compacted term", "compacted", 4, 0, 3, true],
 ])("KTI4: whether a record is void if %s", (_, kind, term, trustedOffsetMs, writeLevel, expected) => {
   const record = { term: 3, resumedMs: 0, offsetsMs: new Map(), trustedOffsetMs };
-  const machine = { get: () => ({ value: Uint8Array.of(writeLevel) }), scanSystem() {} };
+  const machine = { get: () => ({ value: Uint8Array.of(writeLevel) }) };
   expect(isVoid(record, { kind, term }, machine)).toBe(expected);
 });
