@@ -1,12 +1,12 @@
 import { nodeLimits } from "@aspenjs/ports/internal";
 import { assert } from "@aspenjs/runtime/internal";
-import { dhtAliasesOf } from "./compat/limit-aliases.ts";
 
 const SECOND_MS = 1_000;
 const MINUTE_MS = 60 * SECOND_MS;
 const HOUR_MS = 60 * MINUTE_MS;
 
-const current = {
+/** The limits of this package. A message beyond one of them is refused with a reason. */
+export const limits = {
   /** How many addresses of one peer a discovery result, an announcement or the peer book can have. */
   addressesMax: nodeLimits.nodeAddressesMax,
   /** The length of one address. With `dnsaddr=` and its peer id, it fits one string of a DNS text record. */
@@ -82,12 +82,6 @@ const current = {
   dhtEntriesMax: 16_384,
   /** How many peers a search for the providers of some content returns. */
   contentProvidersMax: 16,
-} as const;
-
-/** The limits of this package. A message beyond one of them is refused with a reason. */
-export const limits = {
-  ...current,
-  ...dhtAliasesOf(current),
 } as const;
 
 /** The bytes of an announcement besides its addresses: version, key, sequence, expiry, signature and CBOR headers. */

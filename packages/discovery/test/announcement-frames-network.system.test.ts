@@ -1,6 +1,5 @@
-/** Announcements that gossipsub would put into one frame, between this release and the settings of release 0.2.0. */
+/** Announcements that gossipsub would put into one frame. */
 import { randomBytes } from "node:crypto";
-import { gossipsub, StrictNoSign } from "@libp2p/gossipsub";
 import { identify } from "@libp2p/identify";
 import { noise } from "@libp2p/noise";
 import { tcp } from "@libp2p/tcp";
@@ -13,30 +12,21 @@ import { until } from "./until.ts";
 const TOPIC = "/aspen/c1/announcements/1";
 const COUNT = 8;
 
-const released = gossipsub({
-  fallbackToFloodsub: false,
-  globalSignaturePolicy: StrictNoSign,
-  maxInboundDataLength: 4_096,
-});
-
-async function startNode(service: typeof released) {
+async function startNode() {
   const node = await createLibp2p({
     addresses: { listen: ["/ip4/127.0.0.1/tcp/0"] },
     transports: [tcp()],
     connectionEncrypters: [noise()],
     streamMuxers: [yamux()],
-    services: { identify: identify(), gossip: service },
+    services: { identify: identify(), gossip: announcementGossip("c1") },
   });
   onTestFinished(() => node.stop());
   node.services.gossip.subscribe(TOPIC);
   return node;
 }
 
-test.each([
-  ["to release 0.2.0", announcementGossip("c1"), released],
-  ["from release 0.2.0", released, announcementGossip("c1")],
-])("announcements that a node asks for at once arrive %s", async (_direction, ofSender, ofReceiver) => {
-  const [sender, receiver] = [await startNode(ofSender), await startNode(ofReceiver)];
+test("announcements that a node asks for at once all arrive", async () => {
+  const [sender, receiver] = [await startNode(), await startNode()];
   let heard = 0;
   receiver.services.gossip.addEventListener("message", () => (heard += 1));
   await sender.dial(receiver.getMultiaddrs());

@@ -148,7 +148,7 @@ describe.each([
     expect(await typed.scan()).toEqual([]);
   });
 
-  test.each([null, { signal: null, deadlineMs: null }])("%o means no options, as in earlier releases", async (none) => {
+  test.each([null, { signal: null, deadlineMs: null }])("the options %o are rejected", async (none) => {
     const returnPrevious = null;
     const scan = { kind: "scan", range, limit: null, reverse: null, keysOnly: null };
     const success = [{ kind: "deleteRange", range, returnPrevious }, scan];
@@ -172,7 +172,8 @@ describe.each([
       [aspen.cluster, "getLeader"],
     ];
     for (const [subject, method, ...given] of nullable) {
-      expect(await errorOf(subject, method, [...given, none]), method).toBeUndefined();
+      expect(await errorOf(subject, method, given), method).toBeUndefined();
+      expect(await errorOf(subject, method, [...given, none]), method).toMatchObject({ code: "invalid_request" });
     }
   });
 

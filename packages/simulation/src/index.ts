@@ -21,8 +21,3 @@ export type { RunMetrics } from "./run/run-metrics.ts";
 export type { ShrinkOptions, ShrunkRun } from "./run/shrink-run.ts";
 export type { RunEnvironment, RunReport } from "./run/simulate-run.ts";
 export type { Scenario, ScenarioOptions, ScenarioReport } from "./scenario/run-scenario.ts";
-
-// The former names of ScenarioCluster, ShrunkRun and RunEnvironment.
-export { ScenarioCluster as Stage } from "./scenario/scenario-cluster.ts";
-export type { ShrunkRun as Shrunk } from "./run/shrink-run.ts";
-export type { RunEnvironment as RunSurroundings } from "./run/simulate-run.ts";

@@ -79,7 +79,7 @@ export async function probeEndpoint(
 }
 
 /**
- * Returns what a node reports about its disk and its peers. Returns `undefined` if its release has no such report, or
+ * Returns what a node reports about its disk and its peers. Returns `undefined` if it refuses the request, or
  * if another node has answered.
  */
 export async function observationOf(
@@ -92,8 +92,7 @@ export async function observationOf(
 }
 
 /**
- * Turns an `AspenError` into `undefined`, for optional requests: a node refuses those that its release does not know,
- * and those that the ticket does not allow.
+ * Turns an `AspenError` into `undefined`, for optional requests: a node refuses those that the ticket does not allow.
  */
 export function ignoreRefusal(error: unknown): undefined {
   if (!(error instanceof AspenError)) throw error;

@@ -20,7 +20,6 @@ import {
   type Failure,
   type Guard,
 } from "./spans.ts";
-import { ownAttributes } from "../compat/span-attributes.ts";
 
 const JOB = Symbol("the spans of the running job");
 
@@ -86,7 +85,7 @@ export class JobSpans implements JobTrace {
 
   startRun(attempt: number): void {
     const [parent, creator] = [this.#parent, this.#creator];
-    const attributes = { ...queueAttributes(this.#destination, "process"), ...ownAttributes("job.attempt", attempt) };
+    const attributes = { ...queueAttributes(this.#destination, "process"), "messaging.aspen.job.attempt": attempt };
     const start = (): Span => {
       const links = creator === undefined ? [] : [{ context: creator.spanContext() }];
       const options = { kind: SPAN_KINDS.consumer, attributes, links, root: creator === undefined };
@@ -98,9 +97,7 @@ export class JobSpans implements JobTrace {
   }
 
   endRun(outcome: string, failure?: Failure): void {
-    for (const name of Object.keys(ownAttributes("job.outcome", outcome))) {
-      this.#guard(() => this.#run?.setAttribute(name, outcome));
-    }
+    this.#guard(() => this.#run?.setAttribute("messaging.aspen.job.outcome", outcome));
     for (const span of [...this.#open.keys()].toReversed()) this.#end(span, span === this.#run ? failure : undefined);
   }
 
@@ -126,7 +123,7 @@ export class JobSpans implements JobTrace {
     const active = sdk.context.active();
     // Some limiters, such as p-queue, call a task in the context of the task before it, which may be another job's.
     const parent = jobSpansIn(active) === this ? active : this.#context;
-    const options = { kind: SPAN_KINDS.internal, attributes: ownAttributes("step.name", name) };
+    const options = { kind: SPAN_KINDS.internal, attributes: { "messaging.aspen.step.name": name } };
     const span = this.#guard(() => startSpan(sdk, `step ${name}`, options, parent));
     if (span === undefined) return call();
     const context = following(parent, () => (this.#open.has(span) ? span : this.#latest));

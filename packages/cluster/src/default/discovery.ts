@@ -38,8 +38,6 @@ export interface DiscoveryOptions {
   readonly dnsServers?: readonly string[];
   /** Finds nodes through a distributed hash table (DHT) that is private to this cluster. */
   readonly dht?: DhtOptions;
-  /** The earlier name of `dht`. */
-  readonly hashTable?: DhtOptions;
 }
 
 export interface DhtOptions {
@@ -107,7 +105,7 @@ export async function openDiscovery(
     sources.push(new Libp2pMdnsDiscovery({ ...commonOptionsOf(context), peerId }));
     context.logger.log("info", "using the multicast DNS of libp2p");
   }
-  const dhtOptions = options.dht ?? options.hashTable;
+  const dhtOptions = options.dht;
   const documentGossip = dhtOptions?.isDocumentGossipUsed === true ? await gossipOfMembers(context) : undefined;
   const services = documentGossip === undefined ? {} : { documents: documentGossip.service };
   const dht = dhtOptions && (await dhtSource({ ...dhtOptions, services }, context, book));
@@ -128,14 +126,7 @@ export function ownSettingsOf(
   options: DiscoveryOptions,
   { listen = [], announce = [] }: Partial<Record<"listen" | "announce", readonly string[] | undefined>>,
 ): OwnSettings {
-  const {
-    isMdnsUsed,
-    isLibp2pMdnsUsed,
-    peers = [],
-    dnsNames = [],
-    dnsServices = [],
-    dht = options.hashTable,
-  } = options;
+  const { isMdnsUsed, isLibp2pMdnsUsed, peers = [], dnsNames = [], dnsServices = [], dht } = options;
   const usesMdns = isMdnsUsed === true || isLibp2pMdnsUsed === true;
   const isSearching = usesMdns || dnsNames.length + dnsServices.length > 0 || dht !== undefined;
   return { listen, announce, peers, isSearching, dhtListen: dht?.listen ?? [] };

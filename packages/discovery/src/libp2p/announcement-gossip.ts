@@ -11,7 +11,6 @@ import {
 } from "@libp2p/gossipsub";
 import { boundGossipFrames } from "@aspenjs/codec/internal";
 import type { Reception } from "../announcements/announcement-book.ts";
-import { RECEIVED_FRAME_BYTES_MAX, SENT_FRAME_BYTES_MAX } from "../compat/gossip-frames.ts";
 import { limits } from "../limits.ts";
 
 /**
@@ -19,6 +18,9 @@ import { limits } from "../limits.ts";
  * announcements before they forward them.
  */
 const WRONG: ReadonlySet<string> = new Set(["oversized", "malformed", "forged"]);
+
+/** A frame can have all announcements that a node asks for. The size of each one is checked when it is received. */
+const FRAME_BYTES_MAX = limits.peersMax * limits.announcementBytesMax;
 
 const topicOf = (clusterId: string): string => `/aspen/${clusterId}/announcements/1`;
 
@@ -29,14 +31,14 @@ export function announcementGossip(clusterId: string): (components: GossipSubCom
     fallbackToFloodsub: false,
     // Messages need no signature, because announcements are signed. Equal messages of two peers then count as one.
     globalSignaturePolicy: StrictNoSign,
-    maxInboundDataLength: RECEIVED_FRAME_BYTES_MAX,
+    maxInboundDataLength: FRAME_BYTES_MAX,
     maxOutboundBufferSize: limits.gossipBufferBytesMax,
     // By default, nodes behind one IP address do not hear from each other when there are more than ten of them.
     scoreParams: { IPColocationFactorWeight: 0 },
     // By default, an announcement is offered to a quarter of the peers at a time, and only three times: some never get it.
     gossipFactor: 1,
   });
-  return (components) => boundGossipFrames(create(components), SENT_FRAME_BYTES_MAX);
+  return (components) => boundGossipFrames(create(components), FRAME_BYTES_MAX);
 }
 
 export class AnnouncementGossip {

@@ -23,7 +23,6 @@ import { KnownDirectory } from "./known-directory.ts";
 import type { NodeEvents } from "./thread-handle.ts";
 import type { ThreadStart } from "./thread-messages.ts";
 import { Upgrades } from "./upgrades.ts";
-import { splitSharedConfig } from "../compat/shared-directory.ts";
 
 export { KnownDirectory };
 
@@ -200,8 +199,9 @@ function reportedSilence({ logger }: CheckedOptions): OwnerSilence {
 
 function threadStartOf(options: CheckedOptions, directory: string): ThreadStart {
   const { listen, peers, announce, allowedOrigins, secret, voters = options.config?.voters } = options;
-  const [config, configured] = splitSharedConfig({ ...options.config, voters });
-  const { handOverMs = configured.handOverMs, voter = configured.voter } = options;
+  // Another process adopts `config` when it shares the directory. These two settings stay with each process.
+  const { handOverMs: configuredMs, voter: configuredVoter, ...config } = { ...options.config, voters };
+  const { handOverMs = configuredMs, voter = configuredVoter } = options;
   for (const [name, value] of Object.entries({ ...config, handOverMs, voter })) {
     // Objects and functions are rejected here, because they may not survive being sent to the thread, which checks
     // everything else.

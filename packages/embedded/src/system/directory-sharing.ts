@@ -16,7 +16,6 @@ import type { KnownDirectory } from "./known-directory.ts";
 import { assertRunsWith } from "./running-settings.ts";
 import { ThreadHandle, type NodeEvents } from "./thread-handle.ts";
 import { asAspenError, type Progress, type Ready, type ThreadStart } from "./thread-messages.ts";
-import { NOT_SHARED_REASON } from "../compat/shared-directory.ts";
 
 const POLL_MS = 20;
 const RETRY_MS = 500;
@@ -25,6 +24,8 @@ const CHECK_MS = 2_000;
 const UNRESPONSIVE_MS_MAX = 20_000;
 /** How long `close` waits for a takeover that this caller has promised. */
 const PROMISED_TAKEOVER_MS = 5_000;
+/** The possible reasons why the process that has locked a directory does not respond on its local socket. */
+const NOT_SHARED_REASON = "That process does not share it: it is aspen-node, is suspended, or has another /tmp";
 const SHARING =
   "To use it from several processes, or from a module that is loaded again, give every open { shared: true }";
 

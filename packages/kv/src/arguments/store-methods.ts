@@ -23,14 +23,13 @@ import {
   range,
   RANGES,
 } from "./command-shapes.ts";
-import { NULLABLE_CALL_FIELDS, nullableOptions } from "../compat/null-options.ts";
 import { request, type FieldShapes } from "./request-shape.ts";
 import * as is from "./shapes.ts";
-import { signature, wrongCall, type Signature } from "./signature.ts";
+import { CALL_FIELDS, options, signature, wrongCall, type Signature } from "./signature.ts";
 
-/** Returns the check for the options of a method without a request object. It also accepts `null`. */
+/** Returns the check for the options of a method without a request object. */
 export function callOptions(fields: Readonly<Record<string, is.Shape>> = {}): is.Shape {
-  return nullableOptions(is.exactObject({ ...fields, ...NULLABLE_CALL_FIELDS }));
+  return options(is.exactObject({ ...fields, ...CALL_FIELDS }));
 }
 
 export const TRANSFER_FIELDS = { onProgress: is.nullable(is.callback) };

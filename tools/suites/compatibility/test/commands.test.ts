@@ -5,6 +5,9 @@ import { runProgram } from "../../../../apps/cli/src/program.ts";
 import { readCommandLine } from "../../../../apps/node/src/command-line.ts";
 import { programFile } from "./programs.ts";
 
+/** The changelog has a step for each of these. */
+const REMOVED = ["aspen kv get: --compatible"];
+
 afterEach(() => {
   vi.restoreAllMocks();
 });
@@ -59,5 +62,5 @@ test("every command of the last release still takes its arguments and flags", as
     ).map((word) => `${path}: ${word}`);
   });
   expect(released.length).toBeGreaterThan(30);
-  expect(missing).toEqual([]);
+  expect(missing).toEqual(REMOVED);
 });

@@ -16,7 +16,7 @@ async function destinationWith(...names: string[]) {
   const counts = { entryCount: 0, keyCount: 0, leaseCount: 0, blobCount: 0, documentCount: 0 };
   const sizes = { entryBytes: 0, blobBytes: 0, documentBytes: 0 };
   const moment = { createdMs: 0, lastApplied: { term: 1, index: 3 }, revision: 1, logTimeMs: 0 };
-  const head = encodeBackupHead({ clusterId: "a", release: "0.7.0", ...moment, ...counts, ...sizes });
+  const head = encodeBackupHead({ clusterId: "a", release: "0.8.0", ...moment, ...counts, ...sizes });
   const writer = new BackupWriter();
   const bytes = Buffer.concat([writer.part("head", head), writer.end()]);
   const write = (name: string, content: string | Buffer) => writeFile(join(directory, name), content);

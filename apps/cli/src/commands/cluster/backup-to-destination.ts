@@ -9,7 +9,6 @@ import { printable } from "@aspenjs/operator/internal";
 import type { BackupDestination } from "@aspenjs/ports";
 import { looksLikeUrl, type BackupDescription } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { explainOldLeader } from "../../compat/backup-on-request.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import type { Report } from "../../output/report.ts";
 import { StepStatus } from "../../output/status-line.ts";
@@ -45,7 +44,7 @@ export async function destinationOf(argument: string, workingDirectory: string):
 
 export async function backUpToDestination(to: string, task: DestinationBackup): Promise<Report> {
   const { client, signal } = task;
-  const cluster = await client.describeBackups({ signal }).catch(explainOldLeader);
+  const cluster = await client.describeBackups({ signal });
   // This needs no access to the destination, so the operator needs neither the volume nor the credentials.
   if (cluster.location === to) return storedReport(to, await askLeader(cluster, task));
   const destination = await openBackupDestination(to);

@@ -11,7 +11,7 @@ import { MemoryHost } from "../../../test/memory-host.ts";
 
 const HEAD: BackupHead = {
   clusterId: "memory",
-  release: "0.1.0",
+  release: "0.8.0",
   createdMs: 0,
   lastApplied: { term: 1, index: 3 },
   revision: 1,

@@ -1,6 +1,6 @@
 import { formatBytes, formatCount, HEALTH_BOUNDS_DEFAULT, IF_MAJORITY_LOST } from "@aspenjs/operator/internal";
 import type { NodeId } from "@aspenjs/ports";
-import { IF_UNRECORDED, UPGRADE_IS_FINAL } from "../../compat/doctor-advice.ts";
+import { IF_UNRECORDED, UPGRADE_IS_FINAL } from "../../migrations/doctor-advice.ts";
 import type { DoctorFinding } from "./node-examination.ts";
 import { commandWord } from "../../terminal/command-word.ts";
 

@@ -9,14 +9,3 @@ test("a line of jsonl is an entry, for one key as for several", async () => {
   expect((await host.run("kv", "get", "a", "missing", "-o", "jsonl")).output).toBe(one.output);
   expect((await host.run("kv", "get", "--prefix", "a", "-o", "jsonl")).output).toBe(one.output);
 });
-
-test("release 0.1.0: the line of one key has the entry and the label of the read", async () => {
-  const host = new MemoryHost();
-  await host.store.write({ kind: "set", key: "a", value: textBytes("1") });
-  const { output } = await host.run("kv", "get", "a", "-o", "jsonl", "--compatible", "0.1.0");
-  expect(JSON.parse(output)).toMatchObject({
-    entry: { key: "a", value: "1" },
-    consistency: "linearizable",
-    revision: 1,
-  });
-});

@@ -4,7 +4,6 @@ import { AspenError } from "@aspenjs/runtime";
 import { Option } from "commander";
 import { argParser, countParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
-import { compatibleOption } from "../../compat/get-output.ts";
 import { downloadReport, downloadTo } from "../../content/download.ts";
 import { printPieces, printWithValue } from "../../content/entry-content.ts";
 import { openValue } from "../../content/remote-source.ts";
@@ -34,7 +33,6 @@ interface GetArguments extends GetOptions {
   readonly revision?: Revision;
   /** A hidden alias of `--revision`, under the name that `etcdctl` uses. */
   readonly rev?: Revision;
-  readonly compatible?: string;
 }
 
 export function kvGetCommand(): AspenCommand {
@@ -47,7 +45,6 @@ export function kvGetCommand(): AspenCommand {
     .option("--keys-only", "omit the values; requires --prefix")
     .option("--revision <n>", "get one key as it was at this revision, if the cluster still keeps it", countParser(1))
     .addOption(new Option("--rev <n>", "the same").argParser(countParser(1)).hideHelp())
-    .addOption(compatibleOption())
     .addOption(consistencyOption())
     .addOption(fallbackOption())
     .notes(`
@@ -74,7 +71,7 @@ async function get(
   named: GetArguments,
   command: AspenCommand,
 ): Promise<ExitCode> {
-  const { file, rev, revision = rev, compatible, prefix: prefixOption, keysOnly = false, ...options } = named;
+  const { file, rev, revision = rev, prefix: prefixOption, keysOnly = false, ...options } = named;
   const { keys, prefix } = keysOrPrefix(words, prefixOption);
   if (prefix !== undefined) {
     if (keys.length > 0) throw new UsageError("specify either keys or a prefix");
@@ -96,7 +93,7 @@ async function get(
     const { store } = client;
     if (others.length > 0) return getSeveral(invocation, store, keys, options);
     return file === undefined || file === "-"
-      ? getOne(invocation, client, key, { ...options, hasOldLines: compatible !== undefined })
+      ? getOne(invocation, client, key, options)
       : getToFile(invocation, store, { key, file }, options);
   });
 }
@@ -122,14 +119,14 @@ async function getOne(
   invocation: Invocation,
   client: ClusterClient,
   key: string,
-  { consistency, hasOldLines, ...fallback }: GetOptions & { readonly hasOldLines: boolean },
+  { consistency, ...fallback }: GetOptions,
 ): Promise<ExitCode> {
   const result = await client.store.getMulti({ keys: [key], consistency, omitLargeValues: true, ...fallback });
   const [entry] = result.entries;
   hintIfStale(invocation, consistency, result);
   if (entry === undefined) throw new AspenError("not_found", notFoundText(key));
   if (entry.blob === undefined || invocation.options.output !== "raw") {
-    await printWithValue(invocation, client, entry, getReport(result, entry, hasOldLines));
+    await printWithValue(invocation, client, entry, getReport(result, entry));
     return EXIT_CODES.ok;
   }
   // A large value is streamed from the key, so it needs little memory and its first bytes appear at once. This reads
@@ -177,15 +174,12 @@ function notFoundText(key: string): string {
   return `key "${key}" not found`;
 }
 
-/**
- * Reports one key. In `jsonl`, the line is the entry alone, as for several keys. With `hasOldLines`, which
- * `--compatible` sets, the line is the whole result.
- */
-function getReport(label: ReadLabel, entry: CheckedEntry, hasOldLines: boolean): Omit<Report, "raw"> {
+/** Reports one key. In `jsonl`, the line is the entry alone, as for several keys. */
+function getReport(label: ReadLabel, entry: CheckedEntry): Omit<Report, "raw"> {
   const json = { entry: entryJson(entry), ...labelJson(label) };
   return {
     json,
-    jsonLines: [hasOldLines ? json : json.entry],
+    jsonLines: [json.entry],
     table: (view) => entryTable([entry], view),
   };
 }

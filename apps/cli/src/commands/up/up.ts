@@ -63,7 +63,6 @@ export function upCommand(): AspenCommand {
 async function run(invocation: Invocation, { nodes, data, port, allowedOrigins }: UpOptions): Promise<ExitCode> {
   const { host } = invocation;
   // `--data-dir` is a global flag, but `aspen up` stores its cluster in the directory that `--data` names.
-  // Existing scripts may pass `--data-dir`, so `up` only warns: using that directory would hide their data from them.
   const [{ runInForeground }, { ClusterDirectory }] = await Promise.all([
     import("./foreground.ts"),
     import("./local-cluster/cluster-directory.ts"),

@@ -25,7 +25,7 @@ async function startSentry(): Promise<() => Promise<SeenSpan[]>> {
   const sentry = await import("@sentry/node");
   const spans = new Map<string, SeenSpan>();
   const receive = ({ trace_id: traceId, span_id: spanId, parent_span_id: parent, name, attributes }: SentrySpan) => {
-    const outcome = attributes["aspen.job.outcome"]?.value;
+    const outcome = attributes["messaging.aspen.job.outcome"]?.value;
     spans.set(spanId, { id: traceId + spanId, parentId: parent && traceId + parent, name, outcome, isEnded: true });
   };
   const client = sentry.init({

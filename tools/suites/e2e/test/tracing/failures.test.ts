@@ -161,13 +161,10 @@ test("the spans of jobs have what the conventions ask for, and the attributes of
     ...common("process"),
     "messaging.aspen.job.attempt": 1,
     "messaging.aspen.job.outcome": "dead",
-    "aspen.job.attempt": 1,
-    "aspen.job.outcome": "dead",
     "error.type": "RangeError",
   });
   expect(step?.attributes).toEqual({
     "messaging.aspen.step.name": "one",
-    "aspen.step.name": "one",
     "error.type": "RangeError",
   });
   const [sendId, runId, refusedId] = [send, run, refused].map((span) => span?.attributes["messaging.client.id"]);

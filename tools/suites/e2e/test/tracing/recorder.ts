@@ -25,7 +25,7 @@ export function recordSpans(faults: Partial<SpanProcessor> = {}) {
       id: span.spanContext().traceId + span.spanContext().spanId,
       parentId: span.parentSpanContext && span.spanContext().traceId + span.parentSpanContext.spanId,
       name: span.name,
-      outcome: span.attributes["aspen.job.outcome"],
+      outcome: span.attributes["messaging.aspen.job.outcome"],
       isEnded: span.ended,
     }));
   const disable = (): void => [trace, context, propagation].forEach((api) => api.disable());

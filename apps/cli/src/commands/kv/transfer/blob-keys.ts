@@ -7,7 +7,7 @@ import type { KeyValueStore, LargeValueStore, ValueSource } from "@aspenjs/kv";
 import { BLOB_SHARE_PREFIX } from "@aspenjs/kv/internal";
 import type { CheckedStore } from "@aspenjs/operator/internal";
 import { keyspaceOf } from "@aspenjs/store-kit/internal";
-import { storedDirectoryAt } from "../../../compat/exported-directories.ts";
+import { storedDirectoryAt } from "../../../migrations/exported-directories.ts";
 
 const PREFIXES = ["blob-tags/", BLOB_SHARE_PREFIX];
 

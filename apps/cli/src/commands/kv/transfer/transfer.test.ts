@@ -138,7 +138,7 @@ describe("kv export", () => {
   });
 });
 
-test("kv export with a file in the place of the prefix fails, and a prefix of 0.1.0 keeps working", async () => {
+test("kv export with a file in the place of the prefix fails, and a prefix that matches no key succeeds", async () => {
   const host = new MemoryHost();
   await host.store.write({ kind: "set", key: "a", value: textBytes("1") });
   const run = await host.run("kv", "export", "backup.jsonl");

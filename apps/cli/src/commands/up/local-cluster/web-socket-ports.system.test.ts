@@ -11,7 +11,7 @@ async function takePort(): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-test("nodes of an earlier release get ports of their own that browsers accept, and keep them", async () => {
+test("nodes that were stored without a WebSocket port get ports of their own that browsers accept, and keep them", async () => {
   const plan = await withWebSocketPorts(
     [5_634, 5_635, 6_670].map((port, position) => ({ nodeId: position + 1, port })),
   );
