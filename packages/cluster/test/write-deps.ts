@@ -5,7 +5,7 @@ import { AspenError } from "@aspenjs/runtime";
 
 export const FULL = new AspenError("resource_exhausted", "the disk is full");
 export const BLOB = { hash: "ab".repeat(32), byteLength: 2_000_000 };
-export const TICKET = { keyPrefixes: [], knowsLargeValues: true };
+export const TICKET = { keyPrefixes: [] };
 
 export const set = (key, valueBytes = 1) => ({ kind: "set", key, value: new Uint8Array(valueBytes) });
 export const setBlob = (key) => ({ kind: "set", key, value: encodeValueBlob(BLOB) });

@@ -15,9 +15,9 @@ async function metricsWhere(hasReached: (metrics: RunMetrics) => boolean) {
   return report.metrics;
 }
 
-test("a run has batches, and subscribers of both releases get them", async () => {
+test("a run has batches, and subscribers get them", async () => {
   const { writeBatches, writesBatched } = await metricsWhere(
-    (metrics) => metrics.writeBatches > 10 && metrics.batchesFollowed > 0 && metrics.batchesFolded > 0,
+    (metrics) => metrics.writeBatches > 10 && metrics.batchesFollowed > 0,
   );
   expect(writesBatched).toBeGreaterThan(2 * writeBatches);
 });

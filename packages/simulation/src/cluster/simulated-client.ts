@@ -4,7 +4,6 @@ import { assert } from "@aspenjs/runtime/internal";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { connectClient, type AspenClient } from "@aspenjs/client";
 import { Endpoint } from "@aspenjs/transport";
-import { EndpointWithoutBatches } from "../compat/endpoint-without-batches.ts";
 import { MachineClock } from "../machine/machine-clock.ts";
 import { SimulatedProcess } from "../machine/simulated-process.ts";
 import type { VirtualNetwork } from "../network/virtual-network.ts";
@@ -15,8 +14,6 @@ export interface SimulatedClientInit {
   readonly time: VirtualTime;
   readonly network: VirtualNetwork;
   readonly random: SeededRandom;
-  /** Whether the client supports batches of writes. If `false`, it sends each write alone. */
-  readonly knowsBatches?: boolean;
   readonly ticket: () => string;
   readonly onBug: (error: unknown) => void;
 }
@@ -29,8 +26,6 @@ const OPEN_GATE = { mayConnect: () => true, mayUse: () => true };
 export class SimulatedClient {
   readonly name: string;
   readonly peerId: string;
-  /** @internal */
-  readonly knowsBatches: boolean;
   readonly process: SimulatedProcess;
   readonly machineClock: MachineClock;
   readonly #init: SimulatedClientInit;
@@ -39,7 +34,6 @@ export class SimulatedClient {
     this.#init = init;
     this.name = init.name;
     this.peerId = `client-${init.name}`;
-    this.knowsBatches = init.knowsBatches ?? true;
     this.machineClock = new MachineClock(init.random.below(1_000_000_000), 0);
     this.process = new SimulatedProcess({
       name: init.name,
@@ -63,8 +57,7 @@ export class SimulatedClient {
   /** Creates a network endpoint that is not started yet. A client may use only one endpoint at a time. */
   createEndpoint(): Endpoint {
     const { clock, random } = this.process;
-    const Kind = this.knowsBatches ? Endpoint : EndpointWithoutBatches;
-    return new Kind(this.#init.network.createBackend(this.process, this.peerId), {
+    return new Endpoint(this.#init.network.createBackend(this.process, this.peerId), {
       gate: OPEN_GATE,
       clock,
       random,

@@ -240,16 +240,10 @@ export class World {
     node.start();
   }
 
-  /** Adds a client that, with a chance of one in four, does not support batches of writes. @internal */
-  addClientOfAnyRelease(name: string): SimulatedClient {
-    return this.addClient(name, this.random.child(`release of ${name}`).below(4) > 0);
-  }
-
-  /** Adds a client process. With `knowsBatches` set to `false`, the client sends each write alone. */
-  addClient(name: string, knowsBatches = true): SimulatedClient {
+  /** Adds a client process. */
+  addClient(name: string): SimulatedClient {
     const client = new SimulatedClient({
       name,
-      knowsBatches,
       time: this.time,
       network: this.network,
       random: this.random.child(`client ${name}`),

@@ -106,10 +106,6 @@ export interface WatchDelivery {
 
 export interface LogDelivery extends LogBatch {
   readonly follower: string;
-  /**
-   * Whether the subscriber supports batches of writes. If `false`, it gets a batch as one record. Default: `true`.
-   */
-  readonly knowsBatches?: boolean;
   /** The first entry that the follower had not received yet. */
   readonly nextIndex: LogIndex;
 }

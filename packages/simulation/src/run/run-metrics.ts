@@ -42,12 +42,8 @@ export interface RunMetrics {
   /** The log entries delivered to subscribers. `followersLagged` counts how often no node had the next one any more. */
   readonly entriesFollowed: number;
   readonly followersLagged: number;
-  /**
-   * The batches that subscribers of the log got write by write. `batchesFolded` counts those that a client without
-   * support for batches got as one transaction.
-   */
+  /** The batches that subscribers of the log got write by write. */
   readonly batchesFollowed: number;
-  readonly batchesFolded: number;
   readonly readsChecked: number;
   /** Checked reads that fell back to stale data. */
   readonly readsFallenBack: number;
@@ -125,7 +121,6 @@ export function collectMetrics(sources: {
     entriesFollowed: checkers.logOrder.deliveredCount,
     followersLagged: checkers.logOrder.laggedCount,
     batchesFollowed: checkers.logOrder.splitCount,
-    batchesFolded: checkers.logOrder.foldedCount,
     readsChecked: checkers.answers.readCount,
     readsFallenBack: checkers.answers.fallbackCount,
     queriesChecked: checkers.answers.queryCount,

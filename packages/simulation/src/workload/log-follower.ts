@@ -45,7 +45,7 @@ export class LogFollower {
     await using subscription = await log.subscribe({ ...from, progressEveryMs: PROGRESS_MS });
     let nextIndex = (this.#nextIndex ??= subscription.fromIndex);
     await this.#reader.read(subscription, (batch) => {
-      onDelivery({ follower: client.name, knowsBatches: client.knowsBatches, nextIndex, ...batch });
+      onDelivery({ follower: client.name, nextIndex, ...batch });
       nextIndex = batch.throughIndex + 1;
       this.#nextIndex = nextIndex;
     });

@@ -214,7 +214,7 @@ export class Workload {
    */
   #startTurnWriters(): void {
     const world = this.#world;
-    for (const client of [world.addClient("t1"), world.addClientOfAnyRelease("t2")]) {
+    for (const client of [world.addClient("t1"), world.addClient("t2")]) {
       const program = new TurnWriter({
         client,
         random: world.random.child(`turns ${client.name}`),
@@ -236,7 +236,7 @@ export class Workload {
     isStopping: () => boolean,
   ): RunningStoreClient {
     this.#clientCount += 1;
-    const client = this.#world.addClientOfAnyRelease(`c${this.#clientCount}`);
+    const client = this.#world.addClient(`c${this.#clientCount}`);
     const { keys, consistencies } = this.#options;
     const program = new StoreClient({
       client,
@@ -259,7 +259,7 @@ export class Workload {
   #startLockClient(index: number): void {
     const world = this.#world;
     this.#lockClientCount += 1;
-    const client = world.addClientOfAnyRelease(`l${this.#lockClientCount}`);
+    const client = world.addClient(`l${this.#lockClientCount}`);
     const program = new LockClient({
       client,
       random: world.random.child(`locks ${client.name}`),
@@ -277,7 +277,7 @@ export class Workload {
   #startWatcher(index: number): void {
     const world = this.#world;
     this.#watcherCount += 1;
-    const client = world.addClientOfAnyRelease(`w${this.#watcherCount}`);
+    const client = world.addClient(`w${this.#watcherCount}`);
     const random = world.random.child(`watch ${client.name}`);
     const program = new Watcher({
       client,
@@ -335,10 +335,10 @@ export class Workload {
     }
   }
 
-  /** Starts two subscribers of the log. The second does not support batches of writes. */
+  /** Starts two subscribers of the log. */
   #startLogFollowers(): void {
     this.#startLogFollower(this.#world.addClient("e1"));
-    this.#startLogFollower(this.#world.addClient("e2", false));
+    this.#startLogFollower(this.#world.addClient("e2"));
   }
 
   #startLogFollower(client: SimulatedClient): void {

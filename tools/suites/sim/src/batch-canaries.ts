@@ -56,11 +56,4 @@ export const BATCH_CANARIES: readonly (Canary & { readonly why: string })[] = [
     find: "commandsOfEntry(payload.command).map(",
     replace: "commandsOfEntry(payload.command).slice(0, 3).map(",
   },
-  {
-    name: "batch-folded-in-reverse",
-    why: "a subscriber of an earlier release gets the writes of a batch in the wrong order",
-    file: "packages/cluster/src/compat/fold-batch.ts",
-    find: "writes.flatMap((write) => stepsOf(write.action))",
-    replace: "writes.toReversed().flatMap((write) => stepsOf(write.action))",
-  },
 ];

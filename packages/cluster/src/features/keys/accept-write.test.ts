@@ -21,12 +21,6 @@ test.each([
   { name: "FS1: a write without room", command: set("full"), code: "resource_exhausted" },
   { name: "FS1: a large value without room", command: setBlob("full"), code: "resource_exhausted" },
   {
-    name: "an earlier client's reference",
-    command: setBlob("a"),
-    ticket: { keyPrefixes: [] },
-    code: "invalid_request",
-  },
-  {
     name: "a reference on a node without blobs",
     command: setBlob("a"),
     parts: { largeValues: undefined },

@@ -61,8 +61,11 @@ export function acceptWrite(deps: WriteDeps, write: IncomingWrite): Promise<Comm
   space?.admitWrite(command, cells.byteLength);
   const blobs = writtenBlobs(command);
   if (blobs === undefined) return propose(deps, write);
-  if (ticket.knowsLargeValues !== true || largeValues === undefined) {
-    throw new AspenError("invalid_request", "a value of this form is a reference to a blob. Use a newer client");
+  if (largeValues === undefined) {
+    throw new AspenError(
+      "invalid_request",
+      "a value of this form is a reference to a blob, and this node stores no blobs",
+    );
   }
   return largeValues.write(blobs, ticket, () => propose(deps, write));
 }

@@ -9,10 +9,8 @@ export function keysFeature(
     Needs<"clientState" | "fence">,
   uses: Pick<WriteHandlerDeps, "leases" | "overdue" | "largeValues">,
 ) {
-  const { nodeId, state, clientState, fence, space, directory, peers, clock, random } = node;
-  const others = () => directory.membership.nodes.filter((member) => member.nodeId !== nodeId);
-  const listFeatures = () => Promise.all(others().map((member) => peers.listFeatures(member)));
-  const sessions = new SessionNumbers({ state, listFeatures, clock, random });
+  const { state, clientState, fence, space, random } = node;
+  const sessions = new SessionNumbers({ state, random });
   const writes = writeHandlers({ ...uses, state: clientState, unfenced: state, fence, space, sessions });
   const handlers = { ...readHandlers({ ...node, ...uses }), ...writes };
   return { name: "keys", handlers, offers: FEATURES };

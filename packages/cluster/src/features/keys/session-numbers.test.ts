@@ -1,6 +1,4 @@
-import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
-import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import {
   clientTicketBytes,
   decodeClientAnswer,
@@ -11,11 +9,7 @@ import {
 } from "@aspenjs/protocol";
 import type { RequestByKind } from "@aspenjs/protocol/internal";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { LoneConsensus } from "../../../test/lone-consensus.ts";
 import { MemoryCluster } from "../../../test/memory-cluster.ts";
-import { FEATURES } from "../../core/network/features.ts";
-import { limits } from "../../limits.ts";
-import { SessionNumbers } from "./session-numbers.ts";
 
 const OPEN_GATE = { mayConnect: () => true, mayUse: () => true };
 let cluster: MemoryCluster;
@@ -42,6 +36,7 @@ async function connect(...keyPrefixes: readonly string[]): Promise<Ask> {
   const ticket = clientTicketBytes(cluster.ticket({ keyPrefixes }));
   assert(ticket.kind === "bytes", "a ticket has bytes");
   await ask("hello", { kind: "hello", ticket: ticket.bytes });
+  await ask("exchangeFeatures", { kind: "exchangeFeatures", features: ["largeValues", "writeLevel1"] });
   return ask;
 }
 
@@ -85,29 +80,4 @@ test("KN2: a session survives a change of leader and a restart of all nodes", as
   await cluster.eventually(async () => expect(await (await connect("a/"))("write", write(sessionId))).toEqual(first));
   for (const nodeId of [1, 2, 3]) await cluster.restartNode(nodeId);
   await cluster.eventually(async () => expect(await (await connect("a/"))("write", write(sessionId))).toEqual(first));
-});
-
-test("KN3: while a member has an earlier release, sessions have the numbers of that release", async () => {
-  const clock = createVirtualClock();
-  const { state } = new LoneConsensus(clock);
-  let features: readonly string[] | undefined;
-  const listFeatures = async () => {
-    if (features === undefined) throw new AspenError("invalid_request", "not a message of this protocol");
-    return [features, FEATURES];
-  };
-  const sessions = new SessionNumbers({ state, listFeatures, clock, random: new SeededRandom(1) });
-  const resolved = async (sessionId: number) => {
-    return (await sessions.resolve({ sessionId, sequence: 1, acknowledgedThrough: 0 }, ["a/"])).sessionId;
-  };
-  for (const present of [undefined, ["another"]]) {
-    features = present;
-    expect(await sessions.numberFor(7, ["a/"])).toBe(7);
-    expect(await resolved(7)).toBe(7);
-    await clock.advance(limits.featuresPeriodMs);
-  }
-  features = [...FEATURES, "a later one"];
-  const [number, other] = await Promise.all([sessions.numberFor(7, ["a/"]), sessions.numberFor(7, ["b/"])]);
-  expect(Math.min(number, other)).toBeGreaterThanOrEqual(2 ** 52);
-  expect(await resolved(number)).toBe(7);
-  expect([await resolved(other), await resolved(7)]).not.toContain(7);
 });

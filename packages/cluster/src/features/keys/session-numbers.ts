@@ -7,22 +7,18 @@
  * KN1  Under a ticket for other key prefixes, a session does not exist.
  * KN2  All nodes know the key of the numbers from the replicated state, so a session survives a change of leader, a
  *      restart, and the replacement of the cluster secret.
- * KN3  The key is made when all members understand it. Until then clients get the plain numbers of the log.
  */
 import { protocolLimits, type SessionReference } from "@aspenjs/protocol";
 import { decodeSessionKey, encodeSessionKey, SESSION_KEY_KEY } from "@aspenjs/protocol/internal";
-import { AspenError, type Clock, type Random } from "@aspenjs/runtime";
+import type { Random } from "@aspenjs/runtime";
+import { assert } from "@aspenjs/runtime/internal";
 import { FF1 } from "@noble/ciphers/ff1.js";
-import { SESSION_NUMBERS } from "../../core/network/features.ts";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import { SystemValue } from "../../core/replication/system-value.ts";
 import { limits } from "../../limits.ts";
 
 export interface SessionNumbersDeps {
   readonly state: ConsensusGateway;
-  /** Asks each other member for the features that it supports. @throws AspenError if one of them does not respond */
-  readonly listFeatures: () => Promise<readonly (readonly string[])[]>;
-  readonly clock: Pick<Clock, "nowMs">;
   readonly random: Random;
 }
 
@@ -43,8 +39,7 @@ export class SessionNumbers {
    * write.
    */
   readonly #known = new Map<string, number>();
-  #making: Promise<void> | undefined;
-  #askAgainMs = Number.NEGATIVE_INFINITY;
+  #making: Promise<unknown> | undefined;
 
   constructor(deps: SessionNumbersDeps) {
     this.#deps = deps;
@@ -58,15 +53,15 @@ export class SessionNumbers {
 
   /**
    * Returns the number to give a client for its new session. It is encrypted if the client's ticket has key prefixes.
+   * @throws AspenError as `RaftNode.propose`
    */
   async numberFor(sessionId: number, keyPrefixes: readonly string[]): Promise<number> {
     if (keyPrefixes.length === 0) return sessionId;
     this.#key.refresh();
     if (this.#key.value === undefined) await this.#makeKey();
     const key = this.#key.value;
-    return key === undefined
-      ? sessionId
-      : HIDDEN_MIN + fromDigits(cipher(key, keyPrefixes).encrypt(toDigits(sessionId)));
+    assert(key !== undefined, "the key of the session numbers was made");
+    return HIDDEN_MIN + fromDigits(cipher(key, keyPrefixes).encrypt(toDigits(sessionId)));
   }
 
   /**
@@ -97,33 +92,11 @@ export class SessionNumbers {
     return Math.max(1, sessionId);
   }
 
-  /**
-   * Creates the encryption key of session numbers, if all members support them (KN3). After a failed attempt it pauses
-   * before it asks again.
-   */
-  #makeKey(): Promise<void> {
-    const { clock } = this.#deps;
-    if (this.#making === undefined && clock.nowMs() < this.#askAgainMs) return Promise.resolve();
-    this.#making ??= this.#askAndMakeKey().finally(() => {
-      this.#making = undefined;
-      this.#askAgainMs = clock.nowMs() + limits.featuresPeriodMs;
-    });
-    return this.#making;
-  }
-
-  async #askAndMakeKey(): Promise<void> {
-    const { listFeatures, random } = this.#deps;
-    try {
-      const features = await listFeatures();
-      if (!features.every((names) => names.includes(SESSION_NUMBERS))) return;
-      await this.#key.update(() =>
-        this.#key.value === undefined ? random.bytes(protocolLimits.sessionKeyBytes) : undefined,
-      );
-    } catch (error) {
-      // A member is unreachable or does not know the request, or this node no longer leads. Clients then keep
-      // getting plain numbers.
-      if (!(error instanceof AspenError)) throw error;
-    }
+  /** Creates the encryption key of session numbers, unless it exists. Sessions that open together share the attempt. */
+  async #makeKey(): Promise<void> {
+    const { random } = this.#deps;
+    const next = () => (this.#key.value === undefined ? random.bytes(protocolLimits.sessionKeyBytes) : undefined);
+    await (this.#making ??= this.#key.update(next).finally(() => (this.#making = undefined)));
   }
 }
 

@@ -5,13 +5,11 @@ import { assert } from "@aspenjs/runtime/internal";
 import { commandsOfEntry, decodeLogCommand } from "@aspenjs/protocol/internal";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import type { LogDelivery } from "../../observation/client-events.ts";
-import { effectsOf } from "./write-effects.ts";
 
 /**
  * Checks that a log subscription delivers every committed entry once, in order and as it was applied, even when nodes
  * die and the client continues at another node. Only the entries that the nodes write for themselves may be left out. A
- * batch of writes arrives as one record per write, except that a client that does not support batches gets one
- * transaction with the same effect.
+ * batch of writes arrives as one record per write.
  */
 export class LogOrder implements ClusterObserver {
   readonly name = "log-order";
@@ -19,9 +17,8 @@ export class LogOrder implements ClusterObserver {
   /** Deliveries of entries that no node has reported as applied yet. */
   #unchecked: LogDelivery[] = [];
   deliveredCount = 0;
-  /** The number of batches that were delivered write by write. `foldedCount` counts those sent as one transaction. */
+  /** The number of batches that were delivered write by write. */
   splitCount = 0;
-  foldedCount = 0;
   laggedCount = 0;
 
   onApplied(_nodeId: NodeId, entry: LogEntry): void {
@@ -63,7 +60,7 @@ export class LogOrder implements ClusterObserver {
   }
 
   /** Compares a delivery with the committed entries. Returns `false`, to be tried later, if one is not known yet. */
-  #check({ follower, knowsBatches = true, nextIndex, records, throughIndex }: LogDelivery): boolean {
+  #check({ follower, nextIndex, records, throughIndex }: LogDelivery): boolean {
     const entries: LogEntry[] = [];
     for (let index = nextIndex; index <= throughIndex; index += 1) {
       const entry = this.#committed.get(index);
@@ -77,11 +74,9 @@ export class LogOrder implements ClusterObserver {
         assert(expected.every(isHidden), `${follower} did not receive entry ${entry.index}`);
         continue;
       }
-      const isFolded = expected.length > 1 && !knowsBatches;
-      const isSame = isFolded ? isFoldOf(actual, expected) : isDeepStrictEqual(actual, expected);
+      const isSame = isDeepStrictEqual(actual, expected);
       assert(isSame, `${follower} received another entry ${entry.index}.${actual[0]?.term} than was applied`);
-      if (isFolded) this.foldedCount += 1;
-      else if (expected.length > 1) this.splitCount += 1;
+      if (expected.length > 1) this.splitCount += 1;
     }
     this.deliveredCount += delivered.size;
     return true;
@@ -111,17 +106,4 @@ function shownAction(action: LogAction): LogAction {
     ...action,
     success: action.success.map((step) => (step.kind === "get" ? { kind: "get", key: step.key } : step)),
   };
-}
-
-function isFoldOf([record, ...more]: readonly LogRecord[], writes: readonly LogRecord[]): boolean {
-  const [first] = writes;
-  if (record?.kind !== "command" || first?.kind !== "command" || more.length > 0) return false;
-  const { action, ...head } = record;
-  const { index, term, logTimeMs } = first;
-  const effects = writes.flatMap((write) => (write.kind === "command" ? effectsOf(write.action) : []));
-  return (
-    action.kind === "transaction" &&
-    isDeepStrictEqual(head, { index, term, kind: "command", logTimeMs, isPartial: false }) &&
-    isDeepStrictEqual(effectsOf(action), effects)
-  );
 }

@@ -148,7 +148,7 @@ export class Fleet {
 
   #startProgram(): void {
     const world = this.#world;
-    const host = world.addClientOfAnyRelease(`program-${(this.#startCount += 1)}`);
+    const host = world.addClient(`program-${(this.#startCount += 1)}`);
     const member: Member = { host, unfinished: new Set(this.#models.map(({ name }) => name)) };
     const uptimeMs = Math.floor((host.machineClock.localUs(world.time.nowUs) - world.time.nowUs) / 1_000);
     host.machineClock.jumpWall(this.#random.below(SKEW_MS_MAX) - uptimeMs);

@@ -95,7 +95,7 @@ export class ExpiryLoad {
 
   #run(name: string, nearest: SimulatedNode | undefined, program: (actor: Actor) => Promise<void>): void {
     const world = this.#world;
-    const host = world.addClientOfAnyRelease(name);
+    const host = world.addClient(name);
     const options = nearest === undefined ? {} : { nearest: world.network.addressOf(nearest.peerId) };
     host.run(async () => {
       let client: AspenClient | undefined;
