@@ -57,7 +57,7 @@ const CONFIGURATION = `export default {
   test: {
     include: ["test/*.test.ts"],
     // The test of the upgrade needs the history of the repository.
-    exclude: ["test/*.long.test.ts", "test/socket-io-upgrade.*"],
+    exclude: ["test/*.long.test.ts"],
     execArgv: ["--conditions=@aspenjs/source"],
     server: { deps: { external: [/\\/packages\\/[^/]+\\/src\\//] } },
     maxWorkers: 1,

@@ -20,7 +20,7 @@ const replicaOf = (owner: SharedDocument) => createMemoryDocument({ ticket: owne
 const entriesOf = ({ replica }: SharedDocument) => Array.from(replica.set.entriesAfter(0), ({ signed }) => signed);
 const bytesOf = (document: SharedDocument) => entriesOf(document).map(({ bytes }) => bytes);
 const storedIn = (document: SharedDocument) => Buffer.concat(bytesOf(document));
-/** Release 0.3.0 takes a snapshot for an ordinary update. */
+/** Makes the replica keep the updates that a snapshot replaces, as an old store does. */
 const ignoreSnapshots = ({ replica }: SharedDocument) =>
   vi.spyOn(replica.set.snapshots, "replaces").mockReturnValue(false);
 
@@ -214,10 +214,10 @@ test("DM10: the text of others stays when the author of a snapshot is revoked", 
   expect([await textOf(owner), await textOf(reader)]).toEqual([LONG, LONG]);
 });
 
-test("DX8: a replica of an earlier release is found equal in both directions, and shrinks after its upgrade", async () => {
+test("DX8: a replica that keeps replaced updates is found equal in both directions, and shrinks later", async () => {
   const owner = createMemoryDocument();
   const old = replicaOf(owner);
-  const release = ignoreSnapshots(old);
+  const keeping = ignoreSnapshots(old);
   const { type, text, provider } = await open(owner);
   for (let count = 1; count <= 200; count += 1) {
     await type(() => text.insert(0, "x".repeat(200)));
@@ -231,7 +231,7 @@ test("DX8: a replica of an earlier release is found equal in both directions, an
     expect((await synchronize(left, right)).heldBack).toBeUndefined();
   }
   expect([await textOf(old), old.entryCount > 150, owner.entryCount < 15]).toEqual([text.toJSON(), true, true]);
-  release.mockRestore();
+  keeping.mockRestore();
   expect((await synchronize(old, owner)).heldBack).toBeUndefined();
   expect(old.fingerprint).toBe(owner.fingerprint);
 });
@@ -254,7 +254,7 @@ test.each([1, 2, 3])(
   },
 );
 
-test("DM8: entries of earlier releases are compacted, except those that refer to a document below", async () => {
+test("DM8: stored entries with client ids are compacted, except those that refer to a document below", async () => {
   const sample = Object.entries<string>(
     JSON.parse(readFileSync(new URL("samples/yjs-0.2.0.json", import.meta.url), "utf8")),
   );

@@ -1,4 +1,4 @@
-/** Bursts that gossipsub would put into one frame, between this release and peers with the settings of release 0.2.0. */
+/** Bursts that gossipsub would put into one frame, also with peers that run a plain gossipsub service. */
 import { randomBytes } from "node:crypto";
 import { boundGossipFrames } from "@aspenjs/codec/internal";
 import { gossipsub, StrictNoSign } from "@libp2p/gossipsub";
@@ -15,7 +15,7 @@ import { WAIT } from "./gossiping-peer.ts";
 const TOPICS = Array.from({ length: 1_000 }, (_, number) => `/aspen/documents/${String(number).padStart(52, "0")}/1`);
 const LAST_TOPIC = TOPICS.at(-1) ?? "";
 
-const released = (): ReturnType<typeof gossipsub> =>
+const plain = (): ReturnType<typeof gossipsub> =>
   gossipsub({ fallbackToFloodsub: false, globalSignaturePolicy: StrictNoSign, maxInboundDataLength: 32_768 });
 
 async function startPeer(service: ReturnType<typeof gossipsub>, topics: readonly string[]) {
@@ -33,8 +33,8 @@ async function startPeer(service: ReturnType<typeof gossipsub>, topics: readonly
 }
 
 test.each([
-  [900, "to release 0.2.0", documentGossipsub, released],
-  [1_000, "from release 0.2.0", released, documentGossipsub],
+  [900, "at a peer that accepts only small frames", documentGossipsub, plain],
+  [1_000, "from a peer that sends one large frame", plain, documentGossipsub],
 ])("the subscriptions to %i documents arrive %s", async (count, _direction, ofSender, ofReceiver) => {
   const [sender, receiver] = [await startPeer(ofSender(), TOPICS.slice(-count)), await startPeer(ofReceiver(), [])];
   await sender.node.dial(receiver.node.getMultiaddrs());

@@ -213,12 +213,12 @@ test("DM4: documents whose keys begin alike keep their own text, even while they
   for (const key of keys) expect(await textOf(document, key)).toBe(`the ${key}`);
 });
 
-/** Written by release 0.2.0, in which "birds" was edited while it showed the text of "birds/owl". */
+/** A recorded sample, in which "birds" was edited while it showed the text of "birds/owl". */
 const RELEASED = Object.entries<string>(
   JSON.parse(readFileSync(new URL("samples/yjs-0.2.0.json", import.meta.url), "utf8")),
 ).map(([key, value]) => ({ kind: "put", key, value: new Uint8Array(Buffer.from(value, "base64")) }) as const);
 
-test("DM4: what release 0.2.0 wrote loads whole, with the edits that refer to a document below", async () => {
+test("DM4: a sample with merged documents loads whole, with the edits that refer to a document below", async () => {
   const document = createMemoryDocument();
   await document.write(RELEASED);
   const expected = {

@@ -77,7 +77,7 @@ class TopicAdapter extends ClusterAdapter implements Receiver {
   }
 
   override async serverCount(): Promise<number> {
-    return this.#link.serverCount(this.#name);
+    return this.#link.serverCount();
   }
 
   override broadcast(packet: unknown, options: BroadcastOptions): Promise<void> {
@@ -107,7 +107,7 @@ class TopicAdapter extends ClusterAdapter implements Receiver {
     onClientCount: (clientCount: number) => void,
     onAck: (response: unknown) => void,
   ): void {
-    const serverCount = this.#link.serverCount(this.#name);
+    const serverCount = this.#link.serverCount();
     const counts = { local: 0, remote: 0, remoteAcks: 0 };
     const ack = bindToContext(onAck);
     const onResponse = ({ type, data }: Message): void => {

@@ -4,7 +4,7 @@ import { MessageType } from "socket.io-adapter";
 import { lazyNamespaceOf, type AdapterOptions, type ClientSource } from "../client.ts";
 import type { Lazy } from "../lazy.ts";
 import { textOf } from "./message-text.ts";
-import { EMITTER_UID, publishText } from "./messages.ts";
+import { publishText } from "./messages.ts";
 
 /** `PacketType.EVENT` of socket.io-parser. */
 const EVENT_PACKET = 2;
@@ -77,7 +77,7 @@ function emitterOf<Events>(keys: Lazy<ClientNamespace>, nsp: string, opts: Selec
   const narrowed = (change: Partial<Selection>): Emitter<Events> => emitterOf(keys, nsp, { ...opts, ...change });
   const to: Emitter<Events>["to"] = (rooms) => narrowed({ rooms: opts.rooms.concat(rooms) });
   const send = async (type: MessageType, data: object): Promise<void> => {
-    const text = textOf({ type, data, nsp, uid: EMITTER_UID });
+    const text = textOf({ type, data, nsp });
     await keys.use((opened) => publishText(opened, nsp, text));
   };
   return {

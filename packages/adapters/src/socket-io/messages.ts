@@ -1,16 +1,12 @@
 /**
  * What servers and emitters tell each other. Each namespace of Socket.IO is a topic, and its messages are those of
- * `socket.io-adapter` with one more field.
+ * `socket.io-adapter` with `serverId` in place of `uid`.
  */
 import type { ClientNamespace } from "@aspenjs/coordination";
 import { text } from "@aspenjs/store-kit";
 import type { MessageType } from "socket.io-adapter";
 import { keyOf } from "../items.ts";
 
-/**
- * The sender id of emitters. `socket.io-adapter` does not count the sender of a message with this `uid` as a server.
- */
-export const EMITTER_UID = "emitter";
 /** The response of a server that does not have the namespace of a request. */
 export const NO_NAMESPACE = "noNamespace";
 
@@ -24,8 +20,7 @@ export interface Content {
 
 export interface Message extends Content {
   readonly nsp: string;
-  readonly uid: string;
-  /** The id under which the sending server is registered. Emitters have none; see also `compat/unregistered-servers.ts`. */
+  /** The id under which the sending server is registered. Emitters have none. */
   readonly serverId?: string;
 }
 

@@ -6,7 +6,6 @@
  */
 import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
 import { MessageType } from "socket.io-adapter";
-import { senderOf } from "./compat/unregistered-servers.ts";
 import { NO_NAMESPACE, type Message } from "./messages.ts";
 
 export interface Request {
@@ -78,8 +77,8 @@ export class Requests {
     const pending = this.#byId.get(id);
     if (pending === undefined) return;
     if (response.type !== NO_NAMESPACE) pending.request.onResponse(response);
-    if (pending.phase.kind === "waiting" && RESPONSE_TYPES.has(response.type)) {
-      pending.phase.missing.delete(senderOf(response));
+    if (pending.phase.kind === "waiting" && RESPONSE_TYPES.has(response.type) && response.serverId !== undefined) {
+      pending.phase.missing.delete(response.serverId);
     }
     this.#settle(id, pending);
   }

@@ -13,7 +13,6 @@ import { follow } from "../follow.ts";
 import type { Lazy } from "../lazy.ts";
 import { messageOf, textOf } from "./message-text.ts";
 import { NO_NAMESPACE, publishText, type Content, type Message } from "./messages.ts";
-import { UnregisteredServers } from "./compat/unregistered-servers.ts";
 import { isResponse, Requests, type Request } from "./requests.ts";
 
 const SERVICE = "servers";
@@ -36,11 +35,6 @@ export class ServerLink {
   readonly #requests = new Requests(PLATFORM_CLOCK);
   /** The ids of the other servers that are registered under a lease. */
   readonly #registered = new Set<string>();
-  readonly #unregistered = new UnregisteredServers({
-    clock: { ...PLATFORM_CLOCK, ...BACKGROUND_CLOCK },
-    send: (name, content) => this.send(name, content),
-    onGone: (id) => this.#requests.forgetServer(id),
-  });
   readonly #stop = new AbortController();
   readonly #started = Promise.withResolvers<void>();
   /**
@@ -77,19 +71,17 @@ export class ServerLink {
 
   add(name: string, receiver: Receiver): void {
     this.#namespaces.set(name, receiver);
-    this.#unregistered.addNamespace(name);
   }
 
   /** Removes the adapter of a namespace. When the last one is removed, the link closes. */
   async remove(name: string, receiver: Receiver): Promise<void> {
     if (this.#namespaces.get(name) !== receiver) return;
-    this.#unregistered.removeNamespace(name);
     this.#namespaces.delete(name);
     if (this.#namespaces.size === 0) await this.#close();
   }
 
-  serverCount(name: string): number {
-    return 1 + this.#serversIn(name).size;
+  serverCount(): number {
+    return 1 + this.#registered.size;
   }
 
   send(name: string, content: Content): void {
@@ -111,7 +103,7 @@ export class ServerLink {
    */
   askUnlessAlone(name: string, content: Content, request: Request): void {
     this.#ask(name, content, request, async (text, requestId) => {
-      const isAlone = this.serverCount(name) === 1 && (await this.#keys.use((keys) => this.#others(keys))).length === 0;
+      const isAlone = this.serverCount() === 1 && (await this.#keys.use((keys) => this.#others(keys))).length === 0;
       if (isAlone) this.#requests.expect(requestId, new Set());
       else await this.#publish(name, text);
     });
@@ -136,18 +128,13 @@ export class ServerLink {
     });
   }
 
-  /** Returns the ids of the other servers that will respond to a request in the namespace. */
-  #serversIn(name: string): Set<string> {
-    return new Set([...this.#registered, ...this.#unregistered.idsIn(name)]);
-  }
-
   #setRegistered(id: string, isRegistered: boolean): void {
     if (isRegistered) this.#registered.add(id);
     else if (this.#registered.delete(id)) this.#requests.forgetServer(id);
   }
 
   #textOf(nsp: string, content: Content): string {
-    return textOf({ ...content, nsp, uid: this.#unregistered.uidIn(nsp, this.#id), serverId: this.#id });
+    return textOf({ ...content, nsp, serverId: this.#id });
   }
 
   async #publish(name: string, text: string): Promise<void> {
@@ -175,7 +162,6 @@ export class ServerLink {
     if (this.#coordination === undefined) {
       this.#coordination = coordinate(keys);
       void this.#register(this.#coordination);
-      this.#unregistered.discover();
     }
     return changes;
   }
@@ -221,10 +207,9 @@ export class ServerLink {
 
   #onMessage(message: Message): void {
     const { nsp, serverId, data: { requestId } = {} } = message;
-    this.#unregistered.receive(message);
     if (requestId !== undefined && isResponse(message)) this.#requests.receive(requestId, message);
     else if (serverId === this.#id) {
-      if (requestId !== undefined) this.#requests.expect(requestId, this.#serversIn(nsp));
+      if (requestId !== undefined) this.#requests.expect(requestId, new Set(this.#registered));
     } else if (this.#namespaces.has(nsp)) {
       if (message.data !== undefined) this.#namespaces.get(nsp)?.receive(message);
     } else if (requestId !== undefined && serverId !== undefined) {
@@ -236,7 +221,6 @@ export class ServerLink {
     this.#stop.abort();
     this.#started.resolve();
     this.#registered.clear();
-    this.#unregistered.clear();
     this.#requests.close();
     await this.#coordination?.close();
   }

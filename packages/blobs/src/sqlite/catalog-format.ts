@@ -3,7 +3,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { CheckedTable } from "@aspenjs/runtime/internal/fs";
 import type { Database } from "better-sqlite3";
 import { CONTENT_SCHEMA } from "./catalog-rows.ts";
-import { upgradeFormat1 } from "./compat/upgrade-format-1.ts";
+import { upgradeFormat1 } from "./migrations/upgrade-format-1.ts";
 
 const FORMAT_VERSION = 2;
 

@@ -211,7 +211,7 @@ export class EntrySet {
 
   /**
    * Removes the updates that a snapshot replaces from the Yjs document to which `key` belongs. Only
-   * `compat/obsolete-entries.ts` needs this. Call it within a transaction.
+   * `migrations/obsolete-entries.ts` needs this. Call it within a transaction.
    */
   removeReplaced(key: string): void {
     const [newest] = this.snapshots.beside(key);

@@ -41,15 +41,11 @@ export function waitingThereText({ count, newestUs }: DatedCount): string {
 
 /** Returns a message that says when the last of the grants expired, or `undefined` if one is still valid. */
 export function expiryText(grants: readonly Grant[], nowMs: number): string | undefined {
-  const endMs = lastExpiryMs(grants);
+  const endMs = Math.max(...grants.map(({ expiresAtMs }) => expiresAtMs ?? Number.POSITIVE_INFINITY));
   return grants.length > 0 && endMs < nowMs ? `the ticket of this copy expired at ${timeText(endMs)}` : undefined;
 }
 
-export function lastExpiryMs(grants: readonly Grant[]): number {
-  return Math.max(...grants.map(({ expiresAtMs }) => expiresAtMs ?? Number.POSITIVE_INFINITY));
-}
-
-export function timeText(timeMs: number): string {
+function timeText(timeMs: number): string {
   // The Swedish locale is used because it formats dates as ISO 8601 does: year, month, day.
   const format = new Intl.DateTimeFormat("sv-SE", { timeZone: "UTC", dateStyle: "short", timeStyle: "medium" });
   return `${format.format(Math.min(timeMs, DATE_MS_MAX))} UTC`;

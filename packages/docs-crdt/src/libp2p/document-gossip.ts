@@ -10,11 +10,16 @@ import {
   type GossipsubOpts,
 } from "@libp2p/gossipsub";
 import { boundGossipFrames } from "@aspenjs/codec/internal";
-import { RECEIVED_FRAME_BYTES_MAX, SENT_FRAME_BYTES_MAX } from "../compat/gossip-frames.ts";
 import type { KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";
 import type { EntryGossip, GossipListener, GossipVerdict } from "../ports/entry-gossip.ts";
 
+const SENT_FRAME_BYTES_MAX = 32_768;
+/**
+ * This limit is high because a plain gossipsub service sends all messages that a peer asks for in one frame. The size of
+ * each message is checked when it is read.
+ */
+const RECEIVED_FRAME_BYTES_MAX = 4 * 1_048_576;
 const BUFFER_BYTES_MAX = 1_048_576;
 /** What one subscription counts against `maxTopicBytesPerPeer`: gossipsub charges the topic's name plus 1 KiB. */
 const TOPIC_COST_BYTES_MAX = 2_048;

@@ -51,9 +51,7 @@ export class PeerLink {
   readonly #document: SharedDocument;
   readonly #table: PresenceTable;
   #link: Link;
-  /**
-   * The state is `unsupported` if the peer runs a release without this protocol, or refuses it for any other reason.
-   */
+  /** The state is `unsupported` if the peer refuses this protocol. */
   #state: "open" | "ended" | "unsupported" = "open";
   #pause: AbortController | undefined;
   #ownProof: PeerProof | undefined;

@@ -13,7 +13,7 @@
  */
 import { AspenError } from "@aspenjs/runtime";
 import { firstWhere, latin1ToBytes } from "@aspenjs/runtime/internal";
-import { ObsoleteEntries } from "../compat/obsolete-entries.ts";
+import { ObsoleteEntries } from "../migrations/obsolete-entries.ts";
 import type { FoundHead } from "../document/entry-set.ts";
 import type { Replica } from "../document/replica.ts";
 import { scopeRanges } from "../document/scope.ts";

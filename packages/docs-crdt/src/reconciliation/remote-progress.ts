@@ -8,7 +8,7 @@ import { entryId } from "../entries/entry-id.ts";
 import { decodeEntry, type SignedEntry } from "../entries/entry.ts";
 import { limits } from "../limits.ts";
 import type { DocumentRoom } from "../ports/document-room.ts";
-import { Leftovers } from "../compat/leftovers.ts";
+import { Leftovers } from "./leftovers.ts";
 
 interface Span {
   readonly after: number;

@@ -1,7 +1,7 @@
 /**
  * Finds the entries that the snapshot of a Yjs document contains and therefore replaces (DM7 of SPEC.md). It works
  * without Yjs, which nodes do not have. It stores no index rows, because a writer that does not know snapshots would
- * not update them (see `compat/obsolete-entries.ts`).
+ * not update them (see `migrations/obsolete-entries.ts`).
  */
 import { tryDecode } from "@aspenjs/codec/internal";
 import type { EntryHead } from "../entries/entry-head.ts";

@@ -4,7 +4,7 @@
  */
 import { DecodeError } from "@aspenjs/codec";
 import { joinBytes } from "@aspenjs/runtime/internal";
-import { spanOfClientIdUpdate } from "../compat/client-id-updates.ts";
+import { spanOfClientIdUpdate } from "../migrations/client-id-updates.ts";
 import type { SignedEntry } from "../entries/entry.ts";
 import { segmentIn, type UpdateSegment } from "./update-segment.ts";
 
@@ -17,7 +17,7 @@ export interface Span {
 
 /**
  * Matches `PREFIX/SESSION/NUMBER`. A session has 15 digits, preceded by `00` for a snapshot. For the form with up to
- * 10 digits, see `compat/client-id-updates.ts`.
+ * 10 digits, see `migrations/client-id-updates.ts`.
  */
 const UPDATE_KEY = /^(.*\/)(?:(00)?([12]\d{14})|\d{1,10})\/(\d{8})$/s;
 export const SNAPSHOT_MARK = "00";

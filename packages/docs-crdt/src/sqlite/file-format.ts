@@ -2,7 +2,7 @@
 import { AspenError } from "@aspenjs/runtime";
 import { CheckedTable } from "@aspenjs/runtime/internal/fs";
 import type { Database } from "better-sqlite3";
-import { upgradeFormat1 } from "./compat/upgrade-format-1.ts";
+import { upgradeFormat1 } from "./migrations/upgrade-format-1.ts";
 import { damagedError } from "./document-error.ts";
 
 /** `PRAGMA application_id`: "AspD" */

@@ -28,7 +28,6 @@ import type { RowRange, SortedRow, SortedStore } from "../ports/sorted-store.ts"
 import { LAST } from "../rows/byte-order.ts";
 import { A_ROW_RANGE, SOME_BYTES } from "../rows/row-arguments.ts";
 import { damagedError, openAlreadyError, storageError } from "./document-error.ts";
-import { keepFileLocked } from "./compat/file-lock.ts";
 import { openTable } from "./file-format.ts";
 import { A_PATH } from "./path-arguments.ts";
 import BetterSqlite3, { type Database } from "better-sqlite3";
@@ -83,7 +82,9 @@ export class SqliteStore implements SortedStore {
       const opened = await blockingTasks.run(async () => {
         createEmptyFile(path);
         database = withFullSync(startSqlite(() => new BetterSqlite3(path, { timeout: 0 })));
-        keepFileLocked(database);
+        // SQLite keeps its own lock until the database closes, which excludes programs that do not check the claim file.
+        // This must precede the journal mode.
+        database.pragma("locking_mode = EXCLUSIVE");
         database.pragma("journal_mode = WAL");
         database.pragma("synchronous = NORMAL");
         const table = openTable(database);

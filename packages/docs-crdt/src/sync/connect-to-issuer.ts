@@ -59,7 +59,7 @@ export async function connectToIssuer(
     if (!wasConnected) await transport.disconnect(peerId);
     const message =
       "another peer has answered, and has not proven that it issues this document's tickets. It does so only for a " +
-      "ticket that is still valid, and if its release can; get a new ticket";
+      "ticket that is still valid; get a new ticket";
     failure = new AspenError("unavailable", message, { details: { answeredBy: peerId, reason: "unproven" } });
   }
   throw failure;

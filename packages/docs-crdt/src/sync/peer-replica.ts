@@ -2,8 +2,7 @@
 import { mustDecode } from "@aspenjs/codec/internal";
 import type { PeerId, Transport } from "@aspenjs/ports";
 import { AspenError, type Clock } from "@aspenjs/runtime";
-import { withPossibleExpiry } from "../compat/possible-expiry.ts";
-import { expiryText, lastExpiryMs } from "../document/held-back.ts";
+import { expiryText } from "../document/held-back.ts";
 import { sharedPrefixes } from "../document/scope.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { keyOfId } from "../entries/entry-id.ts";
@@ -185,14 +184,11 @@ export class PeerReplica {
     throw new OtherPrefixes();
   }
 
-  /** Explains a peer's `not_found` error if the peer, or else the local clock, says that the ticket has expired. */
+  /** Explains a peer's `not_found` error if the peer says that the ticket has expired. */
   #explained(cause: unknown): unknown {
-    const { grants } = this.document.replica.membership;
-    const endMs = lastExpiryMs(grants);
-    if (!AspenError.isCode(cause, "not_found") || !Number.isFinite(endMs)) return cause;
-    if (cause.details["reason"] === "missing") return cause;
-    const expiry = expiryText(grants, cause.details["reason"] === "expired" ? Infinity : this.#deps.clock.wallMs());
-    if (expiry === undefined) return withPossibleExpiry(cause, endMs);
+    if (!AspenError.isCode(cause, "not_found") || cause.details["reason"] !== "expired") return cause;
+    const expiry = expiryText(this.document.replica.membership.grants, Infinity);
+    if (expiry === undefined) return cause;
     return new AspenError("not_found", expiry, { cause, details: { reason: "expired" } });
   }
 }

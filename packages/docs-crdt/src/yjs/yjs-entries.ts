@@ -7,7 +7,7 @@ import type { Entry } from "../entries/entry.ts";
 import type { KeyId } from "../keys/key-id.ts";
 import { placeOf } from "../snapshots/spans.ts";
 import { StoredUpdates, type StoredUpdate } from "../snapshots/stored-updates.ts";
-import { NestedDocuments } from "./compat/nested-documents.ts";
+import { NestedDocuments } from "./migrations/nested-documents.ts";
 
 /** Matches `NAME/SESSION/NUMBER`. The last two parts have no slash, so each key belongs to only one Yjs document. */
 const ENTRY_KEY = /^(.*)\/\d+\/\d+$/s;

@@ -18,8 +18,7 @@ export interface ConfirmerDeps {
 /**
  * Writes confirmations into the log: entries with checksums of what the applied commands returned, by which nodes
  * detect a machine that is not deterministic (see `OutcomeCheck`). When a follower sends a confirmation, the leader
- * writes its own instead. A leader that does not know confirmations writes the follower's, so the confirmations of two
- * followers may invalidate each other (`compat/confirmation-entry.ts`). The followers then retry after a random pause.
+ * writes its own instead.
  */
 export class Confirmer {
   readonly #deps: ConfirmerDeps;

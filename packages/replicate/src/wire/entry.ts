@@ -1,6 +1,5 @@
 /** The encoding of the entries in the Raft log. A follower sends the same bytes to the leader to propose an entry. */
 import { decodeRow, encodeRow, type RowReader } from "@aspenjs/codec";
-import { CONFIRMATION } from "../compat/confirmation-entry.ts";
 import { limits } from "../limits.ts";
 
 export interface Submission {
@@ -41,6 +40,8 @@ export type Entry =
 
 const OPEN = 0;
 const BATCH = 1;
+/** A confirmation is encoded as an `open` entry that replaces a session with this name. No node has such a session. */
+const CONFIRMATION = "outcomes/1";
 export const SESSION_BYTES_MAX = 32;
 export const ENTRY_BYTES_MAX = limits.valueBytesMax + limits.batchBytesMax;
 

@@ -19,15 +19,15 @@ function gateBeside(listFeatures: () => Promise<readonly string[]>, spread = asy
   });
 }
 
-test("KQ1: a member counts as lacking large values only if it does not know the request for its features", async () => {
+test("KQ1: a member counts as lacking large values only if its features say so", async () => {
   const errors = [
     new AspenError("forbidden", "rejected"),
     new AspenError("timeout", "late"),
     new AspenError("invalid_request", "a wrong argument"),
-    new AspenError("invalid_request", "not a message of this protocol"),
+    undefined,
   ];
   const outcomes = errors.map((error) =>
-    gateBeside(() => Promise.reject(error))
+    gateBeside(async () => (error === undefined ? [] : Promise.reject(error)))
       .assertUnderstood()
       .catch((error: AspenError) => error.code),
   );

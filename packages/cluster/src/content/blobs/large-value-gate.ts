@@ -2,8 +2,9 @@
  * Decides whether a command may put references to blobs into the replicated state.
  *
  * Invariants
- * KQ1  Without the confirmation of every member, in the replicated state, no reference is proposed. Members that have
- *      confirmed once need not be up later, and neither do instances on the roster, whose release knows references.
+ * KQ1  No reference is proposed before the replicated state records that every member has a blob store. Members that
+ *      have confirmed once need not be up later, and neither do instances on the roster. Garbage collection skips its
+ *      scan of the keys while that record is missing, so it must be written even for a single member.
  * KQ2  A client with key prefixes can only name blobs that it has added, or that its keys name.
  */
 import type { NodeRecord, ValueBlob } from "@aspenjs/ports";
@@ -14,8 +15,6 @@ import {
   LARGE_VALUES,
 } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { featuresOfMember } from "../../compat/member-features.ts";
-import { noLargeValuesText } from "../../compat/upgrade-advice.ts";
 import type { PeerClient } from "../../core/network/peer-client.ts";
 import type { PeerDirectory } from "../../core/network/peer-directory.ts";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
@@ -44,7 +43,7 @@ export class LargeValueGate {
   readonly #members: SystemValue<readonly string[]>;
   /** For each blob hash, the number of writes that reference it, were admitted, and have no result yet. */
   readonly #admitted = new Map<string, number>();
-  /** The peer ids of the members whose release is known to understand references to blobs. */
+  /** The peer ids of the members that are known to have a blob store. */
   readonly #confirmed = new Set<string>();
   #confirming: Promise<void> | undefined;
 
@@ -95,7 +94,7 @@ export class LargeValueGate {
   }
 
   /**
-   * Checks that the release of every member understands references to blobs. None may be proposed before that (KQ1).
+   * Checks that every member has a blob store. No reference may be proposed before that (KQ1).
    * @throws AspenError `value_too_large`, `unavailable`
    */
   async assertUnderstood(): Promise<void> {
@@ -107,7 +106,7 @@ export class LargeValueGate {
   }
 
   /**
-   * Records in the replicated state that all current members understand references, so that they need not be up for
+   * Records in the replicated state that all current members have a blob store, so that they need not be up for
    * later writes (KQ1). Only the leader can do this.
    */
   async #record(): Promise<void> {
@@ -132,7 +131,7 @@ export class LargeValueGate {
     const details = { nodeId: member.nodeId, outcome: "not_applied" };
     let features: readonly string[];
     try {
-      features = await featuresOfMember(peers, member);
+      features = await peers.listFeatures(member);
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
       // The request can fail for a moment although the member runs, for example just after its start.
@@ -141,7 +140,8 @@ export class LargeValueGate {
       throw new AspenError("unavailable", message, { details, cause: error });
     }
     if (features.includes(LARGE_VALUES)) return;
-    throw new AspenError("value_too_large", noLargeValuesText(member.nodeId), { details });
+    const message = `values above 1 MiB need all members, and node ${member.nodeId} has no blob store. Give it one`;
+    throw new AspenError("value_too_large", message, { details });
   }
 }
 

@@ -130,7 +130,7 @@ export class NodeDocuments implements MemberDocuments {
       },
     }));
     const keeper = (this.keeper = new ReplicaKeeper({ ...deps, catalog, replicas, repairs, peers }));
-    this.differences = new MemberDifferences({ ...deps, catalog, replicas, keeper, members, knowsDocuments });
+    this.differences = new MemberDifferences({ ...deps, catalog, replicas, keeper, members });
     const isLeading = () => !this.#rounds.isStopped && deps.isLeading();
     this.#revocations = new DocumentRevocations({
       ...deps,

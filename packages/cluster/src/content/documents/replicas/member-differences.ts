@@ -7,7 +7,6 @@
  */
 import type { SharedDocument } from "@aspenjs/docs-crdt";
 import type { NodeRecord, PeerId, Transport } from "@aspenjs/ports";
-import { isUnknownRequest } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { abandonedError } from "@aspenjs/runtime/internal";
 import type { PeerClient } from "../../../core/network/peer-client.ts";
@@ -26,7 +25,6 @@ export interface MemberDifferencesDeps {
   readonly replicas: OpenReplicas;
   readonly keeper: ReplicaKeeper;
   readonly members: Pick<MemberReplicas, "equalize">;
-  readonly knowsDocuments: (member: NodeRecord) => Promise<boolean>;
   readonly peers: Pick<PeerClient, "request">;
   readonly directory: Pick<PeerDirectory, "members">;
   readonly transport: Pick<Transport, "connectedPeers" | "onPeerEvent">;
@@ -148,17 +146,16 @@ export class MemberDifferences {
   }
 
   async #differingBelow(member: NodeRecord, prefix: string): Promise<readonly string[]> {
-    const { peers, catalog, knowsDocuments, random } = this.#deps;
+    const { peers, random } = this.#deps;
     const ours = await this.digestsBelow(prefix);
     let theirs: ReadonlyMap<string, string>;
     try {
       const response = await peers.request(member.peerId, { kind: "digestDocuments", prefix });
       theirs = new Map(response.map((each) => [each.prefix, each.digest]));
     } catch (error) {
-      // A member rejects this request if it stores no documents, or does not know digests. A member without digests
-      // stores at most 1,000 documents, so this node can compare all of them one by one.
-      if (!isUnknownRequest(error) && !AspenError.isCode(error, "unsupported")) throw error;
-      return (await knowsDocuments(member)) ? catalog.page().map(({ documentId }) => documentId) : [];
+      // A member rejects this request if it stores no documents.
+      if (AspenError.isCode(error, "unsupported")) return [];
+      throw error;
     }
     // The result lists the prefixes of document ids whose digests differ between this node and the member. It is
     // shuffled because, after a member's outage, all other members synchronize with that member at once. If they all

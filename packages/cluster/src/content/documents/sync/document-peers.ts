@@ -11,7 +11,6 @@ import { connectToIssuer } from "@aspenjs/docs-crdt/internal";
 import type { NodeRecord, PeerId, Transport } from "@aspenjs/ports";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock, type Logger, type Random } from "@aspenjs/runtime";
-import { featuresOfMember } from "../../../compat/member-features.ts";
 import { DOCUMENTS } from "../../../core/network/features.ts";
 import type { PeerClient } from "../../../core/network/peer-client.ts";
 import type { PeerDirectory } from "../../../core/network/peer-directory.ts";
@@ -49,9 +48,9 @@ interface Dialling {
 export class DocumentPeers {
   readonly #deps: DocumentPeersDeps;
   readonly #stopListening: () => void;
-  /** Whether the release of each member supports documents. A member that has not responded yet has no entry. */
+  /** Whether each member stores documents. A member that has not responded yet has no entry. */
   readonly #members = new Map<PeerId, boolean>();
-  /** The pending requests that ask members whether they support documents. */
+  /** The pending requests that ask members whether they store documents. */
   readonly #questions = new Map<PeerId, Promise<boolean>>();
   /**
    * For each peer outside of the cluster, the documents that it shares, by id. The value is `undefined` if this node
@@ -74,7 +73,7 @@ export class DocumentPeers {
   }
 
   /**
-   * Whether this node may send the peer requests about a document: it is a member that supports documents, or an
+   * Whether this node may send the peer requests about a document: it is a member that stores documents, or an
    * outside peer that shares this one (DP1).
    */
   mayAsk(peerId: PeerId, documentId: string): boolean {
@@ -118,7 +117,7 @@ export class DocumentPeers {
   }
 
   /**
-   * Whether the release of a connected member supports documents. The member is asked once per connection.
+   * Whether a connected member stores documents. The member is asked once per connection.
    * @throws AspenError if it does not respond, as a node that has just started may do for a moment
    */
   async knowsDocuments(sync: DocumentSync, member: NodeRecord): Promise<boolean> {
@@ -202,7 +201,7 @@ export class DocumentPeers {
   async #askMember(sync: DocumentSync, member: NodeRecord): Promise<boolean> {
     const { transport, peers } = this.#deps;
     const { peerId } = member;
-    const knowsDocuments = (await featuresOfMember(peers, member)).includes(DOCUMENTS);
+    const knowsDocuments = (await peers.listFeatures(member)).includes(DOCUMENTS);
     if (!transport.connectedPeers.includes(peerId)) throw new AspenError("unavailable", "the connection has ended");
     this.#members.set(peerId, knowsDocuments);
     if (knowsDocuments) sync.compareWith(peerId);

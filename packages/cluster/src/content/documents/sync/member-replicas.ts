@@ -8,7 +8,6 @@
  */
 import type { DocumentSync, SharedDocument } from "@aspenjs/docs-crdt";
 import type { NodeRecord, Transport } from "@aspenjs/ports";
-import { ifUnknownRequest } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock } from "@aspenjs/runtime";
 import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import type { PeerClient } from "../../../core/network/peer-client.ts";
@@ -104,10 +103,9 @@ export class MemberReplicas {
       if (entry?.content.kind !== "blob" || largeValues === undefined) return;
       const { hash, byteLength } = entry.content;
       // Fetch only content that the member has for an entry under the same grant (KTK4). Other content is skipped,
-      // because only its author has it, who may stay offline. If the member does not know the question, its content
-      // arrives in the background.
+      // because only its author has it, who may stay offline.
       const question = { documentId: document.id, hash, prefix: entry.grant?.prefix ?? "" };
-      if (!(await peers.hasDocumentContent(member.peerId, question).catch(ifUnknownRequest(false)))) return;
+      if (!(await peers.hasDocumentContent(member.peerId, question))) return;
       await largeValues.fetch({ hash, byteLength });
       await replica.inTurn(() => replica.setMissing(position, hash, false));
     });

@@ -4,7 +4,6 @@ import { provenExchange } from "./proven-content.ts";
 
 /** The members that reject the question whether they have the content, and their errors. */
 const ERRORS = {
-  old: new AspenError("invalid_request", "not a message of this protocol"),
   strict: new AspenError("invalid_request", "the prefix is not valid"),
 };
 
@@ -40,10 +39,6 @@ test.each(["cluster", "visitor"])("DP3: a value of the %s waits for no dead or d
 
 test("KTK4: a visitor's value that no member has is not taken from the store", async () => {
   await expect(fetchFrom(["behind"], "visitor")).rejects.toMatchObject({ code: "unavailable" });
-});
-
-test("a visitor's value is fetched from a member that does not know the question", async () => {
-  expect(await fetchFrom(["old"], "visitor")).toBe("old");
 });
 
 test("KTK4: a member that responds with a validation error does not vouch for a visitor's value", async () => {

@@ -11,7 +11,6 @@
 import type { BlobExchange } from "@aspenjs/blobs";
 import type { Entry, SharedDocument, ValueExchange } from "@aspenjs/docs-crdt";
 import type { PeerId } from "@aspenjs/ports";
-import { isUnknownRequest } from "@aspenjs/protocol/internal";
 import { AspenError, type Random } from "@aspenjs/runtime";
 import type { PeerClient } from "../../../core/network/peer-client.ts";
 import type { PeerDirectory } from "../../../core/network/peer-directory.ts";
@@ -34,9 +33,8 @@ export function provenExchange({ exchange, directory, peers, random, find }: Pro
   const isVouchedFor = (member: PeerId, question: ContentQuestion): Promise<boolean> =>
     peers.hasDocumentContent(member, question).catch((error: unknown) => {
       if (!(error instanceof AspenError)) throw error;
-      // A member that does not know the question is trusted, because it may be the only member with the content. Any
-      // other error, such as a timeout or a validation error, is no proof.
-      return isUnknownRequest(error);
+      // An error, such as a timeout, is no proof.
+      return false;
     });
   return {
     fetch: async (hash, { namedBy, ...options }) => {

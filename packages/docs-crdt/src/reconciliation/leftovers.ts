@@ -8,9 +8,9 @@ import { Table } from "../rows/table.ts";
 const LEFTOVERS_MAX = 20_000;
 
 /**
- * Remembers the entries that a peer still has although a Yjs snapshot or a deletion has removed them here. Releases up
- * to 0.8.0 keep what another author has deleted, and releases up to 0.3.0 what a snapshot replaces. Reconciliations with
- * that peer count these entries as present, so that it finds the replicas equal (DX8 of SPEC.md).
+ * Remembers the entries that a peer still has although a Yjs snapshot or a deletion has removed them here. The peer
+ * may keep what another author has deleted, or the entry may have been removed during the comparison. Reconciliations
+ * with that peer count these entries as present, so that it finds the replicas equal (DX8 of SPEC.md).
  */
 export class Leftovers {
   readonly #store = new MemoryRows();
