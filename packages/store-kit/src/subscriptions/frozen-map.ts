@@ -14,11 +14,11 @@ export abstract class GuardedMap<Value> extends Map<string, Value> {
     throw readOnly();
   }
 
-  getOrInsert(): never {
+  override getOrInsert(): never {
     throw readOnly();
   }
 
-  getOrInsertComputed(): never {
+  override getOrInsertComputed(): never {
     throw readOnly();
   }
 
