@@ -28,6 +28,7 @@ test.each([
   ["version 0", CID.createV0(createDigest(0x12, hashBytes(HASH))).toString()],
   ["a byte after the hash", base32.encode(hashBytes(`01551e20${HASH}00`))],
   ["no digits", "b"],
+  ["a character outside of its base", `z${"ā".repeat(48)}`],
 ])("a CID with %s is rejected", (_, text) => {
   expect(() => parseBlobCid(text)).toThrow("not the CID of a blob");
 });

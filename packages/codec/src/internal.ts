@@ -2,6 +2,15 @@
 export { headLength } from "./cbor/cell-head.ts";
 export { CellParser } from "./cbor/cell-parser.ts";
 export { CellWriter } from "./cbor/cell-writer.ts";
+export { decodeBase32, encodeBase32 } from "./encodings/base32.ts";
+export {
+  ByteCursor,
+  encodeVarint,
+  VARINT_MAX,
+  VARINT_TRUNCATED,
+  varintByteLength,
+  writeVarint,
+} from "./encodings/varint.ts";
 export { boundGossipFrames } from "./gossip/gossip-frames.ts";
 export { peerIdOfPublicKey, publicKeyOfPeerId, PUBLIC_KEY_BYTES } from "./identities/peer-id.ts";
 export { aPath, byKind, copyData } from "./arguments/stored-data.ts";

@@ -18,6 +18,7 @@ export { firstWhere } from "./collections/first-where.ts";
 export { undoFlippedBit } from "./collections/flipped-bit.ts";
 export { expectDetachedBuffers, freeBytes } from "./collections/free-bytes.ts";
 export { NumberMap } from "./collections/number-map.ts";
+export { PriorityQueue } from "./collections/priority-queue.ts";
 export { TermRuns } from "./collections/term-runs.ts";
 export {
   bindCallbacks,
@@ -35,6 +36,7 @@ export { asLogger, isHostLogger, type LevelLogger } from "./logging/host-logger.
 export { limitedLogger, type LimitedLoggerOptions } from "./logging/limited-logger.ts";
 export type { FaultPointHook } from "./ports/fault-point.ts";
 export type { NodeInstance } from "./ports/node-instance.ts";
+export { backoffMs } from "./timers/backoff.ts";
 export { BatchScheduler } from "./timers/batch-scheduler.ts";
 export { afterInputIfLate, DeadlineTimer } from "./timers/deadline-timer.ts";
 export { SerialQueue } from "./timers/serial-queue.ts";

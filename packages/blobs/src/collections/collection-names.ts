@@ -5,14 +5,13 @@
  * A collection of files has more after the names, which iroh-blobs does not read: a marker byte, and for each file a
  * number with its size and, in the lowest bit, whether it is executable.
  */
+import { ByteCursor, encodeVarint, VARINT_TRUNCATED } from "@aspenjs/codec/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { assert, concatBytes, utf8ByteLength } from "@aspenjs/runtime/internal";
+import { concatBytes, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { IndexedFile } from "./indexed-file.ts";
 
 const HEADER = new TextEncoder().encode("CollectionV0.");
-const VARINT_BYTES_MAX = 5;
-const SIZE_BYTES_MAX = 7;
 const FILES = 1;
 
 export interface CollectionMeta {
@@ -22,16 +21,16 @@ export interface CollectionMeta {
 }
 
 export function encodeNames(names: readonly string[]): Uint8Array {
-  const parts = [HEADER, varint(names.length)];
+  const parts = [HEADER, encodeVarint(names.length)];
   for (const name of names) {
     const bytes = new TextEncoder().encode(name);
-    parts.push(varint(bytes.byteLength), bytes);
+    parts.push(encodeVarint(bytes.byteLength), bytes);
   }
   return concatBytes(parts);
 }
 
 export function encodeFiles(files: readonly IndexedFile[]): Uint8Array {
-  const sizes = files.map(({ byteLength, isExecutable }) => varint(2 * byteLength + Number(isExecutable)));
+  const sizes = files.map(({ byteLength, isExecutable }) => encodeVarint(2 * byteLength + Number(isExecutable)));
   const names = encodeNames(files.map(({ name }) => name));
   return concatBytes([names, Uint8Array.of(FILES), ...sizes]);
 }
@@ -39,18 +38,19 @@ export function encodeFiles(files: readonly IndexedFile[]): Uint8Array {
 /** @throws AspenError `corrupt` */
 export function decodeMeta(bytes: Uint8Array): CollectionMeta {
   if (!HEADER.every((byte, index) => bytes[index] === byte)) throw damaged("it has another header");
-  const reader = new NameReader(bytes, HEADER.byteLength);
-  const count = reader.number();
-  if (count > limits.childrenMax || count > reader.remaining) throw damaged("it claims too many names");
+  const cursor = new ByteCursor();
+  cursor.reset(bytes, HEADER.byteLength);
+  const count = readNumber(cursor);
+  if (count > limits.childrenMax || count > cursor.rest().byteLength) throw damaged("it claims too many names");
   const names: string[] = [];
-  for (let index = 0; index < count; index += 1) names.push(reader.text());
-  if (reader.remaining === 0) return { names, files: undefined };
-  if (reader.number() !== FILES) throw damaged("it has something other than files after the names");
+  for (let index = 0; index < count; index += 1) names.push(readName(cursor));
+  if (cursor.rest().byteLength === 0) return { names, files: undefined };
+  if (readNumber(cursor) !== FILES) throw damaged("it has something other than files after the names");
   const files = names.map((name) => {
-    const size = reader.number(SIZE_BYTES_MAX);
+    const size = readNumber(cursor);
     return { name, byteLength: Math.floor(size / 2), isExecutable: size % 2 === 1 };
   });
-  if (reader.remaining > 0) throw damaged("it has trailing bytes");
+  if (cursor.rest().byteLength > 0) throw damaged("it has trailing bytes");
   return { names, files };
 }
 
@@ -78,51 +78,21 @@ function nameProblem(name: string): string | undefined {
   return undefined;
 }
 
-function varint(value: number): Uint8Array {
-  assert(value < 2 ** (7 * SIZE_BYTES_MAX), "a size has 49 bits");
-  const bytes: number[] = [];
-  let rest = value;
-  for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) bytes.push((rest % 0x80) + 0x80);
-  return Uint8Array.from([...bytes, rest]);
+function readNumber(cursor: ByteCursor): number {
+  const value = cursor.varint();
+  if (value >= 0) return value;
+  throw damaged(value === VARINT_TRUNCATED ? "it ends inside a number" : "it has a number that is too long");
 }
 
-class NameReader {
-  readonly #bytes: Uint8Array;
-  #offset: number;
-
-  constructor(bytes: Uint8Array, offset: number) {
-    this.#bytes = bytes;
-    this.#offset = offset;
-  }
-
-  get remaining(): number {
-    return this.#bytes.byteLength - this.#offset;
-  }
-
-  number(bytesMax = VARINT_BYTES_MAX): number {
-    let value = 0;
-    for (let index = 0; index < bytesMax; index += 1) {
-      const byte = this.#bytes[this.#offset];
-      if (byte === undefined) throw damaged("it ends inside a number");
-      this.#offset += 1;
-      value += (byte % 0x80) * 0x80 ** index;
-      // A final zero byte after other bytes is rejected, because it would be a second encoding of the same number.
-      if (byte < 0x80 && (byte > 0 || index === 0)) return value;
-      if (byte < 0x80) break;
-    }
-    throw damaged("it has a number that is too long");
-  }
-
-  text(): string {
-    const byteLength = this.number();
-    if (byteLength > this.remaining) throw damaged("it ends inside a name");
-    const bytes = this.#bytes.subarray(this.#offset, this.#offset + byteLength);
-    this.#offset += byteLength;
-    try {
-      return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
-    } catch {
-      throw damaged("it has a name that is not UTF-8");
-    }
+function readName(cursor: ByteCursor): string {
+  const byteLength = readNumber(cursor);
+  const bytes = cursor.rest().subarray(0, byteLength);
+  if (bytes.byteLength < byteLength) throw damaged("it ends inside a name");
+  cursor.offset += byteLength;
+  try {
+    return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
+  } catch {
+    throw damaged("it has a name that is not UTF-8");
   }
 }
 

@@ -1,5 +1,9 @@
+import { decodeBase32 } from "@aspenjs/codec/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assert, bytesToHex, hexToBytes, invalidArgument } from "@aspenjs/runtime/internal";
+import { base32 } from "multiformats/bases/base32";
+import { base36 } from "multiformats/bases/base36";
+import { base58btc } from "multiformats/bases/base58";
 import { HASH_BYTES } from "../blake3/blake3.ts";
 
 /** The BLAKE3 hash of content: 64 lower-case hexadecimal digits, as `b3sum` prints them. */
@@ -22,13 +26,7 @@ export interface BlobReference {
  * kB to a browser bundle.
  */
 const CID_HEADS = { raw: "01551e20", sequence: "0180011e20" } as const;
-const BASE32 = "abcdefghijklmnopqrstuvwxyz234567";
-/** The alphabets of CIDs, by their first letter. The codecs of `multiformats` would add 2 kB to a browser bundle. */
-const CID_ALPHABETS: Readonly<Record<string, string>> = {
-  b: BASE32,
-  k: "0123456789abcdefghijklmnopqrstuvwxyz",
-  z: "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz",
-};
+const CID_BASES = [base32, base36, base58btc];
 const CID_LENGTH_MAX = 128;
 const HEX_DIGITS = 2 * HASH_BYTES;
 const BASE32_DIGITS = 52;
@@ -50,10 +48,8 @@ export function parseBlobHash(text: string): BlobHash {
   if (typeof text !== "string") throw invalidArgument("the hash of a blob", "a string", text);
   const lower = text.toLowerCase();
   if (text.length === HEX_DIGITS && /^[0-9a-f]+$/.test(lower)) return lower;
-  if (text.length === BASE32_DIGITS) {
-    const digits = toHex(lower, BASE32);
-    if (digits !== undefined) return digits;
-  }
+  const bytes = text.length === BASE32_DIGITS ? decodeBase32(lower) : undefined;
+  if (bytes !== undefined) return bytesToHex(bytes);
   const reference = decodeCid(text);
   if (reference !== undefined) return reference.hash;
   throw new AspenError("invalid_request", "not the hash of a blob: expected 64 hexadecimal digits, or a CID");
@@ -68,10 +64,7 @@ export function blobCid(reference: BlobReference): string {
   if (!BLOB_FORMATS.includes(format) || typeof hash !== "string" || !/^[0-9a-f]{64}$/i.test(hash)) {
     throw new AspenError("invalid_request", 'a CID needs a hash of 64 digits and the format "raw" or "sequence"');
   }
-  const hex = CID_HEADS[format] + hash;
-  const length = Math.ceil((4 * hex.length) / 5);
-  const digits = (BigInt(`0x${hex}`) << BigInt(5 * length - 4 * hex.length)).toString(32).padStart(length, "0");
-  return `b${Array.from(digits, (digit) => BASE32[Number.parseInt(digit, 32)]).join("")}`;
+  return base32.encode(hexToBytes(CID_HEADS[format] + hash));
 }
 
 /**
@@ -86,25 +79,14 @@ export function parseBlobCid(text: string): BlobReference {
 }
 
 function decodeCid(text: string): BlobReference | undefined {
-  const alphabet = CID_ALPHABETS[text.charAt(0)];
-  if (alphabet === undefined || text.length > CID_LENGTH_MAX) return undefined;
-  const digits = toHex(alphabet === BASE32 ? text.slice(1).replace(/=+$/, "") : text.slice(1), alphabet) ?? "";
+  const base = CID_BASES.find(({ prefix }) => text.startsWith(prefix));
+  if (base === undefined || text.length > CID_LENGTH_MAX) return undefined;
+  let digits: string;
+  try {
+    digits = bytesToHex(base.baseDecode(text.slice(1)));
+  } catch {
+    return undefined;
+  }
   const format = BLOB_FORMATS.find((candidate) => CID_HEADS[candidate] === digits.slice(0, -HEX_DIGITS));
   return format === undefined ? undefined : { hash: digits.slice(-HEX_DIGITS), format };
-}
-
-/**
- * Converts text in this alphabet to hexadecimal, or returns `undefined` if it is not valid. Base32 pads its last digit
- * with zero bits. The other bases encode a CID as one number, whose first byte is 0x01.
- */
-function toHex(text: string, alphabet: string): string | undefined {
-  let number = 0n;
-  for (const character of alphabet.includes("A") ? text : text.toLowerCase()) {
-    if (!alphabet.includes(character)) return undefined;
-    number = number * BigInt(alphabet.length) + BigInt(alphabet.indexOf(character));
-  }
-  if (alphabet !== BASE32) return text[0] === alphabet[0] ? undefined : `0${number.toString(16)}`;
-  const spareBits = (5 * text.length) % 8;
-  if (spareBits >= 5 || BigInt.asUintN(spareBits, number) !== 0n) return undefined;
-  return (number >> BigInt(spareBits)).toString(16).padStart((5 * text.length - spareBits) / 4, "0");
 }

@@ -30,8 +30,8 @@ export const target = defineTarget<CollectionMeta>({
     {
       name: "trailing bytes",
       file: "packages/blobs/src/collections/collection-names.ts",
-      find: "if (reader.remaining > 0) throw",
-      replace: "if (reader.remaining > 100) throw",
+      find: "if (cursor.rest().byteLength > 0) throw",
+      replace: "if (cursor.rest().byteLength > 100) throw",
     },
   ],
 });

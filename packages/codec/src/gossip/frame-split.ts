@@ -3,6 +3,7 @@
  * from this process, so they are not treated as untrusted input.
  */
 import { assert, concatBytes } from "@aspenjs/runtime/internal";
+import { ByteCursor, encodeVarint } from "../encodings/varint.ts";
 
 /** Describes how to split a protobuf message whose fields are independent of each other. */
 interface Shape {
@@ -62,7 +63,7 @@ function split(message: Uint8Array, { heading, lists }: Shape, bytesMax: number)
       roomLeft = room - bytes.byteLength;
     } else if (list !== undefined) {
       for (const part of split(content, list, room - FIELD_HEAD_BYTES_MAX)) {
-        parts.push([varint(number * 8 + LENGTH_DELIMITED), varint(part.byteLength), part]);
+        parts.push([encodeVarint(number * 8 + LENGTH_DELIMITED), encodeVarint(part.byteLength), part]);
       }
       roomLeft = 0;
     }
@@ -72,28 +73,17 @@ function split(message: Uint8Array, { heading, lists }: Shape, bytesMax: number)
 
 function fieldsOf(message: Uint8Array): readonly Field[] {
   const fields: Field[] = [];
-  let at = 0;
-  const nextVarint = (): number => {
-    for (let value = 0, weight = 1; ; weight *= 128) {
-      const byte = message[at];
-      assert(byte !== undefined, "gossipsub writes whole frames");
-      at += 1;
-      value += (byte % 128) * weight;
-      if (byte < 128) return value;
-    }
-  };
-  while (at < message.byteLength) {
-    const start = at;
-    const tag = nextVarint();
+  const cursor = new ByteCursor();
+  cursor.reset(message);
+  while (cursor.offset < message.byteLength) {
+    const start = cursor.offset;
+    const tag = cursor.varint();
     assert(tag % 8 === LENGTH_DELIMITED, "the lists of gossipsub hold messages, text and bytes");
-    const byteLength = nextVarint();
-    const content = message.subarray(at, at + byteLength);
-    at += byteLength;
-    fields.push({ number: Math.floor(tag / 8), bytes: message.subarray(start, at), content });
+    const byteLength = cursor.varint();
+    assert(byteLength >= 0, "gossipsub writes whole frames");
+    const content = cursor.rest().subarray(0, byteLength);
+    cursor.offset += byteLength;
+    fields.push({ number: Math.floor(tag / 8), bytes: message.subarray(start, cursor.offset), content });
   }
   return fields;
-}
-
-function varint(value: number): Uint8Array {
-  return value < 128 ? Uint8Array.of(value) : Uint8Array.of((value % 128) + 128, ...varint(Math.floor(value / 128)));
 }

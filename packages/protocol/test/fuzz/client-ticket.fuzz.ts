@@ -1,3 +1,4 @@
+import { decodeBase32, encodeBase32 } from "@aspenjs/codec/internal";
 import { defineTarget } from "@aspenjs/fuzz";
 import { bytesOf, textOf } from "@aspenjs/fuzz/text-bytes";
 import {
@@ -7,7 +8,6 @@ import {
   encodeClientTicket,
   protocolLimits,
 } from "../../src/index.ts";
-import { decodeBase32, encodeBase32 } from "../../src/text/base32.ts";
 
 const ticketKey = ClusterSecret.fromBytes(new Uint8Array(32).fill(9)).ticketKey();
 
@@ -40,10 +40,10 @@ export const target = defineTarget<Uint8Array>({
   },
   canaries: [
     {
-      name: "spare bits at the end",
-      file: "packages/protocol/src/text/base32.ts",
-      find: "if (pendingBits >= BITS_PER_CHARACTER || pending !== 0) return undefined;",
-      replace: "if (pendingBits >= BITS_PER_CHARACTER) return undefined;",
+      name: "upper case",
+      file: "packages/codec/src/encodings/base32.ts",
+      find: "/[^a-z2-7]/",
+      replace: "/[^a-z2-7]/i",
     },
     {
       name: "a failed assertion instead of a refusal",

@@ -1,4 +1,4 @@
-import { firstWhere } from "../collections/first-where.ts";
+import { PriorityQueue } from "../collections/priority-queue.ts";
 
 export interface VirtualTimer {
   readonly dueAtMs: number;
@@ -6,42 +6,19 @@ export interface VirtualTimer {
   readonly callback: () => void;
 }
 
-/**
- * The pending timers of a virtual clock, which fire by due time and then in the order in which they were set. The array
- * is sorted in reverse, so the next timer is last.
- */
-export class TimerQueue {
-  readonly #timers: VirtualTimer[] = [];
-
-  get size(): number {
-    return this.#timers.length;
+/** The pending timers of a virtual clock, which fire by due time and then in the order in which they were set. */
+export class TimerQueue extends PriorityQueue<VirtualTimer> {
+  constructor() {
+    super((left, right) =>
+      left.dueAtMs === right.dueAtMs ? left.sequence < right.sequence : left.dueAtMs < right.dueAtMs,
+    );
   }
 
   get nextDueAtMs(): number {
-    return this.#timers.at(-1)?.dueAtMs ?? Infinity;
-  }
-
-  add(timer: VirtualTimer): void {
-    this.#timers.splice(this.#positionOf(timer), 0, timer);
-  }
-
-  remove(timer: VirtualTimer): void {
-    const position = this.#positionOf(timer);
-    if (this.#timers[position] === timer) this.#timers.splice(position, 1);
+    return this.first?.dueAtMs ?? Infinity;
   }
 
   takeDue(untilMs: number): VirtualTimer | undefined {
-    const next = this.#timers.at(-1);
-    if (next === undefined || next.dueAtMs > untilMs) return undefined;
-    return this.#timers.pop();
+    return this.nextDueAtMs > untilMs ? undefined : this.take();
   }
-
-  /** The first position whose timer is not later than this one. */
-  #positionOf(timer: VirtualTimer): number {
-    return firstWhere(this.#timers, (other) => !isLater(other, timer));
-  }
-}
-
-function isLater(left: VirtualTimer, right: VirtualTimer): boolean {
-  return left.dueAtMs === right.dueAtMs ? left.sequence > right.sequence : left.dueAtMs > right.dueAtMs;
 }

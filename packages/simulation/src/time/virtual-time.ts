@@ -8,9 +8,8 @@
  *   ST3  No event runs while the simulation waits for real work (`hold`).
  */
 import type { CancelTimer } from "@aspenjs/runtime";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, PriorityQueue } from "@aspenjs/runtime/internal";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
-import { EventQueue, type ScheduledEvent } from "./event-queue.ts";
 import { runInTurns } from "../event-loop/turns.ts";
 
 const RANK_BOUND = 2 ** 20;
@@ -22,8 +21,21 @@ export type RunOutcome =
   /** No events are left. */
   | "idle";
 
+interface ScheduledEvent {
+  readonly dueUs: number;
+  /** Events at the same time run by rank, and with equal ranks in the order in which they were scheduled. */
+  readonly rank: number;
+  readonly sequence: number;
+  readonly run: () => void;
+}
+
+function isBefore(left: ScheduledEvent, right: ScheduledEvent): boolean {
+  if (left.dueUs !== right.dueUs) return left.dueUs < right.dueUs;
+  return left.rank === right.rank ? left.sequence < right.sequence : left.rank < right.rank;
+}
+
 export class VirtualTime {
-  readonly #events = new EventQueue();
+  readonly #events = new PriorityQueue(isBefore);
   readonly #random: SeededRandom;
   #nowUs = 0;
   #sequence = 0;
@@ -50,11 +62,9 @@ export class VirtualTime {
   at(dueUs: number, run: () => void, rank: number): CancelTimer {
     assert(dueUs >= this.#nowUs, "an event is in the future (ST1)");
     this.#sequence += 1;
-    const event: ScheduledEvent = { dueUs, rank, sequence: this.#sequence, run, isCancelled: false };
+    const event: ScheduledEvent = { dueUs, rank, sequence: this.#sequence, run };
     this.#events.add(event);
-    return () => {
-      event.isCancelled = true;
-    };
+    return () => this.#events.remove(event);
   }
 
   /** Stops virtual time during work that takes real time, such as writing to a real disk (ST3). */
@@ -84,7 +94,7 @@ export class VirtualTime {
   }
 
   #runNext(untilUs: number): RunOutcome | undefined {
-    const next = this.#events.peek();
+    const next = this.#events.first;
     if (next === undefined || next.dueUs > untilUs) {
       this.#nowUs = Math.max(this.#nowUs, untilUs);
       return next === undefined ? "idle" : "timeUp";

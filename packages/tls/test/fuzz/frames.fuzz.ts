@@ -3,7 +3,7 @@ import { defineTarget } from "@aspenjs/fuzz";
 import { FrameBuffer } from "../../src/frames/frame-buffer.ts";
 import { FrameDecoder } from "../../src/frames/frame-decoder.ts";
 import { FRAME_KINDS, type FrameKind } from "../../src/frames/frame-kind.ts";
-import { VARINT_MAX } from "../../src/frames/varint.ts";
+import { VARINT_MAX } from "@aspenjs/codec/internal";
 import { frame } from "../../src/testing/frames.ts";
 
 const FRAME_BYTES_MAX = 4_096;
@@ -81,7 +81,7 @@ export const target = defineTarget<Decoding>({
     },
     {
       name: "padded integers",
-      file: "packages/tls/src/frames/varint.ts",
+      file: "packages/codec/src/encodings/varint.ts",
       find: "return byte === 0 && index > 0 ? VARINT_MALFORMED : value;",
       replace: "return value;",
     },

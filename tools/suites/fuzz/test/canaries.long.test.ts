@@ -9,7 +9,7 @@ const SEED = 1;
 /** Kind of finding, target, and a part of the name of the planted bug. */
 const QUICK = [
   ["crash", "tls/protocol-name"],
-  ["form", "protocol/base32"],
+  ["form", "codec/base32"],
   ["hang", "operator/duration"],
   ["allocation", "protocol/admission-request"],
   ["prototype", "protocol/admission-request"],

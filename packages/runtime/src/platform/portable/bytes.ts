@@ -1,5 +1,8 @@
 /** The functions of `collections/bytes.ts` in plain JavaScript. */
+import { utf8ByteLength } from "../../collections/utf8-length.ts";
+
 export { concatBytes as joinBytes } from "../../collections/concat-bytes.ts";
+export { utf8ByteLength as textByteLength };
 
 /** Up to this length, a loop is faster than a call of the browser's encoder or decoder. */
 const SHORT_TEXT_MAX = 64;
@@ -61,23 +64,13 @@ export function base64UrlToBytes(text: string): Uint8Array {
 }
 
 export function textToBytes(text: string): Uint8Array {
-  const isShortAscii = text.length <= SHORT_TEXT_MAX && textByteLength(text) === text.length;
+  const isShortAscii = text.length <= SHORT_TEXT_MAX && utf8ByteLength(text) === text.length;
   return isShortAscii ? latin1ToBytes(text) : encoder.encode(text);
 }
 
 export function bytesToText(bytes: Uint8Array): string {
   const isShortAscii = bytes.length <= SHORT_TEXT_MAX && bytes.every((byte) => byte < 0x80);
   return isShortAscii ? bytesToLatin1(bytes) : decoder.decode(bytes);
-}
-
-export function textByteLength(text: string): number {
-  let byteLength = text.length;
-  for (let index = 0; index < text.length; index += 1) {
-    const code = text.codePointAt(index) ?? 0;
-    if (code >= 0x80) byteLength += code < 0x800 ? 1 : 2;
-    if (code > 0xffff) index += 1;
-  }
-  return byteLength;
 }
 
 /**
