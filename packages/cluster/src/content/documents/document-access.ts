@@ -19,7 +19,6 @@ import type { WriteFence } from "../../core/replication/write-fence.ts";
 import type { SpaceGuard } from "../../core/space/space-guard.ts";
 import type { ShownTicket } from "../../core/tickets/ticket-checker.ts";
 import { assertEndsInTime } from "../../core/tickets/ticket-lineage.ts";
-import { usesRows } from "./catalog/document-catalog.ts";
 import { endOfGrants } from "./catalog/document-tickets.ts";
 import { assertMayTransfer, isTransferred } from "./catalog/transfer-scope.ts";
 import type { NodeDocuments } from "./node-documents.ts";
@@ -65,7 +64,7 @@ export async function addDocument(
     if (ticket === undefined) return;
     // The record of the old ticket is kept, because that ticket stays in use until the new one is in the catalog.
     const before = replaced && createMemoryDocument({ keys: replaced.keys }).author;
-    await documents.tickets.record(id, { author, issuerId: shown.id, expiresAtMs }, (other) => other !== before);
+    await documents.tickets.recordJoined(id, { author, issuerId: shown.id, expiresAtMs }, before);
   });
   if (ticket !== undefined || isTransferred(row)) await documents.review();
   return row;
@@ -116,7 +115,7 @@ function mayWiden({ imported }: CatalogedDocument, change: DocumentSettingsChang
  * @throws AspenError
  */
 export async function shareDocument(
-  { documents, directory, transport, clock, random, state, space }: DocumentAccessDeps,
+  { documents, directory, transport, clock, random, space }: DocumentAccessDeps,
   row: CatalogedDocument,
   { grants, ttlMs }: ShareDocumentRequest,
   shown: ShownTicket,
@@ -128,15 +127,9 @@ export async function shareDocument(
     peers: ticketPeersOf(directory.membersForTicket(transport)),
   });
   const issued = { author: decodeDocumentTicket(ticket).author.id, issuerId: shown.id, expiresAtMs };
-  if (usesRows(state)) {
-    // Only a ticket without an expiry needs free space. The rows of expired tickets make room for new ones, so readers
-    // get tickets from a full cluster too.
-    if (ttlMs === undefined) await space?.content.admitDocumentWrite(TICKET_BYTES, false);
-    await documents.tickets.recordInRow(row.documentId, issued);
-  } else {
-    await documents.use(row, ({ id, replica }) =>
-      documents.tickets.record(id, issued, (author) => replica.set.isRevoked(author)),
-    );
-  }
+  // Only a ticket without an expiry needs free space. The rows of expired tickets make room for new ones, so readers
+  // get tickets from a full cluster too.
+  if (ttlMs === undefined) await space?.content.admitDocumentWrite(TICKET_BYTES, false);
+  await documents.tickets.recordIssued(row.documentId, issued);
   return ticket;
 }

@@ -70,8 +70,7 @@ export class DocumentRevocations {
   }
 
   async #search(): Promise<void> {
-    const { state, catalog, tickets, clock } = this.#deps;
-    if (state.machine.scanSystem === undefined) for (const { documentId } of catalog.page()) this.#due.add(documentId);
+    const { state, tickets, clock } = this.#deps;
     const prefix = documentIssuersKey("");
     let count = 0;
     for (const entry of systemEntries(state.machine, prefix)) {

@@ -22,12 +22,13 @@ import type { BackgroundFaults } from "../../tasks/background-faults.ts";
 import { RepeatingTask } from "../../tasks/repeating-task.ts";
 import { settled } from "../../tasks/service.ts";
 import type { LargeValues } from "../blobs/large-values.ts";
-import { DocumentCatalog, documentMissing, usesRows } from "./catalog/document-catalog.ts";
+import { DocumentCatalog, documentMissing } from "./catalog/document-catalog.ts";
 import { DocumentTickets } from "./catalog/document-tickets.ts";
 import { ClientWrites } from "./client-writes.ts";
 import { gatherDocuments } from "./document-gathering.ts";
 import { DocumentRevocations, type DocumentRevocationsDeps } from "./document-revocations.ts";
 import { documentRoom, exchangeWithinRoom } from "./document-space.ts";
+import { mayHaveForeignChanges } from "./replicas/foreign-changes.ts";
 import { DocumentRepairs } from "./replicas/document-repairs.ts";
 import { MemberDifferences } from "./replicas/member-differences.ts";
 import { OpenReplicas } from "./replicas/open-replicas.ts";
@@ -446,16 +447,3 @@ export class NodeDocuments implements MemberDocuments {
   }
 }
 
-/**
- * Whether the document files may have changed without their index. That is possible below the write level
- * `documentRows`, where a node that keeps no index, or a recovery, may have written them last.
- */
-function mayHaveForeignChanges(state: ConsensusGateway): boolean {
-  try {
-    return !usesRows(state);
-  } catch (error) {
-    // A damaged state must not throw here, because the node has to start in order to be repaired.
-    if (error instanceof AspenError) return true;
-    throw error;
-  }
-}

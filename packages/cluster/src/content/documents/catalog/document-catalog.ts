@@ -6,9 +6,8 @@
  * KI1  A document has one name in the cluster, and a name one document.
  * KI2  Members delete a replica only when the catalog says that the document was removed, not when it lacks the
  *      document: a node that has lost its state knows no document for a while.
- * KI3  A document is either in the list or in a row. Linked documents are in the list, and so are all others while a
- *      member may have a release that reads only the list. The list exists from the first document on, even if it is
- *      empty.
+ * KI3  A document is either in the list or in a row. Linked documents are in the list. Others that a stored list
+ *      contains move to rows with later changes. The list exists from the first document on, even if it is empty.
  */
 import { isDeepStrictEqual } from "node:util";
 import { mustDecode } from "@aspenjs/codec/internal";
@@ -20,7 +19,6 @@ import {
   type DocumentSettings,
   type DocumentSettingsChange,
 } from "@aspenjs/kv";
-import { WRITE_LEVELS, writeLevelIn } from "@aspenjs/kv/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 import {
   decodeDocumentCatalog,
@@ -159,8 +157,7 @@ export class DocumentCatalog {
       throw new AspenError("conflict", `another client has just changed the document "${added.name}"; try again`);
     };
     // A document that gets a row of its own does not change the shared list, so it need not queue behind other changes.
-    const isRow = usesRows(this.#state) && !isLinked(document);
-    if (!isRow || !(await this.#replace(added.name, next))) await this.#update(added.name, next);
+    if (isLinked(document) || !(await this.#replace(added.name, next))) await this.#update(added.name, next);
     return document;
   }
 
@@ -243,14 +240,13 @@ export class DocumentCatalog {
     assert(documentId !== undefined, "a change concerns a document");
     const rowKey = DOCUMENT_ROW_PREFIX + name;
     const idKey = DOCUMENT_ID_PREFIX + documentId;
-    const hasRows = usesRows(this.#state);
     const values = new Map<string, Uint8Array | undefined>([
       [rowKey, undefined],
-      [idKey, after === undefined && hasRows ? new Uint8Array(0) : undefined],
+      [idKey, after === undefined ? new Uint8Array(0) : undefined],
     ]);
     const listed = [after ?? [], this.#list.documents.filter((each) => each !== before)].flat();
-    const isNewRow = hasRows && before === undefined && after !== undefined && !isLinked(after);
-    const moved = isNewRow ? [after] : listed.filter((each) => hasRows && !isLinked(each)).slice(0, MOVED_MAX);
+    const isNewRow = before === undefined && after !== undefined && !isLinked(after);
+    const moved = isNewRow ? [after] : listed.filter((each) => !isLinked(each)).slice(0, MOVED_MAX);
     for (const { key, value } of moved.flatMap(documentEntries)) values.set(key, value);
     if (!isNewRow || !this.isUsed) {
       const documents = listed
@@ -259,18 +255,10 @@ export class DocumentCatalog {
       const others = this.removedIds.filter((each) => each !== documentId);
       const removedIds =
         after === undefined ? [...others, documentId].slice(-protocolLimits.removedDocumentsMax) : others;
-      values.set(DOCUMENT_CATALOG_KEY, encodeWithinLimit({ documents, removedIds }, hasRows));
+      values.set(DOCUMENT_CATALOG_KEY, encodeWithinLimit({ documents, removedIds }));
     }
     return writeSystemEntries(this.#state, values, [DOCUMENT_CATALOG_KEY, rowKey, idKey]);
   }
-}
-
-/**
- * Whether the releases of all members can read documents and tickets that are stored in system keys of their own
- * (rows).
- */
-export function usesRows({ machine }: ConsensusGateway): boolean {
-  return writeLevelIn(machine) >= WRITE_LEVELS.documentRows;
 }
 
 /**
@@ -302,12 +290,10 @@ function decodeOrReject(bytes: Uint8Array): Catalog {
   );
 }
 
-function encodeWithinLimit(catalog: Catalog, hasRows: boolean): Uint8Array {
+function encodeWithinLimit(catalog: Catalog): Uint8Array {
   const { documentsMax } = protocolLimits;
   const bytes = catalog.documents.length > documentsMax ? undefined : encodeDocumentCatalog(catalog);
   if (bytes !== undefined && bytes.byteLength <= apiLimits.valueBytesMax) return bytes;
-  const message = hasRows
-    ? `a cluster exports, imports or joins at most ${documentsMax} documents. Remove one first, which loses it unless it has another copy`
-    : `a cluster has at most ${documentsMax} documents until all members and their data directories are upgraded`;
+  const message = `a cluster exports, imports or joins at most ${documentsMax} documents. Remove one first, which loses it unless it has another copy`;
   throw new AspenError("resource_exhausted", message, { details: { max: documentsMax } });
 }

@@ -7,27 +7,22 @@ import { systemEntries } from "../../../core/replication/system-entries.ts";
 import type { RevokedTickets } from "../../../core/tickets/revoked-tickets.ts";
 import { DocumentTickets } from "./document-tickets.ts";
 
-test("all tickets that a document may have are recorded at once, and forgotten when they have expired", async () => {
+test("a joined document keeps the records of its new ticket and of the one that is still in use", async () => {
   const clock = createVirtualClock();
   const { state } = new LoneConsensus(clock);
   const revoked = { refresh: () => {}, covers: () => false } as unknown as RevokedTickets;
   const tickets = new DocumentTickets({ state, revoked, clock });
   const issuerId = "00".repeat(protocolLimits.ticketIdBytes);
-  const record = (number: number) => {
-    const author = number.toString(16).padStart(64, "0");
-    return tickets.record("notes", { author, issuerId, expiresAtMs: clock.wallMs() + 60_000 }, () => false);
+  const [first = "", second = "", third = ""] = ["1", "2", "3"].map((digit) => digit.repeat(64));
+  const join = async (author: string, keptAuthor?: string) => {
+    await tickets.recordJoined("notes", { author, issuerId, expiresAtMs: undefined }, keptAuthor);
+    const stored = state.machine.get(documentIssuersKey("notes"))?.value ?? Uint8Array.of();
+    return decodeDocumentIssuers(stored).map((each) => each.author);
   };
-  const rowCount = () =>
-    decodeDocumentIssuers(state.machine.get(documentIssuersKey("notes"))?.value ?? Uint8Array.of()).length;
-  const max = protocolLimits.documentTicketsMax;
-  const outcomes = await Promise.allSettled(Array.from({ length: max + 1 }, (_, number) => record(number)));
-  expect(outcomes.filter(({ status }) => status === "rejected").slice(0, 2)).toMatchObject([
-    { reason: { code: "resource_exhausted" } },
-  ]);
-  expect(rowCount()).toBe(max);
-  await clock.advance(61_000);
-  await record(max);
-  expect(rowCount()).toBe(1);
+  expect(await join(first)).toEqual([first]);
+  expect(await join(second, first)).toEqual([first, second]);
+  expect(await join(third, second)).toEqual([second, third]);
+  expect(await join(third, third)).toEqual([third]);
 });
 
 test("a ticket writes a row of its own, and removes expired ones", async () => {
@@ -37,7 +32,7 @@ test("a ticket writes a row of its own, and removes expired ones", async () => {
   const issuerId = "00".repeat(protocolLimits.ticketIdBytes);
   const tickets = new DocumentTickets({ state, revoked, clock });
   const record = (digit: string, expiresAtMs?: number) =>
-    tickets.recordInRow("notes", { author: digit.repeat(64), issuerId, expiresAtMs });
+    tickets.recordIssued("notes", { author: digit.repeat(64), issuerId, expiresAtMs });
   await Promise.all([record("1"), record("2", clock.wallMs() + 10), record("3", clock.wallMs() + 9_000)]);
   await clock.advance(1_000);
   await record("4");

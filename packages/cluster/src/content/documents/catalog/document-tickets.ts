@@ -9,9 +9,9 @@
 import type { Grant, SharedDocument } from "@aspenjs/docs-crdt";
 import type { PeerProof } from "@aspenjs/docs-crdt/internal";
 import { limits as apiLimits, type KeyValueEntry } from "@aspenjs/kv";
-import { protocolLimits, ticketError } from "@aspenjs/protocol";
+import { ticketError } from "@aspenjs/protocol";
 import { decodeDocumentIssuers, documentIssuersKey, encodeDocumentIssuers } from "@aspenjs/protocol/internal";
-import { AspenError, type Clock } from "@aspenjs/runtime";
+import type { Clock } from "@aspenjs/runtime";
 import type { ConsensusGateway } from "../../../core/replication/consensus-gateway.ts";
 import { systemEntries, writeSystemEntries } from "../../../core/replication/system-entries.ts";
 import { SystemValue } from "../../../core/replication/system-value.ts";
@@ -26,12 +26,6 @@ export interface DocumentTicketsDeps {
 
 type Issuers = ReturnType<typeof decodeDocumentIssuers>;
 
-interface Addition {
-  readonly added: Issuers[number];
-  readonly isOver: (author: string) => boolean;
-  readonly written: PromiseWithResolvers<void>;
-}
-
 export const REPLACE_TICKET =
   'get a new one, and give it to "aspen peer-cluster add" or "aspen doc join" under the same name';
 
@@ -44,21 +38,16 @@ export class DocumentTickets {
   readonly #checked = new WeakMap<SharedDocument, object>();
   /** The replicas of joined documents whose ticket was added with a client ticket that is now revoked. */
   readonly #withdrawn = new WeakSet<SharedDocument>();
-  /**
-   * The tickets that wait to be recorded, by document id. A document has an entry while a write of its list of tickets
-   * is running.
-   */
-  readonly #waiting = new Map<string, Addition[]>();
 
   constructor(deps: DocumentTicketsDeps) {
     this.#deps = deps;
   }
 
   /**
-   * Records a ticket like `record`, but in a system key of its own. Call it only if `usesRows` is true.
-   * @throws AspenError
+   * Records a ticket that the cluster issues, in a system key of its own. Call it before the ticket is handed out.
+   * @throws AspenError `unauthorized` if the issuer is revoked by now; as `RaftNode.propose`
    */
-  async recordInRow(documentId: string, added: Issuers[number]): Promise<void> {
+  async recordIssued(documentId: string, added: Issuers[number]): Promise<void> {
     const { state, clock } = this.#deps;
     const firstValid = rowKey(documentId, { author: "", expiresAtMs: clock.wallMs() });
     const values = new Map<string, Uint8Array | undefined>();
@@ -73,18 +62,18 @@ export class DocumentTickets {
   }
 
   /**
-   * Records a ticket in the document's single list of tickets, which every release can read. Call it before the ticket
-   * is handed out or used.
-   * @param isOver whether the row of an earlier author is no longer needed
-   * @throws AspenError `resource_exhausted`; `unauthorized` if the issuer is revoked by now; as `RaftNode.propose`
+   * Records the ticket with which the cluster joins a document, in the document's list of tickets. Call it before the
+   * ticket is used.
+   * @param keptAuthor the author of the ticket that is still in use. The list keeps no other ticket.
+   * @throws AspenError `unauthorized` if the issuer is revoked by now; as `RaftNode.propose`
    */
-  async record(documentId: string, added: Issuers[number], isOver: (author: string) => boolean): Promise<void> {
-    const written = Promise.withResolvers<void>();
-    const addition = { added, isOver, written };
-    const waiting = this.#waiting.get(documentId);
-    if (waiting === undefined) void this.#writeAll(documentId, [addition]);
-    else waiting.push(addition);
-    await written.promise;
+  async recordJoined(documentId: string, added: Issuers[number], keptAuthor: string | undefined): Promise<void> {
+    const issuers = this.#issuersOf(documentId);
+    await this.#deps.state.freshen("linearizable");
+    await issuers.update(() => [
+      ...(issuers.value ?? []).filter(({ author }) => author === keptAuthor && author !== added.author),
+      added,
+    ]);
     this.#assertNotRevoked(added.issuerId);
   }
 
@@ -96,43 +85,6 @@ export class DocumentTickets {
     const { revoked } = this.#deps;
     revoked.refresh();
     if (revoked.covers(issuerId)) throw ticketError("revoked");
-  }
-
-  /**
-   * Writes the waiting tickets in batches. A server may ask for hundreds of tickets at once, and separate
-   * compare-and-swaps of one list would make each other fail.
-   */
-  async #writeAll(documentId: string, waiting: Addition[]): Promise<void> {
-    this.#waiting.set(documentId, waiting);
-    while (waiting.length > 0) {
-      const batch = waiting.splice(0);
-      await this.#write(documentId, batch).catch((error: unknown) => {
-        for (const { written } of batch) written.reject(error);
-      });
-    }
-    this.#waiting.delete(documentId);
-  }
-
-  async #write(documentId: string, batch: readonly Addition[]): Promise<void> {
-    const { state, clock } = this.#deps;
-    const max = protocolLimits.documentTicketsMax;
-    const issuers = this.#issuersOf(documentId);
-    const authors = new Set(batch.map(({ added }) => added.author));
-    let fitting = 0;
-    await state.freshen("linearizable");
-    await issuers.update(() => {
-      const nowMs = clock.wallMs();
-      const kept = (issuers.value ?? []).filter(({ author, expiresAtMs = Infinity }) => {
-        return !authors.has(author) && expiresAtMs >= nowMs && !batch.every(({ isOver }) => isOver(author));
-      });
-      fitting = max - kept.length;
-      return fitting > 0 ? [...kept, ...batch.slice(0, fitting).map(({ added }) => added)] : undefined;
-    });
-    const message = `a document has at most ${max} valid tickets; revoke some, or wait until they expire`;
-    for (const [position, { written }] of batch.entries()) {
-      if (position < fitting) written.resolve();
-      else written.reject(new AspenError("resource_exhausted", message, { details: { max } }));
-    }
   }
 
   /** Deletes the ticket records of a document that was removed. @throws AspenError as `RaftNode.propose` */
