@@ -446,4 +446,3 @@ export class NodeDocuments implements MemberDocuments {
     void this.#deps.faults.run(task, work).finally(() => this.#running.delete(task));
   }
 }
-
