@@ -1,22 +1,17 @@
 /**
- * A "claim" is an `flock` on an empty file. Unlike the other locks here, it works across containers, and survives when
- * the program reads or copies its own files. Node.js has no `flock`, but this lock belongs to the open file, so the
- * `flock` command can take it on a descriptor of this process and then exit.
+ * A "claim" is the lock on an empty file that every store takes. It works across containers, and survives when the
+ * program reads or copies its own files.
  *
  * Only the holder removes the file, and does so before it unlocks. So a new lock is valid only if the path still leads
  * to the locked file afterwards.
  */
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { closeSync, constants, fchownSync, fstatSync, openSync, statSync, unlinkSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { text } from "node:stream/consumers";
 import { PRIVATE_FILE_MODE } from "../durable-file.ts";
 import { systemErrorCode } from "../file-access.ts";
 import { NOT_CHANGEABLE } from "../file-modes.ts";
 import { retryWhileHeldSync } from "../held-files.ts";
-import { isShortage } from "../shortage.ts";
-import { lockInKeeper } from "./claim-keeper.ts";
+import { lockOnLinux } from "./linux-locks.ts";
 
 /** `O_EXLOCK | O_NONBLOCK`, with which `open` takes this lock on macOS and BSD. */
 export const BSD_LOCK_FLAGS = /darwin|bsd/.test(process.platform) ? 0x24 : 0;
@@ -50,7 +45,7 @@ export async function takeClaim(name: string, isFileKept = false): Promise<Relea
   };
   try {
     giveToOwner(path, descriptor);
-    unlock = await lock(path, descriptor);
+    unlock = BSD_LOCK_FLAGS === 0 ? await lockOnLinux(path, descriptor) : () => {};
     if (unlock === undefined || !hasName()) {
       close();
       return undefined;
@@ -84,33 +79,4 @@ function giveToOwner(path: string, descriptor: number): void {
     // Root in a container may lack the right to change owners, or may not know the owner's id.
     if (!NOT_CHANGEABLE.includes(systemErrorCode(error))) throw error;
   }
-}
-
-async function lock(path: string, descriptor: number): Promise<Release | undefined> {
-  if (BSD_LOCK_FLAGS !== 0) return () => {};
-  try {
-    return await runFlock(descriptor).catch((error: unknown) => {
-      if (["ENOENT", "EACCES"].includes(systemErrorCode(error))) return lockInKeeper(path);
-      throw error;
-    });
-  } catch (error) {
-    if (isShortage(error)) throw error;
-    // This is only a warning, because stores must also run where no process may be started or the file system has no
-    // `flock`. Their other lock still holds.
-    process.emitWarning(`Aspen cannot lock ${path} (${String(error)}): do not share it between containers`);
-    return () => {};
-  }
-}
-
-async function runFlock(descriptor: number): Promise<Release | undefined> {
-  // The standard directories come first, so that every process on the machine finds `flock`, whatever its own `PATH`.
-  const env = { PATH: `/usr/bin:/bin:${process.env["PATH"] || "/usr/local/bin"}` };
-  const child = spawn("flock", ["-xn", "0"], { env, stdio: [descriptor, "ignore", "pipe"] });
-  await once(child, "spawn");
-  const [problem] = await Promise.all([child.stderr && text(child.stderr), once(child, "exit")]);
-  if (child.exitCode === 0) return () => {};
-  // `flock` fails without a message if the lock is held. The exit code does not identify that case, because BusyBox's
-  // `flock` uses the same code for other failures.
-  if (!problem) return undefined;
-  throw new Error(problem.trim());
 }

@@ -6,7 +6,7 @@ import { constants } from "node:fs";
 import { open, stat } from "node:fs/promises";
 import { createServer } from "node:net";
 import { join } from "node:path";
-import { addClaim } from "../compat/add-claim.ts";
+import { addClaim } from "./add-claim.ts";
 import { BSD_LOCK_FLAGS } from "./claim.ts";
 import { PRIVATE_FILE_MODE } from "../durable-file.ts";
 import { systemErrorCode } from "../file-access.ts";

@@ -4,7 +4,7 @@
  * so a writer also holds an `flock` (see `claim.ts`).
  */
 import { access, constants } from "node:fs/promises";
-import { addClaim } from "../compat/add-claim.ts";
+import { addClaim } from "./add-claim.ts";
 import { takeClaim } from "./claim.ts";
 import type { SqlDatabase } from "../checked-table/sql-database.ts";
 import { createEmptyFile } from "../durable-file.ts";

@@ -1,6 +1,6 @@
 /**
- * Locks that end with their process, even after `kill -9`. Node.js has no file locks, so each kind uses another
- * mechanism. One kind cannot replace another, because all releases must take the same locks to exclude each other.
+ * Locks that end with their process, even after `kill -9`. All of them include a claim (see `claim.ts`), so any two
+ * processes that open one store exclude each other.
  * @packageDocumentation
  */
 export { takeClaim } from "./claim.ts";

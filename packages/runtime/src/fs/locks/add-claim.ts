@@ -1,9 +1,9 @@
-import { takeClaim } from "../locks/claim.ts";
+import { takeClaim } from "./claim.ts";
 
 /**
- * Takes an `flock` on `path` in addition to the lock that `unlock` releases, which is the one that earlier releases
- * look for. Those releases may run on the same directory, so the `flock` cannot replace that lock. Afterwards the caller
- * holds both locks or neither.
+ * Takes the claim on `path` in addition to the lock that `unlock` releases. Afterwards the caller holds both locks or
+ * neither. The other lock comes first, so that a second opener in this process never opens the claim's file: closing
+ * that file would end the claim's POSIX lock.
  */
 export async function addClaim<Done>(
   path: string,
