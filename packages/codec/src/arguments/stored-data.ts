@@ -1,5 +1,5 @@
 /** Checks and copies that the public functions of the packages for storage share. */
-import { anObject, aText, invalidArgument, isBytes, oneOf, type ArgumentCheck } from "@aspenjs/runtime/internal";
+import { aText, invalidArgument, isBytes, tagged, type ArgumentCheck } from "@aspenjs/runtime/internal";
 
 /** Accepts the path of a file or directory. */
 export function aPath(): ArgumentCheck {
@@ -12,11 +12,7 @@ export function aPath(): ArgumentCheck {
 
 /** Checks an object by the check for its `kind`. */
 export function byKind(checks: Readonly<Record<string, ArgumentCheck>>): ArgumentCheck {
-  const checkKind = anObject({ kind: oneOf(...Object.keys(checks)) });
-  return (value, name) => {
-    checkKind(value, name);
-    checks[(value as { readonly kind: string }).kind]?.(value, name);
-  };
+  return tagged("kind", checks);
 }
 
 /**

@@ -1,3 +1,4 @@
+import { describeType, unsupportedField } from "@aspenjs/runtime/internal";
 import * as is from "./shapes.ts";
 import { notASignal, wrongCall } from "./signature.ts";
 
@@ -19,7 +20,7 @@ export const COMMON_OPTIONS = {
 export function assertKnownOptions(options: unknown, known: readonly string[] | OptionShapes, example: string): void {
   const problem = is.isFields(options)
     ? (notASignal(options) ?? fieldProblem(options, known))
-    : is.mismatch("an object", options);
+    : is.mismatch("an object", options, describeType);
   if (problem !== undefined) throw wrongCall(`options${problem}`, example);
 }
 
@@ -28,7 +29,7 @@ function fieldProblem(options: object, known: readonly string[] | OptionShapes):
   const shapes: OptionShapes = is.isFields(known) ? known : COMMON_OPTIONS;
   for (const [name, value] of Object.entries(options)) {
     if (value === undefined) continue;
-    if (!names.includes(name)) return is.unsupported("", name, is.onlyFields(names));
+    if (!names.includes(name)) return unsupportedField(name, is.onlyFields(names));
     const problem = shapes[name]?.(value);
     if (problem !== undefined) return `.${name}${problem}`;
   }

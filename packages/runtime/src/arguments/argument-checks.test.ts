@@ -8,6 +8,7 @@ import {
   A_RANDOM,
   A_SIGNAL,
   anArray,
+  anExactObject,
   anInteger,
   anObject,
   aNumber,
@@ -33,20 +34,20 @@ test.each([
 });
 
 test.each([
-  [someBytes(), "secret", "x must be a Uint8Array, and was a string"],
-  [someBytes(), new Uint16Array(1), "x must be a Uint8Array, and was an object of the type Uint16Array"],
-  [someBytes({ byteLength: 32 }), new Uint8Array(3), "x must be a Uint8Array of 32 bytes, and was 3 bytes"],
-  [aText(), "\uD83C", "x must be a string without a lone surrogate, and was a string"],
-  [aText({ nonEmpty: true }), "", "x must be a string that is not empty, and was an empty string"],
-  [anInteger(), 0.5, "x must be an integer of at least 0, and was 0.5"],
-  [anInteger({ max: 3 }), 1n, "x must be an integer from 0 to 3, and was a bigint"],
-  [aNumber(), Number.NaN, "x must be a number of at least 0, and was NaN"],
-  [optional(A_BOOLEAN), null, "x must be true or false, and was null"],
-  [oneOf("a", "b"), ["a"], 'x must be one of "a", "b", and was an array'],
-  [anArray(A_FUNCTION), Object.assign([], { length: 1 }), "x[0] must be a function, and was undefined"],
-  [anObject({ clock: A_CLOCK }), { clock: {} }, "x.clock must be a Clock, with a method nowMs, and was an object"],
-  [A_RANDOM, () => 0, "x must be a Random, and was a function"],
-  [A_LOGGER, Promise.resolve(), "x must be a Logger, with a method log, and was a promise; await it first"],
+  [someBytes(), "secret", "x must be a Uint8Array, not a string"],
+  [someBytes(), new Uint16Array(1), "x must be a Uint8Array, not an object of the type Uint16Array"],
+  [someBytes({ byteLength: 32 }), new Uint8Array(3), "x must be a Uint8Array of 32 bytes, not 3 bytes"],
+  [aText(), "\uD83C", "x must be a string without a lone surrogate, not a string"],
+  [aText({ nonEmpty: true }), "", "x must be a string that is not empty, not an empty string"],
+  [anInteger(), 0.5, "x must be an integer of at least 0, not 0.5"],
+  [anInteger({ max: 3 }), 1n, "x must be an integer from 0 to 3, not a bigint"],
+  [aNumber(), Number.NaN, "x must be a number of at least 0, not NaN"],
+  [optional(A_BOOLEAN), null, "x must be true or false, not null"],
+  [oneOf("a", "b"), ["a"], 'x must be one of "a", "b"'],
+  [anArray(A_FUNCTION), Object.assign([], { length: 1 }), "x[0] is missing: it must be a function"],
+  [anObject({ clock: A_CLOCK }), { clock: {} }, "x.clock must be a Clock, with a method nowMs, not an object"],
+  [A_RANDOM, () => 0, "x must be a Random, not a function"],
+  [A_LOGGER, Promise.resolve(), 'x must be a Logger, with a method log, not a promise (is an "await" missing?)'],
 ])("names the argument, the expectation and the value in row %#", (check, value, message) => {
   expect(() => check(value, "x")).toThrow(expect.objectContaining({ code: "invalid_request", message }));
 });
@@ -58,4 +59,11 @@ test.each([
 ])("reports the size and the limit in row %#", (check, value, code) => {
   const details = { size: 3, max: 2, outcome: "not_applied" };
   expect(() => check(value, "x")).toThrow(expect.objectContaining({ code, details }));
+});
+
+test("without a name, a check returns the problem with its path, and does not throw", () => {
+  const check = anExactObject({ items: anArray(optional(anInteger())) });
+  expect(check({ items: [1, undefined] })).toBeUndefined();
+  expect(check({ items: [1, -1] })).toBe(".items[1] must be an integer of at least 0, not -1");
+  expect(check({ item: [] })).toBe(".item is not supported here: the fields are items");
 });

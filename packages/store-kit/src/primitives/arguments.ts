@@ -1,20 +1,21 @@
 import { limits } from "@aspenjs/kv";
 import { assertKnownOptions } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
+import { A_FUNCTION, mismatch, oneOf } from "@aspenjs/runtime/internal";
 
 export { refusalOfOptions } from "@aspenjs/kv/internal";
 
 /** @throws AspenError `invalid_request` */
 export function assertInteger(what: string, value: unknown, min: number, max: number): asserts value is number {
   if (typeof value === "number" && Number.isInteger(value) && value >= min && value <= max) return;
-  throw new AspenError("invalid_request", `${what} must be a whole number from ${min} to ${max}`, {
+  throw new AspenError("invalid_request", what + mismatch(`a whole number from ${min} to ${max}`, value), {
     details: { min, max },
   });
 }
 
 /** @throws AspenError `invalid_request` */
 export function assertFunction(what: string, value: unknown): void {
-  if (typeof value !== "function") throw new AspenError("invalid_request", `${what} must be a function`);
+  A_FUNCTION(value, what);
 }
 
 /**
@@ -38,16 +39,12 @@ export function assertWaitOptions(options: unknown, names: readonly string[] = [
 export function wholeMs(what: string, value: unknown, min = 0, max: number = limits.leaseTtlMsMax): number {
   const ms = typeof value === "number" ? Math.max(0, Math.ceil(value)) : Number.NaN;
   if (ms >= min && ms <= max) return ms;
-  throw new AspenError("invalid_request", `${what} must be a number of milliseconds from ${min} to ${max}`, {
+  throw new AspenError("invalid_request", what + mismatch(`a number of milliseconds from ${min} to ${max}`, value), {
     details: { min, max },
   });
 }
 
 /** @throws AspenError `invalid_request` */
 export function assertOneOf(what: string, value: unknown, allowed: readonly unknown[]): void {
-  if (allowed.includes(value)) return;
-  throw new AspenError(
-    "invalid_request",
-    `${what} is one of ${allowed.map((each) => JSON.stringify(each)).join(", ")}`,
-  );
+  if (!allowed.includes(value)) oneOf(...allowed)(value, what);
 }
