@@ -84,8 +84,17 @@ async function runOnce(run: Run): Promise<NodeExit | "restart"> {
     fault ??= error instanceof AspenError ? error : new AspenError("internal", String(error), { cause: error });
     ended.resolve("failed");
   };
+  const { dataDirectory, announce, allowedOrigins, isRelay, isPortMapped, nodeId, logStore } = options;
   const builder = new NodeBuilder({
-    ...options,
+    dataDirectory,
+    announce,
+    allowedOrigins,
+    isRelay,
+    isPortMapped,
+    nodeId,
+    logStore,
+    config: options.config,
+    driftBounds: options.driftBounds,
     ...run.tracing,
     listen: listenOf(options, ticket),
     secret,
@@ -140,7 +149,7 @@ async function enterCluster(node: AspenNode, { options, ticket, logger }: Run, e
   } else if (!node.isInitialized) {
     logger.log("info", waitingText(options, ticket !== undefined));
     if (ticket !== undefined && !mayInitialize(options)) await joinCluster(node, ticket, logger, ending);
-    else if (options.bootstrap !== undefined) node.gather(options.bootstrap);
+    else if (options.bootstrap !== undefined) node.bootstrap(options.bootstrap);
   } else if (options.backups?.restore === "latest") {
     await restoreVoters(node, options.bootstrap?.foundingNodeCount ?? 1, logger, ending);
   }

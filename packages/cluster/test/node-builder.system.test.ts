@@ -46,6 +46,18 @@ async function close(node: AspenNode): Promise<void> {
   await node.stop();
 }
 
+test.each([
+  ["backup", { backup: { to: "backups" } }],
+  ["config.quota", { config: { quota: 1 } }],
+  ["discovery.member", { discovery: { member: [] } }],
+  ["discovery.dht.peers", { discovery: { dht: { listen: [], peers: [] } } }],
+  ["driftBounds.errorMs", { driftBounds: { warnMs: 1, alertMs: 2, errorMs: 3 } }],
+])("the unknown option %s is rejected before the data directory is created", async (name, options) => {
+  const refusal = { code: "invalid_request", message: expect.stringContaining(`options.${name} is not supported`) };
+  await expect(open(options as never)).rejects.toMatchObject(refusal);
+  expect(await readdir(root)).toEqual([]);
+});
+
 describe("a data directory", () => {
   test("gives a node its identity at the first start, which only its owner can read", async () => {
     const first = await open({ nodeId: 7 });

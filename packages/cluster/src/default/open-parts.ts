@@ -39,6 +39,7 @@ import { clientsWithin, readFilesMax } from "./file-limit.ts";
 import { openBackups, type NodeBackupOptions } from "./open-backups.ts";
 import { openLog, type OpenLogStore } from "./open-log.ts";
 import { openSqliteState } from "./open-state.ts";
+import { assertNodeOptions } from "./option-checks.ts";
 import manifest from "@aspenjs/cluster/package.json" with { type: "json" };
 
 /** Where a node keeps its data, which cluster it belongs to, and how it reaches other nodes. */
@@ -156,7 +157,9 @@ export class NodeBuilder {
   #openStateMachine: OpenStateMachine | undefined;
   #createTransport: CreateTransport = createDefaultTransport;
 
+  /** @throws AspenError `invalid_request` for an unknown option */
   constructor(options: NodeBuilderOptions) {
+    assertNodeOptions(options);
     this.#options = { ...options, dataDirectory: realDirectory(options.dataDirectory) };
   }
 
@@ -380,7 +383,7 @@ export class NodeBuilder {
  * await node.start();
  * await node.controller.init([node.record]); // once, to found the cluster
  */
-export function openDefaultNode(options: DefaultNodeOptions): Promise<AspenNode> {
+export async function openDefaultNode(options: DefaultNodeOptions): Promise<AspenNode> {
   return new NodeBuilder(options).open();
 }
 

@@ -1,5 +1,6 @@
 import type { BackupDestination } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
+import { anExactObject, aText, optional } from "@aspenjs/runtime/internal";
 import { SILENCE_MS_MAX } from "../limits.ts";
 import { encryptionOf } from "../variables.ts";
 import { Bucket } from "./bucket.ts";
@@ -22,12 +23,15 @@ export interface S3DestinationOptions {
   readonly silenceMsMax?: number;
 }
 
+const checkOptions = anExactObject({ bucket: aText({ nonEmpty: true }), folder: optional(aText()) }, ["silenceMsMax"]);
+
 /**
  * Opens a folder of a bucket as a destination of backups, without contacting the service.
  * @throws AspenError `unsupported` if `@aws-sdk/client-s3` is not installed; `invalid_request` for a wrong
- * `ASPEN_S3_*` variable
+ * option or `ASPEN_S3_*` variable
  */
 export async function openS3Destination(options: S3DestinationOptions): Promise<BackupDestination> {
+  checkOptions(options, "options");
   const { bucket, folder = "", silenceMsMax = SILENCE_MS_MAX } = options;
   const encryption = encryptionOf(process.env);
   const client = await createClient(await loadSdk(), silenceMsMax);
