@@ -62,6 +62,7 @@ const operation: fc.Arbitrary<TransactionOperation> = fc.oneof(
   fc.record({ kind: kind("delete"), key, returnPrevious: yes }, { requiredKeys: ["kind", "key"], ...plain }),
   fc
     .record({ kind: kind("deleteRange"), range, returnPrevious: yes }, { requiredKeys: ["kind", "range"], ...plain })
+    .filter((step) => step.range.kind === "prefix" || step.range.start !== "")
     .map((step) => (step.range.kind === "prefix" && step.range.prefix === "" ? { ...step, all: true } : step)),
   fc.record(
     {

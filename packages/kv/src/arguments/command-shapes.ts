@@ -68,14 +68,22 @@ function ownKind(name: WriteCommand["kind"]): is.Shape {
 const { pair, set, compareAndSwap, compareAndDelete } = valueShapes(is.bytes);
 export const deletion = request<Commands["delete"]>({ kind: ownKind("delete"), key, returnPrevious: nullableFlag });
 
+/** The first text that sorts after all keys that begin with an ASCII letter or digit. */
+const AFTER_ALPHABET = "{";
+
 /**
- * Only the caller's own store checks for the empty prefix. A namespace passes it on as a range, and `all` is not sent
- * to the cluster.
+ * Refuses the empty prefix, also if it is written as a range, such as `{ start: prefix, end: prefix + "~" }`. Only the
+ * caller's own store checks this. A namespace passes the prefix on as a range, and `all` is not sent to the cluster.
  */
 const notEveryKey: is.Shape = (command) => {
   const { range: deleted, all } = command as Commands["deleteRange"];
-  const isRefused = deleted.kind === "prefix" && deleted.prefix === "" && all !== true;
-  return isRefused ? ".range.prefix is empty, which deletes every key, so it needs all: true beside range" : undefined;
+  if (all === true) return undefined;
+  const remedy = "so it needs all: true beside range";
+  if (deleted.kind === "prefix") {
+    return deleted.prefix === "" ? `.range.prefix is empty, which deletes every key, ${remedy}` : undefined;
+  }
+  const coversAlphabet = deleted.start === "" && deleted.end >= AFTER_ALPHABET;
+  return coversAlphabet ? `.range.start is empty, which deletes every key from A to z, ${remedy}` : undefined;
 };
 const deleteRange = is.allOf(
   exact<Commands["deleteRange"]>({ kind, range, all: flag, returnPrevious: nullableFlag }),

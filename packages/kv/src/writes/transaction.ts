@@ -66,7 +66,7 @@ export type TransactionOperation =
   | {
       readonly kind: "deleteRange";
       readonly range: KeyRange;
-      /** Allows the empty prefix, which deletes every key except system keys. */
+      /** Allows the empty prefix, and a range from the empty text to beyond `z`. System keys are never deleted. */
       readonly all?: boolean;
       readonly returnPrevious?: boolean;
     }

@@ -195,6 +195,10 @@ function deleteOperation(line: OperationLine): TransactionOperation {
   if (range?.kind === "prefix" && range.prefix === "") {
     throw scanner.error(positionals[0]?.at ?? 0, "an empty prefix matches every key; use del --all to delete all keys");
   }
+  if (range?.kind === "range" && range.start === "") {
+    const remedy = "name the first key, or use del --all to delete all keys";
+    throw scanner.error(positionals[0]?.at ?? 0, `an empty start is before every key; ${remedy}`);
+  }
   if (range !== undefined) return { kind: "deleteRange", range, ...previous };
   return { kind: "delete", key: onlyKey(line), ...previous };
 }

@@ -180,6 +180,10 @@ describe("IT2: an error names its position and what was expected", () => {
     ["\nput a b --ttl=1s --lease=1", "line 2, column 18: --lease and --ttl exclude each other"],
     ["\ndel a --prefix --prefix", "line 2, column 16: duplicate flag --prefix"],
     ['\ndel "" --prefix', "line 2, column 5: an empty prefix matches every key; use del --all to delete all keys"],
+    [
+      '\ndel "" ~',
+      "line 2, column 5: an empty start is before every key; name the first key, or use del --all to delete all keys",
+    ],
     ["\ndel a --all", "line 2, column 7: --all excludes a key and --prefix"],
     ["\ndel a --prefix=yes", "line 2, column 7: --prefix does not take a value"],
     ["\ndel a b --prefix", "line 2, column 7: --prefix and the end of a range exclude each other"],
