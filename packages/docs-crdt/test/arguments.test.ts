@@ -55,6 +55,29 @@ test("a text that begins with a byte order mark is read as it was written", asyn
   expect(await document.readText("table")).toBe("\uFEFFitem,count");
 });
 
+test("readText rejects a value that is not UTF-8, instead of replacing its bytes", async () => {
+  const document = createMemoryDocument();
+  await document.put("name", Uint8Array.of(0x4a, 0xf6, 0x72, 0x67));
+  await expect(document.readText("name")).rejects.toMatchObject({ code: "unsupported" });
+});
+
+test("the calls without parameters reject options, and leave the document open", async () => {
+  const document = createMemoryDocument();
+  const provider = new YjsProvider(document, "text", new Doc());
+  const calls = [
+    document.close.bind(document),
+    provider.flush.bind(provider),
+    provider.compact.bind(provider),
+    provider.destroy.bind(provider),
+  ];
+  for (const call of calls) {
+    const calling = Reflect.apply(call, undefined, [{ signal: AbortSignal.abort() }]);
+    await expect(calling).rejects.toMatchObject({ code: "invalid_request" });
+  }
+  await document.put("a", "1");
+  await document.close();
+});
+
 test.each([Number.NaN, new Date(5), 1e18])("a wall clock that returns %s fails only that write", async (time) => {
   let timeMs: unknown = time;
   const document = createMemoryDocument({ wallMs: () => wrong(timeMs) });

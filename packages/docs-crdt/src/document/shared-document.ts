@@ -1,7 +1,9 @@
+import { refusalOfOptions } from "@aspenjs/kv/internal";
 import type { PeerAddress } from "@aspenjs/ports";
 import { SigningKey } from "@aspenjs/protocol";
 import { AspenError } from "@aspenjs/runtime";
-import { bytesToText, unlessAborted } from "@aspenjs/runtime/internal";
+import { unlessAborted } from "@aspenjs/runtime/internal";
+import { text } from "@aspenjs/store-kit";
 import { publicClass, sync, passThrough } from "@aspenjs/store-kit/internal";
 import { US_PER_MS, type EntryRefusal } from "../entries/entry-check.ts";
 import { ALL_IDS } from "../entries/entry-id.ts";
@@ -245,9 +247,10 @@ export class SharedDocument {
     return content?.kind === "blob" ? await this.#readBlob(key, content) : undefined;
   }
 
+  /** @throws AspenError `unsupported` if the value is not UTF-8 text */
   async readText(key: string): Promise<string | undefined> {
     const value = await this.read(key);
-    return value === undefined ? undefined : bytesToText(value);
+    return value === undefined ? undefined : text().decode(value);
   }
 
   /**
@@ -426,6 +429,8 @@ export class SharedDocument {
   }
 
   async close(): Promise<void> {
+    const refusal = refusalOfOptions("close", arguments);
+    if (refusal !== undefined) return refusal;
     for (const finish of this.beforeClose) await finish();
     await this.replica.close();
   }

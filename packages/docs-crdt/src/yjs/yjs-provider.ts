@@ -7,7 +7,7 @@
  * keeps nested documents apart (DM4), rescues edits when a page closes (DM5), detects edits that a revocation has
  * removed (DM6), and erases deleted text when it ends (DM12). The ids refer to SPEC.md.
  */
-import { wrongCall } from "@aspenjs/kv/internal";
+import { refusalOfOptions, wrongCall } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { bindToContext, keepUnproxied, withMethods } from "@aspenjs/runtime/internal";
 import { BACKGROUND_CLOCK, warn } from "@aspenjs/store-kit/internal";
@@ -114,6 +114,8 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
    * @throws AspenError `conflict` while the Yjs document has edits that a revocation has removed
    */
   async flush(): Promise<void> {
+    const refusal = refusalOfOptions("flush", arguments);
+    if (refusal !== undefined) return refusal;
     await this.whenSynced;
     await this.#edits?.flush();
     if (this.#isInDoubt) this.#assertStored();
@@ -126,6 +128,8 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
    * @throws AspenError `forbidden` if the ticket does not allow writing; `value_too_large` if the result exceeds 16 MB
    */
   async compact(): Promise<void> {
+    const refusal = refusalOfOptions("compact", arguments);
+    if (refusal !== undefined) return refusal;
     await this.flush();
     await this.#compaction.run("now");
   }
@@ -135,6 +139,8 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
    * replica, and stops the provider. The document, the Yjs document and the awareness stay open.
    */
   async destroy(): Promise<void> {
+    const refusal = refusalOfOptions("destroy", arguments);
+    if (refusal !== undefined) return refusal;
     this.#leave?.();
     const ending = this.#end();
     ENDING.set(
