@@ -17,6 +17,7 @@ import { createNamespace, openLease, type Lease, type LeaseOptions, type Namespa
 import { ClientEnvironment, Keyspace, publicClass, TextCalls, type Tracer } from "@aspenjs/store-kit/internal";
 import type { HandlerGrace } from "@aspenjs/store-kit/internal/primitives";
 import {
+  assertTicketOfCluster,
   issueTicketRequest,
   revokeTicketRequest,
   rotateSecretRequest,
@@ -127,6 +128,8 @@ class RemoteClient extends TextCalls {
   async revokeTicket(ticket: string, options?: CallOptions): Promise<number> {
     return this.#parts.pipeline.runSubRequests(options, async (subOptions) => {
       const revokedCount = await this.#driver.call(revokeTicketRequest(ticket), subOptions);
+      // This check follows the call, because a lazy client knows the id of its cluster only after it has started.
+      assertTicketOfCluster(ticket, this.clusterId);
       const key = shareKeyOf(ticket);
       if (key !== undefined) await this.#innerStore.write({ kind: "delete", key }, subOptions);
       return revokedCount;

@@ -158,6 +158,16 @@ export function revokeTicketRequest(ticket: string): RevokeTicketRequest {
   return { kind: "revokeTicket", ticketId: id, expiresAtMs };
 }
 
+/**
+ * Rejects the ticket of another cluster, where it stays valid although its revocation here has succeeded.
+ * @throws AspenError `invalid_request`
+ */
+export function assertTicketOfCluster(ticket: string, clusterId: string): void {
+  const decoded = decodeClientTicket(ticket.trim());
+  if (decoded.kind === "refused" || decoded.ticket.clusterId === clusterId) return;
+  throw invalid(`this ticket is for cluster ${decoded.ticket.clusterId}, and not for ${clusterId}; revoke it there`);
+}
+
 export function assertNodeIds(nodeIds: readonly NodeId[]): void {
   if (nodeIds.length > limits.peersMax) throw invalid(`a cluster has at most ${limits.peersMax} members`);
   for (const nodeId of nodeIds) assertNodeId(nodeId);
