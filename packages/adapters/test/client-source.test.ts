@@ -106,6 +106,14 @@ describe.each(Object.entries(ADAPTERS))("%s", (_name, setUp) => {
   });
 });
 
+// The options of rate-limiter-flexible and of bull-board are those of the library, which decides what it accepts.
+test.each(Object.entries(ADAPTERS).filter(([name]) => name !== "rate-limiter-flexible"))(
+  "the adapter for %s rejects an unknown option at once",
+  (_name, setUp) => {
+    expect(() => setUp(openMemory, { prefix: "mine" })).toThrow("options.prefix is not supported");
+  },
+);
+
 test("calls keep their order while the client opens", async () => {
   await using aspen = await openMemory();
   const store = new KeyvAspen(async () => aspen);

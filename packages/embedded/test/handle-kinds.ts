@@ -85,15 +85,15 @@ export const KINDS: Readonly<Record<string, readonly Calls[]>> = {
   lease: [onlyOptions("revoke"), internal("end")],
   mirror: [
     MAP,
-    standard("close"),
+    close,
     internal("assertReadable", "deleteEntry", "heldEntries", "setEntry"),
     { changes: [[signal]], waitFor: [[1, options]], sync: [[options]] },
   ],
   iterator: [ITERATOR],
   generator: [ITERATOR, standard("throw")],
   "changes of a mirror": [ITERATOR, standard("close"), internal("dropReport", "end", "push")],
-  "watch or subscription": [standard("close")],
-  "subscription to the log": [standard("close"), internal("fail", "start")],
+  "watch or subscription": [close],
+  "subscription to the log": [close, internal("fail", "start")],
   worker: [standard("closed"), { close: [[{ timeoutMs: 5_000 }]] }],
 
   coordination: [PRIMITIVES, close],
@@ -158,6 +158,12 @@ export const KINDS: Readonly<Record<string, readonly Calls[]>> = {
       fail: [[data]],
     },
   ],
+};
+
+/** The clients that need a directory or a network. */
+export const LAZY_KINDS: typeof KINDS = {
+  "lazy client": [...CLIENT, onlyOptions("ready"), close],
+  "lazy client with a node": [...CLIENT, onlyOptions("ready"), standard("handleUpgrade"), close],
 };
 
 /**

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { CallOptions } from "@aspenjs/kv";
+import { refusalOfOptions } from "@aspenjs/kv/internal";
 import type { LogStore, StorageFault } from "@aspenjs/ports";
 import type { RaftFailure, RaftNode, RaftNodeOptions } from "@aspenjs/raft";
 import { createUncheckedNode, reasonOf } from "@aspenjs/raft/internal";
@@ -184,7 +185,7 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
   }
 
   close(): Promise<void> {
-    return (this.#closed ??= this.#close());
+    return refusalOfOptions("close", arguments) ?? (this.#closed ??= this.#close());
   }
 
   [Symbol.asyncDispose](): Promise<void> {

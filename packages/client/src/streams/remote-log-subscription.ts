@@ -8,6 +8,7 @@
  * CL4  The node knows the client's features first. Otherwise it would leave out the commands that need a write level.
  */
 import type { LogBatch, LogRecord, LogSubscription, LogSubscriptionRequest } from "@aspenjs/kv";
+import { refusalOfOptions } from "@aspenjs/kv/internal";
 import type { LogIndex } from "@aspenjs/ports";
 import { PROTOCOL_IDS, protocolLimits } from "@aspenjs/protocol";
 import { decodeLogStreamEvent, encodeLogStreamRequest, type LogProgress } from "@aspenjs/protocol/internal";
@@ -108,7 +109,7 @@ export class RemoteLogSubscription implements LogSubscription {
   }
 
   async close(): Promise<void> {
-    this.#queue.close();
+    return refusalOfOptions("close", arguments) ?? this.#queue.close();
   }
 
   [Symbol.asyncDispose](): Promise<void> {

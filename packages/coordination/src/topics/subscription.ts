@@ -3,7 +3,13 @@ import { AspenError } from "@aspenjs/runtime";
 import { isPromise, onAbort, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import type { Codec, IterablePromise, WaitOptions } from "@aspenjs/store-kit";
 import { isBorrowing, isClusterReplaced } from "@aspenjs/store-kit/internal";
-import { AnySignal, assertWaitOptions, type Context, decodeWith } from "@aspenjs/store-kit/internal/primitives";
+import {
+  AnySignal,
+  assertWaitOptions,
+  type Context,
+  decodeWith,
+  refusalOfOptions,
+} from "@aspenjs/store-kit/internal/primitives";
 
 /**
  * The messages of a topic, in order and each once. Leaving a `for await` loop closes the subscription. The loop ends
@@ -24,7 +30,9 @@ export function subscribe<Message>(
 ): IterablePromise<TopicSubscription<Message>, Message> {
   let stop: AnySignal | undefined;
   let isClosed = false;
-  const close = async (): Promise<void> => {
+  const close = async (...given: unknown[]): Promise<void> => {
+    const refusal = refusalOfOptions("close", given);
+    if (refusal !== undefined) return refusal;
     isClosed = true;
     stop?.abort();
   };

@@ -4,7 +4,7 @@
  */
 import { DocumentSync, type SharedDocument } from "@aspenjs/docs-crdt";
 import { News } from "@aspenjs/docs-crdt/internal";
-import { assertKnownOptions } from "@aspenjs/kv/internal";
+import { assertKnownOptions, refusalOfOptions } from "@aspenjs/kv/internal";
 import type { PeerAddress, PeerEvent, PeerId, Transport } from "@aspenjs/ports";
 import { AspenError, type CancelTimer, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { unlessAborted } from "@aspenjs/runtime/internal";
@@ -107,6 +107,8 @@ export class RunningSync implements SyncHandle {
   }
 
   async close(): Promise<void> {
+    const refusal = refusalOfOptions("close", arguments);
+    if (refusal !== undefined) return refusal;
     this.#finish({ kind: "offline", error: closedError() });
     await this.#running;
   }

@@ -1,3 +1,4 @@
+import { refusalOfOptions } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import type { TypedWatch, TypedWatchBatch } from "../views/typed-requests.ts";
 import type { Change, ChangeWatch } from "./short-forms.ts";
@@ -34,7 +35,7 @@ export function changesOf<Value>(watch: TypedWatch<Value>, signal: AbortSignal |
   const iterator = { next, return: () => close().then(() => END) };
   return {
     fromRevision: watch.fromRevision,
-    close,
+    close: (...given: unknown[]) => refusalOfOptions("close", given) ?? close(),
     [Symbol.asyncDispose]: close,
     [Symbol.asyncIterator]: () => iterator,
   };

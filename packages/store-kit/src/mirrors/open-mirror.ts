@@ -10,7 +10,7 @@
  * AVM3  A mirror that has failed returns its content only from `getSnapshot`, together with the error.
  */
 import type { CallOptions, KeyValueStore, Revision } from "@aspenjs/kv";
-import { assertKnownOptions, assertNoSurplus, wrongCall } from "@aspenjs/kv/internal";
+import { assertKnownOptions, assertNoSurplus, refusalOfOptions, wrongCall } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import {
   abandonedError,
@@ -221,6 +221,8 @@ class LiveMap<Value> extends CheckedMap<Value> implements Mirror<Value> {
   }
 
   async close(): Promise<void> {
+    const refusal = refusalOfOptions("close", arguments);
+    if (refusal !== undefined) return refusal;
     this.#stop(closed("it"));
     await this.#following;
   }

@@ -1,4 +1,5 @@
 import type { Revision, Watch, WatchBatch } from "@aspenjs/kv";
+import { refusalOfOptions } from "@aspenjs/kv/internal";
 import { keepUnproxied } from "@aspenjs/runtime/internal";
 
 /** A watch with converted batches. */
@@ -34,7 +35,7 @@ class MappedWatch<Batch> implements WatchView<Batch> {
   }
 
   close(): Promise<void> {
-    return this.#watch.close();
+    return refusalOfOptions("close", arguments) ?? this.#watch.close();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
