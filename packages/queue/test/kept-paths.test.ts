@@ -1,7 +1,8 @@
 /** Steps that do not begin, because they could contradict the job's journal (QW15, QW16). */
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { sleep as wait } from "./queue-world.ts";
-import { LONG_MS, withJob } from "./sleep-world.ts";
+import { KEEP, LONG_MS, withJob } from "./sleep-world.ts";
 
 const refuse = () => Promise.reject(new Error("no"));
 
@@ -91,6 +92,18 @@ describe("a new step in a run that has left out a finished one (QW15)", () => {
     expect([await deploy(({ act }) => act("send").catch(() => act("refund"))), effects]).toEqual(["dead", []]);
   });
 
+  test("does not begin after a race that an awaited result has lost", async () => {
+    const { world, client, deploy, effects } = await withDeploys();
+    const answers = client.co.queue("answers", KEEP);
+    await world.settle(answers.add("never", { id: "b" }));
+    const handlerOf = (name) => async (context) => {
+      await Promise.race([answers.result("b"), context.sleep("limit", 10)]);
+      await sequence(`${name} z`)(context);
+    };
+    await deploy(handlerOf("charge"), 1);
+    expect([await deploy(handlerOf("pay")), effects]).toEqual(["dead", ["charge"]]);
+  });
+
   test("is not needed once the deploy is undone", async () => {
     const { deploy, retry, effects } = await withDeploys();
     await deploy(sequence("charge z receipt"), 1);
@@ -128,6 +141,40 @@ describe("a new step in a run that has left out a finished one (QW15)", () => {
   });
 });
 
+describe("a refunded order (QW6)", () => {
+  const saga = (ship) => async (context) => {
+    try {
+      await ship(context);
+    } catch {
+      await Promise.all(["refund", "restock"].map(context.act));
+      throw new Error("refunded");
+    }
+  };
+
+  test("is not shipped by a retry if the step has failed because another client was closed", async () => {
+    const { deploy, effects } = await withDeploys();
+    const closed = new AspenError("shutting_down", "the client is closed");
+    const handler = saga(({ step, attempt }) =>
+      step("ship", () => (attempt === 1 ? Promise.reject(closed) : effects.push("ship"))),
+    );
+    expect([await deploy(handler), effects]).toEqual(["dead", ["refund", "restock"]]);
+  });
+
+  test("is not shipped in part by dead.retry if a second parcel has failed after the refund", async () => {
+    const { deploy, retry, effects } = await withDeploys();
+    const failing = new Set([10, 500]);
+    const handler = saga(({ step, world }) =>
+      Promise.all(
+        [10, 500].map(async (delayMs) => {
+          const ship = () => (failing.delete(delayMs) ? refuse() : effects.push("ship"));
+          await step(`ship ${delayMs}`, () => wait(world, delayMs).then(ship));
+        }),
+      ),
+    );
+    expect([await deploy(handler), await retry(), effects]).toEqual(["dead", "dead", ["refund", "restock"]]);
+  });
+});
+
 describe("a step after a read through tx (QW16)", () => {
   const READS = {
     get: (tx) => tx.get("balances/ada"),
@@ -146,6 +193,36 @@ describe("a step after a read through tx (QW16)", () => {
     await world.settle(queue.dead.retry("a"));
     await expect(result()).rejects.toThrow(/"pay"/);
     expect([events, await world.keys("balances/")]).toEqual([[], []]);
+  });
+
+  test("does not begin inside the function of transact", async () => {
+    const { world, client, work, result, note, events } = await withJob();
+    work(({ step }) =>
+      client.co.transact(async (tx) => {
+        await tx.get("balances/ada");
+        await step("pay", () => note("pay"));
+        tx.put("balances/ada", "0");
+      }),
+    );
+    await expect(result()).rejects.toThrow(/"pay".*"balances\/ada" through tx/);
+    expect([events, await world.keys("balances/")]).toEqual([[], []]);
+  });
+
+  test("begins beside and after a call of transact, also from a callback that its function has left", async () => {
+    const { world, client, work, result, note, events } = await withJob();
+    work(async ({ step }) => {
+      const act = (name) => step(name, () => note(name));
+      let later;
+      const read = async (tx) => {
+        await tx.get("balances/ada");
+        await wait(world, 100);
+        later = wait(world, 500).then(() => act("after"));
+      };
+      await Promise.all([client.co.transact(read), wait(world, 50).then(() => act("beside"))]);
+      await later;
+    });
+    await result();
+    expect(events).toEqual(["beside at 0", "after at 0"]);
   });
 
   test("is replayed if it has finished, and a change through tx may precede any step", async () => {

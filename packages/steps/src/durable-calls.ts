@@ -60,7 +60,8 @@ export async function runStep(
   if (known !== undefined) return replay(run, call, known, retry !== undefined);
   run.checked(() => run.journal.admit(name, "step"));
   // The step starts only after the stored failures have been replayed. The handler may rethrow one of them and be
-  // called again at once, and the step would otherwise run in each of those calls.
+  // called again at once, and the step would otherwise run in each of those calls. After a final failure, the step
+  // could also ship a part of an order that the handler has refunded.
   if (call.isParallel && run.journal.hasFailureBefore(run.host.attempt)) {
     await run.sequencer.inOrder(run.journal.nextOrder(), true);
     // Leave the call pending. The handler has ended, so a rejection could be unhandled and end the process (QW2).
@@ -92,7 +93,8 @@ export async function runStep(
     // A final failure is stored even if the handler has already given up. Otherwise `dead.retry` would repeat this step,
     // although the handler may have undone it together with a parallel step that failed first (QW6).
     const isLate = isLast && run.core.isGivingUp && !run.host.isInterrupted;
-    if (isInterruption(run, error) && !isLate) throw error;
+    // A step that fails in a run that is ending may have been cut short. Its failure is neither stored nor counted.
+    if (run.isEnding && !isLate) throw error;
     const isFutile = run.noteAttemptFailed(call, error);
     if (isLast || isFutile) {
       const order = run.journal.nextOrder();
@@ -139,7 +141,7 @@ export async function runResult(
   );
   const order = known?.order ?? (await orderOfResult(run, call, request, waiting));
   const recorded = waiting.then((settled) => {
-    if (run.core.isClosed || (settled.status === "rejected" && isInterruption(run, settled.reason))) return undefined;
+    if (run.core.isClosed || (settled.status === "rejected" && run.isEnding)) return undefined;
     stageNote(run, call, settled, { order }, false);
     return call.isParallel && run.journal.flush();
   });
@@ -201,7 +203,7 @@ async function untilStepMayStart({ core, journal, host }: Run): Promise<void> {
 async function finishStep(run: Run, call: Call, returned: JournalEntry): Promise<JournalEntry> {
   const { journal, path, host } = run;
   path.hasAdvanced = true;
-  if (journal.hasCallsInside(call.name)) path.check(journal, call.name);
+  if (path.mayHaveLeftOutInside(journal, call)) path.check(journal, call.name);
   let entry: JournalEntry;
   try {
     entry = copyOf(returned);
@@ -299,11 +301,6 @@ async function waitOut(run: Run, call: Call, wait: Wait): Promise<number> {
   if (run.isEnding || !run.core.open.has(call)) return never();
   call.state = "busy";
   return order;
-}
-
-/** Whether a call has failed only because its run is ending. Such a failure is neither stored nor counted. */
-function isInterruption(run: Run, error: unknown): boolean {
-  return run.isEnding || AspenError.isCode(error, "shutting_down");
 }
 
 /**

@@ -56,7 +56,7 @@ describe("reading", () => {
   test("knows the steps that have calls inside them", async () => {
     const { journal } = open({ "steps/a": { parent: "old" } });
     await journal.saveStep("b", { parent: "new" });
-    expect(["old", "new", "a"].map((name) => journal.hasCallsInside(name))).toEqual([true, true, false]);
+    expect(["old", "new", "a"].map((name) => journal.callsInside(name))).toEqual([["a"], ["b"], []]);
   });
 });
 
@@ -172,6 +172,7 @@ describe("limits", () => {
 test.for([
   [{ isParallel: true, attempt: 1 }, true],
   [{ isParallel: true, attempt: 2 }, false],
+  [{ isParallel: true, attempt: 2, isFollowed: true }, true],
   [{ isParallel: true }, false],
   [{ attempt: 1 }, false],
   [{ isParallel: true, attempt: 1, kind: "result" }, false],

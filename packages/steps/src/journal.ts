@@ -52,8 +52,8 @@ export class Journal {
   /** The names of all steps and sleeps that have begun. */
   readonly #names = new Set<string>();
   readonly #staged = new Map<string, JournalEntry | Wait | undefined>();
-  /** The names of the steps that have records of calls inside them. */
-  readonly #parents = new Set<JournalEntry["parent"]>();
+  /** The names of the calls that have had records, by the name of the step in whose function they were made. */
+  readonly #inside = new Map<string, Set<string>>();
   #flushed: Promise<void> = Promise.resolve();
   #lastOrder = 0;
 
@@ -63,10 +63,11 @@ export class Journal {
       // The journal's paths begin with `steps/`, `waits/` or `notes/`. The job's status is stored beside them.
       if (!path.includes("/")) continue;
       const record = RECORD_CODEC.decode(value) as Note & Wait;
-      if (path.startsWith(STEPS)) this.#steps.set(unescapeName(path.slice(STEPS.length)), record);
-      else if (path.startsWith(WAITS)) this.#waits.set(unescapeName(path.slice(WAITS.length)), record);
+      const name = path.startsWith(NOTES) ? record.name : unescapeName(path.slice(path.indexOf("/") + 1));
+      if (path.startsWith(STEPS)) this.#steps.set(name, record);
+      else if (path.startsWith(WAITS)) this.#waits.set(name, record);
       else if (path.startsWith(NOTES)) this.#notes.set(keyOf(record), record);
-      this.#parents.add(record.parent);
+      this.#notePlace(name, record);
       if (record.order > this.#lastOrder) this.#lastOrder = record.order;
     }
     for (const name of [...this.#steps.keys(), ...this.#waits.keys()]) this.#names.add(name);
@@ -117,15 +118,20 @@ export class Journal {
 
   /** Whether an earlier call of this unfinished step has left a record. */
   hasTried(name: string): boolean {
-    return this.#waits.has(name) || this.#parents.has(name) || this.#repetitionOf(name) !== undefined;
+    return this.#waits.has(name) || this.#inside.has(name) || this.#repetitionOf(name) !== undefined;
   }
 
+  /**
+   * Whether a parallel step has failed in an earlier attempt. A final failure counts whatever its attempt was, because
+   * `dead.retry` numbers the attempts anew.
+   */
   hasFailureBefore(attempt: number): boolean {
-    return this.notes.some((note) => isEarlierFailure(note, attempt));
+    return this.#notes.values().some((note) => isEarlierFailure(note, attempt) || (note.isParallel && note.isFollowed));
   }
 
-  hasCallsInside(step: string): boolean {
-    return this.#parents.has(step);
+  /** Returns the names of the calls inside this step that have left a record. */
+  callsInside(step: string): string[] {
+    return [...(this.#inside.get(step) ?? [])];
   }
 
   nextOrder(): number {
@@ -170,13 +176,14 @@ export class Journal {
   async saveStep(name: string, entry: JournalEntry): Promise<void> {
     void this.flush();
     await this.#store.store(pathOf(STEPS, name), RECORD_CODEC.encode(entry));
-    this.#parents.add(entry.parent);
+    this.#notePlace(name, entry);
     this.#steps.set(name, entry);
     this.stageWait(name, undefined);
     this.#dropRepetition(name);
   }
 
   stageSleepOver(name: string, entry: JournalEntry): void {
+    this.#notePlace(name, entry);
     this.#steps.set(name, entry);
     this.#staged.set(pathOf(STEPS, name), entry);
     this.stageWait(name, undefined);
@@ -189,6 +196,7 @@ export class Journal {
   }
 
   stageNote(note: Note): void {
+    this.#notePlace(note.name, note);
     if (note.kind === "failure") {
       this.#names.delete(note.name);
       this.#dropRepetition(note.name);
@@ -258,6 +266,10 @@ export class Journal {
       (error: unknown) => this.#store.onError(error),
     );
     return this.#flushed;
+  }
+
+  #notePlace(name: string, { parent }: JournalEntry): void {
+    if (typeof parent === "string") this.#inside.set(parent, (this.#inside.get(parent) ?? new Set<string>()).add(name));
   }
 
   #repetitionOf(name: string): Note | undefined {

@@ -11,7 +11,7 @@ export interface DurableHost {
   readonly link: HandlerScope["link"];
   /** The first error that `fail` has thrown. */
   readonly fatalError: unknown;
-  /** The first key or prefix that the handler has read through `tx`. */
+  /** The first key or prefix that was read through the handler's `tx`, or through that of a `transact` around the caller. */
   readonly firstRead: string | undefined;
   readonly signal: AbortSignal;
   /** Whether the attempt is over, or the handler has called `snooze` or misused a step. */

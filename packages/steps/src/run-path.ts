@@ -83,6 +83,11 @@ export class RunPath {
     return names.length > 0;
   }
 
+  /** Looks only at the calls inside this step, so that a job of many such steps does not read its whole journal for each. */
+  mayHaveLeftOutInside(journal: Journal, step: Call): boolean {
+    return !journal.callsInside(step.name).every((name) => this.#core.open.hasBegun(name));
+  }
+
   /** Whether this error, or one of its causes, comes from a call. */
   hasFailedWith(error: unknown): boolean {
     return [...this.#core.calls].some(
@@ -175,7 +180,7 @@ export class RunPath {
 
   #refusalAfterSkip(journal: Journal, { name, repeat, parent }: Call): Refusal | undefined {
     if (this.#onPath.has(parent) || repeat > 0 || journal.hasTried(name)) return undefined;
-    if (parent !== undefined && !journal.hasCallsInside(parent.name)) return undefined;
+    if (parent !== undefined && !this.mayHaveLeftOutInside(journal, parent)) return void this.#onPath.add(parent);
     const failures = journal.notes.filter(({ kind, isFollowed }) => kind === "failure" && isFollowed);
     const finished = [...journal.steps, ...failures.map((note) => [note.name, note] as const)];
     const accepted = new Set(journal.acceptedOrders);

@@ -92,10 +92,11 @@ describe("an awaited result", () => {
   test.for([
     ["a value", seven, 1],
     ["a failure", refuse, 1],
-    ["a shutdown", () => Promise.reject(new AspenError("shutting_down", "closed")), 0],
+    ["the shutdown of another client", () => Promise.reject(new AspenError("shutting_down", "closed")), 1],
+    ["a failure in an interrupted run", (host) => ((host.isInterrupted = true), refuse()), 0],
   ])("is stored unless it is interrupted: %s", async ([, wait, count]) => {
-    const { clock, run, result } = loneRun();
-    await clock.settle(Promise.allSettled([result("child", wait)]));
+    const { clock, run, host, result } = loneRun();
+    await clock.settle(Promise.allSettled([result("child", () => wait(host))]));
     expect(run.journal.notes).toHaveLength(count);
   });
 

@@ -163,7 +163,7 @@ test("a sleep that is called just before the run is dropped stores no deadline",
   expect(stored.size).toBe(0);
 });
 
-test("a run is suspended when the last step beside its sleep is interrupted", async () => {
+test("a run is suspended when the last step beside its sleep fails because a client has closed", async () => {
   const { clock, step, sleep, delay, told } = loneRun();
   void Promise.all([
     sleep("nap", 50),

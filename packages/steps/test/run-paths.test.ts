@@ -1,5 +1,5 @@
 /** What a run without a worker leaves to the next run of its job. */
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { track } from "./track.ts";
 import { awaiting, failureOf, loneRun, refuse, TWICE } from "./lone-run.ts";
 
@@ -176,4 +176,12 @@ test("QW8: a sleep that ends later does not hide an old parallel step that is le
   await clock.settle(step("s").then(() => delay(10)));
   await run.finish(true, true);
   expect(told.reports).toEqual([expect.stringContaining('"old"')]);
+});
+
+test("steps with steps inside them do not each search the whole journal", async () => {
+  const { clock, run, step } = loneRun();
+  await step("first");
+  const searches = [vi.spyOn(run.journal, "finishedAt"), vi.spyOn(run.journal, "steps", "get")];
+  await clock.settle(step("outer", () => step("a").then(() => step("b"))));
+  expect(searches.map(({ mock }) => mock.calls.length)).toEqual([0, 0]);
 });

@@ -19,6 +19,7 @@ import {
   assertWaitOptions,
   backOff,
   type Context,
+  HANDLER_SCOPE,
   transaction,
 } from "@aspenjs/store-kit/internal/primitives";
 import { untilAddable } from "../calls/queue-order.ts";
@@ -102,7 +103,7 @@ async function runOnce<Value>(
   const { deadline, waitQueues, signal } = terms;
   let value: Value;
   try {
-    value = await unlessAborted(Promise.resolve(run(viewOf(draft))), signal);
+    value = await unlessAborted(Promise.resolve(callFunction(draft, run)), signal);
   } catch (error) {
     draft.end();
     if (!deadline.hasCaused(error) && (await hasStaleReads(draft, deadline.forRead()))) return undefined;
@@ -118,6 +119,20 @@ async function runOnce<Value>(
     throw draft.explain(error);
   });
   return isCommitted ? { value } : undefined;
+}
+
+/**
+ * Calls the transaction's function. Inside a job handler, it lets the steps that the function begins see its reads,
+ * because such a step would return its old result after a conflict (QW16).
+ */
+function callFunction<Value>(draft: Draft, run: (tx: Transaction) => Value | Promise<Value>): Value | Promise<Value> {
+  const scope = HANDLER_SCOPE.getStore();
+  if (scope === undefined) return run(viewOf(draft));
+  const reads = { firstRead: scope.transaction?.firstRead };
+  draft.onRead = (name) => (reads.firstRead ??= name);
+  const running = HANDLER_SCOPE.run({ ...scope, transaction: reads }, async () => run(viewOf(draft)));
+  // A timer or a limiter may keep this scope beyond the end of the function.
+  return running.finally(() => (reads.firstRead = undefined));
 }
 
 async function commit(draft: Draft, steps: readonly TransactionOperation[], terms: Terms): Promise<boolean> {

@@ -114,7 +114,8 @@ export class HandlerRun<Job> implements DurableHost {
   }
 
   get firstRead(): string | undefined {
-    return this.#guard?.firstRead;
+    const scope = HANDLER_SCOPE.getStore();
+    return this.#guard?.firstRead ?? (scope?.link === this.link ? scope.transaction?.firstRead : undefined);
   }
 
   get isInterrupted(): boolean {

@@ -39,7 +39,7 @@ export interface Call {
   /** Whether the step's latest backoff is so short that the job keeps its slot (QW13). */
   keepsSlot?: boolean;
   isParallel: true | undefined;
-  /** As in `JournalEntry`. A sleep that has lost a race does not count as running beside the call. */
+  /** As in `JournalEntry`. A sleep or an awaited result that has lost a race does not count as running beside the call. */
   isSequential: boolean;
   /** Marks a call that may lie inside any step that was running, because a library has lost its asynchronous context. */
   isUnplaced?: true;
@@ -86,7 +86,7 @@ export class OpenCalls {
       waiters: new Set(),
       state: "busy",
       isParallel: undefined,
-      isSequential: !this.some((open) => !isWithin(parent, open) && !(open.kind === "sleep" && hasLostRace(open))),
+      isSequential: !this.some((open) => !isWithin(parent, open) && !(open.kind !== "step" && hasLostRace(open))),
     };
     for (const open of this.#sequence) {
       open.isSequential = isWithin(parent, open);

@@ -48,6 +48,8 @@ export interface HandlerScope {
   readonly link: { handler: { deref(): RunningHandler | undefined } | undefined };
   /** The step whose function is running, if there is one. */
   readonly step?: object;
+  /** The call of `transact` whose function is running, if there is one, with the first key or prefix that it has read. */
+  readonly transaction?: { readonly firstRead: string | undefined };
 }
 
 export const HANDLER_SCOPE: ContextVariable<HandlerScope> = /* @__PURE__ */ createContextVariable();
