@@ -20,7 +20,7 @@ async function startEmpty() {
   return cluster.startNode(1, { software, peerId: "empty-1" });
 }
 
-test("KV4: after an empty start, issued tickets are rejected, and one that was signed offline works", async () => {
+test("KV9: after an empty start, issued tickets are rejected, and one that was signed offline works", async () => {
   const offline = cluster.ticket();
   const admin = await cluster.connect(offline);
   const revoked = await admin.issueTicket({ access: "admin" });
@@ -39,7 +39,7 @@ test("KV4: after an empty start, issued tickets are rejected, and one that was s
   expect(await (await cluster.connect(await next.issueTicket({ access: "read" }))).get("key")).toBe("new");
 });
 
-test("KV4: a node without a cluster shows an issued ticket only its status, and rejects it after init", async () => {
+test("KV9: a node without a cluster shows an issued ticket only its status, and rejects it after init", async () => {
   const ticket = cluster.node(1).issueTicket({ access: "admin" });
   const node = await startEmpty();
   const client = await cluster.connectTo(1, ticket);
@@ -56,7 +56,7 @@ test("KV4: a node without a cluster shows an issued ticket only its status, and 
   await expect(client.get("key")).rejects.toMatchObject(OTHER_CLUSTER);
 });
 
-test("KV4: an issued ticket works after every member was replaced", async () => {
+test("KV9: an issued ticket works after every member was replaced", async () => {
   const admin = await cluster.connect();
   const ticket = await admin.issueTicket({ access: "read" });
   await admin.put("key", "value");

@@ -185,3 +185,12 @@ test("steps with steps inside them do not each search the whole journal", async 
   await clock.settle(step("outer", () => step("a").then(() => step("b"))));
   expect(searches.map(({ mock }) => mock.calls.length)).toEqual([0, 0]);
 });
+
+test("QW16: after a read through tx, a finished step is replayed, and a new one does not begin", async () => {
+  const { clock, host, step } = loneRun({ "steps/first": { result: "stored", order: 1 } });
+  host.firstRead = "balance";
+  const pay = vi.fn();
+  expect(await clock.settle(step("first"))).toBe("stored");
+  expect(String(await clock.settle(caught(step("pay", pay))))).toContain("balance");
+  expect(pay).not.toHaveBeenCalled();
+});

@@ -56,8 +56,9 @@ export function deleteBlobDialog(hash: string): Dialog {
       const status = await cluster.client.blobs.status(hash, options);
       if (status === undefined) throw new AspenError("not_found", "no member has this blob any more");
       const ownTagCount = (await cluster.client.blobs.tags.get(hash, options))?.hash === hash ? 1 : 0;
-      if (status.keyCount > ownTagCount)
+      if (status.keyCount > ownTagCount) {
         throw new AspenError("conflict", "tags or keys name this blob; delete them first");
+      }
       return { lines: [`Deletes ${formatBytes(status.byteLength)} from all members. This cannot be undone.`] };
     },
     act: async (_values, { cluster, options }) => {

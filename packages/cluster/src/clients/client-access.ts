@@ -94,7 +94,7 @@ function readsOnlyStatus<Request>({ access, routing }: Demand<Request>): boolean
   return access === "read" && routing !== undefined && routing.needs !== "state";
 }
 
-/** The error of a node that cannot tell yet whether its cluster has issued the ticket (KV4). Clients try another node. */
+/** The error of a node that cannot tell yet whether its cluster has issued the ticket (KV9). Clients try another node. */
 function unknownFoundingError(hasCluster: boolean): AspenError {
   if (hasCluster) {
     const message = "this node is still catching up, and cannot check the ticket yet";

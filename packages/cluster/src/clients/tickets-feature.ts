@@ -13,7 +13,7 @@ export function ticketsFeature(
   const logger = peerLogger.child({ part: "client" });
   const handlers: Omit<Handlers<"tickets">, "rotateSecret"> = {
     async issueTicket(request, { ticket }) {
-      // A member that lacks the founding id sends the client to the leader, so that the ticket names that id (KV4).
+      // A member that lacks the founding id sends the client to the leader, so that the ticket names that id (KV9).
       if (isInitialized(node)) await foundingId.ensure();
       await recordIssuers(state, ticket.id);
       return issuer.issueClientTicket(request, ticket);

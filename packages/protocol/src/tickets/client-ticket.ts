@@ -50,8 +50,8 @@ export interface SignedTicket {
 const KIND = "aspenclient";
 const SIGNATURE_BYTES = 32;
 /**
- * The founding id is encoded as the last address, because the layout of a ticket cannot change (PE3). A reader that does
- * not know this form skips it as an address that cannot be dialed, and the signature still covers it.
+ * The founding id (PT6) is encoded as the last address, because the layout of a ticket cannot change (PE3). A reader that
+ * does not know this form skips it as an address that cannot be dialed, and the signature still covers it.
  */
 const FOUNDING_ADDRESS = /^\/founding\/([0-9a-f]{32})$/;
 

@@ -34,7 +34,7 @@ import { jobKeyOf, readSuspensions, suspensionsPrefix, withSuspension } from "./
 import { sleepsInWaitQueue, sleepsInWorker } from "./sleeps.ts";
 import { findSuccessor, isSuccessorId } from "./successors.ts";
 
-export const LIST_LIMIT_DEFAULT = 100;
+const LIST_LIMIT_DEFAULT = 100;
 
 export async function getJob<Job, Result>(
   queue: QueueParts<Job>,

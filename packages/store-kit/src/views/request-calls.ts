@@ -26,7 +26,7 @@ import type {
   ShortForms,
   WatchOptions,
 } from "../convenience/short-forms.ts";
-import { scanPages, type ScanAllRequest } from "./scan-pages.ts";
+import { scanPages } from "./scan-pages.ts";
 import type {
   TypedCompareAndDeleteRequest,
   TypedCompareAndSwapRequest,
@@ -43,6 +43,7 @@ import type {
   TypedScanResult,
   TypedWatch,
   TypedWatchBatch,
+  ScanAllRequest,
 } from "./typed-requests.ts";
 import type { ValueCoder } from "./value-coder.ts";
 import { isRequest, VIEW_METHODS } from "./view-methods.ts";

@@ -8,7 +8,7 @@
  * KV2  When a ticket is no longer valid, the connections that showed it end, and with them their streams.
  * KV3  The features of a client belong to its connection. They last until it ends, whatever is sent on it later, because
  *      several callers share the connection of a member.
- * KV4  A ticket that names a founding id is valid only in the cluster with that id. A node that does not know its own
+ * KV9  A ticket that names a founding id is valid only in the cluster with that id. A node that does not know its own
  *      founding id yet lets such a ticket read only the status of nodes.
  */
 import type { PeerId, Transport } from "@aspenjs/ports";
@@ -182,7 +182,7 @@ export class TicketChecker {
     return { kind: "refused", reason: "badSignature" };
   }
 
-  /** Returns why a ticket that this node has accepted is no longer valid (KV1, KV4). */
+  /** Returns why a ticket that this node has accepted is no longer valid (KV1, KV9). */
   #refusalOf(peerId: PeerId, ticket: ShownTicket): Refusal | undefined {
     const { id, expiresAtMs, secretName } = ticket;
     if (this.foundingOf(ticket) === "other") return "otherFounding";

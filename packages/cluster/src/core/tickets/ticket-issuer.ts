@@ -37,7 +37,7 @@ export class TicketIssuer {
   }
 
   /**
-   * Issues a client ticket. It names the founding id if this node knows one, so that no later cluster accepts it (KV4).
+   * Issues a client ticket. It names the founding id if this node knows one, so that no later cluster accepts it (KV9).
    * @param issuer the ticket of the client that asks; left out for the application that runs this node, which has the
    * secret
    * @throws AspenError `forbidden`: it would outlive its issuer; `unauthorized`: this node has no valid secret
