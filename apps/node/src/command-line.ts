@@ -1,5 +1,4 @@
 import { withoutOwnSecrets, withoutToken } from "@aspenjs/runtime/internal";
-import { UPGRADE_HELP, UPGRADE_NOTE } from "./compat/upgrade-help.ts";
 import { addRelayCommand, type RelayCommand } from "./run-relay.ts";
 import { createRequire } from "node:module";
 import { fittedHelp, parseDate, printableLines, UsageError, warnOfReplacedFlags } from "@aspenjs/operator/internal";
@@ -19,7 +18,7 @@ export type NodeCommand =
   | { readonly kind: "run" }
   | RelayCommand
   /** Returns the free space in a stopped node's files to the file system, and exits. */
-  | { readonly kind: "compact"; readonly isUpgrading: boolean }
+  | { readonly kind: "compact" }
   /** Creates the first node of a new cluster from a backup, and exits. */
   | ({ readonly kind: "restore" } & RestoreRequest)
   /** Turns a node whose cluster has lost its majority into the first node of a new cluster, and exits. */
@@ -65,12 +64,9 @@ export function defineProgram(
   program
     .command("compact")
     .description("give free space in the data directory of a stopped node back to the file system")
-    .option("--upgrade", UPGRADE_HELP)
-    .usage("--data-dir <path> [--upgrade]")
+    .usage("--data-dir <path>")
     .addHelpText("after", fittedHelp(COMPACT_NOTES))
-    .action(({ upgrade = false }: { readonly upgrade?: boolean }) => {
-      choose({ kind: "compact", isUpgrading: upgrade });
-    });
+    .action(() => choose({ kind: "compact" }));
   program
     .command("restore")
     .description("make the first node of a new cluster from a backup")
@@ -200,7 +196,7 @@ function placeholderOf(setting: Setting): string {
 
 const COMPACT_NOTES = `
 The settings come from the same sources as those of the node. The command needs free space for a copy of the stored data.
-It can be interrupted at any time. ${UPGRADE_NOTE}
+It can be interrupted at any time.
 
 Examples:
   aspen-node compact --data-dir /var/lib/aspen`;

@@ -13,7 +13,7 @@ const MEGABYTE = 1_000_000;
  * Returns the free space in a stopped node's files to the file system.
  * @throws AspenError if the directory cannot be used
  */
-export async function compact({ options, logger, write }: OfflineCommand, isUpgrading: boolean): Promise<void> {
+export async function compact({ options, logger, write }: OfflineCommand): Promise<void> {
   const { dataDirectory, config, logStore } = options;
   const { state, log } = await asOwnerOfDataDirectory(dataDirectory, () =>
     compactDataDirectory({
@@ -21,7 +21,6 @@ export async function compact({ options, logger, write }: OfflineCommand, isUpgr
       directory: dataDirectory,
       config,
       logStore,
-      isUpgrading,
       logger,
       onProgress: (progress) => logger.log("info", "compacting", describe(progress)),
     }),

@@ -40,7 +40,7 @@ test("peers without peer ids are the list of members, and those with ids only he
   expect(() => optionsOf({ ASPEN_PEERS: "a" })).toThrow('ASPEN_PEERS: "a" is not an address');
 });
 
-test("any multiaddr with a peer id is a peer, as in earlier releases", () => {
+test("any multiaddr with a peer id is a peer", () => {
   const peerId = "12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA";
   const peers = [`/dnsaddr/relay.test/p2p/${peerId}/p2p-circuit/p2p/${peerId}`, `/dns/a/tcp/443/https/p2p/${peerId}`];
   expect(optionsOf({ ASPEN_PEERS: peers.join() }).discovery.peers).toEqual(peers);

@@ -19,7 +19,6 @@ import { workingDirectoryProblem } from "@aspenjs/runtime/internal/fs";
 import { parseAllowedOrigins } from "@aspenjs/transport/internal";
 import { hasIp6 } from "@aspenjs/transport/internal/system";
 import { assertListenAddresses, peerIdOfAddress } from "@aspenjs/transport/libp2p";
-import { isUncheckedMultiaddr } from "./compat/peer-addresses.ts";
 import type { Configuration } from "./configuration/configuration.ts";
 import { originText } from "./configuration/parsed-settings.ts";
 import { keyOf } from "./settings/setting-name.ts";
@@ -166,7 +165,8 @@ function dhtPeerAddressOf(text: string): string {
 /** Parses one value of `peers`, which may be a comma-separated list, as in an environment variable. */
 function peerAddressesOf(text: string, hasOwnTransport: boolean): string[] {
   const addresses = text.split(",").map((address) => address.trim());
-  const isUnchecked = (address: string) => (hasOwnTransport ? address.startsWith("/") : isUncheckedMultiaddr(address));
+  // A multiaddr with a peer id is passed on as it is, because libp2p dials kinds that `parseNodeAddress` does not know.
+  const isUnchecked = (address: string) => address.startsWith("/") && (hasOwnTransport || /.\/p2p\/\w+$/.test(address));
   return addresses.map((address) => (isUnchecked(address) ? address : parseNodeAddress(address)));
 }
 

@@ -180,7 +180,7 @@ async function perform(task: Task, errors: LogOutput): Promise<number> {
   const write = (line: string): void => void process.stdout.write(`${line}\n`);
   const offline = { options, logger, write };
   await assertWritable(options.dataDirectory);
-  if (command.kind === "compact") await compact(offline, command.isUpgrading);
+  if (command.kind === "compact") await compact(offline);
   else if (command.kind === "restore") await restore(offline, command);
   else if (command.kind === "undoRecovery") await undo(offline);
   else return (await recover(offline, command.isConfirmed)) ? 0 : EXIT_FAILED;

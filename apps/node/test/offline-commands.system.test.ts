@@ -53,6 +53,10 @@ async function createService(version = 2) {
     await node.controller.init([node.record]);
     await node.store.write({ kind: "set", key: "kept", value: Uint8Array.of(1) });
   });
+  // The node has migrated the directory. The version is set back, so that the command has to migrate it too.
+  const started = JSON.parse(await readFile(join(data, "identity.json"), "utf8")) as object;
+  const earlier = { ...started, version, logStore: undefined, checksum: undefined };
+  await writeFile(join(data, "identity.json"), JSON.stringify(earlier));
   await chmod(folder.root, 0o755);
   await handOver(data);
   return { ...folder, data };
@@ -95,7 +99,7 @@ function emptyBackup(blobBytes = 0): Uint8Array {
   const writer = new BackupWriter();
   const head = encodeBackupHead({
     clusterId: OLD_ID,
-    release: "0.1.0",
+    release: "test",
     createdMs: 0,
     lastApplied: { term: 1, index: 3 },
     revision: 0,
@@ -114,7 +118,7 @@ function emptyBackup(blobBytes = 0): Uint8Array {
 
 test.for([
   { words: ["compact"], version: 2, clusterCount: 1 },
-  { words: ["compact", "--upgrade"], version: 1, clusterCount: 1 },
+  { words: ["compact"], version: 1, clusterCount: 1 },
   { words: RECOVER, version: 2, clusterCount: 2 },
 ])("$words keeps the owners and the data at every step", { timeout: STEPS_MS_MAX }, async (row) => {
   const { root } = await createService(row.version);
@@ -197,7 +201,7 @@ test.skipIf(!IS_ROOT)("owners and modes also stay in a directory that only root 
   await chmod(root, 0o700);
   await chmod(join(data, "state", "state.sqlite"), 0o640);
   await rm(join(data, "node.lock"));
-  for (const words of [["compact", "--upgrade"], RECOVER, ["undo-recovery"]]) {
+  for (const words of [["compact"], RECOVER, ["undo-recovery"]]) {
     await expectSuccess(start(...words, "--data-dir", "data"));
     expect(await filesOfRoot(data)).toBe("");
     expect((await stat(join(data, "state", "state.sqlite"))).mode & 0o777).toBe(0o640);

@@ -11,7 +11,7 @@ function emptyBackup(): Uint8Array {
     "head",
     encodeBackupHead({
       clusterId: "old",
-      release: "0.1.0",
+      release: "test",
       createdMs: 0,
       lastApplied: { term: 1, index: 3 },
       revision: 0,

@@ -18,7 +18,7 @@ import { DatabaseSync } from "node:sqlite";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { openBlobStore } from "@aspenjs/blobs/fs";
 import { examineDataDirectory, type DirectoryExamination, type Finding } from "@aspenjs/data-directory/fs";
-import { currentVersion, examine } from "@aspenjs/data-directory/internal/fs";
+import { DIRECTORY_VERSION, examine } from "@aspenjs/data-directory/internal/fs";
 import { openDocument } from "@aspenjs/docs-crdt/sqlite";
 import { encodeHeader, loadChainHasher } from "@aspenjs/log-store";
 import { emptyHeader, encodeEntry } from "@aspenjs/log-store/internal";
@@ -337,7 +337,7 @@ describe("examining a data directory", () => {
     const segment = await readFile(join(cluster.directory(2), LOG));
     // SQLite keeps `user_version` at byte 60, and a segment its version at byte 8; the others begin with theirs.
     const formats = { state: state.readUInt32BE(60), segment: segment.readUInt32LE(8) };
-    expect({ version: currentVersion(), ...formats }).toEqual({ version: 5, state: 6, segment: 1 });
+    expect({ version: DIRECTORY_VERSION, ...formats }).toEqual({ version: 5, state: 6, segment: 1 });
     expect([header[0], entry[0]]).toEqual([1, 1]);
   });
 

@@ -68,7 +68,6 @@ test.for([["log"], ["state"], ["log", "state"]])(
     const refusal = { code: "unsupported" };
     await expect(prepareRecovery({ directory })).rejects.toMatchObject(refusal);
     await expect(undoRecovery({ directory })).rejects.toMatchObject(refusal);
-    await expect(compactDataDirectory({ directory, isUpgrading: true })).rejects.toMatchObject(refusal);
     const compaction = await compactDataDirectory({ directory, config: { retainedEntriesMin: 0 } });
     expect((["log", "state"] as const).filter((part) => compaction[part].isForeign)).toEqual(parts);
     for (const part of parts) expect(await readdir(directory)).not.toContain(part);

@@ -87,7 +87,7 @@ async function editIdentity(directory: string, fields: object): Promise<string> 
   return text;
 }
 
-test("a new directory with LMDB has the current formats, which earlier releases reject", async () => {
+test("a new directory with LMDB has the current formats", async () => {
   const stateFormat = async (store: string) =>
     (await readFile(join(root, store, "state/state.sqlite"))).readInt32BE(60);
   expect(await stateFormat("lmdb")).toBe(await stateFormat("segments"));
@@ -97,7 +97,7 @@ test("a new directory with LMDB has the current formats, which earlier releases 
 
 test.for([
   { store: "lmdb", version: 5, remedy: "restore it into an empty directory" },
-  { store: "lmdb", version: 1, remedy: "compact --upgrade" },
+  { store: "lmdb", version: 1, remedy: "restore it into an empty directory" },
   { store: "segments", version: 2, remedy: "restore it into an empty directory" },
 ] as const)("the other store than $store is rejected, and version $version stays as it is", async (row) => {
   const directory = await copyOf(row.store);
@@ -133,9 +133,9 @@ test("a first start that is killed while it creates the log keeps its choice", a
   expect((await readdir(join(directory, "log"))).toSorted()).toEqual(["raft-log.mdb", "raft-log.mdb-lock"]);
 });
 
-test("a compaction with an upgrade, and a recovery, keep LMDB", async () => {
+test("a compaction and a recovery keep LMDB", async () => {
   const directory = await copyOf("lmdb");
-  await compactDataDirectory({ directory, isUpgrading: true });
+  await compactDataDirectory({ directory });
   await (await prepareRecovery({ directory })).commit();
   await expectWhole(directory, "lmdb");
 });

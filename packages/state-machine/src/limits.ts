@@ -2,7 +2,6 @@ import { limits } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 import { COMMAND_RESULT_BYTES_MAX, LOG_COMMAND_BYTES_MAX } from "@aspenjs/protocol/internal";
-import { RETIRED_LIMITS } from "./compat/retired-limits.ts";
 
 const HISTORY_PREVIOUS_BYTES_MAX = 1_048_576;
 /** The most keys that one command can change. A transaction changes the keys that it names, and those in its ranges. */
@@ -113,7 +112,6 @@ export const stateMachineLimits = {
   lockPatienceMs: 2_000,
   /** After running queries have blocked this many checkpoints, new queries wait until a checkpoint has run. */
   checkpointsHeldUpMax: 2,
-  ...RETIRED_LIMITS,
 } as const;
 
 /** The bounds of the session table. */

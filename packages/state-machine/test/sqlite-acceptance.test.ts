@@ -14,13 +14,6 @@ describe("the state machine on SQLite", () => {
   for (const { name, run } of stateMachineCases) test(name, () => run(subject));
 });
 
-describe("the state machine on SQLite in the format of release 0.1.0", () => {
-  const subject = new SqliteSubject({ format: 3, maintenance: "inline", flushBounds: { flushAfterEntries: 3 } });
-  afterEach(() => subject.dispose());
-
-  for (const { name, run } of stateMachineCases) test(name, () => run(subject));
-});
-
 /** Together they use every task of the maintenance. A machine starts its thread more slowly than it runs a case. */
 const THREAD_CASES = [
   "the meta of a snapshot names its last entry and its membership, and survives a restart",

@@ -6,7 +6,6 @@ import type { LogStore, StorageFault } from "@aspenjs/ports";
 import type { Logger } from "@aspenjs/runtime";
 import type { DirectoryGuard } from "@aspenjs/runtime/internal/fs";
 import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
-import { stateFormatOf } from "../compat/rollback.ts";
 import { cacheBytesOf, type NodeConfig } from "../foundation/node-config.ts";
 
 /** How many processes for SQL queries are started in advance. Concurrent queries rarely need more. */
@@ -18,26 +17,24 @@ const PREPARED_SQL_PROCESSES = 2;
 const SQL_PREPARATION_DELAY_MS = 500;
 
 interface StateSettings {
-  readonly version: number;
+  readonly version?: number;
   readonly config: Partial<NodeConfig>;
   readonly storageGuard: DirectoryGuard;
 }
 
 /** Opens the built-in state machine. @throws AspenError */
 export async function openSqliteState(
-  { version, config, storageGuard }: StateSettings,
+  { config, storageGuard }: StateSettings,
   log: LogStore,
   { dataDirectory, logger }: { readonly dataDirectory: string; readonly logger: Logger },
 ): Promise<KeyValueStateMachine> {
   const directory = dataPaths(dataDirectory).state;
-  const format = stateFormatOf(version);
   const cacheBytesMax = cacheBytesOf(config);
   const cache = cacheBytesMax === undefined ? {} : { cacheBytesMax };
   const outcome = await openSqliteStateMachine({
     directory,
     logger,
     log,
-    format,
     isCallerTrusted: true,
     ...cache,
     mayOutgrowCache: config.memoryBytesMax === undefined,

@@ -5,7 +5,8 @@ export { writeNodeFile } from "./directory/node-file.ts";
 export { isEmptyLog, openNodeLog } from "./directory/node-log.ts";
 export { examine } from "./examination/examination.ts";
 export { SecretStoreFile } from "./secrets/secret-store-file.ts";
-export { assertLogStore, currentVersion, readLogStore, upgradeDirectory } from "./upgrade/directory-upgrade.ts";
+export { DIRECTORY_VERSION } from "./directory/directory-record.ts";
+export { assertLogStore, readLogStore, upgradeDirectory } from "./upgrade/directory-upgrade.ts";
 export { asOwnerOrReader, FileOwners } from "./directory/file-owners.ts";
 export { closeToGroup, hideFromGit } from "./directory/own-files.ts";
 export {

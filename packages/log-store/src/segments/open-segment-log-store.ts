@@ -10,7 +10,7 @@ import { loadChainHasher, type ChainHasher } from "../rows/chain-hasher.ts";
 import { openRowDisk, type LogStoreIdentity, type OpenLogStoreOutcome } from "../store/open-log-store.ts";
 import { CONTEXT_NAMES, DIRECTORY_FIELDS } from "../store/log-options.ts";
 import { corruptFault } from "../store/storage-faults.ts";
-import { isLmdbNameTaken } from "./compat/lmdb-stand-in.ts";
+import { isLmdbNameTaken } from "./lmdb-stand-in.ts";
 import { openSegments } from "./open-segments.ts";
 import { SegmentDisk, type SegmentDiskOptions } from "./segment-disk.ts";
 import { segmentFault } from "./segment-fault.ts";

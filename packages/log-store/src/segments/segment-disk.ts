@@ -18,7 +18,7 @@ import type { RowDisk, RowRead } from "../rows/row-disk.ts";
 import type { StoredRow } from "../rows/stored-row.ts";
 import { corruptFault } from "../store/storage-faults.ts";
 import { DurableEnd } from "./durable-end.ts";
-import { placeStandIn } from "./compat/lmdb-stand-in.ts";
+import { placeStandIn } from "./lmdb-stand-in.ts";
 import { RowIndex, type RowLocation } from "./row-index.ts";
 import { segmentFault } from "./segment-fault.ts";
 import type { SegmentFile } from "./segment-file.ts";

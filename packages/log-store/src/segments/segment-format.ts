@@ -15,7 +15,7 @@
  *
  *   1 commit      as above
  *   2 seal        the log continues in another segment, which begins at this position
- *   3 mark        all frames before it are durable. It is read but no longer written: see `compat/mark-frames.ts`
+ *   3 mark        all frames before it are durable. It is read but no longer written: see `migrations/mark-frames.ts`
  *
  * Invariant:
  *   LS1  A frame is read only if its checksums are right, and only at the position for which it was written.

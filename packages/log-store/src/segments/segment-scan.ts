@@ -6,7 +6,7 @@
  * frame's head counts, and no frame after it. Everything else that cannot be read is damage, and so is an end before
  * the one that the head records (LS7).
  */
-import { isMarkedAt } from "./compat/mark-frames.ts";
+import { isMarkedAt } from "./migrations/mark-frames.ts";
 import {
   alignedOffset,
   FRAME_HEAD_BYTES,

@@ -3,7 +3,7 @@ import { defineTarget } from "@aspenjs/fuzz";
 import { loadChainHasher } from "../../src/rows/chain-hasher.ts";
 import { emptyHeader, encodeHeader } from "../../src/rows/log-header.ts";
 import { sealRows, type StoredRow } from "../../src/rows/stored-row.ts";
-import { writeMark } from "../../src/segments/compat/mark-frames.ts";
+import { writeMark } from "../../src/segments/migrations/mark-frames.ts";
 import {
   alignedOffset,
   frameByteLength,

@@ -69,7 +69,7 @@ test("a flipped bit in a last frame that contains sectors of zeros is damage, no
     await expectCorrupt(directory);
   }));
 
-test("a log with marks, as earlier releases wrote it, opens whole and then records its end", () =>
+test("a log with mark frames opens whole and then records its end", () =>
   withDirectory(async (root) => {
     execFileSync(TAR, ["-xzf", fileURLToPath(new URL("../samples/marked-log.tar.gz", import.meta.url)), "-C", root]);
     const directory = join(root, "log");

@@ -19,7 +19,7 @@ import type { CommandResult } from "@aspenjs/kv";
 import { WRITE_LEVELS } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import type { SessionReference } from "@aspenjs/protocol";
-import { sessionsMaxAt } from "../compat/session-limit.ts";
+import { sessionsMaxAt } from "../migrations/session-limit.ts";
 import { stateMachineLimits, type SessionLimits } from "../limits.ts";
 import { ResultWindow } from "./result-window.ts";
 import { commandResultOf, keepResult, resultByteLength, storedResult, type SavedSession } from "./session-row.ts";

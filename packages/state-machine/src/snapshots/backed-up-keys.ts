@@ -5,7 +5,7 @@ import { KEYS_WITHOUT_BACKUP } from "@aspenjs/protocol/internal";
 
 /**
  * Whether a backup includes this key. It leaves out the write level, and the expiry index, whose contents it lists as
- * leases. That way every release with backups can restore it.
+ * leases. A restore builds the index anew.
  */
 export function isBackedUp(key: string): boolean {
   if (!key.startsWith(SYSTEM_KEY_PREFIX)) return true;

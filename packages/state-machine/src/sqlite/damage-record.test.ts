@@ -12,7 +12,7 @@ async function newPath(): Promise<string> {
   return join(directory, "state.damage");
 }
 
-test("total and final damage is stored as earlier releases store it, and is known after a restart", async () => {
+test("total and final damage is stored in its fixed form, and is known after a restart", async () => {
   const path = await newPath();
   const record = await DamageRecord.open(path, logger);
   record.noteTotal("the checksums differ");

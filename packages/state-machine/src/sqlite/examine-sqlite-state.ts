@@ -23,8 +23,8 @@ import { verifyState } from "./maintenance/verify-state.ts";
 import { CorruptStateError } from "./sqlite-fault.ts";
 import { STATE_FILE } from "./state-directory.ts";
 import { storageFaultOf } from "./state-fault.ts";
-import { stateFileNames } from "./compat/change-files.ts";
-import { importChanges, planImport } from "./compat/import-changes.ts";
+import { stateFileNames } from "./migrations/change-files.ts";
+import { importChanges, planImport } from "./migrations/import-changes.ts";
 import { checkExamineOptions } from "./sqlite-options.ts";
 
 /** Which closed state to examine, and where a temporary copy may go. */

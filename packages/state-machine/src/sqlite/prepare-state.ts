@@ -4,12 +4,11 @@ import { rm, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import { SqliteError, type Database } from "better-sqlite3";
 import { SAVED_STATE_EMPTY } from "../replica-state.ts";
 import { createPrivateFile, emptyWal, openWriter } from "./database/open-database.ts";
-import { upgradeFormat } from "./compat/state-format.ts";
-import { checkSchema, createSchema, formatOf, isSchemaMissing } from "./database/state-schema.ts";
-import { insertState } from "./database/state-tables.ts";
+import { checkSchema, createSchema, formatOf, isSchemaMissing, STATE_FORMAT } from "./database/state-schema.ts";
+import { insertState, sealState } from "./database/state-tables.ts";
 import { CorruptStateError } from "./sqlite-fault.ts";
-import { changeFilePaths, unfinishedChangeFilePath } from "./compat/change-files.ts";
-import { upgradeState, type UpgradeOptions } from "./compat/upgrade-state.ts";
+import { changeFilePaths, unfinishedChangeFilePath } from "./migrations/change-files.ts";
+import { migrateState, type MigrationOptions } from "./migrations/migrate-state.ts";
 
 export interface PreparedState {
   /**
@@ -21,23 +20,23 @@ export interface PreparedState {
   readonly problem: string | undefined;
 }
 
-/** Creates the state file, or upgrades one of a format below 6. It may be interrupted at any moment. */
-export async function prepareState(path: string, options: UpgradeOptions): Promise<PreparedState> {
+/** Creates the state file, or migrates one of an earlier format. It may be interrupted at any moment. */
+export async function prepareState(path: string, options: MigrationOptions): Promise<PreparedState> {
   await createPrivateFile(path);
   let database: Database | undefined;
   try {
     database = openWriter(path);
     const isNew = isSchemaMissing(database);
-    if (isNew) createEmptyState(database, options.format !== 3);
+    if (isNew) createEmptyState(database);
     checkSchema(database);
     // This statement changes nothing, but fails if a damaged header makes SQLite treat the file as read-only.
     // Permissions cannot be the cause, because `createPrivateFile` has opened the file for writing.
     database.exec("DELETE FROM applied WHERE 0");
-    const isEarlier = formatOf(database) < 6 && !isNew;
-    const problem = isEarlier ? upgradeState(database, options) : undefined;
+    const isEarlier = formatOf(database) < STATE_FORMAT;
+    const problem = isEarlier ? migrateState(database, options) : undefined;
     if (problem !== undefined) return { database, problem };
     const obsolete = changeFilePaths(path);
-    // The new or upgraded state must be durable before the files of changes that it replaces are removed.
+    // The new or migrated state must be durable before the files of changes that it replaces are removed.
     if (isNew || isEarlier || obsolete.length > 0) emptyWal(database);
     for (const file of [...obsolete, unfinishedChangeFilePath(path)]) await rm(file, { force: true });
     await syncDirectory(dirname(path));
@@ -51,10 +50,10 @@ export async function prepareState(path: string, options: UpgradeOptions): Promi
   }
 }
 
-function createEmptyState(database: Database, isCurrent: boolean): void {
+function createEmptyState(database: Database): void {
   database.transaction(() => {
     createSchema(database);
     insertState(database, SAVED_STATE_EMPTY);
-    if (isCurrent) upgradeFormat(database);
+    sealState(database);
   })();
 }

@@ -23,7 +23,6 @@ import {
   chunkCrc,
   contentCrc,
   correctValue,
-  CRC32_RANGE,
   entryChecksum,
   matchesChecksum,
   matchesEntryChecksum,
@@ -36,11 +35,13 @@ import { insertEntries } from "./database/entry-writer.ts";
 import { ABOVE_ALL_KEYS, blockRow, type KeyBlock } from "./database/key-blocks.ts";
 import { openBeside, openBuilder } from "./database/open-database.ts";
 import { withDatabase } from "./database/state-files.ts";
-import { completeFormat } from "./compat/state-format.ts";
 import { createSchema } from "./database/state-schema.ts";
-import { decodeMembership, insertState } from "./database/state-tables.ts";
+import { decodeMembership, insertState, sealState } from "./database/state-tables.ts";
 import { statementRunner, type Cell } from "./database/statements.ts";
 import { storageFaultOf } from "./state-fault.ts";
+
+/** A record does not say which format its file had. The rules of the oldest format accept the checksums of all. */
+const ANY_FORMAT = 3;
 
 interface FoundRecord {
   /** The record's row id. It is `undefined` for a record of an index. */
@@ -103,7 +104,7 @@ function fill(database: Database, records: () => Iterable<FoundRecord>): StateLo
   const highest = database.prepare<[], number>("SELECT max(mod_revision) FROM entries").pluck().get() ?? 1;
   const [term, index, stored, logTimeMs, extendedAtMs] = applied ?? [1, 1, newest.revision, newest.logTimeMs, 0];
   const revision = Math.max(stored, highest, 1);
-  if (lost.includes(WRITE_LEVEL_KEY)) insertEntries(database, [writeLevelEntry(WRITE_LEVEL_MAX)], 6);
+  if (lost.includes(WRITE_LEVEL_KEY)) insertEntries(database, [writeLevelEntry(WRITE_LEVEL_MAX)]);
   const { listed, unboundKeys } = matchLeases(database, leases);
   insertState(database, {
     lastApplied: { term, index },
@@ -113,7 +114,7 @@ function fill(database: Database, records: () => Iterable<FoundRecord>): StateLo
     membership: salvageMembership(records()) ?? SAVED_STATE_EMPTY.membership,
     changes: [{ revision, logTimeMs, content: encodeRow([]) }],
   });
-  completeFormat(database);
+  sealState(database);
   const lostKeys = [...lost, ...unboundKeys].filter(isBackedUp).sort(compareKeys);
   return { lostKeys, correctedKeys: correctedKeys.filter(isBackedUp), ranges, hasPosition: applied !== undefined };
 }
@@ -132,13 +133,12 @@ function copyEntries(database: Database, records: Iterable<FoundRecord>): string
     if (!/^tnnn[n-]nb$/.test(shapeOf(cells))) continue;
     const [key, , modRevision, , , checksum, value] = cells as EntryRow;
     const entry = entryIn(cells as EntryRow, value as Uint8Array);
-    const format = checksum < CRC32_RANGE ? 3 : 6;
     if (!hasNumbers(entry) || newer.get(key, modRevision) !== undefined) continue;
-    if (!matchesEntryChecksum(entry, format, checksum)) {
-      if (!correctValue(entry, format, checksum)) continue;
+    if (!matchesEntryChecksum(entry, ANY_FORMAT, checksum)) {
+      if (!correctValue(entry, ANY_FORMAT, checksum)) continue;
       corrected.push(key);
     }
-    insert.run(...cells.with(5, entryChecksum(entry, 6)));
+    insert.run(...cells.with(5, entryChecksum(entry)));
     if (Number.isSafeInteger(rowId)) note.run(rowId);
   }
   return corrected;
@@ -222,7 +222,6 @@ function matchLeases(database: Database, leases: ReadonlyMap<LeaseId, SavedLease
   insertEntries(
     database,
     [...expiryEntries(indexed)].filter(({ key }) => saved.get(key) === undefined),
-    6,
   );
   const drop = database.prepare<[LeaseId], string>("DELETE FROM entries WHERE lease_id = ? RETURNING key").pluck();
   return { listed, unboundKeys: [...unmatched].flatMap((leaseId) => drop.all(leaseId)) };

@@ -30,7 +30,6 @@ export const checkOpenOptions = anExactObject(
         flushAfterMs: amount,
       }),
     ),
-    format: optional(anInteger({ min: 3, max: 6 })),
     cacheBytesMax: amount,
     maintenance: optional(oneOf("thread", "inline")),
     sqlProcessesMax: optional(anInteger({ min: 1, max: stateMachineLimits.sqlProcessesMax })),

@@ -10,9 +10,8 @@ import { storageFaultError } from "../storage-fault-error.ts";
 import { insertEntries } from "./database/entry-writer.ts";
 import { createPrivateFile, openBuilder } from "./database/open-database.ts";
 import { withDatabase } from "./database/state-files.ts";
-import { completeFormat } from "./compat/state-format.ts";
 import { createSchema } from "./database/state-schema.ts";
-import { insertState } from "./database/state-tables.ts";
+import { insertState, sealState } from "./database/state-tables.ts";
 import { EntryBatch, insertPacked } from "./maintenance/entry-batch.ts";
 import type { MaintenanceOutcome } from "./maintenance/maintenance.ts";
 import { MaintenanceThread } from "./maintenance/maintenance-thread.ts";
@@ -79,7 +78,7 @@ export class SqliteStateBuilder {
         const remove = database.prepare<[string]>("DELETE FROM entries WHERE key = ?");
         database.exec("BEGIN");
         for (const key of [...deletedKeys, ...puts.map((entry) => entry.key)]) remove.run(key);
-        insertEntries(database, puts, 6);
+        insertEntries(database, puts);
         database.exec("COMMIT");
       });
     });
@@ -120,10 +119,10 @@ export class SqliteStateBuilder {
     await this.#insertAll();
     withDatabase(openBuilder(this.#path), (database) => {
       database.exec("BEGIN");
-      insertEntries(database, expiryIndexOf(leases.filter(isIndexed), logTimeMs), 6);
+      insertEntries(database, expiryIndexOf(leases.filter(isIndexed), logTimeMs));
       insertState(database, savedStateOf({ ...state, leases: leases.filter((lease) => !isIndexed(lease)) }));
       database.exec("COMMIT");
-      completeFormat(database);
+      sealState(database);
     });
     await this.#syncs.finish();
     await this.#file.sync();
@@ -162,8 +161,8 @@ function isIndexed({ leaseId, isOwnedByKey }: BootstrapState["leases"][number]):
 }
 
 /**
- * Yields the system entries of the expiry index for these leases, and the write level that enables the index. That
- * level is safe at once, because the only member of the new cluster runs this release.
+ * Yields the system entries of the expiry index for these leases, and the write level that enables the index. The
+ * first leader raises that level further.
  */
 function* expiryIndexOf(leases: BootstrapState["leases"], logTimeMs: number): Generator<KeyValueEntry> {
   const byNumber = leases.map((lease) => ({ ...lease, deadlineMs: logTimeMs + lease.ttlMs }));

@@ -376,7 +376,7 @@ export class SqliteStateMachine implements CachingMachine {
     const early = snapshotOrderProblem(meta, this.#committed.lastApplied);
     if (early !== undefined) return rejectIncoming(this.#parts, early);
     if (this.#phase.kind !== "open") return refusalIn(this.#phase);
-    const staging = this.#maintain({ kind: "stage", path, meta, databasePath, format: this.#phase.live.format });
+    const staging = this.#maintain({ kind: "stage", path, meta, databasePath });
     const refusal = await checkIncoming(this.#parts, this.#checked, meta, staging);
     if (refusal !== undefined) return refusal;
     try {

@@ -20,10 +20,8 @@ const flushBounds = {
   flushAfterEntries: random.pick([random.between(1, 500), 1_000_000]),
   flushAfterBytes: random.pick([5_000, 100_000, 10_000_000]),
 };
-const format = random.pick([3, 6, 6] as const);
 const machine = await openMachine({
   directory,
-  format,
   log: scriptLog(log),
   checkpointAfterBytes: 200_000,
   flushBounds,

@@ -55,7 +55,7 @@ test("the view of leases has those of visible keys", async () => {
   expect(await read(["b/"])).toEqual([row(4, 1_000, 1)]);
 });
 
-test("a backup has the index as leases, as earlier releases wrote them", async () => {
+test("a backup has the index as leases", async () => {
   await machine.takeSnapshot();
   const source = await machine.openSnapshot();
   const reader = (await source?.openReader?.()) ?? expect.unreachable();

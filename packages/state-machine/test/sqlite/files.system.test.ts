@@ -10,7 +10,7 @@ import { Blake3 } from "../../src/snapshots/blake3.ts";
 import { assertNodeVersion } from "../../src/sqlite/database/open-database.ts";
 import { openSqliteStateMachine } from "../../src/sqlite/index.ts";
 import { chunkCrc } from "../../src/sqlite/database/checksums.ts";
-import { applied, historyOf, installFrom, takenSnapshot, transfer } from "../../src/testing/applying.ts";
+import { applied, installFrom, takenSnapshot, transfer } from "../../src/testing/applying.ts";
 import { boundSet, grantOf, timedSet } from "../../src/testing/commands.ts";
 import { LogScript } from "../../src/testing/index.ts";
 import { openMachine, SqliteSubject, type SqliteReplica } from "./sqlite-subject.ts";
@@ -43,7 +43,7 @@ function leaseEntries(log: LogScript): readonly LogEntry[] {
 }
 
 describe("the files of the SQLite state machine", () => {
-  const subject = new SqliteSubject({ maintenance: "inline", format: 5 });
+  const subject = new SqliteSubject({ maintenance: "inline" });
   afterEach(() => subject.dispose());
 
   const statePath = (replica: SqliteReplica): string => join(replica.directory, "state.sqlite");
@@ -211,36 +211,6 @@ describe("the files of the SQLite state machine", () => {
       expect(outcome.kind === "fault" && outcome.fault.message).toContain(message);
     }
   }
-
-  test("a file of format 3 is upgraded only where that is asked for, and both formats exchange snapshots", async () => {
-    const earlier = new SqliteSubject({ maintenance: "inline", format: 3 });
-    const { replica, log } = await openFilled(subject);
-    const old = await earlier.openReplica();
-    await applied(old.machine, log.entries);
-    await takenSnapshot(replica.machine);
-    expect(formatOf(await snapshotPath(replica))).toBe(3);
-    await replica.machine.close();
-    await copyFile(await snapshotPath(replica), statePath(replica));
-    await replica.restart();
-    for (const entries of [log.sets(["d", "e"]), log.sets(["f"])]) {
-      for (const { machine } of [replica, old]) await applied(machine, entries);
-      await Promise.all([replica.restart(), old.restart()]);
-      expect(historyOf(replica.machine)).toEqual(historyOf(old.machine));
-      expect(await replica.machine.checksum()).toBe(await old.machine.checksum());
-    }
-    for (const [source, target] of [
-      [old, replica],
-      [replica, old],
-    ] as const) {
-      await applied(source.machine, [log.set("g", "later")]);
-      await takenSnapshot(source.machine);
-      await installFrom(source.machine, target.machine);
-      expect(await target.machine.checksum()).toBe(await source.machine.checksum());
-    }
-    await Promise.all([replica.machine.close(), old.machine.close()]);
-    expect([formatOf(statePath(old)), formatOf(statePath(replica))]).toEqual([3, 6]);
-    await earlier.dispose();
-  });
 
   test("a path that is not a directory gives a fault", async () => {
     const { replica } = await openFilled(subject);
@@ -411,11 +381,4 @@ function change(path: string, sql: string): void {
   const database = new DatabaseSync(path);
   database.exec(sql);
   database.close();
-}
-
-function formatOf(path: string): number {
-  const database = new DatabaseSync(path, { readOnly: true });
-  const version = database.prepare("PRAGMA user_version").get()?.["user_version"];
-  database.close();
-  return Number(version);
 }

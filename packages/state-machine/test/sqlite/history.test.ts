@@ -48,22 +48,19 @@ describe("the table of changes", () => {
     expect(replica.machine.revision).toBeGreaterThan(4 * STALE_ROWS_MAX);
   });
 
-  test.each([3, 4] as const)(
-    "MH1: no gap is left by revisions that were dropped before a flush, in format %i",
-    async (format) => {
-      const replica = await SqliteReplica.open({ maintenance: "inline", format });
-      const log = new LogScript();
-      await applied(replica.machine, log.sets(["a", "b"]));
-      await replica.machine.flush();
-      for (let hour = 0; hour < 3; hour += 1) {
-        log.logTimeMs += HOUR_MS;
-        await applied(replica.machine, [log.set("c", String(hour))]);
-      }
-      await replica.restart();
-      expect(historyOf(replica.machine).map(({ revision }) => revision)).toEqual([5]);
-      await replica.dispose();
-    },
-  );
+  test("MH1: no gap is left by revisions that were dropped before a flush", async () => {
+    const replica = await SqliteReplica.open({ maintenance: "inline" });
+    const log = new LogScript();
+    await applied(replica.machine, log.sets(["a", "b"]));
+    await replica.machine.flush();
+    for (let hour = 0; hour < 3; hour += 1) {
+      log.logTimeMs += HOUR_MS;
+      await applied(replica.machine, [log.set("c", String(hour))]);
+    }
+    await replica.restart();
+    expect(historyOf(replica.machine).map(({ revision }) => revision)).toEqual([5]);
+    await replica.dispose();
+  });
 
   test("large dropped revisions are deleted sooner", async () => {
     const replica = await subject.openReplica();

@@ -13,10 +13,10 @@ beforeEach(async () => {
 });
 afterEach(() => rm(directory, { recursive: true }));
 
-test.each([3, 5] as const)("MY3: keys that memory has no room for still exist (format %d)", async (format) => {
-  const machine = await openMachine({ directory, format, cacheBytesMax: 1, maintenance: "inline" });
+test("MY3: keys that memory has no room for still exist", async () => {
+  const machine = await openMachine({ directory, cacheBytesMax: 1, maintenance: "inline" });
   const replay = createMemoryStateMachine();
-  const random = new SeededRandom(format);
+  const random = new SeededRandom(5);
   const log = new LogScript();
   for (let round = 1; round <= 12; round += 1) {
     const from = log.entries.length;

@@ -64,8 +64,8 @@ function damageFile(replacedCount: number): void {
   writeFileSync(path, bytes, { flag: "r+" });
 }
 
-test.each([3, 6] as const)("MH6: in format %i, flushes that add and delete rows change no page", async (format) => {
-  let machine = await openMachine({ directory, maintenance: "inline", format });
+test("MH6: flushes that add and delete rows change no page", async () => {
+  let machine = await openMachine({ directory, maintenance: "inline" });
   for (let round = 0; round < 6; round += 1) {
     log.logTimeMs += 25 * MINUTE_MS;
     await applyToBoth(machine, puts(300));
@@ -76,7 +76,7 @@ test.each([3, 6] as const)("MH6: in format %i, flushes that add and delete rows 
     expect(pagesOf(machine)).toEqual(pagesOf(truth));
     if (round !== 3) continue;
     await machine.close();
-    machine = await openMachine({ directory, maintenance: "inline", format });
+    machine = await openMachine({ directory, maintenance: "inline" });
   }
   expect([machine.firstRevision, await machine.checksum()]).toEqual([3 * 305 + 1, await truth.checksum()]);
   await machine.close();
@@ -126,23 +126,20 @@ test("reading the stored revisions one by one reads each chunk once", async () =
   file.close();
 });
 
-test.each([3, 6] as const)(
-  "MQ7, MQ9: in format %i, a bit that flips in a stored revision fails only the pages that need it",
-  async (format) => {
-    const machine = await openMachine({ directory, maintenance: "inline", format });
-    await applyToBoth(machine, [log.set("marked", MARKER), log.set("marked", "other"), ...puts(300)]);
-    await machine.reclaimSpace?.();
-    damageFile(2);
-    expect(() => machine.changesFrom(1, 0)).toThrow(CORRUPT);
-    expect([machine.damage, machine.fault]).toEqual([CORRUPT, undefined]);
-    expect(machine.changesFrom(100, 0)).toEqual(truth.changesFrom(100, 0));
-    // Dropping the revision does not read it, and the flush removes the damage.
-    log.logTimeMs += stateMachineLimits.historyAgeMsMax + 1;
-    await applyToBoth(machine, puts(1));
-    expect(await machine.checksum()).toBe(await truth.checksum());
-    await machine.close();
-  },
-);
+test("MQ7, MQ9: a bit that flips in a stored revision fails only the pages that need it", async () => {
+  const machine = await openMachine({ directory, maintenance: "inline" });
+  await applyToBoth(machine, [log.set("marked", MARKER), log.set("marked", "other"), ...puts(300)]);
+  await machine.reclaimSpace?.();
+  damageFile(2);
+  expect(() => machine.changesFrom(1, 0)).toThrow(CORRUPT);
+  expect([machine.damage, machine.fault]).toEqual([CORRUPT, undefined]);
+  expect(machine.changesFrom(100, 0)).toEqual(truth.changesFrom(100, 0));
+  // Dropping the revision does not read it, and the flush removes the damage.
+  log.logTimeMs += stateMachineLimits.historyAgeMsMax + 1;
+  await applyToBoth(machine, puts(1));
+  expect(await machine.checksum()).toBe(await truth.checksum());
+  await machine.close();
+});
 
 test("MQ7: after a batch that failed, the history has its stored and its unflushed revisions", async () => {
   const machine = await openMachine({ directory, maintenance: "inline" });

@@ -33,17 +33,15 @@ beforeAll(async () => {
   for (const length of [0, 2_048, 2_049]) log.set(`length/${length}`, "\u0000".repeat(length));
   for (const command of [grantOf(7), grantOf(8), boundSet("bound/a", 7), boundSet("bound/b", 8)]) log.write(command);
   await applied(truth, log.entries);
-  for (const format of [3, 6] as const) {
-    const machine = await openMachine({ directory: join(root, `format-${format}`), maintenance: "inline", format });
-    await applied(machine, log.entries);
-    await machine.close();
-  }
+  const machine = await openMachine({ directory: join(root, "original"), maintenance: "inline" });
+  await applied(machine, log.entries);
+  await machine.close();
 });
 afterAll(() => rmSync(root, { recursive: true }));
 
-function copy(format = 6): string {
+function copy(): string {
   rmSync(directory, { recursive: true, force: true });
-  cpSync(join(root, `format-${format}`), directory, { recursive: true });
+  cpSync(join(root, "original"), directory, { recursive: true });
   return join(directory, "state.sqlite");
 }
 
@@ -75,8 +73,8 @@ async function backupOf(machine: KeyValueStateMachine): Promise<string> {
   return JSON.stringify([revision, entryCount, keyCount, entryBytes, leases, rows]);
 }
 
-test.each([3, 6])("a backup of format %i has what one of the memory backend has", async (format) => {
-  copy(format);
+test("a backup has what one of the memory backend has", async () => {
+  copy();
   const machine = await openMachine({ directory });
   expect(await backupOf(machine)).toBe(await backupOf(truth));
   await machine.close();

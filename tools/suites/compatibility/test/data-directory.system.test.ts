@@ -1,11 +1,11 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { KeyValueEntry } from "@aspenjs/api";
+import type { KeyValueEntry } from "@aspenjs/embedded";
 import { connectClient } from "@aspenjs/client";
-import { compactDataDirectory, openDefaultNode, readOrCreateSecretFile } from "@aspenjs/cluster/default";
+import { openDefaultNode, readOrCreateSecretFile } from "@aspenjs/cluster/default";
 import { examineDataDirectory } from "@aspenjs/data-directory/fs";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
@@ -38,21 +38,17 @@ afterEach(() => rmSync(directory, { recursive: true }));
 
 test.each([
   { release: "0.1.0", version: 1 },
-  { release: "0.1.0", isUpgrading: true, version: 5 },
-  { release: "0.1.0", isUpgrading: true, logStore: "lmdb" as const, version: 5 },
   { release: "next", version: 2 },
 ])(
   "$release: a node starts on its data directory, has all of its data, and writes more (format $version)",
   async (row) => {
     execFileSync("tar", ["-xzf", archiveOf(row.release), "-C", directory]);
     const dataDirectory = join(directory, "node");
-    const { isUpgrading = false, logStore } = row;
-    if (isUpgrading) await compactDataDirectory({ directory: dataDirectory, isUpgrading, logStore });
     expect((await examineDataDirectory({ directory: dataDirectory })).version).toBe(row.version);
     expect((await examineDataDirectory({ directory: dataDirectory })).findings).toEqual([]);
     const random = createSystemRandom();
     const secret = await readOrCreateSecretFile(join(directory, "cluster.secret"), random);
-    const node = await openDefaultNode({ dataDirectory, secret, logStore, listen: ["/ip4/127.0.0.1/tcp/0"] });
+    const node = await openDefaultNode({ dataDirectory, secret, listen: ["/ip4/127.0.0.1/tcp/0"] });
     await node.start();
     expect(node.identity.nodeId).toBe(NODE_ID);
     const transport = await createLibp2pTransport({ listen: [], gate: { mayConnect: () => true, mayUse: () => true } });
@@ -69,5 +65,7 @@ test.each([
     await client.close();
     await transport.stop();
     await node.stop();
+    expect(await examineDataDirectory({ directory: dataDirectory })).toMatchObject({ version: 5, findings: [] });
+    expect(readFileSync(join(dataDirectory, "state/state.sqlite")).readInt32BE(60), "the format of the state").toBe(6);
   },
 );

@@ -2,7 +2,7 @@
 import { createReadStream } from "node:fs";
 import { join } from "node:path";
 import { createGunzip } from "node:zlib";
-import type { KeyValueEntry } from "@aspenjs/api";
+import type { KeyValueEntry } from "@aspenjs/embedded";
 import { examineDataDirectory, restoreBackup } from "@aspenjs/data-directory/fs";
 import { open, replicate } from "@aspenjs/embedded";
 import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";

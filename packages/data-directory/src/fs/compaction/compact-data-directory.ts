@@ -12,29 +12,20 @@ import { compactSqliteState } from "@aspenjs/state-machine/sqlite";
 import { LOG_RETENTION_DEFAULTS, type LogRetention } from "../../limits.ts";
 import { dataPaths } from "../../data-paths.ts";
 import type { LogStoreKind } from "../../log-store-kind.ts";
-import { completeUpgrade } from "../compat/complete-upgrade.ts";
 import { logStoreOf } from "../directory/identity-record.ts";
 import { assertLogStore } from "../upgrade/directory-upgrade.ts";
 import { assertRoom, bytesOfFiles } from "../directory/disk-room.ts";
 import { compactNodeLog, logCopyBytes } from "../directory/node-log.ts";
 import { StoppedDirectory } from "../directory/stopped-directory.ts";
 import { faultError } from "../../fault-error.ts";
-import { assertNoForeignParts, readForeignParts } from "../directory/foreign-parts.ts";
+import { readForeignParts } from "../directory/foreign-parts.ts";
 
-/** Which stopped node to compact, and whether to upgrade its format too. */
+/** Which stopped node to compact. */
 export interface CompactDataDirectoryOptions {
   readonly directory: string;
   /** Decides which entries stay in the log, as on a running node. */
   readonly config?: Partial<LogRetention>;
-  /**
-   * Also upgrades the directory to the newest format version. The log of version 1 moves from LMDB to segments, and the
-   * release that created such a directory can then no longer use it.
-   */
-  readonly isUpgrading?: boolean;
-  /**
-   * The expected log store. A directory with a different log store is rejected. With "lmdb", an upgrade leaves the log
-   * in LMDB.
-   */
+  /** The expected log store. A directory with a different log store is rejected. */
   readonly logStore?: LogStoreKind | undefined;
   readonly logger?: Logger;
   /** Aborts the compaction before its next step. The call then throws the signal's reason. */
@@ -70,14 +61,9 @@ export interface DirectoryCompaction {
  * the copy would not fit; `disk_full`, `corrupt`, `forbidden`, `unsupported`
  */
 export async function compactDataDirectory(options: CompactDataDirectoryOptions): Promise<DirectoryCompaction> {
-  if (options.isUpgrading === true) {
-    await assertNoForeignParts(options.directory, "an upgrade", "compact it without the upgrade");
-  }
-  // The log store is checked before the directory is opened, because opening upgrades it, and a refusal must change
-  // nothing. The check waits only if an upgrade to segments may still change the store.
-  if (options.isUpgrading !== true || options.logStore === "lmdb") {
-    await assertLogStore(options.directory, options.logStore);
-  }
+  // The log store is checked before the directory is opened, because opening migrates it, and a refusal must change
+  // nothing.
+  await assertLogStore(options.directory, options.logStore);
   const stopped = await StoppedDirectory.ofNode(options.directory, options.logger ?? SILENT_LOGGER);
   const compaction = await compact(stopped, options).catch((error: unknown) => stopped.closeAfter(error));
   await stopped.close();
@@ -91,8 +77,6 @@ async function compact(stopped: StoppedDirectory, options: CompactDataDirectoryO
   if (!foreign.includes("state")) {
     await assertRoom(directory, "the compaction of the state", await usedStateBytes(paths.state));
   }
-  if (options.isUpgrading === true) await completeUpgrade(directory, logger, options.logStore);
-  await assertLogStore(directory, options.logStore);
   const record = await stopped.readIdentity();
   const { storeId, isLogExpected } = record;
   const logStore = logStoreOf(record);

@@ -8,8 +8,11 @@ import { assertChecksum, withChecksum } from "@aspenjs/runtime/internal/fs";
 import { dataPaths } from "../../data-paths.ts";
 import { readPrivateFile, throwAsDamage } from "./private-file.ts";
 
+/** The version that this release writes. `migrations/directory-versions.ts` describes the earlier ones. */
+export const DIRECTORY_VERSION = 5;
+
 /**
- * The file changes of a committed upgrade step that may not be carried out yet. Paths are relative to the directory,
+ * The file changes of a commit that may not be carried out yet. Paths are relative to the directory,
  * and use `/`.
  */
 export interface PendingChanges {
@@ -20,7 +23,7 @@ export interface PendingChanges {
 
 export interface DirectoryRecord {
   readonly version: number;
-  /** The file changes that an interrupted upgrade to this version still has to make. */
+  /** The file changes that an interrupted restore, recovery or upgrade still has to make. */
   readonly pending: PendingChanges | undefined;
   /** All other fields. Their meaning depends on the version. */
   readonly fields: Readonly<Record<string, unknown>>;

@@ -7,19 +7,17 @@ import { generateIdentity, readIdentity } from "@aspenjs/transport/libp2p";
 import type { LogStoreKind } from "../../log-store-kind.ts";
 import { FOUNDING_LEARNED, type IdentityStore, type NodeIdentity } from "../../node-identity.ts";
 import { dataPaths } from "../../data-paths.ts";
-import { addMissingChecksum } from "../compat/identity-checksum.ts";
-import { currentVersion } from "../upgrade/directory-upgrade.ts";
+import { addMissingChecksum } from "../migrations/identity-checksum.ts";
 import {
-  BATCHES_VERSION,
   formatIdentityRecord,
   logStoreField,
   logStoreOf,
   parseIdentityRecord,
-  TTL_STEP_VERSION,
   type IdentityRecord,
 } from "./identity-record.ts";
 import { readPrivateFile } from "./private-file.ts";
 import { markerOf } from "./foreign-parts.ts";
+import { DIRECTORY_VERSION } from "./directory-record.ts";
 
 export interface IdentityFileOptions {
   /** The node's data directory, which this process has locked. */
@@ -81,7 +79,7 @@ export class IdentityFile implements IdentityStore {
     await assertUnused(directory);
     const { privateKey } = await generateIdentity();
     const record: IdentityRecord = {
-      version: currentVersion(),
+      version: DIRECTORY_VERSION,
       nodeId: String(nodeId ?? randomNodeId(random)),
       clusterId,
       storeId: Buffer.from(random.bytes(16)).toString("hex"),
@@ -139,15 +137,6 @@ export class IdentityFile implements IdentityStore {
 
   async recordLogMade(): Promise<void> {
     if (!this.#record.isLogExpected) await this.#update({ ...this.#record, isLogExpected: true });
-  }
-
-  async recordBatches(): Promise<void> {
-    // A directory of version 1 keeps that number until its log is moved, because the number says where the log is.
-    if (this.#record.version === BATCHES_VERSION - 1) await this.#update({ ...this.#record, version: BATCHES_VERSION });
-  }
-
-  async recordTtlSteps(): Promise<void> {
-    if (this.#record.version === BATCHES_VERSION) await this.#update({ ...this.#record, version: TTL_STEP_VERSION });
   }
 
   async #update(record: IdentityRecord): Promise<void> {

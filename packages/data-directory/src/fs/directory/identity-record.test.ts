@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { formatIdentityRecord, parseIdentityRecord, type IdentityRecord } from "./identity-record.ts";
 
 const RECORD: IdentityRecord = {
-  version: 1,
+  version: 5,
   nodeId: "7",
   clusterId: "c1",
   storeId: "00",
@@ -22,7 +22,7 @@ test.each(["null", "7", '"text"', "true"])("a file with the JSON value %s is `co
 
 test("a flipped bit never gives another identity", async () => {
   const record = {
-    version: 2,
+    version: 5,
     nodeId: "7",
     clusterId: "c1",
     storeId: "s1",
@@ -35,7 +35,7 @@ test("a flipped bit never gives another identity", async () => {
     const flipped = bytes.map((byte, at) => (at === bit >> 3 ? byte ^ (1 << (bit & 7)) : byte));
     const outcome = Promise.resolve().then(() => parseIdentityRecord("identity.json", flipped.toString()));
     const found = await outcome.catch((error: unknown) => (error instanceof AspenError ? record : error));
-    // The checksum leaves out the version, which earlier releases change. Directories of versions 2 and 3 open alike.
-    expect([record, { ...record, version: 3 }]).toContainEqual(found);
+    // The checksum leaves out the version. If that becomes 1, opening the log finds that it is not in LMDB.
+    expect([record, { ...record, logStore: "lmdb" }]).toContainEqual(found);
   }
 });

@@ -3,7 +3,8 @@ import { isNodeId } from "@aspenjs/ports/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assertChecksum, withChecksum } from "@aspenjs/runtime/internal/fs";
 import { LOG_STORE_KINDS, type LogStoreKind } from "../../log-store-kind.ts";
-import { parseJsonRecord } from "./directory-record.ts";
+import { migratedFields } from "../migrations/directory-versions.ts";
+import { DIRECTORY_VERSION, parseJsonRecord } from "./directory-record.ts";
 
 export interface IdentityRecord {
   /** The version of the whole data directory, see `DirectoryRecord`. */
@@ -16,25 +17,12 @@ export interface IdentityRecord {
   readonly founding: string | null;
   /** Whether the log has been created. If it has, a missing log means that the log was lost. */
   readonly isLogExpected: boolean;
-  /** Present if the log is in LMDB by choice, which needs format version 3. It is written before the log is created. */
+  /** Present if the log is in LMDB. It is written before the log is created. */
   readonly logStore?: "lmdb" | undefined;
 }
 
-/** The directory format version whose log is always in LMDB, although its identity has no `logStore` field. */
-export const LMDB_VERSION = 1;
-/** The directory format version whose log may hold batches of writes. That is its only difference from version 3. */
-export const BATCHES_VERSION = 4;
-/** The directory format version whose log and sessions may hold gets of a time to live, and their results. */
-export const TTL_STEP_VERSION = 5;
-
-export function logStoreOf({
-  version,
-  logStore,
-}: {
-  readonly version: number;
-  readonly logStore?: unknown;
-}): LogStoreKind {
-  return version === LMDB_VERSION || logStore === "lmdb" ? "lmdb" : "segments";
+export function logStoreOf({ logStore }: { readonly logStore?: unknown }): LogStoreKind {
+  return logStore === "lmdb" ? "lmdb" : "segments";
 }
 
 /**
@@ -50,14 +38,21 @@ export function formatIdentityRecord(record: IdentityRecord): string {
   return `${JSON.stringify(withChecksum(record), undefined, 2)}\n`;
 }
 
-/** Parses and validates `identity.json`. @throws AspenError `corrupt`, or `unsupported` for an unknown version */
+/**
+ * Parses and validates `identity.json`, and returns it as the current version has it.
+ * @throws AspenError `corrupt`, or `unsupported` for an unknown version
+ */
 export function parseIdentityRecord(path: string, text: string): IdentityRecord {
   const value = parseJsonRecord(path, text);
-  const { version, nodeId, clusterId, storeId, privateKey, founding, isLogExpected, logStore } = value;
-  if (version !== 1 && version !== 2 && version !== 3 && version !== BATCHES_VERSION && version !== TTL_STEP_VERSION) {
+  const { version, ...fields } = value;
+  if (typeof version !== "number" || !Number.isInteger(version) || version < 1 || version > DIRECTORY_VERSION) {
     throw new AspenError("unsupported", `${path} has a version that this release does not know`);
   }
   assertChecksum(path, value);
+  const { nodeId, clusterId, storeId, privateKey, founding, isLogExpected, logStore } = migratedFields({
+    version,
+    fields,
+  });
   const isWhole =
     typeof nodeId === "string" &&
     isNodeId(Number(nodeId)) &&
@@ -68,5 +63,5 @@ export function parseIdentityRecord(path: string, text: string): IdentityRecord 
     (logStore === undefined || logStore === "lmdb") &&
     typeof isLogExpected === "boolean";
   if (!isWhole) throw new AspenError("corrupt", `${path} is damaged`);
-  return { version, nodeId, clusterId, storeId, privateKey, founding, isLogExpected, logStore };
+  return { version: DIRECTORY_VERSION, nodeId, clusterId, storeId, privateKey, founding, isLogExpected, logStore };
 }

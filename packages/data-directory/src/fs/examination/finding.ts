@@ -68,8 +68,6 @@ export type Notice =
 export type Omission =
   /** The log and the state were not examined, because a node is using them or is starting. */
   | { readonly kind: "inUse" }
-  /** The directory has an older format, which this release cannot examine. The next start upgrades it. */
-  | { readonly kind: "earlierVersion"; readonly version: number; readonly versionMax: number }
   | { readonly kind: "upgradeInterrupted" }
   /** The node keeps this part in a backend of your own, which only your program can read. */
   | { readonly kind: "foreignPart"; readonly part: "log" | "state" }

@@ -4,11 +4,10 @@ import { isError } from "@aspenjs/runtime/internal";
 import { isMissingFile, isPresent, readFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { readIdentity } from "@aspenjs/transport/libp2p";
 import type { DataPaths } from "../../data-paths.ts";
-import { parseDirectoryRecord } from "../directory/directory-record.ts";
+import { DIRECTORY_VERSION, parseDirectoryRecord } from "../directory/directory-record.ts";
 import { parseIdentityRecord, type IdentityRecord } from "../directory/identity-record.ts";
 import { readPrivateFile } from "../directory/private-file.ts";
 import { parseSecretRecord } from "../secrets/secret-record.ts";
-import { currentVersion, isUpgradeNeeded } from "../upgrade/directory-upgrade.ts";
 import { unreadableFinding, type Finding } from "./finding.ts";
 import { markerOf } from "../directory/foreign-parts.ts";
 
@@ -63,7 +62,7 @@ export async function secretFindings({ ownSecret, secrets }: Pick<DataPaths, "ow
 /** Examines the text of `identity.json`. @throws AspenError `corrupt` */
 function examineText(path: string, text: string): IdentityExamination {
   const { version, pending } = parseDirectoryRecord(path, text);
-  const versionMax = currentVersion();
+  const versionMax = DIRECTORY_VERSION;
   if (version > versionMax) {
     return {
       record: undefined,
@@ -71,14 +70,8 @@ function examineText(path: string, text: string): IdentityExamination {
       findings: [{ severity: "damage", kind: "laterVersion", version, versionMax }],
     };
   }
-  // The other fields are not parsed while an upgrade is pending or needed, because only the upgrade understands older
-  // formats.
   if (pending !== undefined) {
     return { record: undefined, version, findings: [{ severity: "omission", kind: "upgradeInterrupted" }] };
-  }
-  if (isUpgradeNeeded(version)) {
-    const finding: Finding = { severity: "omission", kind: "earlierVersion", version, versionMax };
-    return { record: undefined, version, findings: [finding] };
   }
   const record = parseIdentityRecord(path, text);
   readIdentity(new Uint8Array(Buffer.from(record.privateKey, "base64")));

@@ -18,7 +18,7 @@ import { createSystemClock } from "@aspenjs/runtime/system";
 import { dataPaths } from "../../data-paths.ts";
 import type { LogStoreKind } from "../../log-store-kind.ts";
 import { parseDirectoryRecord, type PendingChanges } from "../directory/directory-record.ts";
-import { commitStaged, makeStaging, currentVersion } from "../upgrade/directory-upgrade.ts";
+import { commitStaged, makeStaging } from "../upgrade/directory-upgrade.ts";
 import { IdentityFile } from "../directory/identity-file.ts";
 import { logFileNames, openNodeLog, type NodeLogOptions } from "../directory/node-log.ts";
 import { assertDone } from "../../fault-error.ts";
@@ -111,7 +111,7 @@ export class BootstrapNode {
     const newLog = (await logFileNames(staging.log)).map((name) => `log/${name}`);
     const { fields } = parseDirectoryRecord(staging.identity, await readFile(staging.identity, "utf8"));
     const { replaced, removed } = await choose(newLog);
-    await commitStaged(directory, currentVersion(), { fields, replaced, removed });
+    await commitStaged(directory, { fields, replaced, removed });
   }
 }
 

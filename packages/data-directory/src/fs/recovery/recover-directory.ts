@@ -30,7 +30,7 @@ import { assertRoom, bytesOfFiles } from "../directory/disk-room.ts";
 import { formatIdentityRecord, logStoreField, type IdentityRecord } from "../directory/identity-record.ts";
 import { STATE_PATH } from "../directory/sqlite-records.ts";
 import { StoppedDirectory } from "../directory/stopped-directory.ts";
-import { currentVersion, upgradeDirectory } from "../upgrade/directory-upgrade.ts";
+import { upgradeDirectory } from "../upgrade/directory-upgrade.ts";
 import { BootstrapNode, randomId, type Founded, type OldState } from "./bootstrap-node.ts";
 import { keepCurrentFiles, storeFiles } from "./kept-files.ts";
 import { MissingBlobs, type MissingValues } from "./missing-blobs.ts";
@@ -44,6 +44,7 @@ import {
   type SalvagedFiles,
 } from "./salvaged-files.ts";
 import { assertNoForeignParts } from "../directory/foreign-parts.ts";
+import { DIRECTORY_VERSION } from "../directory/directory-record.ts";
 
 /** Which surviving node is to become the first node of a new cluster. */
 export interface PrepareRecoveryOptions {
@@ -130,7 +131,7 @@ async function prepare(
   // refusal.
   const next = {
     ...record,
-    version: currentVersion(),
+    version: DIRECTORY_VERSION,
     logStore: logStoreField(options.logStore ?? record.logStore),
     clusterId: randomId(random),
     storeId: randomId(random),

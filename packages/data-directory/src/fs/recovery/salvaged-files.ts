@@ -21,10 +21,10 @@ import type { IdentityRecord } from "../directory/identity-record.ts";
 import { examineNodeLog } from "../directory/node-log.ts";
 import { readableMembership, sqliteRecords, type SqliteRecord } from "../directory/sqlite-records.ts";
 import { secretFindings } from "../examination/identity-examination.ts";
-import { currentVersion } from "../upgrade/directory-upgrade.ts";
 import { copyFiles } from "./kept-files.ts";
 import { incompleteBlobs } from "./missing-blobs.ts";
 import type { OldStateTask } from "./old-state.ts";
+import { DIRECTORY_VERSION } from "../directory/directory-record.ts";
 
 export interface SalvagedFiles {
   readonly replaced: string[];
@@ -170,7 +170,7 @@ export async function salvageIdentity(directory: string): Promise<IdentityRecord
   const membership = (found.kind === "intact" ? found.membership : undefined) ?? readableMembership(directory);
   const only = membership?.nodes.length === 1 ? membership.nodes[0]?.nodeId : undefined;
   return {
-    version: currentVersion(),
+    version: DIRECTORY_VERSION,
     clusterId: "(unknown)",
     founding: null,
     isLogExpected: true,

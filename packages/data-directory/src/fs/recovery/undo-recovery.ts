@@ -41,12 +41,12 @@ export async function undoRecovery(options: UndoRecoveryOptions): Promise<Undone
     if (number === 0) throw new AspenError("not_found", `${directory} has no folder before-recovery: nothing to undo`);
     const source = folderName("before-recovery", number);
     const kept = join(directory, source);
-    const { version, ...fields } = await keptIdentity(kept, await stopped.readIdentity());
+    const { version: _current, ...fields } = await keptIdentity(kept, await stopped.readIdentity());
     await assertRoom(directory, "undoing the recovery", 0);
     const files = await storeFiles(kept);
     await linkFiles(kept, await makeStaging(directory), files);
     const { folder, replaced, removed } = await keepCurrentFiles(directory, "undone-recovery", files);
-    await commitStaged(directory, version, { fields, replaced, removed: [...removed, source] });
+    await commitStaged(directory, { fields, replaced, removed: [...removed, source] });
     await upgradeDirectory(directory, logger);
     await stopped.close();
     return { nodeId: Number(fields.nodeId), clusterId: fields.clusterId, undoneFiles: join(directory, folder) };

@@ -1,16 +1,13 @@
 /**
- * Upgrades a data directory to a version that this release uses, one step for each version. `compat/upgrade-steps.ts`
- * lists the steps. Restores and recoveries replace files by the same staging and commit.
+ * Replaces files of a data directory atomically, for restores and recoveries, and migrates its version at open.
  *
- * A step reads the directory and writes changed files into a staging directory next to them. One atomic replacement of
- * `identity.json` then commits the step: it upgrades the format version and lists the files that still have to be put
- * in place. If that is interrupted, the next start repeats it.
+ * The new files are written into a staging directory next to the old ones. One atomic replacement of `identity.json`
+ * then commits them: it lists the files that still have to be put in place. If that is interrupted, the next start
+ * repeats it. A migration is such a commit without files.
  *
  * Invariants
- * KD1  Before the commit only the staging directory has changed, so the release that wrote the data directory can
- *      still use it.
- * KD2  After the commit, releases that do not know the new version refuse the directory, and an interrupted step is
- *      completed before any store is opened.
+ * KD1  Before the commit only the staging directory has changed.
+ * KD2  After the commit, an interrupted replacement is completed before any store is opened.
  * KD3  A directory of a later version than this release knows is refused, and not changed.
  */
 import { mkdir, stat } from "node:fs/promises";
@@ -30,8 +27,8 @@ import {
 } from "@aspenjs/runtime/internal/fs";
 import { dataPaths } from "../../data-paths.ts";
 import type { LogStoreKind } from "../../log-store-kind.ts";
-import { UPGRADE_STEPS } from "../compat/upgrade-steps.ts";
 import {
+  DIRECTORY_VERSION,
   formatDirectoryRecord,
   isPathWithin,
   readDirectoryRecord,
@@ -39,19 +36,12 @@ import {
   type PendingChanges,
 } from "../directory/directory-record.ts";
 import { FileOwners } from "../directory/file-owners.ts";
-import { LMDB_VERSION, logStoreOf } from "../directory/identity-record.ts";
-import type { UpgradeChanges, UpgradeStep } from "./upgrade-step.ts";
+import { logStoreOf } from "../directory/identity-record.ts";
+import { contradictsLog, migratedFields } from "../migrations/directory-versions.ts";
 
-const FIRST_VERSION = 1;
-
-/** The latest format version that this release knows. New data directories get it. */
-export function currentVersion(steps: readonly UpgradeStep[] = UPGRADE_STEPS): number {
-  return FIRST_VERSION + steps.length;
-}
-
-/** Whether this release must upgrade a directory of the version before it can read it. */
-export function isUpgradeNeeded(version: number, steps: readonly UpgradeStep[] = UPGRADE_STEPS): boolean {
-  return steps.slice(version - FIRST_VERSION).some((step) => step.isOptional !== true && step.isVersionOnly !== true);
+interface StagedChanges extends PendingChanges {
+  /** The fields of the next `identity.json`. */
+  readonly fields: DirectoryRecord["fields"];
 }
 
 /**
@@ -66,14 +56,12 @@ export async function assertLogStore(
   setting = "the setting log-store",
 ): Promise<void> {
   const record = wanted === undefined ? undefined : await readDirectoryRecord(directory);
-  if (record === undefined || record.version > currentVersion()) return;
-  const found = logStoreOf({ ...record.fields, version: record.version });
+  if (record === undefined || record.version > DIRECTORY_VERSION) return;
+  const found = logStoreOf(migratedFields(record));
   if (found === wanted) return;
   const change =
-    record.version === LMDB_VERSION
-      ? 'run "aspen-node compact --upgrade" first, which moves the log to segments'
-      : "make a backup and restore it into an empty directory, which loses the writes after the backup; " +
-        "in a cluster, add a node with the new store before you remove this one";
+    "make a backup and restore it into an empty directory, which loses the writes after the backup; " +
+    "in a cluster, add a node with the new store before you remove this one";
   const problem = `${directory} has the log store ${found}, and ${setting} is ${wanted}`;
   throw new AspenError("invalid_request", `${problem}; remove the setting. To change the store, ${change}`);
 }
@@ -81,35 +69,43 @@ export async function assertLogStore(
 /** Returns the log store of a data directory, or `undefined` if the directory is new. @throws AspenError `corrupt` */
 export async function readLogStore(directory: string): Promise<LogStoreKind | undefined> {
   const record = await readDirectoryRecord(directory);
-  return record && logStoreOf({ ...record.fields, version: record.version });
+  return record && logStoreOf(migratedFields(record));
 }
 
 /**
- * Completes an interrupted step, and takes the upgrade steps that this release needs. The caller must hold the
+ * Completes an interrupted commit, and migrates the directory to the current version. The caller must hold the
  * directory's lock. A directory without an identity is not changed.
- * @throws AspenError `unsupported`: a later release wrote the directory; `corrupt`, `forbidden`
+ * @throws AspenError `unsupported`: a later release wrote the directory; `corrupt`, `disk_full`, `forbidden`
  */
-export async function upgradeDirectory(
-  directory: string,
-  logger: Logger,
-  steps: readonly UpgradeStep[] = UPGRADE_STEPS,
-): Promise<void> {
-  const { staging } = dataPaths(directory);
-  for (;;) {
-    const record = await readDirectoryRecord(directory);
-    if (record === undefined) return removeLeftovers(staging, logger);
+export async function upgradeDirectory(directory: string, logger: Logger): Promise<void> {
+  const record = await readDirectoryRecord(directory);
+  if (record !== undefined) {
     const { version, pending } = record;
-    if (version > currentVersion(steps)) throw laterVersionError(directory, version, currentVersion(steps));
+    if (version > DIRECTORY_VERSION) throw laterVersionError(directory, version, DIRECTORY_VERSION);
     if (pending !== undefined) {
       await putInPlace(directory, pending);
       await replaceIdentity(directory, { ...record, pending: undefined });
-      continue;
     }
-    const next = steps[version - FIRST_VERSION];
-    const step = next?.isVersionOnly === true || isUpgradeNeeded(version, steps) ? next : undefined;
-    if (step === undefined) return removeLeftovers(staging, logger);
-    logger.log("info", "upgrading the data directory", { from: version, to: version + 1, step: step.name });
-    await commitStep(directory, step, record);
+    if (version < DIRECTORY_VERSION && !(await contradictsLog(directory, record))) {
+      logger.log("info", "migrating the data directory", { from: version, to: DIRECTORY_VERSION });
+      await migrate(directory, record);
+    }
+  }
+  await removeLeftovers(dataPaths(directory).staging, logger);
+}
+
+async function migrate(directory: string, record: DirectoryRecord): Promise<void> {
+  try {
+    await makeStaging(directory);
+    await replaceIdentity(directory, {
+      version: DIRECTORY_VERSION,
+      pending: undefined,
+      fields: migratedFields(record),
+    });
+  } catch (cause) {
+    if (!["ENOSPC", "EDQUOT"].includes(systemErrorCode(cause))) throw cause;
+    const message = `${directory} cannot be migrated, because its disk is full; free disk space, and keep the directory`;
+    throw new AspenError("disk_full", message, { cause });
   }
 }
 
@@ -132,7 +128,7 @@ export async function discardStaged(directory: string, isIdentityLost = false): 
     if (isIdentityLost && AspenError.isCode(error, "corrupt")) return undefined;
     throw error;
   });
-  if (record !== undefined && (record.pending !== undefined || record.version > currentVersion())) return;
+  if (record !== undefined && (record.pending !== undefined || record.version > DIRECTORY_VERSION)) return;
   await rm(dataPaths(directory).staging, { recursive: true, force: true });
 }
 
@@ -161,30 +157,18 @@ function laterVersionError(directory: string, version: number, known: number): A
   return new AspenError("unsupported", `${versions}. Run a release that is as new as the one that wrote it. ${damage}`);
 }
 
-async function commitStep(directory: string, step: UpgradeStep, { version, fields }: DirectoryRecord): Promise<void> {
-  const stagingDirectory = await makeStaging(directory);
-  try {
-    await commitStaged(directory, version + 1, await step.prepare({ directory, stagingDirectory, fields }));
-  } catch (error) {
-    // An error of the cleanup is dropped, so that the caller sees the original one. The next start removes any
-    // leftovers.
-    await discardStaged(directory).catch(() => {});
-    throw error;
-  }
-}
-
 /**
  * Syncs the staged files, and commits them by listing them in a new `identity.json`. Until then only the staging
  * directory has changed (KD1). `upgradeDirectory` moves the files afterwards.
  */
-export async function commitStaged(directory: string, version: number, changes: UpgradeChanges): Promise<void> {
+export async function commitStaged(directory: string, changes: StagedChanges): Promise<void> {
   const { staging } = dataPaths(directory);
   const { replaced, removed, fields } = changes;
   assertChanges(changes);
   for (const path of replaced) await syncStaged(join(staging, path));
   await syncFolders(staging, replaced);
   await syncDirectory(directory);
-  await replaceIdentity(directory, { version, pending: { replaced, removed }, fields });
+  await replaceIdentity(directory, { version: DIRECTORY_VERSION, pending: { replaced, removed }, fields });
 }
 
 /** Syncs a staged file or directory. The content of a staged directory was already synced when it was written. */
@@ -194,13 +178,13 @@ async function syncStaged(path: string): Promise<void> {
 
 /** Putting the files in place may happen twice, so no file may be both replaced and removed. */
 function assertChanges({ replaced, removed }: PendingChanges): void {
-  assert([...replaced, ...removed].every(isPathWithin), "a step only changes files of the data directory");
+  assert([...replaced, ...removed].every(isPathWithin), "a commit only changes files of the data directory");
   const isRemoved = (path: string): boolean => removed.some((gone) => path === gone || path.startsWith(`${gone}/`));
-  assert(!replaced.some(isRemoved), "a step replaces a file or removes it, not both");
+  assert(!replaced.some(isRemoved), "a commit replaces a file or removes it, not both");
 }
 
 /**
- * Carries out a committed step, before any store is opened (KD2). Removals come first and are synced, because a
+ * Carries out a commit, before any store is opened (KD2). Removals come first and are synced, because a
  * database must never be opened with the WAL of its predecessor.
  */
 async function putInPlace(directory: string, { replaced, removed }: PendingChanges): Promise<void> {

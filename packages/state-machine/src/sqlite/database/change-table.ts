@@ -16,7 +16,7 @@ import { stateMachineLimits } from "../../limits.ts";
 import type { SavedState } from "../../replica-state.ts";
 import { CorruptStateError, DamagedEntryError } from "../sqlite-fault.ts";
 import { changesCrc, chunkCrc, plainBytes } from "./checksums.ts";
-import { formatOf, type StateFormat } from "./state-schema.ts";
+import { formatOf } from "./state-schema.ts";
 import { statementRunner, type BoundStatement, type Cell } from "./statements.ts";
 
 type ChangeRow = [revision: number, logTimeMs: number, crc: number, content: Buffer];
@@ -37,7 +37,6 @@ const STALE_BYTES_MAX = 1_048_576;
  * of single revisions, and "chunks", which are rows of many revisions. The single revisions are older than all chunks.
  */
 export class ChangeTable {
-  readonly #format: StateFormat;
   /**
    * The revision of the file's oldest row, even if the history has dropped it. Without rows, it is the next revision.
    */
@@ -47,7 +46,6 @@ export class ChangeTable {
   #storedBytes: number;
 
   constructor(database: Database, revision: Revision, changes: readonly ChangesOutline[]) {
-    this.#format = formatOf(database);
     this.#firstStored = oldestStored(database) ?? revision + 1;
     this.#lastStored = revision;
     this.#storedBytes = changes.reduce((sum, { content }) => sum + content.byteLength, 0);
@@ -83,13 +81,11 @@ export class ChangeTable {
 
   *#statements(added: readonly SegmentPart[], staleBelow: Revision | undefined): Generator<BoundStatement> {
     if (staleBelow !== undefined) yield ["deleteChangesBelow", staleBelow];
-    const hasChunks = this.#format >= 4;
-    if (staleBelow !== undefined && hasChunks) yield ["deleteChunksBelow", staleBelow];
+    if (staleBelow !== undefined) yield ["deleteChunksBelow", staleBelow];
     for (const part of added) {
       const chunk = encodeChunk(part);
       part.release();
-      if (hasChunks) yield ["addChunk", chunk.lastRevision, chunkCrc(chunk), chunk.content];
-      else for (const changes of decodeChunk(chunk)) yield ["addChanges", ...addedCells(changes)];
+      yield ["addChunk", chunk.lastRevision, chunkCrc(chunk), chunk.content];
     }
   }
 }

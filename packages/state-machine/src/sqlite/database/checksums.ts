@@ -4,9 +4,9 @@ import type { KeyValueEntry } from "@aspenjs/kv";
 import { undoFlippedBit } from "@aspenjs/runtime/internal";
 import type { ChangeChunk } from "../../history/change-chunk.ts";
 import type { SavedChanges } from "../../history/change-row.ts";
-import { OLD_EMPTY_VALUE_CRC } from "../compat/empty-value-crc.ts";
+import { OLD_EMPTY_VALUE_CRC } from "../migrations/empty-value-crc.ts";
 import { DamagedEntryError } from "../sqlite-fault.ts";
-import type { StateFormat } from "./state-schema.ts";
+import { STATE_FORMAT, type StateFormat } from "./state-schema.ts";
 
 export const CRC32_RANGE: number = 2 ** 32;
 /**
@@ -28,18 +28,27 @@ export const NUMBERS_CHECKSUM: string =
   `(create_revision % ${PRIME} * 3 + mod_revision % ${PRIME} * 257 + version % ${PRIME} * 4099` +
   ` + ifnull(lease_id + 1, 0) % ${PRIME}) % ${PRIME}`;
 
-/** A CRC-32 of key, value, `modRevision` and lease. Format 6 has `numbersChecksum` in the bits above it. */
-export function entryChecksum(entry: KeyValueEntry, format: StateFormat): number {
+/** A CRC-32 of key, value, `modRevision` and lease, with `numbersChecksum` in the bits above it. */
+export function entryChecksum(entry: KeyValueEntry): number {
+  return entryCrc(entry) + CRC32_RANGE * numbersChecksum(entry);
+}
+
+function entryCrc(entry: KeyValueEntry): number {
   const start = (folded(entry.modRevision) ^ folded(entry.leaseId ?? 0)) >>> 0;
   const ofKey = crc32(entry.key, start);
   // An empty value is not passed to `crc32`. On some runtimes, `crc32` of an empty array returns 0 instead of its start
   // value, so the checksum would no longer cover the key.
-  return withNumbers(entry.value.byteLength === 0 ? ofKey : crc32(entry.value, ofKey), entry, format);
+  return entry.value.byteLength === 0 ? ofKey : crc32(entry.value, ofKey);
 }
 
+/**
+ * Whether an entry matches its stored checksum. A file of an earlier format has no `numbersChecksum`, except in the rows
+ * that an interrupted migration has converted.
+ */
 export function matchesEntryChecksum(entry: KeyValueEntry, format: StateFormat, checksum: number): boolean {
-  if (entryChecksum(entry, format) === checksum) return true;
-  return entry.value.byteLength === 0 && withNumbers(OLD_EMPTY_VALUE_CRC, entry, format) === checksum;
+  const hasNumbers = format === STATE_FORMAT || checksum >= CRC32_RANGE;
+  const crc = hasNumbers ? checksum - CRC32_RANGE * numbersChecksum(entry) : checksum;
+  return crc === entryCrc(entry) || (entry.value.byteLength === 0 && crc === OLD_EMPTY_VALUE_CRC);
 }
 
 /**
@@ -51,12 +60,8 @@ const CORRECTED_BYTES_MAX = 65_536;
 /** Changes the value in place if one flipped bit explains the checksum. @returns whether the entry matches it now */
 export function correctValue(entry: KeyValueEntry, format: StateFormat, checksum: number): boolean {
   if (entry.value.byteLength > CORRECTED_BYTES_MAX) return false;
-  undoFlippedBit(entry.value, entryChecksum(entry, format) ^ checksum);
+  undoFlippedBit(entry.value, entryCrc(entry) ^ checksum);
   return matchesEntryChecksum(entry, format, checksum);
-}
-
-function withNumbers(crc: number, entry: KeyValueEntry, format: StateFormat): number {
-  return format === 6 ? crc + CRC32_RANGE * numbersChecksum(entry) : crc;
 }
 
 export function changesCrc({ revision, logTimeMs, content }: SavedChanges): number {

@@ -7,7 +7,7 @@ import { correctValue, CRC32_RANGE, matchesEntryChecksum, numbersChecksum, plain
 import { ENTRIES_BY_INDEX, EntryRows, type EntryRow } from "./entry-rows.ts";
 import { EXPIRY_SQL, indexedLeaseCount } from "./expiry-sql.ts";
 import { ABOVE_ALL_KEYS, damagedIndex, KeyBlocks, type UpperBound } from "./key-blocks.ts";
-import { formatOf, type StateFormat } from "./state-schema.ts";
+import { formatOf, STATE_FORMAT, type StateFormat } from "./state-schema.ts";
 
 type Scan = Statement<[string, UpperBound, number], EntryRow>;
 
@@ -36,7 +36,10 @@ export class EntryTable {
    * WAL.
    */
   readonly #revision: Revision;
-  /** The checksums over ranges of keys, which prove that no key is missing. Only files of format 6 have them. */
+  /**
+   * The checksums over ranges of keys, which prove that no key is missing. A file that is not migrated lacks them. Such
+   * a file is read only by an examination, or because it is too damaged to migrate.
+   */
   readonly #blocks: KeyBlocks | undefined;
   readonly #statements = new Map<string, Statement>();
   readonly #get: Statement<[string], EntryRow>;
@@ -48,7 +51,7 @@ export class EntryTable {
     this.#database = database;
     this.#format = formatOf(database);
     this.#revision = database.prepare<[], Revision>("SELECT revision FROM applied").pluck().get() ?? 0;
-    this.#blocks = this.#format === 6 ? new KeyBlocks(database, this.#revision) : undefined;
+    this.#blocks = this.#format === STATE_FORMAT ? new KeyBlocks(database, this.#revision) : undefined;
     this.#get = database
       .prepare<[string], EntryRow>(`SELECT ${COLUMNS}, t.value FROM entries AS t WHERE key = ?`)
       .raw();
@@ -156,7 +159,7 @@ export class EntryTable {
     const entry = entryIn(row, keysOnly ? EMPTY : plainBytes(row[6]));
     const [key, , modRevision, , , checksum] = row;
     const isIntact = keysOnly
-      ? this.#format < 6 || numbersChecksum(entry) === Math.floor(checksum / CRC32_RANGE)
+      ? this.#format < STATE_FORMAT || numbersChecksum(entry) === Math.floor(checksum / CRC32_RANGE)
       : typeof key === "string" &&
         (matchesEntryChecksum(entry, this.#format, checksum) ||
           (this.#isCorrecting && entry.leaseId !== undefined && correctValue(entry, this.#format, checksum)));

@@ -5,7 +5,6 @@ import { entryChecksum } from "./checksums.ts";
 import { joinedColumns, readJoined, type Joined } from "./joined-columns.ts";
 import { ABOVE_ALL_KEYS, blockRow, damagedIndex, hashOf, isWithin, KeyBlocks, type KeyBlock } from "./key-blocks.ts";
 import { addToFilter, emptyFilter, isCrowded, unionOf } from "./key-filter.ts";
-import type { StateFormat } from "./state-schema.ts";
 import type { Cell } from "./statements.ts";
 
 const COLUMNS = "create_revision, mod_revision, version, lease_id, crc32, value, key";
@@ -17,14 +16,14 @@ const BLOCK_KEYS_MIN = 16;
 const BLOCK_KEYS_MAX = 96;
 
 /** Returns the values to bind for an entry, in the order of `COLUMNS`. */
-export function entryCells(entry: KeyValueEntry, format: StateFormat): Cell[] {
+export function entryCells(entry: KeyValueEntry): Cell[] {
   const { createRevision, modRevision, version, leaseId = null, value, key } = entry;
-  return [createRevision, modRevision, version, leaseId, entryChecksum(entry, format), value, key];
+  return [createRevision, modRevision, version, leaseId, entryChecksum(entry), value, key];
 }
 
 /** Inserts new entries. Call it in a transaction, which must be rolled back after an error. */
-export function insertEntries(database: Database, entries: Iterable<KeyValueEntry>, format: StateFormat): void {
-  insertRows(database, entries, (entry) => entryCells(entry, format));
+export function insertEntries(database: Database, entries: Iterable<KeyValueEntry>): void {
+  insertRows(database, entries, entryCells);
 }
 
 /** Inserts rows into the table `entries`. `cellsOf` gives the values of each row, in the order of `COLUMNS`. */

@@ -14,8 +14,9 @@ import { CorruptStateError } from "../sqlite-fault.ts";
 /** "ASPN" in ASCII, which marks a SQLite file as a state of Aspen. The `file` command and SQLite's tools show it. */
 const APPLICATION_ID = 0x41_53_50_4e;
 
-/** SPEC.md describes the formats. A machine runs on 3 and 6, and upgrades 4 and 5. */
+/** SPEC.md describes the formats. A machine writes only `STATE_FORMAT`, and migrates the others at open. */
 export type StateFormat = 3 | 4 | 5 | 6;
+export const STATE_FORMAT = 6;
 
 const SCHEMA = `
 CREATE TABLE entries (
@@ -84,13 +85,13 @@ export function isSchemaMissing(database: Database): boolean {
 }
 
 /**
- * Creates the tables of format 3. Call it in a transaction that also fills `applied` and `membership`, which must never
- * be empty.
+ * Creates the tables of a new file. It is no valid state until `insertState` and `sealState` have run.
  */
 export function createSchema(database: Database): void {
   database.exec(SCHEMA);
+  for (const sql of Object.values(ADDED_TABLES[STATE_FORMAT])) database.exec(sql);
   database.pragma(`application_id = ${APPLICATION_ID}`);
-  database.pragma("user_version = 3");
+  database.pragma(`user_version = ${STATE_FORMAT}`);
 }
 
 /** Creates and drops tables to give the file another format. Call it in a transaction that also converts the rows. */

@@ -13,6 +13,7 @@ import type { ReplicaState, SavedState } from "../../replica-state.ts";
 import { decodeSession, encodeSession, type SavedSession } from "../../sessions/session-row.ts";
 import { ChangeTable, loadChanges, loadOutlines } from "./change-table.ts";
 import { leaseKeyCounts } from "./entry-table.ts";
+import { KeyBlockWriter } from "./entry-writer.ts";
 import { CorruptStateError } from "../sqlite-fault.ts";
 import {
   APPLIED_COLUMNS,
@@ -25,7 +26,7 @@ import {
   type AppliedRow,
   type LeaseRow,
 } from "./checksums.ts";
-import { formatOf } from "./state-schema.ts";
+import { formatOf, STATE_FORMAT } from "./state-schema.ts";
 import { ROW_SUM, statementRunner, type BoundStatement } from "./statements.ts";
 
 type ContentRow = [content: Buffer, crc: number];
@@ -40,14 +41,12 @@ export type StateOutline = StateWith<ChangesOutline>;
  */
 export class StateTables {
   readonly #changes: ChangeTable;
-  readonly #hasSummary: boolean;
   #appliedIndex: LogIndex;
   #membershipIndex: LogIndex;
 
   /** @param saved the state that the file has now */
   constructor(database: Database, saved: StateOutline) {
     this.#changes = new ChangeTable(database, saved.revision, saved.changes);
-    this.#hasSummary = formatOf(database) === 6;
     this.#appliedIndex = saved.lastApplied.index;
     this.#membershipIndex = saved.membership.logId.index;
   }
@@ -64,12 +63,9 @@ export class StateTables {
       const content = encodeMembership(membership);
       positions.push(["saveMembership", content, contentCrc(content)]);
     }
-    const summary: BoundStatement[] = [];
-    if (this.#hasSummary) {
-      const keyCounts = leases.saved().leases.map(({ leaseId }) => [leaseId, leases.keyCount(leaseId)] as const);
-      const counts = [lastApplied.index, state.history.firstRevision, sessions.sessionIds().length, keyCounts.length];
-      summary.push(["saveSummary", summaryCrc(counts, keyCounts)]);
-    }
+    const keyCounts = leases.saved().leases.map(({ leaseId }) => [leaseId, leases.keyCount(leaseId)] as const);
+    const counts = [lastApplied.index, state.history.firstRevision, sessions.sessionIds().length, keyCounts.length];
+    const summary: BoundStatement[] = [["saveSummary", summaryCrc(counts, keyCounts)]];
     this.#appliedIndex = lastApplied.index;
     this.#membershipIndex = membership.logId.index;
     return rowStatements({
@@ -92,10 +88,7 @@ function summaryCrc(counts: readonly number[], keyCounts: KeyCounts): number {
   return contentCrc(`${counts.join(" ")} ${bindings}`);
 }
 
-export function summaryOf(
-  { lastApplied, revision, changes, sessions, leases }: StateOutline,
-  keyCounts: KeyCounts,
-): number {
+function summaryOf({ lastApplied, revision, changes, sessions, leases }: StateOutline, keyCounts: KeyCounts): number {
   const firstRevision = revision - changes.length + 1;
   return summaryCrc([lastApplied.index, firstRevision, sessions.length, leases.leases.length], keyCounts);
 }
@@ -140,17 +133,32 @@ export function insertState(database: Database, saved: Omit<SavedState, "session
 }
 
 /**
+ * Completes a file whose other tables are filled, by computing its blocks of keys and its summary. It verifies the
+ * sessions, leases and history first.
+ * @throws CorruptStateError, DecodeError
+ */
+export function sealState(database: Database): void {
+  const keyCounts = leaseKeyCounts(database);
+  const summary = summaryOf(loadWith(database, keyCounts, loadOutlines), keyCounts);
+  const keyCount = database.prepare<[], number>("SELECT count(*) FROM entries").pluck().get() ?? 0;
+  database.transaction(() => {
+    new KeyBlockWriter(database).divide({ lower: "", upper: undefined }, keyCount);
+    statementRunner(database)(["saveSummary", summary]);
+  })();
+}
+
+/**
  * Loads and verifies everything of the stored state but its entries.
  * @param keyCounts how many keys are bound to each lease
  * @throws CorruptStateError, DecodeError
  */
 export function loadState(database: Database, keyCounts = leaseKeyCounts(database)): SavedState {
-  return loadWith(database, keyCounts, loadChanges);
+  return checkSummary(database, keyCounts, loadWith(database, keyCounts, loadChanges));
 }
 
 /** Verifies as much as `loadState`, in far less memory: of the history it returns only the times and sizes. */
 export function loadOutline(database: Database, keyCounts = leaseKeyCounts(database)): StateOutline {
-  return loadWith(database, keyCounts, loadOutlines);
+  return checkSummary(database, keyCounts, loadWith(database, keyCounts, loadOutlines));
 }
 
 function loadWith<Changes extends ChangesOutline>(
@@ -163,7 +171,7 @@ function loadWith<Changes extends ChangesOutline>(
   if (applied === undefined || membership === undefined) throw new CorruptStateError("the applied position is missing");
   if (!matchesChecksum(applied)) throw new CorruptStateError("the applied position does not match its checksum");
   const [term, index, revision, logTimeMs, extendedAtMs] = applied;
-  const saved = {
+  return {
     lastApplied: { term, index },
     revision,
     logTimeMs,
@@ -172,7 +180,10 @@ function loadWith<Changes extends ChangesOutline>(
     leases: { leases: loadLeases(database, keyCounts), extendedAtMs },
     changes: loadHistory(database, { revision, logTimeMs }),
   };
-  if (formatOf(database) < 6) return saved;
+}
+
+function checkSummary<State extends StateOutline>(database: Database, keyCounts: KeyCounts, saved: State): State {
+  if (formatOf(database) < STATE_FORMAT) return saved;
   const summary = database.prepare(`SELECT crc32 FROM summary WHERE row_sum = ${ROW_SUM}`).pluck().get();
   if (summary === summaryOf(saved, keyCounts)) return saved;
   throw new CorruptStateError("sessions, leases or the history do not match their summary");

@@ -1,6 +1,6 @@
 /**
  * The statements that write everything but the entries. The event loop binds their values, and another thread runs them.
- * The files that `compat/` reads contain their names and values, so those must not change.
+ * The files that `migrations/` reads contain their names and values, so those must not change.
  */
 import type { Database, Statement } from "better-sqlite3";
 import { CorruptStateError } from "../sqlite-fault.ts";

@@ -5,7 +5,7 @@ import { DamagedEntryError } from "../sqlite-fault.ts";
 import { matchesEntryChecksum, plainBytes } from "./checksums.ts";
 import { JOINED_VALUE_BYTES_MAX, joinedColumns, readJoined, type Joined } from "./joined-columns.ts";
 import { ABOVE_ALL_KEYS, damagedIndex, hashOf, KeyBlocks, type KeyBlock, type UpperBound } from "./key-blocks.ts";
-import { formatOf } from "./state-schema.ts";
+import { formatOf, STATE_FORMAT } from "./state-schema.ts";
 
 const PAGE_ROWS = 512;
 const CELLS = ["t.key", "t.create_revision", "t.mod_revision", "t.version", "t.lease_id", "t.crc32", "length(t.value)"];
@@ -38,7 +38,7 @@ interface Selection {
 export function* verifiedEntries(database: Database, { isReplaced }: Selection = {}): Generator<KeyValueEntry> {
   const format = formatOf(database);
   const revision = database.prepare<[], Revision>("SELECT revision FROM applied").pluck().get() ?? 0;
-  const audit = format === 6 ? new BlockAudit(new KeyBlocks(database, revision)) : undefined;
+  const audit = format === STATE_FORMAT ? new BlockAudit(new KeyBlocks(database, revision)) : undefined;
   const largeValue = database.prepare<[string]>("SELECT value FROM entries WHERE key = ?").pluck();
   let lastKey = "";
   let rowCount = 0;

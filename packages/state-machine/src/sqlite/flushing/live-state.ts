@@ -12,7 +12,7 @@ import { storedRowReader } from "../database/change-table.ts";
 import { EntryTable, leaseKeyCounts } from "../database/entry-table.ts";
 import { damagedIndex } from "../database/key-blocks.ts";
 import { emptyWal } from "../database/open-database.ts";
-import { formatOf, spaceOf, type FileSpace, type StateFormat } from "../database/state-schema.ts";
+import { spaceOf, type FileSpace } from "../database/state-schema.ts";
 import { loadOutline, StateTables, type StateOutline } from "../database/state-tables.ts";
 import type { BoundStatement } from "../database/statements.ts";
 import type { Unflushed } from "../maintenance/export-state.ts";
@@ -57,7 +57,6 @@ const LOG_READ_BYTES_MAX = 4 * 1_048_576;
  */
 export class LiveState {
   readonly options: LiveStateOptions;
-  readonly format: StateFormat;
   readonly #database: Database;
   readonly #wal: FileHandle;
   readonly cache: EntryCache;
@@ -86,7 +85,6 @@ export class LiveState {
 
   private constructor(database: Database, wal: FileHandle, options: LiveStateOptions) {
     this.options = options;
-    this.format = formatOf(database);
     this.#database = database;
     this.#wal = wal;
     this.cache = new EntryCache(options.cacheBytesMax ?? stateMachineLimits.cacheBytesMin);

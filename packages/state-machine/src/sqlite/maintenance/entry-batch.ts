@@ -58,7 +58,7 @@ export class EntryBatch {
     numbers[at + 2] = entry.version;
     numbers[at + 3] = entry.leaseId ?? 0;
     // The checksum is computed on this thread, because the thread that inserts the entries is the busier one.
-    numbers[at + 4] = entryChecksum(entry, 6);
+    numbers[at + 4] = entryChecksum(entry);
     numbers[at + 5] = this.#valueBytes;
   }
 }

@@ -15,7 +15,7 @@ import { retryWhileHeldSync } from "@aspenjs/runtime/internal/fs";
 import type { Database } from "better-sqlite3";
 import { isBackedUp } from "../../snapshots/backed-up-keys.ts";
 import { contentCrc } from "../database/checksums.ts";
-import { assertIntact, formatOf, spaceOf } from "../database/state-schema.ts";
+import { spaceOf } from "../database/state-schema.ts";
 import { loadOutline } from "../database/state-tables.ts";
 import type { RowPiece } from "../memtable/row-memory.ts";
 import { CorruptStateError, FaultError } from "../sqlite-fault.ts";
@@ -85,8 +85,6 @@ async function writeExport(
   unflushed: Unflushed | undefined,
 ): Promise<StateExport> {
   await assertRoom(spaceOf(database).usedBytes + (unflushed?.diskBytes ?? 0), 0, dirname(database.name));
-  // Format 3 has no checksums for the index of keys, so SQLite's own check is needed.
-  if (formatOf(database) === 3) assertIntact(database, "integrity_check");
   const { lastApplied, revision, logTimeMs, leases: listed } = positionOf(database, unflushed);
   let offset = 0;
   const append = <Name>(bytes: Uint8Array, first: Name | undefined, last: Name | undefined): ExportedPart<Name> => {

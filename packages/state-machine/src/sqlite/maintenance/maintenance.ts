@@ -8,7 +8,6 @@ import type { SnapshotMeta, StorageFault } from "@aspenjs/ports";
 import { assert, unreachable } from "@aspenjs/runtime/internal";
 import type { Database } from "better-sqlite3";
 import { openBeside } from "../database/open-database.ts";
-import type { StateFormat } from "../database/state-schema.ts";
 import { originOf, withoutCause, type ErrorOrigin } from "../sqlite-fault.ts";
 import { storageFaultOf } from "../state-fault.ts";
 import { insertPacked, type PackedEntries } from "./entry-batch.ts";
@@ -24,13 +23,7 @@ export type MaintenanceTask =
   /** Checks the rows of a received snapshot. */
   | { readonly kind: "verify"; readonly path: string; readonly meta: SnapshotMeta }
   /** Checks the digest of a received snapshot, and makes the next state file of it. */
-  | {
-      readonly kind: "stage";
-      readonly path: string;
-      readonly meta: SnapshotMeta;
-      readonly databasePath: string;
-      readonly format: StateFormat;
-    }
+  | { readonly kind: "stage"; readonly path: string; readonly meta: SnapshotMeta; readonly databasePath: string }
   | { readonly kind: "digest"; readonly path: string }
   /** Adds entries to a state file that is being built. */
   | { readonly kind: "insert"; readonly path: string; readonly entries: PackedEntries }
@@ -96,7 +89,7 @@ export class MaintenanceWork {
       case "verify":
         return verifyContent(task.path, task.meta);
       case "stage":
-        return stageState(task.path, task.meta, task.databasePath, task.format);
+        return stageState(task.path, task.meta, task.databasePath);
       case "digest":
         return digestFile(task.path);
       case "insert":

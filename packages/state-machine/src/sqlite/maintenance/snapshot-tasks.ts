@@ -14,8 +14,9 @@ import { Blake3 } from "../../snapshots/blake3.ts";
 import { isSameSnapshot } from "../../snapshots/snapshot-meta.ts";
 import { createPrivateFile, openBeside, openBuilder, openFinished } from "../database/open-database.ts";
 import { removeDatabase, stagedPath, withDatabase } from "../database/state-files.ts";
-import { downgradeFormat, upgradeCopy } from "../compat/state-format.ts";
-import { assertIntact, checkSchema, formatOf, spaceOf, type StateFormat } from "../database/state-schema.ts";
+import { migrateCopy } from "../migrations/state-format.ts";
+import { convertForSending, SENT_FORMAT } from "../snapshots/sent-format.ts";
+import { assertIntact, checkSchema, formatOf, spaceOf, STATE_FORMAT } from "../database/state-schema.ts";
 import { loadState } from "../database/state-tables.ts";
 import { verifiedEntries, verifyLeaseIndex } from "../database/verified-entries.ts";
 import { CorruptStateError } from "../sqlite-fault.ts";
@@ -39,7 +40,7 @@ export function copyState(databasePath: string, targetPath: string, historyBytes
       checkStructure(copy);
       // The rows are verified before the conversion to format 3, which drops some of their checksums.
       const state = checkRows(copy);
-      downgradeFormat(copy);
+      convertForSending(copy);
       return state;
     });
     const [digest, { size }] = await Promise.all([digestFile(targetPath), stat(targetPath), syncFile(targetPath)]);
@@ -48,11 +49,10 @@ export function copyState(databasePath: string, targetPath: string, historyBytes
 }
 
 /**
- * Runs SQLite's integrity check. In format 6 it skips the large table `entries`, because `checkRows` proves that this
+ * Runs SQLite's integrity check. It skips the large table `entries`, because `checkRows` proves that this
  * table and its index of keys agree.
  */
 function checkStructure(database: Database): void {
-  if (formatOf(database) === 3) return assertIntact(database, "integrity_check");
   verifyLeaseIndex(database);
   const others = database.prepare<[], string>(
     "SELECT name FROM sqlite_schema WHERE type = 'table' AND name != 'entries'",
@@ -65,12 +65,7 @@ function checkStructure(database: Database): void {
  * its blocks with the original where the file system supports that. The copy must not be used unless `verifyContent`
  * has also found no problem.
  */
-export async function stageState(
-  path: string,
-  meta: SnapshotMeta,
-  databasePath: string,
-  format: StateFormat,
-): Promise<SnapshotVerdict> {
+export async function stageState(path: string, meta: SnapshotMeta, databasePath: string): Promise<SnapshotVerdict> {
   const { size } = await stat(path);
   if (size !== meta.byteLength) return { problem: `${size} of ${meta.byteLength} bytes were received` };
   if (Buffer.compare(await digestFile(path), meta.digest) !== 0) return { problem: "its digest does not match" };
@@ -78,7 +73,7 @@ export async function stageState(
   return judge(path, () =>
     writeAnew(staged, async () => {
       await copyFile(path, staged, constants.COPYFILE_FICLONE);
-      if (format > 3) withDatabase(openBuilder(staged), upgradeCopy);
+      withDatabase(openBuilder(staged), migrateCopy);
       await syncFile(staged);
       return undefined;
     }),
@@ -137,7 +132,8 @@ async function judge(path: string, work: () => Promise<string | undefined>): Pro
       checkSchema(database);
       return formatOf(database);
     });
-    return { problem: format === 3 ? await work() : "it does not have the format of snapshots" };
+    const isKnown = format === SENT_FORMAT || format === STATE_FORMAT;
+    return { problem: isKnown ? await work() : "it does not have the format of snapshots" };
   } catch (error) {
     // Bad content comes from the sender or the network, so it must not count as a fault of the local disk.
     const isContent = error instanceof CorruptStateError || error instanceof DecodeError || isUnreadable(error);

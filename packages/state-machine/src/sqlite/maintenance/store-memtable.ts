@@ -2,7 +2,6 @@ import type { KeyValueEntry } from "@aspenjs/kv";
 import type { Database } from "better-sqlite3";
 import { entryCells, insertEntries, KeyBlockWriter } from "../database/entry-writer.ts";
 import { damagedIndex } from "../database/key-blocks.ts";
-import { formatOf } from "../database/state-schema.ts";
 import type { Cell } from "../database/statements.ts";
 import { EntryRecords, IS_BELOW, IS_DELETED, IS_LINKED } from "../memtable/entry-records.ts";
 import { RowMemory, type RowPiece } from "../memtable/row-memory.ts";
@@ -15,7 +14,6 @@ type Rows = Map<string, number>;
  * @throws DamagedEntryError, SqliteError
  */
 export function storeMemtable(database: Database, pieces: readonly RowPiece[]): void {
-  const format = formatOf(database);
   const records = new EntryRecords(new RowMemory());
   for (const piece of pieces) records.memory.append(piece);
   const added: Rows = new Map();
@@ -40,10 +38,10 @@ export function storeMemtable(database: Database, pieces: readonly RowPiece[]): 
   );
   for (const [key, rowId] of inFileOrder(database, [...updated.keys()].sort())) {
     const entry = records.view(updated.get(key) as number, key);
-    if (update.run(...entryCells(entry, format), rowId).changes !== 1) throw damagedIndex();
+    if (update.run(...entryCells(entry), rowId).changes !== 1) throw damagedIndex();
   }
-  insertEntries(database, entriesOf(addedKeys, added), format);
-  if (format === 6 && added.size + deleted.size > 0) new KeyBlockWriter(database).update(addedKeys, deletedKeys);
+  insertEntries(database, entriesOf(addedKeys, added));
+  if (added.size + deleted.size > 0) new KeyBlockWriter(database).update(addedKeys, deletedKeys);
 }
 
 /**

@@ -17,7 +17,7 @@ import {
 } from "../database/checksums.ts";
 import { EntryTable } from "../database/entry-table.ts";
 import { ABOVE_ALL_KEYS, damagedIndex, isWithin } from "../database/key-blocks.ts";
-import { checkSchema, formatOf } from "../database/state-schema.ts";
+import { checkSchema } from "../database/state-schema.ts";
 import { CorruptStateError } from "../sqlite-fault.ts";
 import { intersection, namedRanges, type NamedRanges } from "./key-ranges.ts";
 import { visibleRanges } from "./sql-views.ts";
@@ -75,7 +75,7 @@ export class QueryVerifier {
     const steps = plan.filter((step) => !WITHOUT_TABLE.test(step));
     if (steps.length === 0) return true;
     if (steps.some((step) => OF_LEASES.test(step))) this.#verifyLeases();
-    const isByKey = formatOf(this.#database) === 6 && steps.every((step) => BY_KEY.test(step));
+    const isByKey = steps.every((step) => BY_KEY.test(step));
     // For a ticket that is limited to key prefixes, the view reads all keys with those prefixes, whatever the query
     // asks for.
     if (this.#hasPrefixes && this.#verifyRanges(this.#visible)) return isByKey;

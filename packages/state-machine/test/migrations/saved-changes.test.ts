@@ -42,7 +42,7 @@ function changeFiles(): string[] {
 /** With a log that has lost the entries up to here. */
 function open(purgedIndex: number) {
   const read = () => ({ kind: "purged", purged: { term: 1, index: purgedIndex } }) as const;
-  return openMachine({ directory, maintenance: "inline", format: 5, log: { read } });
+  return openMachine({ directory, maintenance: "inline", log: { read } });
 }
 
 /** @returns the position of the state, which is exactly that of a replay, or `undefined` when it counts as damaged */

@@ -7,8 +7,9 @@ import { WRITE_LEVELS } from "@aspenjs/kv/internal";
 const SESSIONS_GROWTH = 5;
 
 /**
- * Returns how many sessions the table holds at a write level. At level 0, nodes of earlier releases may be members.
- * They hold only `sessionsMax` sessions, and all replicas must end the same ones.
+ * Returns how many sessions the table holds at a write level. Releases 0.1.0 and 0.2.0 held only `sessionsMax`
+ * sessions, at level 0. A replica that applies their log entries today must end the same sessions as they did, so the
+ * replicated level chooses the rule, and no migration can remove it.
  */
 export function sessionsMaxAt(writeLevel: number, sessionsMax: number): number {
   return writeLevel === WRITE_LEVELS.first ? sessionsMax : sessionsMax * SESSIONS_GROWTH;

@@ -2,34 +2,28 @@ import { basename } from "node:path";
 import type { LogStore } from "@aspenjs/ports";
 import { SILENT_LOGGER, type Logger } from "@aspenjs/runtime";
 import type { Database } from "better-sqlite3";
-import { assertIntact, formatOf } from "../database/state-schema.ts";
+import { assertIntact, formatOf, STATE_FORMAT } from "../database/state-schema.ts";
 import { CorruptStateError, FaultError, isDamagedPart } from "../sqlite-fault.ts";
 import { importChanges, planImport } from "./import-changes.ts";
-import { upgradeFormat } from "./state-format.ts";
+import { migrateFormat } from "./state-format.ts";
 
-export interface UpgradeOptions {
-  /**
-   * The format to use. 3 keeps the file readable for release 0.1.0. By default only an existing file keeps format 3.
-   */
-  readonly format?: number | undefined;
+export interface MigrationOptions {
   readonly log?: Pick<LogStore, "read"> | undefined;
   readonly logger?: Logger | undefined;
 }
 
 /**
- * Verifies a state file of format 3, 4 or 5, and upgrades it to format 6. A file of format 3 keeps that format unless
- * the options ask for a later one.
+ * Verifies a state file of format 3, 4 or 5, and migrates it to the current format.
  * @returns why no part of the state can be trusted, or `undefined` if the file can be used
  */
-export function upgradeState(database: Database, options: UpgradeOptions): string | undefined {
-  const { format = 3, log, logger = SILENT_LOGGER } = options;
+export function migrateState(database: Database, options: MigrationOptions): string | undefined {
+  const { log, logger = SILENT_LOGGER } = options;
   const found = formatOf(database);
-  const isUpgrading = found > 3 || format > 3;
-  if (isUpgrading) logger.log("info", "the state is upgraded, which reads all of it", { from: found, to: 6 });
-  // Check the structure first. Earlier formats have no checksums of the index of keys, and the upgrade would otherwise
+  logger.log("info", "the state is migrated, which reads all of it", { from: found, to: STATE_FORMAT });
+  // Check the structure first. Earlier formats have no checksums of the index of keys, and the migration would otherwise
   // compute valid checksums over a damaged index.
   const problem = structureProblem(database) ?? (found === 5 ? importOrProblem(database, log) : undefined);
-  if (problem === undefined && isUpgrading) upgradeFormat(database);
+  if (problem === undefined) migrateFormat(database);
   return problem;
 }
 
@@ -43,7 +37,7 @@ function structureProblem(database: Database): string | undefined {
   }
 }
 
-function importOrProblem(database: Database, log: UpgradeOptions["log"]): string | undefined {
+function importOrProblem(database: Database, log: MigrationOptions["log"]): string | undefined {
   const plan = planImport(database);
   const { through } = plan;
   // No log has entry 0, so reading it returns the purge point, which tells where the log begins.

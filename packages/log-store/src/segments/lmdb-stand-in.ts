@@ -1,18 +1,16 @@
 /**
- * A log in segments keeps a text file under the name that a log in LMDB would have, to stop older releases.
- *
- * Releases that keep the log in LMDB refuse the data directory by the format number in `identity.json`. With an old
- * copy of that file they would find no log, begin an empty one, and vote again in terms in which the node has voted.
- * With this text in place of their log, they fail to start instead.
+ * A log in segments keeps a text file under the name that a log in LMDB would have. The file prevents two ways in which
+ * a node would begin an empty log, and vote again in terms in which it has voted: the LMDB store cannot open the
+ * directory by mistake, and the segment store notices when all segments are lost.
  */
 import { join } from "node:path";
 import { isPresent, replaceFile } from "@aspenjs/runtime/internal/fs";
-import { DATABASE_FILE } from "../../lmdb/database-file.ts";
+import { DATABASE_FILE } from "../lmdb/database-file.ts";
 
 const TEXT = `This file is not the Raft log. The log is in the files beside it whose names end with ".segment".
 
-Releases of Aspen that keep the log in LMDB look for it under this name. They cannot read this text, and stop.
-Without it they would begin an empty log, and the node would forget its votes and entries. Keep this file.
+The LMDB store looks for its log under this name. It cannot read this text, and stops.
+Without it the store would begin an empty log, and the node would forget its votes and entries. Keep this file.
 `;
 
 /**

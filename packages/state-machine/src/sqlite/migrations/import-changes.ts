@@ -76,7 +76,7 @@ export function importChanges(database: Database, { from, flushes }: ImportPlan)
       if (frame.kind !== "rows") continue;
       for (const { key, entry } of frame.rows) {
         if (entry === undefined) remove.run(key);
-        else save.run(...entryCells(entry, 5));
+        else save.run(...entryCells(entry));
       }
     }
     if (next < flushes.length) throw new CorruptStateError("the files of changes have changed while they were read");
