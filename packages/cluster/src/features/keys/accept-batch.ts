@@ -82,7 +82,8 @@ function proposeAll(deps: WriteDeps, items: Uint8Array, ticket: ShownTicket): Pr
  */
 function admitAtOnce({ space, overdue }: WriteDeps, { command, start, end }: BatchItem): boolean {
   assertWriteCommand(command);
-  if (writtenBlobs(command) !== undefined || !overdue.admits(command)) return false;
+  if (writtenBlobs(command) !== undefined) return false;
+  if (!overdue.admits(command)) return false;
   space?.admitWrite(command, end - start);
   return true;
 }
