@@ -1,6 +1,6 @@
 /** The migration of state files at open, and the formats of snapshots. */
 import { execFileSync } from "node:child_process";
-import { cpSync, mkdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TAR } from "@aspenjs/helpers/windows";
 import BetterSqlite3 from "better-sqlite3";
@@ -29,8 +29,8 @@ afterEach(() => {
 
 const fileIn = (folder) => join(folder, "state.sqlite");
 const formatIn = (folder) => readFileSync(fileIn(folder)).readInt32BE(60);
-/** The log has nothing left, so whatever a migration loses stays lost. */
-const EMPTY_LOG = { read: () => ({ kind: "purged", purged: { term: 1, index: 1_000_000 } }) };
+/** The log supplies no entry, so whatever a migration loses stays lost. */
+const EMPTY_LOG = { read: () => ({ kind: "purged", purged: { term: 1, index: 0 } }) };
 const open = (folder) => openMachine({ directory: folder, maintenance: "inline", log: EMPTY_LOG });
 
 function change(folder, work) {
@@ -80,8 +80,11 @@ async function killedMigrations() {
   const instants = [];
   let last = { files: "", walBytes: 0 };
   const note = () => {
-    const [file, wal] = ["", "-wal"].map((suffix) => statSync(fileIn(directory) + suffix, { throwIfNoEntry: false }));
-    const now = { files: [file.mtimeMs, file.size, wal?.mtimeMs, wal?.size].join(), walBytes: wal?.size ?? 0 };
+    const [wal, index] = [`${fileIn(directory)}-wal`, `${fileIn(directory)}-shm`];
+    const walBytes = existsSync(wal) ? statSync(wal).size : 0;
+    // The head of the WAL's index changes with each commit and each checkpoint.
+    const head = existsSync(index) ? readFileSync(index).toString("hex", 0, 100) : "";
+    const now = { files: `${walBytes} ${head}`, walBytes };
     if (now.files === last.files) return;
     for (const isTorn of now.walBytes > last.walBytes ? [false, true] : [false]) {
       const copy = join(root, `killed-${instants.length}`);
