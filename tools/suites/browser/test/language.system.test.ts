@@ -30,7 +30,7 @@ const PAGE_ENTRIES = [
 ];
 
 async function modulesOfPages(): Promise<string[]> {
-  const sources = new Map(readWorkspace().flatMap((each) => [...entrySources(each, BROWSER_CONDITION)]));
+  const sources = new Map(readWorkspace().flatMap((each) => [...entrySources(each), ...entrySources(each, BROWSER_CONDITION)]));
   const { metafile } = await build({
     absWorkingDir: ROOT_DIRECTORY,
     entryPoints: PAGE_ENTRIES.map((name) => sources.get(`@aspenjs/${name}`) ?? expect.fail(`no entry ${name}`)),
