@@ -4,5 +4,3 @@
  */
 export const IF_UNRECORDED =
   "If this part is in a backend of your own, ignore the steps below, and start the node once with this release.";
-
-export const UPGRADE_IS_FINAL = "The next start upgrades the directory. Earlier releases cannot open it afterwards.";

@@ -283,7 +283,6 @@ export class NodeBuilder {
   async #openStores(identityStore: IdentityFile, closers: Closer[]) {
     const { dataDirectory, config } = this.#options;
     const { compactionBytes } = { ...NODE_CONFIG_DEFAULTS, ...config };
-    const { version } = identityStore;
     const log = { dataDirectory, compactionBytes, logger: this.#logger.child({ part: "log" }) };
     const logStore = await openLog(identityStore, { ...log, openOwn: this.#openLogStore });
     closers.push(() => logStore.close());
@@ -294,7 +293,7 @@ export class NodeBuilder {
     const logger = this.#logger.child({ part: "state" });
     const storageGuard = new DirectoryGuard(dataDirectory);
     const stateMachine = await (this.#openStateMachine === undefined
-      ? openSqliteState({ version, config: config ?? {}, storageGuard }, logStore, {
+      ? openSqliteState({ config: config ?? {}, storageGuard }, logStore, {
           dataDirectory,
           logger,
         })

@@ -17,7 +17,6 @@ const PREPARED_SQL_PROCESSES = 2;
 const SQL_PREPARATION_DELAY_MS = 500;
 
 interface StateSettings {
-  readonly version?: number;
   readonly config: Partial<NodeConfig>;
   readonly storageGuard: DirectoryGuard;
 }

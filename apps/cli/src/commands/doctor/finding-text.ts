@@ -1,6 +1,6 @@
 import { formatBytes, formatCount, HEALTH_BOUNDS_DEFAULT, IF_MAJORITY_LOST } from "@aspenjs/operator/internal";
 import type { NodeId } from "@aspenjs/ports";
-import { IF_UNRECORDED, UPGRADE_IS_FINAL } from "../../migrations/doctor-advice.ts";
+import { IF_UNRECORDED } from "../../migrations/doctor-advice.ts";
 import type { DoctorFinding } from "./node-examination.ts";
 import { commandWord } from "../../terminal/command-word.ts";
 
@@ -175,11 +175,6 @@ const OMISSIONS: Pick<Texts, KindsOf<"omission">> = {
     problem: `a running node uses the directory${pid === undefined ? "" : ` (process ${pid})`}`,
     meaning: "The log and the state of a running node cannot be examined.",
     remedy: ["stop the node, and run this command again"],
-  }),
-  earlierVersion: ({ version, versionMax }) => ({
-    problem: `the directory has format version ${version}, and this release uses version ${versionMax}`,
-    meaning: UPGRADE_IS_FINAL,
-    remedy: ["run the doctor of the release that has written it, or run this command again after the next start"],
   }),
   foreignPart: ({ part }) => ({
     problem: `the ${part} is in a backend of your own, which this command cannot read`,

@@ -220,7 +220,7 @@ const closed = subject({
             logger: whole(SILENT_LOGGER),
             log: whole({ read: () => ({ kind: "entries", entries: [] }) }),
           },
-          ...{ checkpointAfterBytes: 2 ** 20, cacheBytesMax: 2 ** 24, format: 6, maintenance: "inline" },
+          ...{ checkpointAfterBytes: 2 ** 20, cacheBytesMax: 2 ** 24, maintenance: "inline" },
           ...{ sqlProcessesMax: 1, sqlProcessesPrepared: 0, flushBounds: { flushAfterEntries: 9, flushAfterMs: 9 } },
         },
       ],
