@@ -76,7 +76,7 @@ export interface JobHeader extends RetryOptions {
   readonly asleep?: string | undefined;
   /**
    * Is set if the job is in the wait queue because its handler waits for sleeps, or for the retry of a step. It applies
-   * only while its `at` equals the header's `at` (see `compat/sleeps.ts`).
+   * only while its `at` equals the header's `at` (see `migrations/sleeps.ts`).
    */
   readonly suspension?: { readonly at: number; readonly sleeps: NonNullable<JobInfo["sleeps"]> } | undefined;
   /**

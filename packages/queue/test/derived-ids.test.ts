@@ -95,7 +95,7 @@ describe("a job that a handler adds has the same id after a restore (QI2, QI3)",
     });
   });
 
-  test("also if dead.retry finds a dead letter of an earlier release, which has no identity", async () => {
+  test("also if dead.retry finds a stored dead letter that has no identity", async () => {
     const value = new TextEncoder().encode('{"at":1,"used":3}\n"parent"');
     const results = await beforeAndAfterRestore(
       ({ world }) =>

@@ -68,7 +68,7 @@ test("a schedule is held up without a worker, without a scheduler, by a wrong cl
   expect((await read()).heldUp).toEqual({ kind: "paused" });
 });
 
-test("a run that release 0.5.0 has added is not given the id of an earlier job", async () => {
+test("a stored run without a record of its own is not given the id of an earlier job", async () => {
   const { read, reach, rewrite, firstMs } = await scheduled();
   await reach(1_000);
   await rewrite({ last: firstMs + 10_000, next: firstMs + 20_000 });

@@ -11,7 +11,6 @@ import { AspenError } from "@aspenjs/runtime";
 import type { WaitOptions } from "@aspenjs/store-kit";
 import { isOutage } from "@aspenjs/store-kit/internal";
 import { assertInteger, assertOneOf, assertWaitOptions, transaction } from "@aspenjs/store-kit/internal/primitives";
-import { assertNoticesChanges } from "../compat/workers.ts";
 import { isFull } from "../full-store.ts";
 import { JOB_STATES } from "../job-info.ts";
 import type { Retention } from "../job-options.ts";
@@ -48,7 +47,7 @@ type Steps = readonly TransactionOperation[];
  */
 export async function guarded(
   { context, keys }: AnyQueue,
-  { id, entry, suspensionRecord }: Found,
+  { entry, suspensionRecord }: Found,
   steps: Steps,
   options?: WaitOptions,
 ): Promise<TransactionCommand> {
@@ -64,7 +63,6 @@ export async function guarded(
   const stillRuns = [isAsRead, isAbsent(suspensionKeyOf(keys, entry.key))];
   const { entry: alive } = await context.store.get({ key }, options);
   if (alive === undefined) return transaction(steps, [...stillRuns, isAbsent(key)]);
-  assertNoticesChanges(alive.value, id);
   return transaction(
     [...steps, { kind: "set", key, value: alive.value, keepLifetime: true }],
     [...stillRuns, exists(key)],

@@ -7,7 +7,7 @@ import { blobReaderOf, STAMP_LENGTH, withWholeValues } from "@aspenjs/kv/interna
 import { AspenError } from "@aspenjs/runtime";
 import { scanAll, text, type WaitOptions } from "@aspenjs/store-kit";
 import { type Context, escapeName, unescapeName, wholeEntry } from "@aspenjs/store-kit/internal/primitives";
-import { errorOf } from "../compat/job-headers.ts";
+import { errorOf } from "../migrations/job-headers.ts";
 import type { JobInfo, JobState } from "../job-info.ts";
 import { reasonOf } from "../problems.ts";
 import { firstEntries, type Subject } from "../queue-counts.ts";

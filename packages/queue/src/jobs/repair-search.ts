@@ -1,6 +1,6 @@
 /**
  * Searches a queue for two things to repair: ids whose job is lost (`lost-jobs.ts`), and jobs from `replace: "next"`
- * whose id is free (`compat/stranded-successors.ts`). It also deletes the staged
+ * whose id is free (`migrations/stranded-successors.ts`). It also deletes the staged
  * keys that were never committed (`staged-ids.ts`).
  *
  * No call here reads more than a fixed number of keys, unless it finds a lost job. A small queue is searched at once. A
@@ -14,7 +14,7 @@ import type { KeyValueEntry, TransactionCommand } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";
 import { scanAll, text, type WaitOptions } from "@aspenjs/store-kit";
 import { transaction } from "@aspenjs/store-kit/internal/primitives";
-import { queueStrandedSuccessors } from "../compat/stranded-successors.ts";
+import { queueStrandedSuccessors } from "../migrations/stranded-successors.ts";
 import { spanOf } from "../queue-counts.ts";
 import { isAbsent, isUnchanged, laneOf, nearStamp, NO_BYTES, prefixRange, stampIn } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";

@@ -3,7 +3,7 @@ import type { Revision } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";
 import type { WaitOptions } from "@aspenjs/store-kit";
 import { assertWaitOptions } from "@aspenjs/store-kit/internal/primitives";
-import { errorOf } from "../compat/job-headers.ts";
+import { errorOf } from "../migrations/job-headers.ts";
 import type { Follower } from "../follow.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import type { StoredJob } from "../stored-job.ts";

@@ -1,7 +1,7 @@
 /** Finds out which sleeps a job is in. Nothing here writes. */
 import { isSleep } from "@aspenjs/steps/internal";
 import type { WaitOptions } from "@aspenjs/store-kit";
-import { namedSleeps } from "../compat/sleeps.ts";
+import { namedSleeps } from "../migrations/sleeps.ts";
 import type { JobInfo } from "../job-info.ts";
 import type { Subject } from "../queue-counts.ts";
 import { originOf } from "../queue-keys.ts";

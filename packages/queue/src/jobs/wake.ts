@@ -10,8 +10,7 @@ import { stampOf } from "@aspenjs/kv/internal";
 import { isSleep } from "@aspenjs/steps/internal";
 import type { WaitOptions } from "@aspenjs/store-kit";
 import { assertWaitOptions, escapeName, transaction } from "@aspenjs/store-kit/internal/primitives";
-import { hasEnded } from "../compat/sleeps.ts";
-import { WAKE_TTL_MS } from "../compat/workers.ts";
+import { hasEnded } from "../migrations/sleeps.ts";
 import { readLogTime } from "../queue-counts.ts";
 import { identityOf, isUnchanged, NO_BYTES, originOf, UNSORTED_LANE } from "../queue-keys.ts";
 import { type AnyQueue, JSON_CODEC } from "../queue-parts.ts";
@@ -23,6 +22,9 @@ import { change } from "./control.ts";
 import type { Found } from "./find.ts";
 import { emptyMove, takeOut, wokenKey } from "./job-steps.ts";
 import { sleepsInWaitQueue } from "./sleeps.ts";
+
+/** A key under `wakes/` is deleted when its run ends. It also expires, so that none can stay for ever. */
+const WAKE_TTL_MS = 7 * 86_400_000;
 
 /** How many waits one transaction marks. */
 const MARKS_MAX = 300;

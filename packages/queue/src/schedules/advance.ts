@@ -1,7 +1,7 @@
 /** Builds the transactions that add the jobs of a schedule's due occurrences, and move the schedule past them. */
 import type { TransactionCommand, TransactionOperation } from "@aspenjs/kv";
 import { countFitting, transaction } from "@aspenjs/store-kit/internal/primitives";
-import { lastRunOf } from "../compat/schedules.ts";
+import { lastRunOf } from "../migrations/schedules.ts";
 import { occurrenceHash, publicIdOf } from "../jobs/derived-ids.ts";
 import { isEmpty, isUnchanged } from "../queue-keys.ts";
 import { type AnyQueue, withHash } from "../queue-parts.ts";

@@ -1,6 +1,5 @@
 import { AspenError } from "@aspenjs/runtime";
 import { assertOneOf, assertOptions, wholeMs } from "@aspenjs/store-kit/internal/primitives";
-import { cronOfInterval } from "../compat/schedules.ts";
 import type { QueueParts } from "../queue-parts.ts";
 import type { IntervalOptions, ScheduleOptions } from "../queue.ts";
 import type { Stored } from "../stored-job.ts";
@@ -48,7 +47,7 @@ export function definitionOf<Job>(
     const problem = 'with overlap: false, missed: "all" would add only one of the missed jobs';
     throw new AspenError("invalid_request", `${problem}; to run them all, one at a time, use group instead of overlap`);
   }
-  const times = everyMs === undefined ? { cron } : { cron: cronOfInterval(everyMs), everyMs };
+  const times = everyMs === undefined ? { cron } : { cron: `@every ${everyMs}ms`, everyMs };
   return {
     header: {
       ...times,

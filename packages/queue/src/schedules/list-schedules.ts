@@ -2,7 +2,7 @@
 import type { KeyValueEntry } from "@aspenjs/kv";
 import { scanPages, type WaitOptions } from "@aspenjs/store-kit";
 import { assertWaitOptions, unescapeName, wholeEntry } from "@aspenjs/store-kit/internal/primitives";
-import { lastRunOf } from "../compat/schedules.ts";
+import { lastRunOf } from "../migrations/schedules.ts";
 import { findLive, lastUnder, shownId, stateOf } from "../jobs/find.ts";
 import { blockingReasonOf } from "../jobs/blocking-reason.ts";
 import type { Subject } from "../queue-counts.ts";

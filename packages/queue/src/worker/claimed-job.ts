@@ -3,7 +3,7 @@
  */
 import type { KeyValueEntry } from "@aspenjs/kv";
 import { ATTEMPTS_DEFAULT } from "@aspenjs/steps/internal";
-import { storedCrashCount } from "../compat/job-headers.ts";
+import { storedCrashCount } from "../migrations/job-headers.ts";
 import { generatedId, identityOf, NO_BYTES, stampIn, UNSORTED_LANE } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import { jobOf } from "../read-job.ts";

@@ -4,7 +4,6 @@ import { AspenError } from "@aspenjs/runtime";
 import { backoffMsOf, isSleep, type Suspension } from "@aspenjs/steps/internal";
 import { messageOf } from "@aspenjs/steps/internal/errors";
 import { transaction } from "@aspenjs/store-kit/internal/primitives";
-import { namedSleepFields } from "../compat/sleeps.ts";
 import { dataPrefix, dropData, finish, takeOut } from "../jobs/job-steps.ts";
 import type { JobsPlan } from "../jobs/replace.ts";
 import { keepAfterEnd, retentionOf } from "../jobs/retention.ts";
@@ -172,7 +171,7 @@ function suspendedChange({ waits }: Suspension, at: number): Partial<JobHeader> 
   const [first] = waits;
   const cause =
     first && isSleep(first)
-      ? namedSleepFields(first.name)
+      ? { asleep: first.name, isSnoozed: true as const }
       : { asleep: undefined, error: first?.error, reason: undefined };
   return { ...cause, suspension: { at, sleeps } };
 }

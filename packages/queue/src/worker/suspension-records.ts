@@ -11,7 +11,6 @@ import { changedKey } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { heapBytesMax } from "@aspenjs/runtime/internal";
 import { retryInOutage, transaction } from "@aspenjs/store-kit/internal/primitives";
-import { dropOrphanedSuspensions } from "../compat/orphaned-suspensions.ts";
 import { follow } from "../follow.ts";
 import { isFull } from "../full-store.ts";
 import { lastUnder } from "../jobs/find.ts";
@@ -166,9 +165,6 @@ export class SuspensionRecord {
     );
     const [record, paused, ofSnooze, ofWaits] = entries;
     if (job !== undefined) this.job.onWakes(ofSnooze?.modRevision ?? 0, ofWaits?.modRevision ?? 0);
-    else if (record !== undefined) {
-      await retryInOutage(context, signal, () => dropOrphanedSuspensions(parts.queue, [this.job.key], signal));
-    }
     this.#version = record?.version ?? 0;
     return { isLost: job === undefined, isPaused: paused !== undefined };
   }

@@ -3,7 +3,6 @@ import { AspenError, type CancelTimer } from "@aspenjs/runtime";
 import { unlessAborted } from "@aspenjs/runtime/internal";
 import { isOutage } from "@aspenjs/store-kit/internal";
 import { type Context, retryInOutage, transaction } from "@aspenjs/store-kit/internal/primitives";
-import { WORKER_LEVEL } from "../compat/workers.ts";
 import { isFull } from "../full-store.ts";
 import { exists, isUnchanged, moveOne, prefixRange, type QueueKeys } from "../queue-keys.ts";
 import { type AnyQueue, JSON_CODEC } from "../queue-parts.ts";
@@ -109,7 +108,8 @@ export class WorkerKeys {
       const value = JSON_CODEC.encode({
         ...owner,
         concurrency,
-        level: WORKER_LEVEL,
+        // Some clients cancel a running job only if its worker has a level (see "Stored jobs" in SPEC.md).
+        level: 2,
         ...(rate && { rate: bucketOf(rate) }),
       });
       this.sequence += 2;

@@ -6,7 +6,6 @@ import type { KeyValueEntry, OperationResult, TransactionOperation, TransactionR
 import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
 import { type Wait, WAITS } from "@aspenjs/steps/internal";
 import { countFitting, jsonOrNothing, retryInOutage, transaction } from "@aspenjs/store-kit/internal/primitives";
-import { dropOrphanedSuspensions } from "../compat/orphaned-suspensions.ts";
 import { isFull, retryUntilStored } from "../full-store.ts";
 import { follow } from "../follow.ts";
 import { dataPrefix, emptyMove } from "../jobs/job-steps.ts";
@@ -166,8 +165,6 @@ export class WorkerTransactions<Job> {
     }
     const readOwn = () => queue.context.store.get({ key: own.key }, { signal });
     const isTouched = sent.size > 0 && (await withRetries(readOwn)).entry?.modRevision !== revision;
-    const orphans = wanted.map(({ key }) => key).filter((key) => !active.has(key) && host.suspensions.has(key));
-    await withRetries(() => dropOrphanedSuspensions(queue, orphans, signal));
     await withRetries(() => this.#findOvertaken(woken, signal));
     const present = new Set<Attempt<Job>>();
     for (const [key, attempt] of host.attempts) {

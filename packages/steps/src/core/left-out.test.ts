@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { leftOutOf, otherPathError } from "./left-out.ts";
 
-/** Release 0.6.0 stores a parallel call without its parent. */
+/** An old journal has a parallel call without its parent. */
 const old = (order) => ({ order, isParallel: true });
 const inside = (parent, order = 1) => ({ order, isParallel: true, parent });
 const hasBegun = (name) => name.startsWith("begun");

@@ -200,7 +200,7 @@ describe("the fields of an error", () => {
 });
 
 describe("a stored error", () => {
-  test("has the form that release 0.6.0 reads", () => {
+  test("keeps its stored form", () => {
     const error = Object.assign(new AggregateError([1], "no", { cause: 2 }), { stack: "here", code: "E" });
     expect(recordOf(error)).toEqual({
       kind: "error",

@@ -1,6 +1,6 @@
 /**
- * Reads and writes the fields of a job's header that earlier releases treat differently. Every release copies the fields
- * that it does not know when it rewrites a header, so such a field can be out of date. Releases before 0.7.0 ignore `trace`.
+ * Reads the fields of a job's header that earlier releases have written differently. Every release copies the fields
+ * that it does not know when it rewrites a header, so such a field can be out of date.
  */
 import type { JobError } from "../job-info.ts";
 import type { JobHeader } from "../stored-job.ts";

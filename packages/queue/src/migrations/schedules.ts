@@ -1,15 +1,7 @@
-/** Reads and writes the fields of a stored schedule that earlier releases treat differently. */
+/** Reads the fields of a stored schedule that earlier releases have written differently. */
 import type { Schedule } from "../queue.ts";
 import type { ScheduleHeader } from "../schedules/stored-schedule.ts";
 import type { JobHeader } from "../stored-job.ts";
-
-/**
- * Returns the `cron` field of a schedule with `everyMs`. Release 0.3.0 knows no intervals and cannot parse this text, so
- * its processes leave the schedule to newer ones.
- */
-export function cronOfInterval(everyMs: number): string {
-  return `@every ${everyMs}ms`;
-}
 
 /**
  * Returns the last run of a schedule. Releases up to 0.5.0 copy `record` unchanged when they add jobs, so it is out of date

@@ -1,5 +1,5 @@
 /**
- * Lets release 0.5.0 and later releases continue each other's sleeping jobs. A worker of 0.5.0 knows one sleep at a time,
+ * Reads the sleeps of jobs that a worker of release 0.5.0 has stored. A worker of 0.5.0 knows one sleep at a time,
  * which it names in the header's `asleep`. It leaves that name, and a stored wait, in place when the sleep is over. It also
  * copies the header's `suspension` unchanged when it queues the job again.
  */
@@ -10,11 +10,6 @@ import type { JobInfo } from "../job-info.ts";
 import { dataPrefix } from "../jobs/job-steps.ts";
 import type { Subject } from "../queue-counts.ts";
 import type { JobHeader } from "../stored-job.ts";
-
-/** Returns the header fields by which a worker of release 0.5.0 knows that this sleep is over when it claims the job. */
-export function namedSleepFields(name: string): Partial<JobHeader> {
-  return { asleep: name, isSnoozed: true };
-}
 
 /** Returns the sleep that a header without a current `suspension` names, unless that sleep is over. */
 export async function namedSleeps(
