@@ -11,7 +11,7 @@ import { runCall, withOutcome, type CallDeps } from "./calls/call.ts";
 import { Confirmer } from "./calls/confirmer.ts";
 import { Proposer } from "./calls/proposer.ts";
 import { Submitter } from "./calls/submitter.ts";
-import { sessionName } from "./compat/session-version.ts";
+import { sessionName } from "./machine/session-version.ts";
 import { Group, type GroupDeps } from "./group/group.ts";
 import { nodeIdOf } from "./group/node-id.ts";
 import { limits } from "./limits.ts";

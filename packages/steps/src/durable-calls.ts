@@ -6,7 +6,7 @@
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
 import { type Context, type ResultRequest, retryInOutage } from "@aspenjs/store-kit/internal/primitives";
-import { overrulesFailure } from "./compat/journal-entries.ts";
+import { overrulesFailure } from "./migrations/journal-entries.ts";
 import { type Backoff, backoffMsOf } from "./backoff.ts";
 import { messageOf } from "./errors/message.ts";
 import { type JournalEntry, type Note, RECORD_CODEC, type Wait } from "./records.ts";

@@ -38,7 +38,7 @@ describe("reading", () => {
     expect([journal.notes, journal.lateCalls]).toEqual([notes, notes.slice(-1)]);
   });
 
-  test("deletes the wait that release 0.5.0 has left beside a finished step", async () => {
+  test("deletes the wait that was left beside a finished step", async () => {
     expect(await open({ "steps/a": {}, "waits/a": WAIT, "waits/b": WAIT }).flushed()).toEqual({ "waits/a": null });
   });
 

@@ -9,7 +9,7 @@
  */
 import { AspenError } from "@aspenjs/runtime";
 import { escapeName, unescapeName } from "@aspenjs/store-kit/internal/primitives";
-import { endedWait } from "./compat/journal-entries.ts";
+import { endedWait } from "./migrations/journal-entries.ts";
 import {
   type JournalChange,
   type JournalEntry,

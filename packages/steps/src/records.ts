@@ -1,6 +1,6 @@
 /**
  * The records of a job's journal, which are JSON values below `job-data/ORIGIN/`. They are stored, so a field never
- * changes its meaning. `compat/journal-entries.ts` says which fields may be missing.
+ * changes its meaning. `migrations/journal-entries.ts` says which fields may be missing.
  *
  *     steps/NAME    a step that has succeeded, or a sleep that is over
  *     waits/NAME    a sleep that has begun, or the backoff of a step that will be tried again

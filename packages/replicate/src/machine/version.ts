@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/runtime";
-import { versionOfSession } from "../compat/session-version.ts";
+import { versionOfSession } from "./session-version.ts";
 import type { Session } from "../wire/snapshot.ts";
 import type { AnyMachine } from "./user-state.ts";
 

@@ -1,6 +1,6 @@
 /** Finds the finished steps and sleeps of earlier runs that this run has not reached (QW8, QW15). */
 import { AspenError } from "@aspenjs/runtime";
-import { sequenceTestOf } from "../compat/journal-entries.ts";
+import { sequenceTestOf } from "../migrations/journal-entries.ts";
 import type { JournalEntry } from "../records.ts";
 
 const NAMES_MAX = 20;

@@ -2,7 +2,7 @@
  * Decides which calls a retry makes again (QW6, QW9). The same rules apply to a handler and to the function of a step,
  * and "the code" below means either. A note is the stored failure of a step, or a stored result of `queue.result`.
  */
-import { wasActedOn, wasFollowed } from "../compat/journal-entries.ts";
+import { wasActedOn, wasFollowed } from "../migrations/journal-entries.ts";
 import type { JournalEntry, Note } from "../records.ts";
 import type { Call } from "./open-calls.ts";
 import { rejectedTogether, rivalsOf } from "./waiters.ts";

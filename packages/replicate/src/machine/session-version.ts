@@ -1,9 +1,6 @@
-/**
- * The version of a node's machine is stored at the end of its session name, and not in a field of its own, so that nodes
- * of release 0.3.0 keep it in their snapshots too.
- */
+/** The version of a node's machine is stored at the end of its session name. */
 import type { Random } from "@aspenjs/runtime";
-import type { AnyMachine } from "../machine/user-state.ts";
+import type { AnyMachine } from "./user-state.ts";
 
 /** Returns a random session name that ends with the machine's version, such as `Vq3…xA.2` for version 2. */
 export function sessionName(random: Random, { version = 0 }: AnyMachine): string {
