@@ -1,6 +1,5 @@
 /** The folders of `packages/client/src`, from the bottom up. The files beside them are `.`. */
 const clientLayers = [
-  ["compat"],
   ["arguments", "connections", "tracing"],
   ["calls"],
   ["sending"],

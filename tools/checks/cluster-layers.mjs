@@ -15,7 +15,7 @@ const clusterLayers = [
   ["clients/local"],
   ["clients"],
 
-  ["compat/formation", "membership/admission", "membership/peers"],
+  ["membership/admission", "membership/peers"],
   ["membership/bootstrap", "membership/registry"],
   ["membership/changes"],
   ["membership/formation"],

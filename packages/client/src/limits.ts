@@ -1,7 +1,5 @@
 import { protocolLimits } from "@aspenjs/protocol";
 
-const WATCH_REQUESTS_PER_CHUNK = 64;
-
 /** All bounds and waits of one client. */
 export const limits = {
   /** How many calls are sent at the same time. Those that need no leader, such as `stale` reads, count separately. */
@@ -34,10 +32,6 @@ export const limits = {
   ticketPatienceMs: 500,
   /** For this long after the ticket function has answered, the client does not call it again. */
   ticketReuseMs: 1_000,
-  /**
-   * The timeout for exchanging lists of supported features with a node. Ordinary calls do not wait for that exchange.
-   */
-  featuresTimeoutMs: 10_000,
   /** How long one attempt waits for a response. Doubles with every attempt of the call that times out. */
   attemptTimeoutMs: 800,
   /**
@@ -153,9 +147,7 @@ export const limits = {
   streamSilenceMs: 4_000,
   /** The most bytes of changes that are buffered for the reader of one watch. */
   watchQueueBytesMax: 4 * 1_048_576,
-  watchRequestsPerChunk: WATCH_REQUESTS_PER_CHUNK,
-  /** Former name of `watchRequestsPerChunk`, still valid. */
-  watchAsksPerChunk: WATCH_REQUESTS_PER_CHUNK,
+  watchRequestsPerChunk: 64,
   /**
    * The most bytes of entries that are buffered for the reader of one log subscription, not counting the latest batch.
    */

@@ -53,7 +53,6 @@ import type { CallDriver } from "./sending/call-driver.ts";
 import type { RemoteLog } from "./streams/remote-log.ts";
 import type { WatchMultiplexer } from "./streams/watch-multiplexer.ts";
 import type { WriteSession } from "./writes/write-session.ts";
-import { ifUnknownRequest, isUnknownRequest } from "@aspenjs/protocol/internal";
 
 export interface RemoteClientParts {
   readonly driver: CallDriver;
@@ -157,10 +156,7 @@ class RemoteClient extends TextCalls {
   }
 
   async observe(options?: CallOptions): Promise<NodeObservation> {
-    return this.#driver.call({ kind: "observeLinks" }, options).catch((error: unknown) => {
-      if (!isUnknownRequest(error)) throw error;
-      return this.#driver.call({ kind: "observe" }, options);
-    });
+    return this.#driver.call({ kind: "observeLinks" }, options);
   }
 
   async listNodes(options?: CallOptions): Promise<readonly RegisteredNode[]> {
@@ -174,20 +170,17 @@ class RemoteClient extends TextCalls {
   async checkState(options?: CallOptions & { readonly withDetails?: boolean }): Promise<StateCheck> {
     const check = await this.#driver.call({ kind: "checkState" }, options);
     if (options?.withDetails !== true) return check;
-    // The result omits the details whose request the node does not know.
-    const ifKnown = ifUnknownRequest(undefined);
     const [state, backups, summary] = await Promise.all([
-      this.#driver.call({ kind: "checkStateDetails" }, options).catch(ifKnown),
-      this.#driver.call({ kind: "checkBackups" }, options).catch(ifKnown),
-      this.#driver.call({ kind: "describeNode" }, options).catch(ifKnown),
+      this.#driver.call({ kind: "checkStateDetails" }, options),
+      this.#driver.call({ kind: "checkBackups" }, options),
+      this.#driver.call({ kind: "describeNode" }, options),
     ]);
-    if (state === undefined) return check;
-    const stored = backups?.backups && (await this.#driver.call({ kind: "checkChanges" }, options).catch(ifKnown));
+    const stored = backups.backups && (await this.#driver.call({ kind: "checkChanges" }, options));
     const { nodeId, ...found } = { ...state, ...backups };
     if ([check, state, stored, summary].some((response) => response !== undefined && response.nodeId !== nodeId)) {
       throw new AspenError("unavailable", "the connection changed to another node during the call");
     }
-    const details = summary === undefined ? found : { ...found, node: withoutNodeId(summary) };
+    const details = { ...found, node: withoutNodeId(summary) };
     if (details.backups === undefined || stored?.changes === undefined) return { ...check, details };
     return { ...check, details: { ...details, backups: { ...details.backups, changes: stored.changes } } };
   }

@@ -59,16 +59,24 @@ describe("a client", () => {
     expect(cluster.seen).toHaveLength(before);
   });
 
-  test("rejects large values when the cluster has an older release, and says what to do", async () => {
+  test.each([
+    ["does not know the exchange of features", new AspenError("invalid_request", "not a request of this protocol")],
+    ["lists too few features", ["largeValues", "writeLevel1"]],
+  ])("says at once that a node is too old if it %s", async (_name, features) => {
     const cluster = await new ScriptedCluster().start(2);
-    cluster.isOldRelease = true;
-    const { store } = await cluster.connect();
-    const writing = store.write({ kind: "set", key: "k", value: new Uint8Array(1_048_577) });
-    await expect(cluster.clock.settle(writing)).rejects.toMatchObject({
-      code: "value_too_large",
-      message: expect.stringContaining("Upgrade all nodes"),
+    cluster.features = features;
+    await expect(cluster.connect()).rejects.toMatchObject({
+      code: "unsupported",
+      message: expect.stringContaining("upgrade the nodes"),
     });
-    expect(cluster.seenOf("write")).toEqual([]);
+    expect(cluster.clock.nowMs()).toBeLessThan(100);
+  });
+
+  test("advises an upgrade if a node does not know a request", async () => {
+    const cluster = await new ScriptedCluster().start(1);
+    const client = await cluster.connect();
+    cluster.faultOf = () => ({ refuse: new AspenError("invalid_request", "not a request of this protocol") });
+    await expect(cluster.clock.settle(client.observe())).rejects.toThrow("upgrade the nodes");
   });
 
   test("passes a node's refusal on unchanged and at once", async () => {

@@ -62,7 +62,7 @@ describe("a log subscription", () => {
     expect(streamCount).toBe(2);
   });
 
-  test("CL4: no stream opens before the node has heard the client's features", async () => {
+  test("CC1: no stream opens before the node has heard the client's features", async () => {
     const cluster = new ScriptedCluster();
     const failuresLeft: number[] = [];
     cluster.failingExchanges = 3;

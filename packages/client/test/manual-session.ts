@@ -16,8 +16,11 @@ export const BUSY = new AspenError("resource_exhausted", "the node is busy");
 export const LOST = new AspenError("timeout", "no answer");
 export const LARGE = "x".repeat(limits.smallRequestBytesMax);
 
-/** A session whose requests wait until the test answers them. A scripted node answers only the greeting. */
-export async function connect(time = {}) {
+/**
+ * A session whose requests wait until the test answers them. A scripted node answers only the greeting.
+ * By default each write is sent alone, so that it gets its own answer.
+ */
+export async function connect(time = {}, batchWritesMax = 1) {
   const cluster = await new ScriptedCluster().start(1);
   const { clock, random } = cluster;
   const transport = await cluster.transport("client");
@@ -41,7 +44,7 @@ export async function connect(time = {}) {
   access.use(cluster.ticket());
   const { driver } = assembleParts({ transport, clock, random }, access);
   await clock.settle(driver.run({ repeatability: "repeatable" }, (call) => driver.connect(call)));
-  const session = new WriteSession(driver, clock, time, { below: () => 0 });
+  const session = new WriteSession(driver, clock, time, { below: () => 0 }, batchWritesMax);
   const pipeline = new CallPipeline({ driver, session, clock });
   /** The `outcome` of the returned object becomes the result or the error. */
   const write = (command, options = { deadlineMs: 60_000 }, storing) => {
@@ -61,8 +64,8 @@ export async function connect(time = {}) {
 }
 
 /** The session has the id 7, and has used the number 1. */
-export async function open(time) {
-  const scene = await connect(time);
+export async function open(time, batchWritesMax) {
+  const scene = await connect(time, batchWritesMax);
   const first = scene.write("first");
   await scene.openings.pop().answer(7);
   await scene.writes.pop().answer(WRITTEN);

@@ -119,7 +119,7 @@ class FaultInjector {
   constructor(cluster: ScriptedCluster, options: FaultyRunOptions) {
     this.#cluster = cluster;
     this.#options = options;
-    cluster.faultOf = ({ kind }) => this.#faultOf(kind);
+    cluster.faultOf = ({ kind }, _nodeId, position) => this.#faultOf(kind, position);
   }
 
   async run(): Promise<void> {
@@ -168,10 +168,12 @@ class FaultInjector {
     }
   }
 
-  #faultOf(kind: string): Fault | undefined {
+  #faultOf(kind: string, position: number): Fault | undefined {
     const { random } = this.#cluster;
-    if (kind === "hello" || !random.chance(ratio(1, 4))) return undefined;
+    if (kind === "hello" || !random.chance(ratio(1, position === 0 ? 2 : 4))) return undefined;
     const name = this.#drawFault();
+    // These faults hit a whole batch, so they are drawn once for it. Otherwise hardly any batch would get its answer.
+    if (position > 0 && ["answer lost", "slow", "unanswered"].includes(name)) return undefined;
     this.counts.faults[name] += 1;
     return this.#faultNamed(name);
   }
@@ -180,8 +182,8 @@ class FaultInjector {
     const { random } = this.#cluster;
     const name = random.pick(FAULTS);
     if (name === "answer lost" && this.#options.keepsConnections === true) return "repeated";
-    // An unanswered request stops its caller until the attempt times out, so it is rare.
-    if (name === "unanswered" && !random.chance(ratio(1, 20))) return "repeated";
+    // An unanswered request stops its caller until the attempt times out, so it is rarer.
+    if (name === "unanswered" && !random.chance(ratio(1, 2))) return "repeated";
     return name;
   }
 

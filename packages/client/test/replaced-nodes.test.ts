@@ -3,6 +3,7 @@ import {
   decodeAdmissionRequest,
   encodeAdmissionAnswer,
   foundingFeatures,
+  NODE_FEATURE,
   readSignedTicket,
   ticketProof,
 } from "@aspenjs/protocol/internal";
@@ -59,7 +60,7 @@ async function createSite() {
         site.greeted.push(`${peerId} ${readSignedTicket(request.ticket).ticket.ticket.id[0]}`);
       }
       if (request.kind !== "exchangeFeatures") return inner.request(peerId, protocol, body, options);
-      const features = foundingFeatures(site.foundingId);
+      const features = [NODE_FEATURE, ...foundingFeatures(site.foundingId)];
       return encodeClientAnswer("exchangeFeatures", { features, inlineValueBytesMax: 1_024 });
     },
     disconnect: (peerId) => inner.disconnect(peerId),

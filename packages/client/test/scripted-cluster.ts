@@ -22,7 +22,8 @@ import {
   type ClientRequest,
   type ClientTicket,
 } from "@aspenjs/protocol";
-import { LARGE_VALUES, notLeaderError, WITNESSED_READS, type TermAnswer } from "@aspenjs/protocol/internal";
+import { decodeBatchItems, NODE_FEATURE, notLeaderError, type TermAnswer } from "@aspenjs/protocol/internal";
+import { encodeWireError } from "@aspenjs/transport/internal";
 import { createMemoryNetwork, type MemoryNetwork } from "@aspenjs/transport/memory";
 import { connectClient, type AspenClient, type ConnectClientOptions } from "../src/index.ts";
 import { ScriptedLog } from "./scripted-log.ts";
@@ -78,14 +79,14 @@ export class ScriptedCluster {
   witnessAnswer: TermAnswer | undefined;
   /** The only node that gives that answer. Default: all. */
   dissentingWitness: NodeId | undefined;
-  /** The fault for a request. Default: none. */
-  faultOf: (request: ClientRequest, nodeId: NodeId) => Fault | undefined = () => undefined;
+  /** The fault for a request, or for the write at this position of a batch. Default: none. */
+  faultOf: (request: ClientRequest, nodeId: NodeId, position: number) => Fault | undefined = () => undefined;
 
   /** How nodes serve streams of the log, if they are started later. @param count the number of earlier streams */
   serveLog: ((stream: TransportStream, count: number) => Promise<void>) | undefined;
   #logStreamCount = 0;
-  /** Nodes of release 0.1.0 do not know large values. */
-  isOldRelease = false;
+  /** The features that nodes list, or the error with which they reject the exchange. */
+  features: readonly string[] | AspenError = [NODE_FEATURE];
   /** How many exchanges of features fail before the first one succeeds. */
   failingExchanges = 0;
   /** How nodes serve streams of content. Default: they take it, and never answer. */
@@ -191,18 +192,47 @@ export class ScriptedCluster {
       this.failingExchanges -= 1;
       throw new AspenError("unavailable", "the node is busy");
     }
-    if (this.isOldRelease) throw new AspenError("invalid_request", "not a request of this protocol");
-    const answer = { features: [LARGE_VALUES, WITNESSED_READS], inlineValueBytesMax: limits.valueBytesMax };
+    if (this.features instanceof AspenError) throw this.features;
+    const answer = { features: this.features, inlineValueBytesMax: limits.valueBytesMax };
     return encodeClientAnswer("exchangeFeatures", answer);
   }
 
-  async #onRequest(node: ScriptedNode, { peerId, body, signal }: IncomingRequest): Promise<Uint8Array> {
-    const call = decodeClientCall(body);
+  /** Each write of a batch is seen, and meets its fault, as if it had come alone. */
+  async #onRequest(node: ScriptedNode, incoming: IncomingRequest): Promise<Uint8Array> {
+    const call = decodeClientCall(incoming.body);
+    if (call.request.kind === "exchangeFeatures") return this.#features();
+    if (call.request.kind !== "writeBatch") return this.#serve(node, incoming, call);
+    const answers = decodeBatchItems(call.request.items).map(({ session, command }, position) =>
+      this.#serve(
+        node,
+        incoming,
+        { ...call, request: { kind: "write", command, ...(session && { session }) } },
+        position,
+      ),
+    );
+    const outcomes = await Promise.allSettled(answers);
+    const [first] = outcomes;
+    if (first?.status === "rejected" && outcomes.every(({ status }) => status === "rejected")) throw first.reason;
+    return encodeClientAnswer(
+      "writeBatch",
+      outcomes.map((outcome) =>
+        outcome.status === "fulfilled"
+          ? { isError: false, bytes: outcome.value }
+          : { isError: true, bytes: encodeWireError(outcome.reason as AspenError) },
+      ),
+    );
+  }
+
+  async #serve(
+    node: ScriptedNode,
+    { peerId, signal }: IncomingRequest,
+    call: ClientCall,
+    position = 0,
+  ): Promise<Uint8Array> {
     const { request } = call;
-    if (request.kind === "exchangeFeatures") return this.#features();
     const { nodeId } = node.record;
     this.seen.push({ nodeId, atMs: this.clock.nowMs(), call });
-    const fault = this.faultOf(request, nodeId) ?? {};
+    const fault = this.faultOf(request, nodeId, position) ?? {};
     if (fault.refuse !== undefined) throw fault.refuse;
     let answer = this.#answer(node, peerId, request);
     if (fault.repeat === true) answer = this.#answer(node, peerId, request);

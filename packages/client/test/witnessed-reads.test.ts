@@ -7,9 +7,8 @@ const GROUP = limits.witnessGroupReads;
 /** An ordinary read waits this long for the leader's round of heartbeats. */
 const ROUND = { delayMs: 2 };
 
-async function startReader({ nodeCount = 3, connectOptions = () => ({}), isOldRelease = false } = {}) {
+async function startReader({ nodeCount = 3, connectOptions = () => ({}) } = {}) {
   const cluster = await new ScriptedCluster().start(nodeCount);
-  cluster.isOldRelease = isOldRelease;
   const faults = { get: ROUND };
   cluster.faultOf = (request) => faults[request.kind];
   const client = await cluster.connect(connectOptions(cluster));
@@ -138,7 +137,6 @@ test("concurrent gets, and those that need no quorum, have no witnesses", async 
 });
 
 test.each([
-  ["nodes of an older release", { isOldRelease: true }],
   ["a pinned endpoint", { connectOptions: (cluster) => ({ endpoint: cluster.network.addressOf("peer-1") }) }],
   ["a nearest node", { connectOptions: (cluster) => ({ nearest: cluster.network.addressOf("peer-2") }) }],
 ])("gets stay ordinary with %s", async (_name, options) => {

@@ -51,9 +51,9 @@ test("CO1: the order survives the end of the session", async () => {
   expect(await cluster.clock.settle(isInOrder(client, 50))).toBe(true);
 });
 
-test("CO2: a node of an earlier release gets one write to a key at a time", async () => {
+test("CO2: a cluster that cannot order writes gets one write to a key at a time", async () => {
   const { cluster, client } = await start();
-  const refuse = new AspenError("invalid_request", "not a request of this protocol");
+  const refuse = new AspenError("unsupported", "the cluster is below the write level");
   cluster.faultOf = (request) => (request.kind === "write" && request.session?.after ? { refuse } : undefined);
   expect(await cluster.clock.settle(isInOrder(client, 50))).toBe(true);
   expect(cluster.seenOf("write").length).toBeLessThan(105);

@@ -20,9 +20,8 @@ const bounds = {
   /** The timeout for connecting to one address of a node. */
   dialMs: 5_000,
   clusterCallMs: 5_000,
-  /** How long the leader waits for a member to say what it understands, and when it asks again. */
+  /** How long the leader waits for a member to say what it understands. */
   featuresMs: 1_000,
-  featuresPeriodMs: 10_000,
   /** How often a leader asks the members whether all of them support a newer format of writes, until they do. */
   writeLevelPeriodMs: 2_000,
   /** The default limit of clients that are connected to one node. */
@@ -277,16 +276,10 @@ const bounds = {
   callMsDefault: 30_000,
 } as const;
 
-/** The limits and intervals of a node. The last six are the former names of other entries. */
+/** The limits and intervals of a node. */
 export const limits = {
   ...bounds,
   ...directoryLimits,
-  probationMs: bounds.unauthenticatedPeerMs,
-  strangersMax: bounds.unauthenticatedPeersMax,
-  strangerHeldBytesMax: bounds.unauthenticatedBytesMax,
-  strangerLinesPerSecondMax: bounds.unauthenticatedLinesPerSecondMax,
-  gatheringPeriodMs: bounds.bootstrapPeriodMs,
-  gatheringSettleMs: bounds.bootstrapSettleMs,
 } as const;
 
 assert(

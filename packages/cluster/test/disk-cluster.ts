@@ -42,7 +42,7 @@ export class DiskCluster {
     return DiskCluster.formWith({ withoutComparison: [] }, ...nodeIds);
   }
 
-  /** The nodes `withoutComparison` reject the messages that compare states, as earlier releases do. */
+  /** The nodes `withoutComparison` reject the messages that compare states. */
   static async formWith(
     {
       withoutComparison = [],

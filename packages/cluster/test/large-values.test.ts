@@ -4,7 +4,6 @@ import { assert } from "@aspenjs/runtime/internal";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { bytes, scanPages, withCodec, type AspenClient } from "@aspenjs/client";
 import { scanAll } from "@aspenjs/store-kit";
-import { encodeClientCall, PROTOCOL_IDS } from "@aspenjs/protocol";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { NodeConfig } from "../src/foundation/node-config.ts";
 import { DRIFT_BOUNDS_DEFAULT } from "../src/core/observation/clock-estimate.ts";
@@ -399,7 +398,7 @@ describe("a ticket for some keys", () => {
   });
 });
 
-describe("with earlier releases", () => {
+describe("with a member that stores no blobs", () => {
   test("large values are rejected while a member does not know them, with what to do", async () => {
     for (const nodeId of NODES) await cluster.startNode(nodeId, { hasNoBlobs: nodeId === 3 });
     await cluster.node(1).controller.init(cluster.records(NODES));
@@ -410,25 +409,5 @@ describe("with earlier releases", () => {
       message: expect.stringContaining("Upgrade"),
     });
     await client.store.write({ kind: "set", key: "a", value: text.encode("small") });
-  });
-
-  test("an old client gets a refusal for a large value, and everything else", async () => {
-    const client = await form();
-    await client.store.write({ kind: "set", key: "large", value: content(1) });
-    await client.store.write({ kind: "set", key: "small", value: text.encode("s") });
-    const transport = cluster.network.createTransport("old-client", {
-      gate: { mayConnect: () => true, mayUse: () => true },
-    });
-    await transport.start();
-    const peerId = await transport.connect(cluster.node(1).addresses[0] ?? "", { deadlineMs: 1_000 });
-    const request = (body: Parameters<typeof encodeClientCall>[0]["request"]) =>
-      transport.request(peerId, PROTOCOL_IDS.client, encodeClientCall({ deadlineMs: 5_000, request: body }), {
-        deadlineMs: 5_000,
-      });
-    await request({ kind: "hello", ticket: cluster.ticketBytes() });
-    const get = { kind: "get", consistency: "linearizable" } as const;
-    await request({ ...get, key: "small" });
-    await expect(request({ ...get, key: "large" })).rejects.toMatchObject({ code: "unsupported" });
-    await transport.stop();
   });
 });

@@ -44,7 +44,7 @@ export interface NodeOverrides {
   readonly logDisk?: MemoryDisk;
   /** Switches the node registry on, whose writes take revisions at times that a test does not control. */
   readonly software?: NodeSoftware;
-  /** The node stores no large values, as one of release 0.1.0. */
+  /** The node stores no large values. */
   readonly hasNoBlobs?: boolean;
   readonly hasNoDocuments?: boolean;
   /** By how much the node's wall clock is ahead of all others. */

@@ -2,7 +2,6 @@
 import { formatStamp } from "@aspenjs/kv/internal";
 import { readBackup } from "@aspenjs/protocol";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { PeerClient } from "../src/core/network/peer-client.ts";
 import { KeySweeper } from "../src/features/expiry/key-sweeper.ts";
 import { OverdueKeys } from "../src/features/expiry/overdue-keys.ts";
 import { MemoryCluster } from "./memory-cluster.ts";
@@ -225,23 +224,6 @@ test("KOV3: a follower whose bound is ahead asks once, and the key stays until i
   expect(asked).toHaveBeenCalledTimes(1);
   await cluster.pass(400);
   expect((await store.get({ key: "k" })).entry).toBeUndefined();
-});
-
-test("a follower of an earlier release reads only when the new leader has deleted all overdue keys", async () => {
-  await form([1, 2, 3], "follower");
-  await setAll(numbered("other/", OTHER_COUNT), TTL_MS);
-  await Promise.all([...cluster.nodes.values()].map((node) => node.stop()));
-  await cluster.pass(TTL_MS);
-  const { request } = PeerClient.prototype;
-  vi.spyOn(PeerClient.prototype, "request").mockImplementation(function (peerId, message, deadlineMs) {
-    // The real leader rejects a message that it cannot decode, as an earlier release rejects this one.
-    const sent = message.kind === "endOverdue" ? { ...message, leaseIds: [0] } : message;
-    return request.call(this, peerId, sent, deadlineMs);
-  });
-  for (const nodeId of [1, 2, 3]) await cluster.startNode(nodeId, { keepsDisks: true });
-  await cluster.node(1).store.write({ kind: "set", key: "first", value });
-  ({ store } = cluster.node(leaderId() === 1 ? 2 : 1));
-  expect((await store.scan({ range: prefix("other/"), limit: 0 })).count).toBe(0);
 });
 
 test("after a night, a node is ready without deleting its overdue keys", async () => {

@@ -6,7 +6,7 @@ import { assert } from "@aspenjs/runtime/internal";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { connectClient, type AspenClient } from "@aspenjs/client";
 import { decodeClientCall, encodeClientAnswer, encodeClientTicket, PROTOCOL_IDS } from "@aspenjs/protocol";
-import { encodeLogCommand } from "@aspenjs/protocol/internal";
+import { NODE_FEATURE, encodeLogCommand } from "@aspenjs/protocol/internal";
 import type { CommittedRead } from "@aspenjs/raft";
 import { createMemoryNetwork, type MemoryNetwork } from "@aspenjs/transport/memory";
 import { LogFeed } from "../src/features/streams/log/log-feed.ts";
@@ -118,6 +118,9 @@ export class ServedLog {
     transport.handle(PROTOCOL_IDS.client, {
       onRequest: async ({ body }) => {
         const { request } = decodeClientCall(body);
+        if (request.kind === "exchangeFeatures") {
+          return encodeClientAnswer(request.kind, { features: [NODE_FEATURE], inlineValueBytesMax: 1_024 });
+        }
         if (request.kind !== "hello") throw new AspenError("unsupported", "this node serves only the log");
         const nodes = this.nodes.map(({ record }) => record);
         return encodeClientAnswer("hello", { clusterId: "served-log", nodeId, leader: 1, nodes });
@@ -132,7 +135,6 @@ export class ServedLog {
       freshIndex: async () => node.applied,
       committedIndex: () => this.entries.length,
       hasLeader: () => node.hasLeader,
-      knowsLargeValues: () => true,
     });
     await this.clock.settle(transport.start());
     this.nodes.push(node);

@@ -117,7 +117,7 @@ test("KLC1: a local caller inherits no features, and leaves no ticket behind", a
   await putLarge(nodes.leader.store);
   const { route, send } = await halfConnect(nodes.leader);
   await putLarge(localClient(nodes.leader).store);
-  await expect(send(GET_LARGE)).rejects.toMatchObject({ code: "unsupported" });
+  await expect(send(GET_LARGE)).rejects.toMatchObject({ details: { reason: "tooOld" } });
   route.close();
   await expect(send(GET_LARGE)).rejects.toMatchObject({ code: "unauthorized" });
 });
@@ -136,15 +136,7 @@ test("KV3: features outlast another hello, and reach neither the same ticket nor
     const next = await startTransport(peerId);
     await expect(next.send(GET_LARGE)).rejects.toMatchObject({ code: "unauthorized" });
     await next.send(hello);
-    await expect(next.send(GET_LARGE)).rejects.toMatchObject({ code: "unsupported" });
+    await expect(next.send(GET_LARGE)).rejects.toMatchObject({ details: { reason: "tooOld" } });
     await Promise.all([next.transport.stop(), client.close()]);
   }
-});
-
-test("KLC2: a node announces the features together with each hello that it passes on", async () => {
-  await form([1, 2, 3]);
-  await putLarge(nodes.leader.store);
-  const unused = cluster.node(nodes.leader.identity.nodeId === 3 ? 2 : 3);
-  const { send } = await halfConnect(unused, nodes.leader);
-  await expect(send(GET_LARGE)).resolves.toBeDefined();
 });

@@ -11,7 +11,7 @@ import {
   encodeClientCall,
   PROTOCOL_IDS,
 } from "@aspenjs/protocol";
-import { encodeWriteCall, writeCells } from "@aspenjs/protocol/internal";
+import { CLIENT_FEATURES, encodeWriteCall, writeCells } from "@aspenjs/protocol/internal";
 import { decodeWireError } from "@aspenjs/transport/internal";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { MemoryCluster } from "./memory-cluster.ts";
@@ -66,6 +66,7 @@ async function rawClient() {
     return decodeClientAnswer(request.kind, await transport.request(peerId, PROTOCOL_IDS.client, body, LATER));
   };
   await ask({ kind: "hello", ticket: clientTicketBytes(cluster.ticket()).bytes });
+  await ask({ kind: "exchangeFeatures", features: CLIENT_FEATURES });
   return ask;
 }
 
@@ -213,7 +214,7 @@ test("each write of a full batch gets its result, also if that is more than a re
   expect([requestCount, result]).toEqual([1, times(500, () => false)]);
 });
 
-test("the writes of a client of an earlier release keep an entry each", async () => {
+test("writes that a client sends alone keep an entry each", async () => {
   const ask = await rawClient();
   const { entryCount } = await costOf(() =>
     Promise.all(times(5, (n) => ask({ kind: "write", command: set(`k${n}`) }))),

@@ -5,10 +5,8 @@
 import { AspenError } from "@aspenjs/runtime";
 import type { SessionBackend } from "@aspenjs/transport";
 import { withoutToken } from "@aspenjs/runtime/internal";
-import { handshakeError } from "./compat/tls-handshake.ts";
 
 const ADVICE = 'which @aspenjs/connect does not contain: use the full package, "aspen" or "@aspenjs/client"';
-const PLAIN_TCP = /^\/(ip[46]|dns[46]?)\/[^/%]+\/tcp\/\d+(\/p2p\/[^/]+)?$/;
 
 const backend: Pick<SessionBackend, "start" | "stop" | "dial"> = {
   start: () => Promise.resolve(),
@@ -22,6 +20,5 @@ export function createLibp2pNode(): { readonly backend: typeof backend; attach()
 
 function refusalOf(address: string): AspenError {
   const details = { address: withoutToken(address) };
-  if (!PLAIN_TCP.test(address)) return new AspenError("unsupported", `${address} needs libp2p, ${ADVICE}`, { details });
-  return handshakeError(address, ADVICE, details);
+  return new AspenError("unsupported", `${address} needs libp2p, ${ADVICE}`, { details });
 }

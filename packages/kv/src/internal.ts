@@ -59,7 +59,6 @@ export {
   keySetOfWrite,
   visitCommandValues,
 } from "./writes/any-command.ts";
-export { atFirstLevel, releaseOfCommandLevel } from "./compat/write-levels.ts";
 export { arePrefixesNested } from "./writes/coordination-definitions.ts";
 export { durationUntil, epochMsOf, hasDates, ttlUntil, withDurations } from "./writes/dates.ts";
 export { changesKeyTwice, entryOf, isWrite, transactionByteLength, type ByTag } from "./writes/definitions.ts";
@@ -68,13 +67,11 @@ export type { FieldMap, ValueUse } from "./writes/field-scope.ts";
 export { BEHIND_STAMPS, formatStamp, STAMP_LENGTH, stampOf, type Stamp } from "./writes/stamp.ts";
 export { transactionShape } from "./writes/transaction-shape.ts";
 export {
-  COMMAND_LEVEL_MAX,
   WRITE_LEVEL_KEY,
   WRITE_LEVEL_MAX,
   WRITE_LEVELS,
   writeLevelFeatures,
   writeLevelIn,
-  writeLevelOf,
   writeLevelOfFeatures,
 } from "./writes/write-level.ts";
 export { writeRefusalError } from "./writes/write-refusal.ts";

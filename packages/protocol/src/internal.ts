@@ -72,7 +72,17 @@ export {
   LARGE_VALUE_MEMBERS_KEY,
 } from "./blobs/large-value-members.ts";
 export { commandResultRow, readCommandResult } from "./command-results/command-result.ts";
-export { ifUnknownRequest, isUnknownRequest, mustDecodeRequest } from "./compat/unknown-request.ts";
+export {
+  CLIENT_FEATURES,
+  clientTooOldError,
+  isTooOld,
+  memberTooOldError,
+  NODE_FEATURE,
+  nodeTooOldError,
+  UPGRADE_CLIENT,
+  UPGRADE_NODES,
+} from "./operations/oldest-peer.ts";
+export { isUnknownRequest, mustDecodeRequest } from "./operations/unknown-request.ts";
 export {
   decodeDocumentCatalog,
   DOCUMENT_CATALOG_KEY,
@@ -133,6 +143,7 @@ export type {
   FollowDocumentRequest,
   GetLeaseStatusRequest,
   GetMultiKeysRequest,
+  FeaturesAnswer,
   HelloAnswer,
   IssueTicketRequest,
   ListBlobsRequest,

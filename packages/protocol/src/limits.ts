@@ -190,13 +190,6 @@ export const protocolLimits = {
   ticketBytesMax: TICKET_BYTES_MAX,
   /** Base32 has 5 bits per character. The kind of the ticket comes first. */
   ticketTextBytesMax: Math.ceil((TICKET_BYTES_MAX * 8) / 5) + 16,
-  // The following are former names of limits above. They are kept for compatibility.
-  watchAskBytesMax: WATCH_REQUEST_BYTES_MAX,
-  watchTellBytesMax: WATCH_EVENT_BYTES_MAX,
-  watchTellCellsMax: WATCH_EVENT_CELLS_MAX,
-  logAskBytesMax: LOG_REQUEST_BYTES_MAX,
-  logTellBytesMax: LOG_EVENT_BYTES_MAX,
-  refusalTextBytesMax: ERROR_MESSAGE_BYTES_MAX,
 } as const;
 
 /**

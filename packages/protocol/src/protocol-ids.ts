@@ -7,9 +7,9 @@ export const PROTOCOL_IDS = {
   snapshot: "/aspen/snapshot/1",
   client: "/aspen/client/1",
   watch: "/aspen/watch/1",
-  log: "/aspen/log/1",
-  /** The second version of the log stream, in which each write of a batch has a record of its own. */
-  logWrites: "/aspen/log/2",
+  log: "/aspen/log/2",
+  /** The first version of the log stream. A node only tells a client that opens it to upgrade. */
+  retiredLog: "/aspen/log/1",
   values: "/aspen/values/1",
   backup: "/aspen/backup/1",
   admission: "/aspen/admission/1",

@@ -92,7 +92,7 @@ const CHECKS: readonly Check[] = [
   answerCheck("query", queryResult),
   answerCheck("currentState", clusterState),
   answerCheck("getMetrics", nodeMetrics),
-  answerCheck("observe", nodeObservation),
+  answerCheck("observeLinks", nodeObservation),
 ];
 
 test("PE1: every message is read as it was written, and damaged bytes are rejected or have one encoding", async () => {

@@ -38,5 +38,4 @@ holds<Same<Optional<DocumentOperation<{ kind: "count" }, number, 0>>, never>>();
 
 holds<Same<RequestByKind["removeNode"], { kind: "removeNode"; nodeId: number }>>();
 holds<Same<AnswerOfKind<"issueTicket">, string>>();
-holds<Same<(typeof REQUEST_KINDS)[4], "get">>();
 holds<Same<(typeof REQUEST_KINDS)[number], RequestKind>>();

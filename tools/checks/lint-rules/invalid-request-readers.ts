@@ -13,7 +13,6 @@ export const INVALID_REQUEST_READERS: Readonly<Record<string, string>> = {
   "packages/adapters/src/nestjs/queues.ts": "adds an example to the error of a wrong option",
   "packages/blobs/src/transfer/blob-server.ts": "chooses the local errors that a peer may see",
   "packages/client/src/blobs/value-streams.ts": "lists the errors that every other node would repeat",
-  "packages/client/src/sending/call-driver.ts": "checks the features of the node, to explain why it rejected a write",
   "packages/cluster/src/tasks/retry-log.ts": "lists the errors that are logged as warnings",
   "packages/coordination/src/locks/election.ts": "leaves the rejection of a wrong call unhandled, so that it is seen",
   "packages/data-directory/src/backups/read-destination.ts": "recognizes bytes that are no backup",

@@ -5,16 +5,15 @@ import { expect, test, vi } from "vitest";
 import { MemoryDashboard, nodeRecord } from "../../test/memory-dashboard.ts";
 import { NodePoller } from "./node-poller.ts";
 
-test("an unsupported request is sent once, and once more after the node returns at another address", async () => {
+test("a failed optional request does not hide the answer of a node, which is found again at another address", async () => {
   const { client, controller } = new MemoryDashboard();
   const clock = createVirtualClock();
   await controller.init([nodeRecord(1)]);
   const metrics = { ...(await controller.getMetrics()), nodeId: 1 };
   const addresses = ["/ip4/127.0.0.1/tcp/1", "/ip4/127.0.0.1/tcp/2"];
   let [current] = addresses;
-  const activity = vi.fn<() => Promise<never>>(() =>
-    Promise.reject(new AspenError("invalid_request", "not a request of this protocol: kind: out of range")),
-  );
+  const activity = () => Promise.reject(new AspenError("invalid_request", "refused"));
+  const onAnswer = vi.fn<() => void>();
   const poller = new NodePoller({ nodeId: 1, addresses } as Partial<Member> as Member, {
     clock,
     connect: async ({ endpoint }) => {
@@ -26,14 +25,15 @@ test("an unsupported request is sent once, and once more after the node returns 
       return { ...client, cluster, activity };
     },
     periodMs: () => 1_000,
-    onAnswer: () => {},
+    onAnswer,
     onFailure: () => {},
   });
   await clock.advance(5_000);
-  expect(activity).toHaveBeenCalledTimes(1);
+  expect(onAnswer).toHaveBeenCalled();
   [, current] = addresses;
+  onAnswer.mockClear();
   await clock.advance(5_000);
-  expect(activity).toHaveBeenCalledTimes(2);
+  expect(onAnswer).toHaveBeenCalled();
   await clock.settle(poller.stop());
 });
 

@@ -6,7 +6,6 @@
 import type { CallOptions, NodeObservation, StateCheck } from "@aspenjs/kv";
 import { unreachableAfter, type Member, type Unreachable, attemptAddresses } from "@aspenjs/operator/internal";
 import type { NodeId } from "@aspenjs/ports";
-import { isUnknownRequest } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
@@ -34,10 +33,6 @@ export class NodePoller {
   readonly #stopping = new AbortController();
   readonly #ended: Promise<void>;
   #client: ClusterClient | undefined;
-  /**
-   * The names of the requests that the node does not support. They are not sent again.
-   */
-  readonly #unknownRequests = new Set<string>();
   /** The node's last report on its disk and its peers. It changes slowly, so it is not read in every poll. */
   #observation: NodeObservation | undefined;
   #check: StateCheck | undefined;
@@ -79,14 +74,10 @@ export class NodePoller {
     }
   }
 
-  /**
-   * Closes the connection and forgets which requests the node does not know, because the node may come back at another
-   * of its addresses, or with a later release.
-   */
+  /** Closes the connection, because the node may come back at another of its addresses. */
   async #forget(): Promise<void> {
     const client = this.#client;
     this.#client = undefined;
-    this.#unknownRequests.clear();
     await client?.close();
   }
 
@@ -131,7 +122,7 @@ export class NodePoller {
     this.#pollCount += 1;
     const [metrics, activity] = await Promise.all([
       client.cluster.getMetrics(options),
-      this.#readIfKnown("activity", () => client.activity(options)),
+      client.activity(options).catch(withoutResult),
       isThorough && this.#readSlowly(client, options),
     ]);
     return {
@@ -148,27 +139,18 @@ export class NodePoller {
 
   async #readSlowly(client: ClusterClient, options: CallOptions): Promise<void> {
     const [observation, check] = await Promise.all([
-      this.#readIfKnown("observe", () => client.observe(options)),
-      this.#readIfKnown("checkState", () => client.checkState({ ...options, withDetails: true })),
+      client.observe(options).catch(withoutResult),
+      client.checkState({ ...options, withDetails: true }).catch(withoutResult),
     ]);
     this.#observation = observation;
     this.#check = check;
   }
+}
 
-  /**
-   * Sends an optional request, and returns `undefined` if it fails. A request that the node does not support is not
-   * sent again.
-   */
-  async #readIfKnown<Result>(request: string, read: () => Promise<Result>): Promise<Result | undefined> {
-    if (this.#unknownRequests.has(request)) return undefined;
-    try {
-      return await read();
-    } catch (error) {
-      if (!(error instanceof AspenError)) throw error;
-      if (isUnknownRequest(error) || error.code === "unsupported") this.#unknownRequests.add(request);
-      return undefined;
-    }
-  }
+/** Leaves out the result of an optional request that has failed. The metrics alone show whether the node answers. */
+function withoutResult(error: unknown): undefined {
+  if (!(error instanceof AspenError)) throw error;
+  return undefined;
 }
 
 async function closeUnless(kept: ClusterClient, attempt: Promise<ClusterClient>): Promise<void> {

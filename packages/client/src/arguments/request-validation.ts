@@ -51,7 +51,7 @@ import {
 } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { utf8ByteLength } from "@aspenjs/runtime/internal";
-import { isKeyOfOneTicket } from "../compat/blob-tickets.ts";
+import { isKeyOfOneTicket } from "./blob-share-keys.ts";
 import { copyOf } from "./copy-argument.ts";
 
 const TICKET_ID = /^[0-9a-f]{32}$/;

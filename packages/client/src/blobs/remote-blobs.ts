@@ -34,7 +34,7 @@ import { readBlob, resolveRange } from "./read-blob.ts";
 import type { ValueReferences } from "./value-references.ts";
 import type { ValueStreams } from "./value-streams.ts";
 import { writeBlob } from "./write-blob.ts";
-import { isKeyOfOneTicket, SHARE_ID_BYTES } from "../compat/blob-tickets.ts";
+import { isKeyOfOneTicket, SHARE_ID_BYTES } from "../arguments/blob-share-keys.ts";
 
 /** A tag is stored as a key with this prefix. */
 const TAG_PREFIX = "blob-tags/";

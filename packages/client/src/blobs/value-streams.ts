@@ -14,19 +14,13 @@
 import type { TransferOptions } from "@aspenjs/kv";
 import type { TransportStream } from "@aspenjs/ports";
 import { PROTOCOL_IDS, protocolLimits } from "@aspenjs/protocol";
-import {
-  encodeBlobStreamRequest,
-  LARGE_VALUES,
-  type BlobStreamRequest,
-  type ProtocolId,
-} from "@aspenjs/protocol/internal";
+import { encodeBlobStreamRequest, type BlobStreamRequest, type ProtocolId } from "@aspenjs/protocol/internal";
 import { AspenError, type ErrorCode } from "@aspenjs/runtime";
 import { abandonedError } from "@aspenjs/runtime/internal";
 import { deadlineOf, reasonText } from "../calls/pending-call.ts";
 import { backOffMs, isOutsideCluster, namesMissingVoters } from "../calls/retry-policy.ts";
 import { startEnded } from "../connections/connection-gate.ts";
 import type { Endpoint } from "../connections/endpoint-selector.ts";
-import type { NodeConnection } from "../connections/node-connections.ts";
 import { limits } from "../limits.ts";
 import type { StreamOptions } from "../streams/reconnecting-stream.ts";
 
@@ -298,7 +292,6 @@ export class Transfer {
     const { transport, connections } = this.#options;
     const connection = connections.find(endpoint) ?? (await connections.dial(endpoint));
     if (connection.kind !== "open") throw connection.error;
-    if (request.kind !== "backup") await assertLargeValues(connection);
     const { protocol, header } = openingOf(request);
     const opening = { deadlineMs: limits.streamOpenMs };
     const stream = await transport.openStream(connection.peerId, protocol, header, opening);
@@ -345,12 +338,4 @@ function openingOf(request: TransferRequest): { readonly protocol: ProtocolId; r
     return { protocol: PROTOCOL_IDS.backup, header: Uint8Array.of(flags) };
   }
   return { protocol: PROTOCOL_IDS.values, header: encodeBlobStreamRequest(request) };
-}
-
-async function assertLargeValues({ features }: NodeConnection): Promise<void> {
-  if ((await features()).includes(LARGE_VALUES)) return;
-  throw new AspenError(
-    "value_too_large",
-    "the node does not store values above 1 MiB: its release is too old. Upgrade all nodes of the cluster first",
-  );
 }

@@ -29,18 +29,15 @@ function dial(over: Partial<ClientTransport>, addresses: readonly string[]) {
   return connections.dial({ key: "node 1", node: { nodeId: 1, peerId: "p1" }, addresses });
 }
 
-test.each([
-  ["local", ["hello", "exchangeFeatures"]],
-  ["remote", ["hello"]],
-])("a %s client sends %j before its ticket is accepted", async (place, expected) => {
+test("a client sends its features together with its hello", async () => {
   const sent: string[] = [];
   const request: ClientTransport["request"] = (_peerId, _protocol, body) => {
     sent.push(decodeClientCall(body).request.kind);
     return Promise.reject(new AspenError("unauthorized", "refused"));
   };
-  const refusing = { ...transport, isLocal: place === "local", connect: async () => "p1", request };
+  const refusing = { ...transport, connect: async () => "p1", request };
   expect(await dial(refusing, ["/tcp"])).toMatchObject({ kind: "ticketRefused" });
-  expect(sent).toEqual(expected);
+  expect(sent).toEqual(["hello", "exchangeFeatures"]);
 });
 
 test.each([

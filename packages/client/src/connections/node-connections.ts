@@ -1,18 +1,27 @@
 /**
  * Open connections to nodes that accepted the ticket.
  *
- * CC1  The first request on every new connection is a hello with the ticket.
+ * CC1  The first request on every new connection is a hello with the ticket, and the second is the exchange of
+ *      features. A node that is too old gets no further request.
  * CC2  A client ticket is a bearer token. It is sent only to a peer that the membership or an address in the ticket
  *      names, and to a peer that has proven the ticket (CC6). A local client leaves that check to its own node.
  * CC3  A node of another cluster gets no further request.
  */
 import { mustDecode } from "@aspenjs/codec/internal";
 import { limits as apiLimits } from "@aspenjs/kv";
-import { COMMAND_LEVEL_MAX, writeLevelFeatures, writeLevelOfFeatures } from "@aspenjs/kv/internal";
 import type { NodeId, PeerId } from "@aspenjs/ports";
 import { relayNodeOf, responderAt, type Responder } from "@aspenjs/ports/internal";
 import { decodeClientAnswer, encodeClientCall, PROTOCOL_IDS, ticketError } from "@aspenjs/protocol";
-import { isOfOtherCluster, LARGE_VALUES, WRITE_BATCHES, type HelloAnswer } from "@aspenjs/protocol/internal";
+import {
+  CLIENT_FEATURES,
+  isOfOtherCluster,
+  isTooOld,
+  isUnknownRequest,
+  NODE_FEATURE,
+  nodeTooOldError,
+  type FeaturesAnswer,
+  type HelloAnswer,
+} from "@aspenjs/protocol/internal";
 import { AspenError, type Clock, type ErrorDetails, type Logger, type Random } from "@aspenjs/runtime";
 import { outsideContext, withoutToken } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
@@ -21,21 +30,11 @@ import type { Endpoint, EndpointSelector } from "./endpoint-selector.ts";
 import { NodeTrust, type Dialed } from "./node-trust.ts";
 import { ReplacedClusterDetector } from "./replaced-cluster-detector.ts";
 import { MANY_CLIENTS, StandbyConnections } from "./standby-connections.ts";
-import { meansNoFeatures, sendsFeaturesWithHello } from "../compat/connections.ts";
 
 export interface NodeConnection {
   readonly kind: "open";
   readonly peerId: PeerId;
   readonly nodeId: NodeId;
-  /**
-   * Resolves with the optional protocol features that the node supports.
-   * @throws AspenError if the node does not answer in time
-   */
-  readonly features: () => Promise<readonly string[]>;
-  /** Whether the node has announced that it accepts several writes in one request. */
-  hasBatches?: boolean;
-  /** The highest write level that the node has announced. Its cluster may be at a lower level. */
-  writeLevel?: number | undefined;
 }
 
 export type DialFailure = { readonly kind: "unreachable" | "ticketRefused"; readonly error: AspenError };
@@ -70,10 +69,7 @@ export class NodeConnections {
   readonly #trust: NodeTrust;
   readonly #replacedCluster = new ReplacedClusterDetector();
   #hasManyClients = false;
-  /**
-   * When the client last asked a node for its features. It is infinite before that, and after a node has rejected the
-   * request.
-   */
+  /** When the client last asked a node for its features. It is infinite before that. */
   #askedFeaturesMs = Number.POSITIVE_INFINITY;
   #isClosed = false;
   /**
@@ -132,9 +128,10 @@ export class NodeConnections {
    */
   checkManyClients({ peerId }: NodeConnection, nowMs: number): void {
     if (this.#hasManyClients || nowMs < this.#askedFeaturesMs + limits.crowdCheckMs) return;
-    this.#exchangeFeatures(peerId).catch((error: unknown) => {
-      this.#options.logger.log("debug", "asking a node for its features failed", { peerId, error });
-    });
+    this.#exchangeFeatures(peerId).then(
+      (answer) => this.#noteFeatures(answer),
+      (error: unknown) => this.#options.logger.log("debug", "asking a node for its features failed", { peerId, error }),
+    );
   }
 
   /**
@@ -328,69 +325,49 @@ export class NodeConnections {
     const deadlineMs = limits.helloTimeoutMs;
     const body = encodeClientCall({ deadlineMs, request: { kind: "hello", ticket } });
     const greeted = transport.request(peerId, PROTOCOL_IDS.client, body, { deadlineMs });
-    // `#learnFeatures` handles a failure of this request, unless the hello has failed too.
-    const announced = sendsFeaturesWithHello(transport) ? this.#announceFeatures(peerId) : undefined;
-    announced?.catch(() => {});
+    // Both requests share one round trip. A failure of the exchange counts only if the hello has succeeded.
+    const exchanging = this.#exchangeFeatures(peerId);
+    exchanging.catch(() => {});
     const hello = readHello(await greeted);
     if (hello.clusterId !== undefined && hello.clusterId !== clusterId()) {
       return { kind: "ticketRefused", error: ticketError("otherCluster") };
     }
-    if (dialed === "responder") {
-      const features = async () => readFeatures(await this.#announceFeatures(peerId));
-      await this.#trust.assertContinues(peerId, hello.nodes, features);
-    }
+    const answer = await exchanging.catch((error: unknown) => {
+      // A transport may let the exchange overtake the hello.
+      if (AspenError.isCode(error, "unauthorized")) return this.#exchangeFeatures(peerId);
+      throw error;
+    });
+    if (dialed === "responder") this.#trust.assertContinues(peerId, hello.nodes, answer.features);
     if (!transport.connectedPeers.includes(peerId)) return unreachable("the connection was lost");
-    const features = this.#learnFeatures(peerId, announced);
-    const connection: NodeConnection = { kind: "open", peerId, nodeId: hello.nodeId, features };
+    const connection: NodeConnection = { kind: "open", peerId, nodeId: hello.nodeId };
     this.#byPeer.set(peerId, connection);
     this.#byNode.set(hello.nodeId, connection);
     endpoints.learnNodes(hello.nodes);
     endpoints.learnLeader(hello.leader);
+    this.#noteFeatures(answer);
     logger.log("debug", "connected", { peerId, nodeId: hello.nodeId });
     return connection;
   }
 
-  /**
-   * Starts the exchange of features at once, because the node must know the client's features before its next requests.
-   * The returned function gives the result, and repeats the exchange if it has failed.
-   */
-  #learnFeatures(peerId: PeerId, announced: Promise<Uint8Array> | undefined): NodeConnection["features"] {
-    let asked = this.#exchangeFeatures(peerId, announced);
-    asked.catch(() => {});
-    return () => {
-      asked = asked.catch(() => this.#exchangeFeatures(peerId));
-      return asked;
-    };
+  /** Sends the client's features, and returns the node's. @throws AspenError `unsupported` if the node is too old */
+  async #exchangeFeatures(peerId: PeerId): Promise<FeaturesAnswer> {
+    const { transport, clock } = this.#options;
+    this.#askedFeaturesMs = clock.nowMs();
+    const deadlineMs = limits.helloTimeoutMs;
+    const body = encodeClientCall({ deadlineMs, request: { kind: "exchangeFeatures", features: CLIENT_FEATURES } });
+    const response = await transport
+      .request(peerId, PROTOCOL_IDS.client, body, { deadlineMs })
+      .catch((error: unknown) => Promise.reject(isUnknownRequest(error) ? nodeTooOldError() : (error as Error)));
+    const answer = readFeatures(response);
+    if (!answer.features.includes(NODE_FEATURE)) throw nodeTooOldError();
+    return answer;
   }
 
-  #announceFeatures(peerId: PeerId): Promise<Uint8Array> {
-    const deadlineMs = limits.featuresTimeoutMs;
-    const features = [LARGE_VALUES, ...writeLevelFeatures(COMMAND_LEVEL_MAX)];
-    const body = encodeClientCall({ deadlineMs, request: { kind: "exchangeFeatures", features } });
-    return this.#options.transport.request(peerId, PROTOCOL_IDS.client, body, { deadlineMs });
-  }
-
-  /** Sends the client's features to the node, and returns the node's features. */
-  async #exchangeFeatures(peerId: PeerId, announced?: Promise<Uint8Array>): Promise<readonly string[]> {
-    this.#askedFeaturesMs = this.#options.clock.nowMs();
-    try {
-      const response = await (announced ?? this.#announceFeatures(peerId));
-      const { features, inlineValueBytesMax } = decodeClientAnswer("exchangeFeatures", response);
-      this.inlineValueBytesMax = inlineValueBytesMax;
-      const connection = this.#byPeer.get(peerId);
-      if (connection !== undefined) {
-        connection.hasBatches = features.includes(WRITE_BATCHES);
-        connection.writeLevel = writeLevelOfFeatures(features);
-      }
-      this.#trust.noteFeatures(features);
-      this.#hasManyClients ||= features.includes(MANY_CLIENTS);
-      this.#planStandby();
-      return features;
-    } catch (error) {
-      if (!meansNoFeatures(error)) throw error;
-      this.#askedFeaturesMs = Number.POSITIVE_INFINITY;
-      return [];
-    }
+  #noteFeatures({ features, inlineValueBytesMax }: FeaturesAnswer): void {
+    this.inlineValueBytesMax = inlineValueBytesMax;
+    this.#trust.noteFeatures(features);
+    this.#hasManyClients ||= features.includes(MANY_CLIENTS);
+    this.#planStandby();
   }
 
   #onDisconnected(peerId: PeerId): void {
@@ -425,8 +402,8 @@ function readHello(body: Uint8Array): HelloAnswer {
   return mustDecode((bytes) => decodeClientAnswer("hello", bytes), body, "unsupported", message);
 }
 
-function readFeatures(body: Uint8Array): readonly string[] {
-  const decode = (bytes: Uint8Array) => decodeClientAnswer("exchangeFeatures", bytes).features;
+function readFeatures(body: Uint8Array): FeaturesAnswer {
+  const decode = (bytes: Uint8Array) => decodeClientAnswer("exchangeFeatures", bytes);
   return mustDecode(decode, body, "unsupported", "the node's features cannot be read");
 }
 
@@ -434,9 +411,9 @@ function unreachable(message: string, details: ErrorDetails = {}): DialOutcome {
   return { kind: "unreachable", error: new AspenError("unavailable", message, { details }) };
 }
 
-/** Classifies a failed dial: either the node rejected the ticket or has no room, or the connection itself failed. */
+/** Classifies a failed dial: the node rejected the ticket, has no room or is too old, or the connection failed. */
 function dialFailureOf(error: unknown): DialOutcome {
   if (!(error instanceof AspenError)) throw error;
-  const isRefused = error.code === "unauthorized" || error.code === "forbidden" || isNodeFull(error);
+  const isRefused = error.code === "unauthorized" || error.code === "forbidden" || isNodeFull(error) || isTooOld(error);
   return { kind: isRefused ? "ticketRefused" : "unreachable", error };
 }

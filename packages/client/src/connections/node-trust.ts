@@ -21,12 +21,12 @@ import {
   isOfOtherCluster,
   isUnknownRequest,
   readSignedTicket,
+  UPGRADE_NODES,
   ticketProof,
 } from "@aspenjs/protocol/internal";
 import { AspenError, type Random } from "@aspenjs/runtime";
 import { equalBytes } from "@aspenjs/runtime/internal";
 import { equalSecrets } from "@aspenjs/runtime/internal/crypto";
-import { noTicketProofError } from "../compat/connections.ts";
 import { limits } from "../limits.ts";
 import type { ClientTransport } from "./client-transport.ts";
 import type { EndpointSelector } from "./endpoint-selector.ts";
@@ -92,20 +92,16 @@ export class NodeTrust {
   }
 
   /**
-   * Resolves if a proven responder is a member, and continues the cluster that the client has used so far (CC8).
+   * Checks that a proven responder is a member, and continues the cluster that the client has used so far (CC8).
    * @param members the members that the node has named
-   * @throws AspenError `unavailable`, and as `features`
+   * @throws AspenError `unavailable`
    */
-  async assertContinues(
-    peerId: PeerId,
-    members: readonly NodeRecord[],
-    features: () => Promise<readonly string[]>,
-  ): Promise<void> {
+  assertContinues(peerId: PeerId, members: readonly NodeRecord[], features: readonly string[]): void {
     if (!members.some((member) => member.peerId === peerId)) throw unprovenError(peerId);
     const known = this.#options.endpoints.members.map(({ node }) => node?.peerId);
     if (known.length === 0 || members.some((member) => known.includes(member.peerId))) return;
     const own = this.#foundingId;
-    if (own !== undefined && foundingIdOfFeatures(await features()) === own) return;
+    if (own !== undefined && foundingIdOfFeatures(features) === own) return;
     const message =
       "another peer has answered, and its cluster has none of the members that this client knows. " +
       "It may have been bootstrapped again without its data; if you want to use it, connect again";
@@ -124,6 +120,12 @@ function strangerError(): AspenError {
     "the ticket was not signed by this cluster: the peer at that address cannot prove that it has the ticket's secret " +
     "and cluster id, so it was not sent the ticket. Check the address; if the cluster or its secret was replaced, get a new ticket";
   return new AspenError(code, message, { details });
+}
+
+/** The error for a peer that does not know the request. It is not final, because nothing shows that the peer is a member. */
+function noTicketProofError(peerId: PeerId): AspenError {
+  const message = `another peer has answered, which is too old to prove that it belongs to the ticket's cluster; ${UPGRADE_NODES}`;
+  return new AspenError("unavailable", message, { details: { answeredBy: peerId, reason: "cannotProve" } });
 }
 
 function unprovenError(peerId: PeerId): AspenError {

@@ -11,7 +11,7 @@ import {
 } from "@aspenjs/kv";
 import { assertDocumentName, assertUserKey, wrongCall } from "@aspenjs/kv/internal";
 import { protocolLimits } from "@aspenjs/protocol";
-import { ifUnknownRequest, isUnknownRequest, type DocumentPosition } from "@aspenjs/protocol/internal";
+import type { DocumentPosition } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
@@ -26,7 +26,6 @@ import type {
   ShareOptions,
 } from "./document-client.ts";
 import { DocumentOrder } from "./document-order.ts";
-import { ensureByCreating, noRevocationError, pageOfAllDocuments } from "../compat/documents.ts";
 
 export class RemoteDocuments implements DocumentClient {
   readonly #driver: CallDriver;
@@ -44,12 +43,7 @@ export class RemoteDocuments implements DocumentClient {
 
   async ensure(name: string, options?: CallOptions): Promise<ClusterDocument> {
     const document = this.open(name);
-    try {
-      await this.#driver.call({ kind: "ensureDocument", name }, options);
-    } catch (error) {
-      if (!isUnknownRequest(error)) throw error;
-      await ensureByCreating(this.create(name, options));
-    }
+    await this.#driver.call({ kind: "ensureDocument", name }, options);
     return document;
   }
 
@@ -64,22 +58,16 @@ export class RemoteDocuments implements DocumentClient {
     if (limit < 1 || Math.floor(limit) !== limit) {
       throw new AspenError("invalid_request", "limit is a positive integer");
     }
-    let documents: DocumentStatus[] = [];
-    try {
-      for (let hasMore = true; hasMore && documents.length < limit;) {
-        const range = {
-          prefix,
-          after: documents.at(-1)?.name ?? after,
-          limit: Math.min(limit - documents.length, protocolLimits.documentsMax),
-        };
-        const page = await this.#driver.call({ kind: "pageDocuments", ...range, isWatched }, options);
-        documents.push(...page.documents);
-        hasMore = page.isTruncated;
-      }
-    } catch (error) {
-      if (!isUnknownRequest(error)) throw error;
-      const all = await this.#driver.call({ kind: "listDocuments" }, options);
-      documents = pageOfAllDocuments(all, { prefix, after, limit });
+    const documents: DocumentStatus[] = [];
+    for (let hasMore = true; hasMore && documents.length < limit;) {
+      const range = {
+        prefix,
+        after: documents.at(-1)?.name ?? after,
+        limit: Math.min(limit - documents.length, protocolLimits.documentsMax),
+      };
+      const page = await this.#driver.call({ kind: "pageDocuments", ...range, isWatched }, options);
+      documents.push(...page.documents);
+      hasMore = page.isTruncated;
     }
     if (documents.length === 0) return documents;
     const heldBack = await heldBackByName(this.#driver, options);
@@ -101,12 +89,7 @@ export class RemoteDocuments implements DocumentClient {
   async revokeTicket(name: string, ticket: string, options?: CallOptions): Promise<void> {
     assertDocumentName(name);
     assertTicketLength(ticket);
-    const request = { kind: "revokeDocumentTicket", name, ticket: ticket.trim() } as const;
-    try {
-      await this.#driver.call(request, options);
-    } catch (error) {
-      throw isUnknownRequest(error) ? noRevocationError(error) : error;
-    }
+    await this.#driver.call({ kind: "revokeDocumentTicket", name, ticket: ticket.trim() }, options);
   }
 
   async remove(name: string, options?: CallOptions): Promise<void> {
@@ -204,7 +187,7 @@ async function heldBackByName(
   driver: CallDriver,
   options: CallOptions | undefined,
 ): Promise<ReadonlyMap<string, { readonly heldBack: readonly string[] }>> {
-  const documents = await driver.call({ kind: "listHeldBack" }, options).catch(ifUnknownRequest([]));
+  const documents = await driver.call({ kind: "listHeldBack" }, options);
   return new Map(documents.map(({ name, reasons }) => [name, { heldBack: reasons }]));
 }
 

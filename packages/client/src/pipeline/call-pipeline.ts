@@ -40,7 +40,6 @@ import type { WriteSession } from "../writes/write-session.ts";
 import { responseOf, stepsOf } from "./reads-through-log.ts";
 import { KeySets, keySetOfRead, keySetOfRenewal } from "./key-sets.ts";
 import { WaitingCalls, type Ready } from "./waiting-calls.ts";
-import { ifUnknownRequest } from "@aspenjs/protocol/internal";
 
 export interface CallPipelineParts {
   readonly driver: CallDriver;
@@ -215,7 +214,7 @@ export class CallPipeline implements Pipeline {
   }
 
   setLifetime(change: LifetimeChange, options: CallOptions | undefined): Promise<boolean> {
-    return this.#driver.call({ kind: "setLifetime", ...change }, options).catch(ifUnknownRequest(false));
+    return this.#driver.call({ kind: "setLifetime", ...change }, options);
   }
 
   /**

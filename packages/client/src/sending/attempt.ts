@@ -1,5 +1,4 @@
 /** An attempt is one request of a call to one node. */
-import type { WriteCommand } from "@aspenjs/kv";
 import type { AnswerOfKind, RequestKind } from "@aspenjs/protocol";
 import type { PendingCall } from "../calls/pending-call.ts";
 import type { AttemptFailure } from "../calls/retry-policy.ts";
@@ -13,7 +12,7 @@ export interface Route {
 }
 
 export interface EncodedRequest<Kind extends RequestKind> {
-  readonly request: { readonly kind: Kind; readonly command?: WriteCommand };
+  readonly request: { readonly kind: Kind };
   readonly body: Uint8Array;
   /** Whether the transport sends the request at once, instead of at the end of the current tick of the event loop. */
   readonly isUrgent?: boolean;

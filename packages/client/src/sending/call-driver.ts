@@ -18,7 +18,14 @@ import {
   type ClientRequest,
   type RequestKind,
 } from "@aspenjs/protocol";
-import { leaderHintOf, operationOf, type GetKeyRequest, type Routing } from "@aspenjs/protocol/internal";
+import {
+  isUnknownRequest,
+  leaderHintOf,
+  operationOf,
+  UPGRADE_NODES,
+  type GetKeyRequest,
+  type Routing,
+} from "@aspenjs/protocol/internal";
 import { AspenError, type Logger, type Random } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { isUnreachable } from "@aspenjs/store-kit/internal";
@@ -37,7 +44,6 @@ import { readResponse } from "./read-response.ts";
 import { ReadPacing } from "./read-pacing.ts";
 import { MinimumRevision } from "./minimum-revision.ts";
 import { SharedBackOffs } from "./shared-back-offs.ts";
-import { explainInvalidWrite } from "../compat/writes.ts";
 
 /** An aborted call marks its node as unresponsive only if the node has been silent for at least this long. */
 const ABORTED_SILENCE_MS_MIN = 200;
@@ -331,8 +337,7 @@ export class CallDriver extends CallTable {
       if (!(error instanceof AspenError)) throw error;
       this.#noteError(call, connection, endpoint, error, sentMs);
       await this.#learnFrom(call, connection, error);
-      const explained =
-        error.code === "invalid_request" ? await explainInvalidWrite(error, request.command, connection) : error;
+      const explained = isUnknownRequest(error) ? withUpgradeAdvice(error, connection) : error;
       return { kind: "failed", error: explained, mayAskAnother: routing.failsOverOn.includes(error.code) };
     } finally {
       this.#countBytes(connection.peerId, -body.byteLength);
@@ -457,4 +462,10 @@ export class CallDriver extends CallTable {
     if (endpoint === undefined) throw new AspenError("unavailable", "no address of a node is known");
     return endpoint;
   }
+}
+
+/** Explains that a node could not decode a request. Some nodes that are too old list the same features as current ones. */
+function withUpgradeAdvice(cause: AspenError, { nodeId }: NodeConnection): AspenError {
+  const message = `${cause.message}. If node ${nodeId} is too old to know this request, ${UPGRADE_NODES}`;
+  return new AspenError(cause.code, message, { details: cause.details, cause });
 }

@@ -61,10 +61,8 @@ export function wentBack(what: string, seen: number, current: number): AspenErro
 export interface StreamUser {
   /** What log lines call the consumer, such as "watches". */
   readonly name: string;
-  readonly protocol: ProtocolId | ((connection: NodeConnection) => ProtocolId);
+  readonly protocol: ProtocolId;
   readonly frameBytesMax: number;
-  /** Whether the stream may open only after the client and the node have exchanged their lists of features. */
-  readonly needsFeatures?: boolean;
   /** Whether the stream is still needed. */
   readonly isWanted: () => boolean;
   readonly header: () => Uint8Array;
@@ -195,12 +193,10 @@ export class ReconnectingStream {
     const { transport, connections } = this.#options;
     const { protocol, isWanted, header } = this.#user;
     const connection = await this.#connect(endpoint);
-    if (this.#user.needsFeatures === true) await connection.features();
     if (!isWanted()) return;
     try {
       const opening = { deadlineMs: connections.hasManyClients ? limits.crowdStreamMs : limits.streamOpenMs };
-      const chosen = typeof protocol === "function" ? protocol(connection) : protocol;
-      const stream = await transport.openStream(connection.peerId, chosen, header(), opening);
+      const stream = await transport.openStream(connection.peerId, protocol, header(), opening);
       await this.#listen(stream, endpoint, connection);
     } catch (error) {
       if (error instanceof AspenError && error.code === "unauthorized") {

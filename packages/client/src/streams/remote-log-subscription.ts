@@ -5,7 +5,6 @@
  *      next node continues after the last progress.
  * CL2  The queue of the reader is bounded. Beyond the bound the client does not read the stream, and the node waits.
  * CL3  Nodes keep different parts of the log. An entry is not available only if all nodes say so.
- * CL4  The node knows the client's features first. Otherwise it would leave out the commands that need a write level.
  */
 import type { LogBatch, LogRecord, LogSubscription, LogSubscriptionRequest } from "@aspenjs/kv";
 import { refusalOfOptions } from "@aspenjs/kv/internal";
@@ -83,9 +82,8 @@ export class RemoteLogSubscription implements LogSubscription {
     this.opened = this.#queue.opened.then(() => this);
     this.#stream = new ReconnectingStream(options.stream, {
       name: "subscriptions to the log",
-      protocol: ({ hasBatches }) => (hasBatches === true ? PROTOCOL_IDS.logWrites : PROTOCOL_IDS.log),
+      protocol: PROTOCOL_IDS.log,
       frameBytesMax: protocolLimits.logEventBytesMax,
-      needsFeatures: true,
       isWanted: () => !this.#queue.isEnded,
       header: () => encodeLogStreamRequest({ fromIndex: this.#nextIndex, keyPrefixes: request.keyPrefixes ?? [] }),
       onOpened: () => {},

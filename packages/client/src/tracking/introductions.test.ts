@@ -1,4 +1,4 @@
-import { clusterIdOf, encodeClientAnswer, PROTOCOL_IDS, ticketError } from "@aspenjs/protocol";
+import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import {
   AdmissionChallenges,
   decodeAdmissionRequest,
@@ -15,11 +15,10 @@ import { Introductions } from "./introductions.ts";
 const secret = "ab".repeat(32);
 const peers = ["127.0.0.1:1"];
 
-/** Meets a node that answers as release 0.6.0 does. */
+/** Meets a node that rejects `identify`. */
 function meetEarlierNode({
   nodeSecret = secret,
   responderPeerId = "node",
-  isRestored = false,
   identifyError = "not an admission message",
 }) {
   const sent: string[] = [];
@@ -28,8 +27,6 @@ function meetEarlierNode({
     const asked = protocol === PROTOCOL_IDS.admission ? decodeAdmissionRequest(body) : { kind: "hello" };
     sent.push(asked.kind);
     if (asked.kind === "identify") throw new AspenError("invalid_request", identifyError);
-    if (asked.kind === "hello" && isRestored) throw ticketError("otherCluster");
-    if (asked.kind === "hello") return encodeClientAnswer("hello", { nodeId: 1, nodes: [] });
     const transcript = { dialerPeerId: "client", responderPeerId, dialerNonce: asked.nonce };
     const keys = [{ admissionKey: secretOf(nodeSecret).admissionKey() }];
     return encodeAdmissionAnswer(new AdmissionChallenges().answer(transcript, keys, random));
@@ -46,12 +43,16 @@ test.each([{ nodeSecret: "cd".repeat(32) }, { responderPeerId: "other" }])(
   },
 );
 
-test("a node of release 0.6.0 is usable if its cluster id follows from the secret", async () => {
-  expect(await meetEarlierNode({}).met).toMatchObject({ clusterId: clusterIdOf(secretOf(secret)) });
-  await expect(meetEarlierNode({ isRestored: true }).met).rejects.toMatchObject({ code: "unsupported" });
+test("a node that does not know identify is too old, and gets no ticket", async () => {
+  const { sent, met } = meetEarlierNode({});
+  await expect(met).rejects.toMatchObject({
+    code: "unsupported",
+    message: expect.stringContaining("upgrade the nodes"),
+  });
+  expect(sent).toEqual(["challenge", "identify"]);
 });
 
-test("a node that knows identify and rejects it is not taken for release 0.6.0", async () => {
+test("a node that knows identify and rejects it is not called too old", async () => {
   const { sent, met } = meetEarlierNode({ identifyError: "the proof is too short" });
   await expect(met).rejects.toThrow("the proof is too short");
   expect(sent).toEqual(["challenge", "identify"]);

@@ -3,7 +3,6 @@ import { mustDecode } from "@aspenjs/codec/internal";
 import type { NodeRecord, PeerId, Transport } from "@aspenjs/ports";
 import {
   clientTicketBytes,
-  clusterIdOf,
   encodeClientCall,
   encodeClientTicket,
   PROTOCOL_IDS,
@@ -16,9 +15,10 @@ import {
   admissionProof,
   decodeAdmissionAnswer,
   encodeAdmissionRequest,
-  ifUnknownRequest,
   isAdmissionProof,
   isOfOtherCluster,
+  isUnknownRequest,
+  nodeTooOldError,
   type AdmissionAnswer,
   type AdmissionRequest,
 } from "@aspenjs/protocol/internal";
@@ -28,7 +28,6 @@ import { getKeyRequest } from "../arguments/request-validation.ts";
 import { limits } from "../limits.ts";
 import { readResponse } from "../sending/read-response.ts";
 import type { ClusterIdentity } from "./cluster-choice.ts";
-import { unidentifiedClusterError } from "../compat/connections.ts";
 
 export interface Introduction extends ClusterIdentity {
   readonly members: readonly NodeRecord[];
@@ -75,16 +74,16 @@ export class Introductions {
 
   async #meet(peerId: PeerId): Promise<Introduction> {
     const proof = await this.#challenge(peerId);
-    const told = await this.#ask(peerId, { kind: "identify", proof }).catch(ifUnknownRequest(undefined));
-    const clusterId = told?.clusterId ?? clusterIdOf(this.#secret);
+    const { clusterId, foundingId } = await this.#ask(peerId, { kind: "identify", proof }).catch((error: unknown) => {
+      throw isUnknownRequest(error) ? nodeTooOldError() : error;
+    });
     const ticket = clientTicketBytes(this.ticket(clusterId, []));
     assert(ticket.kind === "bytes", "the client can read its own ticket");
     const { nodes } = await this.#call(peerId, { kind: "hello", ticket: ticket.bytes }).catch((cause: unknown) => {
       if (!(cause instanceof AspenError) || !isOfOtherCluster(cause)) throw cause;
-      if (told !== undefined) throw new AspenError("unavailable", "the node is joining a cluster", { cause });
-      throw unidentifiedClusterError(cause);
+      throw new AspenError("unavailable", "the node is joining a cluster", { cause });
     });
-    return { clusterId, foundingId: told?.foundingId, members: nodes, peerIds: nodes.map((node) => node.peerId) };
+    return { clusterId, foundingId, members: nodes, peerIds: nodes.map((node) => node.peerId) };
   }
 
   /** Checks the node's proof of the secret, and returns the client's. */

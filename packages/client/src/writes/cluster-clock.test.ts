@@ -1,4 +1,3 @@
-import { AspenError } from "@aspenjs/runtime";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { expect, test } from "vitest";
 import { CallTable } from "../calls/call-table.ts";
@@ -14,14 +13,4 @@ test("a call that ends during its back-off lets the next one ask for the time", 
   outage.abort();
   expect(await reads).toMatchObject([{ status: "rejected" }, { value: 42 }]);
   calls.close();
-});
-
-test("the time is unknown if the node does not know getTime, but another invalid_request fails the call", async () => {
-  const clock = createSystemClock();
-  const read = (message: string) => {
-    const request = () => Promise.reject(new AspenError("invalid_request", message));
-    return new ClusterClock({ request }, clock).read({ assertPending() {} });
-  };
-  expect(await read("not a request of this protocol: kind: out of range")).toBeUndefined();
-  await expect(read("the deadline is too long")).rejects.toThrow("the deadline is too long");
 });

@@ -3,7 +3,6 @@ import { withDurations } from "@aspenjs/kv/internal";
 import type { Clock } from "@aspenjs/runtime";
 import type { PendingCall } from "../calls/pending-call.ts";
 import type { CallDriver } from "../sending/call-driver.ts";
-import { ifUnknownRequest } from "@aspenjs/protocol/internal";
 
 /** How long a reading of the cluster's time is reused before the client asks again. */
 const READING_AGE_MS_MAX = 1_000;
@@ -60,7 +59,7 @@ export class ClusterClock {
 
   async #ask(call: PendingCall): Promise<void> {
     const request = { kind: "getTime" } as const;
-    const wallMs = await this.#driver.request(call, request.kind, () => request).catch(ifUnknownRequest(undefined));
+    const wallMs = await this.#driver.request(call, request.kind, () => request);
     this.#reading = { wallMs, atMs: this.#clock.nowMs(), ownMs: this.#clock.wallMs() };
   }
 }

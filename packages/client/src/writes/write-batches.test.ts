@@ -16,7 +16,7 @@ const BUSY = new AspenError("resource_exhausted", "the node is busy");
  * `sent` contains the commands of each request, and `attempts` its other fields. `outcomes` contains the outcome of
  * each write.
  */
-function setUp(hasBatches = true, isLocal = false) {
+function setUp(isLocal = false) {
   const clock = createVirtualClock();
   const sent = [];
   const urgent = [];
@@ -24,7 +24,7 @@ function setUp(hasBatches = true, isLocal = false) {
   const outcomes = [];
   const driver = {
     isLocal,
-    routeOfWrite: () => ({ endpoint: "first", connection: { hasBatches } }),
+    routeOfWrite: () => ({ endpoint: "first", connection: {} }),
     send(call, { endpoint }, { request: { kind }, body, isUrgent }, signal) {
       urgent.push(isUrgent);
       const { request, deadlineMs } = decodeClientCall(body);
@@ -82,17 +82,11 @@ test("a write whose call has ended is not sent", async () => {
   expect(keysSent()).toEqual(["ac"]);
 });
 
-test("a node without batches gets each write at once", () => {
-  const { add, keysSent } = setUp(false);
-  for (const key of "ab") add(key);
-  expect(keysSent()).toEqual(["a", "b"]);
-});
-
 test.each([
   { isLocal: true, atOnce: [32, 32], all: [32, 32, 6] },
   { isLocal: false, atOnce: [], all: [70] },
 ])("CWB4: of 70 writes, $atOnce are sent before the end of the tick", async ({ isLocal, atOnce, all }) => {
-  const { clock, sent, urgent, add } = setUp(true, isLocal);
+  const { clock, sent, urgent, add } = setUp(isLocal);
   for (let count = 0; count < 70; count += 1) add(`k${count}`);
   expect(sent.map(({ length }) => length)).toEqual(atOnce);
   await clock.advance(0);
@@ -135,13 +129,6 @@ test("nothing is sent if all writes of the tick have ended", async () => {
   for (const key of "ab") add(key).expire();
   await clock.advance(0);
   expect(sent).toEqual([]);
-});
-
-test("a node that has not said yet whether it knows batches gets each write alone", () => {
-  const { driver, add, keysSent } = setUp();
-  driver.routeOfWrite = () => ({ connection: {} });
-  for (const key of "ab") add(key);
-  expect(keysSent()).toEqual(["a", "b"]);
 });
 
 test("a batch has no more writes than a node accepts", () => {
@@ -233,7 +220,7 @@ test.each(["a", "abc"])("a bug while %s is sent ends each call with that error",
 test("CWB2: a write for another node leaves after the open batch", async () => {
   const { clock, add, attempts, keysSent } = setUp();
   for (const key of "ab") add(key);
-  add("c", undefined, { route: { endpoint: "second", connection: { hasBatches: true } } });
+  add("c", undefined, { route: { endpoint: "second", connection: {} } });
   await clock.advance(0);
   expect([keysSent(), attempts[1].endpoint]).toEqual([["ab", "c"], "second"]);
 });

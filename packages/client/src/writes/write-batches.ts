@@ -52,12 +52,14 @@ const BATCH_BYTES_MAX = limits.smallRequestBytesMax - 4 * WRITE_BATCH_MAX;
 export class WriteBatches<Write extends BatchedWrite> {
   readonly pacing: WritePacing;
   readonly #clock: Clock;
+  readonly #writesMax: number;
   readonly #driver: CallDriver;
   readonly #listener: BatchListener<Write>;
   readonly #scheduler: BatchScheduler;
   #open: { readonly route: Route; readonly writes: Attempt<Write>[]; byteLength: number } | undefined;
 
-  constructor(driver: CallDriver, clock: Clock, listener: BatchListener<Write>) {
+  constructor(driver: CallDriver, clock: Clock, listener: BatchListener<Write>, writesMax = WRITE_BATCH_MAX) {
+    this.#writesMax = writesMax;
     this.pacing = new WritePacing(clock);
     this.#clock = clock;
     this.#driver = driver;
@@ -85,9 +87,9 @@ export class WriteBatches<Write extends BatchedWrite> {
     batch.byteLength += byteLength;
     call.policy.onSent(byteLength);
     this.pacing.noteSent();
-    const writesMax = this.#driver.isLocal ? PIPELINED_WRITES : WRITE_BATCH_MAX;
+    const writesMax = this.#driver.isLocal ? PIPELINED_WRITES : this.#writesMax;
     const hasRoom = !hasBlobs && batch.writes.length < writesMax && batch.byteLength < BATCH_BYTES_MAX;
-    if (hasRoom && route.connection.hasBatches === true) this.#scheduler.schedule();
+    if (hasRoom) this.#scheduler.schedule();
     else this.#send();
   }
 

@@ -1,6 +1,6 @@
 import { writeRefusalError } from "@aspenjs/kv/internal";
 import { protocolLimits } from "@aspenjs/protocol";
-import { decodeBatchItems } from "@aspenjs/protocol/internal";
+import { decodeBatchItems, WRITE_BATCH_MAX } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { WRITTEN, EXPIRED, TOO_EARLY, BUSY, LOST, LARGE, connect, open } from "../../test/manual-session.ts";
@@ -245,25 +245,19 @@ test("CO1: a write never names a number of an earlier session, which another wri
   expect(sent().slice(2)).toEqual(["x 8:1", "y 8:2", "a 8:3 after 3"]);
 });
 
-test.each([
-  ["invalid_request", "not a request of this protocol: session: too many cells"],
-  ["unsupported", "the cluster is below the write level"],
-])(
-  "CO2: when a node rejects an ordered write as %s (%s), the client orders writes itself for a while",
-  async (code, message) => {
-    const { clock, write, writes, sent } = await open();
-    write("a");
-    const second = write("a");
-    await writes[1].answer(new AspenError(code, message), 0);
-    await writes[0].answer(WRITTEN, limits.unorderedClusterMs - 1);
-    write("b");
-    write("b");
-    await clock.advance(1);
-    write("c");
-    write("c");
-    expect([second.outcome, ...sent().slice(2)]).toEqual(["pending", "a 7:3", "b 7:4", "c 7:5", "c 7:6 after 5"]);
-  },
-);
+test("CO2: when a node rejects an ordered write as unsupported, the client orders writes itself for a while", async () => {
+  const { clock, write, writes, sent } = await open();
+  write("a");
+  const second = write("a");
+  await writes[1].answer(new AspenError("unsupported", "the cluster is below the write level"), 0);
+  await writes[0].answer(WRITTEN, limits.unorderedClusterMs - 1);
+  write("b");
+  write("b");
+  await clock.advance(1);
+  write("c");
+  write("c");
+  expect([second.outcome, ...sent().slice(2)]).toEqual(["pending", "a 7:3", "b 7:4", "c 7:5", "c 7:6 after 5"]);
+});
 
 test.each(["forbidden", "invalid_request"])(
   "an ordered write that a handler rejects as %s fails, and the next write is still ordered",
@@ -320,8 +314,7 @@ test.each([
 });
 
 async function openWithBatches() {
-  const scene = await open();
-  scene.driver.openConnection().hasBatches = true;
+  const scene = await open(undefined, WRITE_BATCH_MAX);
   const keysOf = (request) =>
     (request.items ? decodeBatchItems(request.items) : [request]).map(({ command }) => command.key);
   return { ...scene, requests: () => scene.writes.map((request) => keysOf(request).join("")) };

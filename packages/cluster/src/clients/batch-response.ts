@@ -5,9 +5,8 @@ import type { BatchedAnswer } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock } from "@aspenjs/runtime";
 import { encodeWireError } from "@aspenjs/transport/internal";
 import type { WriteOutcome } from "../core/replication/write-batcher.ts";
-import type { BatchHandler, Handler, RequestContext } from "../foundation/request-handlers.ts";
+import type { BatchHandler, Handler } from "../foundation/request-handlers.ts";
 import type { ActivityRecorder } from "./activity-recorder.ts";
-import { assertWithoutBlobs } from "../compat/clients-without-blobs.ts";
 
 export interface BatchResponseDeps {
   /** Rejects with the error of a handler, extended by what the node knows about its cause. */
@@ -39,7 +38,7 @@ export function respondingToBatches(
       if (outcome.kind === "failed") responses.push(await reject(outcome.error).catch(errorResponse));
       else {
         activity.noteResponse("write", durationMs);
-        responses.push(resultResponse(outcome, context));
+        responses.push(resultResponse(outcome));
       }
     }
     return fitting(responses);
@@ -50,16 +49,11 @@ function isNotLeader(outcome: WriteOutcome): boolean {
   return outcome.kind === "failed" && AspenError.isCode(outcome.error, "not_leader");
 }
 
-function resultResponse(response: CommandResult, { ticket }: RequestContext): BatchedAnswer {
+function resultResponse(response: CommandResult): BatchedAnswer {
   if (response.kind === "written" && response.result.kind === "set" && response.result.previous === undefined) {
     return response.result.revision;
   }
-  try {
-    if (ticket.knowsLargeValues !== true) assertWithoutBlobs(response);
-    return { isError: false, bytes: encodeClientAnswer("write", response) };
-  } catch (error) {
-    return errorResponse(error);
-  }
+  return { isError: false, bytes: encodeClientAnswer("write", response) };
 }
 
 /** An error that is no `AspenError` is a bug, and fails the whole batch. */

@@ -1,6 +1,12 @@
 import type { NodeIdentity } from "@aspenjs/data-directory";
 import { isMember, type NodeId, type PeerId } from "@aspenjs/ports";
-import { removedNodeError, type HelloAnswer, type Permission, type Routing } from "@aspenjs/protocol/internal";
+import {
+  clientTooOldError,
+  removedNodeError,
+  type HelloAnswer,
+  type Permission,
+  type Routing,
+} from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import type { PeerDirectory } from "../core/network/peer-directory.ts";
 import { assertInScope } from "../core/tickets/key-scope.ts";
@@ -73,7 +79,14 @@ export class ClientAccess {
     reason?: string,
   ): ShownTicket {
     this.assertReady("state");
-    return this.authorize(stream, peerId, request, reason);
+    const ticket = this.authorize(stream, peerId, request, reason);
+    this.assertCurrent(peerId);
+    return ticket;
+  }
+
+  /** Rejects a client that may be too old. For example, it could take a reference to a blob for the value (KV3). */
+  assertCurrent(peerId: PeerId): void {
+    if (!this.#deps.tickets.isCurrent(peerId)) throw clientTooOldError();
   }
 
   /**

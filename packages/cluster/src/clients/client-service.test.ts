@@ -1,4 +1,4 @@
-import { PROTOCOL_IDS } from "@aspenjs/protocol";
+import { encodeClientCall, PROTOCOL_IDS } from "@aspenjs/protocol";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { MemoryCluster } from "../../test/memory-cluster.ts";
 import { DRIFT_BOUNDS_DEFAULT } from "../core/observation/clock-estimate.ts";
@@ -23,6 +23,33 @@ describe("a client", () => {
     const request = (body: Uint8Array) => transport.request(peerId, PROTOCOL_IDS.client, body, CALL);
     await expect(request(bytes("garbage"))).rejects.toMatchObject({ code: "invalid_request" });
     await expect(request(new Uint8Array([0x83, 1, 12, 0x18, 100]))).rejects.toMatchObject({ code: "unauthorized" });
+    await transport.stop();
+  });
+
+  test.each([
+    ["has not listed its features", undefined],
+    ["lists too few features", ["largeValues"]],
+  ])("KV3: is told to upgrade if it %s", async (_name, features) => {
+    await cluster.form(1);
+    const gate = { mayConnect: () => true, mayUse: () => true };
+    const transport = cluster.network.createTransport("old client", { gate });
+    await transport.start();
+    const peerId = await transport.connect(cluster.node(1).addresses[0] ?? "", CALL);
+    const send = (body) => transport.request(peerId, PROTOCOL_IDS.client, body, CALL);
+    const ask = (request) => send(encodeClientCall({ ...CALL, request }));
+    const readStream = async (protocol) =>
+      Array.fromAsync(await transport.openStream(peerId, protocol, Uint8Array.of(0x82, 0xf6, 0x80), CALL));
+    const get = { kind: "get", key: "k", consistency: "linearizable" };
+    const advice = "too old for the cluster. Upgrade it";
+    await ask({ kind: "hello", ticket: cluster.ticketBytes() });
+    if (features !== undefined) await ask({ kind: "exchangeFeatures", features });
+    await expect(ask(get)).rejects.toThrow(advice);
+    await expect(readStream(PROTOCOL_IDS.log)).rejects.toThrow(advice);
+
+    await ask({ kind: "exchangeFeatures", features: ["largeValues", "writeLevel1"] });
+    await ask(get);
+    await expect(send(Uint8Array.of(0x83, 1, 0x18, 24, 0x18, 100))).rejects.toThrow(advice);
+    await expect(readStream(PROTOCOL_IDS.retiredLog)).rejects.toThrow(advice);
     await transport.stop();
   });
 

@@ -12,7 +12,6 @@ import type { Handler, Handlers } from "../foundation/request-handlers.ts";
 import type { ActivityRecorder } from "./activity-recorder.ts";
 import { respondingToBatches } from "./batch-response.ts";
 import type { ClientAccess } from "./client-access.ts";
-import { assertWithoutBlobs } from "../compat/clients-without-blobs.ts";
 
 export interface ClientServiceDeps {
   readonly transport: Pick<Transport, "handle">;
@@ -46,11 +45,11 @@ export function serveRequests(deps: ClientServiceDeps): void {
     if (handler === undefined) throw new AspenError("unsupported", `this node does not serve ${request.kind}`);
     const operation = operationOf<RequestKind>(request.kind);
     const ticket = access.authorize(operation, incoming.peerId, request);
+    if (request.kind !== "exchangeFeatures") access.assertCurrent(incoming.peerId);
     access.assertReady(operation.routing.needs);
     deps.onRequest?.();
     const startMs = clock.nowMs();
     return Promise.resolve(handler(request, { incoming, deadlineMs, ticket })).then((response) => {
-      if (ticket.knowsLargeValues !== true) assertWithoutBlobs(response);
       activity.noteResponse(
         request.kind,
         clock.nowMs() - startMs,

@@ -1,5 +1,5 @@
-import { decodeValueBlob, type LogRecord, type WriteCommand } from "@aspenjs/kv";
-import { isWrite, visitCommandValues } from "@aspenjs/kv/internal";
+import { decodeValueBlob, type WriteCommand } from "@aspenjs/kv";
+import { visitCommandValues } from "@aspenjs/kv/internal";
 import type { ValueBlob } from "@aspenjs/ports";
 
 /** Returns the blobs to which a command writes references, or `undefined` if there are none, as for most commands. */
@@ -10,8 +10,4 @@ export function writtenBlobs(command: WriteCommand): readonly ValueBlob[] | unde
     if (blob !== undefined) (blobs ??= []).push(blob);
   });
   return blobs;
-}
-
-export function writesBlob(record: LogRecord): boolean {
-  return record.kind === "command" && isWrite(record.action) && writtenBlobs(record.action) !== undefined;
 }

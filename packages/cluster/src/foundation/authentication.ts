@@ -1,5 +1,6 @@
 import type { Logger } from "@aspenjs/runtime";
 import type { PeerClient } from "../core/network/peer-client.ts";
+import type { ReleaseCheck } from "../core/network/release-check.ts";
 import type { UnauthenticatedPeers } from "../core/network/unauthenticated-peers.ts";
 import type { Keyring } from "../core/secrets/keyring.ts";
 import type { RevokedTickets } from "../core/tickets/revoked-tickets.ts";
@@ -16,4 +17,5 @@ export interface Authentication {
   readonly tickets: TicketChecker;
   readonly unauthenticated: UnauthenticatedPeers;
   readonly peers: PeerClient;
+  readonly releases: ReleaseCheck;
 }

@@ -1,7 +1,7 @@
 import { encodeRow } from "@aspenjs/codec";
 import type { IncomingRequest, ProtocolHandlers } from "@aspenjs/ports";
 import { encodeClientCall } from "@aspenjs/protocol";
-import { REQUEST_KINDS, type KeyScope } from "@aspenjs/protocol/internal";
+import type { KeyScope } from "@aspenjs/protocol/internal";
 import { expect, test } from "vitest";
 import type { ClientAccess } from "../clients/client-access.ts";
 import { serveRequests } from "../clients/client-service.ts";
@@ -18,7 +18,7 @@ test("a request of an unknown kind, or without a handler, is rejected whatever t
     clock: { nowMs: () => 0 },
   });
   const send = (body: Uint8Array) => () => served?.onRequest?.({ peerId: "client", body } as IncomingRequest);
-  expect(send(encodeRow([1, REQUEST_KINDS.length, 100]))).toThrow(expect.objectContaining({ code: "invalid_request" }));
+  expect(send(encodeRow([1, 200, 100]))).toThrow(expect.objectContaining({ code: "invalid_request" }));
   const known = encodeClientCall({ deadlineMs: 100, request: { kind: "activity" } });
   expect(send(known)).toThrow(expect.objectContaining({ code: "unsupported" }));
 });

@@ -67,8 +67,8 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
   const backupUses = { clients, largeValues, documents, warnings, isForming, handOverMsLeft, wallMs: time.wallMs };
   const guards = { replacement, endOverdueKeys };
   const { automaticBackups, lastChanges, ...backingUp } = backupFeature(node, { ...backupUses, ...guards });
-  const shared = { guard: automaticBackups?.restorer, registry, content, standings, warnings, writeLevel };
-  const forming = formationFeature(node, { ...shared, clients, controller, agreement, observer });
+  const shared = { guard: automaticBackups?.restorer, registry, content, standings, warnings };
+  const forming = formationFeature(node, { ...shared, controller, agreement, observer });
   const { formation, bootstrap, cloneCheck, explain } = forming;
   const prepare = (): Promise<void> | undefined => automaticBackups?.awaitBase();
   const { depart, ...leaving } = departureFeature(node, { ...shared, formation, prepare });

@@ -2,6 +2,7 @@ import type { LogFields, Logger } from "@aspenjs/runtime";
 import { limitedLogger } from "@aspenjs/runtime/internal";
 import { isLocalCaller } from "../core/network/local-callers.ts";
 import { PeerClient } from "../core/network/peer-client.ts";
+import { ReleaseCheck } from "../core/network/release-check.ts";
 import { UnauthenticatedPeers } from "../core/network/unauthenticated-peers.ts";
 import { Keyring } from "../core/secrets/keyring.ts";
 import { RevokedTickets } from "../core/tickets/revoked-tickets.ts";
@@ -26,7 +27,7 @@ export function createAuthentication(foundation: NodeFoundation & Pick<PeerRecor
     disconnect: (peerId) => void transport.disconnect(peerId),
   });
   const foundingId = new FoundingId(state, random);
-  const admission = new AdmissionService({
+  const admission: AdmissionService = new AdmissionService({
     transport,
     directory,
     identity,
@@ -34,7 +35,12 @@ export function createAuthentication(foundation: NodeFoundation & Pick<PeerRecor
     foundingId,
     random,
     logger: peerLogger.child({ part: "admission" }),
-    onAdmitted: (peerId) => unauthenticated.remove(peerId),
+    onAdmitted: (peerId) => {
+      unauthenticated.remove(peerId);
+      releases.noteAdmitted(peerId);
+    },
+    // Such a client reads a key to choose among clusters, before it lists its features.
+    onIdentified: (peerId) => tickets.noteCurrent(peerId),
     onMutuallyAdmitted: (peerId) => knownPeers?.greet(peerId),
     learning: {
       store: identityStore,
@@ -70,17 +76,38 @@ export function createAuthentication(foundation: NodeFoundation & Pick<PeerRecor
     relayIds,
     clock,
     logger: foundation.logger,
-    onDisconnected: (peerId) => tickets.forget(peerId),
+    onDisconnected: (peerId) => {
+      tickets.forget(peerId);
+      releases.forget(peerId);
+    },
   });
-  const peers = new PeerClient({
+  const { peers, releases } = createPeerClient(foundation, admission);
+  const parts = { peerLogger, keyring, revoked, unauthenticated, admission, foundingId, tickets, connections };
+  return { ...parts, peers, releases };
+}
+
+/** Creates the client for other nodes. It checks the release of each node that it admits (KRC2). */
+function createPeerClient(
+  { transport, directory, identityStore: { identity }, clock, logger }: NodeFoundation,
+  admission: AdmissionService,
+) {
+  const releases = new ReleaseCheck({ request: (...call) => peers.request(...call), directory, clock, logger });
+  const peers: PeerClient = new PeerClient({
     clock,
     transport,
-    admission,
+    admission: {
+      async admit(peerId) {
+        const node = await admission.admit(peerId);
+        await releases.check(peerId);
+        return node;
+      },
+      firstExchangeWith: (peerId) => admission.firstExchangeWith(peerId),
+    },
     get clusterId() {
       return identity.clusterId;
     },
   });
-  return { peerLogger, keyring, revoked, unauthenticated, admission, foundingId, tickets, connections, peers };
+  return { peers, releases };
 }
 
 /**

@@ -4,9 +4,6 @@
  */
 import { SYSTEM_KEY_PREFIX } from "../entries/key.ts";
 import type { KeyValueEntry } from "../entries/key-value-entry.ts";
-import type { LeaseBinding } from "../leases/lease.ts";
-import type { TransactionCommand } from "./transaction.ts";
-import type { WriteCommand } from "./write-command.ts";
 
 export const WRITE_LEVELS = {
   /** Every node supports this level. */
@@ -34,70 +31,11 @@ export const WRITE_LEVELS = {
 
 export const WRITE_LEVEL_MAX: number = WRITE_LEVELS.ttlStep;
 
-/**
- * The highest level that adds a command, a step or a field that subscribers of the log get. Clients announce it, so
- * that they are not sent what they cannot decode.
- */
-export const COMMAND_LEVEL_MAX: number = WRITE_LEVELS.coordination;
-
 /** The system key that stores the cluster's write level, as one byte. Without this key the level is 0. */
 export const WRITE_LEVEL_KEY = `${SYSTEM_KEY_PREFIX}write-level`;
 
 export function writeLevelIn(table: { get(key: string): KeyValueEntry | undefined }): number {
   return table.get(WRITE_LEVEL_KEY)?.value[0] ?? WRITE_LEVELS.first;
-}
-
-export type Step = TransactionCommand["success"][number];
-type Condition = TransactionCommand["compares"][number];
-
-const { first, coordination, ttlStep } = WRITE_LEVELS;
-
-/** The level that each kind needs. A kind without an entry does not compile. */
-export const LEVELS: Readonly<Record<WriteCommand["kind"] | Step["kind"] | Condition["target"], number>> = {
-  set: first,
-  setMulti: first,
-  delete: first,
-  deleteMulti: first,
-  deleteRange: first,
-  compareAndSwap: first,
-  compareAndDelete: first,
-  transaction: first,
-  leaseGrant: first,
-  leaseRevoke: first,
-  get: first,
-  scan: first,
-  append: coordination,
-  move: coordination,
-  add: coordination,
-  value: first,
-  version: first,
-  createRevision: first,
-  modRevision: first,
-  lease: first,
-  count: coordination,
-  newestModRevision: coordination,
-};
-
-/** The level that a valid command or step needs. */
-export function writeLevelOf(item: WriteCommand | Step): number {
-  if (item.kind === "set") return item.keepLifetime === true ? coordination : first;
-  if (item.kind === "compareAndSwap") return hasLifetime(item) ? coordination : first;
-  if (item.kind === "get") return item.onlyTtl === true ? ttlStep : first;
-  let level = LEVELS[item.kind];
-  if (item.kind !== "transaction") return level;
-  for (const { target } of item.compares) level = Math.max(level, LEVELS[target]);
-  for (const step of item.success) level = Math.max(level, levelOfStep(step));
-  for (const step of item.failure) level = Math.max(level, levelOfStep(step));
-  return level;
-}
-
-/** The level that a step needs inside a transaction. Nesting one transaction in another needs a level of its own. */
-export function levelOfStep(step: Step): number {
-  return Math.max(writeLevelOf(step), step.kind === "transaction" ? coordination : first);
-}
-
-function hasLifetime({ leaseId, ttlMs, keepLifetime }: LeaseBinding): boolean {
-  return leaseId !== undefined || ttlMs !== undefined || keepLifetime === true;
 }
 
 /**

@@ -66,17 +66,6 @@ function scopeOfDocument({ name }: { readonly name: string }): KeyScope {
 }
 
 export const DOCUMENT_OPERATIONS = [
-  // Documents come in the order of their names.
-  documentOperation({
-    request: message("listDocuments"),
-    answer: list(documentsMax, STATUS),
-    tag: 34,
-    access: "read",
-    scope: () => "filteredByHandler",
-    transferScope: () => "noKeys",
-    routing: ROUTING.member,
-    retry: "repeatable",
-  }),
   // Lists the documents whose names sort after `after`. With `isWatched`, it lists only documents that export or import
   // keys, were joined with a ticket, or hold entries back.
   documentOperation({

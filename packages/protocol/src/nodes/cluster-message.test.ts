@@ -6,7 +6,6 @@ import { fromHex, toHex } from "../../test/values/bytes.ts";
 import { clusterSecret, clusterState, nodeRecord, report, tryAddresses } from "../../test/values/message-values.ts";
 import { ClusterSecret } from "../secrets/cluster-secret.ts";
 import {
-  CLUSTER_MESSAGE_KINDS,
   decodeClusterMessage,
   decodeClusterMessageAnswer,
   encodeClusterMessage,
@@ -38,8 +37,8 @@ const GOLDEN: readonly (readonly [string, ClusterMessage, string])[] = [
   ],
   [
     "report",
-    { kind: "report", addresses: ["/a"], software: { release: "0.1.0", dataVersion: 1 }, isStopping: false },
-    "85010581622f618265302e312e3001f4",
+    { kind: "report", addresses: ["/a"], software: { release: "0.8.0", dataVersion: 1 }, isStopping: false },
+    "85010581622f618265302e382e3001f4",
   ],
   ["tryAddresses", { kind: "tryAddresses", addresses: ["/a"] }, "83010681622f61"],
   ["listFeatures", { kind: "listFeatures" }, "820107"],
@@ -91,7 +90,6 @@ const GOLDEN: readonly (readonly [string, ClusterMessage, string])[] = [
   ],
   ["fetchContent", { kind: "fetchContent", voters: [1, 2] }, "830111820102"],
   ["hasOnlyName", { kind: "hasOnlyName", addresses: ["/a"] }, "83011281622f61"],
-  ["awaitLeader", { kind: "awaitLeader" }, "820113"],
   ["digestDocuments", { kind: "digestDocuments", prefix: "a" }, "8301146161"],
   ["announceClosing", { kind: "announceClosing" }, "820115"],
   ["describeFounding", { kind: "describeFounding" }, "820116"],
@@ -173,7 +171,8 @@ describe("messages between nodes", () => {
 
   test.each<readonly [string, readonly Cell[]]>([
     ["another version", [2, 2]],
-    ["an unknown kind", [1, CLUSTER_MESSAGE_KINDS.length]],
+    ["an unknown kind", [1, 200]],
+    ["the retired kind", [1, 19]],
     ["a cell too many", [1, 2, 0]],
     ["a membership without voters", [1, 0, "c", [[], [], [], []]]],
     [

@@ -4,7 +4,6 @@
  */
 import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
-import { readEnum } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
 import { exchangeTable, type AnswersByKind, type Exchange, type RequestsByKind } from "../operations/exchange.ts";
 import { PEER_EXCHANGES } from "./peer-exchanges.ts";
@@ -26,7 +25,7 @@ export type HoldSecretsAnswer = AnswerByKind["holdSecrets"];
 export type NodeDescription = AnswerByKind["describe"];
 
 const VERSION = 1;
-const TABLE = exchangeTable(PEER_EXCHANGES);
+const TABLE = exchangeTable(PEER_EXCHANGES, { tags: [19], advice: "this node is too old for the cluster" });
 export const CLUSTER_MESSAGE_KINDS = TABLE.kinds;
 
 const exchangeOf = TABLE.find as <Kind extends ClusterMessageKind>(
@@ -75,5 +74,5 @@ function encoded(tag: number, cells: Row): Uint8Array {
 function open(bytes: Uint8Array): { readonly row: RowReader; readonly kind: ClusterMessageKind } {
   const row = decodeRow(bytes, protocolLimits.clusterMessageBytesMax);
   row.integer("version", VERSION, VERSION);
-  return { row, kind: readEnum(row, "kind", CLUSTER_MESSAGE_KINDS) };
+  return { row, kind: TABLE.readKind(row) };
 }

@@ -31,21 +31,20 @@ const REACH = record({
 
 const PEER_CELLS = fields({ nodeId: ID, contact: CONTACT, contactAgeMs: DURATION, clock: optional(CLOCK) });
 
-/** @param withLinks whether the row of a connected peer ends with the kind of its link, as in `observeLinks` */
-export function nodeObservation(withLinks: boolean): Field<NodeObservation> {
-  const peer = nested<PeerObservation>(
-    (seen) => [...PEER_CELLS.cells(seen), ...(withLinks && seen.link ? [seen.link] : [])],
-    (row) => {
-      const seen = PEER_CELLS.read(row, "peer");
-      const link = withLinks && row.remaining > 0 && { link: row.word("link", ["direct", "relayed"]) };
-      row.end();
-      return { ...seen, ...link };
-    },
-  );
-  return record({
-    nodeId: ID,
-    diskAvailableBytes: optional(NUMBER),
-    peers: list(limits.peersMax, peer),
-    reach: optional(REACH),
-  });
-}
+/** The row of a connected peer ends with the kind of its link. */
+const PEER = nested<PeerObservation>(
+  (seen) => [...PEER_CELLS.cells(seen), ...(seen.link ? [seen.link] : [])],
+  (row) => {
+    const seen = PEER_CELLS.read(row, "peer");
+    const link = row.remaining > 0 && { link: row.word("link", ["direct", "relayed"]) };
+    row.end();
+    return { ...seen, ...link };
+  },
+);
+
+export const NODE_OBSERVATION: Field<NodeObservation> = record({
+  nodeId: ID,
+  diskAvailableBytes: optional(NUMBER),
+  peers: list(limits.peersMax, PEER),
+  reach: optional(REACH),
+});

@@ -20,7 +20,7 @@ import { operation, ROUTING } from "../operations/operation.ts";
 import { BACKUP_STATUS_CODEC, STATE_DETAILS_CODEC } from "../requests/state-details.ts";
 import { NODE_ACTIVITY } from "./node-activity.ts";
 import { CLUSTER_ID, FEATURES, NODE_RECORDS } from "./node-fields.ts";
-import { nodeObservation } from "./node-observation.ts";
+import { NODE_OBSERVATION } from "./node-observation.ts";
 import { readRegisteredNodes, registeredNodesCell } from "./node-registry.ts";
 import { NODE_SUMMARY } from "./node-summary.ts";
 
@@ -62,17 +62,10 @@ export const NODE_OPERATIONS = [
     tag: 29,
     ...ABOUT_NODE,
   }),
-  operation({
-    request: message("observe"),
-    answer: nodeObservation(false),
-    tag: 24,
-    ...ABOUT_NODE,
-  }),
-  // Like `observe`, but it also says whether each link is direct or relayed. It is a separate operation because the
-  // response to `observe` cannot get more cells (PE3).
+  // How the node sees the other members, and whether each link is direct or relayed.
   operation({
     request: message("observeLinks"),
-    answer: nodeObservation(true),
+    answer: NODE_OBSERVATION,
     tag: 53,
     ...ABOUT_NODE,
   }),

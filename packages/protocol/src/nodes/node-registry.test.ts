@@ -11,7 +11,7 @@ const node: RegisteredNode = {
   peerId: "p",
   addresses: ["/a"],
   status: "online",
-  software: { release: "0.1.0", dataVersion: 1 },
+  software: { release: "0.8.0", dataVersion: 1 },
   lastSeenWallMs: 1_000,
 };
 
@@ -20,7 +20,7 @@ test("a registry has its golden bytes", () => {
   const registry = { term: 7, nodes: [node, { ...unheard, lastSeenWallMs: undefined }] };
   const bytes = encodeNodeRegistry(registry);
   expect(toHex(bytes)).toBe(
-    "83010782" + "86016170" + "81622f61" + "01" + "8265302e312e3001" + "1903e8" + "860261708000f6f6",
+    "83010782" + "86016170" + "81622f61" + "01" + "8265302e382e3001" + "1903e8" + "860261708000f6f6",
   );
   expect(decodeNodeRegistry(bytes)).toStrictEqual(registry);
 });

@@ -34,7 +34,7 @@ import {
 import { ClusterSecret } from "../secrets/cluster-secret.ts";
 import { TICKET_ID } from "../tickets/ticket-operations.ts";
 import { readLegalMembership } from "./cluster-state.ts";
-import { markable, markableMessage } from "../compat/learner-mark.ts";
+import { markable, markableMessage } from "./learner-mark.ts";
 import { ADDRESSES, CLUSTER_ID, CLUSTER_STATE, FEATURES, NODE_RECORD } from "./node-fields.ts";
 import { readSoftware, softwareRow } from "./node-registry.ts";
 import { HOST_NAME } from "./node-summary.ts";
@@ -141,8 +141,7 @@ export const PEER_EXCHANGES = [
     answer: list(limits.nodeAddressesMax, enumeration(PEER_CONTACTS)),
     tag: 6,
   },
-  // The leader asks every member for its features before it uses one that a member may lack. A node that does not
-  // know this message has no features.
+  // Asks a member for its features, such as the write levels that it supports.
   { request: message("listFeatures"), answer: FEATURES, tag: 7 },
   // Asks a member to store a replica of a blob. The member fetches the content from the sender or another member, and
   // protects it from garbage collection until the write that needs it has ended. It responds when the content is
@@ -192,9 +191,6 @@ export const PEER_EXCHANGES = [
   { request: message("fetchContent", { voters: NODE_IDS }), answer: NOTHING, tag: 17 },
   // Asks a new node whether its configured list of members consists of exactly these addresses.
   { request: message("hasOnlyName", { addresses: ADDRESSES }), answer: BOOLEAN, tag: 18 },
-  // A follower sends this to the leader before its first read in a term, if either of them does not know `endOverdue`.
-  // The leader responds when it has deleted expired keys.
-  { request: message("awaitLeader"), answer: NOTHING, tag: 19 },
   // Asks a member for digests of its replicas of documents, grouped by the next longer prefixes of the documents' ids.
   {
     request: message("digestDocuments", { prefix: ID_PREFIX }),
@@ -214,6 +210,7 @@ export const PEER_EXCHANGES = [
   // time when it has applied that. A member sends it without leases before its first read in a term.
   { request: message("endOverdue", { leaseIds: list(protocolLimits.leaseBatchMax, ID) }), answer: NUMBER, tag: 23 },
   // Asks a member for the name of its host, so that operators still see that name while the member is down.
+  // It also shows that the member is not too old, because the oldest supported release has added it.
   { request: message("getHostName"), answer: optional(HOST_NAME), tag: 24 },
 ] as const;
 

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { AssertionFailure } from "@aspenjs/runtime";
+import { decodeRow, encodeRow } from "@aspenjs/codec";
 import { expect, test } from "vitest";
 import { exchangeTable } from "./exchange.ts";
 import { COUNT, message } from "./field.ts";
@@ -17,6 +18,16 @@ test("a table rejects a kind or a tag that is taken, and a gap", () => {
   expect(() => exchangeTable([FIRST, { ...FIRST, tag: 1 } as const])).toThrow("one definition");
   expect(() => exchangeTable([FIRST, other])).toThrow("the next free one is 1");
   expect(() => exchangeTable([FIRST, { ...other, tag: 2 } as const])).toThrow("the next free one is 1");
+});
+
+test("a retired tag is not free, and its sender is told what to do", () => {
+  const retired = { tags: [1], advice: "upgrade" };
+  const other = { ...FIRST, request: message("other"), tag: 2 } as const;
+  const { readKind } = exchangeTable([FIRST, other], retired);
+  const kindOf = (tag: number) => readKind(decodeRow(encodeRow([tag]), 10));
+  expect([kindOf(0), kindOf(2)]).toEqual(["count", "other"]);
+  expect(() => kindOf(1)).toThrow("upgrade");
+  expect(() => exchangeTable([FIRST, { ...other, tag: 1 } as const], retired)).toThrow("the next free one is 2");
 });
 
 test("each operation needs the access that SPEC.md gives for it", () => {

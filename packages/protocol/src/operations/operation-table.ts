@@ -8,6 +8,7 @@ import { READ_OPERATIONS } from "../requests/read-operations.ts";
 import { WRITE_OPERATIONS } from "../requests/write-operations.ts";
 import { TICKET_OPERATIONS } from "../tickets/ticket-operations.ts";
 import { exchangeTable, type AnswersByKind, type RequestsByKind } from "./exchange.ts";
+import { UPGRADE_CLIENT } from "./oldest-peer.ts";
 import type { Operation } from "./operation.ts";
 
 // The type is written out, because with an inferred type the generated declaration file would import from `client`.
@@ -48,10 +49,16 @@ export type AnswerOfKind<Kind extends RequestKind> = AnswersByKind<Operations>[K
 /** The response to this request. */
 export type AnswerOf<Request extends ClientRequest> = AnswerOfKind<Request["kind"]>;
 
-const TABLE = exchangeTable<Operations[number]>(Object.values(GROUPS).flat());
+const TABLE = exchangeTable<Operations[number]>(Object.values(GROUPS).flat(), {
+  tags: [24, 34],
+  advice: UPGRADE_CLIENT,
+});
 
-/** All kinds of client requests. The position of a kind is its tag on the wire. */
+/** All kinds of client requests, in the order of their tags. */
 export const REQUEST_KINDS = TABLE.kinds;
+
+/** Reads the tag of a request or response. @throws DecodeError */
+export const readRequestKind = TABLE.readKind;
 
 /** The definition of an operation. Asserts that there is one. */
 export const operationOf = TABLE.find as <Kind extends RequestKind>(

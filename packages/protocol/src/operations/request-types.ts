@@ -10,7 +10,6 @@ export type KeepLeaseAliveRequest = RequestByKind["keepLeaseAlive"];
 export type IssueTicketRequest = RequestByKind["issueTicket"];
 export type JoinTicketRequest = RequestByKind["joinTicket"];
 export type RevokeTicketRequest = RequestByKind["revokeTicket"];
-export type ObserveRequest = RequestByKind["observe"];
 export type ListNodesRequest = RequestByKind["listNodes"];
 export type ActivityRequest = RequestByKind["activity"];
 export type CheckStateRequest = RequestByKind["checkState"];

@@ -189,8 +189,8 @@ const GOLDEN: readonly Golden[] = [
     "83010d9001666c6561646572020101820209080882010482000081840207697265706c696361746518fa1905dc0300840a011907d0190dac8400000000",
   ),
   golden(
-    "observe",
-    "observe",
+    "observeLinks with clocks and reach",
+    "observeLinks",
     {
       nodeId: 1,
       diskAvailableBytes: 300,
@@ -205,7 +205,7 @@ const GOLDEN: readonly Golden[] = [
       ],
       reach: { nodeId: 2, ageMs: 1, addresses: [{ address: "/a", contact: "answering" }] },
     },
-    "8301181884" + "0119012c82" + "8402011905dc" + "8438f91901f40300" + "84030200f6" + "83021903e88182622f6101",
+    "8301183584" + "0119012c82" + "8402011905dc" + "8438f91901f40300" + "84030200f6" + "83021903e88182622f6101",
   ),
   golden(
     "observeLinks",
@@ -241,11 +241,11 @@ const GOLDEN: readonly Golden[] = [
         peerId: "p",
         addresses: ["/a"],
         status: "removed",
-        software: { release: "0.1.0", dataVersion: 1 },
+        software: { release: "0.8.0", dataVersion: 1 },
         lastSeenWallMs: 1_000,
       },
     ],
-    "8301181a81" + "8601617081622f6104" + "8265302e312e3001" + "1903e8",
+    "8301181a81" + "8601617081622f6104" + "8265302e382e3001" + "1903e8",
   ),
   golden("checkState", "checkState", STATE_CHECK, "8601181c02626e6f0301"),
   golden("checkState of whole data", "checkState", { nodeId: 2, damage: undefined, ...whole }, "8601181c02f60000"),
@@ -318,7 +318,6 @@ const GOLDEN: readonly Golden[] = [
     ],
     "8301182d82820184f50219012c048202f6",
   ),
-  golden("listDocuments", "listDocuments", [documentStatus], `8301182281${statusHex}`),
   golden("createDocument", "createDocument", documentStatus, `83011823${statusHex}`),
   golden(
     "changeDocument",
@@ -394,7 +393,7 @@ describe("client responses", () => {
   test("states and metrics are read as they were written, to the microsecond", async () => {
     await fc.assert(fc.property(clusterState, (answer) => expectRoundTrip("currentState", answer)));
     await fc.assert(fc.property(nodeMetrics, (answer) => expectRoundTrip("getMetrics", answer)));
-    await fc.assert(fc.property(nodeObservation, (answer) => expectRoundTrip("observe", answer)));
+    await fc.assert(fc.property(nodeObservation, (answer) => expectRoundTrip("observeLinks", answer)));
     await fc.assert(fc.property(registeredNodes, (answer) => expectRoundTrip("listNodes", answer)));
     await fc.assert(fc.property(nodeActivity, (answer) => expectRoundTrip("activity", answer)));
   });

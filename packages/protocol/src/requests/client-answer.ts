@@ -6,9 +6,8 @@
 import type { ScanResult } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
-import { readEnum } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
-import { operationOf, REQUEST_KINDS, type AnswerOfKind, type RequestKind } from "../operations/operation-table.ts";
+import { operationOf, readRequestKind, type AnswerOfKind, type RequestKind } from "../operations/operation-table.ts";
 import { decodeScanAnswer, encodeScanAnswer } from "./scan-answer.ts";
 
 const VERSION = 1;
@@ -35,7 +34,7 @@ export function decodeClientAnswer<Kind extends RequestKind>(
   if (page !== undefined) return page as AnswerOfKind<Kind>;
   const row = decodeRow(bytes, protocolLimits.clientAnswerBytesMax, protocolLimits.clientAnswerCellsMax, sharesBytes);
   row.integer("version", VERSION, VERSION);
-  const answered = readEnum(row, "kind", REQUEST_KINDS);
+  const answered = readRequestKind(row);
   if (answered !== kind) throw new DecodeError(`an answer to ${answered}, not to ${kind}`);
   const answer = operationOf(kind).answer.read(row, "answer");
   row.end();

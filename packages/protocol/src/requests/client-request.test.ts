@@ -74,7 +74,6 @@ const GOLDEN: readonly (readonly [string, number, ClientRequest, string])[] = [
   ["transferLeadership to anyone", 100, { kind: "transferLeadership", nodeId: undefined }, "84010b1864f6"],
   ["currentState", 100, { kind: "currentState" }, "83010c1864"],
   ["getMetrics", 100, { kind: "getMetrics" }, "83010d1864"],
-  ["observe", 100, { kind: "observe" }, "830118181864"],
   ["observeLinks", 100, { kind: "observeLinks" }, "830118351864"],
   ["listNodes", 100, { kind: "listNodes" }, "8301181a1864"],
   ["activity", 100, { kind: "activity" }, "8301181b1864"],
@@ -128,7 +127,6 @@ const GOLDEN: readonly (readonly [string, number, ClientRequest, string])[] = [
   ["deleteBlob", 100, { kind: "deleteBlob", hash }, `8401182018645820${hash}`],
   ["collectBlobs", 100, { kind: "collectBlobs", isDryRun: true }, "840118211864f5"],
   ["verifyBlobs", 100, { kind: "verifyBlobs", isStarting: true }, "8401182d1864f5"],
-  ["listDocuments", 100, { kind: "listDocuments" }, "830118221864"],
   [
     "createDocument",
     100,
@@ -228,7 +226,9 @@ describe("client requests", () => {
 
   test.each<readonly [string, readonly Cell[]]>([
     ["another version", [2, 2, 100]],
-    ["an unknown kind", [1, REQUEST_KINDS.length, 100]],
+    ["an unknown kind", [1, 200, 100]],
+    ["the retired kind 24", [1, 24, 100]],
+    ["the retired kind 34", [1, 34, 100]],
     ["a deadline of 0", [1, 2, 0]],
     ["a deadline beyond its bound", [1, 2, protocolLimits.deadlineMsMax + 1]],
     ["a cell too many", [1, 2, 100, null]],

@@ -6,10 +6,10 @@
 import { decodeRow, encodeRow } from "@aspenjs/codec";
 import { CellWriter, headLength, SlabAllocator } from "@aspenjs/codec/internal";
 import { assert } from "@aspenjs/runtime/internal";
-import { isInteger, readEnum } from "../fields/scalars.ts";
+import { isInteger } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
 import { cellsOf, encodePlainSet, readPlainSet } from "../log-commands/plain-set.ts";
-import { operationOf, REQUEST_KINDS, type ClientRequest } from "../operations/operation-table.ts";
+import { operationOf, readRequestKind, type ClientRequest } from "../operations/operation-table.ts";
 import type { WriteRequest } from "./write-operations.ts";
 
 /** A request with the remaining time of its call. */
@@ -95,7 +95,7 @@ function decodePlainSet(bytes: Uint8Array, sharesBytes: boolean): ClientCall | u
 function decodeAnyCall(bytes: Uint8Array, sharesBytes: boolean): ClientCall {
   const row = decodeRow(bytes, protocolLimits.clientRequestBytesMax, undefined, sharesBytes);
   row.integer("version", VERSION, VERSION);
-  const kind = readEnum(row, "kind", REQUEST_KINDS);
+  const kind = readRequestKind(row);
   const deadlineMs = row.integer("deadlineMs", 1, protocolLimits.deadlineMsMax);
   const request = operationOf(kind).request.read(row, "request");
   row.end();

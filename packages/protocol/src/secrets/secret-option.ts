@@ -1,6 +1,6 @@
 import { AspenError } from "@aspenjs/runtime";
 import { decodeTextFile } from "@aspenjs/runtime/internal/text";
-import { isBinarySecret } from "../compat/binary-secrets.ts";
+import { isBinarySecret } from "./binary-secrets.ts";
 import { protocolLimits } from "../limits.ts";
 import { ClusterSecret } from "./cluster-secret.ts";
 

@@ -2,7 +2,7 @@ import { DecodeError } from "@aspenjs/codec";
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
 import * as fc from "fast-check";
 import { decodeClientAnswer, encodeClientAnswer, protocolLimits } from "../../src/index.ts";
-import { REQUEST_KINDS } from "../../src/operations/operation-table.ts";
+import { operationOf, REQUEST_KINDS } from "../../src/operations/operation-table.ts";
 import { commandResult } from "../values/command-values.ts";
 import { documentAnswers } from "../values/document-values.ts";
 import {
@@ -37,7 +37,7 @@ const ONE_BYTE_FOLLOWS = 0x18;
 function kindIn(bytes: Uint8Array): Answered["kind"] {
   const head = bytes[KIND_AT] ?? 0;
   const position = head === ONE_BYTE_FOLLOWS ? bytes[KIND_AT + 1] : head;
-  return REQUEST_KINDS[position ?? 0] ?? "hello";
+  return REQUEST_KINDS.find((kind) => operationOf(kind).tag === position) ?? "hello";
 }
 
 function encode({ kind, answer }: Answered): Uint8Array {
@@ -116,7 +116,7 @@ export const target = defineTarget<Answered>({
     answers("rotateSecret", secretRotationStatus),
     answers("currentState", clusterState),
     answers("getMetrics", nodeMetrics),
-    answers("observe", nodeObservation),
+    answers("observeLinks", nodeObservation),
     answers("listNodes", registeredNodes),
     answers("activity", nodeActivity),
     answers("exchangeFeatures", blobAnswers.exchangeFeatures),
@@ -125,7 +125,6 @@ export const target = defineTarget<Answered>({
     answers("deleteBlob", blobAnswers.deleteBlob),
     answers("collectBlobs", blobAnswers.collectBlobs),
     answers("verifyBlobs", blobAnswers.verifyBlobs),
-    answers("listDocuments", documentAnswers.listDocuments),
     answers("readDocument", documentAnswers.readDocument),
     answers("scanDocument", documentAnswers.scanDocument),
     answers("followDocument", documentAnswers.followDocument),

@@ -3,11 +3,11 @@ import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
 import * as fc from "fast-check";
 import { protocolLimits } from "../../src/index.ts";
 import {
-  CLUSTER_MESSAGE_KINDS,
   decodeClusterMessageAnswer,
   encodeClusterMessageAnswer,
   type ClusterMessageKind,
 } from "../../src/nodes/cluster-message.ts";
+import { PEER_EXCHANGES } from "../../src/nodes/peer-exchanges.ts";
 import { blobVerification, clusterState, memberCollection } from "../values/message-values.ts";
 
 /** The position of the kind in the bytes: after the head of the row and the version. */
@@ -49,7 +49,7 @@ export const target = defineTarget<Answered>({
       .map((index) => ({ kind: "getChecksum" as const, answer: { kind: "computed" as const, index, checksum: "ab" } })),
   ),
   decode: throwing((bytes) => {
-    const kind = CLUSTER_MESSAGE_KINDS[bytes[KIND_AT] ?? 0] ?? "describe";
+    const kind = PEER_EXCHANGES.find(({ tag }) => tag === bytes[KIND_AT])?.request.kind ?? "describe";
     return { kind, answer: decodeClusterMessageAnswer(kind, bytes) };
   }, DecodeError),
   encode: { form: "canonical", write: encode },

@@ -59,7 +59,7 @@ export const target = defineTarget<ClusterMessage>({
     {
       name: "a kind that does not exist",
       file: "packages/protocol/src/nodes/cluster-message.ts",
-      find: 'readEnum(row, "kind", CLUSTER_MESSAGE_KINDS)',
+      find: "TABLE.readKind(row)",
       replace: 'CLUSTER_MESSAGE_KINDS[row.integer("kind")] as ClusterMessageKind',
     },
     {

@@ -12,7 +12,7 @@ const unheard = {
   software: undefined,
   lastSeenWallMs: undefined,
 } as const;
-const software = { release: "0.1.0", dataVersion: 1 };
+const software = { release: "0.8.0", dataVersion: 1 };
 
 export const target = defineTarget<NodeRegistry>({
   name: "protocol/node-registry",

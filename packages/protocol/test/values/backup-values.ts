@@ -3,7 +3,7 @@ import type { BackupHead } from "../../src/index.ts";
 /** The head of a backup with two keys, a lease, a blob and a document. */
 export const BACKUP_HEAD: BackupHead = {
   clusterId: "c",
-  release: "0.2.0",
+  release: "0.8.0",
   createdMs: 1_700_000_000_000,
   lastApplied: { term: 3, index: 9 },
   revision: 4,

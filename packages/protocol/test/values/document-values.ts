@@ -38,7 +38,6 @@ const position = fc.record({ peerId: text, position: count }, plain);
 export const documentRequests: {
   readonly [Kind in keyof DocumentRequestByKind]: fc.Arbitrary<Omit<DocumentRequestByKind[Kind], "kind">>;
 } = {
-  listDocuments: fc.constant({}),
   listHeldBack: fc.constant({}),
   pageDocuments: fc.record(
     { prefix: documentName, after: documentName, limit: fc.integer({ min: 1, max: 1_000 }), isWatched: fc.boolean() },
@@ -129,7 +128,6 @@ const status = fc.record(
 );
 
 export const documentAnswers = {
-  listDocuments: fc.array(status, { maxLength: 3 }),
   ensureDocument: fc.constant(undefined),
   pageDocuments: fc.record({ documents: fc.array(status, { maxLength: 3 }), isTruncated: fc.boolean() }, plain),
   listHeldBack: fc.array(fc.record({ name: documentName, reasons: fc.array(text, { maxLength: 3 }) }, plain), {

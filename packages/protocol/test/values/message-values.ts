@@ -426,7 +426,6 @@ const requestByKind: { readonly [Kind in RequestKind]: fc.Arbitrary<Omit<Request
   verifyBlobs: fc.record({ isStarting: fc.boolean() }, plain),
   listNodes: fc.constant({}),
   activity: fc.constant({}),
-  observe: fc.constant({}),
   revokeTicket: fc.record(
     {
       ticketId: fc.uint8Array({ minLength: 16, maxLength: 16 }).map((id) => Buffer.from(id).toString("hex")),

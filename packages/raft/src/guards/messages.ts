@@ -1,5 +1,5 @@
 import { anInteger, someBytes } from "@aspenjs/runtime/internal";
-import { ROUND_MAX } from "../compat/promise-flag.ts";
+import { ROUND_MAX } from "../wire/promise-flag.ts";
 import type { AppendOutcome, Message } from "../core/message.ts";
 import * as codec from "../wire/message-codec.ts";
 import { assertConsecutive, entry, flag, integer, logId } from "./log-values.ts";

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import type { Message } from "../core/message.ts";
 import { decodeMessage, encodeMessage, messageLimits } from "./message-codec.ts";
 
-/** Rows of release 0.1.0. */
+/** Rows without a promise. */
 const rows: readonly (readonly [Message, readonly Cell[]])[] = [
   [{ kind: "heartbeatRequest", term: 3, committed: 4, round: 5 }, [7, 3, 4, 5]],
   [{ kind: "heartbeatResponse", term: 3, round: 5 }, [8, 3, 5]],
@@ -26,12 +26,12 @@ const rows: readonly (readonly [Message, readonly Cell[]])[] = [
   ],
 ];
 
-test.each(rows)("without a promise a message has the bytes of release 0.1.0: $kind", (message, row) => {
+test.each(rows)("without a promise a message has no further cell: $kind", (message, row) => {
   expect(encodeMessage(message)).toEqual(encodeRow(row));
   expect(decodeMessage(encodeRow(row))).toEqual(message);
 });
 
-test("a follower of release 0.1.0 understands the request for a promise, and its answer is understood", () => {
+test("the request for a promise has no further cell, and an answer without a promise is understood", () => {
   const request: Message = { kind: "heartbeatRequest", term: 3, committed: 4, round: 5, isPromiseWanted: true };
   const row = decodeRow(encodeMessage(request), 100);
   expect([row.integer("kind"), row.integer("term"), row.integer("committed")]).toEqual([7, 3, 4]);

@@ -2,7 +2,7 @@ import type { LogEntry, Term } from "@aspenjs/ports";
 import { unreachable } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow, type Cell, type Row, type RowReader } from "@aspenjs/codec";
 import { encodeRowPieces, logEntryToRow, logIdToRow, readLogEntry, readLogId } from "@aspenjs/codec/internal";
-import { ROUND_CELL_MAX, roundCell, withFlag } from "../compat/promise-flag.ts";
+import { ROUND_CELL_MAX, roundCell, withFlag } from "./promise-flag.ts";
 import type { AppendOutcome, AppendResponse, HeartbeatResponse, Message, MessageKind } from "../core/message.ts";
 
 /** The bounds on a received message. They fit one command of the largest size, or a batch of smaller ones. */

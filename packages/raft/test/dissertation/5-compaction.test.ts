@@ -69,7 +69,7 @@ describe("5 log compaction", () => {
     expect(cluster.view(1).purged.index).toBe(8);
   });
 
-  // Followers of release 0.3.0 tell a deposed leader how far they have committed under its successor.
+  // A follower might tell a deposed leader how far it has committed under its successor.
   test.each([7, 8, 100])("a snapshot that is refused at index %i commits nothing (R4)", (matched) => {
     const cluster = compacted(0);
     cluster.run(11);

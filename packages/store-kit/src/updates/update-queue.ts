@@ -15,7 +15,6 @@ import { AspenError } from "@aspenjs/runtime";
 import { isPromise, outsideContext, sleep } from "@aspenjs/runtime/internal";
 import type { StoreEnvironment } from "../environment/environment.ts";
 import { isSameBytes } from "../views/value-coder.ts";
-import { keepLifetimeOf } from "./compat/keep-lifetime.ts";
 import type { State, Outcome, UpdateCall } from "./update-call.ts";
 
 const BATCH_CALLS_MAX = 1_000;
@@ -215,7 +214,7 @@ function swapOf({ options }: UpdateCall, entry: KeyValueEntry | undefined, value
   if (entry === undefined) return { ...swap, expected: { kind: "absent" } };
   const isKept = (lifetime.ttlMs ?? lifetime.expiresAt ?? lifetime.leaseId ?? lifetime.keepLifetime) === undefined;
   const expected = { kind: "modRevision", modRevision: entry.modRevision } as const;
-  return { ...swap, expected, ...(isKept ? keepLifetimeOf(entry) : {}) };
+  return { ...swap, expected, ...(isKept && entry.leaseId !== undefined && { keepLifetime: true }) };
 }
 
 /**

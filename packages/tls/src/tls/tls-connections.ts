@@ -78,11 +78,8 @@ export class TlsConnections {
     await Promise.all(closed);
   }
 
-  /**
-   * Dials a peer over TLS. Returns `undefined` if the other side accepts the connection but not this handshake: it may
-   * be a node that speaks only libp2p (TI3).
-   */
-  async dial(target: TcpAddress, expected: PeerId | undefined, signal: AbortSignal): Promise<SessionLink | undefined> {
+  /** Dials a peer over TLS. @throws AspenError */
+  async dial(target: TcpAddress, expected: PeerId | undefined, signal: AbortSignal): Promise<SessionLink> {
     const peerId = target.peerId ?? expected;
     if (expected !== undefined && peerId !== expected) {
       throw new AspenError("invalid_request", "the address names another peer");
@@ -94,11 +91,7 @@ export class TlsConnections {
     }
   }
 
-  async #connect(
-    { host, port }: TcpAddress,
-    expected: PeerId | undefined,
-    signal: AbortSignal,
-  ): Promise<SessionLink | undefined> {
+  async #connect({ host, port }: TcpAddress, expected: PeerId | undefined, signal: AbortSignal): Promise<SessionLink> {
     signal.throwIfAborted();
     const socket = connect({ ...this.#dialSettings, host, port });
     if (this.#options.background !== undefined) socket.unref();
@@ -113,8 +106,9 @@ export class TlsConnections {
       );
       signal.throwIfAborted();
       if (!isSecure) {
-        socket.destroy();
-        return undefined;
+        // The error is retryable, because a node that is stopping or overloaded also fails the handshake.
+        const advice = "the peer may be overloaded, no node of Aspen, or a node that is too old and must be upgraded";
+        throw new AspenError("unavailable", `the TLS handshake failed: ${advice}`);
       }
       // On the side that dials, Node.js returns the certificate only once.
       const certificate = socket.getPeerX509Certificate();

@@ -4,7 +4,7 @@ import { tcpAddressOf, type TlsConnections } from "@aspenjs/tls/internal/system"
 
 /**
  * Links over TLS to peers that can be reached directly over TCP, and over libp2p to all others: through relays, over
- * WebSockets and QUIC, and to nodes that do not support TLS. Both listen on the same ports (TI2 and TI3 of SPEC.md).
+ * WebSockets and QUIC. Both listen on the same ports (TI2 of SPEC.md).
  */
 export class DirectBackend implements SessionBackend {
   readonly #libp2p: SessionBackend;
@@ -39,7 +39,7 @@ export class DirectBackend implements SessionBackend {
 
   async dial(address: string, expected: PeerId | undefined, signal: AbortSignal): Promise<SessionLink> {
     const target = tcpAddressOf(address);
-    const link = target === undefined ? undefined : await this.#connections.dial(target, expected, signal);
-    return link ?? this.#libp2p.dial(address, expected, signal);
+    if (target === undefined) return this.#libp2p.dial(address, expected, signal);
+    return this.#connections.dial(target, expected, signal);
   }
 }

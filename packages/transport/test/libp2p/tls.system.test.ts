@@ -7,7 +7,7 @@ import { yamux } from "@libp2p/yamux";
 import { multiaddr } from "@multiformats/multiaddr";
 import { createLibp2p, type Libp2p } from "libp2p";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { FRAME_KINDS, type Endpoint } from "@aspenjs/tls/internal";
+import type { Endpoint } from "@aspenjs/tls/internal";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import {
@@ -16,7 +16,7 @@ import {
   generateIdentityKey,
   type TlsIdentity,
 } from "@aspenjs/tls/internal/system";
-import { OPEN_GATE, PROMPT, addressOf, eventually, framesIn, frame, helloFrame } from "@aspenjs/tls/internal/testing";
+import { OPEN_GATE, PROMPT, addressOf, framesIn, helloFrame } from "@aspenjs/tls/internal/testing";
 import { P256_IDENTITY, derOf, validUntil } from "@aspenjs/helpers/certificates";
 
 const ALPN_PROTOCOL = "session/1";
@@ -157,14 +157,11 @@ describe("a dialled port", () => {
     await expect(endpoint.connect(address, PROMPT)).rejects.toMatchObject({ code: "unavailable" });
   });
 
-  test("that speaks only libp2p, as in release 0.1.0, gets a session over libp2p (TI3)", async () => {
+  test("that speaks only libp2p fails the dial, with advice", async () => {
     const node = await startLibp2p();
-    const peerId = node.peerId.toString();
-    await node.handle(LIBP2P_PROTOCOL, (stream) => {
-      stream.send(helloFrame());
-      if (peerId < endpoint.localPeerId) stream.send(frame(FRAME_KINDS.accept, 0));
+    await expect(endpoint.connect(String(node.getMultiaddrs()[0]), PROMPT)).rejects.toMatchObject({
+      code: "unavailable",
+      message: expect.stringContaining("must be upgraded"),
     });
-    expect(await endpoint.connect(String(node.getMultiaddrs()[0]), PROMPT)).toBe(peerId);
-    await eventually(clock, () => endpoint.connectedPeers.includes(peerId));
   });
 });

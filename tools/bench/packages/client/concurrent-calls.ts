@@ -13,6 +13,7 @@ import {
   type ClientRequest,
 } from "@aspenjs/protocol";
 import type { Clock, Random } from "@aspenjs/runtime";
+import { decodeBatchItems } from "@aspenjs/protocol/internal";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
 import { connectClient } from "@aspenjs/client";
 
@@ -41,6 +42,13 @@ function answer(request: ClientRequest): Uint8Array {
   switch (request.kind) {
     case "hello":
       return encodeClientAnswer("hello", { clusterId: "bench", nodeId: 1, leader: 1, nodes: [] });
+    case "exchangeFeatures":
+      return encodeClientAnswer("exchangeFeatures", { features: ["writeLevel6"], inlineValueBytesMax: 1_048_576 });
+    case "writeBatch":
+      return encodeClientAnswer(
+        "writeBatch",
+        decodeBatchItems(request.items).map(() => 7),
+      );
     case "openSession":
       return encodeClientAnswer("openSession", 1);
     case "write":

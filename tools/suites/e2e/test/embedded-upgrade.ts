@@ -31,12 +31,8 @@ export function startInstance({ module }: typeof CURRENT, name: string, options:
   };
   onTestFinished(kill);
   let count = 0;
-  let isResting = false;
   let errors = "";
-  createInterface(child.stdout).on("line", (line) => {
-    if (line === "resting") isResting = true;
-    else count = Number(line);
-  });
+  createInterface(child.stdout).on("line", (line) => (count = Number(line)));
   child.stderr.setEncoding("utf8").on("data", (text: string) => (errors += text));
   return {
     name,
@@ -51,11 +47,6 @@ export function startInstance({ module }: typeof CURRENT, name: string, options:
           Promise.reject(new Error(`${name} has made ${count} writes, and printed: ${errors}`, { cause })),
       );
       expect(child.exitCode, errors).toBeNull();
-    },
-    /** Ends the writes and the worker, and leaves the node running. */
-    async rest(): Promise<void> {
-      child.stdin.write("rest\n");
-      await eventually(STEP_MS_MAX, `${name} rests`, () => isResting);
     },
     async stop(): Promise<void> {
       child.stdin.end();
@@ -82,7 +73,7 @@ async function expectAllWork(
   }
 }
 
-export function placeOf({ addresses }: { readonly addresses: readonly string[] }, peers: readonly string[]): number {
+function placeOf({ addresses }: { readonly addresses: readonly string[] }, peers: readonly string[]): number {
   return peers.findIndex((peer) => addresses[0]?.includes(`/${peer.split(":")[1]}/`));
 }
 

@@ -11,6 +11,7 @@ const GET = 4;
 const SCAN = 5;
 const REMOVE_NODE = 10;
 const CURRENT_STATE = 12;
+const EXCHANGE_FEATURES = 29;
 const LINEARIZABLE = 0;
 
 let cluster: ProcessCluster;
@@ -39,6 +40,8 @@ test("a client written from the specifications alone is greeted, writes, reads a
   const [clusterId, nodeId, leader, nodes] = await client.ask(HELLO, ticketRow(cluster.ticket()));
   expect([clusterId, leader]).toEqual([cluster.clusterId, nodeId]);
   expect((nodes as readonly Item[]).length).toBe(3);
+  expect((await refusal(client.ask(GET, "k", LINEARIZABLE))).code).toBe("unauthorized");
+  await client.ask(EXCHANGE_FEATURES, ["largeValues", "writeLevel1"]);
 
   const [sessionId] = await client.ask(OPEN_SESSION);
   const set: Item = [2, "foreign/k", text("v"), false, null];

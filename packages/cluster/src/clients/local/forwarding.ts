@@ -1,10 +1,12 @@
-import type { PeerId, ProtocolHandlers, TransportStream } from "@aspenjs/ports";
+import type { PeerId, ProtocolHandlers, Transport, TransportStream } from "@aspenjs/ports";
 import { PROTOCOL_IDS, protocolLimits } from "@aspenjs/protocol";
 import { operationOf } from "@aspenjs/protocol/internal";
 import type { Clock } from "@aspenjs/runtime";
 import { limits } from "../../limits.ts";
 import { asAspenError } from "../../tasks/background-faults.ts";
-import { TAG_OFFSET, type BorrowedConnections } from "../../compat/borrowed-connections.ts";
+
+/** A request begins with one byte each for the head of its row and its version. Decoding it would slow every write. */
+const TAG_OFFSET = 2;
 
 /** The transport sends a body up to this size in one frame. */
 const SHORT_BYTES_MAX = 65_536;
@@ -12,9 +14,12 @@ const SHORT_BYTES_MAX = 65_536;
 /** A forwarded write expires this much later than its caller's request, so that the caller gets its own timeout. */
 const LATE_MS = 100;
 
-/** Passes the requests and streams of a local client on to a member, over the node's own connection. */
+/**
+ * Passes the requests and streams of a local client on to a member, over the node's own connection. The
+ * member sees all local clients as one, which is sound because each shows an administrator's ticket of this node.
+ */
 export function forwardingTo(
-  transport: BorrowedConnections,
+  transport: Pick<Transport, "request" | "openStream">,
   peerId: PeerId,
   protocol: string,
   clock: Pick<Clock, "nowMs">,

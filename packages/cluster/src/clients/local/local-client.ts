@@ -9,7 +9,6 @@ import { localCallerId } from "../../core/network/local-callers.ts";
 import type { PeerDirectory } from "../../core/network/peer-directory.ts";
 import type { TicketIssuer } from "../../core/tickets/ticket-issuer.ts";
 import { limits } from "../../limits.ts";
-import { borrowConnections, type BorrowedConnections } from "../../compat/borrowed-connections.ts";
 import { forwardingTo } from "./forwarding.ts";
 import { LocalTransport } from "./local-transport.ts";
 
@@ -30,7 +29,6 @@ export type LocalClientOptions = Pick<ConnectClientOptions, "deadlineMs" | "fail
 
 /** The client of the application that runs this node. It is created when the application first asks for its store. */
 export class LocalClient {
-  readonly borrowed: BorrowedConnections;
   readonly #deps: LocalClientDeps;
   readonly #handlers = new Map<string, ProtocolHandlers>();
   #client: CoreClient | undefined;
@@ -39,7 +37,6 @@ export class LocalClient {
 
   constructor(deps: LocalClientDeps) {
     this.#deps = deps;
-    this.borrowed = borrowConnections(deps.transport);
   }
 
   /**
@@ -103,7 +100,7 @@ export class LocalClient {
       throw new AspenError("unavailable", message);
     }
     const forwarded = [...this.#handlers.keys()].map(
-      (name) => [name, forwardingTo(this.borrowed, peerId, name, clock)] as const,
+      (name) => [name, forwardingTo(transport, peerId, name, clock)] as const,
     );
     const callerId = this.#nextCallerId();
     return {
@@ -128,7 +125,6 @@ export class LocalClient {
     const handlers = this.#handlers;
     const transport = new LocalTransport({
       transport: network,
-      borrowed: this.borrowed,
       callerId: this.#nextCallerId(),
       forget,
       handlers,

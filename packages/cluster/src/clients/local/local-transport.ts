@@ -10,14 +10,12 @@ import type {
 } from "@aspenjs/ports";
 import type { Clock, Random } from "@aspenjs/runtime";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
-import type { BorrowedConnections } from "../../compat/borrowed-connections.ts";
 
 type ClientTransport = ConnectClientOptions["transport"];
 
 export interface LocalTransportOptions {
   /** The node's network transport. The node connects it and stops it; this client only borrows it. */
   readonly transport: Transport;
-  readonly borrowed: BorrowedConnections;
   /** The peer id under which the node sees this client. */
   readonly callerId: PeerId;
   /** Called when the connection to the node has ended. */
@@ -95,8 +93,8 @@ export class LocalTransport implements ClientTransport {
     await Promise.all([this.#client.stop(), this.#server.stop()]);
   }
 
-  #to(peerId: PeerId): BorrowedConnections {
-    return peerId === this.#server.localPeerId ? this.#client : this.#options.borrowed;
+  #to(peerId: PeerId): Pick<Transport, "request" | "openStream"> {
+    return peerId === this.#server.localPeerId ? this.#client : this.#options.transport;
   }
 }
 

@@ -13,7 +13,6 @@ import {
 } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { waitAtMost } from "@aspenjs/runtime/internal";
-import { listWithoutPages } from "../../compat/unpaged-documents.ts";
 import type { ShownTicket } from "../../core/tickets/ticket-checker.ts";
 import type { Handlers, RequestContext } from "../../foundation/request-handlers.ts";
 import { assertInTransferScope, assertMayTransfer, isTransferred } from "./catalog/transfer-scope.ts";
@@ -54,8 +53,6 @@ export function documentHandlers(available: DocumentAccessDeps | undefined): Han
       return deps().documents.use(row, (document) => work({ row, document }, request, context));
     };
   return {
-    listDocuments: (_request, { ticket }) =>
-      listWithoutPages((request) => pageDocuments(deps().documents, request, ticket)),
     pageDocuments: (request, { ticket }) => pageDocuments(deps().documents, request, ticket, deps().clock),
     listHeldBack: (_request, { ticket }) => listHeldBack(deps().documents, ticket),
     async createDocument(request, { ticket }) {

@@ -1,6 +1,3 @@
-import type { KeyValueStateMachine } from "@aspenjs/kv";
-import { WRITE_LEVELS } from "@aspenjs/kv/internal";
-
 /**
  * The feature of encrypted session numbers, which only tickets for the same keys can use; see
  * `features/keys/session-numbers.ts`.
@@ -24,10 +21,3 @@ export const MANY_CLIENTS = "manyClients";
  * documents adds `LARGE_VALUES` or `DOCUMENTS`.
  */
 export const FEATURES: readonly string[] = [SESSION_NUMBERS];
-
-/** The highest write level that a node with this state machine supports. */
-export function highestLevelOf(machine: KeyValueStateMachine): number {
-  if (machine.hasExpiryIndex !== true) return WRITE_LEVELS.coordination;
-  if (machine.scanSystem === undefined) return WRITE_LEVELS.writeOrder;
-  return machine.appliesBatches === true ? WRITE_LEVELS.ttlStep : WRITE_LEVELS.documentRows;
-}

@@ -102,7 +102,7 @@ export class PeerClient {
 
   /**
    * Asks a connected member which features it supports.
-   * @throws AspenError as `request`; `isUnknownRequest` holds if the member does not know this message
+   * @throws AspenError as `request`
    */
   listFeatures({ peerId }: NodeRecord): Promise<readonly string[]> {
     return this.request(peerId, { kind: "listFeatures" }, limits.featuresMs);
@@ -123,7 +123,7 @@ export class PeerClient {
 
   /**
    * Asks a member for the progress of verifying its blobs, and optionally starts that.
-   * @throws AspenError as `request`; `isUnknownRequest` holds if the member does not know this message
+   * @throws AspenError as `request`
    */
   verifyBlobs({ peerId }: NodeRecord, isStarting: boolean): Promise<BlobVerification> {
     return this.request(peerId, { kind: "verifyMemberBlobs", isStarting });
@@ -131,7 +131,7 @@ export class PeerClient {
 
   /**
    * Asks a member whether it has a large value of a document.
-   * @throws AspenError as `request`; `isUnknownRequest` holds if the member does not know this message
+   * @throws AspenError as `request`
    */
   hasDocumentContent(
     peerId: PeerId,
@@ -142,7 +142,7 @@ export class PeerClient {
 
   /**
    * Sends a member one message of the comparison of state checksums.
-   * @throws AspenError as `request`; `isUnknownRequest` holds if the member does not know this message
+   * @throws AspenError as `request`
    */
   compare<Message extends ComparisonMessage>(
     { peerId }: NodeRecord,

@@ -93,7 +93,7 @@ test("a node keeps a connection to every other member", () => {
   expect(directory.addressesOfOthers(2).map(({ peerId }) => peerId)).toEqual(["peer-1", "peer-3"]);
 });
 
-const { watch, log, logWrites, values, backup } = PROTOCOL_IDS;
+const { watch, log, retiredLog, values, backup } = PROTOCOL_IDS;
 const NODES = ["peer-2", "peer-3", "admitted"];
 
 /** Node 2 is a member, and node 3 has just been removed. */
@@ -111,7 +111,7 @@ test.each([
     [admission, client, DOCUMENTS_PROTOCOL, PRESENCE_PROTOCOL],
     [...NODES, "client", "reader", "stranger"],
   ],
-  [[watch, log, logWrites, values, backup], ["client"]],
+  [[watch, log, retiredLog, values, backup], ["client"]],
   [[cluster], ["admitted"]],
   [[BLOBS_PROTOCOL], [...NODES, "reader"]],
   [[raft, snapshot, space, ANNOUNCEMENT_PROTOCOL, RELAYED_PROTOCOL], NODES],

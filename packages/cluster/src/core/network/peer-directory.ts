@@ -37,6 +37,11 @@ export class PeerDirectory implements RaftPeers, PeerGate {
    * @internal
    */
   trustsAnnouncements = false;
+  /**
+   * The peers that are too old, or may be. Consensus finds no ids for them, so it neither sends to them nor hears them.
+   * @internal
+   */
+  readonly excluded = new Set<PeerId>();
   #membership: Membership = MEMBERSHIP_EMPTY;
   #nodeIds = new Map<PeerId, NodeId>();
   /** Addresses from the node registry, which may be newer than those of the membership. */
@@ -112,6 +117,7 @@ export class PeerDirectory implements RaftPeers, PeerGate {
   }
 
   nodeIdOf(peerId: PeerId): NodeId | undefined {
+    if (this.#isExcluded(peerId)) return undefined;
     return this.#nodeIds.get(peerId) ?? this.#leaving.get(peerId) ?? this.#admitted.get(peerId);
   }
 
@@ -121,9 +127,13 @@ export class PeerDirectory implements RaftPeers, PeerGate {
    */
   peerIdOf(nodeId: NodeId): PeerId | undefined {
     const record = findNodeRecord(this.#membership, nodeId);
-    if (record !== undefined) return record.peerId;
+    if (record !== undefined) return this.#isExcluded(record.peerId) ? undefined : record.peerId;
     for (const [peerId, known] of [...this.#leaving, ...this.#admitted]) if (known === nodeId) return peerId;
     return undefined;
+  }
+
+  #isExcluded(peerId: PeerId): boolean {
+    return this.excluded.size > 0 && this.excluded.has(peerId);
   }
 
   /** Takes addresses from the node registry. @returns whether any of them has changed */
@@ -204,7 +214,7 @@ export class PeerDirectory implements RaftPeers, PeerGate {
         return true;
       case PROTOCOL_IDS.watch:
       case PROTOCOL_IDS.log:
-      case PROTOCOL_IDS.logWrites:
+      case PROTOCOL_IDS.retiredLog:
       case PROTOCOL_IDS.values:
       case PROTOCOL_IDS.backup:
         return this.#greeted.has(peerId);

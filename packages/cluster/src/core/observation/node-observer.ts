@@ -133,7 +133,7 @@ export class NodeObserver {
       peer.hostName = decodeClusterMessageAnswer("getHostName", response);
     } catch (error) {
       if (!(error instanceof AspenError || error instanceof DecodeError)) throw error;
-      // The member may not know the request. Operators then see its address.
+      // Operators see the address of the member until it responds.
       logger.log("debug", "a member has not told its host name", { nodeId: peer.nodeId, reason: error.message });
     }
   }

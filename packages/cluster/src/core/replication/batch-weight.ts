@@ -1,8 +1,7 @@
 /**
  * Limits how many writes share one log entry, by giving each write a weight. A node applies a log entry without a
  * pause, so one batch must not be more work than one large transaction. The weight of a write is at least the number of
- * keys that it may touch, and at least the number of items that it has in the transaction that `fold-batch.ts` makes
- * for subscribers of `/aspen/log/1`.
+ * keys that it may touch.
  */
 import { limits, type TransactionCommand, type TransactionOperation, type WriteCommand } from "@aspenjs/kv";
 import { unreachable } from "@aspenjs/runtime/internal";
@@ -27,12 +26,11 @@ export function batchWeightOf(write: WriteCommand): number {
     case "deleteMulti":
       return 2 * write.keys.length;
     case "transaction":
-      // The depth starts at 2, because `fold-batch.ts` wraps the whole batch in one outer transaction.
+      // The depth starts at 2, because a follower of the last release may show the batch as one outer transaction.
       return transactionWeight(write, 2);
     // A range deletion gets its own entry, because only the state knows how many keys it touches.
     case "deleteRange":
-    // Lease commands get their own entries, because `fold-batch.ts` shows a batch as a transaction, which has no step
-    // for a lease.
+    // Lease commands get their own entries, because a node of the last release expects none in a batch.
     case "leaseGrant":
     case "leaseRevoke":
       return ALONE;

@@ -12,12 +12,6 @@ function followerGate(error: AspenError): TermGate {
   return gate;
 }
 
-test("KTI3: a follower's read proceeds if its leader does not know the request that waits for it", async () => {
-  const gate = followerGate(new AspenError("invalid_request", "not a message of this protocol"));
-  await gate.readIndex("linearizable");
-  expect(gate.isOpen).toBe(true);
-});
-
 test("KTI3: a follower's read fails, and the gate stays closed, if the leader responds with a validation error", async () => {
   const gate = followerGate(new AspenError("invalid_request", "a lease id is named twice"));
   await expect(gate.readIndex("linearizable")).rejects.toMatchObject({ code: "unavailable" });

@@ -1,7 +1,7 @@
 /** Holds writes and reads back until a new leader has set log time (KTI3). */
 import type { CommandResult } from "@aspenjs/kv";
 import type { NodeRecord, Term } from "@aspenjs/ports";
-import { isUnknownRequest, notLeaderError } from "@aspenjs/protocol/internal";
+import { notLeaderError } from "@aspenjs/protocol/internal";
 import type { RaftNode } from "@aspenjs/raft";
 import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../../limits.ts";
@@ -119,12 +119,9 @@ export class TermGate implements Proposer {
     } catch (cause) {
       // After a timeout the caller begins its read again, which fails if the leader is gone.
       if (AspenError.isCode(cause, "timeout")) return;
-      // A leader that does not know the request has no gate, and so serves already. Any other error fails the read.
-      if (!isUnknownRequest(cause)) {
-        throw new AspenError("unavailable", `the new leader does not serve yet: ${asAspenError(cause).message}`, {
-          cause,
-        });
-      }
+      throw new AspenError("unavailable", `the new leader does not serve yet: ${asAspenError(cause).message}`, {
+        cause,
+      });
     }
     if (term === this.#term) this.#openTerm = term;
   }

@@ -80,14 +80,6 @@ export class WriteLevelKeeper {
     return level <= writeLevelIn(this.#deps.state.machine);
   }
 
-  async require(_level: number): Promise<void> {
-    await this.#deps.state.freshen("linearizable");
-  }
-
-  bootstrap(_members: readonly NodeRecord[], writeFirstEntry: () => Promise<void>): Promise<void> {
-    return writeFirstEntry();
-  }
-
   /**
    * Asks a connected node that is to become a member whether it supports the cluster's write level, without which it
    * must not join (KWL3).

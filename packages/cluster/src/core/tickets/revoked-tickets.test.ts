@@ -89,13 +89,13 @@ describe("a full list", () => {
     expect(await startNode(NOW_MS, [NEW]).revoke(forGood(max))).toBe(1);
   });
 
-  test("KTK5: has room after a rotation by an earlier release", async () => {
+  test("KTK5: has room after a rotation without a checkpoint", async () => {
     await begin();
     await finish();
     expect(await startNode(NOW_MS, [NEW]).revoke(forGood(max))).toBe(1);
   });
 
-  test("KTK5: stays if it may have got tickets of the new secret during a rotation by an earlier release", async () => {
+  test("KTK5: stays if it may have got tickets of the new secret during a rotation without a checkpoint", async () => {
     await begin();
     await startNode(NOW_MS, [OLD, NEW]).revoke(forGood(7));
     await finish();

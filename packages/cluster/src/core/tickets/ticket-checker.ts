@@ -6,8 +6,8 @@
  * KV1  A ticket is valid while it has not expired, is not revoked, and the secret that signed it is valid. On an open
  *      connection of a member or of a local caller, it outlasts its secret, because they can get a new one at any time.
  * KV2  When a ticket is no longer valid, the connections that showed it end, and with them their streams.
- * KV3  The features of a client belong to its connection. They last until it ends, whatever is sent on it later, because
- *      several callers share the connection of a member.
+ * KV3  A client is served only after it has shown that it is not too old. That lasts until its connection ends, whatever
+ *      is sent on it later, because several callers share the connection of a member.
  * KV9  A ticket that names a founding id is valid only in the cluster with that id. A node that does not know its own
  *      founding id yet lets such a ticket read only the status of nodes.
  */
@@ -38,14 +38,7 @@ export interface TicketCheckerDeps {
   readonly logger: Logger;
 }
 
-interface ClientFeatures {
-  /** The client has announced that it can read references to blobs. */
-  readonly knowsLargeValues?: boolean;
-  /** The client can decode the commands of this write level. Default 0. */
-  readonly writeLevel?: number;
-}
-
-export interface ShownTicket extends ClientTicket, ClientFeatures {
+export interface ShownTicket extends ClientTicket {
   /** The name of the cluster secret that signed the ticket. */
   readonly secretName: string;
 }
@@ -56,6 +49,8 @@ type Refusal = TicketRefusal | "otherFounding";
 export class TicketChecker {
   readonly #deps: TicketCheckerDeps;
   readonly #shown = new Map<PeerId, ShownTicket>();
+  /** The connections whose clients have shown that they are not too old (KV3). */
+  readonly #current = new Set<PeerId>();
   /** Cancels the timer of the next periodic check. The timer is set while any client is connected. */
   #cancelCheck: CancelTimer | undefined;
   /** The revocations that all connections were last checked against. */
@@ -91,7 +86,7 @@ export class TicketChecker {
 
   /** Stores the ticket of a connection, so that its later requests are checked against it. */
   remember(peerId: PeerId, ticket: ShownTicket): void {
-    this.#shown.set(peerId, { ...ticket, ...this.featuresOf(peerId) });
+    this.#shown.set(peerId, ticket);
     this.#checkLater();
   }
 
@@ -105,25 +100,18 @@ export class TicketChecker {
     return ticket;
   }
 
-  /** What the client of this connection has announced. It does not check the ticket. */
-  featuresOf(peerId: PeerId): Required<ClientFeatures> {
-    const { knowsLargeValues = false, writeLevel = 0 } = this.#shown.get(peerId) ?? {};
-    return { knowsLargeValues, writeLevel };
+  /** Whether the client of this connection has shown that it is not too old. It does not check the ticket. */
+  isCurrent(peerId: PeerId): boolean {
+    return this.#current.has(peerId);
   }
 
-  /** Adds to the features of the connection (KV3). */
-  noteFeatures(peerId: PeerId, { knowsLargeValues, writeLevel }: Required<ClientFeatures>): void {
-    const ticket = this.#shown.get(peerId);
-    if (ticket === undefined) return;
-    this.#shown.set(peerId, {
-      ...ticket,
-      knowsLargeValues: knowsLargeValues || ticket.knowsLargeValues === true,
-      writeLevel: Math.max(writeLevel, ticket.writeLevel ?? 0),
-    });
+  noteCurrent(peerId: PeerId): void {
+    this.#current.add(peerId);
   }
 
   forget(peerId: PeerId): void {
     this.#shown.delete(peerId);
+    this.#current.delete(peerId);
   }
 
   /** Disconnects the clients whose tickets are no longer valid, which also ends their streams (KV2). */
@@ -166,6 +154,7 @@ export class TicketChecker {
     this.#cancelCheck?.();
     this.#cancelCheck = undefined;
     this.#shown.clear();
+    this.#current.clear();
   }
 
   /** Tries every valid secret: the signature tells which of them made the ticket. */

@@ -1,4 +1,3 @@
-import { awaitLeaderHandler } from "../../compat/await-leader.ts";
 import type { Feature, Needs } from "../../foundation/feature.ts";
 import { KeySweeper } from "./key-sweeper.ts";
 import { OverdueKeys } from "./overdue-keys.ts";
@@ -15,14 +14,12 @@ export function expiryFeature(
 
   const endOverdueKeys = (): Promise<void> => overdue.end(ALL_KEYS);
 
-  const awaitLeader = awaitLeaderHandler(gate, endOverdueKeys);
-
   const feature = {
     name: "expiry",
     // With a test's clock, `LeaseKeeper` ends keys too, exactly on time.
     leaderDuty: (term) => (node.testClock === undefined ? sweeper.beginTerm(term) : undefined),
     onApplied: () => sweeper.plan(),
-    peerHandlers: { endOverdue: ({ leaseIds }) => overdue.endAsLeader(leaseIds), awaitLeader },
+    peerHandlers: { endOverdue: ({ leaseIds }) => overdue.endAsLeader(leaseIds) },
   } satisfies Feature;
   return { ...feature, overdue, endOverdueKeys };
 }

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { logTimeBoundMs } from "./leader-time.ts";
 
-const responded = { kind: "responded", term: 3, logTimeMs: 5_000, askedMs: 100 } as const;
+const responded = { term: 3, logTimeMs: 5_000, askedMs: 100 } as const;
 const now = { term: 3, nowMs: 1_100, appliedLogTimeMs: 5_500 };
 
 test("the bound counts on from the question, a little faster than the follower's clock", () => {
@@ -12,9 +12,4 @@ test("the leader must be asked in a new term, and after a jump of log time", () 
   expect(logTimeBoundMs(undefined, now)).toBe(Infinity);
   expect(logTimeBoundMs(responded, { ...now, term: 4 })).toBe(Infinity);
   expect(logTimeBoundMs(responded, { ...now, appliedLogTimeMs: 6_012 })).toBe(Infinity);
-});
-
-test("no key counts as overdue under a leader that cannot end it", () => {
-  expect(logTimeBoundMs({ kind: "unsupported", term: 3 }, now)).toBe(-Infinity);
-  expect(logTimeBoundMs({ kind: "unsupported", term: 2 }, now)).toBe(Infinity);
 });

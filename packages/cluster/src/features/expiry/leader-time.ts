@@ -10,10 +10,12 @@ import type { Term } from "@aspenjs/ports";
 
 const RATE = 1.01;
 
-export type LeaderTime =
-  /** The leader of this term does not know `endOverdue`, and so cannot end keys for a follower. */
-  | { readonly kind: "unsupported"; readonly term: Term }
-  | { readonly kind: "responded"; readonly term: Term; readonly logTimeMs: number; readonly askedMs: number };
+/** The log time that the leader of a term has sent, and when the follower asked for it. */
+export interface LeaderTime {
+  readonly term: Term;
+  readonly logTimeMs: number;
+  readonly askedMs: number;
+}
 
 export interface FollowerNow {
   readonly term: Term;
@@ -21,10 +23,9 @@ export interface FollowerNow {
   readonly appliedLogTimeMs: number;
 }
 
-/** Returns the bound. It is `Infinity` if the leader must be asked first, and `-Infinity` if it cannot be. */
+/** Returns the bound. It is `Infinity` if the leader must be asked first. */
 export function logTimeBoundMs(known: LeaderTime | undefined, { term, nowMs, appliedLogTimeMs }: FollowerNow): number {
   if (known?.term !== term) return Infinity;
-  if (known.kind === "unsupported") return -Infinity;
   // The leader has rounded its response down.
   const boundMs = known.logTimeMs + 1 + RATE * (nowMs - known.askedMs);
   // An entry from beyond the bound shows that log time has jumped, or that this machine was suspended.

@@ -9,7 +9,7 @@
  */
 import type { KeyValueEntry, LeaseId, ReadConsistency, WriteCommand } from "@aspenjs/kv";
 import type { NodeRecord } from "@aspenjs/ports";
-import { isUnknownRequest, notLeaderError } from "@aspenjs/protocol/internal";
+import { notLeaderError } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import type { Needs } from "../../foundation/feature.ts";
 import { asAspenError } from "../../tasks/background-faults.ts";
@@ -169,23 +169,14 @@ export class OverdueKeys {
 
   /**
    * Asks the leader to end these leases, and notes its log time. It resolves only when the leader serves.
-   * @throws AspenError as `PeerClient.request`; `isUnknownRequest` holds if the leader knows neither request
+   * @throws AspenError as `PeerClient.request`
    */
   async askLeader({ peerId }: NodeRecord, leaseIds: readonly LeaseId[]): Promise<void> {
     const { gate, peers, clock } = this.#deps;
     const { term } = gate;
     const askedMs = clock.nowMs();
-    let known: LeaderTime;
-    try {
-      const logTimeMs = await peers.request(peerId, { kind: "endOverdue", leaseIds });
-      known = { kind: "responded", term, logTimeMs, askedMs };
-    } catch (error) {
-      if (!isUnknownRequest(error)) throw error;
-      known = { kind: "unsupported", term };
-    }
-    if (term === gate.term) this.#leaderTime = known;
-    // A leader that does not know `endOverdue` deletes all overdue keys before it serves.
-    if (known.kind === "unsupported") await peers.request(peerId, { kind: "awaitLeader" });
+    const logTimeMs = await peers.request(peerId, { kind: "endOverdue", leaseIds });
+    if (term === gate.term) this.#leaderTime = { term, logTimeMs, askedMs };
   }
 
   #proposeCounted<Result>(command: WriteCommand, propose: () => Promise<Result>): Promise<Result> {
@@ -195,7 +186,7 @@ export class OverdueKeys {
     return result;
   }
 
-  /** The leader's log time, or at a follower an upper bound of it. See `logTimeBoundMs` for the infinite values. */
+  /** The leader's log time, or at a follower an upper bound of it. See `logTimeBoundMs` for the infinite value. */
   #logTimeBoundMs(): number {
     const { gate, state, logClock, clock } = this.#deps;
     if (gate.isLeading) return gate.isServing() ? logClock.nowMs() : Infinity;

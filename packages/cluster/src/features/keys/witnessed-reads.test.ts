@@ -1,5 +1,5 @@
-import { limits } from "@aspenjs/kv";
 import { clientTicketBytes, decodeClientAnswer, encodeClientCall, PROTOCOL_IDS } from "@aspenjs/protocol";
+import { CLIENT_FEATURES } from "@aspenjs/protocol/internal";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { MemoryCluster } from "../../../test/memory-cluster.ts";
 
@@ -15,11 +15,11 @@ beforeEach(async () => {
 
 afterEach(() => cluster.close());
 
-function set(client, key, byte, byteLength = 1) {
-  return client.store.write({ kind: "set", key, value: new Uint8Array(byteLength).fill(byte) });
+function set(client, key, byte) {
+  return client.store.write({ kind: "set", key, value: Uint8Array.of(byte) });
 }
 
-/** Sends requests as they are, without the features of the current client. */
+/** Sends requests as they are. */
 async function rawClient(nodeId, ticket = {}) {
   const gate = { mayConnect: () => true, mayUse: () => true };
   const transport = cluster.network.createTransport(`raw-${nodeId}`, { gate });
@@ -30,6 +30,7 @@ async function rawClient(nodeId, ticket = {}) {
     return decodeClientAnswer(request.kind, await transport.request(peerId, PROTOCOL_IDS.client, body, LATER));
   };
   await ask({ kind: "hello", ticket: clientTicketBytes(cluster.ticket(ticket)).bytes });
+  await ask({ kind: "exchangeFeatures", features: CLIENT_FEATURES });
   return ask;
 }
 
@@ -62,10 +63,8 @@ test("without witnesses, a leader that is cut off does not respond", async () =>
 });
 
 test("a read with witnesses is rejected wherever a get is", async () => {
-  await set(await cluster.connect(), "app/large", 2, limits.valueBytesMax + 1);
   const leader = await rawClient(1, { access: "read", keyPrefixes: ["app/"] });
   await expect(leader(getWitnessed("a", "peer-2"))).rejects.toMatchObject({ code: "forbidden" });
-  await expect(leader(getWitnessed("app/large", "peer-2"))).rejects.toMatchObject({ code: "unsupported" });
   const unlimited = await rawClient(2);
   await expect(unlimited(getWitnessed("\0session-key", "peer-1"))).rejects.toMatchObject({ retryable: false });
 });

@@ -1,17 +1,17 @@
 import type { BackupStatus, BlobRepairs, NodeObservation, StateDetails } from "@aspenjs/kv";
-import { writeLevelFeatures, writeLevelOfFeatures, type NodeSummary } from "@aspenjs/kv/internal";
+import { WRITE_LEVEL_MAX, writeLevelFeatures, type NodeSummary } from "@aspenjs/kv/internal";
 import type { NodeId } from "@aspenjs/ports";
 import {
   BACKUP_TASKS,
   backupLimits,
+  CLIENT_FEATURES,
   foundingFeatures,
-  LARGE_VALUES,
   WITNESSED_READS,
   WRITE_BATCHES,
 } from "@aspenjs/protocol/internal";
 import type { Logger } from "@aspenjs/runtime";
 import type { ClientEntrance } from "../../clients/client-entrance.ts";
-import { highestLevelOf, MANY_CLIENTS } from "../../core/network/features.ts";
+import { MANY_CLIENTS } from "../../core/network/features.ts";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import type { SpaceGuard } from "../../core/space/space-guard.ts";
 import type { TicketChecker } from "../../core/tickets/ticket-checker.ts";
@@ -70,9 +70,8 @@ export function nodeHandlers(deps: NodeHandlerDeps): Handlers<"nodes"> {
   const { inlineValueBytesMax } = config;
   return {
     exchangeFeatures({ features }, { incoming }) {
-      const knowsLargeValues = features.includes(LARGE_VALUES);
-      tickets.noteFeatures(incoming.peerId, { knowsLargeValues, writeLevel: writeLevelOfFeatures(features) });
-      const writes = writeLevelFeatures(highestLevelOf(state.machine));
+      if (CLIENT_FEATURES.every((name) => features.includes(name))) tickets.noteCurrent(incoming.peerId);
+      const writes = writeLevelFeatures(WRITE_LEVEL_MAX);
       const advice = clients.connected.isOneOfMany(incoming.peerId) ? [MANY_CLIENTS] : [];
       const founding = foundingFeatures(deps.foundingId.value);
       return {
@@ -80,7 +79,6 @@ export function nodeHandlers(deps: NodeHandlerDeps): Handlers<"nodes"> {
         inlineValueBytesMax,
       };
     },
-    observe: () => observe(),
     observeLinks: () => observe(),
     listNodes: () => registry.list(),
     activity: () => clients.activity.describe(),

@@ -1,4 +1,3 @@
-import type { PeerId } from "@aspenjs/ports";
 import { LOG_STREAM, WATCH_STREAM } from "@aspenjs/protocol/internal";
 import type { ClientEntrance } from "../../clients/client-entrance.ts";
 import type { Needs } from "../../foundation/feature.ts";
@@ -9,14 +8,7 @@ import { serveWatches } from "./watch/watch-service.ts";
 
 /** Adds watches and log subscriptions to a node. */
 export function watchesFeature(
-  {
-    raft,
-    state,
-    tickets,
-    config,
-    clock,
-    peerLogger,
-  }: Needs<"raft" | "state" | "tickets" | "config" | "clock" | "peerLogger">,
+  { raft, state, config, clock, peerLogger }: Needs<"raft" | "state" | "config" | "clock" | "peerLogger">,
   { clients }: { clients: ClientEntrance },
 ) {
   const { local: transport, access, openWatches } = clients;
@@ -24,8 +16,6 @@ export function watchesFeature(
   const log = new LogFeed(raft);
   const freshen = () => state.freshen("linearizable").catch(clients.reject);
   const hasLeader = () => raft.view.leader !== undefined;
-  // This must not throw for a client that has just left, because the hub asks while it hands a change to all watchers.
-  const knowsLargeValues = (peerId: PeerId) => tickets.featuresOf(peerId).knowsLargeValues;
   serveWatches({
     transport,
     hub: watches,
@@ -33,7 +23,6 @@ export function watchesFeature(
     clock,
     logger: peerLogger.child({ part: "watch" }),
     authorize: (peerId, filter) => access.authorizeStream(WATCH_STREAM, peerId, filter).id,
-    knowsLargeValues,
     freshRevision: async () => (await freshen()).revision,
     hasLeader,
     queueBytesMax: config.watchQueueBytesMax,
@@ -47,8 +36,6 @@ export function watchesFeature(
       const { keyPrefixes } = access.authorizeStream(LOG_STREAM, peerId, asked);
       return asked.length === 0 ? keyPrefixes : asked;
     },
-    knowsLargeValues,
-    isEarlierClient: (peerId) => tickets.featuresOf(peerId).writeLevel === 0,
     freshIndex: async () => (await freshen()).appliedState.lastApplied.index,
     committedIndex: () => raft.view.committed,
     hasLeader,

@@ -35,7 +35,7 @@ test.each([2, 3, 4, 5])(
   },
 );
 
-test("KTI5: a record of release 0.4.0, which has no trusted offset, tells a correction from a night", () => {
+test("KTI5: a record without a trusted offset tells a correction from a night", () => {
   const hours = (...offsets) => offsets.map((offset, index) => [index + 1, offset * HOUR_MS]);
   const record = { offsetsMs: new Map(hours(-2, 0, 0)), trustedOffsetMs: undefined };
   const readings = new Map(hours(8, 10, 8).map(([nodeId, offsetMs]) => [nodeId, exactly(offsetMs)]));

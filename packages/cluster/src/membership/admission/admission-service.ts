@@ -32,6 +32,8 @@ export interface AdmissionDeps {
   readonly random: Random;
   readonly logger: Logger;
   readonly onAdmitted: (peerId: PeerId) => void;
+  /** Called when a client has proved the secret, and has asked which cluster this is. */
+  readonly onIdentified?: (peerId: PeerId) => void;
   /** Called once per connection, when the peer has admitted this node too, and therefore accepts its messages. */
   readonly onMutuallyAdmitted: (peerId: PeerId) => void;
   /**
@@ -212,6 +214,7 @@ export class AdmissionService {
     }
     if (request.kind === "identify") {
       // The peer is a client. It is not admitted, so formation never takes it for an instance.
+      this.#deps.onIdentified?.(peerId);
       return encodeAdmissionAnswer({ kind: "identify", clusterId: identity.clusterId, foundingId: foundingId.value });
     }
     this.#proved.add(peerId);

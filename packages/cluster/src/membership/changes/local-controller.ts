@@ -59,7 +59,7 @@ export interface LocalControllerDeps {
   readonly agreement: BootstrapAgreement;
   readonly foundingId: Pick<FoundingId, "ensure">;
   readonly software?: NodeSoftware | undefined;
-  readonly writeLevel: Pick<WriteLevelKeeper, "bootstrap" | "checkNewMember">;
+  readonly writeLevel: Pick<WriteLevelKeeper, "checkNewMember">;
   readonly roster: Pick<InstanceRoster, "isPermanentLearner">;
   readonly transport?: Pick<Transport, "addresses">;
 }
@@ -168,14 +168,12 @@ export class LocalController implements ClusterController {
     const refusal = await agreement.agree(membership);
     if (refusal !== undefined) throw new AspenError("already_initialized", refusal);
     for (const record of others) await peers.prepareMember(record, membership);
-    await this.#deps.writeLevel.bootstrap(membership.nodes, async () => {
-      agreement.assertAgreed(membership);
-      await raft.bootstrap(membershipOf(membership.voters.slice(0, voterCount), membership.voters, members));
-      // A lone initiator elects itself at once and then applies an entry, so waiting for that entry is faster than
-      // polling.
-      const applied = others.length === 0 ? () => nextApply.wait() : undefined;
-      await this.#waitUntil(deadlineOf(options), "a leader is elected", () => raft.view.leader, applied);
-    });
+    agreement.assertAgreed(membership);
+    await raft.bootstrap(membershipOf(membership.voters.slice(0, voterCount), membership.voters, members));
+    // A lone initiator elects itself at once and then applies an entry, so waiting for that entry is faster than
+    // polling.
+    const applied = others.length === 0 ? () => nextApply.wait() : undefined;
+    await this.#waitUntil(deadlineOf(options), "a leader is elected", () => raft.view.leader, applied);
     // The founding id is stored before `init` returns, so that a ticket that this node issues next names it. If another
     // node leads, that node stores the id.
     if (storesFoundingIdAtOnce(this.#deps.software)) {

@@ -12,7 +12,6 @@ import { isMember, type Membership, type NodeId, type NodeRecord, type PeerId, t
 import { DOCUMENT_CATALOG_KEY, LARGE_VALUE_MEMBERS_KEY } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { abandonedError, throwIfAborted, waitAtMost } from "@aspenjs/runtime/internal";
-import { FETCHES_CONTENT } from "../../core/network/features.ts";
 import { isQuorum } from "../../core/secrets/rotation-steps.ts";
 import type { Needs } from "../../foundation/feature.ts";
 import { asAspenError } from "../../tasks/background-faults.ts";
@@ -214,7 +213,9 @@ export class MemberContent {
       let isAway = nodeId !== this.#deps.nodeId;
       try {
         if (!isAway) await withinDeadline(clock, { deadlineMs }, "fetching", () => this.fetch({ voters }));
-        else if ((await peers.listFeatures(member)).includes(FETCHES_CONTENT)) {
+        else {
+          // A cheap request first tells a member that is away from one that is still fetching.
+          await peers.listFeatures(member);
           isAway = false;
           await peers.request(peerId, { kind: "fetchContent", voters }, deadlineMs);
         }

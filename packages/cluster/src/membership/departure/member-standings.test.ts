@@ -111,7 +111,7 @@ test.each([
   ["closes too", async () => true, "closing"],
   ["stays", async () => false, "staying"],
   [
-    "has an earlier release",
+    "rejects the request",
     () => Promise.reject(new AspenError("invalid_request", "not a message of this protocol")),
     "staying",
   ],

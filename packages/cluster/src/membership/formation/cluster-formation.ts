@@ -2,6 +2,7 @@ import { limits as apiLimits } from "@aspenjs/kv";
 import type { NodeRecord } from "@aspenjs/ports";
 import { AspenError, type Clock } from "@aspenjs/runtime";
 import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
+import type { ReleaseCheck } from "../../core/network/release-check.ts";
 import type { Needs } from "../../foundation/feature.ts";
 import { limits } from "../../limits.ts";
 import type { BootstrapAgreement } from "../bootstrap/bootstrap-agreement.ts";
@@ -22,6 +23,7 @@ import { AGREED, type Announcement } from "./voter-plan.ts";
 
 export interface ClusterFormationDeps extends Needs<"raft" | "nextApply" | "config" | "clock" | "logger"> {
   readonly pollScheduler?: Pick<Clock, "setTimer">;
+  readonly releases?: Pick<ReleaseCheck, "problem">;
   readonly survey: MemberSurvey;
   readonly view: () => FormationView;
   readonly calls: Pick<LeaderCalls, "announce">;
@@ -84,12 +86,20 @@ export class ClusterFormation {
   /** What keeps this node from being ready, or `undefined` if it is ready, or `run` was not called. */
   get waitingFor(): string | undefined {
     const { state } = this;
+    const problem = this.#releaseProblem;
+    if (problem !== undefined) return problem;
     if (state === undefined) return this.#isForming ? "it has only just started" : undefined;
     if (state.kind === "ready") return undefined;
     if (state.kind !== "refused") return state.reason;
     // The attempt to form or join a cluster was refused and is not repeated, so the state stays "refused". An operator
     // can still add this node to a cluster by hand. The node then has a list of members, and the old error is not reported.
     return this.#deps.view().membership === undefined ? state.error.message : undefined;
+  }
+
+  /** Says which node is too old, while this node has no leader. No other reason to wait matters then (KRC1). */
+  get #releaseProblem(): string | undefined {
+    const problem = this.#deps.releases?.problem;
+    return problem !== undefined && this.#deps.raft.view.leader === undefined ? problem : undefined;
   }
 
   /** Resolves when the node can be used. Only the first call starts anything. */
@@ -114,7 +124,7 @@ export class ClusterFormation {
       voters: view.voters ?? (config.isPromotingLearners ? apiLimits.peersMax : undefined),
       unlisted: unlistedMembers(view),
       isNew: this.isNew,
-      // The request to leave lacks `isPermanentLearner`, so that a leader that cannot decode that field can consent too.
+      // The request to leave lacks `isPermanentLearner`, because the leader must not wait to record the mark then.
       ...(view.isPermanentLearner === true && !this.#stopping.signal.aborted && { isPermanentLearner: true }),
     });
   }
@@ -147,11 +157,12 @@ export class ClusterFormation {
         await sleep(clock, limits.refusalLingerMs, signal);
         throw state.error;
       }
-      if (state.reason !== lastReason) {
-        logger.log("info", "waiting for the cluster", { reason: state.reason });
-        onWaiting(state.reason);
+      const reason = this.#releaseProblem ?? state.reason;
+      if (reason !== lastReason) {
+        logger.log("info", "waiting for the cluster", { reason });
+        onWaiting(reason);
       }
-      lastReason = state.reason;
+      lastReason = reason;
       const isAskingAll = state.kind === "bootstrapping" || state.kind === "joining";
       // A lone node waits only for its own election, which ends with an applied entry. A node with peers only polls,
       // because it would otherwise ask the leader again after every entry.

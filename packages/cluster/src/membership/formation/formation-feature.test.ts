@@ -38,6 +38,7 @@ function setUp(membership, parts = {}) {
       noteDescribed: mockFunction(),
     },
     peers: { describe: async ({ peerId }) => ({ ...recordOf(2), peerId, isInitialized: true }) },
+    releases: { check: async () => {}, assertNotRefused() {} },
     nextApply: { wait: () => undefined, noteApplied: mockFunction() },
     clock,
     logger: SILENT_LOGGER,
@@ -51,7 +52,7 @@ function setUp(membership, parts = {}) {
     },
     controller: { addLearner: mockFunction(async () => "added"), init: mockFunction(() => Promise.reject(DOWN)) },
     agreement: { agree: mockFunction(async () => undefined) },
-    standings: { noteClosing: mockFunction() },
+    standings: {},
     observer: { silentPeers: [] },
   };
   const feature = formationFeature(node, uses);
@@ -84,7 +85,7 @@ test.each([
   async ({ own, clusterId = "ours", membership = THREE, refusal, response, isAsked }) => {
     const { handlers, agreement } = setUp(own);
     agreement.agree.mockResolvedValue(refusal);
-    expect(await handlers.prepareInit({ clusterId, membership })).toMatchObject(response);
+    expect(await handlers.prepareInit({ clusterId, membership }, { peerId: "peer-2" })).toMatchObject(response);
     expect(agreement.agree.mock.calls).toEqual(isAsked ? [[membership]] : []);
   },
 );
@@ -109,21 +110,6 @@ test.each([
   "MF1: a node confirms hasOnlyName only if its list consists of exactly that name (discovery: %j)",
   (discovery, hasOnlyName) => {
     expect(setUp(undefined, { discovery }).handlers.hasOnlyName({ addresses: ["/app"] })).toBe(hasOnlyName);
-  },
-);
-
-test.each([
-  ["leaving", "peer-2", [["peer-2"]]],
-  ["leaving", "peer-3", []],
-  ["complete", "peer-2", []],
-])(
-  "an announcement marks an instance as closing only if it says leaving and is not forwarded (%s, sent by %s)",
-  async (phase, peerId, expected) => {
-    const { handlers, standings } = setUp(THREE);
-    await expect(handlers.announceCopy({ phase, node: recordOf(2) }, { peerId })).rejects.toMatchObject({
-      code: "unavailable",
-    });
-    expect(standings.noteClosing.mock.calls).toEqual(expected);
   },
 );
 

@@ -1,9 +1,5 @@
-import type { PeerId } from "@aspenjs/ports";
 import type { PrepareInitAnswer, PrepareInitMessage } from "@aspenjs/protocol/internal";
-import type { ClientEntrance } from "../../clients/client-entrance.ts";
-import { impliesClosing } from "../../compat/formation/earlier-instances.ts";
 import type { NodeObserver } from "../../core/observation/node-observer.ts";
-import type { WriteLevelKeeper } from "../../core/replication/write-level-keeper.ts";
 import type { Feature, Needs } from "../../foundation/feature.ts";
 import { isInitialized, recordOf } from "../../foundation/node-parts.ts";
 import type { NodeWarnings } from "../../foundation/node-warnings.ts";
@@ -28,17 +24,17 @@ import { VoterKeeper } from "./voter-keeper.ts";
 
 type FormationNeeds = Needs<"nodeId" | "identity" | "identityStore" | "discovery" | "state" | "config" | "software"> &
   PeerRecords &
-  Needs<"raft" | "transport" | "directory" | "peers" | "faults" | "nextApply" | "random" | "clock" | "logger">;
+  Needs<
+    "raft" | "transport" | "directory" | "peers" | "releases" | "faults" | "nextApply" | "random" | "clock" | "logger"
+  >;
 
 interface Uses {
-  readonly clients: ClientEntrance;
   readonly registry: RegistryKeeper;
   readonly controller: LocalController;
   readonly content: MemberContent;
   readonly observer: NodeObserver | undefined;
   readonly agreement: BootstrapAgreement;
-  readonly standings: { readonly hasJustLostMember: boolean; noteClosing(peerId: PeerId): void };
-  readonly writeLevel: WriteLevelKeeper;
+  readonly standings: { readonly hasJustLostMember: boolean };
   readonly warnings: NodeWarnings;
   readonly guard?: BootstrapGuard | undefined;
 }
@@ -46,7 +42,7 @@ interface Uses {
 /** Adds formation to a node: it bootstraps or joins a cluster, and stays a member. */
 export function formationFeature(node: FormationNeeds, uses: Uses) {
   const { discovery } = node;
-  const { clients, controller, agreement } = uses;
+  const { controller, agreement } = uses;
   const logger = node.logger.child({ part: "formation" });
   const survey = createSurvey(node);
   const search = createSearch(node, survey);
@@ -63,7 +59,7 @@ export function formationFeature(node: FormationNeeds, uses: Uses) {
     survivor: otherClusters.survivor,
     hasNewNode: survey.hasNewNode,
   });
-  const calls = new LeaderCalls({ ...node, view, keeper: () => keeper, clients });
+  const calls = new LeaderCalls({ ...node, view, keeper: () => keeper });
   const formation = new ClusterFormation({ ...node, ...uses, survey, view, calls, otherClusters, logger });
   const bootstrap = createBootstrap(node, uses);
   const feature = {
@@ -82,9 +78,10 @@ export function formationFeature(node: FormationNeeds, uses: Uses) {
     peerHandlers: {
       ...descriptionHandlers(node, foundingId, otherClusters),
       hasOnlyName: ({ addresses }) => addresses.join() === discovery?.members?.join(),
-      prepareInit: (message) => prepareMember(node, agreement, message),
+      prepareInit: (message, { peerId }) =>
+        node.releases.check(peerId).then(() => prepareMember(node, agreement, message)),
       announceCopy: (message, { peerId }) => {
-        if (impliesClosing(message, peerId)) uses.standings.noteClosing(peerId);
+        node.releases.assertNotRefused(peerId);
         return calls.receive(message, peerId);
       },
       joinAsLearner: (message, { peerId }) => {

@@ -1,9 +1,8 @@
-import { ClusterSecret, encodeClientAnswer, encodeClientTicket } from "@aspenjs/protocol";
 import { leaderHintOf, notMemberError } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { empty, strangerOf, viewOf, withLog } from "../../../test/formation-views.ts";
-import { addressOf, membershipOf, peerOf, recordOf } from "../../../test/member-fakes.ts";
+import { membershipOf, peerOf, recordOf } from "../../../test/member-fakes.ts";
 import { mockFunction } from "../../../test/mock-function.ts";
 import { limits } from "../../limits.ts";
 import { LeaderCalls, namesMissingVoters } from "./leader-calls.ts";
@@ -12,7 +11,6 @@ const DOWN = new AspenError("unavailable", "down");
 const FEW = new AspenError("unavailable", "few", { details: { missingVoters: true } });
 const FINAL = new AspenError("forbidden", "never");
 const DENIAL = notMemberError();
-const UNKNOWN = new AspenError("invalid_request", "not a message of this protocol");
 const INVALID = new AspenError("invalid_request", "another peer responds at its address");
 const announcementOf = (nodeId, fields) => ({ node: recordOf(nodeId), phase: "complete", unlisted: [], ...fields });
 
@@ -26,7 +24,6 @@ function setUp({ reports = [], responses = {}, role = "follower", leader, ...fie
     if (response instanceof Error) throw response;
     return response;
   };
-  const client = { cluster: { promoteLearner: mockFunction() }, close: mockFunction() };
   const keeper = { isOver: false, receive: mockFunction(async () => ({ kind: "wait", reason: "later" })) };
   const deps = {
     raft: { view: { role, leader } },
@@ -36,14 +33,13 @@ function setUp({ reports = [], responses = {}, role = "follower", leader, ...fie
       isMember: (peerId) => membership.nodes.some((node) => node.peerId === peerId),
     },
     transport: { connectedPeers: ["peer-2", "peer-3"] },
-    peers: { request: mockFunction(request), joinAsLearner: mockFunction() },
+    peers: { request: mockFunction(request) },
     knownPeers: { note: mockFunction() },
-    clients: { local: { createClient: () => client } },
     keeper: mockFunction(() => keeper),
   };
   const calls = new LeaderCalls({ ...deps, view: () => view, clock });
   const asked = () => deps.peers.request.mock.calls.map(([peerId]) => peerId);
-  return { ...deps, view, clock, client, calls, asked };
+  return { ...deps, view, clock, calls, asked };
 }
 
 const denied = (isOwnCluster, nodeId) => ({ kind: "denied", isOwnCluster, by: `host-${nodeId}:7600` });
@@ -123,7 +119,6 @@ test.each([
   ["a stranger speaks for another node", { role: "leader", leader: 1 }, 5, "forbidden", undefined],
   ["no leader is known", {}, 4, "unavailable", undefined],
   ["the message was forwarded once", { leader: 3 }, 2, "not_leader", 3],
-  ["the leader takes no forwarded messages", { leader: 3, responses: { 3: FINAL } }, 4, "not_leader", 3],
   ["the leader denies the membership", { leader: 3, responses: { 3: DENIAL } }, 4, "forbidden", undefined],
 ])("the announcement of node 4 fails if %s", async (_name, scene, sender, code, hint) => {
   const error = await setUp(scene)
@@ -157,62 +152,4 @@ test("the missing voters are named only for a moment after they are back", () =>
   expect(namesMissingVoters(calls.explain(DOWN))).toBe(true);
   clock.timeMs += limits.pollMs;
   expect(calls.explain(DOWN)).toBe(DOWN);
-});
-
-test.each([
-  ["a vote is free", [2, 3], [1], {}, {}],
-  ["it wants more voters", [2, 3, 4], [1], { voters: 5 }, {}],
-  ["a voter is not listed", [2, 3, 4], [1, 5], { unlisted: [5, 4] }, { replace: 4 }],
-  ["no vote is free", [2, 3, 4], [1], {}, undefined],
-  ["it still fetches", [2, 3], [1], { phase: "fetching" }, undefined],
-  ["it votes already", [1, 2], [], {}, undefined],
-])(
-  "under a leader of an earlier release, an instance promotes itself or is ready: %s",
-  async (_name, voters, learners, fields, options) => {
-    const { calls, client, peers } = setUp({
-      membership: membershipOf(voters, learners),
-      leader: 2,
-      responses: { 2: UNKNOWN },
-    });
-    expect((await calls.announce(announcementOf(1, fields))).kind).toBe(options ? "wait" : "agreed");
-    expect(client.cluster.promoteLearner.mock.calls).toStrictEqual(
-      options ? [[1, { ...options, deadlineMs: limits.clusterCallMs }]] : [],
-    );
-    expect([client.close.mock.calls.length, peers.joinAsLearner.mock.calls]).toEqual([options ? 1 : 0, []]);
-  },
-);
-
-test("under a leader of an earlier release, an empty instance asks to join, and hears of a failure", async () => {
-  const { calls, peers } = setUp({ reports: [withLog(2), withLog(3)], responses: { 2: DOWN, 3: UNKNOWN } });
-  peers.joinAsLearner.mockRejectedValue(FINAL);
-  expect(await calls.announce(announcementOf(1, { phase: "empty" }))).toEqual(failed(FINAL));
-  expect(peers.joinAsLearner.mock.calls).toEqual([[recordOf(1), [addressOf(2), addressOf(3)]]]);
-});
-
-test("under a leader of an earlier release, an instance hears why it got no vote, and closes its client", async () => {
-  const { calls, client } = setUp({ membership: membershipOf([2, 3], [1]), leader: 2, responses: { 2: UNKNOWN } });
-  client.cluster.promoteLearner.mockRejectedValue(FINAL);
-  expect([await calls.announce(announcementOf(1)), client.close.mock.calls.length]).toEqual([failed(FINAL), 1]);
-});
-
-test("under a leader of an earlier release, an empty instance asks a member for the leader, and tries that first", async () => {
-  const { calls, peers, clients } = setUp({
-    reports: [withLog(2), withLog(3)],
-    responses: { 2: UNKNOWN, 3: UNKNOWN },
-  });
-  const fields = { id: "00".repeat(16), clusterId: "own", addresses: [addressOf(1)] };
-  const key = ClusterSecret.fromBytes(new Uint8Array(32).fill(1)).ticketKey();
-  clients.issuer = {
-    issueClientTicket: mockFunction(({ access, keyPrefixes }) =>
-      encodeClientTicket({ ...fields, access, keyPrefixes }, key),
-    ),
-  };
-  const hello = { clusterId: "own", nodeId: 2, leader: 5, nodes: [4, 5].map(recordOf) };
-  const request = mockFunction(async () => encodeClientAnswer("hello", hello));
-  clients.local.borrowed = { request };
-  await calls.announce(announcementOf(1, { phase: "empty" }));
-  // A weaker ticket would take rights from the local callers that share the connection.
-  expect(clients.issuer.issueClientTicket.mock.calls).toMatchObject([[{ access: "admin" }]]);
-  expect(request.mock.calls.map(([peerId]) => peerId)).toEqual(["peer-2"]);
-  expect(peers.joinAsLearner.mock.calls).toEqual([[recordOf(1), [5, 2, 3].map(addressOf)]]);
 });

@@ -1,16 +1,13 @@
 import type { PeerAddress, PeerId } from "@aspenjs/ports";
 import {
   deniesMembership,
-  isUnknownRequest,
   notLeaderError,
   type ClusterMessageAnswerOf,
   type JoinAsLearnerMessage,
   type NodeDescription,
 } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
-import type { ClientEntrance } from "../../clients/client-entrance.ts";
-import { joinWithoutAnnouncement, rejectsForwardedMessages } from "../../compat/formation/earlier-leader.ts";
-import { LEARNER_NEEDS_UPGRADE } from "../../compat/upgrade-advice.ts";
+import type { ReleaseCheck } from "../../core/network/release-check.ts";
 import type { Needs } from "../../foundation/feature.ts";
 import { limits } from "../../limits.ts";
 import { asAspenError } from "../../tasks/background-faults.ts";
@@ -19,7 +16,7 @@ import { addressOf, respondingNodes } from "./address-reports.ts";
 import { kinshipOf, learnersWithLeader, missingMajority } from "./formation-plan.ts";
 import type { FormationView } from "./formation-view.ts";
 import type { VoterKeeper } from "./voter-keeper.ts";
-import { AGREED, VOTERS_DEFAULT, wait, type Announcement, type Verdict } from "./voter-plan.ts";
+import { AGREED, wait, type Announcement, type Verdict } from "./voter-plan.ts";
 
 export type LeaderResponse =
   | Verdict
@@ -32,7 +29,8 @@ export interface LeaderCallsDeps
   extends Needs<"raft" | "directory" | "transport" | "peers" | "clock">, Pick<PeerRecords, "knownPeers"> {
   readonly view: () => FormationView;
   readonly keeper: () => VoterKeeper | undefined;
-  readonly clients: Pick<ClientEntrance, "local" | "issuer">;
+  /** Says which connected node is too old, if there is one. That may be why there is no leader. */
+  readonly releases?: Pick<ReleaseCheck, "problem">;
 }
 
 /**
@@ -67,14 +65,6 @@ export class LeaderCalls {
           denial = { kind: "denied", isOwnCluster, by: addressOf({ addresses }) };
         }
       }
-    }
-    if (errors.some(isUnknownRequest)) {
-      if (announcement.isPermanentLearner === true) return wait(LEARNER_NEEDS_UPGRADE);
-      const voters = announcement.voters ?? VOTERS_DEFAULT;
-      return joinWithoutAnnouncement(this.#deps, { ...announcement, voters }, members).then(
-        (hasPromoted) => (hasPromoted ? wait("the members are being changed") : AGREED),
-        (cause: unknown) => failed(asAspenError(cause)),
-      );
     }
     const error = errors.find(({ retryable }) => !retryable) ?? errors.find(namesMissingVoters) ?? errors[0];
     return denial ?? failed(error ?? new AspenError("unavailable", "no member answers"));
@@ -119,18 +109,17 @@ export class LeaderCalls {
     const peerId = leader === undefined ? undefined : directory.peerIdOf(leader);
     if (peerId === undefined) throw this.explain(new AspenError("unavailable", "no leader is known"));
     if (!isOwn) throw notLeaderError(leader);
-    return peers.request(peerId, message).catch((error: unknown) => {
-      throw rejectsForwardedMessages(error) ? notLeaderError(leader) : error;
-    });
+    return peers.request(peerId, message);
   }
 
   /** Adds the names of the missing voters to an error that the lack of a majority may have caused. */
   explain(error: unknown): unknown {
     if (!AspenError.isCode(error, "unavailable") && !AspenError.isCode(error, "not_leader")) return error;
-    const { raft, view, clock } = this.#deps;
+    const { raft, view, releases, clock } = this.#deps;
     if (this.#missing === undefined || clock.nowMs() >= this.#missing.untilMs) {
       const { role, leader } = raft.view;
-      const text = leader === undefined || role === "leader" ? missingMajority(view()) : undefined;
+      const text =
+        leader === undefined || role === "leader" ? (releases?.problem ?? missingMajority(view())) : undefined;
       this.#missing = { text, untilMs: clock.nowMs() + limits.pollMs };
     }
     const missing = this.#missing.text;

@@ -9,7 +9,6 @@ import { MemberSurvey } from "./member-survey.ts";
 const [OWN, A, B, V6, NAME] = ["/ip4/own", "/ip4/a", "/ip4/b", "/ip6/a", "/dns/app"];
 const errorOf = (code, details) => new AspenError(code, code, { details });
 const DOWN = new AspenError("unavailable", "no dial", { cause: new AggregateError([new Error("refused")]) });
-const UNKNOWN = new AspenError("invalid_request", "not a message of this protocol");
 const CLONE = errorOf("conflict", { isOwnAddress: false });
 const SILENCE = new Promise(() => {});
 
@@ -144,7 +143,6 @@ test("another secret stays in the report after that node has stopped", async () 
 test.each([
   [[A], "two", async () => true, { hasSameName: true }],
   [[A], "two", async () => false, { hasSameName: false }],
-  [[A], "two", () => Promise.reject(UNKNOWN), { hasSameName: false }],
   [[A], "two", () => Promise.reject(DOWN), { kind: "unreachable" }],
   [[A], "member", async () => true, { hasSameName: false }],
   [[A, B], "two", async () => true, { hasSameName: false }],

@@ -1,7 +1,7 @@
 import { setMaxListeners } from "node:events";
 import type { PeerAddress, PeerId, Transport } from "@aspenjs/ports";
 import { selectAddresses } from "@aspenjs/ports/internal";
-import { ifUnknownRequest, type NodeDescription } from "@aspenjs/protocol/internal";
+import type { NodeDescription } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock } from "@aspenjs/runtime";
 import { isError, sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import type { PeerClient } from "../../core/network/peer-client.ts";
@@ -218,9 +218,7 @@ export class MemberSurvey {
   async #hasSameName({ peerId, isInitialized }: NodeDescription): Promise<boolean> {
     const { addresses, peers } = this.#deps;
     if (isInitialized || addresses.length > 1) return false;
-    return peers
-      .request(peerId, { kind: "hasOnlyName", addresses: selectAddresses(addresses) })
-      .catch(ifUnknownRequest(false));
+    return peers.request(peerId, { kind: "hasOnlyName", addresses: selectAddresses(addresses) });
   }
 
   #isOwn(address: string): boolean {

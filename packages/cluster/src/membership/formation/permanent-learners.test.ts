@@ -1,5 +1,4 @@
 /** Instances with `voter: false` (MF11, MF12). */
-import { AspenError } from "@aspenjs/runtime";
 import { afterEach, expect, test, vi } from "vitest";
 import {
   addSpare,
@@ -13,7 +12,6 @@ import {
   useNewCluster,
   warnings,
 } from "../../../test/instances.ts";
-import { PeerClient } from "../../core/network/peer-client.ts";
 
 const WORKER = { config: { voter: false } };
 const READY = /^ready$/;
@@ -64,31 +62,12 @@ test("without a list it is rejected", async () => {
   await reach(1, /^invalid_request: .*needs peers/);
 });
 
-test("it waits while a member runs release 0.6.0, and an operator cannot add it meanwhile", async () => {
-  const listFeatures = Reflect.get(PeerClient.prototype, "listFeatures");
-  const earlier = vi.spyOn(PeerClient.prototype, "listFeatures").mockImplementation(async function (member) {
-    return (await listFeatures.call(this, member)).filter((feature) => feature !== "writeLevel6");
-  });
+test("an operator cannot add it", async () => {
   await formThree();
-  await start(4, "w", LIST, WORKER);
-  await reach(4, /needs release 0.7.0 or later on every member/);
+  await cluster.startNode(4, WORKER);
   const { nodeId } = await cluster.node(1).controller.getLeader();
   const adding = cluster.node(nodeId).controller.addLearner(cluster.node(4).record);
   await expect(adding).rejects.toMatchObject({ code: "forbidden" });
-  earlier.mockRestore();
-  await reach(4, READY);
-});
-
-test("it waits if the members cannot decode its announcement", async () => {
-  await formThree();
-  const request = Reflect.get(PeerClient.prototype, "request");
-  vi.spyOn(PeerClient.prototype, "request").mockImplementation(async function (peerId, message, deadlineMs) {
-    if (message.isPermanentLearner) throw new AspenError("invalid_request", "not a message of this protocol");
-    return request.call(this, peerId, message, deadlineMs);
-  });
-  await start(4, "w", LIST, WORKER);
-  await reach(4, /needs release 0.7.0/);
-  expect((await membershipAt(1)).learners).toEqual([]);
 });
 
 test("a voter that restarts with it is ready when its vote has moved, and votes again without it", async () => {

@@ -39,7 +39,7 @@ test("MF7: only non-members with the secret are asked, not too often, and a fail
   expect(clusters.strangers).toEqual([]);
 });
 
-test("a stranger of an earlier release has no response, and a bug is not taken for that", async () => {
+test("a stranger that rejects the request has no response, and a bug is not taken for that", async () => {
   const { clock, clusters, peers } = setUp("own");
   peers.request
     .mockRejectedValueOnce(new AspenError("invalid_request", "not a message of this protocol"))

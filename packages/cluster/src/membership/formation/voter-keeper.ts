@@ -1,11 +1,8 @@
-import { WRITE_LEVELS } from "@aspenjs/kv/internal";
 import { findNodeRecord, memberIds, type NodeId, type NodeRecord } from "@aspenjs/ports";
 import { notMemberError } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
-import { LEARNER_NEEDS_UPGRADE } from "../../compat/upgrade-advice.ts";
 import type { LeaderTerm } from "../../core/replication/leader-terms.ts";
-import type { WriteLevelKeeper } from "../../core/replication/write-level-keeper.ts";
 import type { Needs } from "../../foundation/feature.ts";
 import { limits } from "../../limits.ts";
 import type { LocalController } from "../changes/local-controller.ts";
@@ -31,7 +28,6 @@ export interface VoterKeeperDeps
   readonly controller: LocalController;
   readonly registry: Pick<RegistryKeeper, "absencesMs">;
   readonly foundingId: Pick<FoundingId, "ensure">;
-  readonly writeLevel: Pick<WriteLevelKeeper, "has" | "require">;
 }
 
 interface Heard {
@@ -79,11 +75,6 @@ export class VoterKeeper {
   async receive(announcement: Announcement): Promise<Verdict> {
     const { node, phase } = announcement;
     this.#earlierAbsencesMs.delete(node.nodeId);
-    if (announcement.isPermanentLearner === true && !this.#deps.writeLevel.has(WRITE_LEVELS.permanentLearners)) {
-      // An announcement from an earlier start of this instance must not earn it a vote while it waits.
-      this.#heard.delete(node.nodeId);
-      return this.#raiseLevel();
-    }
     if (!this.#isMember(node)) return phase === "leaving" ? AGREED : this.#add(announcement);
     const before = this.#heard.get(node.nodeId);
     const atMs = this.#deps.clock.nowMs();
@@ -94,17 +85,6 @@ export class VoterKeeper {
     const isReleased = phase === "leaving" && verdict.kind === "agreed";
     this.#heard.set(node.nodeId, { announcement, atMs, sinceMs, isReleased });
     return verdict;
-  }
-
-  /** Raises the write level, so that no release that would promote a permanent learner can lead again (MF11). */
-  async #raiseLevel(): Promise<Verdict> {
-    try {
-      await this.#deps.writeLevel.require(WRITE_LEVELS.permanentLearners);
-      return wait("the leader records this instance");
-    } catch (error) {
-      if (!AspenError.isCode(error, "unsupported") && !AspenError.isCode(error, "unavailable")) throw error;
-      return wait(`${LEARNER_NEEDS_UPGRADE} (${error.message})`);
-    }
   }
 
   /** Whether the roster and the instance disagree on `voter: false`. One that leaves does not tell its setting. */

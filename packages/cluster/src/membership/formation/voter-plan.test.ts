@@ -157,8 +157,8 @@ test.each([
   ["an instance that is away", spare({ ...GONE, silenceMs: limits.copyGoneMs - 1 }), [], undefined],
   ["an instance within a long election timeout", spare({ ...GONE, presence: "silent" }), [], undefined],
   ["an operator's learner", spare({ ...GONE, isInstance: false }), [4], undefined],
-  ["an earlier release that has lost its vote", spare({ ...GONE, isInstance: false, substitute: 3 }), [], undefined],
-  ["an earlier release that is not listed either", spare({ ...GONE, isInstance: false, substitute: 3 }), [4], 4],
+  ["a plain node that has lost its vote", spare({ ...GONE, isInstance: false, substitute: 3 }), [], undefined],
+  ["a plain node that is not listed either", spare({ ...GONE, isInstance: false, substitute: 3 }), [4], 4],
 ])("a member without a vote is removed only if it will not return: %s", (_name, fields, unlisted, forgotten) => {
   const members = membersOf([VOTER, announcing({ unlisted }), VOTER, fields]);
   expect(planChange(members)).toEqual(forgotten && { forgotten });

@@ -23,6 +23,7 @@ export function registryFeature(
     logger: node.logger.child({ part: "registry" }),
     onAddressesChanged: node.dialMembers,
   });
+  excludeOtherReleases(node, registry);
   const peerHandlers: PeerHandlers<"report"> = {
     async report(report, { peerId }) {
       if (node.raft.view.role === "leader" && !node.directory.isMember(peerId)) {
@@ -36,4 +37,15 @@ export function registryFeature(
     },
   };
   return { ...serviceOf("node registry", registry), peerHandlers, registry };
+}
+
+/** Keeps each member out of consensus until its release is checked, unless it last reported this node's release (KRC1). */
+function excludeOtherReleases(
+  { nodeId, software, raft, directory }: Needs<"nodeId" | "software" | "raft" | "directory">,
+  registry: RegistryKeeper,
+): void {
+  const others = raft.view.membership.membership.nodes.filter((member) => member.nodeId !== nodeId);
+  if (software === undefined || others.length === 0) return;
+  const releases = new Map(registry.storedNodes().map((stored) => [stored.peerId, stored.software?.release]));
+  for (const { peerId } of others) if (releases.get(peerId) !== software.release) directory.excluded.add(peerId);
 }

@@ -265,7 +265,7 @@ describe("the node registry", () => {
     });
   });
 
-  test("a node of an earlier release is listed with what consensus knows, and while it leads nothing is written", async () => {
+  test("a node that keeps no registry is listed with what consensus knows, and while it leads nothing is written", async () => {
     crash(3);
     startNode(3, false);
     await clock.advance(ROUND_MS);

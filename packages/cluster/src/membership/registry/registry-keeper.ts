@@ -12,9 +12,6 @@
  *      starts finds members that have moved. Without a leader it stays as it is.
  * KR4  A removed node hears from no leader, and may not have the entry that says so. It learns of its removal from the
  *      leader's response to a report, which it then sends to all members that it knows.
- *
- * Releases that do not know the registry send no reports. Their nodes are listed with what consensus knows of them.
- * While such a node leads, the registry is not written.
  */
 import { DecodeError } from "@aspenjs/codec";
 import type { NodeSoftware, RegisteredNode } from "@aspenjs/kv";
@@ -34,7 +31,6 @@ import {
   deniesMembership,
   encodeClusterMessage,
   encodeNodeRegistry,
-  isUnknownRequest,
   NODE_REGISTRY_KEY,
   notLeaderError,
   notMemberError,
@@ -128,12 +124,17 @@ export class RegistryKeeper {
     return this.#isRemoved;
   }
 
-  /** This node's addresses in the registry on its disk. Unlike `list`, reading them makes the node dial no member. */
-  storedOwnAddresses(): readonly string[] {
-    const { state, nodeId, logger } = this.#deps;
+  /** The nodes in the registry on this node's disk. Unlike `list`, reading them makes the node dial no member. */
+  storedNodes(): NodeRegistry["nodes"] {
+    const { state, logger } = this.#deps;
     const registry = createRegistryValue(state, logger, () => {});
     this.#refreshIfReadable(registry);
-    return registry.value?.nodes.find((node) => node.nodeId === nodeId)?.addresses ?? [];
+    return registry.value?.nodes ?? [];
+  }
+
+  /** This node's addresses among `storedNodes`. */
+  storedOwnAddresses(): readonly string[] {
+    return this.storedNodes().find(({ nodeId }) => nodeId === this.#deps.nodeId)?.addresses ?? [];
   }
 
   /** How long ago the leaders last saw each member that they have listed as stopped or offline. */
@@ -261,8 +262,8 @@ export class RegistryKeeper {
       this.#reported = reported;
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
-      // A leader that does not know reports is not sent the same report again.
-      if (isUnknownRequest(error) || error.code === "unsupported") this.#reported = reported;
+      // A leader that keeps no registry is not sent the same report again.
+      if (error.code === "unsupported") this.#reported = reported;
       logger.log("debug", "the leader did not take this node's report", { leader, reason: error.message });
     }
   }

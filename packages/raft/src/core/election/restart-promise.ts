@@ -3,13 +3,12 @@
  * restarts. So a restarted node waits for the longest possible promise, even if its settings have changed (R13).
  */
 import type { Membership, NodeId, StoredMembership, Term } from "@aspenjs/ports";
-import { assumedPromiseTicks } from "../compat/assumed-promise.ts";
 import type { RaftConfig } from "../config.ts";
 
 /** How long a node that starts with this term and membership keeps out of elections. */
 export function restartPromiseTicks(config: RaftConfig, term: Term, latest: StoredMembership): number {
   if (!mayHavePromised(config.nodeId, term, latest)) return 0;
-  return Math.max(Math.ceil(config.promiseMsMax / config.tickMs), assumedPromiseTicks(config));
+  return Math.ceil(config.promiseMsMax / config.tickMs);
 }
 
 /**

@@ -89,7 +89,7 @@ test.each([
   });
 });
 
-test("after a failed handshake it tries again, and says what a node of release 0.1.0 needs", async () => {
+test("after a failed handshake it tries again, and says what may be wrong", async () => {
   const controller = new AbortController();
   const errors: unknown[] = [];
   const server = createServer((socket) =>
@@ -107,5 +107,5 @@ test("after a failed handshake it tries again, and says what a node of release 0
   const options = { endpoint, deadlineMs: 600_000, signal: controller.signal };
   await expect(light.connect(ticket, { ...options, logger: { ...SILENT_LOGGER, log } })).rejects.toThrow();
   expect(errors).toHaveLength(2);
-  expect(String(errors[0])).toMatch(/release 0\.1\.0 needs libp2p.*"aspen"/);
+  expect(String(errors[0])).toMatch(/TLS handshake failed.*too old/);
 });

@@ -1,6 +1,11 @@
 import type { PeerId } from "@aspenjs/ports";
-import { encodeClientCall, PROTOCOL_IDS, type ClusterSecret } from "@aspenjs/protocol";
-import { admissionProof, decodeAdmissionAnswer, encodeAdmissionRequest } from "@aspenjs/protocol/internal";
+import { encodeClientCall, PROTOCOL_IDS, type ClusterSecret, type ClientRequest } from "@aspenjs/protocol";
+import {
+  CLIENT_FEATURES,
+  admissionProof,
+  decodeAdmissionAnswer,
+  encodeAdmissionRequest,
+} from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
 
@@ -40,9 +45,11 @@ export class Stranger {
     return outcomeOf(this.#transport.request(node, protocol, body, { deadlineMs: DEADLINE_MS }));
   }
 
-  greet(node: PeerId, ticket: Uint8Array): Promise<string> {
-    const body = encodeClientCall({ deadlineMs: DEADLINE_MS, request: { kind: "hello", ticket } });
-    return this.ask(node, PROTOCOL_IDS.client, body);
+  async greet(node: PeerId, ticket: Uint8Array): Promise<string> {
+    const ask = (request: ClientRequest) =>
+      this.ask(node, PROTOCOL_IDS.client, encodeClientCall({ deadlineMs: DEADLINE_MS, request }));
+    const outcome = await ask({ kind: "hello", ticket });
+    return outcome === "answered" ? ask({ kind: "exchangeFeatures", features: CLIENT_FEATURES }) : outcome;
   }
 
   /** Sends a one-way message, and waits while the send queue is full. */

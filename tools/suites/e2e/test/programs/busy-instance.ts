@@ -1,10 +1,8 @@
 /**
  * One instance of a service. Its arguments are the module that exports `open`, a name, the options as JSON, and the
  * pause between writes. Until its input ends, it works on a queue, adds keys and jobs, and
- * prints how many are acknowledged. If any call fails, it exits with code 1. After a line of input it stops
- * that work early, and prints "resting".
+ * prints how many are acknowledged. If any call fails, it exits with code 1.
  */
-import { finished } from "node:stream/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import type * as Embedded from "@aspenjs/embedded";
@@ -19,7 +17,7 @@ await aspen.documents.create(name);
 await aspen.documents.open(name).put("author", name);
 const queue = aspen.queue<string>("jobs");
 const worker = queue.work((job, { tx }) => tx.add(`done/${job}`, 1), { concurrency: 4 });
-for (let count = 0; !process.stdin.readableEnded && !process.stdin.readableDidRead; count += 1) {
+for (let count = 0; !process.stdin.readableEnded; count += 1) {
   // These concurrent writes are batched into one log entry.
   const key = `keys/${name}/${count}`;
   await Promise.all([aspen.put(key, "0"), aspen.put(key, "1"), queue.add(`${name}/${count}`)]);
@@ -27,5 +25,3 @@ for (let count = 0; !process.stdin.readableEnded && !process.stdin.readableDidRe
   await sleep(Number(pauseMs));
 }
 await worker.close();
-process.stdout.write("resting\n");
-await finished(process.stdin, { writable: false });

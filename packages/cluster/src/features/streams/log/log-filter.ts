@@ -9,12 +9,18 @@
  * KF3  No subscriber sees system keys, or the write level.
  * KF4  A client of write level 0 gets the part of a command that it can decode, marked as partial.
  */
-import { SYSTEM_KEY_PREFIX, type KeyRange, type LogAction, type LogRecord } from "@aspenjs/kv";
+import {
+  SYSTEM_KEY_PREFIX,
+  type KeyRange,
+  type LogAction,
+  type LogRecord,
+  type TransactionCommand,
+  type TransactionOperation,
+} from "@aspenjs/kv";
 import { filterCommand, isWrite, namesKeys } from "@aspenjs/kv/internal";
 import type { LogEntry } from "@aspenjs/ports";
 import { unreachable } from "@aspenjs/runtime/internal";
 import { commandsOfEntry, decodeLogCommand } from "@aspenjs/protocol/internal";
-import { withPlainGets } from "../../../compat/log-records.ts";
 import { VisibleKeys } from "../../../core/tickets/visible-keys.ts";
 
 /**
@@ -89,4 +95,13 @@ function isEmptyForUsers(range: KeyRange): boolean {
   return (
     range.kind === "range" && !range.start.startsWith(SYSTEM_KEY_PREFIX) && !range.end.startsWith(SYSTEM_KEY_PREFIX)
   );
+}
+
+/** Removes `onlyTtl` from the `get` steps of a transaction. It is internal and changes no key, so no subscriber gets it. */
+function withPlainGets(transaction: TransactionCommand): TransactionCommand {
+  const plain = (step: TransactionOperation): TransactionOperation => {
+    if (step.kind === "transaction") return withPlainGets(step);
+    return step.kind === "get" ? { kind: "get", key: step.key } : step;
+  };
+  return { ...transaction, success: transaction.success.map(plain), failure: transaction.failure.map(plain) };
 }

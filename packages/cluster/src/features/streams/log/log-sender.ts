@@ -19,14 +19,10 @@ import {
   type LogStreamEvent,
 } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
-import { largeValueError } from "../../../compat/clients-without-blobs.ts";
-import { writesBlob } from "../../../clients/written-blobs.ts";
-import { forEarlierClient } from "../../../compat/log-records.ts";
 import { limits } from "../../../limits.ts";
 import { isForeignPosition } from "../sending/foreign-position.ts";
 import { LeaderWatchdog } from "../sending/leader-watchdog.ts";
 import { writeFrames } from "../sending/write-frames.ts";
-import { foldBatches } from "../../../compat/fold-batch.ts";
 import type { LogFeed } from "./log-feed.ts";
 import { LogFilter } from "./log-filter.ts";
 
@@ -47,12 +43,6 @@ export interface LogSenderDeps {
   /** The index of the last committed entry, as far as this node knows. */
   readonly committedIndex: () => LogIndex;
   readonly hasLeader: () => boolean;
-  /** Whether the client can read references to blobs. Other clients would mistake them for values. */
-  readonly knowsLargeValues: () => boolean;
-  /** Whether the client can decode only the commands of write level 0. Default: no. */
-  readonly isEarlierClient?: () => boolean;
-  /** Whether the client accepts several records with one index, one for each write of a batch. Default: no. */
-  readonly knowsBatches?: boolean;
 }
 
 export class LogSender {
@@ -141,10 +131,7 @@ export class LogSender {
   #messagesOf(page: readonly LogRecord[]): readonly LogStreamEvent[] {
     const last = page.at(-1);
     if (last !== undefined) this.#nextIndex = last.index + 1;
-    let visible: readonly LogRecord[] = page.flatMap((record) => this.#filter.view(record) ?? []);
-    if (this.#deps.knowsBatches !== true) visible = foldBatches(visible);
-    if (this.#deps.isEarlierClient?.() === true) visible = visible.flatMap((record) => forEarlierClient(record) ?? []);
-    if (!this.#deps.knowsLargeValues() && visible.some(writesBlob)) throw largeValueError();
+    const visible = page.flatMap((record) => this.#filter.view(record) ?? []);
     const isDue = visible.length > 0 || this.#deps.clock.nowMs() - this.#sentMs >= limits.streamProgressMs;
     return isDue ? [...visible.map((record) => ({ kind: "record", record }) as const), this.#progress()] : [];
   }

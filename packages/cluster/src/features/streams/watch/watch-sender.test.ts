@@ -1,5 +1,4 @@
 import type { ChangePage, Revision, RevisionChanges } from "@aspenjs/kv";
-import { encodeValueBlob } from "@aspenjs/kv/internal";
 import type { TransportStream } from "@aspenjs/ports";
 import { protocolLimits } from "@aspenjs/protocol";
 import {
@@ -50,7 +49,7 @@ class Puts implements ChangeSource {
 class SlowReader implements TransportStream {
   readonly peerId = "slow";
   readonly header = new Uint8Array();
-  readonly #assembly = new FrameAssembly(protocolLimits.watchTellBytesMax);
+  readonly #assembly = new FrameAssembly(protocolLimits.watchEventBytesMax);
   readonly #left = Promise.withResolvers<void>();
   readonly #reading = Promise.withResolvers<void>();
   readonly received: ReturnType<typeof decodeWatchStreamEvent>[] = [];
@@ -88,13 +87,7 @@ function revisionsOf({ received }: SlowReader): readonly Revision[] {
   return received.flatMap((message) => (message.kind === "changes" ? [message.revision] : []));
 }
 
-function senderOf(
-  stream: SlowReader,
-  source: Puts,
-  hub: WatchHub,
-  clock = createSystemClock(),
-  knowsLargeValues = true,
-): WatchSender {
+function senderOf(stream: SlowReader, source: Puts, hub: WatchHub, clock = createSystemClock()): WatchSender {
   return new WatchSender({
     stream,
     hub,
@@ -103,7 +96,6 @@ function senderOf(
     authorize: () => "ticket",
     freshRevision: async () => source.revision,
     hasLeader: () => true,
-    knowsLargeValues: () => knowsLargeValues,
     queueBytesMax: QUEUE_BYTES_MAX,
     openWatches: new Places("watches", 10, SILENT_LOGGER),
     writes: new WriteScheduler(clock),
@@ -167,27 +159,6 @@ test("a watch of an empty range gets a progress notice without delay, but after 
   await clock.advance(0);
   expect(revisionsOf(stream)).toHaveLength(WRITES);
   expect(stream.received.at(-1)).toEqual({ kind: "progress", revision: WRITES });
-  stream.leave();
-  await running;
-});
-
-test("when an old client's watch ends at a large value, its other watches still catch up", async () => {
-  const source = new Puts();
-  const revisions = { createRevision: 1, modRevision: 1, version: 1 };
-  const value = encodeValueBlob({ hash: "ab".repeat(32), byteLength: 5_000_000 });
-  source.all.push({ revision: 1, changes: [{ kind: "put", entry: { key: "large", value, ...revisions } }] });
-  source.append();
-  const stream = new SlowReader();
-  const filter = { kind: "key", key: "key" } as const;
-  stream.laterRequests.push(
-    joinFrames([encodeWatchStreamRequest({ kind: "open", watchId: 2, filter, fromRevision: 1, withPrevious: false })]),
-  );
-  stream.read();
-  const clock = createVirtualClock();
-  const running = senderOf(stream, source, new WatchHub(source), clock, false).run();
-  await clock.advance(0);
-  expect(stream.received).toContainEqual(expect.objectContaining({ kind: "ended", watchId: 1 }));
-  expect(revisionsOf(stream)).toEqual([2]);
   stream.leave();
   await running;
 });

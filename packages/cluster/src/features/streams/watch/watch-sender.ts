@@ -19,7 +19,6 @@ import {
 import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import type { Ticker } from "@aspenjs/runtime/internal";
 import type { Places } from "../../../clients/client-limits.ts";
-import { hasBlob, largeValueError } from "../../../compat/clients-without-blobs.ts";
 import { isForeignPosition } from "../sending/foreign-position.ts";
 import { LeaderWatchdog } from "../sending/leader-watchdog.ts";
 import { writeFrames } from "../sending/write-frames.ts";
@@ -37,8 +36,6 @@ export interface WatchSenderDeps {
    * @returns the id of the ticket
    */
   readonly authorize: (peerId: PeerId, filter?: WatchFilter) => string;
-  /** Whether the client can read references to blobs. Other clients would mistake them for values. */
-  readonly knowsLargeValues: (peerId: PeerId) => boolean;
   /**
    * Resolves with the store's revision, once this node has applied everything that was acknowledged before the call.
    */
@@ -86,7 +83,7 @@ export class WatchSender {
   /** Resolves when the client has ended the stream. @throws AspenError `invalid_request` */
   async run(): Promise<void> {
     const { stream } = this.#deps;
-    const assembly = new FrameAssembly(protocolLimits.watchAskBytesMax);
+    const assembly = new FrameAssembly(protocolLimits.watchRequestBytesMax);
     const cancelTick = this.#deps.ticker.add(() => this.#tick());
     try {
       for await (const chunk of stream) {
@@ -183,17 +180,13 @@ export class WatchSender {
       kind: "ended",
       watchId,
       code,
-      message: message.slice(0, protocolLimits.refusalTextBytesMax / 4),
+      message: message.slice(0, protocolLimits.errorMessageBytesMax / 4),
       firstRevision: typeof firstRevision === "number" ? firstRevision : undefined,
     });
   }
 
   #accept(watchId: number, revision: Revision, changes: readonly KeyChange[]): boolean {
     if (this.#queuedBytes >= this.#deps.queueBytesMax || !this.#deps.writes.hasRoom) return false;
-    if (changes.some(hasBlob) && !this.#deps.knowsLargeValues(this.#deps.stream.peerId)) {
-      this.#reject(watchId, largeValueError());
-      return false;
-    }
     const parts = partsOf(changes);
     for (const [position, part] of parts.entries()) {
       const isLastPart = position === parts.length - 1;

@@ -1,7 +1,7 @@
 import { DecodeError } from "@aspenjs/codec";
 import { AspenError } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
-import { ifUnknownRequest, isUnknownRequest, mustDecodeRequest } from "./unknown-request.ts";
+import { isUnknownRequest, mustDecodeRequest } from "./unknown-request.ts";
 
 const invalid = (message: string, details = {}) => new AspenError("invalid_request", message, { details });
 
@@ -37,16 +37,11 @@ test("an error with another code, or of another class, is no unknown request", (
   expect(isUnknownRequest(new Error("not a message of this protocol"))).toBe(false);
 });
 
-test("ifUnknownRequest returns the fallback for an unknown request, and rethrows a validation error", () => {
-  expect(ifUnknownRequest("fallback")(invalid("not a message of this protocol"))).toBe("fallback");
-  expect(() => ifUnknownRequest("fallback")(invalid("a key must not be empty"))).toThrow("must not be empty");
-});
-
 test.each([
   ["client", "not a request of this protocol: kind: out of range", { reason: "unknownRequest" }],
   ["cluster", "not a message of this protocol", {}],
   ["admission", "not an admission message", {}],
-] as const)("a %s request that cannot be decoded gets the response of 0.7.0", (protocol, message, details) => {
+] as const)("a %s request that cannot be decoded gets its fixed response", (protocol, message, details) => {
   const error = responseToUnknownRequest(protocol) as AspenError;
   expect([error.code, error.message, error.details]).toEqual(["invalid_request", message, details]);
   expect(isUnknownRequest(error)).toBe(true);

@@ -1,5 +1,5 @@
 /**
- * Whether 0.8.0 used these bytes of the option `secret` as they are, although they can be decoded. It did so for UTF-16,
+ * Whether these bytes of the option `secret` are used as they are, although they can be decoded. That holds for UTF-16,
  * and for text with a control character or U+FFFD. Trimming or parsing such a text would give another secret, and the
  * node would no longer fit its cluster and its tickets.
  */

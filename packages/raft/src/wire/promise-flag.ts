@@ -1,9 +1,8 @@
 import type { Message } from "../core/message.ts";
 
 /**
- * The flag by which a leader asks for a lease promise on the wire: it is added to the number of the read round. A new
- * field is impossible, because release 0.1.0 refuses unknown fields, while it repeats a round's number unchanged. Only
- * the answer to such a request may have the extra field with the promise.
+ * The flag by which a leader asks for a lease promise on the wire: it is added to the number of the read round.
+ * Only the answer to such a request may have the extra field with the promise.
  */
 const PROMISE_WANTED = 2 ** 50;
 

@@ -1,7 +1,6 @@
 /**
  * The mark of a permanent learner, which is a node with `voter: false`. It is a last cell `true` that rows about other
- * nodes lack. So those rows keep their bytes, and release 0.6.0, which would give such a node a vote, cannot decode a
- * marked one.
+ * nodes lack.
  */
 import { DecodeError } from "@aspenjs/codec";
 import type { Field, Message } from "../operations/field.ts";

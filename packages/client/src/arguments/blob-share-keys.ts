@@ -5,8 +5,8 @@ export const SHARE_ID_BYTES = 16;
 const OWN_SHARE_KEY = new RegExp(`^${BLOB_SHARE_PREFIX}[0-9a-f]{64}/[0-9a-f]{${2 * SHARE_ID_BYTES}}$`);
 
 /**
- * Whether the key keeps a blob alive for one ticket alone, so that revoking the ticket may delete it. In release 0.2.0 all
- * tickets for a blob share one key, which ends with the hash.
+ * Whether the key keeps a blob alive for one ticket alone, so that revoking the ticket may delete it. A stored key that
+ * ends with the hash is shared by all tickets for the blob.
  */
 export function isKeyOfOneTicket(key: string): boolean {
   return OWN_SHARE_KEY.test(key);
