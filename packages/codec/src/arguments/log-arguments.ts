@@ -4,9 +4,9 @@
  */
 import type { LogEntry, LogId, Membership, StoredMembership } from "@aspenjs/ports";
 import { nodeLimits } from "@aspenjs/ports/internal";
-import { anArray, anInteger, anObject, aText, someBytes, type ArgumentCheck } from "@aspenjs/runtime/internal";
+import { anArray, anInteger, anObject, aText, someBytes, tagged, type ArgumentCheck } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
-import { byKind, copyData } from "./stored-data.ts";
+import { copyData } from "./stored-data.ts";
 
 /**
  * Returns the argument checks for log entries and their parts. They are built in a function and not at the top of the
@@ -23,7 +23,7 @@ export function logChecks(): Record<"logId" | "storedMembership" | "payload" | "
   const nodes = anArray(node, { itemsMax: limits.membershipNodesMax });
   const membership = anObject({ voters: nodeIds, outgoingVoters: nodeIds, learners: nodeIds, nodes });
   const logId = anObject({ term: anInteger(), index: anInteger() });
-  const payload = byKind({
+  const payload = tagged("kind", {
     blank: anObject(),
     command: anObject({ command: someBytes({ bytesMax: limits.commandBytesMax }) }),
     membership: anObject({ membership }),

@@ -155,8 +155,10 @@ export class IrohBackend extends BackendBase {
     );
     signal.throwIfAborted();
     const { url } = checked.config;
-    const entry = this.#endpoints.get(url) ?? { bound: this.#bind(checked), outside: new OutsideAddress() };
-    this.#endpoints.set(url, entry);
+    const entry = this.#endpoints.getOrInsertComputed(url, () => ({
+      bound: this.#bind(checked),
+      outside: new OutsideAddress(),
+    }));
     const { endpoint } = await entry.bound.catch((error: unknown) => {
       this.#endpoints.delete(url);
       throw error;

@@ -89,9 +89,7 @@ export class NetworkConditions {
   /** Returns the state of one direction. Connections keep this object, so that a write does not have to look it up. */
   route(from: PeerId, to: PeerId): NetworkRoute {
     const name = `${from} ${to}`;
-    const route = this.#routes.get(name) ?? new NetworkRoute();
-    this.#routes.set(name, route);
-    return route;
+    return this.#routes.getOrInsertComputed(name, () => new NetworkRoute());
   }
 
   transmit(route: NetworkRoute, byteLength: number): Transmission {

@@ -1,4 +1,5 @@
 import { AspenError, type Random } from "@aspenjs/runtime";
+import { backoffMs } from "@aspenjs/runtime/internal";
 
 const PAUSE_MS_MIN = 25;
 const PAUSE_MS_MAX = 1_000;
@@ -27,7 +28,7 @@ export function notApplied(cause: AspenError): AspenError {
 
 /** The pause after this many failures in a row. It is random, so that clients do not all return at once. */
 export function pauseMs(random: Random, failures: number): number {
-  const baseMs = Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** (failures - 1));
+  const baseMs = backoffMs(PAUSE_MS_MIN, failures - 1, PAUSE_MS_MAX);
   return baseMs + random.below(baseMs);
 }
 

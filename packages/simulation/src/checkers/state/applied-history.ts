@@ -150,12 +150,8 @@ export class AppliedHistory implements ClusterObserver {
   }
 
   #noteVersion(key: string, version: Version): void {
-    const versions = this.#versions.get(key) ?? [];
-    versions.push(version);
-    this.#versions.set(key, versions);
-    const changes = this.#changes.get(version.revision) ?? [];
-    changes.push({ key, entry: version.entry });
-    this.#changes.set(version.revision, changes);
+    this.#versions.getOrInsert(key, []).push(version);
+    this.#changes.getOrInsert(version.revision, []).push({ key, entry: version.entry });
   }
 }
 
