@@ -126,7 +126,9 @@ export class Journal {
    * `dead.retry` numbers the attempts anew.
    */
   hasFailureBefore(attempt: number): boolean {
-    return this.#notes.values().some((note) => isEarlierFailure(note, attempt) || (note.isParallel && note.isFollowed));
+    return [...this.#notes.values()].some(
+      (note) => isEarlierFailure(note, attempt) || (note.isParallel && note.isFollowed),
+    );
   }
 
   /** Returns the names of the calls inside this step that have left a record. */

@@ -19,7 +19,8 @@ type Nested = Date | Nested[];
 
 export function plainTypesStayAsTheyAre(): void {
   expectTypeOf<AsJson<Tree>>().toEqualTypeOf<Tree>();
-  expectTypeOf<JsonInput<Tree>>().toEqualTypeOf<Tree>();
+  expectTypeOf<JsonInput<Tree>>().toExtend<Tree>();
+  expectTypeOf<Tree>().toExtend<JsonInput<Tree>>();
   expectTypeOf<AsJson<JsonValue>>().toEqualTypeOf<JsonValue>();
   expectTypeOf<AsJson<unknown>>().toEqualTypeOf<unknown>();
   expectTypeOf<AsJson<void>>().toEqualTypeOf<void>();

@@ -13,18 +13,10 @@ export type JsonValue =
  * @example
  * type Stored = AsJson<{ validUntil: Date }>; // { validUntil: string }
  */
-export type AsJson<Value> = [Value, JsonForm<Value>] extends [JsonForm<Value>, Value] ? Value : JsonForm<Value>;
-
-/**
- * What can be written as the JSON of a `Value`: the value itself, or a value in which some parts already have their JSON
- * form. So a value that was read can be changed and written again.
- */
-export type JsonInput<Value> = Value | AsJson<Value> | ([Value] extends [JsonForm<Value>] ? never : MixedForm<Value>);
-
-type JsonForm<Value> = Value extends JsonValue
+export type AsJson<Value> = Value extends JsonValue
   ? Value
   : Value extends { toJSON(): infer Form }
-    ? JsonForm<Form>
+    ? AsJson<Form>
     : Value extends symbol | ((...parameters: never) => unknown)
       ? undefined
       : Value extends readonly unknown[]
@@ -32,15 +24,21 @@ type JsonForm<Value> = Value extends JsonValue
         : Value extends ArrayBufferView
           ? Record<string, number>
           : Value extends object
-            ? { [Name in keyof Value]: JsonForm<Value[Name]> }
+            ? { [Name in keyof Value]: AsJson<Value[Name]> }
             : Value;
+
+/**
+ * What can be written as the JSON of a `Value`: the value itself, or a value in which some parts already have their JSON
+ * form. So a value that was read can be changed and written again.
+ */
+export type JsonInput<Value> = Value | NoInfer<AsJson<Value> | MixedForm<Value>>;
 
 /** Maps only a tuple item by item, because the compiler would expand a mapped array of a recursive type without end. */
 type ArrayForm<Items extends readonly unknown[]> = Items[number][] extends Items
   ? Items extends unknown[]
-    ? NullIfAbsent<JsonForm<Items[number]>>[]
-    : readonly NullIfAbsent<JsonForm<Items[number]>>[]
-  : { [Index in keyof Items]: NullIfAbsent<JsonForm<Items[Index]>> };
+    ? NullIfAbsent<AsJson<Items[number]>>[]
+    : readonly NullIfAbsent<AsJson<Items[number]>>[]
+  : { [Index in keyof Items]: NullIfAbsent<AsJson<Items[Index]>> };
 
 type NullIfAbsent<Item> = Item extends undefined ? null : Item;
 
