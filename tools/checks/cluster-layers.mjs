@@ -3,7 +3,7 @@
  * earlier rows, but not the others of its own row. A name stands for the files directly in that folder.
  */
 const clusterLayers = [
-  ["compat", "migrations", "tasks"],
+  ["migrations", "tasks"],
 
   ["core/network", "core/observation", "core/space"],
   ["core/replication"],

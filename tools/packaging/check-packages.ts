@@ -6,7 +6,7 @@
  * esbuild, and opens it in Chromium.
  *
  * The single packages: packs them from that installation, judges them with publint, imports every entry point, calls
- * their public functions with wrong arguments (`tools/suites/entries`), and runs the examples of earlier releases.
+ * their public functions with wrong arguments (`tools/suites/entries`), and runs the examples of the last release.
  * `test/release.long.test.ts` publishes them, and installs each alone.
  *
  * In both it does what the main README tells a newcomer to do, and measures the bundles of web pages.

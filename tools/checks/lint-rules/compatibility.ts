@@ -1,4 +1,4 @@
-/** These rules keep the code for earlier releases in the `compat` folders, to which they do not apply. */
+/** These rules keep the code for old stored data in the `migrations` folders, to which they do not apply. */
 import { join, relative, sep } from "node:path";
 import { INVALID_REQUEST_READERS } from "./invalid-request-readers.ts";
 import { forbidText, type Node, type Rule } from "./rule.ts";
@@ -10,7 +10,7 @@ const EARLIER_RELEASE = String.raw`\b(?:earlier|older|previous)[\s*/]+releases?\
 
 export const noReleaseNames = forbidText(
   new RegExp(`${RELEASE_NUMBER}|${EARLIER_RELEASE}`, "gi"),
-  "move the code for that release into src/compat, or describe the capability instead.",
+  "move code that reads old stored data into a folder called migrations, or describe the capability instead.",
 );
 
 export const noUnknownRequestText = forbidText(

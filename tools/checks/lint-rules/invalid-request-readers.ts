@@ -1,5 +1,5 @@
 /**
- * The files outside `compat` that may test an error for the code `invalid_request`, each with its reason. None takes the
+ * The files outside `migrations` that may test an error for the code `invalid_request`, each with its reason. None takes the
  * code as the sign of an old peer: `isUnknownRequest` answers that question.
  */
 export const INVALID_REQUEST_READERS: Readonly<Record<string, string>> = {

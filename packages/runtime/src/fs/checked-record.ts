@@ -1,7 +1,7 @@
 /** A checksum for small JSON files. Files without a checksum are accepted. */
 import { crc32 } from "node:zlib";
 import { AspenError } from "../errors/aspen-error.ts";
-import { UNCHECKED_FIELDS } from "./compat/unchecked-fields.ts";
+import { UNCHECKED_FIELDS } from "./migrations/unchecked-fields.ts";
 
 /** The record with a `checksum` field that covers its other fields, except `version` and `pending`. */
 export function withChecksum(record: object): object {

@@ -21,7 +21,7 @@ import {
 } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock } from "@aspenjs/runtime";
 import { SerialQueue } from "@aspenjs/runtime/internal";
-import { secretOfImpliedCheckpoint } from "../../compat/implied-checkpoint.ts";
+import { secretOfImpliedCheckpoint } from "../../migrations/implied-checkpoint.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { systemEntries, writeSystemEntries } from "../replication/system-entries.ts";
 import { SystemValue } from "../replication/system-value.ts";
