@@ -163,12 +163,10 @@ test("a restore is complete or absent at every step, with its own secret", { tim
   }
 });
 
-test.for([
-  { version: 1, afterStart: 1 },
-  { version: 2, afterStart: 5 },
-])("a start leaves a directory of version $version at version $afterStart", async ({ version, afterStart }) => {
+test.for([1, 2, 3, 4])("a start migrates a directory of version %i", async (version) => {
   const { data } = await createService(version);
-  expect(JSON.parse(await readFile(join(data, "identity.json"), "utf8"))).toMatchObject({ version: afterStart });
+  await expectWhole(data);
+  expect(JSON.parse(await readFile(join(data, "identity.json"), "utf8"))).toMatchObject({ version: 5 });
 });
 
 test("a killed recovery can be repeated, and an undo that was begun by hand is completed", async () => {

@@ -204,7 +204,7 @@ const CASES: readonly Case[] = [
     doesStart: false,
   },
   {
-    title: "an identity from before the log moved to segments, with which an early release would begin a new log",
+    title: "an identity of version 1, which names a log in LMDB",
     nodeId: 2,
     damage: identify('"version": 5', '"version": 1'),
     found: ["damage", "logDamaged"],
@@ -330,7 +330,7 @@ describe("examining a data directory", () => {
     expect(await readFile(join(directory, STAND_IN), "utf8")).toContain("not the Raft log");
   });
 
-  test("knows these formats of version 5: a part with another format needs an upgrade step", async () => {
+  test("knows these formats of version 5: a part with another format needs a new version", async () => {
     const state = await readFile(join(cluster.directory(2), STATE));
     const header = encodeHeader(await loadChainHasher(), emptyHeader("store"));
     const entry = encodeEntry({ term: 1, index: 1, payload: { kind: "blank" } });
