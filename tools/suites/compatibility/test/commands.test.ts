@@ -6,7 +6,7 @@ import { readCommandLine } from "../../../../apps/node/src/command-line.ts";
 import { programFile } from "./programs.ts";
 
 /** The changelog has a step for each of these. */
-const REMOVED = ["aspen kv get: --compatible"];
+const REMOVED = ["aspen kv get: --compatible", "aspen-node compact: --upgrade"];
 
 afterEach(() => {
   vi.restoreAllMocks();
