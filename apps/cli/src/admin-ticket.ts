@@ -1,13 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { selectAddresses } from "@aspenjs/ports/internal";
-import {
-  clusterIdOf,
-  encodeClientTicket,
-  protocolLimits,
-  type ClusterSecret,
-  type TicketAccess,
-} from "@aspenjs/protocol";
-import { assertEndsInSeparator } from "@aspenjs/protocol/internal";
+import { encodeClientTicket, protocolLimits, type ClusterSecret, type TicketAccess } from "@aspenjs/protocol";
+import { assertEndsInSeparator, clusterIdOf } from "@aspenjs/protocol/internal";
 
 export interface AdminTicketOptions {
   readonly secret: ClusterSecret;

@@ -1,4 +1,5 @@
-import { addDirectoryStream, openDirectory } from "@aspenjs/blobs";
+import { addDirectoryStream } from "@aspenjs/blobs";
+import { openDirectory } from "@aspenjs/blobs/internal";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
 import type { BlobClient, BlobTag } from "@aspenjs/client";
 import {

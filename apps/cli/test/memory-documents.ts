@@ -1,5 +1,6 @@
 import type { ClusterDocument, DocumentClient } from "@aspenjs/client";
-import { decodeDocumentTicket, type Entry, type SharedDocument } from "@aspenjs/docs-crdt";
+import type { Entry, SharedDocument } from "@aspenjs/docs-crdt";
+import { decodeDocumentTicket } from "@aspenjs/docs-crdt/internal";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
 import type { DocumentStatus } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";

@@ -1,7 +1,7 @@
 import { mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { NODE_ROLES } from "@aspenjs/ports";
+import { NODE_ROLES } from "@aspenjs/ports/internal";
 import { expect, onTestFinished, test } from "vitest";
 import { AspenProcess, processesIn } from "./aspen-process.ts";
 

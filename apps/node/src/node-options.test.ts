@@ -1,4 +1,4 @@
-import { NODE_CONFIG_DEFAULTS } from "@aspenjs/cluster";
+import { NODE_CONFIG_DEFAULTS } from "@aspenjs/cluster/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { hasIp6 } from "@aspenjs/transport/internal/system";
 import { expect, test } from "vitest";

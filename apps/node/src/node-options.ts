@@ -1,7 +1,12 @@
 import { isAbsolute, resolve } from "node:path";
-import { NODE_CONFIG_DEFAULTS, type DriftBounds, type NodeConfig } from "@aspenjs/cluster";
+import type { DriftBounds, NodeConfig } from "@aspenjs/cluster";
+import {
+  assertSettingsApply,
+  driftBoundsProblem,
+  NODE_CONFIG_DEFAULTS,
+  resolveNodeConfig,
+} from "@aspenjs/cluster/internal";
 import type { DiscoveryOptions, NodeBackupOptions } from "@aspenjs/cluster/default";
-import { assertSettingsApply, driftBoundsProblem, resolveNodeConfig } from "@aspenjs/cluster/internal";
 import { loadBackends, type OwnBackends } from "@aspenjs/cluster/internal/default";
 import { destinationAddressOf } from "@aspenjs/data-directory/internal/fs";
 import { addressOfUrl, irohAddressOf } from "@aspenjs/ports/internal";

@@ -19,6 +19,7 @@ import {
   destinationAddressOf,
   meansChanges,
   moveRestoredLog,
+  readSecretFile,
   withBackupCatalog,
   type BackupCatalog,
 } from "@aspenjs/data-directory/internal/fs";
@@ -26,7 +27,7 @@ import { printable } from "@aspenjs/operator/internal";
 import type { ClusterSecret } from "@aspenjs/protocol";
 import { amendLedger } from "@aspenjs/protocol/internal";
 import { RestoredPauses } from "@aspenjs/queue/internal";
-import { readSecretFile, restoreBackup, type RestoredNode } from "@aspenjs/data-directory/fs";
+import { restoreBackup, type RestoredNode } from "@aspenjs/data-directory/fs";
 import { AspenError } from "@aspenjs/runtime";
 import { realDirectory } from "@aspenjs/runtime/internal/fs";
 import type { OfflineCommand } from "./offline-command.ts";

@@ -5,14 +5,19 @@ import { writeFirstTickets } from "./first-tickets.ts";
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { AspenNode } from "@aspenjs/cluster";
-import { NodeBuilder, readSecretFile, type DiscoveryOptions } from "@aspenjs/cluster/default";
+import { NodeBuilder, type DiscoveryOptions } from "@aspenjs/cluster/default";
+import {
+  closeToGroup,
+  readOrCreateOwnSecret,
+  readSecretFile,
+  writeNodeFile,
+} from "@aspenjs/data-directory/internal/fs";
 import { withBackends } from "@aspenjs/cluster/internal/default";
-import { readOrCreateOwnSecret } from "@aspenjs/data-directory/fs";
 import { faultError } from "@aspenjs/data-directory/internal";
-import { closeToGroup, writeNodeFile } from "@aspenjs/data-directory/internal/fs";
 import { UsageError } from "@aspenjs/operator/internal";
 import { loadTicket } from "@aspenjs/operator/internal/fs";
-import { decodeJoinTicket, ticketError, ticketKindOf, type ClusterSecret, type JoinTicket } from "@aspenjs/protocol";
+import { decodeJoinTicket, ticketKindOf, type ClusterSecret, type JoinTicket } from "@aspenjs/protocol";
+import { ticketError } from "@aspenjs/protocol/internal";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { peerIdOfAddress } from "@aspenjs/transport/libp2p";
 import { assertWritable } from "./data-access.ts";

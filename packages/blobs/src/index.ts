@@ -4,16 +4,13 @@
  * @packageDocumentation
  */
 export { addDirectoryStream } from "./collections/add-directory-stream.ts";
-export { openDirectory } from "./collections/open-directory.ts";
 export { addCollection, readCollection } from "./collections/collections.ts";
-export { blobCid, parseBlobCid, parseBlobHash } from "./hash/blob-hash.ts";
+export { blobCid, parseBlobCid } from "./hash/blob-hash.ts";
 export { limits } from "./limits.ts";
 export { BlobStore } from "./store/blob-store.ts";
 export { BlobExchange } from "./transfer/blob-exchange.ts";
 export { decodeBlobTicket, encodeBlobTicket } from "./transfer/blob-ticket.ts";
-export { BLOBS_PROTOCOL } from "./transfer/wire.ts";
 
-export type { BlobReads, DirectoryContent } from "./collections/open-directory.ts";
 export type { CollectionChild } from "./collections/collections.ts";
 export type { BlobFormat, BlobHash, BlobReference } from "./hash/blob-hash.ts";
 export type { RequestedRange } from "./hash/byte-ranges.ts";

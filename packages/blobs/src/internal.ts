@@ -21,3 +21,5 @@ export { readSlice } from "./tree/slice-encoder.ts";
 export { SliceVerifier } from "./tree/slice-verifier.ts";
 export { limits } from "./limits.ts";
 export { noteUsed } from "./store/unused-blobs.ts";
+export type { BlobReads } from "./collections/open-directory.ts";
+export { BLOBS_PROTOCOL } from "./transfer/wire.ts";

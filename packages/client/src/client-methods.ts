@@ -1,7 +1,7 @@
 /** The tables of the client's public methods, apart from those for keys and those of the primitives. */
-import { DOCUMENT_ACCESSES, type ClusterController, type ReplicatedLog, type SqlStore } from "@aspenjs/kv";
-import { argumentChecks, type Signature } from "@aspenjs/kv/internal";
-import { TICKET_ACCESSES } from "@aspenjs/protocol";
+import type { ClusterController, ReplicatedLog, SqlStore } from "@aspenjs/kv";
+import { argumentChecks, DOCUMENT_ACCESSES, type Signature } from "@aspenjs/kv/internal";
+import { TICKET_ACCESSES } from "@aspenjs/protocol/internal";
 import {
   publicObject,
   sync,

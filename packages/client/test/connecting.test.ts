@@ -1,4 +1,4 @@
-import { ticketError } from "@aspenjs/protocol";
+import { ticketError } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { connectClient } from "../src/index.ts";

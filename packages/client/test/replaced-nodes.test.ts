@@ -1,10 +1,11 @@
-import { clientTicketBytes, decodeClientCall, encodeClientAnswer, PROTOCOL_IDS, ticketError } from "@aspenjs/protocol";
+import { clientTicketBytes, decodeClientCall, encodeClientAnswer, PROTOCOL_IDS } from "@aspenjs/protocol";
 import {
   decodeAdmissionRequest,
   encodeAdmissionAnswer,
   foundingFeatures,
   NODE_FEATURE,
   readSignedTicket,
+  ticketError,
   ticketProof,
 } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";

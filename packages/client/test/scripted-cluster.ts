@@ -16,13 +16,18 @@ import {
   encodeClientAnswer,
   encodeClientTicket,
   PROTOCOL_IDS,
-  ticketError,
-  verifyClientTicket,
   type ClientCall,
   type ClientRequest,
   type ClientTicket,
 } from "@aspenjs/protocol";
-import { decodeBatchItems, NODE_FEATURE, notLeaderError, type TermAnswer } from "@aspenjs/protocol/internal";
+import {
+  decodeBatchItems,
+  NODE_FEATURE,
+  notLeaderError,
+  ticketError,
+  verifyClientTicket,
+  type TermAnswer,
+} from "@aspenjs/protocol/internal";
 import { encodeWireError } from "@aspenjs/transport/internal";
 import { createMemoryNetwork, type MemoryNetwork } from "@aspenjs/transport/memory";
 import { connectClient, type AspenClient, type ConnectClientOptions } from "../src/index.ts";

@@ -6,9 +6,7 @@
 export { AspenNode } from "./node/aspen-node.ts";
 export { createAspenNode } from "./node/add-consensus.ts";
 export { limits } from "./limits.ts";
-export { NODE_CONFIG_DEFAULTS } from "./foundation/node-config.ts";
 export { PeerDirectory } from "./core/network/peer-directory.ts";
-export { MemorySecretStore } from "./core/secrets/secret-store.ts";
 
 export type { AspenNodeParts } from "./foundation/node-parts.ts";
 export type { BackupSettings } from "./foundation/backup-parts.ts";

@@ -4,3 +4,5 @@ export { DRIFT_BOUNDS_DEFAULT, driftBoundsProblem } from "./core/observation/clo
 export { MemoryDocumentFiles } from "./memory/memory-document-files.ts";
 export { MemoryStorage } from "./memory/memory-storage.ts";
 export type { BackupParts } from "./foundation/backup-parts.ts";
+export { NODE_CONFIG_DEFAULTS } from "./foundation/node-config.ts";
+export { MemorySecretStore } from "./core/secrets/secret-store.ts";

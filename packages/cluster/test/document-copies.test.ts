@@ -1,5 +1,5 @@
 import { SharedDocument } from "@aspenjs/docs-crdt";
-import { MemoryStore } from "@aspenjs/docs-crdt/memory";
+import { MemoryStore } from "@aspenjs/docs-crdt/internal";
 import type { Partition } from "@aspenjs/transport/memory";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { MemoryCluster } from "./memory-cluster.ts";

@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 
 const PROGRAM = `
   import { openDefaultNode } from "@aspenjs/cluster/default";
-  import { readOrCreateOwnSecret } from "@aspenjs/data-directory/fs";
+  import { readOrCreateOwnSecret } from "@aspenjs/data-directory/internal/fs";
   import { createSystemRandom } from "@aspenjs/runtime/system";
   const dataDirectory = process.argv[1];
   const secret = await readOrCreateOwnSecret(dataDirectory, createSystemRandom());

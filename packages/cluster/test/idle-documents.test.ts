@@ -1,4 +1,5 @@
-import { DocumentSync, decodeDocumentTicket, type SharedDocument } from "@aspenjs/docs-crdt";
+import { DocumentSync, type SharedDocument } from "@aspenjs/docs-crdt";
+import { decodeDocumentTicket } from "@aspenjs/docs-crdt/internal";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
 import { AspenError } from "@aspenjs/runtime";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";

@@ -6,13 +6,8 @@ import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic
 import type { BlobStore } from "@aspenjs/blobs";
 import { connectClient, type AspenClient } from "@aspenjs/client";
 import { createMemoryLogStore, MemoryDisk } from "@aspenjs/log-store/memory";
-import {
-  clientTicketBytes,
-  clusterIdOf,
-  ClusterSecret,
-  encodeClientTicket,
-  type ClientTicket,
-} from "@aspenjs/protocol";
+import { clientTicketBytes, ClusterSecret, encodeClientTicket, type ClientTicket } from "@aspenjs/protocol";
+import { clusterIdOf } from "@aspenjs/protocol/internal";
 import { createMemoryStateMachine, MemoryStateDisk } from "@aspenjs/state-machine/memory";
 import { createMemoryNetwork, type MemoryNetwork } from "@aspenjs/transport/memory";
 import type { BackupParts } from "../src/foundation/backup-parts.ts";

@@ -14,10 +14,10 @@ import {
   NodeBuilder,
   openDefaultNode,
   readOrCreateSecretFile,
-  readSecretFile,
   type DefaultNodeOptions,
   type LogStoreContext,
 } from "../src/default/index.ts";
+import { readSecretFile } from "../../data-directory/src/fs/internal.ts";
 
 const random = createSystemRandom();
 const secret = ClusterSecret.generate(random);

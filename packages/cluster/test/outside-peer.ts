@@ -1,7 +1,7 @@
 import { BlobExchange } from "@aspenjs/blobs";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
 import { DocumentSync, SharedDocument } from "@aspenjs/docs-crdt";
-import { MemoryStore } from "@aspenjs/docs-crdt/memory";
+import { MemoryStore } from "@aspenjs/docs-crdt/internal";
 import type { MemoryCluster } from "./memory-cluster.ts";
 
 export type OutsidePeer = Awaited<ReturnType<typeof startOutsidePeer>>;

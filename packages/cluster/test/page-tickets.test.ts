@@ -1,7 +1,7 @@
 /** What a server does for pages: a narrow ticket that lasts minutes, for each of many visitors. */
 import { connectClient, type AspenClient } from "@aspenjs/client";
 import { coordinate } from "@aspenjs/client/libp2p";
-import { MemoryStore } from "@aspenjs/docs-crdt/memory";
+import { MemoryStore } from "@aspenjs/docs-crdt/internal";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { MemoryCluster } from "./memory-cluster.ts";
 import { startOutsidePeer } from "./outside-peer.ts";

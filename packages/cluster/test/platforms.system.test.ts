@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { readOrCreateOwnSecret } from "@aspenjs/data-directory/fs";
+import { readOrCreateOwnSecret } from "@aspenjs/data-directory/internal/fs";
 import { openDefaultNode } from "../src/default/index.ts";
 
 interface Connection {

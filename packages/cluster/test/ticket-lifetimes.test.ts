@@ -1,5 +1,5 @@
 import { text, withCodec, type AspenClient } from "@aspenjs/client";
-import { decodeDocumentTicket } from "@aspenjs/docs-crdt";
+import { decodeDocumentTicket } from "@aspenjs/docs-crdt/internal";
 import { afterEach, describe, expect, test } from "vitest";
 import { MemoryCluster } from "./memory-cluster.ts";
 import { startOutsidePeer } from "./outside-peer.ts";

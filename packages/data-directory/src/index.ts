@@ -5,7 +5,7 @@
  */
 export { dataPaths } from "./data-paths.ts";
 export type { LogRetention } from "./limits.ts";
-export { LOG_STORE_KINDS, type LogStoreKind } from "./log-store-kind.ts";
+export type { LogStoreKind } from "./log-store-kind.ts";
 export { createMemoryDestination } from "./memory-destination.ts";
 export type { IdentityStore, NodeIdentity } from "./node-identity.ts";
 export type { HeldSecrets, SecretStore } from "./secret-store.ts";

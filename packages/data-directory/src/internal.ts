@@ -57,3 +57,4 @@ export {
   type OwnSecrets,
 } from "./backups/series-secrets.ts";
 export { predecessorIdsOf, successorsOf } from "./backups/succession.ts";
+export { LOG_STORE_KINDS } from "./log-store-kind.ts";

@@ -5,7 +5,8 @@ import { IS_WINDOWS } from "@aspenjs/helpers/windows";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { permissionFindings } from "../src/fs/examination/permission-findings.ts";
-import { readOrCreateOwnSecret, readSecretFile } from "../src/fs/index.ts";
+import { readOrCreateOwnSecret } from "../src/fs/secrets/secret-store-file.ts";
+import { readSecretFile } from "../src/fs/secrets/secret-file.ts";
 import { dataPaths } from "../src/index.ts";
 
 let directory = "";

@@ -7,11 +7,9 @@ export { SharedDocument } from "./document/shared-document.ts";
 export { limits } from "./limits.ts";
 export { PRESENCE_PROTOCOL } from "./presence/peer-link.ts";
 export { synchronize } from "./reconciliation/reconciliation.ts";
-export { connectToPeer } from "./sync/connect-to-peer.ts";
 export { DocumentSync } from "./sync/document-sync.ts";
 export { OnDemandSync } from "./sync/on-demand-sync.ts";
 export { DOCUMENTS_PROTOCOL } from "./sync/peer-replica.ts";
-export { decodeDocumentTicket } from "./tickets/document-ticket.ts";
 export { viewKey, viewPrefix } from "./views/document-views.ts";
 
 export type { EntryQuery, ValueQuery } from "./document/queries.ts";
@@ -34,6 +32,5 @@ export type { ValueExchange, ValueFetchOptions } from "./ports/value-exchange.ts
 export type { ReconciliationReport, SynchronizationReport } from "./reconciliation/reconciliation.ts";
 export type { PeerStatus } from "./sync/replica-queue.ts";
 export type { DocumentSyncDeps, SharingOptions } from "./sync/document-sync.ts";
-export type { DocumentTicket } from "./tickets/document-ticket.ts";
 export type { OnDemandSyncDeps } from "./sync/on-demand-sync.ts";
 export type { DocumentViewOptions, KeySnapshot, PrefixSnapshot } from "./views/document-views.ts";

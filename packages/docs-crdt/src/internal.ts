@@ -8,3 +8,6 @@ export { Table } from "./rows/table.ts";
 export { connectToIssuer } from "./sync/connect-to-issuer.ts";
 export { documentNotFound, readablePrefixes, type PeerProof } from "./sync/peer-proof.ts";
 export { placeOf } from "./snapshots/spans.ts";
+export { decodeDocumentTicket } from "./tickets/document-ticket.ts";
+export { connectToPeer } from "./sync/connect-to-peer.ts";
+export { MemoryStore } from "./memory/memory-store.ts";

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { Doc } from "yjs";
-import { decodeDocumentTicket, synchronize, viewKey } from "../src/index.ts";
+import { synchronize, viewKey } from "../src/index.ts";
+import { decodeDocumentTicket } from "../src/tickets/document-ticket.ts";
 import { createMemoryDocument } from "../src/memory/create-memory-document.ts";
 import { YjsProvider } from "../src/yjs/yjs-provider.ts";
 

@@ -1,6 +1,6 @@
 import { argumentChecks, assertKnownOptions, CALL_FIELDS, wrongCall } from "@aspenjs/kv/internal";
 import { addressOfUrl, irohAddressOf, irohRelaysOf, isIrohAddress, isWebSocketAddress } from "@aspenjs/ports/internal";
-import { decodeJoinTicket, protocolLimits, ticketError, type ClusterSecret, type JoinTicket } from "@aspenjs/protocol";
+import { decodeJoinTicket, protocolLimits, type ClusterSecret, type JoinTicket } from "@aspenjs/protocol";
 import {
   backupOptionsShape,
   nodeOptionShapes,
@@ -9,6 +9,7 @@ import {
   readOption,
   SECRET_ADVICE,
   secretOf,
+  ticketError,
   withIp6,
 } from "@aspenjs/protocol/internal";
 import type { AspenError, Logger } from "@aspenjs/runtime";

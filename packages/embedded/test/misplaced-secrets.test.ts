@@ -1,6 +1,6 @@
 /** Gives a ticket or a secret to the library in the wrong place, and looks for it in all that an error prints. */
 import { inspect } from "node:util";
-import { readSecretFile } from "@aspenjs/cluster/default";
+import { readSecretFile } from "@aspenjs/data-directory/internal/fs";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
 import { openDocument } from "@aspenjs/docs-crdt/sqlite";
 import { expect, test } from "vitest";

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer, get, type IncomingMessage } from "node:http";
 import { connect as connectTcp, type AddressInfo } from "node:net";
 import { connectClient } from "@aspenjs/client";
-import { decodeDocumentTicket } from "@aspenjs/docs-crdt";
+import { decodeDocumentTicket } from "@aspenjs/docs-crdt/internal";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
 import { AspenError } from "@aspenjs/runtime";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";

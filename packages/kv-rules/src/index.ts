@@ -6,10 +6,9 @@
 export { AllLeases } from "./leases/all-leases.ts";
 export { applyLeaseAction } from "./leases/lease-actions.ts";
 export { applyWrite } from "./commands/write-interpreter.ts";
-export { collectScanPage, scanTable } from "./keys/scan-page.ts";
+export { scanTable } from "./keys/scan-page.ts";
 export { LeaseTable } from "./leases/lease-table.ts";
 export { MemoryTable } from "./keys/memory-table.ts";
-export { scanBounds, userKeyBounds } from "./keys/key-bounds.ts";
 
 export type { ChangeContext, ChangeRecorder } from "./commands/key-changes.ts";
 export type { EntryOrder, KeyValueTable } from "./keys/key-value-table.ts";

@@ -11,3 +11,6 @@ export {
   leasesIn,
 } from "./leases/expiry-block.ts";
 export { raiseWriteLevel, writeLevelEntry } from "./commands/raise-write-level.ts";
+export { collectScanPage } from "./keys/scan-page.ts";
+export { userKeyBounds } from "./keys/key-bounds.ts";
+export { scanBounds } from "./keys/key-bounds.ts";

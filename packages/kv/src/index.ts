@@ -14,50 +14,46 @@ export type {
   ValueSource,
   ValueStream,
 } from "./blobs/large-value-store.ts";
-export {
-  BLOB_STATES,
-  type BlobCollection,
-  type BlobVerification,
-  type MemberBlobVerification,
-  type BlobCopy,
-  type BlobState,
-  type StoredBlob,
-  type StoredBlobStatus,
+export type {
+  BlobCollection,
+  BlobVerification,
+  MemberBlobVerification,
+  BlobCopy,
+  BlobState,
+  StoredBlob,
+  StoredBlobStatus,
 } from "./blobs/stored-blob.ts";
-export {
-  DOCUMENT_ACCESSES,
-  type DocumentAccess,
-  type DocumentChange,
-  type DocumentDeletion,
-  type DocumentGrant,
-  type DocumentImport,
-  type DocumentSettings,
-  type DocumentSettingsChange,
-  type DocumentStatus,
-  type DocumentSynchronization,
-  type DocumentValue,
-  type DocumentWrite,
-  type KeyOrigin,
-  type KeyTransfer,
+export type {
+  DocumentAccess,
+  DocumentChange,
+  DocumentDeletion,
+  DocumentGrant,
+  DocumentImport,
+  DocumentSettings,
+  DocumentSettingsChange,
+  DocumentStatus,
+  DocumentSynchronization,
+  DocumentValue,
+  DocumentWrite,
+  KeyOrigin,
+  KeyTransfer,
 } from "./documents/cluster-document.ts";
 export { limits } from "./limits.ts";
 export type { KeyRange } from "./entries/key-range.ts";
 export type { KeyValueEntry, KeyValuePair, Revision } from "./entries/key-value-entry.ts";
 export { decodeValueBlob } from "./blobs/blob-reference.ts";
-export { compareKeys, SYSTEM_KEY_PREFIX } from "./entries/key.ts";
-export {
-  COMPARE_OPERATORS,
-  NUMBER_TARGETS,
-  type Compare,
-  type CompareOperator,
-  type NumberCompare,
-  type NumberTarget,
-  type OperationResult,
-  type RangeCompare,
-  type TransactionCommand,
-  type TransactionOperation,
-  type TransactionResult,
-  type ValueCompare,
+export { compareKeys } from "./entries/key.ts";
+export type {
+  Compare,
+  CompareOperator,
+  NumberCompare,
+  NumberTarget,
+  OperationResult,
+  RangeCompare,
+  TransactionCommand,
+  TransactionOperation,
+  TransactionResult,
+  ValueCompare,
 } from "./writes/transaction.ts";
 export type {
   AddResult,
@@ -89,23 +85,21 @@ export type {
   WriteResultOf,
 } from "./writes/write-command.ts";
 export type { CheckedCommand, RefusedFields } from "./writes/refused-fields.ts";
-export { WRITE_REFUSALS, type WriteRefusal } from "./writes/write-refusal.ts";
+export type { WriteRefusal } from "./writes/write-refusal.ts";
 export type { GetLeaseRequest, GetLeaseResult, ListLeasesRequest, ListLeasesResult } from "./reads/lease-read.ts";
-export {
-  READ_CONSISTENCIES,
-  READ_FALLBACKS,
-  type GetMultiRequest,
-  type GetMultiResult,
-  type GetRequest,
-  type GetResult,
-  type ReadConsistency,
-  type ReadFallback,
-  type ReadLabel,
-  type ReadOptions,
-  type ScanPage,
-  type ScanQuery,
-  type ScanRequest,
-  type ScanResult,
+export type {
+  GetMultiRequest,
+  GetMultiResult,
+  GetRequest,
+  GetResult,
+  ReadConsistency,
+  ReadFallback,
+  ReadLabel,
+  ReadOptions,
+  ScanPage,
+  ScanQuery,
+  ScanRequest,
+  ScanResult,
 } from "./reads/read.ts";
 export type { LeaseBinding, LeaseId, LeaseStatus } from "./leases/lease.ts";
 export type { KeyChange, RevisionChanges, Watch, WatchBatch, WatchFilter, WatchRequest } from "./watches/watch.ts";
@@ -126,24 +120,18 @@ export type {
   ClusterController,
   PromoteLearnerOptions,
 } from "./cluster/cluster-controller.ts";
-export {
-  CLOCK_STANDINGS,
-  type ClockStanding,
-  type NodeObservation,
-  type NodeSpace,
-  type OwnReach,
-  type PeerClock,
-  type PeerObservation,
+export type {
+  ClockStanding,
+  NodeObservation,
+  NodeSpace,
+  OwnReach,
+  PeerClock,
+  PeerObservation,
 } from "./cluster/node-observation.ts";
 export type { LeaderChange, NodeActivity } from "./cluster/node-activity.ts";
 export type { BackupStatus, BlobRepairs, RequestDurations, StateCheck, StateDetails } from "./cluster/state-check.ts";
-export { PEER_CONTACTS, type PeerContact } from "./cluster/peer-contact.ts";
-export {
-  REGISTERED_STATUSES,
-  type NodeSoftware,
-  type RegisteredNode,
-  type RegisteredStatus,
-} from "./cluster/registered-node.ts";
+export type { PeerContact } from "./cluster/peer-contact.ts";
+export type { NodeSoftware, RegisteredNode, RegisteredStatus } from "./cluster/registered-node.ts";
 export type {
   ChangePage,
   CommandResult,

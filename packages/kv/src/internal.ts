@@ -76,3 +76,14 @@ export {
 } from "./writes/write-level.ts";
 export { writeRefusalError } from "./writes/write-refusal.ts";
 export * as is from "./arguments/shapes.ts";
+export { DOCUMENT_ACCESSES } from "./documents/cluster-document.ts";
+export { COMPARE_OPERATORS } from "./writes/transaction.ts";
+export { READ_CONSISTENCIES } from "./reads/read.ts";
+export { READ_FALLBACKS } from "./reads/read.ts";
+export { NUMBER_TARGETS } from "./writes/transaction.ts";
+export { SYSTEM_KEY_PREFIX } from "./entries/key.ts";
+export { CLOCK_STANDINGS } from "./cluster/node-observation.ts";
+export { PEER_CONTACTS } from "./cluster/peer-contact.ts";
+export { BLOB_STATES } from "./blobs/stored-blob.ts";
+export { WRITE_REFUSALS } from "./writes/write-refusal.ts";
+export { REGISTERED_STATUSES } from "./cluster/registered-node.ts";

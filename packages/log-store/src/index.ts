@@ -6,7 +6,6 @@
 export { ChainHasher, loadChainHasher } from "./rows/chain-hasher.ts";
 export { ChainedLogStore } from "./store/chained-log-store.ts";
 export { limits } from "./limits.ts";
-export { decodeHeader } from "./rows/log-header.ts";
 export { encodeHeader, openLogStore } from "./store/checked-parts.ts";
 
 export type { IndexRange, LogChange } from "./rows/log-change.ts";

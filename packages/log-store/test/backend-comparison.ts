@@ -2,7 +2,8 @@ import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect } from "vitest";
 import { encodeEntry } from "../src/rows/entry-codec.ts";
 import { createMemoryLogStore } from "../src/memory/index.ts";
-import { ModelLog, nextOperation, perform, readWholeLog } from "../src/testing/index.ts";
+import { ModelLog } from "../src/testing/model-log.ts";
+import { nextOperation, perform, readWholeLog } from "../src/testing/log-workload.ts";
 import { openLmdbDirectly } from "./lmdb/direct-lmdb.ts";
 import { openSegments, STORE_ID, storeOf, withDirectory } from "./temporary-log.ts";
 

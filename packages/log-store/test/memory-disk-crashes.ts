@@ -3,7 +3,8 @@ import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect } from "vitest";
 import { createMemoryLogStore, MemoryDisk } from "../src/memory/index.ts";
 import { assertSameLog } from "../src/testing/cases/log-assertions.ts";
-import { ModelLog, nextOperation, perform } from "../src/testing/index.ts";
+import { ModelLog } from "../src/testing/model-log.ts";
+import { nextOperation, perform } from "../src/testing/log-workload.ts";
 import { STORE_ID, storeOf } from "./temporary-log.ts";
 
 const CRASHES = 5;

@@ -17,16 +17,15 @@ export {
   type Membership,
 } from "./membership/membership.ts";
 export type { NodeId, NodeRecord, PeerId } from "./membership/node-record.ts";
-export {
-  NODE_ROLES,
-  type ClusterState,
-  type LatencySummary,
-  type LeaderInfo,
-  type NodeMetrics,
-  type NodeRole,
-  type PeerMetrics,
+export type {
+  ClusterState,
+  LatencySummary,
+  LeaderInfo,
+  NodeMetrics,
+  NodeRole,
+  PeerMetrics,
 } from "./membership/cluster-state.ts";
-export { STORAGE_DONE, type StorageFault, type StorageOutcome } from "./storage-fault.ts";
+export type { StorageFault, StorageOutcome } from "./storage-fault.ts";
 export {
   HARD_STATE_ZERO,
   type HardState,

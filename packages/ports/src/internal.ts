@@ -21,3 +21,5 @@ export { isWebSocketAddress, selectAddresses, selectAddressesOfNodes } from "./n
 export { irohAddressOf, irohRelaysOf, isIrohAddress, relayNodeOf } from "./network/relay-addresses.ts";
 export { responderAt, type Responder } from "./network/responder-address.ts";
 export { addressOfUrl, webSocketPathOf } from "./network/web-socket-urls.ts";
+export { NODE_ROLES } from "./membership/cluster-state.ts";
+export { STORAGE_DONE } from "./storage-fault.ts";

@@ -3,7 +3,8 @@
  * Released names must not change, because dashboards and alerts use them.
  */
 import type { BlobRepairs, NodeObservation, PeerObservation, RequestDurations, StateDetails } from "@aspenjs/kv";
-import { NODE_ROLES, type LatencySummary, type NodeId, type NodeMetrics } from "@aspenjs/ports";
+import type { LatencySummary, NodeId, NodeMetrics } from "@aspenjs/ports";
+import { NODE_ROLES } from "@aspenjs/ports/internal";
 import type { MetricFamily, MetricSample, MetricType } from "./exposition.ts";
 
 /** The responses of one node. */

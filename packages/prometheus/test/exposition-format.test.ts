@@ -1,5 +1,7 @@
-import { CLOCK_STANDINGS, PEER_CONTACTS, type NodeObservation } from "@aspenjs/kv";
-import { NODE_ROLES, type NodeMetrics } from "@aspenjs/ports";
+import type { NodeObservation } from "@aspenjs/kv";
+import { CLOCK_STANDINGS, PEER_CONTACTS } from "@aspenjs/kv/internal";
+import type { NodeMetrics } from "@aspenjs/ports";
+import { NODE_ROLES } from "@aspenjs/ports/internal";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { expositionText, type MetricFamily } from "../src/exposition.ts";

@@ -244,3 +244,7 @@ export { encodeWriteCall, writeCells } from "./requests/client-request.ts";
 export { PIPELINED_WRITES, WRITE_BATCH_MAX } from "./limits.ts";
 export { WRITE_BATCHES, type BatchedAnswer } from "./requests/write-operations.ts";
 export { backupLimits, backupOptionsShape, looksLikeUrl } from "./text/backup-options.ts";
+export { clusterIdOf } from "./secrets/cluster-id.ts";
+export { ticketError } from "./tickets/ticket-text.ts";
+export { verifyClientTicket } from "./tickets/ticket-check.ts";
+export { TICKET_ACCESSES } from "./tickets/client-ticket.ts";

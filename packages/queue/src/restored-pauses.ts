@@ -1,4 +1,5 @@
-import { SYSTEM_KEY_PREFIX, type KeyValueEntry } from "@aspenjs/kv";
+import type { KeyValueEntry } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import { PREFIX_DEFAULT, unescapeName } from "@aspenjs/store-kit/internal/primitives";
 import { NO_BYTES, QueueKeys } from "./queue-keys.ts";
 

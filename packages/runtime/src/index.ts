@@ -5,7 +5,7 @@
  */
 export { AspenError, type AspenErrorOptions, type ErrorDetails } from "./errors/aspen-error.ts";
 export { AssertionFailure } from "./errors/assert.ts";
-export { ERROR_CODES, isRetryable, type ErrorCode } from "./errors/error-code.ts";
+export type { ErrorCode } from "./errors/error-code.ts";
 
 export type { CancelTimer, Clock } from "./ports/clock.ts";
 export type { Random } from "./ports/random.ts";

@@ -80,3 +80,5 @@ export {
   type ExtraField,
   type Fields,
 } from "./arguments/argument-checks.ts";
+export { ERROR_CODES } from "./errors/error-code.ts";
+export { isRetryable } from "./errors/error-code.ts";

@@ -1,5 +1,6 @@
 import type { ScanPage } from "@aspenjs/kv";
-import { collectScanPage, type KeyBounds, type KeyValueTable } from "@aspenjs/kv-rules";
+import type { KeyBounds, KeyValueTable } from "@aspenjs/kv-rules";
+import { collectScanPage } from "@aspenjs/kv-rules/internal";
 
 /** Scans a page of keys. Unlike `scanTable`, it includes system keys. */
 export function scanSystem(table: Pick<KeyValueTable, "entriesIn">, bounds: KeyBounds, limit: number): ScanPage {

@@ -1,7 +1,8 @@
 import type { KeyValueStateMachine } from "@aspenjs/kv";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { createMemoryStateMachine } from "../src/memory/index.ts";
-import { LogScript, textOf } from "../src/testing/index.ts";
+import { LogScript } from "../src/testing/index.ts";
+import { textOf } from "../src/testing/log-script.ts";
 import { SqliteReplica } from "./sqlite/sqlite-subject.ts";
 
 async function openSqlite(): Promise<KeyValueStateMachine> {

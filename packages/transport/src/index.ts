@@ -5,7 +5,6 @@
  */
 export { Endpoint } from "@aspenjs/tls/internal";
 export { limits, peerIdOfPublicKey } from "@aspenjs/tls/internal";
-export { Relay } from "./relay.ts";
 
 export type { EndpointOptions } from "@aspenjs/tls/internal";
 export type { LinkReceiver, SessionLink } from "@aspenjs/tls/internal";

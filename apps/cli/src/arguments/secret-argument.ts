@@ -8,7 +8,7 @@ import { AspenError } from "@aspenjs/runtime";
  * @throws UsageError if the file is missing
  */
 export async function readSecretArgument(file: string, workingDirectory: string): Promise<ClusterSecret> {
-  const { readSecretFile } = await import("@aspenjs/data-directory/fs");
+  const { readSecretFile } = await import("@aspenjs/data-directory/internal/fs");
   try {
     return await readSecretFile(resolve(workingDirectory, file));
   } catch (error) {

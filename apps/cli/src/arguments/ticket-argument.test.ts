@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { decodeDocumentTicket } from "@aspenjs/docs-crdt";
+import { decodeDocumentTicket } from "@aspenjs/docs-crdt/internal";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
 import { ClusterSecret, encodeClientTicket } from "@aspenjs/protocol";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

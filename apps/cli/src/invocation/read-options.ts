@@ -1,4 +1,5 @@
-import { READ_CONSISTENCIES, READ_FALLBACKS, type ReadConsistency, type ReadLabel } from "@aspenjs/kv";
+import type { ReadConsistency, ReadLabel } from "@aspenjs/kv";
+import { READ_CONSISTENCIES, READ_FALLBACKS } from "@aspenjs/kv/internal";
 import { Option } from "commander";
 import type { Invocation } from "./invocation.ts";
 

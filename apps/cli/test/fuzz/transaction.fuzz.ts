@@ -1,14 +1,7 @@
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { bytesOf } from "@aspenjs/fuzz/text-bytes";
-import {
-  COMPARE_OPERATORS,
-  limits as apiLimits,
-  NUMBER_TARGETS,
-  type Compare,
-  type TransactionCommand,
-  type TransactionOperation,
-} from "@aspenjs/kv";
-import { assertWriteCommand, changesKeyTwice } from "@aspenjs/kv/internal";
+import { limits as apiLimits, type Compare, type TransactionCommand, type TransactionOperation } from "@aspenjs/kv";
+import { assertWriteCommand, changesKeyTwice, COMPARE_OPERATORS, NUMBER_TARGETS } from "@aspenjs/kv/internal";
 import { UsageError } from "@aspenjs/operator/internal";
 import * as fc from "fast-check";
 import { limits } from "../../src/limits.ts";

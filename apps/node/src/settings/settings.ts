@@ -2,9 +2,8 @@
  * The table of all settings. Flags, environment variables, keys of the configuration file, its JSON Schema, `--help`,
  * `--print-config` and docs/reference/settings.md are derived from it.
  */
-import { NODE_CONFIG_DEFAULTS } from "@aspenjs/cluster";
-import { DRIFT_BOUNDS_DEFAULT } from "@aspenjs/cluster/internal";
-import { LOG_STORE_KINDS } from "@aspenjs/data-directory";
+import { DRIFT_BOUNDS_DEFAULT, NODE_CONFIG_DEFAULTS } from "@aspenjs/cluster/internal";
+import { LOG_STORE_KINDS } from "@aspenjs/data-directory/internal";
 import { limits } from "../limits.ts";
 import { BACKUP_SETTINGS } from "./backup-settings.ts";
 import type { Setting, ValueOf } from "./setting.ts";

@@ -1,5 +1,6 @@
 /** The dialogs that create, share and remove documents, and that stop or continue the import of their keys. */
-import { DOCUMENT_ACCESSES, type DocumentStatus } from "@aspenjs/kv";
+import type { DocumentStatus } from "@aspenjs/kv";
+import { DOCUMENT_ACCESSES } from "@aspenjs/kv/internal";
 import { parseDuration, printable, UsageError } from "@aspenjs/operator/internal";
 import type { Dialog } from "../state/dialog.ts";
 import { codeLines } from "../view/qr-code.ts";

@@ -1,7 +1,7 @@
 /** The dialogs that issue and revoke tickets. */
 import { parseDuration, UsageError } from "@aspenjs/operator/internal";
-import { TICKET_ACCESSES, type TicketAccess } from "@aspenjs/protocol";
-import { ticketPrefixesOf } from "@aspenjs/protocol/internal";
+import type { TicketAccess } from "@aspenjs/protocol";
+import { TICKET_ACCESSES, ticketPrefixesOf } from "@aspenjs/protocol/internal";
 import type { Dialog } from "../state/dialog.ts";
 import { ticketCodeLines } from "../view/qr-code.ts";
 

@@ -3,8 +3,8 @@
  * describes them.
  */
 import { decodeRow, DecodeError, encodeRow } from "@aspenjs/codec";
-import { AspenError, ERROR_CODES } from "@aspenjs/runtime";
-import { concatBytes } from "@aspenjs/runtime/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { concatBytes, ERROR_CODES } from "@aspenjs/runtime/internal";
 import { HASH_BYTES } from "../blake3/blake3.ts";
 import { hashBytes, hashText, type BlobHash } from "../hash/blob-hash.ts";
 import { limits } from "../limits.ts";

@@ -27,16 +27,11 @@ import {
 } from "@aspenjs/kv/internal";
 import type { NodeId, NodeRecord } from "@aspenjs/ports";
 import { assertNodeRecord, isNodeId } from "@aspenjs/ports/internal";
-import {
-  decodeClientTicket,
-  protocolLimits,
-  TICKET_ACCESSES,
-  ticketError,
-  ticketKindOf,
-  type TicketAccess,
-} from "@aspenjs/protocol";
+import { decodeClientTicket, protocolLimits, ticketKindOf, type TicketAccess } from "@aspenjs/protocol";
 import {
   ROTATION_STEPS,
+  TICKET_ACCESSES,
+  ticketError,
   ticketPrefixesOf,
   type GetKeyRequest,
   type GetLeaseStatusRequest,

@@ -1,4 +1,4 @@
-import type { BlobReads } from "@aspenjs/blobs";
+import { openDirectory, parseBlobHash, type BlobReads } from "@aspenjs/blobs/internal";
 import type {
   BlobCollection,
   CallOptions,
@@ -14,7 +14,6 @@ import { assertUserKey, BLOB_SHARE_PREFIX, encodeContinuation } from "@aspenjs/k
 import type { ValueBlob } from "@aspenjs/ports";
 import { AspenError, type Random } from "@aspenjs/runtime";
 // This import avoids the package's main entry, which would make every command of the command line load the blob store.
-import { openDirectory, parseBlobHash } from "@aspenjs/blobs/internal";
 import { decodeClientTicket, protocolLimits } from "@aspenjs/protocol";
 import { bindCallbacks, bytesToHex } from "@aspenjs/runtime/internal";
 import { issueTicketRequest } from "../arguments/request-validation.ts";

@@ -1,5 +1,4 @@
-import { ticketError } from "@aspenjs/protocol";
-import { notLeaderError, removedNodeError, type Repeatability } from "@aspenjs/protocol/internal";
+import { notLeaderError, removedNodeError, ticketError, type Repeatability } from "@aspenjs/protocol/internal";
 import { AspenError, type ErrorCode } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import type { Endpoint } from "../connections/endpoint-selector.ts";

@@ -25,7 +25,8 @@ import {
   READ_ONLY_REASON,
   type Repeatability,
 } from "@aspenjs/protocol/internal";
-import { AspenError, isRetryable, type ErrorCode, type Random } from "@aspenjs/runtime";
+import { AspenError, type ErrorCode, type Random } from "@aspenjs/runtime";
+import { isRetryable } from "@aspenjs/runtime/internal";
 import { isUndialable } from "../connections/client-transport.ts";
 import type { Endpoint } from "../connections/endpoint-selector.ts";
 import { limits } from "../limits.ts";

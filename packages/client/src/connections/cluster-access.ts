@@ -1,5 +1,5 @@
-import { clientTicketBytes, decodeClientTicket, ticketError, ticketKindOf, type ClientTicket } from "@aspenjs/protocol";
-import { withRelayToken } from "@aspenjs/protocol/internal";
+import { clientTicketBytes, decodeClientTicket, ticketKindOf, type ClientTicket } from "@aspenjs/protocol";
+import { ticketError, withRelayToken } from "@aspenjs/protocol/internal";
 import { AspenError, type Random } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import type { ClientTransport } from "./client-transport.ts";

@@ -11,7 +11,7 @@ import { mustDecode } from "@aspenjs/codec/internal";
 import { limits as apiLimits } from "@aspenjs/kv";
 import type { NodeId, PeerId } from "@aspenjs/ports";
 import { relayNodeOf, responderAt, type Responder } from "@aspenjs/ports/internal";
-import { decodeClientAnswer, encodeClientCall, PROTOCOL_IDS, ticketError } from "@aspenjs/protocol";
+import { decodeClientAnswer, encodeClientCall, PROTOCOL_IDS } from "@aspenjs/protocol";
 import {
   CLIENT_FEATURES,
   isOfOtherCluster,
@@ -19,6 +19,7 @@ import {
   isUnknownRequest,
   NODE_FEATURE,
   nodeTooOldError,
+  ticketError,
   type FeaturesAnswer,
   type HelloAnswer,
 } from "@aspenjs/protocol/internal";

@@ -12,7 +12,7 @@
  */
 import { mustDecode } from "@aspenjs/codec/internal";
 import type { NodeRecord, PeerId } from "@aspenjs/ports";
-import { PROTOCOL_IDS, protocolLimits, ticketError } from "@aspenjs/protocol";
+import { PROTOCOL_IDS, protocolLimits } from "@aspenjs/protocol";
 import {
   claimsOf,
   decodeAdmissionAnswer,
@@ -21,8 +21,9 @@ import {
   isOfOtherCluster,
   isUnknownRequest,
   readSignedTicket,
-  UPGRADE_NODES,
+  ticketError,
   ticketProof,
+  UPGRADE_NODES,
 } from "@aspenjs/protocol/internal";
 import { AspenError, type Random } from "@aspenjs/runtime";
 import { equalBytes } from "@aspenjs/runtime/internal";

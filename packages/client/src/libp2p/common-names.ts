@@ -1,5 +1,5 @@
 // The public names that the entry for Node.js and the entry for browsers share.
-export { AspenError, ERROR_CODES, isRetryable } from "@aspenjs/runtime";
+export { AspenError } from "@aspenjs/runtime";
 export { compareKeys, limits } from "@aspenjs/kv";
 export { bytes, json, listNamespaces, namespacePrefix, scanAll, scanPages, text, withCodec } from "@aspenjs/store-kit";
 // The name is listed, because with `export *` the build creates an object of all exports, which defeats tree shaking.

@@ -4,7 +4,8 @@
  * been sent.
  */
 import type { CallOptions } from "@aspenjs/kv";
-import { decodeClientTicket, ticketError } from "@aspenjs/protocol";
+import { decodeClientTicket } from "@aspenjs/protocol";
+import { ticketError } from "@aspenjs/protocol/internal";
 import { AspenError, SILENT_LOGGER, type Clock, type Logger } from "@aspenjs/runtime";
 import { abandonedError, isError, waitAtMost } from "@aspenjs/runtime/internal";
 import { deadlineOf } from "../calls/pending-call.ts";

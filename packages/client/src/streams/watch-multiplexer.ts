@@ -17,8 +17,8 @@ import {
   type WatchEnded,
   type WatchStreamEvent,
 } from "@aspenjs/protocol/internal";
-import { AspenError, isRetryable } from "@aspenjs/runtime";
-import { abandonedError } from "@aspenjs/runtime/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { abandonedError, isRetryable } from "@aspenjs/runtime/internal";
 import { deadlineOf } from "../calls/pending-call.ts";
 import { limits } from "../limits.ts";
 import type { MinimumRevision } from "../sending/minimum-revision.ts";

@@ -1,7 +1,9 @@
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { ByteSource } from "@aspenjs/fuzz/byte-source";
-import { READ_CONSISTENCIES, type KeyRange } from "@aspenjs/kv";
-import { decodeClientCall, encodeClientCall, TICKET_ACCESSES, type ClientRequest } from "@aspenjs/protocol";
+import type { KeyRange } from "@aspenjs/kv";
+import { READ_CONSISTENCIES } from "@aspenjs/kv/internal";
+import { decodeClientCall, encodeClientCall, type ClientRequest } from "@aspenjs/protocol";
+import { TICKET_ACCESSES } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import {
   assertNodeId,

@@ -16,4 +16,4 @@ export type {
 } from "./open-parts.ts";
 
 export { compactDataDirectory, type CompactDataDirectoryOptions } from "./compaction.ts";
-export { readOrCreateSecretFile, readSecretFile } from "@aspenjs/data-directory/fs";
+export { readOrCreateSecretFile } from "@aspenjs/data-directory/fs";

@@ -16,7 +16,8 @@ import {
 } from "@aspenjs/data-directory/internal/fs";
 import type { KeyValueStateMachine } from "@aspenjs/kv";
 import type { LogStore, NodeId, PeerGate, Transport } from "@aspenjs/ports";
-import { clusterIdOf, type ClusterSecret } from "@aspenjs/protocol";
+import type { ClusterSecret } from "@aspenjs/protocol";
+import { clusterIdOf } from "@aspenjs/protocol/internal";
 import type { RaftFailure } from "@aspenjs/raft";
 import { AspenError, SILENT_LOGGER, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { DirectoryGuard, isShortage, realDirectory } from "@aspenjs/runtime/internal/fs";

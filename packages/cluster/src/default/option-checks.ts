@@ -33,7 +33,6 @@ const NODE_OPTIONS = {
     dnsServices: texts,
     dnsServers: texts,
     dht,
-    hashTable: dht,
   }),
   backups: is.anything,
   driftBounds: is.exactObject({ warnMs: is.number, alertMs: is.number }),

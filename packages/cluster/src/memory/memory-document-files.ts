@@ -1,5 +1,5 @@
 import { SharedDocument, type DocumentOptions, type SortedRow, type SortedStore } from "@aspenjs/docs-crdt";
-import { MemoryStore } from "@aspenjs/docs-crdt/memory";
+import { MemoryStore } from "@aspenjs/docs-crdt/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import type { ClosedFiles, DocumentFiles, TemporaryFiles } from "../foundation/document-files.ts";
 

@@ -224,11 +224,6 @@ export class AspenNode {
     return this.#node.formation.isDependable();
   }
 
-  /** Former name of `bootstrap`. */
-  gather(options: BootstrapOptions = {}): void {
-    this.bootstrap(options);
-  }
-
   /**
    * Issues a client ticket. Until this node has received the state of its cluster, the ticket counts as signed offline.
    * @throws AspenError `invalid_request` for an empty list of prefixes, or a prefix that is empty or lacks a separator

@@ -1,4 +1,5 @@
-import { clusterIdOf, ClusterSecret } from "@aspenjs/protocol";
+import { ClusterSecret } from "@aspenjs/protocol";
+import { clusterIdOf } from "@aspenjs/protocol/internal";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect, test, vi } from "vitest";
 import { createConnections, membershipOf } from "../../test/member-fakes.ts";

@@ -9,8 +9,7 @@ export { examineDataDirectory, type ExamineDataDirectoryOptions } from "./examin
 export { prepareRecovery } from "./recovery/recover-directory.ts";
 export { restoreBackup, type RestoreBackupOptions, type RestoredNode } from "./recovery/restore-backup.ts";
 export { undoRecovery, type UndoneRecovery, type UndoRecoveryOptions } from "./recovery/undo-recovery.ts";
-export { readOrCreateSecretFile, readSecretFile } from "./secrets/secret-file.ts";
-export { readOrCreateOwnSecret } from "./secrets/secret-store-file.ts";
+export { readOrCreateSecretFile } from "./secrets/secret-file.ts";
 
 export type {
   CompactDataDirectoryOptions,

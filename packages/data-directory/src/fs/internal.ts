@@ -27,3 +27,5 @@ export {
   type BackupCatalog,
 } from "./recovery/backup-catalog.ts";
 export { destinationAddressOf } from "./destinations/destination-address.ts";
+export { readSecretFile } from "./secrets/secret-file.ts";
+export { readOrCreateOwnSecret } from "./secrets/secret-store-file.ts";

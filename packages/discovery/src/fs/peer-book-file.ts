@@ -2,7 +2,8 @@
  * A peer book that is saved to a file. A damaged, foreign or unreadable file is logged and the book starts empty,
  * because the node can find its peers again (SPEC.md, DB4).
  */
-import { STORAGE_DONE, type StorageFault, type StorageOutcome } from "@aspenjs/ports";
+import type { StorageFault, StorageOutcome } from "@aspenjs/ports";
+import { STORAGE_DONE } from "@aspenjs/ports/internal";
 import type { CancelTimer, Clock, Logger } from "@aspenjs/runtime";
 import { isMissingFile, readAtMost, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { DecodeError } from "@aspenjs/codec";

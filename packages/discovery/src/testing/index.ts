@@ -4,7 +4,6 @@
  * @packageDocumentation
  */
 export { discoveryCases } from "./discovery-cases.ts";
-export { SAMPLE_PEERS } from "./discovery-harness.ts";
 export { NameServer } from "./name-server.ts";
 
 export type { DiscoveryHarness, PeerTrio } from "./discovery-harness.ts";

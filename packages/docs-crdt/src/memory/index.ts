@@ -3,4 +3,3 @@
  * @packageDocumentation
  */
 export { createMemoryDocument } from "./create-memory-document.ts";
-export { MemoryStore } from "./memory-store.ts";

@@ -5,7 +5,6 @@
 export { repairDocument } from "./document-repair.ts";
 export { examineDocument } from "./examine-document.ts";
 export { openDocument } from "./open-document.ts";
-export { SqliteStore } from "./sqlite-store.ts";
 
 export type { RepairDocumentOptions } from "./document-repair.ts";
 export type { DocumentExamination, ExamineDocumentOptions } from "./examine-document.ts";

@@ -1,5 +1,5 @@
-import { connectToPeer, type SharedDocument } from "@aspenjs/docs-crdt";
-import { connectToIssuer } from "@aspenjs/docs-crdt/internal";
+import type { SharedDocument } from "@aspenjs/docs-crdt";
+import { connectToIssuer, connectToPeer } from "@aspenjs/docs-crdt/internal";
 import type { PeerAddress, PeerId, Transport } from "@aspenjs/ports";
 import { isWebSocketAddress } from "@aspenjs/ports/internal";
 import type { AspenError, Clock } from "@aspenjs/runtime";

@@ -8,7 +8,8 @@ import {
   type TicketOptions,
   type ValueStore,
 } from "@aspenjs/docs-crdt";
-import { createMemoryDocument, MemoryStore } from "@aspenjs/docs-crdt/memory";
+import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
+import { MemoryStore } from "@aspenjs/docs-crdt/internal";
 import type { Transport } from "@aspenjs/ports";
 import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";

@@ -16,7 +16,7 @@ export class RestorableDocumentFiles extends MemoryDocumentFiles {
   }
 
   protected override async writeCopy(path: string, rows: readonly SortedRow[]): Promise<void> {
-    const { SqliteStore } = await import("@aspenjs/docs-crdt/sqlite");
+    const { SqliteStore } = await import("@aspenjs/docs-crdt/internal/sqlite");
     const copy = await SqliteStore.open(path);
     try {
       copy.transaction(() => {

@@ -4,14 +4,18 @@
  */
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { NODE_CONFIG_DEFAULTS, type AspenNode, type NodeConfig } from "@aspenjs/cluster";
+import type { AspenNode, NodeConfig } from "@aspenjs/cluster";
+import { assertSettingsApply, cacheBytesOf, NODE_CONFIG_DEFAULTS, resolveNodeConfig } from "@aspenjs/cluster/internal";
 import { NodeBuilder, type NodeBuilderOptions } from "@aspenjs/cluster/default";
-import { assertSettingsApply, cacheBytesOf, resolveNodeConfig } from "@aspenjs/cluster/internal";
 import { withBackends } from "@aspenjs/cluster/internal/default";
 import { dataPaths } from "@aspenjs/data-directory";
-import { readOrCreateOwnSecret } from "@aspenjs/data-directory/fs";
+import {
+  assertLogStore,
+  closeToGroup,
+  readOrCreateOwnSecret,
+  writeNodeFile,
+} from "@aspenjs/data-directory/internal/fs";
 import { faultError } from "@aspenjs/data-directory/internal";
-import { assertLogStore, closeToGroup, writeNodeFile } from "@aspenjs/data-directory/internal/fs";
 import { isIrohAddress } from "@aspenjs/ports/internal";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { discoveryOptionsOf, discoverySourcesOf, TICKET_FILE_NAME } from "@aspenjs/protocol/internal";

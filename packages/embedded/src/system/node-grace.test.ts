@@ -1,4 +1,4 @@
-import { NODE_CONFIG_DEFAULTS } from "@aspenjs/cluster";
+import { NODE_CONFIG_DEFAULTS } from "@aspenjs/cluster/internal";
 import { expect, test } from "vitest";
 import { NodeGrace } from "./node-grace.ts";
 

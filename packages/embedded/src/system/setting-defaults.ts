@@ -1,4 +1,4 @@
-import { NODE_CONFIG_DEFAULTS } from "@aspenjs/cluster";
+import { NODE_CONFIG_DEFAULTS } from "@aspenjs/cluster/internal";
 import { dataPaths } from "@aspenjs/data-directory";
 import { backupLimits } from "@aspenjs/protocol/internal";
 import { ifPresent, readFile } from "@aspenjs/runtime/internal/fs";

@@ -4,8 +4,8 @@
  * Keys that start with U+0000 belong to the system. They are the lowest keys, so scans and ranges leave them out by
  * starting at U+0001 or above. A read by name does return them.
  */
-import { compareKeys, limits, SYSTEM_KEY_PREFIX, type KeyRange, type ScanQuery } from "@aspenjs/kv";
-import { prefixEnd } from "@aspenjs/kv/internal";
+import { compareKeys, limits, type KeyRange, type ScanQuery } from "@aspenjs/kv";
+import { prefixEnd, SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
 
 /** A range of keys: `lower` is included, and `upper` is not. Without `upper` the range reaches to the last key. */

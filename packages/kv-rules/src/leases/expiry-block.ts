@@ -11,7 +11,8 @@
  * A record is a letter for its place in the block, the time to live and the deadline. All numbers are decimal digits of a
  * fixed width, which sort as numbers do and which SQL can read.
  */
-import { SYSTEM_KEY_PREFIX, type KeyValueEntry, type LeaseId, type StoredLease } from "@aspenjs/kv";
+import type { KeyValueEntry, LeaseId, StoredLease } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 
 const START = `${SYSTEM_KEY_PREFIX}ttl/`;
 const BLOCK_LEASES = 32;

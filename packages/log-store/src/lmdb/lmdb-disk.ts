@@ -1,4 +1,5 @@
-import { STORAGE_DONE, type LogIndex, type StorageFault, type StorageOutcome } from "@aspenjs/ports";
+import type { LogIndex, StorageFault, StorageOutcome } from "@aspenjs/ports";
+import { STORAGE_DONE } from "@aspenjs/ports/internal";
 import type { Logger } from "@aspenjs/runtime";
 import type { ChainHasher } from "../rows/chain-hasher.ts";
 import { limits } from "../limits.ts";

@@ -1,6 +1,7 @@
 import { realpath, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { STORAGE_DONE, type LogStore, type StorageFault, type StorageOutcome } from "@aspenjs/ports";
+import type { LogStore, StorageFault, StorageOutcome } from "@aspenjs/ports";
+import { STORAGE_DONE } from "@aspenjs/ports/internal";
 import { SILENT_LOGGER, type Logger } from "@aspenjs/runtime";
 import { A_FUNCTION, anExactObject, anInteger, optional } from "@aspenjs/runtime/internal";
 import { isPresent, makeDirectory } from "@aspenjs/runtime/internal/fs";

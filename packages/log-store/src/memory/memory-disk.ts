@@ -2,7 +2,8 @@
  * A disk for tests and simulations. It keeps its content when a store closes, loses unsynced data in a crash, and fails or gets
  * damaged on command. It is deterministic, and has no timers.
  */
-import { STORAGE_DONE, type LogIndex, type StorageFault, type StorageOutcome } from "@aspenjs/ports";
+import type { LogIndex, StorageFault, StorageOutcome } from "@aspenjs/ports";
+import { STORAGE_DONE } from "@aspenjs/ports/internal";
 import {
   A_BOOLEAN,
   A_FUNCTION,

@@ -1,5 +1,6 @@
 import { stat } from "node:fs/promises";
-import { STORAGE_DONE, type LogStore, type StorageFault, type StorageOutcome } from "@aspenjs/ports";
+import type { LogStore, StorageFault, StorageOutcome } from "@aspenjs/ports";
+import { STORAGE_DONE } from "@aspenjs/ports/internal";
 import { A_FUNCTION, anExactObject, optional } from "@aspenjs/runtime/internal";
 import { openSegmentLogStore, SEGMENT_FIELDS, type SegmentLogStoreOptions } from "./open-segment-log-store.ts";
 import { findSegments } from "./segment-log.ts";

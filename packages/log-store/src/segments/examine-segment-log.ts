@@ -2,7 +2,8 @@
  * Examines the log of a node that is not running. It only reads the files, and takes no lock. It verifies the same as
  * opening the log does, by the same code.
  */
-import { STORAGE_DONE, type StorageFault } from "@aspenjs/ports";
+import type { StorageFault } from "@aspenjs/ports";
+import { STORAGE_DONE } from "@aspenjs/ports/internal";
 import { assert, isError } from "@aspenjs/runtime/internal";
 import { isMissingFile } from "@aspenjs/runtime/internal/fs";
 import { loadChainHasher, type ChainHasher } from "../rows/chain-hasher.ts";

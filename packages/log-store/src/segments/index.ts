@@ -4,7 +4,7 @@
  */
 export { compactSegmentLog } from "./compact-segment-log.ts";
 export { examineSegmentLog } from "./examine-segment-log.ts";
-export { hasSegmentLog, openSegmentLogStore } from "./open-segment-log-store.ts";
+export { openSegmentLogStore } from "./open-segment-log-store.ts";
 
 export type { CompactSegmentLogOptions, CompactSegmentLogOutcome } from "./compact-segment-log.ts";
 export type { SegmentLogStoreOptions } from "./open-segment-log-store.ts";

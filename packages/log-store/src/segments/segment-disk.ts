@@ -7,7 +7,8 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import { STORAGE_DONE, type LogIndex, type StorageFault, type StorageOutcome } from "@aspenjs/ports";
+import type { LogIndex, StorageFault, StorageOutcome } from "@aspenjs/ports";
+import { STORAGE_DONE } from "@aspenjs/ports/internal";
 import type { Logger } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { isMissingFile, readFile, rm, syncDirectory } from "@aspenjs/runtime/internal/fs";

@@ -8,20 +8,20 @@
  *   LC3  After the first fault no change reaches the disk. Every later write returns that fault.
  *   LC4  Rows on disk up to `durableThrough` are the entries of the image. All later entries are in memory (LI2).
  */
-import {
-  STORAGE_DONE,
-  type LogEntry,
-  type LogId,
-  type LogIndex,
-  type LogReadOutcome,
-  type LogState,
-  type LogStore,
-  type LogVerifyOutcome,
-  type LogWriteBatch,
-  type StorageFault,
-  type StorageOutcome,
-  type StoredMembership,
+import type {
+  LogEntry,
+  LogId,
+  LogIndex,
+  LogReadOutcome,
+  LogState,
+  LogStore,
+  LogVerifyOutcome,
+  LogWriteBatch,
+  StorageFault,
+  StorageOutcome,
+  StoredMembership,
 } from "@aspenjs/ports";
+import { STORAGE_DONE } from "@aspenjs/ports/internal";
 import type { TermRun } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import type { ChainHasher } from "../rows/chain-hasher.ts";

@@ -1,4 +1,5 @@
-import { STORAGE_DONE, type LogEntry, type LogState } from "@aspenjs/ports";
+import type { LogEntry, LogState } from "@aspenjs/ports";
+import { STORAGE_DONE } from "@aspenjs/ports/internal";
 import { expect, test } from "vitest";
 import { CHAIN_GENESIS, loadChainHasher } from "../rows/chain-hasher.ts";
 import { emptyHeader, encodeHeader } from "../rows/log-header.ts";

@@ -7,7 +7,7 @@ import { assert } from "@aspenjs/runtime/internal";
 import { describe, expect, test, vi } from "vitest";
 import { compactLmdbLog, openLmdbLogStore } from "../../src/lmdb/index.ts";
 import { DATABASE_FILE } from "../../src/lmdb/database-file.ts";
-import { readWholeLog } from "../../src/testing/index.ts";
+import { readWholeLog } from "../../src/testing/log-workload.ts";
 import { commandEntries } from "../../src/testing/sample-entries.ts";
 import { openLmdb, STORE_ID, storeOf, withDirectory } from "../temporary-log.ts";
 import { openLmdbDirectly } from "./direct-lmdb.ts";

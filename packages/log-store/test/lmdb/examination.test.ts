@@ -5,7 +5,8 @@ import { describe, expect, test } from "vitest";
 import { DATABASE_FILE } from "../../src/lmdb/database-file.ts";
 import { examineLmdbLog } from "../../src/lmdb/index.ts";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
-import { ModelLog, nextOperation, perform } from "../../src/testing/index.ts";
+import { ModelLog } from "../../src/testing/model-log.ts";
+import { nextOperation, perform } from "../../src/testing/log-workload.ts";
 import { commandEntries, commandEntry } from "../../src/testing/sample-entries.ts";
 import { openLmdb, STORE_ID, withDirectory } from "../temporary-log.ts";
 

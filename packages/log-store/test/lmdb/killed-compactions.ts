@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect } from "vitest";
-import { readWholeLog } from "../../src/testing/index.ts";
+import { readWholeLog } from "../../src/testing/log-workload.ts";
 import { commandEntry } from "../../src/testing/sample-entries.ts";
 import { openLmdb, withDirectory } from "../temporary-log.ts";
 import { openLmdbDirectly } from "./direct-lmdb.ts";

@@ -13,7 +13,8 @@ import {
 } from "../../src/segments/segment-format.ts";
 import { scanSegment } from "../../src/segments/segment-scan.ts";
 import { assertSameLog } from "../../src/testing/cases/log-assertions.ts";
-import { ModelLog, nextOperation, perform } from "../../src/testing/index.ts";
+import { ModelLog } from "../../src/testing/model-log.ts";
+import { nextOperation, perform } from "../../src/testing/log-workload.ts";
 import { segmentNames, STORE_ID, storeOf, withDirectory } from "../temporary-log.ts";
 
 const OPERATIONS = 40;

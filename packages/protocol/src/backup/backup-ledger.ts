@@ -1,7 +1,8 @@
 /** What a cluster stores about its automatic backups. See SPEC.md, section 11. */
 import { decodeRow, encodeRow } from "@aspenjs/codec";
 import { mustDecode } from "@aspenjs/codec/internal";
-import { limits, SYSTEM_KEY_PREFIX, type KeyValueEntry } from "@aspenjs/kv";
+import { limits, type KeyValueEntry } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import { protocolLimits } from "../limits.ts";
 import { COUNT, fields, list, optional, record, text, word } from "../operations/field.ts";
 

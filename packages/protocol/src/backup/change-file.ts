@@ -4,7 +4,8 @@
  */
 import { DecodeError, encodeRow } from "@aspenjs/codec";
 import { CellParser } from "@aspenjs/codec/internal";
-import { SYSTEM_KEY_PREFIX, type KeyValueEntry, type Revision } from "@aspenjs/kv";
+import type { KeyValueEntry, Revision } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import type { ValueBlob } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
 import { bytesToHex, concatBytes, equalBytes, hexToBytes, joinBytes } from "@aspenjs/runtime/internal";

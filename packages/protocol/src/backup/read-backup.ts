@@ -1,5 +1,6 @@
 import { DecodeError } from "@aspenjs/codec";
-import { compareKeys, SYSTEM_KEY_PREFIX, type KeyValueEntry } from "@aspenjs/kv";
+import { compareKeys, type KeyValueEntry } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import type { ValueBlob } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
 import { textByteLength } from "@aspenjs/runtime/internal";

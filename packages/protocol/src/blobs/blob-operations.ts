@@ -1,12 +1,12 @@
 /** Operations on the blobs of large values. `blob-stream.ts` has the streams that move their content. */
 import {
-  BLOB_STATES,
   limits,
   type BlobCollection,
   type MemberBlobVerification,
   type StoredBlob,
   type StoredBlobStatus,
 } from "@aspenjs/kv";
+import { BLOB_STATES } from "@aspenjs/kv/internal";
 import { protocolLimits } from "../limits.ts";
 import {
   BOOLEAN,

@@ -1,6 +1,7 @@
 import { encodeRow } from "@aspenjs/codec";
 import { tryDecodeRow } from "@aspenjs/codec/internal";
-import { limits, SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
+import { limits } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import { protocolLimits } from "../limits.ts";
 
 /**

@@ -1,12 +1,6 @@
 import { DecodeError, encodeRow, type Cell } from "@aspenjs/codec";
-import {
-  limits,
-  WRITE_REFUSALS,
-  type CommandResult,
-  type KeyValueEntry,
-  type OperationResult,
-  type WriteResult,
-} from "@aspenjs/kv";
+import { limits, type CommandResult, type KeyValueEntry, type OperationResult, type WriteResult } from "@aspenjs/kv";
+import { WRITE_REFUSALS } from "@aspenjs/kv/internal";
 import { AssertionFailure } from "@aspenjs/runtime";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";

@@ -2,8 +2,8 @@
  * Encodes the result of a command. It is sent to clients, and stored in every replica's session table, from which
  * retries are answered. An entry that was not requested and an entry that did not exist are both encoded as null.
  */
-import { limits, WRITE_REFUSALS, type CommandResult } from "@aspenjs/kv";
-import type { ByTag } from "@aspenjs/kv/internal";
+import { limits, type CommandResult } from "@aspenjs/kv";
+import { WRITE_REFUSALS, type ByTag } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import { leaseIdsCell, readLeaseIds } from "../fields/lease.ts";

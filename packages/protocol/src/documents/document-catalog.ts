@@ -5,7 +5,8 @@
  */
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import { CellParser } from "@aspenjs/codec/internal";
-import { limits, SYSTEM_KEY_PREFIX, type DocumentSettings, type KeyValuePair } from "@aspenjs/kv";
+import { limits, type DocumentSettings, type KeyValuePair } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import type { PeerAddress, SnapshotReader } from "@aspenjs/ports";
 import { decodeBackupEntries } from "../backup/backup-contents.ts";
 import { readAddresses, readPeerId } from "../fields/node-identity.ts";

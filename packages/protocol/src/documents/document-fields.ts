@@ -1,7 +1,6 @@
 /** The fields of the requests and responses in `document-operations.ts`. */
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
 import {
-  DOCUMENT_ACCESSES,
   limits,
   type DocumentChange,
   type DocumentGrant,
@@ -12,6 +11,7 @@ import {
   type KeyOrigin,
   type KeyTransfer,
 } from "@aspenjs/kv";
+import { DOCUMENT_ACCESSES } from "@aspenjs/kv/internal";
 import { textByteLength } from "@aspenjs/runtime/internal";
 import { emptyMessage } from "../fields/message-codec.ts";
 import { readPeerId } from "../fields/node-identity.ts";

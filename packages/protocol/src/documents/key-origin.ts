@@ -3,7 +3,8 @@
  * written together, so their revisions are equal until the key is changed in this cluster.
  */
 import { decodeRow, encodeRow } from "@aspenjs/codec";
-import { limits, SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
+import { limits } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import { bytesToHex } from "@aspenjs/runtime/internal";
 import { sha256 } from "@aspenjs/runtime/internal/crypto";
 import { keyIdCell, readKeyId } from "./document-cells.ts";

@@ -1,7 +1,7 @@
 /** The rows of conditions: what a compare-and-swap expects, and the compares of a transaction. */
 import type { RowReader } from "@aspenjs/codec";
-import { COMPARE_OPERATORS, type Compare, type Expected, type NumberCompare, type RangeCompare } from "@aspenjs/kv";
-import type { ByTag } from "@aspenjs/kv/internal";
+import type { Compare, Expected, NumberCompare, RangeCompare } from "@aspenjs/kv";
+import { COMPARE_OPERATORS, type ByTag } from "@aspenjs/kv/internal";
 import { keyRangeRow, readKeyRange } from "../fields/key-range.ts";
 import { enumCell, integerCell, keyCell, readEnum, readKey, readValue, valueCell } from "../fields/scalars.ts";
 import { emptyVariant, kindOf, variantCodec, type Variant } from "../fields/variant-codec.ts";

@@ -1,5 +1,6 @@
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
-import { limits, SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
+import { limits } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import type { NodeId, Term } from "@aspenjs/ports";
 
 /** How the wall clocks of the members relate to log time. SPEC.md, section 6. */

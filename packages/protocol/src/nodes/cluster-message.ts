@@ -17,11 +17,8 @@ export type ClusterMessageAnswerOf<Message extends ClusterMessage> = AnswerByKin
 
 export type PrepareInitMessage = MessageByKind["prepareInit"];
 export type JoinAsLearnerMessage = MessageByKind["joinAsLearner"];
-export type DescribeMessage = MessageByKind["describe"];
-export type HoldSecretsMessage = MessageByKind["holdSecrets"];
 export type ReportMessage = MessageByKind["report"];
 export type TryAddressesMessage = MessageByKind["tryAddresses"];
-export type HoldSecretsAnswer = AnswerByKind["holdSecrets"];
 export type NodeDescription = AnswerByKind["describe"];
 
 const VERSION = 1;

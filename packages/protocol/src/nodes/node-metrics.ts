@@ -1,6 +1,7 @@
 /** The metrics of one node as a row. */
 import { limits } from "@aspenjs/kv";
-import { NODE_ROLES, type LatencySummary, type NodeMetrics } from "@aspenjs/ports";
+import type { LatencySummary, NodeMetrics } from "@aspenjs/ports";
+import { NODE_ROLES } from "@aspenjs/ports/internal";
 import { DURATION } from "../fields/duration.ts";
 import { ID, list, NUMBER, optional, record, word, type Field } from "../operations/field.ts";
 import { LOG_ID } from "./node-fields.ts";

@@ -1,5 +1,6 @@
 /** A node's observation of its peers as a row: whether they respond, their clocks, and how they reach the node. */
-import { CLOCK_STANDINGS, limits, PEER_CONTACTS, type NodeObservation, type PeerObservation } from "@aspenjs/kv";
+import { limits, type NodeObservation, type PeerObservation } from "@aspenjs/kv";
+import { CLOCK_STANDINGS, PEER_CONTACTS } from "@aspenjs/kv/internal";
 import { DURATION, SIGNED_DURATION } from "../fields/duration.ts";
 import {
   enumeration,

@@ -3,7 +3,8 @@
  * of the replicated state. Operators read it, and nodes find each other's addresses in it. It does not decide
  * membership.
  */
-import { limits, REGISTERED_STATUSES, SYSTEM_KEY_PREFIX, type NodeSoftware, type RegisteredNode } from "@aspenjs/kv";
+import { limits, type NodeSoftware, type RegisteredNode } from "@aspenjs/kv";
+import { REGISTERED_STATUSES, SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import type { Term } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";

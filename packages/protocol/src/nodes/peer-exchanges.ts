@@ -4,9 +4,11 @@
  */
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
 import { membershipToRow } from "@aspenjs/codec/internal";
-import { limits, PEER_CONTACTS } from "@aspenjs/kv";
+import { limits } from "@aspenjs/kv";
+import { PEER_CONTACTS } from "@aspenjs/kv/internal";
 import type { ValueBlob } from "@aspenjs/ports";
-import { ERROR_CODES, type ErrorCode } from "@aspenjs/runtime";
+import type { ErrorCode } from "@aspenjs/runtime";
+import { ERROR_CODES } from "@aspenjs/runtime/internal";
 import { blobCells, readBlob } from "../blobs/blob-cells.ts";
 import { BLOB_HASH, COLLECTION, VERIFICATION } from "../blobs/blob-operations.ts";
 import { KEY_ID, PREFIX } from "../documents/document-fields.ts";

@@ -1,5 +1,6 @@
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
-import { limits, SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
+import { limits } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import type { NodeId } from "@aspenjs/ports";
 import { ID, list } from "../operations/field.ts";
 

@@ -2,7 +2,6 @@
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
 import {
   limits,
-  READ_CONSISTENCIES,
   type GetLeaseResult,
   type GetMultiResult,
   type GetResult,
@@ -13,6 +12,7 @@ import {
   type ScanResult,
   type SqlQueryResult,
 } from "@aspenjs/kv";
+import { READ_CONSISTENCIES } from "@aspenjs/kv/internal";
 import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
 import {
   entriesProblem,

@@ -8,7 +8,8 @@
  *
  * Finishing the rotation retires the former secret: no node accepts it from then on.
  */
-import { limits, SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
+import { limits } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import type { NodeId } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";

@@ -5,8 +5,8 @@
  */
 import { limits, type CommandRecord, type LoggedWrite, type LogRecord } from "@aspenjs/kv";
 import type { LogIndex } from "@aspenjs/ports";
-import { ERROR_CODES, type ErrorCode } from "@aspenjs/runtime";
-import { assert } from "@aspenjs/runtime/internal";
+import type { ErrorCode } from "@aspenjs/runtime";
+import { assert, ERROR_CODES } from "@aspenjs/runtime/internal";
 import { decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import { membershipToRow } from "@aspenjs/codec/internal";
 import { errorMessageCell, integerCell, readErrorMessage } from "../fields/scalars.ts";

@@ -4,8 +4,8 @@
  */
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import type { KeyChange, Revision, WatchFilter } from "@aspenjs/kv";
-import { ERROR_CODES, type ErrorCode } from "@aspenjs/runtime";
-import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
+import type { ErrorCode } from "@aspenjs/runtime";
+import { assert, ERROR_CODES, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { readWatchFilter, watchFilterRow } from "../fields/key-range.ts";
 import {
   keyValueEntryRow,
@@ -135,7 +135,7 @@ export function keyChangeBytes(change: KeyChange): number {
   return utf8ByteLength(key) + value + previous + protocolLimits.watchChangeOverheadBytes;
 }
 
-export function keyChangeRow(change: KeyChange): Row {
+function keyChangeRow(change: KeyChange): Row {
   const previous = optionalEntryCell(change.previous);
   return change.kind === "put"
     ? [PUT, keyValueEntryRow(change.entry), previous]
@@ -143,7 +143,7 @@ export function keyChangeRow(change: KeyChange): Row {
 }
 
 /** Reads the row to its end. @throws DecodeError */
-export function readKeyChange(row: RowReader): KeyChange {
+function readKeyChange(row: RowReader): KeyChange {
   if (row.integer("kind", PUT, DELETE) === PUT) {
     const entry = readKeyValueEntry(row.row("entry"));
     const previous = readPrevious(row, entry.key);

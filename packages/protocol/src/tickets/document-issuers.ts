@@ -3,7 +3,8 @@
  * that document. There is one system entry for each document, which needs no write level.
  */
 import { decodeRow, encodeRow } from "@aspenjs/codec";
-import { limits, SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
+import { limits } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import { keyIdCell, readKeyId } from "../documents/document-cells.ts";
 import { protocolLimits } from "../limits.ts";
 import { encodeHex } from "../text/hex.ts";

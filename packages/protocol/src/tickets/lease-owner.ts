@@ -2,7 +2,8 @@
  * Records the key prefixes of the ticket that created a lease, in one system entry for each lease whose creator had
  * prefixes. The entry is bound to the lease, so it ends with it. It is an ordinary entry, and needs no write level.
  */
-import { SYSTEM_KEY_PREFIX, type LeaseId } from "@aspenjs/kv";
+import type { LeaseId } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
 import { leaseIdCell } from "../fields/lease.ts";

@@ -2,7 +2,7 @@
  * The list of revoked tickets: one value in the replicated state. Every node rejects the tickets in the list that it
  * has applied.
  */
-import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
 import { isStrictlyAscending } from "../fields/scalars.ts";

@@ -2,7 +2,7 @@
  * The system key under which the cluster stores the encryption key that hides session ids from clients. The value never
  * changes.
  */
-import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
 import { protocolLimits } from "../limits.ts";

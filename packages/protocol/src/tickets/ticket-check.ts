@@ -35,6 +35,6 @@ export function verifyClientTicket(bytes: Uint8Array, check: TicketCheck): Ticke
 }
 
 /** A ticket may expire while its connection is open, so nodes check this at every request. */
-export function isExpired(ticket: ClientTicket, nowMs: number): boolean {
+function isExpired(ticket: ClientTicket, nowMs: number): boolean {
   return ticket.expiresAtMs !== undefined && nowMs >= ticket.expiresAtMs;
 }

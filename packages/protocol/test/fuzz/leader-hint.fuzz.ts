@@ -1,6 +1,7 @@
 import { defineTarget } from "@aspenjs/fuzz";
 import { ByteSource } from "@aspenjs/fuzz/byte-source";
-import { AspenError, ERROR_CODES, type ErrorDetails } from "@aspenjs/runtime";
+import { AspenError, type ErrorDetails } from "@aspenjs/runtime";
+import { ERROR_CODES } from "@aspenjs/runtime/internal";
 import { leaderHintOf } from "../../src/requests/leader-hint.ts";
 
 const LEADER = [...Buffer.from("leader")];

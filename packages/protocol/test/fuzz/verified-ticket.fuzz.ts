@@ -6,10 +6,10 @@ import {
   ClusterSecret,
   encodeClientTicket,
   protocolLimits,
-  TICKET_ACCESSES,
-  verifyClientTicket,
   type ClientTicket,
 } from "../../src/index.ts";
+import { TICKET_ACCESSES } from "../../src/tickets/client-ticket.ts";
+import { verifyClientTicket } from "../../src/tickets/ticket-check.ts";
 
 const ticketKey = ClusterSecret.fromBytes(new Uint8Array(32).fill(9)).ticketKey();
 const NOW_MS = 1_700_000_000_000;

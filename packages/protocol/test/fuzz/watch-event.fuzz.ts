@@ -11,7 +11,7 @@ import { watchStreamEvent } from "../values/stream-values.ts";
 export const target = defineTarget<WatchStreamEvent>({
   name: "protocol/watch-event",
   decodes: "events of a node on a stream of watches",
-  covers: ["decodeWatchStreamEvent", "readKeyChange"],
+  covers: ["decodeWatchStreamEvent"],
   frameBytesMax: protocolLimits.watchEventBytesMax,
   amplification: { times: 4, reason: "a part of a revision has as many cells as a page of entries" },
   seeds: () =>

@@ -1,20 +1,18 @@
 import { decodeRow, encodeRow } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { ByteSource } from "@aspenjs/fuzz/byte-source";
-import {
-  COMPARE_OPERATORS,
-  NUMBER_TARGETS,
-  type Compare,
-  type CompareOperator,
-  type Expected,
-  type KeyRange,
-  type KeyValuePair,
-  type LeaseBinding,
-  type NumberTarget,
-  type TransactionOperation,
-  type WriteCommand,
+import type {
+  Compare,
+  CompareOperator,
+  Expected,
+  KeyRange,
+  KeyValuePair,
+  LeaseBinding,
+  NumberTarget,
+  TransactionOperation,
+  WriteCommand,
 } from "@aspenjs/kv";
-import { assertWriteCommand } from "@aspenjs/kv/internal";
+import { assertWriteCommand, COMPARE_OPERATORS, NUMBER_TARGETS } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { LOG_COMMAND_BYTES_MAX } from "../../src/limits.ts";
 import { readWriteCommand, writeCommandRow } from "../../src/log-commands/write-command.ts";

@@ -1,9 +1,6 @@
 /** Random writes, log commands and their results. */
 import {
-  COMPARE_OPERATORS,
   limits,
-  NUMBER_TARGETS,
-  WRITE_REFUSALS,
   type CommandResult,
   type Expected,
   type KeyRange,
@@ -14,7 +11,7 @@ import {
   type WriteCommand,
   type WriteResult,
 } from "@aspenjs/kv";
-import { changesKeyTwice } from "@aspenjs/kv/internal";
+import { changesKeyTwice, COMPARE_OPERATORS, NUMBER_TARGETS, WRITE_REFUSALS } from "@aspenjs/kv/internal";
 import * as fc from "fast-check";
 import type { LogCommand, SessionReference } from "../../src/index.ts";
 

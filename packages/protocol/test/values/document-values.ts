@@ -1,11 +1,5 @@
-import {
-  DOCUMENT_ACCESSES,
-  limits,
-  type DocumentChange,
-  type DocumentSettingsChange,
-  type DocumentWrite,
-} from "@aspenjs/kv";
-import { documentNameProblem } from "@aspenjs/kv/internal";
+import { limits, type DocumentChange, type DocumentSettingsChange, type DocumentWrite } from "@aspenjs/kv";
+import { DOCUMENT_ACCESSES, documentNameProblem } from "@aspenjs/kv/internal";
 import * as fc from "fast-check";
 import type { DocumentCatalog } from "../../src/documents/document-catalog.ts";
 import { protocolLimits } from "../../src/index.ts";

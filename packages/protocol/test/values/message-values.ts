@@ -1,11 +1,6 @@
 /** Random requests, responses and messages between nodes, within the bounds of the wire. */
 import {
-  BLOB_STATES,
-  CLOCK_STANDINGS,
   limits,
-  PEER_CONTACTS,
-  READ_CONSISTENCIES,
-  REGISTERED_STATUSES,
   type GetLeaseResult,
   type GetMultiResult,
   type LeaseStatus,
@@ -18,18 +13,26 @@ import {
   type SqlCell,
   type SqlQueryResult,
 } from "@aspenjs/kv";
-import { NODE_ROLES, type ClusterState, type NodeMetrics } from "@aspenjs/ports";
+import {
+  BLOB_STATES,
+  CLOCK_STANDINGS,
+  PEER_CONTACTS,
+  READ_CONSISTENCIES,
+  REGISTERED_STATUSES,
+} from "@aspenjs/kv/internal";
+import type { ClusterState, NodeMetrics } from "@aspenjs/ports";
+import { NODE_ROLES } from "@aspenjs/ports/internal";
 import { utf8ByteLength } from "@aspenjs/runtime/internal";
 import * as fc from "fast-check";
 import {
   ClusterSecret,
   protocolLimits,
-  TICKET_ACCESSES,
   type ClientRequest,
   type RequestKind,
   type SecretRotation,
   type SecretRotationStatus,
 } from "../../src/index.ts";
+import { TICKET_ACCESSES } from "../../src/tickets/client-ticket.ts";
 import type { ReportMessage, TryAddressesMessage } from "../../src/nodes/cluster-message.ts";
 import type { RequestByKind } from "../../src/operations/operation-table.ts";
 import { ROTATION_STEPS } from "../../src/secrets/secret-rotation.ts";

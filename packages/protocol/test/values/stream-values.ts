@@ -1,6 +1,6 @@
 /** Random requests and events of the streams for watches and for the log. */
 import { limits, type KeyChange, type LogRecord, type WatchFilter } from "@aspenjs/kv";
-import { ERROR_CODES } from "@aspenjs/runtime";
+import { ERROR_CODES } from "@aspenjs/runtime/internal";
 import * as fc from "fast-check";
 import type { LogStreamEvent, LogStreamRequest } from "../../src/streams/log-stream.ts";
 import type { WatchStreamEvent, WatchStreamRequest } from "../../src/streams/watch-stream.ts";

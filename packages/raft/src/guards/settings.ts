@@ -35,7 +35,7 @@ const configFields = optionsOf<RaftConfig>({
 } satisfies Record<keyof RaftConfig, Take>);
 
 /** Checks each option by itself, and not whether they fit together. */
-export const optionFields = optionsOf<RaftNodeOptions>({
+const optionFields = optionsOf<RaftNodeOptions>({
   nodeId,
   messageProtocol: maybe(protocol),
   snapshotProtocol: maybe(protocol),

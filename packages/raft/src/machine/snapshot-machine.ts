@@ -1,6 +1,5 @@
 import {
   LOG_ID_ZERO,
-  STORAGE_DONE,
   type AppliedState,
   type ApplyOutcome,
   type FlushOutcome,
@@ -14,6 +13,7 @@ import {
   type StorageFault,
   type TakeSnapshotOutcome,
 } from "@aspenjs/ports";
+import { STORAGE_DONE } from "@aspenjs/ports/internal";
 import { concatBytes } from "@aspenjs/runtime/internal";
 import { metaOf, SNAPSHOT_BYTES_MAX } from "./snapshot-bytes.ts";
 

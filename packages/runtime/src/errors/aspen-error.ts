@@ -8,7 +8,7 @@ export type ErrorDetails = Readonly<Record<string, string | number | boolean>>;
 /** What an {@link AspenError} carries besides its code and message. */
 export interface AspenErrorOptions {
   readonly details?: ErrorDetails;
-  /** Default: what `isRetryable` returns for the code. */
+  /** The default depends on the code. */
   readonly retryable?: boolean;
   readonly cause?: unknown;
 }

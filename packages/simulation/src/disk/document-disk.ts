@@ -1,7 +1,7 @@
 import { AspenError } from "@aspenjs/runtime";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { RowRange, SortedRow, SortedStore } from "@aspenjs/docs-crdt";
-import { MemoryStore } from "@aspenjs/docs-crdt/memory";
+import { MemoryStore } from "@aspenjs/docs-crdt/internal";
 
 type RowChange = (rows: MemoryStore) => void;
 

@@ -1,4 +1,5 @@
-import { NODE_CONFIG_DEFAULTS, type NodeConfig } from "@aspenjs/cluster";
+import type { NodeConfig } from "@aspenjs/cluster";
+import { NODE_CONFIG_DEFAULTS } from "@aspenjs/cluster/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { stateMachineLimits } from "@aspenjs/state-machine";
 import { faultNamed } from "../faults/fault-catalogue.ts";

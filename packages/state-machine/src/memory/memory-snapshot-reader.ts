@@ -1,4 +1,5 @@
-import { compareKeys, decodeValueBlob, SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
+import { compareKeys, decodeValueBlob } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import { LeaseTable, MemoryTable } from "@aspenjs/kv-rules";
 import type { SnapshotReader, ValueBlob } from "@aspenjs/ports";
 import { protocolLimits } from "@aspenjs/protocol";

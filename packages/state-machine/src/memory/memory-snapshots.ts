@@ -1,15 +1,15 @@
 import { Buffer } from "node:buffer";
-import {
-  STORAGE_DONE,
-  type SnapshotInstallOutcome,
-  type SnapshotMeta,
-  type SnapshotReadOutcome,
-  type SnapshotReader,
-  type SnapshotSink,
-  type SnapshotSource,
-  type StorageFault,
-  type StorageOutcome,
+import type {
+  SnapshotInstallOutcome,
+  SnapshotMeta,
+  SnapshotReadOutcome,
+  SnapshotReader,
+  SnapshotSink,
+  SnapshotSource,
+  StorageFault,
+  StorageOutcome,
 } from "@aspenjs/ports";
+import { STORAGE_DONE } from "@aspenjs/ports/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError } from "@aspenjs/codec";
 import { stateMachineLimits } from "../limits.ts";

@@ -1,5 +1,4 @@
-import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
-import { WRITE_LEVEL_KEY } from "@aspenjs/kv/internal";
+import { SYSTEM_KEY_PREFIX, WRITE_LEVEL_KEY } from "@aspenjs/kv/internal";
 import { EXPIRY_LAYOUT } from "@aspenjs/kv-rules/internal";
 import { KEYS_WITHOUT_BACKUP } from "@aspenjs/protocol/internal";
 

@@ -1,18 +1,18 @@
 /** The state machine on SQLite, with a memtable in front of the file. SPEC.md has its invariants, MQ1 to MQ10. */
-import {
-  SYSTEM_KEY_PREFIX,
-  type ChangePage,
-  type CommandResult,
-  type KeyValueEntry,
-  type KeyValueStateMachine,
-  type LeaseId,
-  type LeaseKeys,
-  type Revision,
-  type ScanPage,
-  type ScanQuery,
-  type SqlReader,
-  type StoredLease,
+import type {
+  ChangePage,
+  CommandResult,
+  KeyValueEntry,
+  KeyValueStateMachine,
+  LeaseId,
+  LeaseKeys,
+  Revision,
+  ScanPage,
+  ScanQuery,
+  SqlReader,
+  StoredLease,
 } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import { scanTable, type KeyBounds, type SavedLease } from "@aspenjs/kv-rules";
 import {
   isSameLogId,
@@ -40,8 +40,17 @@ import { FileReaders } from "./file-readers.ts";
 import { isExpensive } from "./flushing/flush-plan.ts";
 import { Flusher } from "./flushing/flusher.ts";
 import { isExpiry, LiveState } from "./flushing/live-state.ts";
-import { BUG, committedOf, faultedPhase, liveIn, refusalIn } from "./machine-parts.ts";
-import type { Committed, Faulted, MachineParts, Phase } from "./machine-parts.ts";
+import {
+  BUG,
+  committedOf,
+  faultedPhase,
+  liveIn,
+  refusalIn,
+  type Committed,
+  type Faulted,
+  type MachineParts,
+  type Phase,
+} from "./machine-parts.ts";
 import { InlineMaintenance } from "./maintenance/inline-maintenance.ts";
 import type { Maintenance, MaintenanceOutcome, MaintenanceTask } from "./maintenance/maintenance.ts";
 import { RetryingMaintenance, reopenWithRetries } from "./maintenance/retrying-maintenance.ts";

@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { compactSqliteState } from "../../src/sqlite/index.ts";
 import { applied, openedSnapshot, takenSnapshot } from "../../src/testing/applying.ts";
-import { bytesOf, LogScript } from "../../src/testing/index.ts";
+import { LogScript } from "../../src/testing/index.ts";
+import { bytesOf } from "../../src/testing/log-script.ts";
 import { newDirectory, openMachine } from "../sqlite/sqlite-subject.ts";
 import { killCompactions } from "./killed-compactions.ts";
 

@@ -1,7 +1,8 @@
 import type { LogAction } from "@aspenjs/kv";
 import type { LogEntry } from "@aspenjs/ports";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
-import { bytesOf, LogScript } from "../../src/testing/index.ts";
+import { LogScript } from "../../src/testing/index.ts";
+import { bytesOf } from "../../src/testing/log-script.ts";
 
 const LENGTH = 6_000;
 const SEED = 1;

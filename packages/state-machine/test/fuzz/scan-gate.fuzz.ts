@@ -1,6 +1,6 @@
-import { compareKeys, limits, READ_CONSISTENCIES, type KeyRange, type ScanQuery, type ScanRequest } from "@aspenjs/kv";
-import { encodeContinuation, prefixEnd, scanQuery } from "@aspenjs/kv/internal";
-import { scanBounds } from "@aspenjs/kv-rules";
+import { compareKeys, limits, type KeyRange, type ScanQuery, type ScanRequest } from "@aspenjs/kv";
+import { encodeContinuation, prefixEnd, READ_CONSISTENCIES, scanQuery } from "@aspenjs/kv/internal";
+import { scanBounds } from "@aspenjs/kv-rules/internal";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { ByteSource } from "@aspenjs/fuzz/byte-source";
 import { AspenError } from "@aspenjs/runtime";

@@ -5,7 +5,8 @@ import BetterSqlite3 from "better-sqlite3";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
 import { applied } from "../../src/testing/applying.ts";
 import { boundSet, grantOf } from "../../src/testing/commands.ts";
-import { bytesOf, LogScript } from "../../src/testing/index.ts";
+import { LogScript } from "../../src/testing/index.ts";
+import { bytesOf } from "../../src/testing/log-script.ts";
 import { newDirectory, openMachine } from "../sqlite/sqlite-subject.ts";
 
 const CORRUPT = expect.objectContaining({ code: "corrupt" });

@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { performSqlTask } from "../../src/sqlite/queries/sql-task.ts";
 import { SqlStatementGate } from "../../src/sqlite/queries/sql-statement-gate.ts";
-import { bytesOf, LogScript } from "../../src/testing/index.ts";
+import { LogScript } from "../../src/testing/index.ts";
+import { bytesOf } from "../../src/testing/log-script.ts";
 import { assembleMachine, newDirectory } from "../sqlite/sqlite-subject.ts";
 
 const gate = new SqlStatementGate();

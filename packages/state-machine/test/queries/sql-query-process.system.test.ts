@@ -3,7 +3,8 @@ import { join } from "node:path";
 import type { KeyValueStateMachine, SqlReader, SqlReading, SqlReadResult } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { bytesOf, LogScript } from "../../src/testing/index.ts";
+import { LogScript } from "../../src/testing/index.ts";
+import { bytesOf } from "../../src/testing/log-script.ts";
 import { newDirectory, openMachine } from "../sqlite/sqlite-subject.ts";
 import { ENDLESS, LARGE_QUERIES, LARGE_QUERY_DEADLINE_MS } from "./endless-queries.ts";
 

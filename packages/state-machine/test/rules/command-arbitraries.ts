@@ -1,19 +1,18 @@
 /** Random valid commands with few different keys, values and leases, so that they affect each other. */
-import {
-  COMPARE_OPERATORS,
-  NUMBER_TARGETS,
-  type Compare,
-  type KeyRange,
-  type LeaseBinding,
-  type LogAction,
-  type ScanQuery,
-  type TransactionCommand,
-  type TransactionOperation,
-  type WriteCommand,
+import type {
+  Compare,
+  KeyRange,
+  LeaseBinding,
+  LogAction,
+  ScanQuery,
+  TransactionCommand,
+  TransactionOperation,
+  WriteCommand,
 } from "@aspenjs/kv";
-import { changesKeyTwice } from "@aspenjs/kv/internal";
+import { changesKeyTwice, COMPARE_OPERATORS, NUMBER_TARGETS } from "@aspenjs/kv/internal";
 import * as fc from "fast-check";
-import { bytesOf, NASTY_KEYS } from "../../src/testing/index.ts";
+import { bytesOf } from "../../src/testing/log-script.ts";
+import { NASTY_KEYS } from "../../src/testing/read-cases.ts";
 
 /** Includes a system key. */
 export const KEYS = [...NASTY_KEYS, "\u0000system"];

@@ -17,7 +17,8 @@ import {
   transactionOf,
   TTL_MS,
 } from "../../src/testing/commands.ts";
-import { bytesOf, LogScript } from "../../src/testing/index.ts";
+import { LogScript } from "../../src/testing/index.ts";
+import { bytesOf } from "../../src/testing/log-script.ts";
 import { ReferenceModel } from "./reference-model.ts";
 import { SqliteSubject } from "../sqlite/sqlite-subject.ts";
 

@@ -1,7 +1,8 @@
 /** Random transactions with the steps from which queues, locks and counters are built, on few keys. */
-import { COMPARE_OPERATORS, type RangeCompare, type TransactionCommand, type TransactionOperation } from "@aspenjs/kv";
+import type { RangeCompare, TransactionCommand, TransactionOperation } from "@aspenjs/kv";
+import { COMPARE_OPERATORS } from "@aspenjs/kv/internal";
 import * as fc from "fast-check";
-import { bytesOf } from "../../src/testing/index.ts";
+import { bytesOf } from "../../src/testing/log-script.ts";
 import { changingOnce, compare, keyRange, operation, value } from "./command-arbitraries.ts";
 
 /** Exists at the start of each log. */

@@ -7,7 +7,8 @@ import BetterSqlite3 from "better-sqlite3";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { createMemoryStateMachine } from "../../src/memory/index.ts";
 import { applied, installFrom, prefix, range, takenSnapshot } from "../../src/testing/applying.ts";
-import { bytesOf, LogScript } from "../../src/testing/index.ts";
+import { LogScript } from "../../src/testing/index.ts";
+import { bytesOf } from "../../src/testing/log-script.ts";
 import { newDirectory, openMachine } from "./sqlite-subject.ts";
 
 const CORRUPT = expect.objectContaining({ code: "corrupt" });

@@ -6,7 +6,8 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { EntryCache } from "../../src/sqlite/memtable/entry-cache.ts";
 import { CacheReader, shareCache } from "../../src/sqlite/memtable/internal.ts";
 import { applied, installFrom, takenSnapshot } from "../../src/testing/applying.ts";
-import { LogScript, textOf } from "../../src/testing/index.ts";
+import { LogScript } from "../../src/testing/index.ts";
+import { textOf } from "../../src/testing/log-script.ts";
 import { newDirectory, openMachine } from "./sqlite-subject.ts";
 
 const CORRUPT = expect.objectContaining({ code: "corrupt" });

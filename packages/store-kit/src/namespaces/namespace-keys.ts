@@ -8,16 +8,8 @@
  * AN3  The length limit of keys includes the prefix. A range bound may have the full length of any bound; with the
  *      prefix added it is truncated, which selects the same keys because the bound is longer than any key.
  */
-import {
-  compareKeys,
-  limits,
-  SYSTEM_KEY_PREFIX,
-  type KeyChange,
-  type KeyRange,
-  type KeyValueEntry,
-  type WatchFilter,
-} from "@aspenjs/kv";
-import { assertKeyRange, assertUserKey, type FieldMap } from "@aspenjs/kv/internal";
+import { compareKeys, limits, type KeyChange, type KeyRange, type KeyValueEntry, type WatchFilter } from "@aspenjs/kv";
+import { assertKeyRange, assertUserKey, SYSTEM_KEY_PREFIX, type FieldMap } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
 

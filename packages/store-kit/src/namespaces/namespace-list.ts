@@ -1,12 +1,5 @@
-import {
-  limits,
-  SYSTEM_KEY_PREFIX,
-  type CallOptions,
-  type KeyRange,
-  type KeyValueStore,
-  type ReadOptions,
-} from "@aspenjs/kv";
-import { assertNoSurplus } from "@aspenjs/kv/internal";
+import { limits, type CallOptions, type KeyRange, type KeyValueStore, type ReadOptions } from "@aspenjs/kv";
+import { assertNoSurplus, SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import { VIEW_SIGNATURES } from "../views/view-signatures.ts";
 import { createNamespace } from "../views/view.ts";
 import { NAME_SEPARATOR } from "./namespace-name.ts";

@@ -2,13 +2,14 @@
  * The table of the methods that the client, namespaces and typed stores share. The methods that take a key reject every
  * unknown option.
  */
-import { READ_CONSISTENCIES, READ_FALLBACKS } from "@aspenjs/kv";
 import {
   CALL_FIELDS,
   date,
   deletion,
   is,
   options,
+  READ_CONSISTENCIES,
+  READ_FALLBACKS,
   requestSignature,
   signature,
   STORE_METHODS,

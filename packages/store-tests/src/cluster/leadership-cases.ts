@@ -1,5 +1,5 @@
-import { compareLogIds, isMember, memberIds, NODE_ROLES } from "@aspenjs/ports";
-import { compareNodeIds } from "@aspenjs/ports/internal";
+import { compareLogIds, isMember, memberIds } from "@aspenjs/ports";
+import { compareNodeIds, NODE_ROLES } from "@aspenjs/ports/internal";
 import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import { deepEqual, equal, isDeepEqual, ok } from "@aspenjs/runtime/internal/assertions";
 import { refusal } from "../refusal.ts";

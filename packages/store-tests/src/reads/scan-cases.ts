@@ -1,4 +1,4 @@
-import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import { deepEqual, equal, ok } from "@aspenjs/runtime/internal/assertions";
 import { bytes, described, setAll, test, type KeyValueStoreCase } from "../key-value-store-subject.ts";
 

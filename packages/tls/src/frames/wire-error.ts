@@ -1,6 +1,7 @@
 import { DecodeError, encodeRow, type Cell, type RowReader } from "@aspenjs/codec";
 import { tryDecodeRow } from "@aspenjs/codec/internal";
-import { AspenError, ERROR_CODES, type ErrorCode, type ErrorDetails } from "@aspenjs/runtime";
+import { AspenError, type ErrorCode, type ErrorDetails } from "@aspenjs/runtime";
+import { ERROR_CODES } from "@aspenjs/runtime/internal";
 
 const MESSAGE_BYTES_MAX = 1_024;
 const DETAILS_MAX = 16;

@@ -1,6 +1,7 @@
 import { defineTarget, optional } from "@aspenjs/fuzz";
 import { bytesOf } from "@aspenjs/fuzz/text-bytes";
-import { AspenError, ERROR_CODES } from "@aspenjs/runtime";
+import { AspenError } from "@aspenjs/runtime";
+import { ERROR_CODES } from "@aspenjs/runtime/internal";
 import { decodeWireError, encodeWireError } from "../../src/frames/wire-error.ts";
 
 export const target = defineTarget<AspenError>({

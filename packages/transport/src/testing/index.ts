@@ -3,6 +3,5 @@
  * @packageDocumentation
  */
 export { transportCases } from "@aspenjs/tls/internal/testing";
-export { createSeededRandom } from "@aspenjs/tls/internal/testing";
 
 export type { HarnessEndpointOptions, TransportHarness } from "@aspenjs/tls/internal/testing";

@@ -1,7 +1,7 @@
 /** Measures how Chromium opens a stored document, of Aspen and of Yjs with y-indexeddb in turns. */
 import { Profile, Site, type Tab } from "@aspenjs/browser-tests";
 import { SharedDocument } from "@aspenjs/docs-crdt";
-import { MemoryStore } from "@aspenjs/docs-crdt/memory";
+import { MemoryStore } from "@aspenjs/docs-crdt/internal";
 import { encodeBlock, type RowChange } from "../../../../packages/docs-crdt/src/indexeddb/log/block.ts";
 import { inBatches } from "../harness/callers.ts";
 import { inTurns } from "../harness/turns.ts";

@@ -5,7 +5,8 @@
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
 import { blobStoreCases } from "@aspenjs/blobs/testing";
 import { SharedDocument, synchronize } from "@aspenjs/docs-crdt";
-import { createMemoryDocument, MemoryStore } from "@aspenjs/docs-crdt/memory";
+import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
+import { MemoryStore } from "@aspenjs/docs-crdt/internal";
 import { documentStoreCases } from "@aspenjs/docs-crdt/testing";
 import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";

@@ -2,7 +2,7 @@
 import type { NodeId } from "@aspenjs/ports";
 import type { Random } from "@aspenjs/runtime";
 import { searchMs, searchSeed } from "@aspenjs/seeds";
-import { createSeededRandom } from "@aspenjs/transport/testing";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { historyViolations } from "../src/history/history-check.ts";
 import { recordHistory } from "../src/history/recorded-history.ts";
@@ -87,7 +87,7 @@ describe.skipIf(problem !== undefined)("a bad network", () => {
     { timeout: LOAD_MS * 2 + 240_000 },
     async () => {
       console.log(`bad network: seed ${searchSeed}`);
-      const random = createSeededRandom(searchSeed);
+      const random = new SeededRandom(searchSeed);
       const [formed, bad] = await form(random);
       const countSockets = async (): Promise<readonly number[]> => {
         await formed.leader(await formed.connect({ deadlineMs: 60_000 }));

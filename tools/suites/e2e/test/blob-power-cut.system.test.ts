@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { BlobWriterMessage } from "@aspenjs/blobs/testing";
 import { searchSeed } from "@aspenjs/seeds";
-import { createSeededRandom } from "@aspenjs/transport/testing";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { amount } from "@aspenjs/helpers/amount";
 import { expect, test } from "vitest";
 import { DiskModel, writeImage } from "../src/power-cut/disk-model.ts";
@@ -28,7 +28,7 @@ function expectedTags(messages: readonly TimedMessage[], cutMicros: number): Rea
 
 test("after a power cut every blob is whole that was acknowledged, and what was deleted stays so", async () => {
   const root = await mkdtemp(join(tmpdir(), "aspen-blob-power-"));
-  const random = createSeededRandom(searchSeed);
+  const random = new SeededRandom(searchSeed);
   try {
     const directory = join(root, "store");
     await mkdir(directory);

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { searchSeed } from "@aspenjs/seeds";
-import { createSeededRandom } from "@aspenjs/transport/testing";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { amount } from "@aspenjs/helpers/amount";
 import { expect, test } from "vitest";
 import { DiskModel, writeImage } from "../src/power-cut/disk-model.ts";
@@ -24,7 +24,7 @@ function command(program: string, ...parameters: readonly string[]): readonly st
 
 test("after a power cut a document opens, is intact, and has every acknowledged write", async () => {
   const root = await mkdtemp(join(tmpdir(), "aspen-document-power-"));
-  const random = createSeededRandom(searchSeed);
+  const random = new SeededRandom(searchSeed);
   try {
     const folder = join(root, "documents");
     await mkdir(folder);

@@ -3,7 +3,7 @@ import type { ReadConsistency } from "@aspenjs/kv";
 import type { NodeId } from "@aspenjs/ports";
 import type { Random } from "@aspenjs/runtime";
 import { searchMs, searchSeed } from "@aspenjs/seeds";
-import { createSeededRandom } from "@aspenjs/transport/testing";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { afterEach, expect, test } from "vitest";
 import { historyViolations } from "../src/history/history-check.ts";
 import { recordHistory } from "../src/history/recorded-history.ts";
@@ -65,7 +65,7 @@ test.each<readonly [string, readonly ReadConsistency[], readonly string[]]>([
     const formed = await ProcessCluster.form(3, ["--log-level", "warn", "--compaction-entries", "500", ...flags]);
     cluster = formed;
     const administrator = await formed.connect();
-    const random = createSeededRandom(searchSeed);
+    const random = new SeededRandom(searchSeed);
     const history = await recordHistory({
       cluster: formed,
       clients: Array.from({ length: CLIENTS }, () => ({})),

@@ -8,15 +8,15 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { openSegmentLogStore } from "@aspenjs/log-store/segments";
-import {
-  countUnacknowledged,
-  ModelLog,
-  readWholeLog,
-  type CrashExpectation,
-  type WriterMessage,
-} from "@aspenjs/log-store/testing";
+import { type WriterMessage } from "@aspenjs/log-store/testing";
 import { searchSeeds } from "@aspenjs/seeds";
 import { expect, test } from "vitest";
+import {
+  countUnacknowledged,
+  type CrashExpectation,
+} from "../../../../packages/log-store/src/testing/crash/crash-run.ts";
+import { readWholeLog } from "../../../../packages/log-store/src/testing/log-workload.ts";
+import { ModelLog } from "../../../../packages/log-store/src/testing/model-log.ts";
 import type { DiskCall } from "../src/power-cut/disk-call.ts";
 import { DiskModel, writeImage, type DiskImage } from "../src/power-cut/disk-model.ts";
 import { runTracedWriter, type Timed } from "../src/power-cut/writer-run.ts";

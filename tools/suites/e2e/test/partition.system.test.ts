@@ -2,7 +2,7 @@ import type { ReadConsistency } from "@aspenjs/kv";
 import type { NodeId } from "@aspenjs/ports";
 import type { Random } from "@aspenjs/runtime";
 import { searchMs, searchSeed } from "@aspenjs/seeds";
-import { createSeededRandom } from "@aspenjs/transport/testing";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { historyViolations } from "../src/history/history-check.ts";
 import { recordHistory } from "../src/history/recorded-history.ts";
@@ -53,7 +53,7 @@ describe.skipIf(problem !== undefined)("partitions", () => {
       const { processes: formed, network: namespaces } = made;
       console.log(`partitions: seed ${searchSeed}`);
       const administrator = await formed.connect({ deadlineMs: 30_000 });
-      const random = createSeededRandom(searchSeed);
+      const random = new SeededRandom(searchSeed);
       const history = await recordHistory({
         cluster: formed,
         // Clients that use one node each, even when it is cut off; and one client that follows the leader.

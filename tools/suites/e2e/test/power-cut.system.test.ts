@@ -11,7 +11,7 @@ import type { NodeId } from "@aspenjs/ports";
 import { AspenError, type Random } from "@aspenjs/runtime";
 import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
 import { searchMs, searchSeed } from "@aspenjs/seeds";
-import { createSeededRandom } from "@aspenjs/transport/testing";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { amount } from "@aspenjs/helpers/amount";
 import { afterEach, describe, expect, test } from "vitest";
 import { eventually } from "../src/bounded-wait.ts";
@@ -263,7 +263,7 @@ async function killedInTheMiddle(directory: string, trace: string): Promise<void
 describe.skipIf(problem !== undefined)("power cuts", () => {
   test("of all nodes at once, at any instant: every acknowledged write is there, and the replicas are equal", async () => {
     cluster = await ProcessCluster.create();
-    const random = createSeededRandom(searchSeed);
+    const random = new SeededRandom(searchSeed);
     let disks: Disks = { directories: directoriesIn(join(cluster.directory, "first")), isFormed: false };
     const endsAtMs = performance.now() + searchMs;
     for (let turn = 1; turn <= RUNS_MIN || performance.now() < endsAtMs; turn += 1) {
@@ -311,7 +311,7 @@ describe.skipIf(problem !== undefined)("power cuts", () => {
 
   test("of a node at any step of its first start: it starts, as if for the first time", async () => {
     cluster = await ProcessCluster.create();
-    const random = createSeededRandom(searchSeed);
+    const random = new SeededRandom(searchSeed);
     const directory = join(cluster.directory, "first");
     await mkdir(directory);
     const run = await TracedNode.prepare(optionsOf(cluster, 1, directory), join(cluster.directory, "first.trace"));

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { open } from "@aspenjs/embedded";
 import { searchSeed } from "@aspenjs/seeds";
-import { createSeededRandom } from "@aspenjs/transport/testing";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect, onTestFinished, test } from "vitest";
 import { DiskModel, writeImage } from "../src/power-cut/disk-model.ts";
 import { runTracedWriter } from "../src/power-cut/writer-run.ts";
@@ -33,7 +33,7 @@ test("after a power cut in a restore, the next start has all data", async () => 
   const command = [process.execPath, ...process.execArgv, PROGRAM, folder, await copyFor(folder)];
   const { calls } = await runTracedWriter({ command, messageCount: 1, folder, traceFile: join(root, "trace") });
   disk.load(calls);
-  const random = createSeededRandom(searchSeed);
+  const random = new SeededRandom(searchSeed);
   expect(disk.renameMicros.length).toBeGreaterThan(5);
   // Each instant gives two disks: one has only what was synced, and the other has everything, as after a kill.
   for (const [cut, cutMicros] of disk.renameMicros.flatMap((at) => [at, at]).entries()) {

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { searchSeed } from "@aspenjs/seeds";
 import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
-import { createSeededRandom } from "@aspenjs/transport/testing";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect, onTestFinished, test } from "vitest";
 import { DiskModel, writeImage } from "../src/power-cut/disk-model.ts";
 import { runTracedWriter } from "../src/power-cut/writer-run.ts";
@@ -56,7 +56,7 @@ test("MQ2: a power cut while checkpoints are postponed keeps every entry that wa
   expect(phases.join()).toMatch(/postponed,postponed,0,.*postponed/);
   disk.load(calls);
   const steps = disk.stepMicros;
-  const random = createSeededRandom(searchSeed);
+  const random = new SeededRandom(searchSeed);
   for (const [order, { atMicros, durableIndex }] of messages.entries()) {
     const untilMicros = messages[order + 1]?.atMicros ?? atMicros;
     const following = [atMicros, ...steps.filter((step) => step > atMicros && step < untilMicros)];

@@ -1,5 +1,6 @@
 import { UsageError } from "@aspenjs/operator/internal";
-import { decodeClientTicket, ticketError } from "@aspenjs/protocol";
+import { decodeClientTicket } from "@aspenjs/protocol";
+import { ticketError } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";

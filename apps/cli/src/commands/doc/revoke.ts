@@ -37,7 +37,7 @@ export function docRevokeCommand(): AspenCommand {
  * @throws AspenError `not_found` if the cluster does not have that document
  */
 export async function revokeInCluster(invocation: Invocation, ticket: string): Promise<Report> {
-  const { document } = (await import("@aspenjs/docs-crdt")).decodeDocumentTicket(ticket);
+  const { document } = (await import("@aspenjs/docs-crdt/internal")).decodeDocumentTicket(ticket);
   return invocation.withClient(async ({ documents }) => {
     const found = (await documents.list()).find(({ documentId }) => documentId === document);
     if (found === undefined) {

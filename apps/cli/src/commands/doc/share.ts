@@ -1,4 +1,5 @@
-import { DOCUMENT_ACCESSES, type DocumentAccess } from "@aspenjs/kv";
+import type { DocumentAccess } from "@aspenjs/kv";
+import { DOCUMENT_ACCESSES } from "@aspenjs/kv/internal";
 import { parseDuration } from "@aspenjs/operator/internal";
 import { Option } from "commander";
 import { argParser, prefixParser } from "../../arguments/arg-parser.ts";

@@ -2,7 +2,7 @@ import { mkdtemp, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SharedDocument } from "@aspenjs/docs-crdt";
-import { MemoryStore } from "@aspenjs/docs-crdt/memory";
+import { MemoryStore } from "@aspenjs/docs-crdt/internal";
 import { DOCUMENT_CATALOG_KEY, encodeBackupEntries, encodeDocumentCatalog } from "@aspenjs/protocol/internal";
 import { expect, test } from "vitest";
 import { DocumentCopies } from "./document-copies.ts";

@@ -2,7 +2,7 @@
  * Handles the requests that link a document to peers outside of the cluster, or to the cluster's keys. No such link
  * outlasts the client ticket of its request.
  */
-import { decodeDocumentTicket } from "@aspenjs/docs-crdt";
+import { decodeDocumentTicket } from "@aspenjs/docs-crdt/internal";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
 import type { DocumentSettingsChange } from "@aspenjs/kv";
 import type { Transport } from "@aspenjs/ports";

@@ -1,4 +1,4 @@
-import { BLOBS_PROTOCOL } from "@aspenjs/blobs";
+import { BLOBS_PROTOCOL } from "@aspenjs/blobs/internal";
 import { ANNOUNCEMENT_PROTOCOL } from "@aspenjs/discovery";
 import { DOCUMENTS_PROTOCOL, PRESENCE_PROTOCOL } from "@aspenjs/docs-crdt";
 import { membershipOf } from "@aspenjs/ports";

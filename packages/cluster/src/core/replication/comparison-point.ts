@@ -4,7 +4,8 @@
  * The entry deletes a system key that never exists, so every release can apply it and it changes no key. A node looks
  * only for the entry that the leader has announced: entries that it applies again after a restart cost nothing.
  */
-import { SYSTEM_KEY_PREFIX, type CommandResult, type KeyValueStateMachine, type LogAction } from "@aspenjs/kv";
+import type { CommandResult, KeyValueStateMachine, LogAction } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import type { ApplyOutcome, LogEntry, LogIndex, StateMachine } from "@aspenjs/ports";
 import { logCommandCells } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";

@@ -1,4 +1,5 @@
-import { SYSTEM_KEY_PREFIX, type Expected, type Revision } from "@aspenjs/kv";
+import type { Expected, Revision } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import type { ConsensusGateway } from "./consensus-gateway.ts";

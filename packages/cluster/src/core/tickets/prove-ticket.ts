@@ -4,8 +4,7 @@
  */
 import type { NodeIdentity } from "@aspenjs/data-directory";
 import type { Transport } from "@aspenjs/ports";
-import { ticketError } from "@aspenjs/protocol";
-import { proveClaims, type AdmissionAnswer, type AdmissionRequest } from "@aspenjs/protocol/internal";
+import { proveClaims, ticketError, type AdmissionAnswer, type AdmissionRequest } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import type { PeerDirectory } from "../network/peer-directory.ts";
 import type { Keyring } from "../secrets/keyring.ts";

@@ -12,15 +12,8 @@
  *      founding id yet lets such a ticket read only the status of nodes.
  */
 import type { PeerId, Transport } from "@aspenjs/ports";
-import {
-  ticketError,
-  verifyClientTicket,
-  type ClientTicket,
-  type TicketAccess,
-  type TicketOutcome,
-  type TicketRefusal,
-} from "@aspenjs/protocol";
-import { allows } from "@aspenjs/protocol/internal";
+import type { ClientTicket, TicketAccess, TicketOutcome, TicketRefusal } from "@aspenjs/protocol";
+import { allows, ticketError, verifyClientTicket } from "@aspenjs/protocol/internal";
 import { AspenError, type CancelTimer, type Clock, type Logger } from "@aspenjs/runtime";
 import { limits } from "../../limits.ts";
 import type { Keyring } from "../secrets/keyring.ts";

@@ -10,7 +10,7 @@
  * KTK1  A ticket gets no later expiry than its issuer, and is rejected once any ticket that it descends from is
  *       revoked.
  */
-import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import { AspenError, type Random } from "@aspenjs/runtime";
 import { limits } from "../../limits.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";

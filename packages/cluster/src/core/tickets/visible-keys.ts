@@ -3,8 +3,8 @@
  * bound of the result is a bound of a visible prefix, or a bound of the range that lies within one, so it reveals no
  * other key. A range that reaches several prefixes stays one range, with the keys between them.
  */
-import { compareKeys, limits, SYSTEM_KEY_PREFIX, type KeyRange } from "@aspenjs/kv";
-import { prefixEnd } from "@aspenjs/kv/internal";
+import { compareKeys, limits, type KeyRange } from "@aspenjs/kv";
+import { prefixEnd, SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 
 /**
  * The keys from `start` (included) to `end` (excluded). Without `end`, the interval reaches to the last possible key.

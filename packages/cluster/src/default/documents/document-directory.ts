@@ -2,8 +2,8 @@ import { existsSync, statSync } from "node:fs";
 import { mkdtemp, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { DocumentOptions, SharedDocument } from "@aspenjs/docs-crdt";
-import { copyClosedFile } from "@aspenjs/docs-crdt/internal/sqlite";
-import { openDocument, repairDocument, SqliteStore, type RepairDocumentOptions } from "@aspenjs/docs-crdt/sqlite";
+import { copyClosedFile, SqliteStore } from "@aspenjs/docs-crdt/internal/sqlite";
+import { openDocument, repairDocument, type RepairDocumentOptions } from "@aspenjs/docs-crdt/sqlite";
 import { AspenError } from "@aspenjs/runtime";
 import { isError } from "@aspenjs/runtime/internal";
 import {

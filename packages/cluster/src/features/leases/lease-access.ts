@@ -13,7 +13,6 @@
 import { tryDecode } from "@aspenjs/codec/internal";
 import {
   limits,
-  SYSTEM_KEY_PREFIX,
   type CommandResult,
   type KeyValueStateMachine,
   type LeaseGrantCommand,
@@ -24,7 +23,7 @@ import {
   type TransactionCommand,
   type WriteCommand,
 } from "@aspenjs/kv";
-import { mapCommand } from "@aspenjs/kv/internal";
+import { mapCommand, SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import type { SessionReference } from "@aspenjs/protocol";
 import { decodeLeaseOwner, encodeLeaseOwner, leaseOwnerKey } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";

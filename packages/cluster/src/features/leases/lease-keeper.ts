@@ -16,8 +16,8 @@
  * KL7  The leader does not end a lease whose keep-alive waits for its batch. After a long pause it reads its input
  *      first.
  */
-import { SYSTEM_KEY_PREFIX, type LeaseId, type LeaseStatus, type LogAction, type StoredLease } from "@aspenjs/kv";
-import { writeRefusalError } from "@aspenjs/kv/internal";
+import type { LeaseId, LeaseStatus, LogAction, StoredLease } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX, writeRefusalError } from "@aspenjs/kv/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import { afterInputIfLate, DeadlineTimer } from "@aspenjs/runtime/internal";

@@ -2,7 +2,8 @@
 import { createMemoryDestination } from "@aspenjs/data-directory";
 import { PeerBook } from "@aspenjs/discovery";
 import { MemoryLan } from "@aspenjs/discovery/memory";
-import { clusterIdOf, ClusterSecret } from "@aspenjs/protocol";
+import { ClusterSecret } from "@aspenjs/protocol";
+import { clusterIdOf } from "@aspenjs/protocol/internal";
 import { describe, expect, test } from "vitest";
 import { expectVoters, LIST, start, useNewCluster } from "../../../test/instances.ts";
 import type { MemoryCluster } from "../../../test/memory-cluster.ts";

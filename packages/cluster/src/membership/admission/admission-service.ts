@@ -1,10 +1,11 @@
 import { mustDecode } from "@aspenjs/codec/internal";
 import type { IdentityStore, NodeIdentity } from "@aspenjs/data-directory";
 import type { IncomingRequest, PeerId, Transport } from "@aspenjs/ports";
-import { clusterIdOf, PROTOCOL_IDS, protocolLimits } from "@aspenjs/protocol";
+import { PROTOCOL_IDS, protocolLimits } from "@aspenjs/protocol";
 import {
   AdmissionChallenges,
   admissionProof,
+  clusterIdOf,
   decodeAdmissionAnswer,
   decodeAdmissionRequest,
   encodeAdmissionAnswer,

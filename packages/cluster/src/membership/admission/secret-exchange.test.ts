@@ -1,7 +1,8 @@
 /** The exchange of proofs between `AdmissionService`s that call each other directly. */
-import { clusterIdOf, ClusterSecret, protocolLimits } from "@aspenjs/protocol";
+import { ClusterSecret, protocolLimits } from "@aspenjs/protocol";
 import {
   admissionProof,
+  clusterIdOf,
   decodeAdmissionAnswer,
   decodeAdmissionRequest,
   encodeAdmissionRequest,

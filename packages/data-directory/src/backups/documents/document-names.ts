@@ -1,5 +1,5 @@
 /** The names of files of documents. BACKUPS.md of `@aspenjs/cluster` describes them. */
-import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import { backupName, backupOfName, FILE_PREFIX, type BackupName } from "../destination-files.ts";
 
 /** What the name of a file of documents says. */

@@ -4,7 +4,8 @@
  * nothing.
  */
 import { join } from "node:path";
-import { LOG_ID_ZERO, STORAGE_DONE, type LogId, type LogStore } from "@aspenjs/ports";
+import { LOG_ID_ZERO, type LogId, type LogStore } from "@aspenjs/ports";
+import { STORAGE_DONE } from "@aspenjs/ports/internal";
 import { SILENT_LOGGER, type Logger } from "@aspenjs/runtime";
 import { readAtMost } from "@aspenjs/runtime/internal/fs";
 import { stateFileNames } from "@aspenjs/state-machine/internal/sqlite";

@@ -10,11 +10,11 @@ import { limits } from "@aspenjs/log-store";
 import {
   compactSegmentLog,
   examineSegmentLog,
-  hasSegmentLog,
   openSegmentLogStore,
   type ExamineLogOptions,
   type LogExamination,
 } from "@aspenjs/log-store/segments";
+import { hasSegmentLog } from "@aspenjs/log-store/internal/segments";
 import { faultError } from "../../fault-error.ts";
 import type { LogStoreKind } from "../../log-store-kind.ts";
 

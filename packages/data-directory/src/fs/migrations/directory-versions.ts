@@ -7,7 +7,7 @@
  * - Version 3 (release 0.3.0) has more checksums in the state, the documents and the blobs.
  * - The log of version 4 (release 0.5.0) may hold batches of writes.
  */
-import { hasSegmentLog } from "@aspenjs/log-store/segments";
+import { hasSegmentLog } from "@aspenjs/log-store/internal/segments";
 import { dataPaths } from "../../data-paths.ts";
 import type { DirectoryRecord } from "../directory/directory-record.ts";
 

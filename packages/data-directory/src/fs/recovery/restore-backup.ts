@@ -1,6 +1,7 @@
 import type { KeyValueEntry } from "@aspenjs/kv";
 import type { NodeId } from "@aspenjs/ports";
-import { clusterIdOf, ClusterSecret, type BackupHead } from "@aspenjs/protocol";
+import { ClusterSecret, type BackupHead } from "@aspenjs/protocol";
+import { clusterIdOf } from "@aspenjs/protocol/internal";
 import { AspenError, SILENT_LOGGER, type Logger } from "@aspenjs/runtime";
 import { createFile, isPresent, renameOver, rm } from "@aspenjs/runtime/internal/fs";
 import { createSystemRandom } from "@aspenjs/runtime/system";

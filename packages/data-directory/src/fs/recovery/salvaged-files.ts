@@ -8,7 +8,7 @@ import { examineBlobStore } from "@aspenjs/blobs/fs";
 import { hasSoundPages, rebuildCatalog } from "@aspenjs/blobs/internal/fs";
 import { salvageDocument, salvageKeys } from "@aspenjs/docs-crdt/internal/sqlite";
 import { examineDocument } from "@aspenjs/docs-crdt/sqlite";
-import { hasSegmentLog } from "@aspenjs/log-store/segments";
+import { hasSegmentLog } from "@aspenjs/log-store/internal/segments";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { ifPresent, makeDirectory, rm } from "@aspenjs/runtime/internal/fs";

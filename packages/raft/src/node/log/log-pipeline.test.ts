@@ -1,4 +1,5 @@
-import { STORAGE_DONE, type LogStore, type StorageOutcome } from "@aspenjs/ports";
+import type { LogStore, StorageOutcome } from "@aspenjs/ports";
+import { STORAGE_DONE } from "@aspenjs/ports/internal";
 import { createVirtualClock, type VirtualClock } from "@aspenjs/runtime/deterministic";
 import { beforeEach, expect, test } from "vitest";
 import type { Effect } from "../../core/effect.ts";

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { SYSTEM_KEY_PREFIX, type LogAction, type LogRecord } from "@aspenjs/kv";
+import type { LogAction, LogRecord } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import type { LogEntry, LogIndex, NodeId } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { commandsOfEntry, decodeLogCommand } from "@aspenjs/protocol/internal";

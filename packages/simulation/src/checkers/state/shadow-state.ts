@@ -7,7 +7,8 @@
  * machine accepts each index only once. Before each further command it is therefore restored from its saved state, with
  * the index set back.
  */
-import { SYSTEM_KEY_PREFIX, type CommandResult, type KeyValueEntry, type Revision } from "@aspenjs/kv";
+import type { CommandResult, KeyValueEntry, Revision } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import type { LogEntry } from "@aspenjs/ports";
 import type { LogCommand } from "@aspenjs/protocol";
 import { commandsOfEntry } from "@aspenjs/protocol/internal";

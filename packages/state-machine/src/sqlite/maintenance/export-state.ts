@@ -5,7 +5,8 @@
 import { Buffer } from "node:buffer";
 import { closeSync, openSync, unlinkSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { decodeValueBlob, SYSTEM_KEY_PREFIX, type KeyValueEntry, type LeaseId } from "@aspenjs/kv";
+import { decodeValueBlob, type KeyValueEntry, type LeaseId } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import { blockIn, EXPIRY_LAYOUT, leasesIn } from "@aspenjs/kv-rules/internal";
 import type { LogIndex, SnapshotContents, ValueBlob } from "@aspenjs/ports";
 import { protocolLimits } from "@aspenjs/protocol";

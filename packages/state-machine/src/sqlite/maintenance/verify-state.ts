@@ -1,4 +1,5 @@
-import { SYSTEM_KEY_PREFIX, type KeyValueEntry } from "@aspenjs/kv";
+import type { KeyValueEntry } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import { ExpiryAudit } from "@aspenjs/kv-rules/internal";
 import type { Database } from "better-sqlite3";
 import type { SavedState } from "../../replica-state.ts";

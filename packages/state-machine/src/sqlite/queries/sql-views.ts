@@ -13,7 +13,8 @@
 import { Buffer } from "node:buffer";
 import { decodeValueBlob } from "@aspenjs/kv";
 import { VALUE_BLOB_START } from "@aspenjs/kv/internal";
-import { userKeyBounds, type KeyBounds } from "@aspenjs/kv-rules";
+import type { KeyBounds } from "@aspenjs/kv-rules";
+import { userKeyBounds } from "@aspenjs/kv-rules/internal";
 import { AspenError } from "@aspenjs/runtime";
 import type { Database } from "better-sqlite3";
 import { EXPIRY_SQL } from "../database/expiry-sql.ts";

@@ -1,12 +1,6 @@
 import type { FileHandle } from "node:fs/promises";
-import {
-  STORAGE_DONE,
-  type SnapshotInstallOutcome,
-  type SnapshotMeta,
-  type SnapshotSink,
-  type StorageFault,
-  type StorageOutcome,
-} from "@aspenjs/ports";
+import type { SnapshotInstallOutcome, SnapshotMeta, SnapshotSink, StorageFault, StorageOutcome } from "@aspenjs/ports";
+import { STORAGE_DONE } from "@aspenjs/ports/internal";
 import { SerialQueue } from "@aspenjs/runtime/internal";
 import { open, outlastShortage } from "@aspenjs/runtime/internal/fs";
 import { EarlySyncs } from "@aspenjs/runtime/internal/output";

@@ -1,12 +1,6 @@
 import assert from "node:assert/strict";
-import {
-  COMPARE_OPERATORS,
-  NUMBER_TARGETS,
-  type Compare,
-  type KeyValueStateMachine,
-  type OperationResult,
-  type TransactionCommand,
-} from "@aspenjs/kv";
+import type { Compare, KeyValueStateMachine, OperationResult, TransactionCommand } from "@aspenjs/kv";
+import { COMPARE_OPERATORS, NUMBER_TARGETS } from "@aspenjs/kv/internal";
 import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import { applied, assertRefused, openEmpty, prefix, scannedKeys, written } from "../applying.ts";
 import { boundSet, comparison, grantOf, plainSet, prefixOf, timedSet, transactionOf } from "../commands.ts";

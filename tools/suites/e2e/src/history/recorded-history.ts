@@ -1,5 +1,5 @@
 import type { ReadConsistency } from "@aspenjs/kv";
-import { createSeededRandom } from "@aspenjs/transport/testing";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { ClientOptions, ProcessCluster } from "../process-cluster.ts";
 import type { Operation } from "./operation.ts";
 import { RandomCaller } from "./random-caller.ts";
@@ -45,7 +45,7 @@ export async function recordHistory(options: HistoryOptions): Promise<RecordedHi
   const callers = clients.flatMap((client, which) =>
     Array.from({ length: CALLERS_PER_CLIENT }, (_, position) => {
       const number = which * CALLERS_PER_CLIENT + position;
-      const random = createSeededRandom(seed * SEED_STRIDE + number);
+      const random = new SeededRandom(seed * SEED_STRIDE + number);
       return new RandomCaller({
         store: client.store,
         name: String(number),
@@ -69,7 +69,7 @@ export async function recordHistory(options: HistoryOptions): Promise<RecordedHi
   const last = new RandomCaller({
     store: observer.store,
     name: "last",
-    random: createSeededRandom(seed),
+    random: new SeededRandom(seed),
     consistencies: ["linearizable"],
     isReader: true,
   });

@@ -1,7 +1,7 @@
 /** An embedded instance that makes random calls and records them. Its arguments are its options as JSON, and a seed. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { open, type OpenOptions } from "@aspenjs/embedded";
-import { createSeededRandom } from "@aspenjs/transport/testing";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { Operation } from "../../src/history/operation.ts";
 import { RandomCaller } from "../../src/history/random-caller.ts";
 import { offer } from "../../src/instance-process.ts";
@@ -13,7 +13,7 @@ const PAUSE_MS_MAX = 60;
 
 const [options = "", seed = ""] = process.argv.slice(2);
 const aspen = await open(JSON.parse(options) as OpenOptions);
-const random = createSeededRandom(Number(seed));
+const random = new SeededRandom(Number(seed));
 const shared = { store: aspen.store, name: seed, random, consistencies: ["linearizable"] } as const;
 const reader = new RandomCaller({ ...shared, isReader: true });
 const writer = new RandomCaller({ ...shared, isReader: false });

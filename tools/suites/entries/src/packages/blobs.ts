@@ -9,11 +9,8 @@ import {
   decodeBlobTicket,
   encodeBlobTicket,
   limits,
-  openDirectory,
   parseBlobCid,
-  parseBlobHash,
   readCollection,
-  type BlobReads,
 } from "@aspenjs/blobs";
 import {
   addDirectory,
@@ -57,13 +54,6 @@ type Filled = Awaited<ReturnType<typeof filled>>;
 
 function addOptions({ hold }: Filled) {
   return { tag: "new", hold, format: "raw", signal, onProgress: ignore };
-}
-
-function readsOf(store: BlobStore): BlobReads {
-  return {
-    sizeOf: (hash) => Promise.resolve(store.list().find((blob) => blob.hash === hash)?.byteLength),
-    read: ({ hash }, range) => store.stream(hash, range),
-  };
 }
 
 const STORE_CALLS: Record<string, Call<Filled>> = {
@@ -169,11 +159,6 @@ const COLLECTION_CALLS: Record<string, Call<Filled>> = {
     args: (world) => [world.store, [Buffer.from(DIRECTORY_STREAM)], addOptions(world)],
     run: (_, store, source, options) => addDirectoryStream(store, source, options),
     accepts: optionalAt(2),
-  },
-  openDirectory: {
-    args: ({ store, collection }) => [whole(readsOf(store)), collection, 1],
-    run: (_, reads, hash, start) => openDirectory(reads, hash, start),
-    accepts: { "2": ["undefined"] },
   },
   addFile: {
     args: (world) => [world.store, join(world.files, "a"), { ...addOptions(world), isReferenced: false }],
@@ -319,7 +304,6 @@ const functions = subject({
       ],
     },
     "BlobStore.close": { args: () => [], run: () => createMemoryBlobStore().close() },
-    parseBlobHash: { args: () => [HASH], run: (_, text) => parseBlobHash(text) },
     blobCid: { args: () => [{ hash: HASH, format: "raw" }], run: (_, reference) => blobCid(reference) },
     parseBlobCid: { args: () => [blobCid({ hash: HASH, format: "raw" })], run: (_, text) => parseBlobCid(text) },
     encodeBlobTicket: {

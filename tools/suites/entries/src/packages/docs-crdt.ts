@@ -2,8 +2,6 @@ import { mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
 import {
-  connectToPeer,
-  decodeDocumentTicket,
   DocumentSync,
   limits,
   OnDemandSync,
@@ -11,11 +9,11 @@ import {
   synchronize,
   viewKey,
   viewPrefix,
-  type SortedStore,
 } from "@aspenjs/docs-crdt";
 import { DocumentGossip, documentGossipsub, PrivateDocumentGossip } from "@aspenjs/docs-crdt/gossipsub";
-import { createMemoryDocument, MemoryStore } from "@aspenjs/docs-crdt/memory";
-import { examineDocument, openDocument, repairDocument, SqliteStore } from "@aspenjs/docs-crdt/sqlite";
+import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
+import { MemoryStore } from "@aspenjs/docs-crdt/internal";
+import { examineDocument, openDocument, repairDocument } from "@aspenjs/docs-crdt/sqlite";
 import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
@@ -139,7 +137,6 @@ const READS: Record<string, Call<Filled>> = {
     run: (_, document, prefix, options) => [...viewPrefix(document, prefix, options).getSnapshot().values()],
     accepts: { "1": ["empty"], ...optionalAt(2) },
   },
-  decodeDocumentTicket: { args: ({ ticket }) => [ticket], run: (_, text) => decodeDocumentTicket(text) },
 };
 
 const COPY: Call<Filled> = {
@@ -153,38 +150,6 @@ function documentSubject(open: (directory: string) => SharedDocument | Promise<S
     tearDown: ({ document }) => document.close(),
     stored: ({ document }) => contentOf(document),
     calls: { ...WRITES, ...READS, ...more },
-  });
-}
-
-const everyRow = () => ({ from: Buffer.of(0), before: Buffer.of(255), limit: 5, isDescending: false });
-
-function storeSubject(name: string, open: (directory: string) => SortedStore | Promise<SortedStore>) {
-  return subject({
-    async setUp({ directory }) {
-      const store = await open(directory);
-      store.transaction(() => store.put(Buffer.from("oak"), Buffer.from("tree")));
-      return store;
-    },
-    tearDown: (store) => store.close(),
-    stored: (store) => store.range(everyRow()),
-    calls: {
-      [`${name}.get`]: { args: () => [Buffer.from("oak")], run: (store, key) => store.get(key) },
-      [`${name}.range`]: {
-        args: () => [everyRow()],
-        run: (store, range) => store.range(range),
-        accepts: { "0.isDescending": ["undefined"], "0.limit": ["infinity"] },
-      },
-      [`${name}.put`]: {
-        args: () => [Buffer.from("elm"), Buffer.from("tree")],
-        run: (store, key, value) => store.transaction(() => store.put(key, value)),
-      },
-      [`${name}.delete`]: {
-        args: () => [Buffer.from("oak")],
-        run: (store, key) => store.transaction(() => store.delete(key)),
-      },
-      [`${name}.transaction`]: { args: () => [ignore], run: (store, run) => store.transaction(run) },
-      [`${name}.flush`]: { args: () => [], run: (store) => store.flush() },
-    },
   });
 }
 
@@ -204,9 +169,8 @@ const opening = subject({
     const { keys, id } = closed;
     const ticket = closed.createTicket();
     await closed.close();
-    return { directory, path, scratchDirectory, keys, id, ticket, rows: await SqliteStore.open(`${path}.rows`) };
+    return { directory, path, scratchDirectory, keys, id, ticket };
   },
-  tearDown: ({ rows }) => rows.close(),
   stored: ({ directory }, result?: unknown) =>
     result instanceof SharedDocument ? result.keys : readdirSync(directory),
   calls: {
@@ -239,18 +203,6 @@ const opening = subject({
       args: ({ path, keys }) => [{ path, keys: Buffer.from(keys), fetch: () => Promise.resolve() }],
       run: (_, options) => repairDocument(options),
     },
-    "SqliteStore.open": {
-      args: ({ directory }) => [join(directory, "new.sqlite"), { isDirectoryLocked: true }],
-      run: (_, path, options) => SqliteStore.open(path, options),
-      accepts: optionalAt(1),
-      dispose: (store: SqliteStore) => store.close(),
-    },
-    "SqliteStore.copyTo": {
-      args: ({ directory }) => [join(directory, "copy.sqlite")],
-      run: ({ rows }, path) => rows.copyTo(path),
-    },
-    "SqliteStore.verify": { args: () => [], run: ({ rows }) => rows.verify() },
-    MemoryStore: { args: () => [], run: () => new MemoryStore() },
   },
 });
 
@@ -323,11 +275,6 @@ const peers = subject({
       args: () => ["peer", ID],
       run: ({ onDemand }, peerId, hash) => onDemand.mayRead(peerId, hash),
     },
-    connectToPeer: {
-      args: ({ own, address }) => [own, { peerId: "lender", addresses: [address] }, 20_000],
-      run: (_, transport, peer, deadlineMs) => connectToPeer(transport, peer, deadlineMs),
-      accepts: { "2": ["fraction", "infinity"] },
-    },
   },
 });
 
@@ -363,7 +310,7 @@ function gossipSubject(
 
 const because = (reason: string, names: readonly string[]) => Object.fromEntries(names.map((name) => [name, reason]));
 const WITHOUT_DATA = [
-  ...["DocumentSync", "SharedDocument", "MemoryStore", "SqliteStore"].map((name) => `${name}.close`),
+  ...["DocumentSync", "SharedDocument"].map((name) => `${name}.close`),
   ...["flush", "compact", "destroy"].map((name) => `YjsProvider.${name}`),
 ];
 
@@ -379,10 +326,6 @@ export default {
       { "SharedDocument.copyTo": COPY },
     ),
     "in memory": documentSubject(() => createMemoryDocument({ values: createMemoryBlobStore() })),
-    "rows in a file": storeSubject("SqliteStore", (directory) =>
-      SqliteStore.open(join(directory, "rows.sqlite"), { isDirectoryLocked: true }),
-    ),
-    "rows in memory": storeSubject("MemoryStore", () => new MemoryStore()),
     opening,
     "between peers": peers,
     gossip: gossipSubject("DocumentGossip", (messages) => new DocumentGossip(serviceKeeping(messages)), {
@@ -396,14 +339,8 @@ export default {
   },
   unchecked: {
     ...because("takes no arguments, and returns no data", WITHOUT_DATA),
-    ...because("marked @internal", [
-      "DocumentSync.compareTracked",
-      "SharedDocument.find",
-      "SharedDocument.writeAt",
-      "SqliteStore.eraseDeleted",
-    ]),
+    ...because("marked @internal", ["DocumentSync.compareTracked", "SharedDocument.find", "SharedDocument.writeAt"]),
     YjsProvider: "needs the library yjs; packages/docs-crdt/test/arguments.test.ts tries wrong arguments",
-    SqliteStore: "its constructor is private",
     deleteDocument: "needs a browser; it checks its one option before it looks for IndexedDB",
   },
 } satisfies Table;

@@ -1,10 +1,19 @@
 import { join } from "node:path";
-import { ChainHasher, decodeHeader, encodeHeader, loadChainHasher, openLogStore } from "@aspenjs/log-store";
-import type { ChainedLogStore, LogHeader, OpenLogStoreOutcome, RowDisk } from "@aspenjs/log-store";
+import {
+  ChainHasher,
+  encodeHeader,
+  loadChainHasher,
+  openLogStore,
+  type ChainedLogStore,
+  type LogHeader,
+  type OpenLogStoreOutcome,
+  type RowDisk,
+} from "@aspenjs/log-store";
 import { compactLmdbLog, examineLmdbLog, openLmdbLogStore } from "@aspenjs/log-store/lmdb";
 import { createMemoryLogStore, MemoryDisk } from "@aspenjs/log-store/memory";
-import { compactSegmentLog, examineSegmentLog, hasSegmentLog, openSegmentLogStore } from "@aspenjs/log-store/segments";
-import { STORAGE_DONE, type LogEntry } from "@aspenjs/ports";
+import { compactSegmentLog, examineSegmentLog, openSegmentLogStore } from "@aspenjs/log-store/segments";
+import type { LogEntry } from "@aspenjs/ports";
+import { STORAGE_DONE } from "@aspenjs/ports/internal";
 import { SILENT_LOGGER } from "@aspenjs/runtime";
 import { subject, whole, type Call, type Table } from "../table.ts";
 
@@ -153,7 +162,6 @@ const closed = subject({
       run: (_, options) => examineSegmentLog(options),
       accepts: OPTIONAL,
     },
-    hasSegmentLog: { args: ({ segments }) => [segments.directory], run: (_, directory) => hasSegmentLog(directory) },
     openLmdbLogStore: {
       args: ({ lmdb }) => [{ ...lmdb }],
       run: (_, options) => openLmdbLogStore(options),
@@ -274,10 +282,6 @@ const parts = subject({
       run: (_, given, value) => encodeHeader(given, value),
       accepts: { "1.state.hardState.vote": OMITTED },
       refused: () => [[hasher, { ...header(), tip: new Uint8Array(31) }]],
-    },
-    decodeHeader: {
-      args: () => [hasher, encodeHeader(hasher, header())],
-      run: (_, given, bytes) => decodeHeader(given, bytes),
     },
   },
 });

@@ -1,4 +1,4 @@
-import { Endpoint, Relay } from "@aspenjs/transport";
+import { Endpoint } from "@aspenjs/transport";
 import { createClientTransport } from "@aspenjs/transport/client";
 import {
   assertListenAddresses,
@@ -65,15 +65,6 @@ const creation = subject({
         "1.relays.*.addresses.*": ["surrogate"],
       },
       dispose: stop,
-    },
-    Relay: {
-      args: () => [
-        createMemoryNetwork(systemPorts()).createTransport("relay", { gate: OPEN_GATE }),
-        { relayedLinksMax: 4, connectTimeoutMs: 1_000 },
-        () => false,
-      ],
-      run: (_world, transport, limits, isDesired) => new Relay(transport, limits, isDesired),
-      accepts: { "1.connectTimeoutMs": ["fraction", "infinity"], "2": ["undefined"] },
     },
     assertListenAddresses: {
       args: () => [[ANY_PORT], 4],

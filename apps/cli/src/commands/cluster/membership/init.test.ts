@@ -2,13 +2,8 @@ import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { reportedMode } from "@aspenjs/helpers/windows";
-import {
-  clientTicketBytes,
-  clusterIdOf,
-  ClusterSecret,
-  decodeClientTicket,
-  verifyClientTicket,
-} from "@aspenjs/protocol";
+import { clientTicketBytes, ClusterSecret, decodeClientTicket } from "@aspenjs/protocol";
+import { clusterIdOf, verifyClientTicket } from "@aspenjs/protocol/internal";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { MemoryHost, nodeRecord } from "../../../../test/memory-host.ts";
 

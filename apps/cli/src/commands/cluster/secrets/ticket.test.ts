@@ -1,4 +1,5 @@
-import { clusterIdOf, ClusterSecret, decodeClientTicket, encodeJoinTicket } from "@aspenjs/protocol";
+import { ClusterSecret, decodeClientTicket, encodeJoinTicket } from "@aspenjs/protocol";
+import { clusterIdOf } from "@aspenjs/protocol/internal";
 import { expect, test } from "vitest";
 import { MemoryHost } from "../../../../test/memory-host.ts";
 

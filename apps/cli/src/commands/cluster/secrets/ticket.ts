@@ -1,14 +1,8 @@
 import { resolve } from "node:path";
 import { parseDuration, printable, UsageError } from "@aspenjs/operator/internal";
 import { readNodeFile } from "@aspenjs/operator/internal/fs";
-import {
-  decodeClientTicket,
-  decodeJoinTicket,
-  TICKET_ACCESSES,
-  ticketError,
-  ticketKindOf,
-  type TicketAccess,
-} from "@aspenjs/protocol";
+import { decodeClientTicket, decodeJoinTicket, ticketKindOf, type TicketAccess } from "@aspenjs/protocol";
+import { TICKET_ACCESSES, ticketError } from "@aspenjs/protocol/internal";
 import { Option } from "commander";
 import { withoutToken } from "@aspenjs/runtime/internal";
 import { argParser, prefixParser, repeatableArgParser } from "../../../arguments/arg-parser.ts";
@@ -166,7 +160,7 @@ async function decodedReport(text: string): Promise<Report> {
 }
 
 async function documentTicketReport(text: string): Promise<Report> {
-  const { document, author, grants, peers } = (await import("@aspenjs/docs-crdt")).decodeDocumentTicket(text);
+  const { document, author, grants, peers } = (await import("@aspenjs/docs-crdt/internal")).decodeDocumentTicket(text);
   const endMs = Math.max(0, ...grants.map(({ expiresAtMs = Infinity }) => expiresAtMs));
   return ticketReport({
     kind: "document",

@@ -1,4 +1,5 @@
-import { COMPARE_OPERATORS, type Compare, type CompareOperator, type NumberTarget } from "@aspenjs/kv";
+import type { Compare, CompareOperator, NumberTarget } from "@aspenjs/kv";
+import { COMPARE_OPERATORS } from "@aspenjs/kv/internal";
 import { shortText, type LineScanner } from "./line-scanner.ts";
 
 /** The names that a comparison accepts for its target: the long and short names of etcdctl, and Aspen's field names. */

@@ -1,5 +1,6 @@
 import { printable, UsageError } from "@aspenjs/operator/internal";
-import { decodeClientTicket, ticketError } from "@aspenjs/protocol";
+import { decodeClientTicket } from "@aspenjs/protocol";
+import { ticketError } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { openLocalFile } from "../../../content/local-source.ts";
 import { EXIT_CODES, type ExitCode } from "../../../exit-code.ts";

@@ -1,7 +1,7 @@
 /** Reads a whole source without writing, and finds what its import would refuse. */
 import { formatCount } from "@aspenjs/operator/internal";
-import { ticketError, type ClientTicket } from "@aspenjs/protocol";
-import { allows } from "@aspenjs/protocol/internal";
+import type { ClientTicket } from "@aspenjs/protocol";
+import { allows, ticketError } from "@aspenjs/protocol/internal";
 import { AspenError, type ErrorCode } from "@aspenjs/runtime";
 import { limits } from "../../../limits.ts";
 import { LargeValueLines } from "./large-value-lines.ts";

@@ -3,14 +3,8 @@ import { setTimeout as delay } from "node:timers/promises";
 import { readOrCreateSecretFile } from "@aspenjs/data-directory/fs";
 import type { NodeId, NodeRecord } from "@aspenjs/ports";
 import { selectAddressesOfNodes } from "@aspenjs/ports/internal";
-import {
-  clientTicketBytes,
-  clusterIdOf,
-  decodeClientTicket,
-  protocolLimits,
-  verifyClientTicket,
-  type ClusterSecret,
-} from "@aspenjs/protocol";
+import { clientTicketBytes, decodeClientTicket, protocolLimits, type ClusterSecret } from "@aspenjs/protocol";
+import { clusterIdOf, verifyClientTicket } from "@aspenjs/protocol/internal";
 import { UsageError } from "@aspenjs/operator/internal";
 import { recordOf, type NodeFile } from "@aspenjs/operator/internal/fs";
 import { AspenError } from "@aspenjs/runtime";

@@ -9,7 +9,7 @@
  * KAD1  What a receipt names is in the latest full backup, or in a file of documents that a restore of it applies.
  */
 import { DOCUMENT_FILES_PREFIX } from "@aspenjs/data-directory/internal";
-import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import type { ConsensusGateway } from "../../../core/replication/consensus-gateway.ts";
 import { systemEntries, writeSystemEntries } from "../../../core/replication/system-entries.ts";
 import { firstOf } from "../../documents/catalog/first-of.ts";

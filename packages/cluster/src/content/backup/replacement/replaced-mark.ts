@@ -1,7 +1,7 @@
 /** The system key in which a cluster stores that a restore or a recovery has replaced it. */
 import { tryDecode } from "@aspenjs/codec/internal";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
-import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import type { ConsensusGateway } from "../../../core/replication/consensus-gateway.ts";
 import { SystemValue } from "../../../core/replication/system-value.ts";
 

@@ -9,8 +9,12 @@
 import type { Grant, SharedDocument } from "@aspenjs/docs-crdt";
 import type { PeerProof } from "@aspenjs/docs-crdt/internal";
 import { limits as apiLimits, type KeyValueEntry } from "@aspenjs/kv";
-import { ticketError } from "@aspenjs/protocol";
-import { decodeDocumentIssuers, documentIssuersKey, encodeDocumentIssuers } from "@aspenjs/protocol/internal";
+import {
+  decodeDocumentIssuers,
+  documentIssuersKey,
+  encodeDocumentIssuers,
+  ticketError,
+} from "@aspenjs/protocol/internal";
 import type { Clock } from "@aspenjs/runtime";
 import type { ConsensusGateway } from "../../../core/replication/consensus-gateway.ts";
 import { systemEntries, writeSystemEntries } from "../../../core/replication/system-entries.ts";

@@ -8,8 +8,7 @@
  */
 import { hash } from "node:crypto";
 import type { SharedDocument, SortedStore } from "@aspenjs/docs-crdt";
-import { Table } from "@aspenjs/docs-crdt/internal";
-import { MemoryStore } from "@aspenjs/docs-crdt/memory";
+import { MemoryStore, Table } from "@aspenjs/docs-crdt/internal";
 import type { Logger } from "@aspenjs/runtime";
 import type { ClosedFiles } from "../../../foundation/document-files.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";

@@ -6,7 +6,8 @@
  * DK7  A restored cluster changes no key on the word of a document, until the document has an entry that is as new as
  *      the newest one it had when the earlier cluster last imported from it.
  */
-import { SYSTEM_KEY_PREFIX, type KeyValueStateMachine, type TransactionOperation } from "@aspenjs/kv";
+import type { KeyValueStateMachine, TransactionOperation } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import type { TransferredDocument } from "./key-comparison.ts";
 
 /** This prefix and a document's id form a key. Its value is the text `TIME CLUSTER`, with the time in microseconds. */

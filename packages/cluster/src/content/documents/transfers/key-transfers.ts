@@ -10,8 +10,8 @@
 import { hash } from "node:crypto";
 import type { DocumentSync } from "@aspenjs/docs-crdt";
 import { placeOf } from "@aspenjs/docs-crdt/internal";
-import { SYSTEM_KEY_PREFIX, type KeyTransfer, type Revision } from "@aspenjs/kv";
-import { changedKey } from "@aspenjs/kv/internal";
+import type { KeyTransfer, Revision } from "@aspenjs/kv";
+import { changedKey, SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
 import type { Clock, Logger } from "@aspenjs/runtime";
 import type { ConsensusGateway } from "../../../core/replication/consensus-gateway.ts";

@@ -9,15 +9,8 @@
  * KF3  No subscriber sees system keys, or the write level.
  * KF4  A client of write level 0 gets the part of a command that it can decode, marked as partial.
  */
-import {
-  SYSTEM_KEY_PREFIX,
-  type KeyRange,
-  type LogAction,
-  type LogRecord,
-  type TransactionCommand,
-  type TransactionOperation,
-} from "@aspenjs/kv";
-import { filterCommand, isWrite, namesKeys } from "@aspenjs/kv/internal";
+import type { KeyRange, LogAction, LogRecord, TransactionCommand, TransactionOperation } from "@aspenjs/kv";
+import { filterCommand, isWrite, namesKeys, SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import type { LogEntry } from "@aspenjs/ports";
 import { unreachable } from "@aspenjs/runtime/internal";
 import { commandsOfEntry, decodeLogCommand } from "@aspenjs/protocol/internal";

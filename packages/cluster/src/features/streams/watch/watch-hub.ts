@@ -9,15 +9,8 @@
  *      that no change is missed in between.
  * KW3  A watcher that rejects a revision falls behind, and costs nothing until it accepts again.
  */
-import {
-  SYSTEM_KEY_PREFIX,
-  type ChangePage,
-  type KeyChange,
-  type Revision,
-  type RevisionChanges,
-  type WatchFilter,
-} from "@aspenjs/kv";
-import { changedKey } from "@aspenjs/kv/internal";
+import type { ChangePage, KeyChange, Revision, RevisionChanges, WatchFilter } from "@aspenjs/kv";
+import { changedKey, SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "../../../limits.ts";

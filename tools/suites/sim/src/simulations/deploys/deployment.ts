@@ -1,4 +1,4 @@
-import { MemorySecretStore } from "@aspenjs/cluster";
+import { MemorySecretStore } from "@aspenjs/cluster/internal";
 import type { NodeId } from "@aspenjs/ports";
 import type { ClusterSecret } from "@aspenjs/protocol";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";

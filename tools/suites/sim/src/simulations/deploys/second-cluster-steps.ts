@@ -1,4 +1,4 @@
-import { MemorySecretStore } from "@aspenjs/cluster";
+import { MemorySecretStore } from "@aspenjs/cluster/internal";
 import { Copy } from "./copy.ts";
 import type { Deployment, Step } from "./deployment.ts";
 

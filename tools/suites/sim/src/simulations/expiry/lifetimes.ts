@@ -4,7 +4,6 @@
  */
 import {
   limits,
-  SYSTEM_KEY_PREFIX,
   type CommandResult,
   type KeyChange,
   type KeyValueEntry,
@@ -14,6 +13,7 @@ import {
   type Revision,
   type TransactionOperation,
 } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import type { LogEntry, LogIndex, LogWriteBatch, NodeId, NodeRole, Term } from "@aspenjs/ports";
 import { commandsOfEntry, decodeLogCommand } from "@aspenjs/protocol/internal";
 import { assert } from "@aspenjs/runtime/internal";

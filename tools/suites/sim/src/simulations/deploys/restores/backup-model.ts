@@ -1,4 +1,5 @@
-import { limits, SYSTEM_KEY_PREFIX, type KeyValueEntry, type KeyValueStateMachine } from "@aspenjs/kv";
+import { limits, type KeyValueEntry, type KeyValueStateMachine } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import type { BackupLease } from "@aspenjs/protocol";
 import type { Deployment } from "../deployment.ts";
 import {

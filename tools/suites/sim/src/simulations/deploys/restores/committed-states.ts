@@ -3,7 +3,8 @@
  * they depend neither on the history of changes nor on anything at the destination.
  */
 import { hash } from "node:crypto";
-import { SYSTEM_KEY_PREFIX, type KeyValueEntry, type LeaseId, type Revision } from "@aspenjs/kv";
+import type { KeyValueEntry, LeaseId, Revision } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import type { BackupLease } from "@aspenjs/protocol";
 
 /** The states form a tree, because a restored cluster or a copied volume continues an earlier state. */

@@ -1,5 +1,6 @@
 /** Steps in which instances with different secrets share the destination. */
-import { clusterIdOf, ClusterSecret } from "@aspenjs/protocol";
+import { ClusterSecret } from "@aspenjs/protocol";
+import { clusterIdOf } from "@aspenjs/protocol/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { expectSoon } from "../acknowledged.ts";
 import { Group } from "./group.ts";

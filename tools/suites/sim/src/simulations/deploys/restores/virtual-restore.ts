@@ -2,8 +2,7 @@
 import type { IdentityStore } from "@aspenjs/cluster";
 import { MemoryDocumentFiles, MemoryStorage, type BackupParts } from "@aspenjs/cluster/internal";
 import { SharedDocument, type SortedRow } from "@aspenjs/docs-crdt";
-import { mergeReplica } from "@aspenjs/docs-crdt/internal";
-import { MemoryStore } from "@aspenjs/docs-crdt/memory";
+import { MemoryStore, mergeReplica } from "@aspenjs/docs-crdt/internal";
 import { compareKeys, decodeValueBlob, type KeyValueEntry } from "@aspenjs/kv";
 import { createMemoryLogStore, MemoryDisk } from "@aspenjs/log-store/memory";
 import { readBackup, type BackupHead, type BackupLease, type ClusterSecret } from "@aspenjs/protocol";
