@@ -399,14 +399,14 @@ describe("a ticket for some keys", () => {
 });
 
 describe("with a member that stores no blobs", () => {
-  test("large values are rejected while a member does not know them, with what to do", async () => {
+  test("large values are rejected while a member has no blob store, with what to do", async () => {
     for (const nodeId of NODES) await cluster.startNode(nodeId, { hasNoBlobs: nodeId === 3 });
     await cluster.node(1).controller.init(cluster.records(NODES));
     const client = await cluster.connect();
     const value = content(1, limits.valueBytesMax + 1);
     await expect(client.store.write({ kind: "set", key: "a", value })).rejects.toMatchObject({
       code: "value_too_large",
-      message: expect.stringContaining("Upgrade"),
+      message: expect.stringContaining("has no blob store"),
     });
     await client.store.write({ kind: "set", key: "a", value: text.encode("small") });
   });

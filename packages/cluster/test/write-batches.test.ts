@@ -3,7 +3,6 @@
  * come alone.
  */
 import { limits } from "@aspenjs/kv";
-import { encodeValueBlob } from "@aspenjs/kv/internal";
 import {
   clientTicketBytes,
   decodeClientAnswer,
@@ -158,8 +157,7 @@ test("a write with a short deadline ends alone", async () => {
 
 test("the node checks each write of a batch itself", async () => {
   const ask = await rawClient();
-  const reference = { kind: "set", key: "blob", value: encodeValueBlob({ hash: "0".repeat(64), byteLength: 1 }) };
-  const writes = [set("a"), set("\0system"), set("b"), reference, set("c")];
+  const writes = [set("a"), set("\0system"), set("b"), set(""), set("c")];
   const cells = writes.map((command) => writeCells({ kind: "write", command }));
   const { result, entryCount } = await costOf(() => ask(decodeClientCall(encodeWriteCall(1, cells)).request));
   const codes = result.map((response) => (response.isError ? decodeWireError(response.bytes).code : "ok"));
