@@ -9,7 +9,7 @@ const nameOf = (short: string) => (short.length === 1 ? idOf(short) : backupName
 const holding = (name: string, isConfigured = true) => ({ accepted: [name], retired: [], isConfigured });
 const OWN = holding("own");
 
-/** @param secrets the name and status of each secret file. Release 0.7.0 writes none. */
+/** @param secrets the name and status of each secret file. The first format of a series has none. */
 function series(
   letter,
   numbers,
@@ -50,7 +50,7 @@ test.each([
   ["a restore without a backup of its own", [UNUSED_B], "b"],
   ["a restore that has rotated its secret", [{ ...B, secrets: series("b", [], OTHER).secrets }], "b"],
   ["a restore of a restore, whose files are gone", [restored("c", [5], [B], "b4")], "c"],
-  ["a restore by release 0.7.0", [series("b", [4], { origin: "a3", replaces: "a3", secrets: [] })], "b"],
+  ["a restore in the first format of a series", [series("b", [4], { origin: "a3", replaces: "a3", secrets: [] })], "b"],
   ["a restore of a copied volume", [COPY, restored("d", [], [A, COPY], "c1")], "d"],
   ["an empty start", [EMPTY], ""],
   ["a restore of an empty start", [EMPTY, restored("f", [2], [A, EMPTY], "e1")], ""],
