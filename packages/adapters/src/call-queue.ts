@@ -48,8 +48,12 @@ class CallQueue {
   #waitingCount = 0;
 
   add<Result>(keyspace: Keyspace, call: () => Result | Promise<Result>): Promise<Result> {
-    const queue = this.#queues.get(keyspace.prefix) ?? { keyspace, runningCount: 0, arrived: [], next: [] };
-    this.#queues.set(keyspace.prefix, queue);
+    const queue = this.#queues.getOrInsertComputed(keyspace.prefix, () => ({
+      keyspace,
+      runningCount: 0,
+      arrived: [],
+      next: [],
+    }));
     this.#startWaiters(queue);
     if (this.#hasRoom(queue)) return this.#run(queue, call);
     return new Promise((resolve, reject) => {

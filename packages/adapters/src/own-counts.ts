@@ -46,8 +46,7 @@ export function withOwnCounts(keys: Lazy<ClientNamespace>, counts: Counts): Lazy
 }
 
 function claim(client: object, prefix: string, { scope, isNamed, owner, example }: Counts): void {
-  const owners = OWNERS.get(client) ?? new Map<string, Counts["owner"]>();
-  OWNERS.set(client, owners);
+  const owners = OWNERS.getOrInsertComputed(client, () => new Map());
   const place = JSON.stringify([prefix, scope]);
   const first = owners.get(place);
   if (first === undefined || first.isClosed === true) owners.set(place, owner);

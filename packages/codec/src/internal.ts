@@ -13,7 +13,7 @@ export {
 } from "./encodings/varint.ts";
 export { boundGossipFrames } from "./gossip/gossip-frames.ts";
 export { peerIdOfPublicKey, publicKeyOfPeerId, PUBLIC_KEY_BYTES } from "./identities/peer-id.ts";
-export { aPath, byKind, copyData } from "./arguments/stored-data.ts";
+export { aPath, copyData } from "./arguments/stored-data.ts";
 export { copyLogEntry, copyLogId, copyStoredMembership, logChecks } from "./arguments/log-arguments.ts";
 export { LOG_ENTRY_COMMAND, logEntryToRow, readLogEntry } from "./log/log-entry-row.ts";
 export {

@@ -1,4 +1,5 @@
 import type { Random } from "@aspenjs/runtime";
+import { backoffMs } from "@aspenjs/runtime/internal";
 
 /** The wait before a retry. It doubles with each attempt, and up to a quarter is added at random. */
 export interface Backoff {
@@ -16,6 +17,6 @@ export const ATTEMPTS_DEFAULT = 3;
 export function backoffMsOf(backoff: Backoff | undefined, failedCount: number, random: Random): number {
   const { delayMs: firstMs = BACKOFF_MS_DEFAULT, delayMsMax = Math.max(firstMs, BACKOFF_MS_MAX_DEFAULT) } =
     backoff ?? {};
-  const baseMs = Math.min(delayMsMax, firstMs * 2 ** Math.min(failedCount - 1, 53));
+  const baseMs = backoffMs(firstMs, failedCount - 1, delayMsMax);
   return Math.min(delayMsMax, baseMs + Math.floor((baseMs * random.below(256)) / 1_024));
 }

@@ -26,7 +26,7 @@ import {
   type Repeatability,
 } from "@aspenjs/protocol/internal";
 import { AspenError, type ErrorCode, type Random } from "@aspenjs/runtime";
-import { isRetryable } from "@aspenjs/runtime/internal";
+import { backoffMs, isRetryable } from "@aspenjs/runtime/internal";
 import { isUndialable } from "../connections/client-transport.ts";
 import type { Endpoint } from "../connections/endpoint-selector.ts";
 import { limits } from "../limits.ts";
@@ -155,7 +155,7 @@ export class RetryPolicy {
     const bytesPerSecond = requestBytes > smallRequestBytesMax ? linkBytesPerSecondMin : nodeBytesPerSecondMin;
     const largeBytes = Math.max(0, requestBytes + bytesUnderWay - smallRequestBytesMax);
     const timeoutMs = limits.attemptTimeoutMs + Math.ceil((largeBytes * 1_000) / bytesPerSecond);
-    return Math.min(remainingMs, timeoutMs * 2 ** this.#timeouts);
+    return backoffMs(timeoutMs, this.#timeouts, remainingMs);
   }
 
   /**
@@ -316,7 +316,7 @@ export function namesMissingVoters(error: AspenError | undefined): boolean {
 
 /** A random wait between the base and twice the base. The base doubles with every wait, up to its maximum. */
 export function backOffMs(waitsBefore: number, random: Pick<Random, "below">): number {
-  const baseMs = Math.min(limits.backOffBaseMsMax, limits.backOffBaseMsMin * 2 ** Math.min(waitsBefore, 16));
+  const baseMs = backoffMs(limits.backOffBaseMsMin, waitsBefore, limits.backOffBaseMsMax);
   return baseMs + random.below(baseMs + 1);
 }
 

@@ -20,6 +20,7 @@
 import type { NodeId, NodeRecord, PeerId } from "@aspenjs/ports";
 import { isIrohAddress, isWebSocketAddress } from "@aspenjs/ports/internal";
 import type { Random } from "@aspenjs/runtime";
+import { backoffMs } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 
 export interface Endpoint {
@@ -160,7 +161,7 @@ export class EndpointSelector {
    */
   markUnreachable(endpoint: Endpoint, nowMs: number): void {
     const failureCount = (this.#coolDowns.get(endpoint.key)?.failureCount ?? 0) + 1;
-    const delayMs = Math.min(limits.coolDownMsMax, limits.coolDownMsMin * 2 ** Math.min(failureCount - 1, 16));
+    const delayMs = backoffMs(limits.coolDownMsMin, failureCount - 1, limits.coolDownMsMax);
     this.#coolDowns.set(endpoint.key, { untilMs: nowMs + delayMs, failureCount });
     if (endpoint.node !== undefined) this.forgetLeader(endpoint.node.nodeId);
   }

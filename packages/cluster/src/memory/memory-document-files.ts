@@ -30,9 +30,8 @@ export class MemoryDocumentFiles implements DocumentFiles {
   #directoryCount = 0;
 
   async open(documentId: string, options: DocumentOptions): Promise<SharedDocument> {
-    const store: SortedStore = this.stores.get(documentId) ?? new MemoryStore();
+    const store: SortedStore = this.stores.getOrInsertComputed(documentId, () => new MemoryStore());
     store.copyTo = (path) => this.writeCopy(path, store.range(ALL_ROWS));
-    this.stores.set(documentId, store);
     return new SharedDocument(store, options);
   }
 

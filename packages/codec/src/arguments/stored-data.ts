@@ -1,5 +1,5 @@
 /** Checks and copies that the public functions of the packages for storage share. */
-import { aText, invalidArgument, isBytes, tagged, type ArgumentCheck } from "@aspenjs/runtime/internal";
+import { aText, invalidArgument, isBytes, type ArgumentCheck } from "@aspenjs/runtime/internal";
 
 /** Accepts the path of a file or directory. */
 export function aPath(): ArgumentCheck {
@@ -8,11 +8,6 @@ export function aPath(): ArgumentCheck {
     checkText(value, name);
     if ((value as string).includes("\0")) throw invalidArgument(name, "a path without the character U+0000", value);
   };
-}
-
-/** Checks an object by the check for its `kind`. */
-export function byKind(checks: Readonly<Record<string, ArgumentCheck>>): ArgumentCheck {
-  return tagged("kind", checks);
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { PeerId, Transport } from "@aspenjs/ports";
 import { AspenError, type CancelTimer, type Clock, type Logger, type Random } from "@aspenjs/runtime";
+import { backoffMs } from "@aspenjs/runtime/internal";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { limits } from "../limits.ts";
 import type { ReconciliationReport } from "../reconciliation/reconciliation.ts";
@@ -176,7 +177,7 @@ export class ReplicaQueue {
 
   #retryLater(place: Place): void {
     if (this.#places.get(place.peerReplica.document.id)?.get(place.peerReplica.peerId) !== place) return;
-    const delayMs = Math.min(limits.retryMsMin * 2 ** place.failureCount, limits.roundMs);
+    const delayMs = backoffMs(limits.retryMsMin, place.failureCount, limits.roundMs);
     place.failureCount += 1;
     this.#setRetry(place, delayMs + this.#deps.random.below(delayMs), () => this.request(place.peerReplica));
   }

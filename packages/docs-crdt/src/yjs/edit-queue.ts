@@ -3,6 +3,7 @@
  * retried (DM2 of SPEC.md), and edits that are too large for one update are split (DM11).
  */
 import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
+import { backoffMs } from "@aspenjs/runtime/internal";
 import { applyUpdate, compareIDs, getState, mergeUpdates, type Doc } from "yjs";
 import type { SharedDocument } from "../document/shared-document.ts";
 import type { SaveState } from "../document/unsaved-edits.ts";
@@ -170,7 +171,7 @@ export class EditQueue {
   }
 
   #retryLater(): void {
-    const delayMs = Math.min(limits.retryMsMin * 2 ** this.#failureCount, limits.editRetryMsMax);
+    const delayMs = backoffMs(limits.retryMsMin, this.#failureCount, limits.editRetryMsMax);
     this.#failureCount += 1;
     this.#cancelRetry = this.#deps.clock.setTimer(delayMs, () => this.#saveInBackground());
   }

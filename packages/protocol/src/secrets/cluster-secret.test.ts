@@ -1,8 +1,8 @@
 import { inspect } from "node:util";
+import { encodeBase32 } from "@aspenjs/codec/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { fromHex, toHex } from "../../test/values/bytes.ts";
-import { encodeBase32 } from "../text/base32.ts";
 import { ClusterSecret } from "./cluster-secret.ts";
 
 const BYTES = Uint8Array.from({ length: 32 }, (_, position) => position);

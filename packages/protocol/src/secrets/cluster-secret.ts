@@ -3,11 +3,11 @@
  * the secret can join the cluster and sign tickets. Each purpose has its own key, which discloses neither the secret
  * nor another key (PS1). Only explicit calls return the secret, so that it is not printed by accident (PS2).
  */
+import { decodeBase32 } from "@aspenjs/codec/internal";
 import { AspenError, type Random } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { createSecretKey, hkdfSha256, type KeyObject } from "@aspenjs/runtime/internal/crypto";
 import { protocolLimits } from "../limits.ts";
-import { decodeBase32 } from "../text/base32.ts";
 import { decodeHex, encodeHex } from "../text/hex.ts";
 
 const KEY_BYTES = 32;

@@ -6,8 +6,8 @@ import { limits } from "@aspenjs/kv";
 import { AspenError, type ErrorCode } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, type RowReader } from "@aspenjs/codec";
+import { decodeBase32, encodeBase32 } from "@aspenjs/codec/internal";
 import { protocolLimits } from "../limits.ts";
-import { decodeBase32, encodeBase32 } from "../text/base32.ts";
 
 export const TICKET_KINDS = ["aspen", "aspenclient"] as const;
 /** How the text of a ticket starts: `aspen` for a join ticket, `aspenclient` for a client ticket. */

@@ -1,10 +1,10 @@
 import { createSecretKey } from "node:crypto";
 import { encodeRow } from "@aspenjs/codec";
+import { decodeBase32, encodeBase32 } from "@aspenjs/codec/internal";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { protocolLimits } from "../limits.ts";
 import { ClusterSecret } from "../secrets/cluster-secret.ts";
-import { decodeBase32, encodeBase32 } from "../text/base32.ts";
 import { clientTicketBytes, decodeClientTicket, encodeClientTicket, type ClientTicket } from "./client-ticket.ts";
 import { decodeJoinTicket, encodeJoinTicket, type JoinTicket } from "./join-ticket.ts";
 import { verifyClientTicket } from "./ticket-check.ts";

@@ -1,9 +1,9 @@
+import { encodeBase32 } from "@aspenjs/codec/internal";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { bytesOf, textOf } from "@aspenjs/fuzz/text-bytes";
 import { AspenError } from "@aspenjs/runtime";
 import { protocolLimits } from "../../src/limits.ts";
 import { ClusterSecret } from "../../src/secrets/cluster-secret.ts";
-import { encodeBase32 } from "../../src/text/base32.ts";
 
 export const target = defineTarget<ClusterSecret>({
   name: "protocol/cluster-secret",

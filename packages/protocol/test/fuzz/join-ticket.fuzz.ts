@@ -1,9 +1,9 @@
 import { createHmac } from "node:crypto";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
+import { decodeBase32, encodeBase32 } from "@aspenjs/codec/internal";
 import { defineTarget } from "@aspenjs/fuzz";
 import { bytesOf, textOf } from "@aspenjs/fuzz/text-bytes";
 import { ClusterSecret, decodeJoinTicket, encodeJoinTicket, protocolLimits, type JoinTicket } from "../../src/index.ts";
-import { decodeBase32, encodeBase32 } from "../../src/text/base32.ts";
 
 const KIND = "aspen";
 const CHECK_BYTES = 16;

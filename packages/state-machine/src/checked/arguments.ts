@@ -1,5 +1,5 @@
 /** The checks of the data that a user passes to this package. */
-import { byKind, logChecks } from "@aspenjs/codec/internal";
+import { logChecks } from "@aspenjs/codec/internal";
 import { limits } from "@aspenjs/kv";
 import type { LogId } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
@@ -14,6 +14,7 @@ import {
   matching,
   optional,
   someBytes,
+  tagged,
 } from "@aspenjs/runtime/internal";
 import { BLAKE3_BYTES } from "../snapshots/blake3.ts";
 
@@ -30,7 +31,10 @@ export const checkIterable = matching(
 const checkId = anInteger({ min: 1 });
 
 export const checkScanQuery = anExactObject({
-  range: byKind({ prefix: anObject({ prefix: checkText }), range: anObject({ start: checkText, end: checkText }) }),
+  range: tagged("kind", {
+    prefix: anObject({ prefix: checkText }),
+    range: anObject({ start: checkText, end: checkText }),
+  }),
   limit: anInteger({ max: limits.scanLimitMax }),
   reverse: optional(A_BOOLEAN),
   keysOnly: optional(A_BOOLEAN),

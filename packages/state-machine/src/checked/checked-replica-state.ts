@@ -1,9 +1,9 @@
 /** The public `ReplicaState` (MU1, MU2). The backends of this package use the class that it extends. */
-import { byKind, copyData } from "@aspenjs/codec/internal";
+import { copyData } from "@aspenjs/codec/internal";
 import type { CommandResult, LeaseId } from "@aspenjs/kv";
 import type { KeyValueTable } from "@aspenjs/kv-rules";
 import type { LogId, StoredMembership } from "@aspenjs/ports";
-import { anArray, anObject, optional, withMethods, type ArgumentCheck } from "@aspenjs/runtime/internal";
+import { anArray, anObject, optional, tagged, withMethods, type ArgumentCheck } from "@aspenjs/runtime/internal";
 import type { DecodedEntry } from "../decoded-entry.ts";
 import type { StateLimits } from "../limits.ts";
 import { ReplicaState as UncheckedState, SAVED_STATE_EMPTY, type SavedState } from "../replica-state.ts";
@@ -33,7 +33,7 @@ const checkCommand = anObject({
   }),
   digest: checkInteger,
 });
-const checkPayload: ArgumentCheck = byKind({
+const checkPayload: ArgumentCheck = tagged("kind", {
   blank: LOG.payload,
   membership: LOG.payload,
   command: checkCommand,

@@ -1,8 +1,8 @@
 /** The public `SessionTable` and `ChangeHistory` (MU1, MU2). The backends of this package use the classes that they extend. */
-import { byKind, copyData } from "@aspenjs/codec/internal";
+import { copyData } from "@aspenjs/codec/internal";
 import type { ChangePage, CommandResult, KeyChange, Revision } from "@aspenjs/kv";
 import type { SessionReference } from "@aspenjs/protocol";
-import { anArray, anObject, optional } from "@aspenjs/runtime/internal";
+import { anArray, anObject, optional, tagged } from "@aspenjs/runtime/internal";
 import { ChangeHistory as UncheckedHistory } from "../history/change-history.ts";
 import type { SavedChanges } from "../history/change-row.ts";
 import type { SegmentPart } from "../history/change-segment.ts";
@@ -25,7 +25,10 @@ import {
 
 const previous = optional(checkKeyValueEntry);
 const checkChanges = anArray(
-  byKind({ put: anObject({ entry: checkKeyValueEntry, previous }), delete: anObject({ key: checkText, previous }) }),
+  tagged("kind", {
+    put: anObject({ entry: checkKeyValueEntry, previous }),
+    delete: anObject({ key: checkText, previous }),
+  }),
 );
 const checkResult = anObject({ kind: checkText });
 

@@ -5,7 +5,7 @@
  */
 import type { PeerAddress, PeerId } from "@aspenjs/ports";
 import { AspenError, type CancelTimer, type Clock, type Logger, type Random } from "@aspenjs/runtime";
-import { withoutToken } from "@aspenjs/runtime/internal";
+import { backoffMs, withoutToken } from "@aspenjs/runtime/internal";
 import type { TransportLimits } from "../limits.ts";
 import { wrongCall } from "../transport-error.ts";
 
@@ -167,7 +167,7 @@ export class PeerSupervisor {
   #backOffMs(failures: number): number {
     const { redialMinMs, redialMaxMs } = this.#init.limits;
     const factor = 1 - JITTER + (2 * JITTER * this.#init.random.below(RANDOM_BOUND)) / RANDOM_BOUND;
-    return Math.min(redialMaxMs, redialMinMs * 2 ** Math.min(failures, 30)) * factor;
+    return backoffMs(redialMinMs, failures, redialMaxMs) * factor;
   }
 }
 

@@ -1,6 +1,6 @@
+import { varintByteLength, writeVarint } from "@aspenjs/codec/internal";
 import { freeBytes } from "@aspenjs/runtime/internal";
 import type { FrameKind } from "./frame-kind.ts";
-import { varintByteLength, writeVarint } from "./varint.ts";
 
 const SLAB_BYTES_MIN = 4 * 1_024;
 /**

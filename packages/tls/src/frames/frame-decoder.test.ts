@@ -1,10 +1,10 @@
+import { ByteCursor, VARINT_MAX, varintByteLength, writeVarint } from "@aspenjs/codec/internal";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { frame } from "../testing/frames.ts";
 import { FrameBuffer } from "./frame-buffer.ts";
 import { FrameDecoder } from "./frame-decoder.ts";
 import { FRAME_KINDS, FRAME_KIND_MAX, isFrameKind } from "./frame-kind.ts";
-import { ByteCursor, VARINT_MAX, varintByteLength, writeVarint } from "./varint.ts";
 
 const FRAME_BYTES_MAX = 2_000;
 

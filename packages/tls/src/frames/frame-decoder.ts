@@ -2,12 +2,11 @@
  * Splits incoming bytes into frames, however the link cuts them. Pure and synchronous. Keeps the invariants TF1 to TF4
  * of SPEC.md: an announced length costs no memory before its bytes arrive, and decoding stops at the first violation.
  */
-import { SlabAllocator } from "@aspenjs/codec/internal";
+import { ByteCursor, SlabAllocator, VARINT_TRUNCATED } from "@aspenjs/codec/internal";
 import { freeBytes } from "@aspenjs/runtime/internal";
 import { violation, type ProtocolViolation } from "../transport-error.ts";
 import { copyBytes } from "./body-assembly.ts";
 import { isFrameKind, type FrameKind } from "./frame-kind.ts";
-import { ByteCursor, VARINT_TRUNCATED } from "./varint.ts";
 
 /**
  * Receives each decoded frame. The body is a view that is valid only during the call; to keep it longer, pass it to

@@ -1,7 +1,7 @@
+import type { ByteCursor } from "@aspenjs/codec/internal";
 import type { PeerGate, PeerId, ProtocolHandlers } from "@aspenjs/ports";
 import type { AspenError, Clock, Logger } from "@aspenjs/runtime";
 import type { OutgoingQueue } from "../frames/outgoing-queue.ts";
-import type { ByteCursor } from "../frames/varint.ts";
 import type { TransportLimits } from "../limits.ts";
 import { forbidden, noHandler, violation, type ProtocolViolation } from "../transport-error.ts";
 import type { ByteBudget } from "./byte-budget.ts";

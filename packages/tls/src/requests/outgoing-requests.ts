@@ -1,11 +1,11 @@
 /** Requests of this side that wait for their response. Invariants TC1 to TC4 of SPEC.md. */
+import { VARINT_MAX } from "@aspenjs/codec/internal";
 import type { RequestOptions } from "@aspenjs/ports";
 import type { AspenError } from "@aspenjs/runtime";
 import { DeadlineTimer, NumberMap } from "@aspenjs/runtime/internal";
 import { BodyAssembly } from "../frames/body-assembly.ts";
 import { FRAME_KINDS } from "../frames/frame-kind.ts";
 import type { OutgoingLane } from "../frames/outgoing-lane.ts";
-import { VARINT_MAX } from "../frames/varint.ts";
 import { decodeWireError } from "../frames/wire-error.ts";
 import type { SessionContext } from "../protocols/session-context.ts";
 import {

@@ -8,6 +8,7 @@
  * everything in flight in the same instant (TL3). An open session checks at every tick that its peer is alive (TL1,
  * TL2).
  */
+import { ByteCursor } from "@aspenjs/codec/internal";
 import type { PeerGate, PeerId } from "@aspenjs/ports";
 import { AspenError, type CancelTimer, type Clock, type Logger } from "@aspenjs/runtime";
 import { assert, type Ticker } from "@aspenjs/runtime/internal";
@@ -15,7 +16,6 @@ import { FrameDecoder } from "../frames/frame-decoder.ts";
 import { FRAME_KINDS, PROTOCOL_VERSION, type FrameKind } from "../frames/frame-kind.ts";
 import { decodeHello, encodeHello, type Hello } from "../frames/hello.ts";
 import { OutgoingQueue } from "../frames/outgoing-queue.ts";
-import { ByteCursor } from "../frames/varint.ts";
 import { decodeWireError, encodeWireError } from "../frames/wire-error.ts";
 import type { TransportLimits } from "../limits.ts";
 import { ByteBudget } from "../protocols/byte-budget.ts";

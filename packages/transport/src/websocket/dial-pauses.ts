@@ -3,6 +3,7 @@
  * log each failure. So the callers of an address that has just failed get the same error for a while (TW7).
  */
 import type { AspenError, Clock, Random } from "@aspenjs/runtime";
+import { backoffMs } from "@aspenjs/runtime/internal";
 
 const PAUSE_MS_MIN = 200;
 export const PAUSE_MS_MAX = 2_000;
@@ -35,7 +36,7 @@ export class DialPauses {
 
   onFailed(address: string, error: AspenError, isOffline: boolean): void {
     const failures = (this.#pauses.get(address)?.failures ?? 0) + 1;
-    const longestMs = isOffline ? OFFLINE_PAUSE_MS : Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** (failures - 1));
+    const longestMs = isOffline ? OFFLINE_PAUSE_MS : backoffMs(PAUSE_MS_MIN, failures - 1, PAUSE_MS_MAX);
     // The pause has random jitter, so that the pages that have lost one node do not all dial it again at the same time.
     const untilMs = this.#clock.nowMs() + longestMs - this.#random.below(longestMs / 4);
     this.#pauses.delete(address);

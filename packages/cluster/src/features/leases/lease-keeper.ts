@@ -131,9 +131,7 @@ export class LeaseKeeper {
     if (this.#isStopped) return Promise.reject(new AspenError("shutting_down", "the node stops"));
     this.#noteReturn(leaseId);
     const { promise, resolve, reject } = Promise.withResolvers<LeaseStatus>();
-    const waiters = this.#waiting.get(leaseId);
-    if (waiters === undefined) this.#waiting.set(leaseId, [{ resolve, reject }]);
-    else waiters.push({ resolve, reject });
+    this.#waiting.getOrInsert(leaseId, []).push({ resolve, reject });
     if (this.#waiting.size >= protocolLimits.leaseBatchMax) this.#renewBatch();
     else this.#planBatch(this.#batchMsOf(leaseId));
     return promise;

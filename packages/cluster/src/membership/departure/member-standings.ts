@@ -79,8 +79,9 @@ export class MemberStandings {
       const { peerId } = member;
       const isConnected = connectedPeers.includes(peerId);
       const ask = () => (isConnected ? this.#ask(peerId) : this.#dial(member));
-      const question = this.#questions.get(peerId) ?? ask().finally(() => this.#questions.delete(peerId));
-      this.#questions.set(peerId, question);
+      const question = this.#questions.getOrInsertComputed(peerId, () =>
+        ask().finally(() => this.#questions.delete(peerId)),
+      );
       return isConnected ? question : [];
     });
     await waitAtMost(this.#deps.clock, limits.farewellMs, Promise.all(responses));
@@ -192,8 +193,6 @@ export class MemberStandings {
   }
 
   #contactOf(peerId: PeerId): Contact {
-    const contact = this.#contacts.get(peerId) ?? { hasSaidClosing: false, lostAtMs: undefined, isPortClosed: false };
-    this.#contacts.set(peerId, contact);
-    return contact;
+    return this.#contacts.getOrInsert(peerId, { hasSaidClosing: false, lostAtMs: undefined, isPortClosed: false });
   }
 }

@@ -14,7 +14,7 @@ import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { NodeId } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, backoffMs } from "@aspenjs/runtime/internal";
 import { makeDirectory, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { parseNodeFile, type NodeFile } from "@aspenjs/operator/internal/fs";
 import { limits } from "../../../limits.ts";
@@ -265,7 +265,7 @@ export class RestartBackoff {
     if (ranMs >= limits.restartForgetMs) this.#shortRuns = 0;
     this.#shortRuns += 1;
     if (this.#shortRuns > SHORT_RUNS_MAX) return undefined;
-    return Math.min(limits.restartDelayMsMax, limits.restartDelayMsMin * 2 ** (this.#shortRuns - 1));
+    return backoffMs(limits.restartDelayMsMin, this.#shortRuns - 1, limits.restartDelayMsMax);
   }
 }
 

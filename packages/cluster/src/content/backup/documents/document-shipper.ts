@@ -10,7 +10,15 @@
 import { backupOfName, backupPrefix } from "@aspenjs/data-directory/internal";
 import type { BackupLedger, CatalogedDocument } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { bytesToHex, SerialQueue, sleep, throwIfAborted, unlessAborted, waitAtMost } from "@aspenjs/runtime/internal";
+import {
+  backoffMs,
+  bytesToHex,
+  SerialQueue,
+  sleep,
+  throwIfAborted,
+  unlessAborted,
+  waitAtMost,
+} from "@aspenjs/runtime/internal";
 import type { Needs } from "../../../foundation/feature.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
 import type { NodeDocuments } from "../../documents/node-documents.ts";
@@ -94,7 +102,7 @@ export class DocumentShipper {
         if (ending.aborted) return;
         failureCount = problem === undefined ? 0 : failureCount + 1;
         if (hasStored) dueMs = nowMs + PERIOD_MS;
-        else if (problem !== undefined) dueMs = nowMs + Math.min(PERIOD_MS, POLL_MS * 2 ** (failureCount - 1));
+        else if (problem !== undefined) dueMs = nowMs + backoffMs(POLL_MS, failureCount - 1, PERIOD_MS);
         const lack = `changed documents cannot be stored in ${destination.location}, so a restore would lose their changes`;
         // A single failure is not reported, because a change of the leader or a repair is enough to cause one.
         if (failureCount !== 1) reports.show("documents", problem && `${lack}. This is tried again: ${problem}`);

@@ -1,3 +1,5 @@
+import { backoffMs } from "@aspenjs/runtime/internal";
+
 /** The periods of automatic backups. */
 export const timing = {
   /** How often a node writes its heartbeat to the destination. */
@@ -39,5 +41,5 @@ export const timing = {
 } as const;
 
 export function retryMsAfter(failureCount: number): number {
-  return Math.min(timing.retryMsMax, timing.retryMsMin * 2 ** (failureCount - 1));
+  return backoffMs(timing.retryMsMin, failureCount - 1, timing.retryMsMax);
 }

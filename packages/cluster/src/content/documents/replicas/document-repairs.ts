@@ -3,6 +3,7 @@ import type { DocumentSync, SharedDocument } from "@aspenjs/docs-crdt";
 import type { Transport } from "@aspenjs/ports";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
+import { backoffMs } from "@aspenjs/runtime/internal";
 import type { PeerDirectory } from "../../../core/network/peer-directory.ts";
 import type { DocumentFiles } from "../../../foundation/document-files.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
@@ -123,8 +124,7 @@ export class DocumentRepairs {
     } catch (cause) {
       const error = asAspenError(cause);
       const count = this.#failed.get(documentId)?.count ?? 0;
-      const backoffMs = Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** count);
-      const pauseMs = Math.max(backoffMs, PAUSE_FACTOR * (clock.nowMs() - startMs));
+      const pauseMs = Math.max(backoffMs(PAUSE_MS_MIN, count, PAUSE_MS_MAX), PAUSE_FACTOR * (clock.nowMs() - startMs));
       const named = new AspenError(error.code, `the document "${name}": ${error.message}`, { cause });
       this.#failed.set(documentId, { count: count + 1, nextMs: clock.nowMs() + pauseMs, error: named });
       const remedy =

@@ -41,8 +41,6 @@ export class KeyCounts {
   }
 
   note(documentId: string, key: string, isMember: boolean): void {
-    const count = this.#counts.get(documentId) ?? new KeyCount();
-    count.note(key, isMember);
-    this.#counts.set(documentId, count);
+    this.#counts.getOrInsertComputed(documentId, () => new KeyCount()).note(key, isMember);
   }
 }

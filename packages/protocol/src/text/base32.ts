@@ -1,1 +1,0 @@
-export { decodeBase32, encodeBase32 } from "@aspenjs/codec/internal";

@@ -1,1 +1,0 @@
-export { ByteCursor, VARINT_MAX, VARINT_TRUNCATED, varintByteLength, writeVarint } from "@aspenjs/codec/internal";
