@@ -122,7 +122,7 @@ export {
 export { CLOCK_RECORD_KEY, decodeClockRecord, encodeClockRecord, type ClockRecord } from "./nodes/clock-record.ts";
 export { decodeRoster, encodeRoster, FOUNDING_ID_KEY, ROSTER_KEY, type Roster } from "./nodes/roster.ts";
 export { decodeNodeRegistry, encodeNodeRegistry, NODE_REGISTRY_KEY, type NodeRegistry } from "./nodes/node-registry.ts";
-export type { PrepareInitAnswer } from "./nodes/peer-exchanges.ts";
+export type { KeepBlobMessage, PrepareInitAnswer } from "./nodes/peer-exchanges.ts";
 export {
   documentOperationOf,
   operationOf,

@@ -79,6 +79,7 @@ export {
   type ArgumentCheck,
   type ExtraField,
   type Fields,
+  type Check,
 } from "./arguments/argument-checks.ts";
 export { ERROR_CODES } from "./errors/error-code.ts";
 export { isRetryable } from "./errors/error-code.ts";
