@@ -12,7 +12,7 @@
 import type { CallOptions, CompareAndSwapCommand, KeyValueEntry } from "@aspenjs/kv";
 import { blobReaderOf, withWholeValues } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { isPromise, outsideContext, sleep } from "@aspenjs/runtime/internal";
+import { backoffMs, isPromise, outsideContext, sleep } from "@aspenjs/runtime/internal";
 import type { StoreEnvironment } from "../environment/environment.ts";
 import { isSameBytes } from "../views/value-coder.ts";
 import type { State, Outcome, UpdateCall } from "./update-call.ts";
@@ -64,7 +64,7 @@ export class UpdateQueue {
       if (!isConflict) continue;
       // The back-off is a multiple of the batch's own duration. That suits any network, and is zero when a test's clock
       // stands still.
-      const windowMs = Math.min(BACKOFF_MS_MAX, (clock.nowMs() - startMs) * 2 ** Math.min(this.#conflictsInARow, 20));
+      const windowMs = backoffMs(clock.nowMs() - startMs, this.#conflictsInARow, BACKOFF_MS_MAX);
       const delayMs = random.below(Math.floor(windowMs) + 1);
       if (delayMs > 0) await sleep(clock, delayMs);
     }

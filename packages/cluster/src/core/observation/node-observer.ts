@@ -98,8 +98,7 @@ export class NodeObserver {
     const ids = new Set(others.map((record) => record.nodeId));
     for (const known of this.#peers.keys()) if (!ids.has(known)) this.#peers.delete(known);
     for (const record of others) {
-      const peer = this.#peers.get(record.nodeId) ?? newPeer(record, clock.nowMs());
-      this.#peers.set(record.nodeId, peer);
+      const peer = this.#peers.getOrInsertComputed(record.nodeId, () => newPeer(record, clock.nowMs()));
       if (peer.isBeingContacted) continue;
       peer.isBeingContacted = true;
       void this.#contact(peer, record).finally(() => {

@@ -8,7 +8,7 @@
 import type { SharedDocument } from "@aspenjs/docs-crdt";
 import type { NodeRecord, PeerId, Transport } from "@aspenjs/ports";
 import { AspenError, type Clock, type Logger, type Random } from "@aspenjs/runtime";
-import { abandonedError } from "@aspenjs/runtime/internal";
+import { abandonedError, backoffMs } from "@aspenjs/runtime/internal";
 import type { PeerClient } from "../../../core/network/peer-client.ts";
 import type { PeerDirectory } from "../../../core/network/peer-directory.ts";
 import { limits } from "../../../limits.ts";
@@ -181,10 +181,14 @@ export class MemberDifferences {
     if (reason !== undefined) {
       logger.log("debug", "documents may differ from those of a member", { nodeId: member.nodeId, reason });
     }
-    const pauseMs = reason === undefined ? Infinity : limits.documentRoundMsMin * 2 ** rounds.failureCount;
+    const pauseMs = backoffMs(
+      limits.documentRoundMsMin,
+      reason === undefined ? Infinity : rounds.failureCount,
+      limits.documentRoundMsMax,
+    );
     rounds.failureCount = reason === undefined ? 0 : rounds.failureCount + 1;
     rounds.hasMet ||= reason === undefined;
-    rounds.nextMs = Math.min(rounds.nextMs, clock.nowMs() + Math.min(pauseMs, limits.documentRoundMsMax));
+    rounds.nextMs = Math.min(rounds.nextMs, clock.nowMs() + pauseMs);
     rounds.isRunning = false;
   }
 }

@@ -11,6 +11,7 @@ import { connectToIssuer } from "@aspenjs/docs-crdt/internal";
 import type { NodeRecord, PeerId, Transport } from "@aspenjs/ports";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock, type Logger, type Random } from "@aspenjs/runtime";
+import { backoffMs } from "@aspenjs/runtime/internal";
 import { DOCUMENTS } from "../../../core/network/features.ts";
 import type { PeerClient } from "../../../core/network/peer-client.ts";
 import type { PeerDirectory } from "../../../core/network/peer-directory.ts";
@@ -238,7 +239,7 @@ export class DocumentPeers {
         if (!this.#readers.has(peerId) && !directory.isMember(peerId)) void transport.disconnect(peerId);
       }
     }
-    const pauseMs = Math.min(limits.documentDialMsMin * 2 ** dialling.failureCount, limits.documentDialMsMax);
+    const pauseMs = backoffMs(limits.documentDialMsMin, dialling.failureCount, limits.documentDialMsMax);
     logger.log("debug", "no peer shares a document now", { document: documentId, reason: dialling.problem });
     dialling.failureCount += 1;
     dialling.nextMs = clock.nowMs() + pauseMs / 2 + random.below(pauseMs);
