@@ -13,7 +13,8 @@ function say(line: string): void {
   writeSync(1, `${line}\n`);
 }
 
-const opened = await openerOf(kind)({ directory, storeId: "node-1", segmentBytes: Number(segmentBytes) });
+const sizes = kind === "segments" && { segmentBytes: Number(segmentBytes) };
+const opened = await openerOf(kind)({ directory, storeId: "node-1", ...sizes });
 if (opened.kind === "fault") {
   say(`refused ${opened.fault.code} ${opened.fault.message}`);
 } else {
