@@ -212,7 +212,7 @@ describe("a step after a read through tx (QW16)", () => {
     const { world, client, work, result, note, events } = await withJob();
     work(async ({ step }) => {
       const act = (name) => step(name, () => note(name));
-      let later;
+      let later = Promise.resolve();
       const read = async (tx) => {
         await tx.get("balances/ada");
         await wait(world, 100);
