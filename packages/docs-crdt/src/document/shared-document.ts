@@ -447,17 +447,13 @@ export class SharedDocument {
   }
 
   async #contentOf(change: DocumentWrite): Promise<EntryContent> {
-    if (change.kind === "blob") return this.#blobOf(change);
+    if (change.kind === "blob") this.#valueStore(); // throws if the document has no store for large values
+    if (change.kind === "blob") return { kind: "blob", hash: change.hash, byteLength: change.byteLength };
     if (change.kind !== "put") return { kind: change.kind };
     const value = typeof change.value === "string" ? new TextEncoder().encode(change.value) : change.value;
     if (value.byteLength <= limits.inlineBytesMax) return { kind: "put", value };
     const { hash } = await this.#valueStore().add(value);
     return { kind: "blob", hash, byteLength: value.byteLength };
-  }
-
-  #blobOf({ hash, byteLength }: Omit<BlobContent, "kind">): BlobContent {
-    this.#valueStore();
-    return { kind: "blob", hash, byteLength };
   }
 
   async #readBlob(key: string, { hash, byteLength }: BlobContent): Promise<Uint8Array> {
