@@ -189,7 +189,7 @@ test("steps with steps inside them do not each search the whole journal", async 
 test("QW16: after a read through tx, a finished step is replayed, and a new one does not begin", async () => {
   const { clock, host, step } = loneRun({ "steps/first": { result: "stored", order: 1 } });
   host.firstRead = "balance";
-  const pay = vi.fn();
+  const pay = vi.fn<() => void>();
   expect(await clock.settle(step("first"))).toBe("stored");
   expect(String(await clock.settle(caught(step("pay", pay))))).toContain("balance");
   expect(pay).not.toHaveBeenCalled();
