@@ -241,7 +241,8 @@ export default {
       comment: "the bytes on disk and wire must not change because some other library did",
       severity: "error",
       from: sourcesOf("packages/codec"),
-      to: { pathNot: ["^packages/(codec|ports|runtime)/"] },
+      // Base32 and base58 are standards, and tests compare them with fixed texts.
+      to: { pathNot: ["^packages/(codec|ports|runtime)/", "/multiformats/dist/src/bases/"] },
     },
     {
       name: "no-cycles",
