@@ -483,23 +483,6 @@ test("in a bucket that locks every file, a node shows that it runs, and that it 
   expect([texts.size, (await list())[0].heartbeats, warnings]).toEqual([6, [], []]);
 });
 
-test.each(["crashed", "stopped"])("a node removes the marker that its %s process of 0.8.0 has left", async (end) => {
-  const { signal } = new AbortController();
-  const markers = async () => (await memory.list("", signal)).filter(({ name }) => name.endsWith(".marker"));
-  const earlier = start();
-  await pass(1_000);
-  expect(await markers()).toEqual([]);
-  const [{ id }] = await list();
-  await memory.write(`aspen-${id}.1.marker`, ReadableStream.from([Uint8Array.of(1)]), signal);
-  earlier.destination.remove = () => Promise.reject(failure("forbidden"));
-  if (end === "crashed") earlier.destination.write = async () => {};
-  await earlier.stop();
-  expect((await list())[0].heartbeats).toHaveLength(end === "crashed" ? 1 : 0);
-  start({ disk: earlier.disk });
-  await pass(1_000);
-  expect([await markers(), (await list())[0].heartbeats.length]).toEqual([[], 1]);
-});
-
 test("a node that starts again ends the life files of its crashed process", async () => {
   const crashed = start();
   await pass(1_000);

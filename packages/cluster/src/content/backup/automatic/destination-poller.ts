@@ -53,8 +53,9 @@ export class DestinationPoller {
     const lives = await listLives(destination, {}, signal);
     const skipCount = Math.floor(lives.reduce((sum, { length }) => sum + length, 0) / NAMES_PER_REQUEST);
     const running = lives.map(latestOf).filter(({ state }) => state !== "stopped");
-    if (isSame && running.every(({ seriesId, nodeId }) => isKnown(seriesId, nodeId)))
+    if (isSame && running.every(({ seriesId, nodeId }) => isKnown(seriesId, nodeId))) {
       return this.#repeat(last, skipCount);
+    }
     this.#last = { files, all: await listSeries(destination, signal, lives), skipCount };
     return this.#last.all;
   }

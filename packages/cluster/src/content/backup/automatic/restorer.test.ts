@@ -101,6 +101,17 @@ test("a node shows its new series and its stop although no file can be removed",
   expect(await running()).toEqual([]);
 });
 
+test.each(["serving", "stopped"] as const)("a node removes the marker of its %s process of 0.8.0", async (state) => {
+  const life = lifeName({ seriesId: SERIES, nodeId: 1, process: "0" }, 1, state);
+  const { memory, heartbeatWriter } = await start([life, `aspen-${SERIES}.1.marker`]);
+  expect((await listSeries(memory, signal)).flatMap(({ heartbeats }) => heartbeats)).toHaveLength(
+    state === "serving" ? 1 : 0,
+  );
+  await heartbeatWriter.set({ seriesId: SERIES, state: "serving" });
+  const names = (await memory.list("", signal)).map(({ name }) => name);
+  expect([names, names.includes(life)]).toEqual([[expect.stringMatching(/\.serving$/)], false]);
+});
+
 test("a listing that overlaps a renewal finds the node, although it misses the new and the removed file", async () => {
   const { memory, heartbeatWriter, pass } = await start([]);
   const renew = () => pass(20_000).then(() => heartbeatWriter.set({ seriesId: SERIES, state: "serving" }));
