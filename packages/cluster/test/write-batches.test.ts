@@ -157,7 +157,7 @@ test("a write with a short deadline ends alone", async () => {
 
 test("the node checks each write of a batch itself", async () => {
   const ask = await rawClient();
-  const writes = [set("a"), set("\0system"), set("b"), set(""), set("c")];
+  const writes = [set("a"), set("\0system"), set("b"), set("\0other"), set("c")];
   const cells = writes.map((command) => writeCells({ kind: "write", command }));
   const { result, entryCount } = await costOf(() => ask(decodeClientCall(encodeWriteCall(1, cells)).request));
   const codes = result.map((response) => (response.isError ? decodeWireError(response.bytes).code : "ok"));
