@@ -18,3 +18,8 @@ export function documentedNames(): [string, DocumentedNames][] {
   const text = readFileSync(programFile("documented-names.json"), "utf8");
   return Object.entries(JSON.parse(text) as Record<string, DocumentedNames>);
 }
+
+/** Returns the names of fields and methods that the manual or a README of the last release shows. */
+export function documentedMembers(): string[] {
+  return JSON.parse(readFileSync(programFile("documented-members.json"), "utf8")) as string[];
+}

@@ -5,14 +5,17 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { runCommand } from "../../../support/helpers/run-command.ts";
 import { entryPoints, readWorkspace, ROOT_DIRECTORY } from "../../../support/helpers/workspace.ts";
 import { entryFile, writeDeclarations } from "./declarations.ts";
-import { documentedNames, LAST_RELEASE, programFile } from "./programs.ts";
+import { documentedMembers, documentedNames, LAST_RELEASE, programFile } from "./programs.ts";
 import { unpack } from "./releases.ts";
 
 /**
- * `Lost` is the union of the paths that a program could use in the old type and not in the new one. Plain assignability
- * would also refuse additions, such as a new kind of finding or a new method of a class.
+ * `Lost` is the union of the documented paths that a program could use in the old type and not in the new one. Plain
+ * assignability would also refuse additions, such as a new kind of finding or a new method of a class.
  */
 const COMPARISON = `
+type Documented = ${documentedMembers()
+  .map((name) => `"${name}"`)
+  .join(" | ")};
 type Call = (...parameters: any) => any;
 type Lost<Old, New, Path extends string, Depth extends 0[] = []> =
   0 extends 1 & Old ? never : [Old] extends [never] ? never : Depth["length"] extends 3 ? never
@@ -23,9 +26,9 @@ type Lost<Old, New, Path extends string, Depth extends 0[] = []> =
   : [Old, New] extends [infer Before extends Call, infer After extends Call]
     ? | (Parameters<Before>["length"] extends Parameters<After>["length"] ? never : \`\${Path}: other parameters\`)
       | Lost<Awaited<ReturnType<Before>>, Awaited<ReturnType<After>>, \`\${Path}()\`, [...Depth, 0]>
-  : { [Key in keyof Old & string]: Key extends keyof New
+  : { [Key in keyof Old & Documented]: Key extends keyof New
         // A listener may get more arguments.
-        ? Key extends \`on\${string}\` ? never : Lost<Old[Key] & {}, New[Key] & {}, \`\${Path}.\${Key}\`, [...Depth, 0]> : \`\${Path}.\${Key}\` }[keyof Old & string];
+        ? Key extends \`on\${string}\` ? never : Lost<Old[Key] & {}, New[Key] & {}, \`\${Path}.\${Key}\`, [...Depth, 0]> : \`\${Path}.\${Key}\` }[keyof Old & Documented];
 declare function nothing<Paths extends never>(): void;
 `;
 
