@@ -101,7 +101,6 @@ test("empty nodes with the secret join a restored cluster, and bootstrap no othe
 
 test("DT6: empty nodes that use only the DHT join a restored cluster, and bootstrap no other", async () => {
   const [ofFirst, ofNear] = [await freeAddress(), await freeAddress()];
-  // The option has this name in release 0.2.0.
   const first = await restored("dht", backup, { dht: { listen: [ofFirst] } });
   const near = await start("near", {
     nodeId: 12,

@@ -142,7 +142,7 @@ test.each(["returns", "throws"])(
   },
 );
 
-test("the spans of jobs have what the conventions ask for, and the attributes of release 0.7.0", async () => {
+test("the spans of jobs have what the conventions ask for", async () => {
   const { aspen, queue, spans, drain } = await setUp();
   const producer = await aspen.connect();
   await producer.queue("q").addMany([1], { attempts: 1 });
