@@ -1,36 +1,50 @@
 /**
- * A program that opens copies of a sample on a small file system, with more and more free space, until the node opens.
- * After each attempt it frees the disk, opens the node again, and prints a line of JSON with the outcome and the data.
+ * A program that migrates copies of a sample on a small file system, with one more free page each time, until that
+ * succeeds. After each attempt it frees the disk, migrates again, and prints a line of JSON with the outcome and the data.
  */
-import { cpSync, rmSync, statfsSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { openDefaultNode, readOrCreateSecretFile } from "@aspenjs/cluster/default";
-import { examineDataDirectory } from "@aspenjs/data-directory/fs";
-import { createSystemRandom } from "@aspenjs/runtime/system";
+import { upgradeDirectory } from "@aspenjs/data-directory/internal/fs";
+import { AspenError, SILENT_LOGGER } from "@aspenjs/runtime";
+import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
 
 const [sample = "", disk = ""] = process.argv.slice(2);
-const [dataDirectory, ballast] = [join(disk, "node"), join(disk, "ballast")];
-const secret = await readOrCreateSecretFile(join(sample, "cluster.secret"), createSystemRandom());
+const [directory, ballast] = [join(disk, "node"), join(disk, "ballast")];
 const PAGE_BYTES = 4_096;
 
-async function openAndStop(): Promise<void> {
-  const node = await openDefaultNode({ dataDirectory, secret, listen: ["/ip4/127.0.0.1/tcp/0"] });
-  await node.stop();
+/** Migrates as a node does when it opens. No log is given, so nothing replaces what the state loses. */
+async function migrate() {
+  await upgradeDirectory(directory, SILENT_LOGGER);
+  return openSqliteStateMachine({ directory: join(directory, "state"), maintenance: "inline" });
 }
 
-let outcome: unknown;
-for (let pages = 0; outcome !== "opened" && pages < 2_000; pages += 1 + Math.floor(pages / 4)) {
-  rmSync(dataDirectory, { recursive: true, force: true });
-  cpSync(join(sample, "node"), dataDirectory, { recursive: true });
+async function attempt(): Promise<string> {
+  try {
+    const opened = await migrate();
+    if (opened.kind === "fault") return opened.fault.code;
+    await opened.machine.close();
+    return "opened";
+  } catch (error) {
+    if (error instanceof AspenError) return error.code;
+    throw error;
+  }
+}
+
+let outcome = "";
+for (let pages = 0; outcome !== "opened" && pages < 500; pages += 1) {
+  rmSync(directory, { recursive: true, force: true });
+  cpSync(join(sample, "node"), directory, {
+    recursive: true,
+    filter: (path) => !/\/(blobs|documents|log)$/.test(path),
+  });
   const { bavail, bsize } = statfsSync(disk);
   writeFileSync(ballast, new Uint8Array(bavail * bsize - pages * PAGE_BYTES));
-  outcome = await openAndStop().then(
-    () => "opened",
-    (error: unknown) => (error as { readonly code?: string }).code ?? String(error),
-  );
+  outcome = await attempt();
   rmSync(ballast);
-  await openAndStop();
-  const { version, findings, log, state } = await examineDataDirectory({ directory: dataDirectory });
-  const damage = findings.filter(({ severity }) => severity === "damage");
-  console.log(JSON.stringify({ outcome, version, damage, last: log?.last, checksum: state?.checksum }));
+  const opened = await migrate();
+  if (opened.kind === "fault") throw new Error(opened.fault.message);
+  const checksum = await opened.machine.checksum();
+  await opened.machine.close();
+  const identity: unknown = JSON.parse(readFileSync(join(directory, "identity.json"), "utf8"));
+  console.log(JSON.stringify({ outcome, identity, checksum }));
 }
