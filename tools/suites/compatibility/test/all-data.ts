@@ -131,7 +131,9 @@ async function expectKeptJobs(aspen: AspenClient): Promise<void> {
   expect((await sums.list("cancelled")).jobs).toMatchObject([{ id: "withdrawn", job: [4] }]);
   const error = { name: "RangeError", message: "below zero" };
   expect((await sums.list("dead")).jobs).toMatchObject([{ id: "negative", attempts: 1, progress: "adding", error }]);
-  expect(await sums.add([], { id: "six", once: true })).toMatchObject({ isAdded: false });
+  // The workers of release 0.4.0 did not store their `keep`, so the producer must have one for `once`.
+  const keeping = aspen.queue("sums", { keep: { completed: { ageMs: DAY_MS } } });
+  expect(await keeping.add([], { id: "six", once: true })).toMatchObject({ isAdded: false });
 }
 
 /** Each job has finished two steps. One is snoozed, one is dead, and one was running when its process was killed. */
