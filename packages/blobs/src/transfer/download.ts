@@ -110,8 +110,12 @@ export class Download {
     };
     // The hold keeps `add` from tagging the blob, because the options of the fetch decide how it is kept.
     const add = async (content: Uint8Array): Promise<unknown> => {
-      using hold = store.hold();
-      return await store.add(content, { hold });
+      const hold = store.hold();
+      try {
+        return await store.add(content, { hold });
+      } finally {
+        hold.release();
+      }
     };
     this.#firstShare ??= this.#chooseFirstShare();
     const fetch = new BlobFetch({
