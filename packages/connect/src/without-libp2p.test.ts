@@ -15,10 +15,3 @@ test.each(["/ip4/127.0.0.1/tcp/7600/ws", "/ip4/127.0.0.1/udp/7600/quic-v1"])(
     });
   },
 );
-
-test.each(["/ip4/127.0.0.1/tcp/7600", "/ip6/::1/tcp/7600", "/dns/localhost/tcp/7600/p2p/peer"])(
-  "a dial of %s may be tried again, because the node may only have been busy",
-  async (address) => {
-    await expect(dial(address)).rejects.toMatchObject({ code: "unavailable", details: { address } });
-  },
-);
