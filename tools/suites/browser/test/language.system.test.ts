@@ -16,7 +16,17 @@ import {
 } from "../../../support/helpers/workspace.ts";
 
 const PAGE_ENTRIES = [
-  ...["embedded", "connect", "connect/core", "client/libp2p", "client/core", "coordination", "queue", "store-kit", "kv"],
+  ...[
+    "embedded",
+    "connect",
+    "connect/core",
+    "client/libp2p",
+    "client/core",
+    "coordination",
+    "queue",
+    "store-kit",
+    "kv",
+  ],
   ...[
     "runtime",
     "runtime/deterministic",
@@ -30,7 +40,9 @@ const PAGE_ENTRIES = [
 ];
 
 async function modulesOfPages(): Promise<string[]> {
-  const sources = new Map(readWorkspace().flatMap((each) => [...entrySources(each), ...entrySources(each, BROWSER_CONDITION)]));
+  const sources = new Map(
+    readWorkspace().flatMap((each) => [...entrySources(each), ...entrySources(each, BROWSER_CONDITION)]),
+  );
   const { metafile } = await build({
     absWorkingDir: ROOT_DIRECTORY,
     entryPoints: PAGE_ENTRIES.map((name) => sources.get(`@aspenjs/${name}`) ?? expect.fail(`no entry ${name}`)),
