@@ -216,8 +216,7 @@ export class ScriptedCluster {
       ),
     );
     const outcomes = await Promise.allSettled(answers);
-    const [first] = outcomes;
-    if (first?.status === "rejected" && outcomes.every(({ status }) => status === "rejected")) throw first.reason;
+    if (outcomes.every(({ status }) => status === "rejected")) await Promise.all(answers);
     return encodeClientAnswer(
       "writeBatch",
       outcomes.map((outcome) =>

@@ -37,7 +37,7 @@ async function form(nodeIds, { everyMs = 60 * MINUTE, names = ["notes", "other"]
     for (const name of written.splice(0).filter((each) => documentsOfName(each))) {
       const items = await Array.fromAsync(readBackup(memory.read(name, signal)));
       const held = items.flatMap(({ blob, document }) => blob?.byteLength ?? namesById.get(document?.documentId) ?? []);
-      files.push(held.sort().join(" "));
+      files.push(held.map(String).sort().join(" "));
     }
     return files;
   }

@@ -17,7 +17,7 @@ import {
   type DefaultNodeOptions,
   type LogStoreContext,
 } from "../src/default/index.ts";
-import { readSecretFile } from "../../data-directory/src/fs/internal.ts";
+import { readSecretFile } from "@aspenjs/data-directory/internal/fs";
 
 const random = createSystemRandom();
 const secret = ClusterSecret.generate(random);

@@ -19,7 +19,7 @@ type Nested = Date | Nested[];
 
 export function plainTypesStayAsTheyAre(): void {
   expectTypeOf<AsJson<Tree>>().toEqualTypeOf<Tree>();
-  expectTypeOf<JsonInput<Tree>>().toExtend<Tree>();
+  expectTypeOf<{ name: number }>().not.toExtend<JsonInput<{ name: string }>>();
   expectTypeOf<Tree>().toExtend<JsonInput<Tree>>();
   expectTypeOf<AsJson<JsonValue>>().toEqualTypeOf<JsonValue>();
   expectTypeOf<AsJson<unknown>>().toEqualTypeOf<unknown>();

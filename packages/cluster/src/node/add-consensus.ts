@@ -102,9 +102,8 @@ export async function createAspenNode(
   const consensus = { raft, gate, state, ...forClients, logClock, comparisonPoint, background };
   const foundation = { ...consensus, space, storageWatch, clientLoad, config, knownPeers, dialMembers };
   const shared = { nodeId, identity, faults: new BackgroundFaults(logger), roster: new InstanceRoster(state) };
-  const node = new AspenNode(addFeatures({ ...parts, ...foundation, ...shared, nextApply: new NextApply() }, blobs));
-  reportTo.node = node;
-  return { kind: "created", node };
+  reportTo.node = new AspenNode(addFeatures({ ...parts, ...foundation, ...shared, nextApply: new NextApply() }, blobs));
+  return { kind: "created", node: reportTo.node };
 }
 
 function dialMembersOf({ transport, directory, identityStore }: AspenNodeParts, knownPeers?: KnownPeers): void {

@@ -23,7 +23,6 @@ export type NodeDescription = AnswerByKind["describe"];
 
 const VERSION = 1;
 const TABLE = exchangeTable(PEER_EXCHANGES, { tags: [19], advice: "this node is too old for the cluster" });
-export const CLUSTER_MESSAGE_KINDS = TABLE.kinds;
 
 const exchangeOf = TABLE.find as <Kind extends ClusterMessageKind>(
   kind: Kind,

@@ -60,7 +60,7 @@ export const target = defineTarget<ClusterMessage>({
       name: "a kind that does not exist",
       file: "packages/protocol/src/nodes/cluster-message.ts",
       find: "TABLE.readKind(row)",
-      replace: 'CLUSTER_MESSAGE_KINDS[row.integer("kind")] as ClusterMessageKind',
+      replace: 'TABLE.kinds[row.integer("kind")] as ClusterMessageKind',
     },
     {
       name: "a secret that is too short",

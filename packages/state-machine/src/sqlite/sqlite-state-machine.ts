@@ -40,17 +40,8 @@ import { FileReaders } from "./file-readers.ts";
 import { isExpensive } from "./flushing/flush-plan.ts";
 import { Flusher } from "./flushing/flusher.ts";
 import { isExpiry, LiveState } from "./flushing/live-state.ts";
-import {
-  BUG,
-  committedOf,
-  faultedPhase,
-  liveIn,
-  refusalIn,
-  type Committed,
-  type Faulted,
-  type MachineParts,
-  type Phase,
-} from "./machine-parts.ts";
+import { BUG, committedOf, faultedPhase, liveIn, refusalIn } from "./machine-parts.ts";
+import type { Committed, Faulted, MachineParts, Phase } from "./machine-parts.ts";
 import { InlineMaintenance } from "./maintenance/inline-maintenance.ts";
 import type { Maintenance, MaintenanceOutcome, MaintenanceTask } from "./maintenance/maintenance.ts";
 import { RetryingMaintenance, reopenWithRetries } from "./maintenance/retrying-maintenance.ts";

@@ -21,7 +21,7 @@ const WRITES_BETWEEN_STEPS = 10;
 /** The pause between the writes of an instance. At this rate, three instances keep two cores busy. */
 export const PAUSE_MS = 20;
 
-export function startInstance({ module }: typeof CURRENT, name: string, options: OpenOptions, pauseMs = PAUSE_MS) {
+function startInstance({ module }: typeof CURRENT, name: string, options: OpenOptions, pauseMs = PAUSE_MS) {
   const words = ["--conditions=@aspenjs/source", PROGRAM, module, name, JSON.stringify(options), `${pauseMs}`];
   const child = spawn(process.execPath, words);
   const ended = once(child, "close");

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { openSegmentLogStore } from "@aspenjs/log-store/segments";
-import { type WriterMessage } from "@aspenjs/log-store/testing";
+import type { WriterMessage } from "@aspenjs/log-store/testing";
 import { searchSeeds } from "@aspenjs/seeds";
 import { expect, test } from "vitest";
 import {

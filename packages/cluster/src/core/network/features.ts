@@ -2,7 +2,7 @@
  * The feature of encrypted session numbers, which only tickets for the same keys can use; see
  * `features/keys/session-numbers.ts`.
  */
-export const SESSION_NUMBERS = "sessionNumbers";
+const SESSION_NUMBERS = "sessionNumbers";
 
 /** The feature of documents, which members replicate among themselves; see `content/documents/sync`. */
 export const DOCUMENTS = "documents";

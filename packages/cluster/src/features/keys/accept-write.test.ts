@@ -26,9 +26,9 @@ test.each([
     parts: { largeValues: undefined },
     code: "invalid_request",
   },
-])("$name is rejected, and does not reach the log", async ({ command = set("a"), parts, code, ...write }) => {
+])("$name is rejected, and does not reach the log", async ({ command, parts, code }) => {
   const { deps, proposed } = createWriteDeps();
-  await expect(accept({ ...deps, ...parts }, command, write)).rejects.toMatchObject({ code });
+  await expect(accept({ ...deps, ...parts }, command)).rejects.toMatchObject({ code });
   expect(proposed).toEqual([]);
 });
 

@@ -56,7 +56,7 @@ export interface VoterChange {
 /** The leader's response to whether an instance may become ready, or may leave. */
 export type Verdict = { readonly kind: "agreed" } | { readonly kind: "wait"; readonly reason: string };
 
-export const VOTERS_DEFAULT = 3;
+const VOTERS_DEFAULT = 3;
 export const AGREED: Verdict = { kind: "agreed" };
 
 const KEEPS_VOTE =

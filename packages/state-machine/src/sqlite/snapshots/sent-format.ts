@@ -1,6 +1,6 @@
 /**
- * Snapshots are sent in format 3, because a node of release 0.8.0 refuses any other. This release also accepts
- * `STATE_FORMAT`, so the next one can send its file as it is, and delete this conversion.
+ * Snapshots are sent in format 3, which every supported peer accepts. This node also accepts `STATE_FORMAT`. Once all
+ * supported peers do, it can send its file as it is, and this conversion can go (CONTRIBUTING.md has the list).
  */
 import type { Database } from "better-sqlite3";
 import { divideChunks } from "../database/change-table.ts";
