@@ -186,7 +186,7 @@ export const target = defineTarget<Answered>({
     {
       name: "cells after the observation of a peer",
       file: "packages/protocol/src/nodes/node-observation.ts",
-      find: "      row.end();\n",
+      find: "    row.end();\n",
       replace: "",
     },
     {

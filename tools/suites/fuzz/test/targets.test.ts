@@ -27,7 +27,7 @@ test("there are targets", () => {
 test("every planted bug fits its source", () => {
   for (const canary of targets.flatMap(({ target }) => target.canaries)) {
     const source = readFileSync(join(ROOT_DIRECTORY, canary.file), "utf8");
-    expect(() => plant(canary, source), canary.name).not.toThrow();
+    expect.soft(() => plant(canary, source), canary.name).not.toThrow();
   }
 });
 

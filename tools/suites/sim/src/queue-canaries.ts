@@ -100,8 +100,8 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
     name: "queue-ends-the-wrong-sleep",
     why: "the longest of a job's parallel sleeps ends with the shortest",
     file: `${SOURCES}/worker/outcomes.ts`,
-    find: "namedSleepFields(first.name)",
-    replace: "namedSleepFields(waits.at(-1).name)",
+    find: "asleep: first.name",
+    replace: "asleep: waits.at(-1).name",
   },
   {
     name: "queue-keeps-too-few",

@@ -18,6 +18,6 @@ test.each(files)("each planted bug of %s fits its source", async (file) => {
   expect(canaries).not.toEqual([]);
   for (const canary of canaries) {
     const source = readFileSync(join(ROOT, canary.file), "utf8");
-    expect(() => plant(canary, source), canary.name).not.toThrow();
+    expect.soft(() => plant(canary, source), canary.name).not.toThrow();
   }
 });
