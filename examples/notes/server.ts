@@ -66,8 +66,12 @@ const address = { host: "127.0.0.1", port: Number(flags.port), strictPort: true 
 const config: InlineConfig = {
   root: import.meta.dirname,
   logLevel: "warn",
-  // Other instances may be serving the folder.
-  build: { emptyOutDir: false },
+  build: {
+    // Other instances may be serving the folder.
+    emptyOutDir: false,
+    // Yjs gets a file of its own, because the page's code would otherwise exceed the size that Vite advises.
+    rolldownOptions: { output: { codeSplitting: { groups: [{ name: "yjs", test: /node_modules[\\/]yjs[\\/]/ }] } } },
+  },
   // The development server offers every file of this folder, and the data of the node holds its secret.
   server: { ...address, fs: { allow: ["src", "index.html"] }, watch: { ignored: ["**/.aspen/**"] } },
   preview: { ...address, headers: { "content-security-policy": POLICY } },

@@ -4,6 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { PRIVATE_FILE_MODE, systemErrorCode, workingDirectoryProblem } from "@aspenjs/runtime/internal/fs";
 import type { CoreClient } from "@aspenjs/client/core";
 import { UsageError } from "@aspenjs/operator/internal";
+import { withoutLargeContent } from "@aspenjs/store-kit/internal";
 import { EXIT_CODES } from "../exit-code.ts";
 import { limits } from "../limits.ts";
 import { StreamWriter } from "./stream-writer.ts";
@@ -49,7 +50,6 @@ export function createSystemHost(onConnected: () => void = () => {}): SystemHost
     connect: async (options) => {
       const client = await connect(options);
       onConnected();
-      const { withoutLargeContent } = await import("@aspenjs/store-kit/internal");
       return withoutLargeContent(client);
     },
     onInterrupt: (listener) => interrupts.add(listener),
