@@ -183,7 +183,7 @@ test("a node that was away gets the documents when it is back, and removed ones 
   await expect(client.documents.remove("notes")).rejects.toMatchObject({ code: "not_found" });
 });
 
-test("a member of an earlier release is never asked about documents", async () => {
+test("a member without documents is never asked about documents", async () => {
   cluster = new MemoryCluster();
   await cluster.startNode(1);
   await cluster.startNode(2, { hasNoDocuments: true });

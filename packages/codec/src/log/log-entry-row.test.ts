@@ -27,7 +27,7 @@ describe("rows of log entries and memberships", () => {
     expect(readStoredMembership(reopen(storedMembershipToRow(stored)))).toEqual(stored);
   });
 
-  test("have the same bytes as in earlier releases", () => {
+  test("have the bytes that logs on disk contain", () => {
     const hex = (row: Row) => Buffer.from(encodeRow(row)).toString("hex");
     expect(entries.map((entry) => hex(logEntryToRow(entry)))).toMatchInlineSnapshot(`
       [

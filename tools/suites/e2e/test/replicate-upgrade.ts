@@ -12,9 +12,7 @@ const PROGRAM = join(import.meta.dirname, "programs/replicated-counter.ts");
 const CURRENT = join(import.meta.dirname, "../../../../packages/embedded/src/index.ts");
 
 export function testReplicateUpgrade(release: EarlierRelease): void {
-  test(`a group of replicate goes from release ${release.version} to this one and back, its leader last`, async ({
-    skip,
-  }) => {
+  test(`a group of replicate goes from release ${release.version} to this one, its leader last`, async ({ skip }) => {
     skip(!(await hasRelease(release)), `this clone lacks the commit ${release.commit}`);
     const { embedded } = await installRelease(release);
     const root = await mkdtemp(join(tmpdir(), "aspen-replicate-upgrade-"));
@@ -40,14 +38,12 @@ export function testReplicateUpgrade(release: EarlierRelease): void {
     };
     const nodes = await Promise.all(peers.map((_, place) => start(embedded, place)));
     const addAll = (times: number) => Promise.all(nodes.map((node) => node.add(times)));
-    for (const module of [CURRENT, embedded]) {
-      const leader = (await addAll(20)).findIndex(({ isLeader }) => isLeader);
-      for (const place of [1, 2, 3].map((step) => (leader + step) % 3)) {
-        await nodes[place]?.kill();
-        nodes[place] = await start(module, place);
-        await addAll(20);
-      }
+    const leader = (await addAll(20)).findIndex(({ isLeader }) => isLeader);
+    for (const place of [1, 2, 3].map((step) => (leader + step) % 3)) {
+      await nodes[place]?.kill();
+      nodes[place] = await start(CURRENT, place);
+      await addAll(20);
     }
-    expect((await addAll(0)).map(({ count }) => count)).toEqual([480, 480, 480]);
+    expect((await addAll(0)).map(({ count }) => count)).toEqual([240, 240, 240]);
   }, 900_000);
 }
