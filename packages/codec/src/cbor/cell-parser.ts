@@ -41,38 +41,38 @@ const POOLED_BYTES_MAX = 1_024;
 const LOOPED_BYTES_MAX = 48;
 
 export class CellParser {
-  private readonly bytes: Uint8Array;
-  private at = 0;
-  private readonly sharesBytes: boolean;
-  private readonly pool: SlabAllocator | undefined;
-  private cellsLeft: number;
+  readonly #bytes: Uint8Array;
+  #at = 0;
+  readonly #sharesBytes: boolean;
+  readonly #pool: SlabAllocator | undefined;
+  #cellsLeft: number;
 
   /**
    * @param sharesBytes return byte strings as views of the given bytes, which then must not change
    * @param pool memory to copy short byte strings into, so that they do not keep the given bytes alive
    */
   constructor(bytes: Uint8Array, cellsMax: number, sharesBytes = false, pool?: SlabAllocator) {
-    this.sharesBytes = sharesBytes;
-    this.pool = pool;
+    this.#sharesBytes = sharesBytes;
+    this.#pool = pool;
     // A `Buffer` is wrapped in a plain `Uint8Array`, because `Buffer.slice` returns a view, and parsed values must own
     // their memory (BC3).
     const isPlain = Object.getPrototypeOf(bytes) === Uint8Array.prototype;
-    this.bytes = isPlain ? bytes : new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-    this.cellsLeft = cellsMax;
+    this.#bytes = isPlain ? bytes : new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    this.#cellsLeft = cellsMax;
   }
 
   get isDone(): boolean {
-    return this.at === this.bytes.byteLength;
+    return this.#at === this.#bytes.byteLength;
   }
 
   /** The position of the next cell. */
   get offset(): number {
-    return this.at;
+    return this.#at;
   }
 
   /** Continues with the cell at this position. */
   moveTo(offset: number): void {
-    this.at = offset;
+    this.#at = offset;
   }
 
   /**
@@ -81,20 +81,20 @@ export class CellParser {
    * @throws DecodeError
    */
   enterBytes(): number {
-    const head = this.byte();
+    const head = this.#byte();
     if (head >> MAJOR_SHIFT !== MAJOR_BYTES) throw new DecodeError("a cell is not bytes");
-    const start = this.skip(this.argument(head));
-    const end = this.at;
-    this.at = start;
+    const start = this.#skip(this.#argument(head));
+    const end = this.#at;
+    this.#at = start;
     return end;
   }
 
   /** Skips the head of a list if one with this many cells comes next. Its cells are then read one by one. */
   skipsListHead(cellCount: number): boolean {
     assert(cellCount < ONE_BYTE, "the head of a short list has one byte");
-    if (this.bytes[this.at] !== (MAJOR_LIST << MAJOR_SHIFT) + cellCount) return false;
-    this.count(1);
-    this.at += 1;
+    if (this.#bytes[this.#at] !== (MAJOR_LIST << MAJOR_SHIFT) + cellCount) return false;
+    this.#count(1);
+    this.#at += 1;
     return true;
   }
 
@@ -104,105 +104,105 @@ export class CellParser {
    * @throws DecodeError
    */
   listLength(): number | undefined {
-    const head = this.bytes[this.at] ?? 0;
+    const head = this.#bytes[this.#at] ?? 0;
     if (head >> MAJOR_SHIFT !== MAJOR_LIST) return undefined;
-    this.count(1);
-    this.at += 1;
-    return this.argument(head);
+    this.#count(1);
+    this.#at += 1;
+    return this.#argument(head);
   }
 
   /** @throws DecodeError */
   cell(depth = 0): Cell {
-    const head = this.byte();
+    const head = this.#byte();
     switch (head >> MAJOR_SHIFT) {
       case MAJOR_INTEGER:
-        this.count(1);
-        return this.argument(head);
+        this.#count(1);
+        return this.#argument(head);
       case MAJOR_NEGATIVE:
-        this.count(1);
-        return this.negative(head);
+        this.#count(1);
+        return this.#negative(head);
       case MAJOR_BYTES: {
-        this.count(limits.cellsPerBuffer);
-        const start = this.skip(this.argument(head));
-        if (this.pool !== undefined && this.at - start <= POOLED_BYTES_MAX) return this.pooled(this.pool, start);
-        return this.sharesBytes ? this.bytes.subarray(start, this.at) : this.bytes.slice(start, this.at);
+        this.#count(limits.cellsPerBuffer);
+        const start = this.#skip(this.#argument(head));
+        if (this.#pool !== undefined && this.#at - start <= POOLED_BYTES_MAX) return this.#pooled(this.#pool, start);
+        return this.#sharesBytes ? this.#bytes.subarray(start, this.#at) : this.#bytes.slice(start, this.#at);
       }
       case MAJOR_TEXT: {
-        this.count(limits.cellsPerBuffer);
-        const start = this.skip(this.argument(head));
-        return this.text(start, this.at);
+        this.#count(limits.cellsPerBuffer);
+        const start = this.#skip(this.#argument(head));
+        return this.#text(start, this.#at);
       }
       case MAJOR_LIST:
-        this.count(1);
-        return this.list(this.argument(head), depth);
+        this.#count(1);
+        return this.#list(this.#argument(head), depth);
       default:
-        this.count(1);
+        this.#count(1);
         return constantOf(head);
     }
   }
 
-  private list(cellCount: number, depth: number): readonly Cell[] {
+  #list(cellCount: number, depth: number): readonly Cell[] {
     if (depth === limits.rowDepthMax) throw new DecodeError("lists are nested too deeply");
     // Every cell takes at least one byte and counts towards the limit, so a list that cannot fit is refused early.
-    if (cellCount > this.bytes.byteLength - this.at) throw new DecodeError("not a canonical row: it ends too early");
-    if (cellCount > this.cellsLeft) throw new DecodeError("too many cells");
+    if (cellCount > this.#bytes.byteLength - this.#at) throw new DecodeError("not a canonical row: it ends too early");
+    if (cellCount > this.#cellsLeft) throw new DecodeError("too many cells");
     const cells: Cell[] = [];
     for (let index = 0; index < cellCount; index += 1) cells.push(this.cell(depth + 1));
     return cells;
   }
 
-  private pooled(pool: SlabAllocator, start: number): Uint8Array {
-    const own = pool.take(this.at - start);
-    if (own.byteLength > LOOPED_BYTES_MAX) own.set(this.bytes.subarray(start, this.at));
-    else for (let from = start, to = 0; from < this.at; from += 1, to += 1) own[to] = this.bytes[from] ?? 0;
+  #pooled(pool: SlabAllocator, start: number): Uint8Array {
+    const own = pool.take(this.#at - start);
+    if (own.byteLength > LOOPED_BYTES_MAX) own.set(this.#bytes.subarray(start, this.#at));
+    else for (let from = start, to = 0; from < this.#at; from += 1, to += 1) own[to] = this.#bytes[from] ?? 0;
     return own;
   }
 
-  private text(start: number, end: number): string {
+  #text(start: number, end: number): string {
     try {
-      return readUtf8(this.bytes, start, end);
+      return readUtf8(this.#bytes, start, end);
     } catch (cause) {
       throw new DecodeError("not a canonical row: malformed text", { cause });
     }
   }
 
-  private negative(head: number): number {
-    return safe(-1 - this.argument(head));
+  #negative(head: number): number {
+    return safe(-1 - this.#argument(head));
   }
 
   /**
    * Reads the argument of a head: a length or a number of at most 2^53 - 1. Refuses it unless it is in its shortest
    * form.
    */
-  private argument(head: number): number {
+  #argument(head: number): number {
     const kind = head & ARGUMENT_BITS;
     if (kind < ONE_BYTE) return kind;
     switch (kind) {
       case ONE_BYTE:
-        return shortest(this.byte(), ONE_BYTE);
+        return shortest(this.#byte(), ONE_BYTE);
       case TWO_BYTES:
-        return shortest(this.unsigned(2), UINT8_RANGE);
+        return shortest(this.#unsigned(2), UINT8_RANGE);
       case FOUR_BYTES:
-        return shortest(this.unsigned(4), UINT16_RANGE);
+        return shortest(this.#unsigned(4), UINT16_RANGE);
       case EIGHT_BYTES:
-        return shortest(safe(this.unsigned(8)), UINT32_RANGE);
+        return shortest(safe(this.#unsigned(8)), UINT32_RANGE);
       default:
         throw new DecodeError("not a canonical row: a length is missing");
     }
   }
 
   /** Reads a big-endian unsigned integer. It loses precision only above the safe integers, which `safe` refuses. */
-  private unsigned(byteLength: number): number {
-    const bytes = this.bytes;
+  #unsigned(byteLength: number): number {
+    const bytes = this.#bytes;
     let value = 0;
-    for (let at = this.skip(byteLength); at < this.at; at += 1) value = value * 0x100 + (bytes[at] ?? 0);
+    for (let at = this.#skip(byteLength); at < this.#at; at += 1) value = value * 0x100 + (bytes[at] ?? 0);
     return value;
   }
 
-  private byte(): number {
-    const byte = this.bytes[this.at];
+  #byte(): number {
+    const byte = this.#bytes[this.#at];
     if (byte === undefined) throw new DecodeError("not a canonical row: it ends too early");
-    this.at += 1;
+    this.#at += 1;
     return byte;
   }
 
@@ -210,17 +210,17 @@ export class CellParser {
    * Skips bytes, after checking that they are present, so that nothing is allocated for missing bytes (BC1).
    * @returns their start
    */
-  private skip(byteLength: number): number {
-    const start = this.at;
-    if (byteLength > this.bytes.byteLength - start) throw new DecodeError("not a canonical row: it ends too early");
-    this.at += byteLength;
+  #skip(byteLength: number): number {
+    const start = this.#at;
+    if (byteLength > this.#bytes.byteLength - start) throw new DecodeError("not a canonical row: it ends too early");
+    this.#at += byteLength;
     return start;
   }
 
   /** Counts cells against the limit before they are allocated (BC2). */
-  private count(cells: number): void {
-    this.cellsLeft -= cells;
-    if (this.cellsLeft < 0) throw new DecodeError("too many cells");
+  #count(cells: number): void {
+    this.#cellsLeft -= cells;
+    if (this.#cellsLeft < 0) throw new DecodeError("too many cells");
   }
 }
 

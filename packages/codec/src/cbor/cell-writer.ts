@@ -26,41 +26,41 @@ const NO_TARGET = new Uint8Array();
  * right size, computed with `headLength`, and checks `offset` at the end.
  */
 export class CellWriter {
-  private target = NO_TARGET;
-  private at = 0;
+  #target = NO_TARGET;
+  #at = 0;
 
   /** Sets the position of the next cell. */
   moveTo(target: Uint8Array<ArrayBuffer>, offset: number): void {
-    this.target = target;
-    this.at = offset;
+    this.#target = target;
+    this.#at = offset;
   }
 
   /** The position of the next cell. */
   get offset(): number {
-    return this.at;
+    return this.#at;
   }
 
   /** Writes the head of a list. The next `cellCount` cells are its items. */
   list(cellCount: number): void {
-    this.head(MAJOR_LIST, cellCount);
+    this.#head(MAJOR_LIST, cellCount);
   }
 
   integer(value: number): void {
     assert(Number.isSafeInteger(value), "the numbers of a row are safe integers");
-    if (value < 0) this.head(MAJOR_NEGATIVE, -1 - value);
-    else this.head(MAJOR_INTEGER, value);
+    if (value < 0) this.#head(MAJOR_NEGATIVE, -1 - value);
+    else this.#head(MAJOR_INTEGER, value);
   }
 
   /** Writes a text. `byteLength` must be its length in UTF-8. */
   text(value: string, byteLength: number): void {
-    this.head(MAJOR_TEXT, byteLength);
-    writeUtf8(this.target, this.at, value, byteLength);
-    this.at += byteLength;
+    this.#head(MAJOR_TEXT, byteLength);
+    writeUtf8(this.#target, this.#at, value, byteLength);
+    this.#at += byteLength;
   }
 
   /** Writes only the head of a byte string. The caller puts the bytes themselves after it. */
   bytesHead(byteLength: number): void {
-    this.head(MAJOR_BYTES, byteLength);
+    this.#head(MAJOR_BYTES, byteLength);
   }
 
   bytes(value: Uint8Array): void {
@@ -69,54 +69,54 @@ export class CellWriter {
   }
 
   boolean(value: boolean): void {
-    this.byte(value ? TRUE : FALSE);
+    this.#byte(value ? TRUE : FALSE);
   }
 
   nothing(): void {
-    this.byte(NULL);
+    this.#byte(NULL);
   }
 
   /** Writes cells that are already encoded. */
   copy(encoded: Uint8Array): void {
-    this.target.set(encoded, this.at);
-    this.at += encoded.byteLength;
+    this.#target.set(encoded, this.#at);
+    this.#at += encoded.byteLength;
   }
 
   /**
    * Writes a head in its shortest form. The bytes need no masking, because a `Uint8Array` keeps only the low eight bits
    * of a number.
    */
-  private head(majorType: number, argument: number): void {
+  #head(majorType: number, argument: number): void {
     const major = majorType << MAJOR_SHIFT;
-    const target = this.target;
-    const at = this.at;
+    const target = this.#target;
+    const at = this.#at;
     if (argument < ONE_BYTE) {
       target[at] = major + argument;
-      this.at = at + 1;
+      this.#at = at + 1;
     } else if (argument < UINT8_RANGE) {
       target[at] = major + ONE_BYTE;
       target[at + 1] = argument;
-      this.at = at + 2;
+      this.#at = at + 2;
     } else if (argument < UINT16_RANGE) {
       target[at] = major + TWO_BYTES;
       target[at + 1] = argument >>> 8;
       target[at + 2] = argument;
-      this.at = at + 3;
+      this.#at = at + 3;
     } else if (argument < UINT32_RANGE) {
       target[at] = major + FOUR_BYTES;
       writeUint32(target, at + 1, argument);
-      this.at = at + 5;
+      this.#at = at + 5;
     } else {
       target[at] = major + EIGHT_BYTES;
       writeUint32(target, at + 1, Math.floor(argument / UINT32_RANGE));
       writeUint32(target, at + 5, argument % UINT32_RANGE);
-      this.at = at + 9;
+      this.#at = at + 9;
     }
   }
 
-  private byte(value: number): void {
-    this.target[this.at] = value;
-    this.at += 1;
+  #byte(value: number): void {
+    this.#target[this.#at] = value;
+    this.#at += 1;
   }
 }
 

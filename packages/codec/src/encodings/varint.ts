@@ -38,14 +38,14 @@ export function encodeVarint(value: number): Uint8Array {
 
 /** Reads varints and the bytes after them. One cursor can be reused for many frames, so that reading allocates nothing. */
 export class ByteCursor {
-  private bytes: Uint8Array = new Uint8Array(0);
+  #bytes: Uint8Array = new Uint8Array(0);
   offset = 0;
-  private end = 0;
+  #end = 0;
 
   reset(bytes: Uint8Array, offset = 0, end = bytes.byteLength): void {
-    this.bytes = bytes;
+    this.#bytes = bytes;
     this.offset = offset;
-    this.end = end;
+    this.#end = end;
   }
 
   /** Reads the next integer. A negative result is an error: `VARINT_TRUNCATED` or `VARINT_MALFORMED`. */
@@ -53,8 +53,8 @@ export class ByteCursor {
     let value = 0;
     let scale = 1;
     for (let index = 0; index < BYTES_MAX; index += 1) {
-      if (this.offset >= this.end) return VARINT_TRUNCATED;
-      const byte = this.bytes[this.offset] ?? 0;
+      if (this.offset >= this.#end) return VARINT_TRUNCATED;
+      const byte = this.#bytes[this.offset] ?? 0;
       this.offset += 1;
       value += (byte & 127) * scale;
       if (byte < 128) return byte === 0 && index > 0 ? VARINT_MALFORMED : value;
@@ -65,6 +65,6 @@ export class ByteCursor {
 
   /** A view of the bytes that were not read. */
   rest(): Uint8Array {
-    return this.bytes.subarray(this.offset, this.end);
+    return this.#bytes.subarray(this.offset, this.#end);
   }
 }

@@ -6,23 +6,23 @@ const SLAB_SHARE_MAX = 1 / 2;
  * stays in memory as long as any of its rows, so its size bounds the memory that one row can retain.
  */
 export class SlabAllocator {
-  private readonly slabBytes: number;
-  private slab = new ArrayBuffer(0);
-  private taken = 0;
+  readonly #slabBytes: number;
+  #slab = new ArrayBuffer(0);
+  #taken = 0;
 
   constructor(slabBytes: number) {
-    this.slabBytes = slabBytes;
+    this.#slabBytes = slabBytes;
   }
 
   /** Returns unused memory of this length, filled with zeros. */
   take(byteLength: number): Uint8Array<ArrayBuffer> {
-    if (byteLength > this.slabBytes * SLAB_SHARE_MAX) return new Uint8Array(byteLength);
-    if (this.taken + byteLength > this.slab.byteLength) {
-      this.slab = new ArrayBuffer(this.slabBytes);
-      this.taken = 0;
+    if (byteLength > this.#slabBytes * SLAB_SHARE_MAX) return new Uint8Array(byteLength);
+    if (this.#taken + byteLength > this.#slab.byteLength) {
+      this.#slab = new ArrayBuffer(this.#slabBytes);
+      this.#taken = 0;
     }
-    const bytes = new Uint8Array(this.slab, this.taken, byteLength);
-    this.taken += byteLength;
+    const bytes = new Uint8Array(this.#slab, this.#taken, byteLength);
+    this.#taken += byteLength;
     return bytes;
   }
 }

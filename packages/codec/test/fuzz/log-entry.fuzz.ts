@@ -51,7 +51,7 @@ export const target = defineTarget<LogEntry>({
     {
       name: "a failed assertion instead of a refusal",
       file: "packages/codec/src/rows/row-reader.ts",
-      find: 'if (!(value instanceof Uint8Array)) throw this.wrong(name, "bytes");',
+      find: 'if (!(value instanceof Uint8Array)) throw this.#wrong(name, "bytes");',
       replace: 'if (!(value instanceof Uint8Array)) throw new Error("bytes");',
     },
   ],

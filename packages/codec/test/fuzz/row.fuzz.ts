@@ -52,8 +52,8 @@ export const target = defineTarget<Row>({
     {
       name: "any number of cells",
       file: "packages/codec/src/cbor/cell-parser.ts",
-      find: "if (this.cellsLeft < 0)",
-      replace: "if (this.cellsLeft < -1e9)",
+      find: "if (this.#cellsLeft < 0)",
+      replace: "if (this.#cellsLeft < -1e9)",
     },
     {
       name: "malformed UTF-8 is repaired",

@@ -40,8 +40,8 @@ export const target = defineTarget<StoredMembership>({
     {
       name: "eight bytes where four are enough",
       file: "packages/codec/src/cbor/cell-parser.ts",
-      find: "return shortest(safe(this.unsigned(8)), UINT32_RANGE);",
-      replace: "return safe(this.unsigned(8));",
+      find: "return shortest(safe(this.#unsigned(8)), UINT32_RANGE);",
+      replace: "return safe(this.#unsigned(8));",
     },
   ],
 });

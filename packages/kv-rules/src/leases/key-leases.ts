@@ -15,24 +15,24 @@ interface Place {
 }
 
 export class KeyLeases {
-  private readonly place: Place;
-  private knownIndexed: boolean | undefined;
+  readonly #place: Place;
+  #knownIndexed: boolean | undefined;
   /** The next free lease number, once this command has taken one. `keep` stores it. */
-  private nextNumber: LeaseId | undefined;
+  #nextNumber: LeaseId | undefined;
 
   constructor(place: Place) {
-    this.place = place;
+    this.#place = place;
   }
 
   /** Whether the leases of keys with a time to live go into the expiry index. */
   get isIndexed(): boolean {
-    const { table, leases } = this.place;
-    return (this.knownIndexed ??= leases.expiry.isInUse(table));
+    const { table, leases } = this.#place;
+    return (this.#knownIndexed ??= leases.expiry.isInUse(table));
   }
 
   /** Grants a lease in the lease table. */
   grant(leaseId: LeaseId | undefined, ttlMs: number, isOwnedByKey: boolean): GrantOutcome {
-    const { table, leases, index, logTimeMs } = this.place;
+    const { table, leases, index, logTimeMs } = this.#place;
     if (leaseId !== undefined && leases.expiry.find(table, leaseId) !== undefined) {
       return { kind: "refused", reason: "leaseExists" };
     }
@@ -45,9 +45,9 @@ export class KeyLeases {
    * taken several numbers each and so run ahead of the log.
    */
   takeNumber(): LeaseId {
-    const { table, leases, index } = this.place;
-    const leaseId = leases.firstFree(this.nextNumber ?? Math.max(index, leases.expiry.nextNumber(table)));
-    this.nextNumber = leaseId + 1;
+    const { table, leases, index } = this.#place;
+    const leaseId = leases.firstFree(this.#nextNumber ?? Math.max(index, leases.expiry.nextNumber(table)));
+    this.#nextNumber = leaseId + 1;
     return leaseId;
   }
 
@@ -58,7 +58,7 @@ export class KeyLeases {
    * minimum.
    */
   addToIndex(leaseId: LeaseId, durationMs: number): void {
-    const { table, leases, logTimeMs } = this.place;
+    const { table, leases, logTimeMs } = this.#place;
     const ttlMs = Math.max(durationMs, limits.leaseTtlMsMin);
     leases.expiry.put(table, { leaseId, ttlMs, deadlineMs: Math.ceil(logTimeMs) + durationMs });
   }
@@ -69,10 +69,10 @@ export class KeyLeases {
    */
   release(entry: KeyValueEntry | undefined): FoundLease | undefined {
     if (entry?.leaseId === undefined) return undefined;
-    const { leases } = this.place;
+    const { leases } = this.#place;
     const lease = leases.find(entry.leaseId);
     if (lease === undefined) {
-      const { leaseId, ttlMs, deadlineMs } = this.removeFromIndex(entry.leaseId);
+      const { leaseId, ttlMs, deadlineMs } = this.#removeFromIndex(entry.leaseId);
       return { leaseId, ttlMs, deadlineMs, isOwnedByKey: true, isIndexed: true };
     }
     leases.unbind(entry.leaseId);
@@ -81,7 +81,7 @@ export class KeyLeases {
 
   /** Undoes `release`. */
   rebind(entry: KeyValueEntry | undefined, ended: FoundLease | undefined): void {
-    const { table, leases } = this.place;
+    const { table, leases } = this.#place;
     if (ended?.isIndexed === true) return leases.expiry.put(table, ended);
     if (ended !== undefined) leases.put(ended);
     // Only a lease of the lease table needs its key counted again, because the expiry index keeps no counts.
@@ -93,9 +93,9 @@ export class KeyLeases {
    * too.
    */
   unbind(leaseId: LeaseId, isGranted: boolean): void {
-    const { leases } = this.place;
+    const { leases } = this.#place;
     if (leases.find(leaseId) === undefined) {
-      if (isGranted) this.removeFromIndex(leaseId);
+      if (isGranted) this.#removeFromIndex(leaseId);
       return;
     }
     leases.unbind(leaseId);
@@ -103,12 +103,12 @@ export class KeyLeases {
   }
 
   keep(): void {
-    const { table, leases } = this.place;
-    if (this.nextNumber !== undefined) leases.expiry.setNextNumber(table, this.nextNumber);
+    const { table, leases } = this.#place;
+    if (this.#nextNumber !== undefined) leases.expiry.setNextNumber(table, this.#nextNumber);
   }
 
-  private removeFromIndex(leaseId: LeaseId): StoredLease {
-    const { table, leases } = this.place;
+  #removeFromIndex(leaseId: LeaseId): StoredLease {
+    const { table, leases } = this.#place;
     const lease = leases.expiry.remove(table, leaseId);
     assert(lease !== undefined, "AL3: keys are bound to existing leases");
     return lease;

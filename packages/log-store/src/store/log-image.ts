@@ -21,7 +21,7 @@ import { RecentEntries } from "./recent-entries.ts";
 import { entryByteLength, sealRows } from "../rows/stored-row.ts";
 
 export class LogImage {
-  private readonly hasher: ChainHasher;
+  readonly #hasher: ChainHasher;
   header: LogHeader;
   runs: TermRuns;
   readonly recent: RecentEntries;
@@ -30,7 +30,7 @@ export class LogImage {
 
   /** Starts before the first entry of the header. `restore` then adds the entries one by one. */
   constructor(hasher: ChainHasher, header: LogHeader) {
-    this.hasher = hasher;
+    this.#hasher = hasher;
     this.header = header;
     this.runs = new TermRuns(header.state.purged.index);
     this.recent = new RecentEntries(header.state.purged.index + 1);
@@ -66,8 +66,8 @@ export class LogImage {
   append(batch: LogWriteBatch, anchor: Uint8Array, buffers: SpareBuffers | undefined): LogChange {
     const before = this.header;
     const keptThrough = this.anchorOf(batch);
-    const { rows, tip } = sealRows(this.hasher, anchor, batch.entries, buffers);
-    const kept = keptThrough === before.state.last.index ? before.state.last : this.logIdAt(keptThrough);
+    const { rows, tip } = sealRows(this.#hasher, anchor, batch.entries, buffers);
+    const kept = keptThrough === before.state.last.index ? before.state.last : this.#logIdAt(keptThrough);
     let lastTerm = kept.term;
     for (const { term } of batch.entries) {
       assert(term >= lastTerm, "the term of an entry is not older than that of its predecessor");
@@ -158,16 +158,16 @@ export class LogImage {
   }
 
   assertPurge(through: LogId): void {
-    assertPurge(this.header.state, through, this.termAt(through.index));
+    assertPurge(this.header.state, through, this.#termAt(through.index));
   }
 
-  private termAt(index: LogIndex): Term | undefined {
+  #termAt(index: LogIndex): Term | undefined {
     const { purged } = this.header.state;
     return index === purged.index ? purged.term : this.runs.termAt(index);
   }
 
-  private logIdAt(index: LogIndex): LogId {
-    const term = this.termAt(index);
+  #logIdAt(index: LogIndex): LogId {
+    const term = this.#termAt(index);
     assert(term !== undefined, "the log knows the term of this index");
     return { term, index };
   }

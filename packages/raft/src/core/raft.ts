@@ -136,8 +136,8 @@ export class Raft {
    * and stepping down, on which no guarantee depends.
    */
   graceTicks = 0;
-  private hardState: HardState;
-  private effects: Effect[] = [];
+  #hardState: HardState;
+  #effects: Effect[] = [];
 
   constructor(config: RaftConfig, random: Random, start: RaftStart) {
     assertRaftConfig(config);
@@ -148,7 +148,7 @@ export class Raft {
     this.log = new RaftLog(start.reader, start.log, start.termRuns);
     this.writes = new WriteQueue(this.log);
     this.memberships = new MembershipHistory(start.memberships);
-    this.hardState = start.log.hardState;
+    this.#hardState = start.log.hardState;
     if (start.log.last.term > this.term) {
       // A snapshot of a later term was installed, and a power cut came before that term was durable here. Votes and
       // answers wait for the durable term, so this node has sent no vote in it.
@@ -167,7 +167,7 @@ export class Raft {
     this.campaigns = random.below(RANDOM_BOUND) * COUNTER_STRIDE;
     this.readRequests = random.below(RANDOM_BOUND) * COUNTER_STRIDE;
     this.promisedTick = restartPromiseTicks(config, this.term, this.memberships.effective);
-    this.role = this.firstRole();
+    this.role = this.#firstRole();
   }
 
   get nodeId(): NodeId {
@@ -175,11 +175,11 @@ export class Raft {
   }
 
   get term(): Term {
-    return this.hardState.term;
+    return this.#hardState.term;
   }
 
   get vote(): NodeId | undefined {
-    return this.hardState.vote;
+    return this.#hardState.vote;
   }
 
   /** The membership in force: the latest in the log, committed or not (R7). */
@@ -213,12 +213,12 @@ export class Raft {
 
   /** Sets a later term, or this term's one vote. It is durable before any message that depends on it leaves (R1). */
   setHardState(term: Term, vote: NodeId | undefined): void {
-    const before = this.hardState;
+    const before = this.#hardState;
     assert(term >= before.term, "terms never decrease (R1)");
     if (term === before.term) assert(before.vote === undefined || before.vote === vote, "one vote per term (R1)");
     if (term === before.term && vote === before.vote) return;
-    this.hardState = { term, vote };
-    this.writes.setHardState(this.hardState);
+    this.#hardState = { term, vote };
+    this.writes.setHardState(this.#hardState);
   }
 
   /** Appends an entry of this term to the log. A membership entry is in force at once, before it is committed. */
@@ -253,7 +253,7 @@ export class Raft {
   }
 
   emit(effect: Effect): void {
-    this.effects.push(effect);
+    this.#effects.push(effect);
   }
 
   /**
@@ -283,12 +283,12 @@ export class Raft {
   }
 
   takeEffects(): readonly Effect[] {
-    const effects = this.effects;
-    this.effects = [];
+    const effects = this.#effects;
+    this.#effects = [];
     return effects;
   }
 
-  private firstRole(): Follower {
+  #firstRole(): Follower {
     // A single voter need not wait for others.
     const electionTicks = isOnlyVoter(this.membership, this.nodeId) ? 1 : this.drawElectionTicks();
     return {

@@ -21,55 +21,55 @@ export function placeOf(number: number, capacity: number): number {
  */
 export class NumberMap<Value> {
   /** The keys, in a table with linear probing that is at most half full. A key is in its home slot or a later one. */
-  private numbers = new Float64Array(CAPACITY_MIN).fill(FREE);
-  private items = freeValues<Value>(CAPACITY_MIN);
+  #numbers = new Float64Array(CAPACITY_MIN).fill(FREE);
+  #items = freeValues<Value>(CAPACITY_MIN);
   size = 0;
 
   get(number: number): Value | undefined {
-    return this.items[this.find(number)];
+    return this.#items[this.#find(number)];
   }
 
   set(number: number, value: Value): this {
-    const place = this.find(number);
-    if (this.numbers[place] === FREE) {
-      this.numbers[place] = number;
+    const place = this.#find(number);
+    if (this.#numbers[place] === FREE) {
+      this.#numbers[place] = number;
       this.size += 1;
     }
-    this.items[place] = value;
-    if (2 * this.size > this.numbers.length) this.grow();
+    this.#items[place] = value;
+    if (2 * this.size > this.#numbers.length) this.#grow();
     return this;
   }
 
   /** @returns whether there was an entry */
   delete(number: number): boolean {
-    let free = this.find(number);
-    if (this.numbers[free] === FREE) return false;
+    let free = this.#find(number);
+    if (this.#numbers[free] === FREE) return false;
     this.size -= 1;
     // Later entries that were displaced from their home slots move back into the gap, so that lookups still find them.
-    const mask = this.numbers.length - 1;
-    for (let place = (free + 1) & mask; this.numbers[place] !== FREE; place = (place + 1) & mask) {
-      const own = placeOf(this.numbers[place] as number, this.numbers.length);
+    const mask = this.#numbers.length - 1;
+    for (let place = (free + 1) & mask; this.#numbers[place] !== FREE; place = (place + 1) & mask) {
+      const own = placeOf(this.#numbers[place] as number, this.#numbers.length);
       if (((place - own) & mask) < ((place - free) & mask)) continue;
-      this.numbers[free] = this.numbers[place] as number;
-      this.items[free] = this.items[place];
+      this.#numbers[free] = this.#numbers[place] as number;
+      this.#items[free] = this.#items[place];
       free = place;
     }
-    this.numbers[free] = FREE;
-    this.items[free] = undefined;
+    this.#numbers[free] = FREE;
+    this.#items[free] = undefined;
     return true;
   }
 
   clear(): void {
-    this.numbers.fill(FREE);
-    this.items.fill(undefined);
+    this.#numbers.fill(FREE);
+    this.#items.fill(undefined);
     this.size = 0;
   }
 
   /** Returns a copy of the entries in ascending key order, so the map may be changed while the result is iterated. */
   entries(): readonly (readonly [number, Value])[] {
     const entries: [number, Value][] = [];
-    for (const [place, number] of this.numbers.entries()) {
-      if (number !== FREE) entries.push([number, this.items[place] as Value]);
+    for (const [place, number] of this.#numbers.entries()) {
+      if (number !== FREE) entries.push([number, this.#items[place] as Value]);
     }
     return entries.sort(([left], [right]) => left - right);
   }
@@ -80,21 +80,21 @@ export class NumberMap<Value> {
   }
 
   /** Returns the slot that holds the number, or the free slot where it would be inserted. */
-  private find(number: number): number {
-    const mask = this.numbers.length - 1;
-    let place = placeOf(number, this.numbers.length);
-    while (this.numbers[place] !== number && this.numbers[place] !== FREE) place = (place + 1) & mask;
+  #find(number: number): number {
+    const mask = this.#numbers.length - 1;
+    let place = placeOf(number, this.#numbers.length);
+    while (this.#numbers[place] !== number && this.#numbers[place] !== FREE) place = (place + 1) & mask;
     return place;
   }
 
-  private grow(): void {
+  #grow(): void {
     const entries = this.entries();
-    this.numbers = new Float64Array(2 * this.numbers.length).fill(FREE);
-    this.items = freeValues(this.numbers.length);
+    this.#numbers = new Float64Array(2 * this.#numbers.length).fill(FREE);
+    this.#items = freeValues(this.#numbers.length);
     for (const [number, value] of entries) {
-      const place = this.find(number);
-      this.numbers[place] = number;
-      this.items[place] = value;
+      const place = this.#find(number);
+      this.#numbers[place] = number;
+      this.#items[place] = value;
     }
   }
 }

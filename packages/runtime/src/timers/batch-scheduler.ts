@@ -18,38 +18,38 @@ const PROBE_RUNS = 2;
  * as the current callback has ended instead: waiting for the end of each turn makes a single request a tenth slower.
  */
 export class BatchScheduler {
-  private readonly clock: Pick<Clock, "defer" | "soon">;
-  private readonly task: () => void;
-  private isScheduled = false;
-  private itemCount = 0;
-  private sparseRuns = 0;
+  readonly #clock: Pick<Clock, "defer" | "soon">;
+  readonly #task: () => void;
+  #isScheduled = false;
+  #itemCount = 0;
+  #sparseRuns = 0;
 
   constructor(clock: Pick<Clock, "defer" | "soon">, task: () => void) {
-    this.clock = clock;
-    this.task = task;
+    this.#clock = clock;
+    this.#task = task;
   }
 
   /** Schedules a run unless one is pending. @param itemCount zero for work that does not become cheaper in a batch */
   schedule(itemCount = 1): void {
-    this.itemCount += itemCount;
-    if (this.isScheduled) return;
-    this.isScheduled = true;
-    const isSparse = this.sparseRuns >= SPARSE_RUNS_MIN && this.sparseRuns % PROBE_INTERVAL_RUNS >= PROBE_RUNS;
-    if (isSparse && this.clock.soon !== undefined) this.clock.soon(this.run);
-    else this.clock.defer(this.run);
+    this.#itemCount += itemCount;
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    const isSparse = this.#sparseRuns >= SPARSE_RUNS_MIN && this.#sparseRuns % PROBE_INTERVAL_RUNS >= PROBE_RUNS;
+    if (isSparse && this.#clock.soon !== undefined) this.#clock.soon(this.#run);
+    else this.#clock.defer(this.#run);
   }
 
   /** Runs the task after the other work of this turn, unless it is scheduled already. */
   scheduleDeferred(): void {
-    if (this.isScheduled) return;
-    this.isScheduled = true;
-    this.clock.defer(this.run);
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#clock.defer(this.#run);
   }
 
-  private readonly run = (): void => {
-    this.sparseRuns = this.itemCount > 1 ? 0 : this.sparseRuns + 1;
-    this.itemCount = 0;
-    this.isScheduled = false;
-    this.task();
+  readonly #run = (): void => {
+    this.#sparseRuns = this.#itemCount > 1 ? 0 : this.#sparseRuns + 1;
+    this.#itemCount = 0;
+    this.#isScheduled = false;
+    this.#task();
   };
 }

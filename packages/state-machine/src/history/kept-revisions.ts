@@ -10,10 +10,10 @@ const NUMBERS = 2;
  * capacity.
  */
 export class KeptRevisions {
-  private ring = new Float64Array(NUMBERS * CAPACITY_MIN);
+  #ring = new Float64Array(NUMBERS * CAPACITY_MIN);
   first: Revision;
   last: Revision;
-  private addedBytes = 0;
+  #addedBytes = 0;
 
   /** @param first the revision that is added first */
   constructor(first: Revision) {
@@ -26,12 +26,12 @@ export class KeptRevisions {
   }
 
   add(logTimeMs: number, rowBytes: number): void {
-    if (NUMBERS * this.count === this.ring.length) this.grow();
+    if (NUMBERS * this.count === this.#ring.length) this.#grow();
     this.last += 1;
-    const place = placeOf(this.last, this.ring);
-    this.ring[place] = logTimeMs;
-    this.ring[place + 1] = this.addedBytes;
-    this.addedBytes += rowBytes;
+    const place = placeOf(this.last, this.#ring);
+    this.#ring[place] = logTimeMs;
+    this.#ring[place + 1] = this.#addedBytes;
+    this.#addedBytes += rowBytes;
   }
 
   dropFirst(): void {
@@ -39,7 +39,7 @@ export class KeptRevisions {
   }
 
   logTimeMsAt(revision: Revision): number {
-    return this.ring[placeOf(revision, this.ring)] as number;
+    return this.#ring[placeOf(revision, this.#ring)] as number;
   }
 
   rowBytesAt(revision: Revision): number {
@@ -49,17 +49,17 @@ export class KeptRevisions {
   /** The total size of the kept changes from this revision on. */
   bytesFrom(revision: Revision): number {
     const from = Math.max(revision, this.first);
-    return from > this.last ? 0 : this.addedBytes - (this.ring[placeOf(from, this.ring) + 1] as number);
+    return from > this.last ? 0 : this.#addedBytes - (this.#ring[placeOf(from, this.#ring) + 1] as number);
   }
 
   /**
    * Doubles the ring. Both halves get the old contents, because a revision's new index is its old one in either half.
    */
-  private grow(): void {
-    const ring = new Float64Array(2 * this.ring.length);
-    ring.set(this.ring);
-    ring.set(this.ring, this.ring.length);
-    this.ring = ring;
+  #grow(): void {
+    const ring = new Float64Array(2 * this.#ring.length);
+    ring.set(this.#ring);
+    ring.set(this.#ring, this.#ring.length);
+    this.#ring = ring;
   }
 }
 

@@ -9,19 +9,19 @@ const PLACES_MIN = 16;
  */
 export class ResultWindow {
   /** The ring buffer, indexed by the sequence number modulo its length, which is a power of two. */
-  private places: (KeptResult | undefined)[] = Array.from({ length: PLACES_MIN }, () => undefined);
+  #places: (KeptResult | undefined)[] = Array.from({ length: PLACES_MIN }, () => undefined);
   size = 0;
 
   get(sequence: number): KeptResult | undefined {
-    const result = this.places[sequence % this.places.length];
+    const result = this.#places[sequence % this.#places.length];
     return result?.sequence === sequence ? result : undefined;
   }
 
   /** Adds a result. The window must not have one with the same sequence number yet. */
   add(result: KeptResult): void {
     assert(this.get(result.sequence) === undefined, "MS1: a number has one result");
-    while (this.places[result.sequence % this.places.length] !== undefined) this.grow();
-    this.places[result.sequence % this.places.length] = result;
+    while (this.#places[result.sequence % this.#places.length] !== undefined) this.#grow();
+    this.#places[result.sequence % this.#places.length] = result;
     this.size += 1;
   }
 
@@ -29,19 +29,19 @@ export class ResultWindow {
   take(sequence: number): KeptResult | undefined {
     const result = this.get(sequence);
     if (result === undefined) return undefined;
-    this.places[sequence % this.places.length] = undefined;
+    this.#places[sequence % this.#places.length] = undefined;
     this.size -= 1;
     return result;
   }
 
   /** Returns all results in the order of their sequence numbers. */
   list(): readonly KeptResult[] {
-    return this.places.filter((result) => result !== undefined).sort((left, right) => left.sequence - right.sequence);
+    return this.#places.filter((result) => result !== undefined).sort((left, right) => left.sequence - right.sequence);
   }
 
-  private grow(): void {
+  #grow(): void {
     const held = this.list();
-    this.places = Array.from({ length: 2 * this.places.length }, () => undefined);
+    this.#places = Array.from({ length: 2 * this.#places.length }, () => undefined);
     this.size = 0;
     for (const result of held) this.add(result);
   }

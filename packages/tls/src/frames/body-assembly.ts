@@ -10,11 +10,11 @@ const NO_BYTES = new Uint8Array(0);
  * twice the memory of the bytes in them.
  */
 export class BodyAssembly {
-  private readonly parts: Uint8Array[] = [];
-  private block: Uint8Array = NO_BYTES;
-  private blockBytes = 0;
+  readonly #parts: Uint8Array[] = [];
+  #block: Uint8Array = NO_BYTES;
+  #blockBytes = 0;
   /** The total size of the fragments that were copied into blocks. */
-  private copiedBytes = 0;
+  #copiedBytes = 0;
   byteLength = 0;
 
   /**
@@ -25,38 +25,38 @@ export class BodyAssembly {
     const { byteLength } = fragment;
     this.byteLength += byteLength;
     if (byteLength >= BLOCK_BYTES_MIN) {
-      this.endPart();
-      this.parts.push(keep(fragment));
+      this.#endPart();
+      this.#parts.push(keep(fragment));
       return;
     }
-    const fitting = fragment.subarray(0, this.block.byteLength - this.blockBytes);
-    this.append(fitting);
+    const fitting = fragment.subarray(0, this.#block.byteLength - this.#blockBytes);
+    this.#append(fitting);
     if (fitting.byteLength === byteLength) return;
-    this.endPart();
-    this.block = new Uint8Array(Math.min(Math.max(this.copiedBytes, BLOCK_BYTES_MIN), BLOCK_BYTES_MAX));
-    this.append(fragment.subarray(fitting.byteLength));
+    this.#endPart();
+    this.#block = new Uint8Array(Math.min(Math.max(this.#copiedBytes, BLOCK_BYTES_MIN), BLOCK_BYTES_MAX));
+    this.#append(fragment.subarray(fitting.byteLength));
   }
 
   /** Joins the fragments and returns the whole body. Call it only once, after the last fragment. */
   body(): Uint8Array {
-    this.endPart();
-    const parts = this.parts.splice(0);
+    this.#endPart();
+    const parts = this.#parts.splice(0);
     const body = concatBytes(parts);
     for (const part of parts) freeBytes(part);
     return body;
   }
 
-  private append(bytes: Uint8Array): void {
-    this.block.set(bytes, this.blockBytes);
-    this.blockBytes += bytes.byteLength;
-    this.copiedBytes += bytes.byteLength;
+  #append(bytes: Uint8Array): void {
+    this.#block.set(bytes, this.#blockBytes);
+    this.#blockBytes += bytes.byteLength;
+    this.#copiedBytes += bytes.byteLength;
   }
 
   /** Moves the filled part of the current block to `parts`. The rest of the block stays for later fragments. */
-  private endPart(): void {
-    if (this.blockBytes > 0) this.parts.push(this.block.subarray(0, this.blockBytes));
-    this.block = this.block.subarray(this.blockBytes);
-    this.blockBytes = 0;
+  #endPart(): void {
+    if (this.#blockBytes > 0) this.#parts.push(this.#block.subarray(0, this.#blockBytes));
+    this.#block = this.#block.subarray(this.#blockBytes);
+    this.#blockBytes = 0;
   }
 }
 

@@ -25,19 +25,19 @@ const NO_FIELD = -1;
  * returns its filled part, and later frames are written after that part.
  */
 export class FrameBuffer {
-  private readonly full: Uint8Array[] = [];
-  private slab: Uint8Array = NO_BYTES;
+  readonly #full: Uint8Array[] = [];
+  #slab: Uint8Array = NO_BYTES;
   /** The offset in the slab of the first byte that `take` has not returned yet. */
-  private firstByte = 0;
-  private endByte = 0;
-  private slabBytesNext = SLAB_BYTES_MIN;
+  #firstByte = 0;
+  #endByte = 0;
+  #slabBytesNext = SLAB_BYTES_MIN;
   byteLength = 0;
   /** Whether `expect` allocated the current slab for one long write. Such a slab is not used again after that write. */
-  private isForOneWrite = false;
+  #isForOneWrite = false;
 
   /** Length of what the next `take` would return. */
   get headByteLength(): number {
-    return this.full[0]?.byteLength ?? this.endByte - this.firstByte;
+    return this.#full[0]?.byteLength ?? this.#endByte - this.#firstByte;
   }
 
   /** Copies one frame: up to two varint fields, then the body. Returns its length with the length prefix. */
@@ -45,15 +45,15 @@ export class FrameBuffer {
     const fieldBytes = fieldByteLength(first) + fieldByteLength(second);
     const frameBytes = 1 + varintByteLength(id) + fieldBytes + body.byteLength;
     const totalBytes = varintByteLength(frameBytes) + frameBytes;
-    this.reserve(totalBytes);
-    const slab = this.slab;
-    let at = writeVarint(slab, this.endByte, frameBytes);
+    this.#reserve(totalBytes);
+    const slab = this.#slab;
+    let at = writeVarint(slab, this.#endByte, frameBytes);
     slab[at] = kind;
     at = writeVarint(slab, at + 1, id);
     if (first !== NO_FIELD) at = writeVarint(slab, at, first);
     if (second !== NO_FIELD) at = writeVarint(slab, at, second);
     slab.set(body, at);
-    this.endByte += totalBytes;
+    this.#endByte += totalBytes;
     this.byteLength += totalBytes;
     return totalBytes;
   }
@@ -62,16 +62,16 @@ export class FrameBuffer {
    * Allocates room for a long write in advance. Otherwise the buffer would grow in steps, and copy its bytes each time.
    */
   expect(byteLength: number): void {
-    const slabBytes = this.endByte - this.firstByte + byteLength;
+    const slabBytes = this.#endByte - this.#firstByte + byteLength;
     if (byteLength < FREED_BYTES_MIN || slabBytes > SLAB_BYTES_MAX) return;
-    if (this.endByte + byteLength <= this.slab.byteLength) return;
-    this.moveTo(new Uint8Array(slabBytes));
-    this.isForOneWrite = true;
+    if (this.#endByte + byteLength <= this.#slab.byteLength) return;
+    this.#moveTo(new Uint8Array(slabBytes));
+    this.#isForOneWrite = true;
   }
 
   /** Removes and returns the oldest frames, as many as go into one write to the link. The caller owns the bytes. */
   take(): Uint8Array | undefined {
-    const head = this.full.shift() ?? this.takeFilledPart();
+    const head = this.#full.shift() ?? this.#takeFilledPart();
     if (head !== undefined) this.byteLength -= head.byteLength;
     return head;
   }
@@ -81,58 +81,58 @@ export class FrameBuffer {
    * link should free the buffer after sending them.
    */
   isLastOfSlab({ byteLength, buffer }: Uint8Array): boolean {
-    return byteLength >= FREED_BYTES_MIN && buffer !== this.slab.buffer;
+    return byteLength >= FREED_BYTES_MIN && buffer !== this.#slab.buffer;
   }
 
   clear(): void {
-    this.full.length = 0;
-    this.useSlab(NO_BYTES);
+    this.#full.length = 0;
+    this.#useSlab(NO_BYTES);
     this.byteLength = 0;
   }
 
-  private reserve(byteLength: number): void {
-    if (this.endByte + byteLength <= this.slab.byteLength) return;
-    const open = this.slab.subarray(this.firstByte, this.endByte);
+  #reserve(byteLength: number): void {
+    if (this.#endByte + byteLength <= this.#slab.byteLength) return;
+    const open = this.#slab.subarray(this.#firstByte, this.#endByte);
     const neededBytes = open.byteLength + byteLength;
     if (open.byteLength > 0 && neededBytes > SLAB_BYTES_MAX) {
-      this.full.push(open);
-      this.useSlab(new Uint8Array(Math.max(byteLength, this.slabBytesNext)));
+      this.#full.push(open);
+      this.#useSlab(new Uint8Array(Math.max(byteLength, this.#slabBytesNext)));
       return;
     }
-    this.moveTo(new Uint8Array(Math.max(neededBytes, open.byteLength * 2, this.slabBytesNext)));
+    this.#moveTo(new Uint8Array(Math.max(neededBytes, open.byteLength * 2, this.#slabBytesNext)));
   }
 
   /** Switches to a new slab, and copies into it the frames that `take` has not returned yet. */
-  private moveTo(grown: Uint8Array): void {
-    const open = this.slab.subarray(this.firstByte, this.endByte);
+  #moveTo(grown: Uint8Array): void {
+    const open = this.#slab.subarray(this.#firstByte, this.#endByte);
     grown.set(open);
     const openBytes = open.byteLength;
     // The old slab can be freed if `take` never returned a part of it, because then nothing else refers to it.
-    if (this.firstByte === 0 && openBytes >= FREED_BYTES_MIN) freeBytes(this.slab);
-    this.useSlab(grown);
-    this.endByte = openBytes;
+    if (this.#firstByte === 0 && openBytes >= FREED_BYTES_MIN) freeBytes(this.#slab);
+    this.#useSlab(grown);
+    this.#endByte = openBytes;
   }
 
-  private takeFilledPart(): Uint8Array | undefined {
-    const filledBytes = this.endByte - this.firstByte;
+  #takeFilledPart(): Uint8Array | undefined {
+    const filledBytes = this.#endByte - this.#firstByte;
     if (filledBytes === 0) return undefined;
-    const part = this.slab.subarray(this.firstByte, this.endByte);
-    if (this.isForOneWrite) {
-      this.useSlab(NO_BYTES);
+    const part = this.#slab.subarray(this.#firstByte, this.#endByte);
+    if (this.#isForOneWrite) {
+      this.#useSlab(NO_BYTES);
       return part;
     }
-    this.firstByte = this.endByte;
-    this.slabBytesNext = slabBytesFor(filledBytes);
+    this.#firstByte = this.#endByte;
+    this.#slabBytesNext = slabBytesFor(filledBytes);
     // The next turn usually needs about as many bytes. If they do not fit here, a new slab saves copying them.
-    if (this.slab.byteLength - this.endByte < filledBytes) this.useSlab(NO_BYTES);
+    if (this.#slab.byteLength - this.#endByte < filledBytes) this.#useSlab(NO_BYTES);
     return part;
   }
 
-  private useSlab(slab: Uint8Array): void {
-    this.slab = slab;
-    this.isForOneWrite = false;
-    this.firstByte = 0;
-    this.endByte = 0;
+  #useSlab(slab: Uint8Array): void {
+    this.#slab = slab;
+    this.#isForOneWrite = false;
+    this.#firstByte = 0;
+    this.#endByte = 0;
   }
 }
 

@@ -48,35 +48,35 @@ const PART_BYTES_MIN = 4_096;
 const callBodies = new SlabAllocator(8_192);
 
 export class FrameDecoder {
-  private frameBytesMax: number;
-  private state: DecoderState = BETWEEN_FRAMES;
+  #frameBytesMax: number;
+  #state: DecoderState = BETWEEN_FRAMES;
   framesDecoded = 0;
   /**
    * Whether the frame that is being delivered arrived in pieces, and was joined in a buffer of its own. Its body can
    * then be kept without a copy.
    */
-  private isJoined = false;
-  private isChunkLasting = false;
-  private readonly cursor = new ByteCursor();
-  private readonly receive: FrameReceiver;
+  #isJoined = false;
+  #isChunkLasting = false;
+  readonly #cursor = new ByteCursor();
+  readonly #receive: FrameReceiver;
 
   constructor(frameBytesMax: number, receive: FrameReceiver) {
-    this.frameBytesMax = frameBytesMax;
-    this.receive = receive;
+    this.#frameBytesMax = frameBytesMax;
+    this.#receive = receive;
   }
 
   /** Changes the largest allowed frame, from the next frame on. The session raises it after the peer's hello. */
   setFrameBytesMax(frameBytesMax: number): void {
-    this.frameBytesMax = frameBytesMax;
+    this.#frameBytesMax = frameBytesMax;
   }
 
   get isMidFrame(): boolean {
-    return this.state.kind === "in_frame" || this.state.kind === "in_length";
+    return this.#state.kind === "in_frame" || this.#state.kind === "in_length";
   }
 
   /** Memory held for an incomplete frame. */
   get heldBytes(): number {
-    return this.state.kind === "in_frame" ? this.state.partBytes + this.state.buffer.byteLength : 0;
+    return this.#state.kind === "in_frame" ? this.#state.partBytes + this.#state.buffer.byteLength : 0;
   }
 
   /**
@@ -84,12 +84,12 @@ export class FrameDecoder {
    * received chunk, as is usual, it stays there.
    */
   keepMessage(body: Uint8Array): Uint8Array {
-    return this.mayStay(body) ? body : copyBytes(body);
+    return this.#mayStay(body) ? body : copyBytes(body);
   }
 
   /** Like `keepMessage`, for requests and responses. These are short-lived, so short ones can share a buffer. */
   keepCallBody(body: Uint8Array): Uint8Array {
-    if (this.mayStay(body)) return body;
+    if (this.#mayStay(body)) return body;
     const own = callBodies.take(body.byteLength);
     own.set(body);
     return own;
@@ -99,7 +99,7 @@ export class FrameDecoder {
    * Returns the body of the frame that is being delivered in memory that stays valid afterwards, copying it if needed.
    */
   keepBody(body: Uint8Array): Uint8Array {
-    return this.isJoined ? body : copyBytes(body);
+    return this.#isJoined ? body : copyBytes(body);
   }
 
   /**
@@ -109,68 +109,68 @@ export class FrameDecoder {
    * @param mayFree nothing else uses the buffer of the chunk, so the decoder may free it
    */
   push(chunk: Uint8Array, isLasting = false, mayFree = false): ProtocolViolation | undefined {
-    this.isChunkLasting = isLasting;
+    this.#isChunkLasting = isLasting;
     let offset = 0;
     while (offset < chunk.byteLength) {
-      const state = this.state;
+      const state = this.#state;
       if (state.kind === "failed") return state.fault;
       const next =
-        state.kind === "in_frame" ? this.continueFrame(state, chunk, offset) : this.beginFrame(chunk, offset);
-      if (typeof next !== "number") return this.fail(next);
+        state.kind === "in_frame" ? this.#continueFrame(state, chunk, offset) : this.#beginFrame(chunk, offset);
+      if (typeof next !== "number") return this.#fail(next);
       offset = next;
     }
-    const state = this.state;
+    const state = this.#state;
     if (mayFree && state.kind === "in_frame" && state.parts.at(-1)?.buffer === chunk.buffer) state.spent.push(chunk);
     return state.kind === "failed" ? state.fault : undefined;
   }
 
   /** A chunk with such a body is not freed either: `addPart` keeps a part of it only if that is half of it or more. */
-  private mayStay(body: Uint8Array): boolean {
-    return this.isJoined || (this.isChunkLasting && 2 * body.byteLength > body.buffer.byteLength);
+  #mayStay(body: Uint8Array): boolean {
+    return this.#isJoined || (this.#isChunkLasting && 2 * body.byteLength > body.buffer.byteLength);
   }
 
   /** Reads a length, and the frame if the chunk has all of it. Returns the offset after the bytes it used. */
-  private beginFrame(chunk: Uint8Array, offset: number): number | ProtocolViolation {
-    if (this.state.kind === "in_length") return this.continueLength(this.state.bytes, chunk, offset);
-    this.cursor.reset(chunk, offset, Math.min(chunk.byteLength, offset + LENGTH_BYTES_MAX));
-    const frameBytes = this.cursor.varint();
+  #beginFrame(chunk: Uint8Array, offset: number): number | ProtocolViolation {
+    if (this.#state.kind === "in_length") return this.#continueLength(this.#state.bytes, chunk, offset);
+    this.#cursor.reset(chunk, offset, Math.min(chunk.byteLength, offset + LENGTH_BYTES_MAX));
+    const frameBytes = this.#cursor.varint();
     if (frameBytes === VARINT_TRUNCATED) {
       if (chunk.byteLength - offset >= LENGTH_BYTES_MAX) return violation("frame length is malformed");
-      this.state = { kind: "in_length", bytes: Array.from(chunk.subarray(offset)) };
+      this.#state = { kind: "in_length", bytes: Array.from(chunk.subarray(offset)) };
       return chunk.byteLength;
     }
-    const fault = this.checkLength(frameBytes);
+    const fault = this.#checkLength(frameBytes);
     if (fault !== undefined) return fault;
-    const start = this.cursor.offset;
+    const start = this.#cursor.offset;
     const end = start + frameBytes;
-    if (end <= chunk.byteLength) return this.deliver(chunk, start, end, false) ?? end;
-    this.startPartial(frameBytes, chunk.subarray(start));
+    if (end <= chunk.byteLength) return this.#deliver(chunk, start, end, false) ?? end;
+    this.#startPartial(frameBytes, chunk.subarray(start));
     return chunk.byteLength;
   }
 
-  private continueLength(bytes: readonly number[], chunk: Uint8Array, offset: number): number | ProtocolViolation {
+  #continueLength(bytes: readonly number[], chunk: Uint8Array, offset: number): number | ProtocolViolation {
     const collected = [...bytes, chunk[offset] ?? 0];
-    this.cursor.reset(Uint8Array.from(collected));
-    const frameBytes = this.cursor.varint();
+    this.#cursor.reset(Uint8Array.from(collected));
+    const frameBytes = this.#cursor.varint();
     if (frameBytes === VARINT_TRUNCATED) {
       if (collected.length >= LENGTH_BYTES_MAX) return violation("frame length is malformed");
-      this.state = { kind: "in_length", bytes: collected };
+      this.#state = { kind: "in_length", bytes: collected };
       return offset + 1;
     }
-    const fault = this.checkLength(frameBytes);
+    const fault = this.#checkLength(frameBytes);
     if (fault !== undefined) return fault;
-    this.startPartial(frameBytes, chunk.subarray(0, 0));
+    this.#startPartial(frameBytes, chunk.subarray(0, 0));
     return offset + 1;
   }
 
-  private checkLength(frameBytes: number): ProtocolViolation | undefined {
+  #checkLength(frameBytes: number): ProtocolViolation | undefined {
     if (frameBytes < 0) return violation("frame length is malformed");
     if (frameBytes < FRAME_BYTES_MIN) return violation("frame is too short");
-    if (frameBytes > this.frameBytesMax) return violation("frame is too long");
+    if (frameBytes > this.#frameBytesMax) return violation("frame is too long");
     return undefined;
   }
 
-  private startPartial(frameBytes: number, arrived: Uint8Array): void {
+  #startPartial(frameBytes: number, arrived: Uint8Array): void {
     const state: PartialFrame = {
       kind: "in_frame",
       frameBytes,
@@ -180,16 +180,16 @@ export class FrameDecoder {
       buffer: NO_BYTES,
       filledBytes: 0,
     };
-    addPart(state, arrived, this.isChunkLasting);
-    this.state = state;
+    addPart(state, arrived, this.#isChunkLasting);
+    this.#state = state;
   }
 
-  private continueFrame(state: PartialFrame, chunk: Uint8Array, offset: number): number | ProtocolViolation {
+  #continueFrame(state: PartialFrame, chunk: Uint8Array, offset: number): number | ProtocolViolation {
     const missingBytes = state.frameBytes - state.partBytes - state.filledBytes;
     const end = Math.min(chunk.byteLength, offset + missingBytes);
     const part = chunk.subarray(offset, end);
     if (part.byteLength < missingBytes) {
-      addPart(state, part, this.isChunkLasting);
+      addPart(state, part, this.#isChunkLasting);
       return end;
     }
     const frame = new Uint8Array(state.frameBytes);
@@ -201,24 +201,24 @@ export class FrameDecoder {
     // The received chunks are freed explicitly. TLS delivers a new buffer for each 16 KiB, and left to the garbage
     // collector, these would cause a full collection after every 64 MiB.
     for (const spent of state.spent) freeBytes(spent, PART_BYTES_MIN);
-    return this.deliver(frame, 0, state.frameBytes, true) ?? end;
+    return this.#deliver(frame, 0, state.frameBytes, true) ?? end;
   }
 
-  private deliver(bytes: Uint8Array, start: number, end: number, isJoined: boolean): ProtocolViolation | undefined {
-    this.state = BETWEEN_FRAMES;
-    this.isJoined = isJoined;
+  #deliver(bytes: Uint8Array, start: number, end: number, isJoined: boolean): ProtocolViolation | undefined {
+    this.#state = BETWEEN_FRAMES;
+    this.#isJoined = isJoined;
     const kind = bytes[start] ?? 0;
     if (!isFrameKind(kind)) return violation("frame kind is unknown");
-    this.cursor.reset(bytes, start + 1, end);
-    const id = this.cursor.varint();
+    this.#cursor.reset(bytes, start + 1, end);
+    const id = this.#cursor.varint();
     if (id < 0) return violation("frame id is malformed");
     this.framesDecoded += 1;
-    const { offset } = this.cursor;
-    return this.receive(kind, id, new Uint8Array(bytes.buffer, bytes.byteOffset + offset, end - offset));
+    const { offset } = this.#cursor;
+    return this.#receive(kind, id, new Uint8Array(bytes.buffer, bytes.byteOffset + offset, end - offset));
   }
 
-  private fail(fault: ProtocolViolation): ProtocolViolation {
-    this.state = { kind: "failed", fault };
+  #fail(fault: ProtocolViolation): ProtocolViolation {
+    this.#state = { kind: "failed", fault };
     return fault;
   }
 }

@@ -12,8 +12,8 @@ interface SharedBudget {
  * own, whose bytes count against the shared one too.
  */
 export class ByteBudget {
-  private readonly limit: () => number;
-  private readonly shared: SharedBudget | undefined;
+  readonly #limit: () => number;
+  readonly #shared: SharedBudget | undefined;
   usedBytes = 0;
 
   /**
@@ -21,13 +21,13 @@ export class ByteBudget {
    * authenticates
    */
   constructor(bytesMax: () => number, shared?: SharedBudget) {
-    this.limit = bytesMax;
-    this.shared = shared;
+    this.#limit = bytesMax;
+    this.#shared = shared;
   }
 
   /** The bound at this moment. */
   get bytesMax(): number {
-    return this.limit();
+    return this.#limit();
   }
 
   /**
@@ -35,15 +35,15 @@ export class ByteBudget {
    * @param reserveBytes how far this call may exceed the limit
    */
   tryTake(byteLength: number, reserveBytes = 0): boolean {
-    if (this.usedBytes + byteLength > this.limit() + reserveBytes) return false;
-    if (this.shared?.budget.tryTake(byteLength, this.shared.reserveBytes()) === false) return false;
+    if (this.usedBytes + byteLength > this.#limit() + reserveBytes) return false;
+    if (this.#shared?.budget.tryTake(byteLength, this.#shared.reserveBytes()) === false) return false;
     this.usedBytes += byteLength;
     return true;
   }
 
   giveBack(byteLength: number): void {
     this.usedBytes -= byteLength;
-    this.shared?.budget.giveBack(byteLength);
+    this.#shared?.budget.giveBack(byteLength);
     assert(this.usedBytes >= 0, "no more bytes are given back than were taken");
   }
 }

@@ -33,62 +33,62 @@ type RequestState = ReceivingRequest | RunningRequest;
 const requestHandlerOf = (handlers: ProtocolHandlers): RequestHandler | undefined => handlers.onRequest;
 
 export class IncomingRequests {
-  private readonly context: ServingContext;
-  private readonly requests = new NumberMap<RequestState>();
-  private readonly deadlines: DeadlineTimer;
-  private lastId = 0;
-  private responseLane: OutgoingLane | undefined;
+  readonly #context: ServingContext;
+  readonly #requests = new NumberMap<RequestState>();
+  readonly #deadlines: DeadlineTimer;
+  #lastId = 0;
+  #responseLane: OutgoingLane | undefined;
 
   constructor(context: ServingContext) {
-    this.context = context;
-    this.deadlines = new DeadlineTimer(context.clock, (nowMs) => this.expire(nowMs));
+    this.#context = context;
+    this.#deadlines = new DeadlineTimer(context.clock, (nowMs) => this.#expire(nowMs));
   }
 
   get size(): number {
-    return this.requests.size;
+    return this.#requests.size;
   }
 
   onRequest(id: number, body: Uint8Array, isLast: boolean): ProtocolViolation | undefined {
-    if (id > this.lastId) {
-      this.lastId = id;
-      return this.begin(id, body, isLast);
+    if (id > this.#lastId) {
+      this.#lastId = id;
+      return this.#begin(id, body, isLast);
     }
-    const request = this.requests.get(id);
+    const request = this.#requests.get(id);
     // The request was refused or cancelled before its body was complete. Fragments that the peer had already sent are
     // ignored (TC9).
     if (request === undefined) return undefined;
     if (request.kind === "running") return violation("a fragment after the last one of its request");
-    return this.continue(id, request, body, isLast);
+    return this.#continue(id, request, body, isLast);
   }
 
   onCancel(id: number): ProtocolViolation | undefined {
-    if (id > this.lastId) return violation("a cancel of no request");
-    const request = this.requests.get(id);
-    if (request !== undefined) this.abandon(id, request, new AspenError("timeout", "the caller gave up"));
+    if (id > this.#lastId) return violation("a cancel of no request");
+    const request = this.#requests.get(id);
+    if (request !== undefined) this.#abandon(id, request, new AspenError("timeout", "the caller gave up"));
     return undefined;
   }
 
   endAll(error: AspenError): void {
-    this.deadlines.stop();
-    for (const [id, request] of this.requests.entries()) this.abandon(id, request, error);
+    this.#deadlines.stop();
+    for (const [id, request] of this.#requests.entries()) this.#abandon(id, request, error);
   }
 
-  private begin(id: number, body: Uint8Array, isLast: boolean): ProtocolViolation | undefined {
-    const { cursor, clock, limits } = this.context;
+  #begin(id: number, body: Uint8Array, isLast: boolean): ProtocolViolation | undefined {
+    const { cursor, clock, limits } = this.#context;
     cursor.reset(body);
     const protocolNumber = cursor.varint();
     const timeoutMs = cursor.varint();
     if (protocolNumber < 0 || timeoutMs < 0) return violation("a request's header is malformed");
     const fragment = cursor.rest();
-    const lookup = findHandler(this.context, protocolNumber, "request", requestHandlerOf);
+    const lookup = findHandler(this.#context, protocolNumber, "request", requestHandlerOf);
     if (lookup.kind === "violation") return lookup;
-    if (lookup.kind === "refused") return this.refuse(id, lookup.error);
-    if (this.requests.size >= limits.incomingRequestsMax) {
-      return this.refuse(id, queueFull("requests", limits.incomingRequestsMax));
+    if (lookup.kind === "refused") return this.#refuse(id, lookup.error);
+    if (this.#requests.size >= limits.incomingRequestsMax) {
+      return this.#refuse(id, queueFull("requests", limits.incomingRequestsMax));
     }
     const { protocol, handler } = lookup;
     const expiresAtMs = clock.nowMs() + timeoutMs;
-    this.deadlines.ensure(expiresAtMs);
+    this.#deadlines.ensure(expiresAtMs);
     if (!isLast) {
       const request: ReceivingRequest = {
         kind: "receiving",
@@ -97,48 +97,43 @@ export class IncomingRequests {
         expiresAtMs,
         assembly: new BodyAssembly(),
       };
-      this.requests.set(id, request);
-      return this.continue(id, request, fragment, isLast);
+      this.#requests.set(id, request);
+      return this.#continue(id, request, fragment, isLast);
     }
-    if (!this.context.incomingBytes.tryTake(fragment.byteLength)) return this.refuseBytes(id);
-    this.run(id, protocol, handler, expiresAtMs, this.context.keepCallBody(fragment));
+    if (!this.#context.incomingBytes.tryTake(fragment.byteLength)) return this.#refuseBytes(id);
+    this.#run(id, protocol, handler, expiresAtMs, this.#context.keepCallBody(fragment));
     return undefined;
   }
 
-  private continue(
-    id: number,
-    request: ReceivingRequest,
-    body: Uint8Array,
-    isLast: boolean,
-  ): ProtocolViolation | undefined {
-    const { limits, incomingBytes } = this.context;
+  #continue(id: number, request: ReceivingRequest, body: Uint8Array, isLast: boolean): ProtocolViolation | undefined {
+    const { limits, incomingBytes } = this.#context;
     if (request.assembly.byteLength + body.byteLength > limits.bodyBytesMax) {
       return violation("a request is too large");
     }
     if (!incomingBytes.tryTake(body.byteLength)) {
-      this.remove(id, request.assembly.byteLength);
-      return this.refuseBytes(id);
+      this.#remove(id, request.assembly.byteLength);
+      return this.#refuseBytes(id);
     }
-    request.assembly.add(body, this.context.keepBody);
-    if (isLast) this.run(id, request.protocol, request.handler, request.expiresAtMs, request.assembly.body());
+    request.assembly.add(body, this.#context.keepBody);
+    if (isLast) this.#run(id, request.protocol, request.handler, request.expiresAtMs, request.assembly.body());
     return undefined;
   }
 
-  private run(id: number, protocol: string, handler: RequestHandler, expiresAtMs: number, body: Uint8Array): void {
-    const request = new RunningRequest(id, protocol, expiresAtMs, this.context.peerId, body);
-    this.requests.set(id, request);
+  #run(id: number, protocol: string, handler: RequestHandler, expiresAtMs: number, body: Uint8Array): void {
+    const request = new RunningRequest(id, protocol, expiresAtMs, this.#context.peerId, body);
+    this.#requests.set(id, request);
     let answer: Promise<Uint8Array>;
     try {
       answer =
-        body.byteLength > this.context.limits.promptBodyBytesMax ? this.later(request, handler) : handler(request);
+        body.byteLength > this.#context.limits.promptBodyBytesMax ? this.#later(request, handler) : handler(request);
     } catch (error) {
-      this.fail(request, error);
+      this.#fail(request, error);
       return;
     }
     // A handler in JavaScript may return its bytes without a promise.
     Promise.resolve(answer).then(
-      (response) => this.respond(request, response),
-      (error: unknown) => this.fail(request, error),
+      (response) => this.#respond(request, response),
+      (error: unknown) => this.#fail(request, error),
     );
   }
 
@@ -146,75 +141,75 @@ export class IncomingRequests {
    * Calls the handler in the next turn of the event loop. Joining a large body and decoding it in the same turn would
    * block everything else for too long.
    */
-  private async later(request: RunningRequest, handler: RequestHandler): Promise<Uint8Array> {
-    await new Promise<void>((resolve) => this.context.clock.defer(resolve));
+  async #later(request: RunningRequest, handler: RequestHandler): Promise<Uint8Array> {
+    await new Promise<void>((resolve) => this.#context.clock.defer(resolve));
     if (request.isCancelled) throw new AspenError("timeout", "the caller gave up");
     return handler(request);
   }
 
-  private respond(request: RunningRequest, body: Uint8Array): void {
+  #respond(request: RunningRequest, body: Uint8Array): void {
     if (!isBytes(body)) {
-      this.fail(request, new TypeError("a request handler answers with bytes"));
+      this.#fail(request, new TypeError("a request handler answers with bytes"));
       return;
     }
     const { id } = request;
-    this.remove(id, request.bodyBytes);
+    this.#remove(id, request.bodyBytes);
     if (request.isCancelled) return;
-    const { limits, queue } = this.context;
+    const { limits, queue } = this.#context;
     if (body.byteLength > limits.bodyBytesMax) {
-      this.refuse(id, tooLarge("a response", body.byteLength, limits.bodyBytesMax));
+      this.#refuse(id, tooLarge("a response", body.byteLength, limits.bodyBytesMax));
     } else if (!queue.hasRoom(body.byteLength)) {
-      this.refuse(id, queueFull("bytes queued", limits.outgoingBytesMax));
+      this.#refuse(id, queueFull("bytes queued", limits.outgoingBytesMax));
     } else if (body.byteLength <= limits.fragmentBytesMax) {
       queue.write(FRAME_KINDS.response, id, body);
     } else {
       // Medium-sized responses share one lane (queue of fragments), so they are sent one after the other (TQ3). If
       // their fragments were interleaved, all would complete at the very end, and the caller would be idle until then.
       const isShort = body.byteLength <= limits.promptBodyBytesMax;
-      const lane = isShort ? (this.responseLane ??= queue.openLane()) : queue.openLane();
+      const lane = isShort ? (this.#responseLane ??= queue.openLane()) : queue.openLane();
       const lasting = isOwnProtocol(request.protocol) ? body : copyBytes(body);
       lane.push({ partKind: FRAME_KINDS.responsePart, finalKind: FRAME_KINDS.response, id, body: lasting });
     }
   }
 
-  private fail(request: RunningRequest, error: unknown): void {
-    this.remove(request.id, request.bodyBytes);
-    const answer = errorOfHandler(error, this.context.logger, request.protocol);
-    if (!request.isCancelled) this.refuse(request.id, answer);
+  #fail(request: RunningRequest, error: unknown): void {
+    this.#remove(request.id, request.bodyBytes);
+    const answer = errorOfHandler(error, this.#context.logger, request.protocol);
+    if (!request.isCancelled) this.#refuse(request.id, answer);
   }
 
-  private expire(nowMs: number): number | undefined {
+  #expire(nowMs: number): number | undefined {
     let nextMs: number | undefined;
-    for (const [id, request] of this.requests.entries()) {
+    for (const [id, request] of this.#requests.entries()) {
       if (request.kind === "running" && request.isCancelled) continue;
-      if (request.expiresAtMs <= nowMs) this.abandon(id, request, deadlinePassed());
+      if (request.expiresAtMs <= nowMs) this.#abandon(id, request, deadlinePassed());
       else if (nextMs === undefined || request.expiresAtMs < nextMs) nextMs = request.expiresAtMs;
     }
     return nextMs;
   }
 
   /** A handler that still runs keeps counting against `incomingRequestsMax` until it returns (TC6). */
-  private abandon(id: number, request: RequestState, error: AspenError): void {
+  #abandon(id: number, request: RequestState, error: AspenError): void {
     if (request.kind === "running") request.cancel(error);
-    else this.remove(id, request.assembly.byteLength);
+    else this.#remove(id, request.assembly.byteLength);
   }
 
-  private remove(id: number, bodyBytes: number): void {
-    this.requests.delete(id);
-    this.context.incomingBytes.giveBack(bodyBytes);
+  #remove(id: number, bodyBytes: number): void {
+    this.#requests.delete(id);
+    this.#context.incomingBytes.giveBack(bodyBytes);
   }
 
-  private refuseBytes(id: number): undefined {
-    const { limits, incomingBytes } = this.context;
+  #refuseBytes(id: number): undefined {
+    const { limits, incomingBytes } = this.#context;
     const isLimitedByGate = incomingBytes.bytesMax < limits.incomingBytesMax;
-    return this.refuse(
+    return this.#refuse(
       id,
       isLimitedByGate ? bytesUnauthorized() : queueFull("bytes received", limits.incomingBytesMax),
     );
   }
 
-  private refuse(id: number, error: AspenError): undefined {
-    this.context.queue.writeControl(FRAME_KINDS.error, id, encodeWireError(error));
+  #refuse(id: number, error: AspenError): undefined {
+    this.#context.queue.writeControl(FRAME_KINDS.error, id, encodeWireError(error));
     return undefined;
   }
 }
@@ -232,8 +227,8 @@ class RunningRequest implements IncomingRequest {
   readonly body: Uint8Array;
   /** The length of the body on arrival. The handler may transfer the body to a thread, which empties it here. */
   readonly bodyBytes: number;
-  private controller: AbortController | undefined;
-  private cancelledWith: AspenError | undefined;
+  #controller: AbortController | undefined;
+  #cancelledWith: AspenError | undefined;
 
   constructor(id: number, protocol: string, expiresAtMs: number, peerId: PeerId, body: Uint8Array) {
     this.id = id;
@@ -245,20 +240,20 @@ class RunningRequest implements IncomingRequest {
   }
 
   get signal(): AbortSignal {
-    if (this.controller === undefined) {
-      this.controller = new AbortController();
-      if (this.cancelledWith !== undefined) this.controller.abort(this.cancelledWith);
+    if (this.#controller === undefined) {
+      this.#controller = new AbortController();
+      if (this.#cancelledWith !== undefined) this.#controller.abort(this.#cancelledWith);
     }
-    return this.controller.signal;
+    return this.#controller.signal;
   }
 
   get isCancelled(): boolean {
-    return this.cancelledWith !== undefined;
+    return this.#cancelledWith !== undefined;
   }
 
   cancel(error: AspenError): void {
-    if (this.cancelledWith !== undefined) return;
-    this.cancelledWith = error;
-    this.controller?.abort(error);
+    if (this.#cancelledWith !== undefined) return;
+    this.#cancelledWith = error;
+    this.#controller?.abort(error);
   }
 }

@@ -22,18 +22,18 @@ type LivenessLimits = Pick<TransportLimits, "sessionTickMs" | "pingAfterMs" | "s
 
 export class Liveness {
   isRelaxed = false;
-  private readonly limits: LivenessLimits;
-  private hasReceived = true;
+  readonly #limits: LivenessLimits;
+  #hasReceived = true;
   silentTicks = 0;
   /** How long the peer had been silent when this side began to ping it. It is `undefined` while no ping is due. */
-  private pingingFromMs: number | undefined;
+  #pingingFromMs: number | undefined;
 
   constructor(limits: LivenessLimits) {
-    this.limits = limits;
+    this.#limits = limits;
   }
 
   onReceived(): void {
-    this.hasReceived = true;
+    this.#hasReceived = true;
   }
 
   /**
@@ -42,16 +42,16 @@ export class Liveness {
    * pings
    */
   tick(isUrgent: boolean): "alive" | "ping" | "gone" {
-    const { sessionTickMs, pingAfterMs, silenceMaxMs } = this.limits;
-    this.silentTicks = this.hasReceived ? 0 : this.silentTicks + 1;
-    if (this.hasReceived) this.pingingFromMs = undefined;
-    this.hasReceived = false;
+    const { sessionTickMs, pingAfterMs, silenceMaxMs } = this.#limits;
+    this.silentTicks = this.#hasReceived ? 0 : this.silentTicks + 1;
+    if (this.#hasReceived) this.#pingingFromMs = undefined;
+    this.#hasReceived = false;
     const silentMs = this.silentTicks * sessionTickMs;
-    if (silentMs >= pingAfterMs && this.pingingFromMs === undefined) {
-      if (!this.isRelaxed) this.pingingFromMs = pingAfterMs;
-      else if (isUrgent || silentMs >= pingAfterMs * RELAXED_SHARE) this.pingingFromMs = silentMs;
+    if (silentMs >= pingAfterMs && this.#pingingFromMs === undefined) {
+      if (!this.isRelaxed) this.#pingingFromMs = pingAfterMs;
+      else if (isUrgent || silentMs >= pingAfterMs * RELAXED_SHARE) this.#pingingFromMs = silentMs;
     }
-    if (this.pingingFromMs === undefined) return "alive";
-    return silentMs - this.pingingFromMs >= silenceMaxMs - pingAfterMs ? "gone" : "ping";
+    if (this.#pingingFromMs === undefined) return "alive";
+    return silentMs - this.#pingingFromMs >= silenceMaxMs - pingAfterMs ? "gone" : "ping";
   }
 }

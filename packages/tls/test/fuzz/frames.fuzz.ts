@@ -76,7 +76,7 @@ export const target = defineTarget<Decoding>({
     {
       name: "a length that is not compared with its maximum",
       file: "packages/tls/src/frames/frame-decoder.ts",
-      find: 'if (frameBytes > this.frameBytesMax) return violation("frame is too long");',
+      find: 'if (frameBytes > this.#frameBytesMax) return violation("frame is too long");',
       replace: "",
     },
     {

@@ -29,15 +29,15 @@ export const CANARIES: readonly SimulationCanary[] = [
     name: "vote-not-persisted",
     why: "a restarted node votes a second time in a term",
     file: `${CORE}/raft.ts`,
-    find: "this.writes.setHardState(this.hardState);",
+    find: "this.writes.setHardState(this.#hardState);",
     replace: "this.writes.setHardState({ term, vote: undefined });",
   },
   {
     name: "vote-sent-before-durable",
     why: "a vote is sent before it is durable",
     file: `${CORE}/log/write-queue.ts`,
-    find: "if (this.hardState !== undefined) return this.sequence + 1;\n    return this.hardStateSequence",
-    replace: "if (this.hardState !== undefined) return 0;\n    return this.hardStateSequence",
+    find: "if (this.#hardState !== undefined) return this.#sequence + 1;\n    return this.#hardStateSequence",
+    replace: "if (this.#hardState !== undefined) return 0;\n    return this.#hardStateSequence",
   },
   {
     name: "vote-for-shorter-log",
@@ -71,7 +71,7 @@ export const CANARIES: readonly SimulationCanary[] = [
     name: "unsynced-append-acknowledged",
     why: "a follower acknowledges entries before they are durable",
     file: `${CORE}/log/write-queue.ts`,
-    find: "if (this.isDirty) return this.sequence + 1;",
+    find: "if (this.isDirty) return this.#sequence + 1;",
     replace: "if (this.isDirty) return 0;",
   },
   {
@@ -212,8 +212,8 @@ export const CANARIES: readonly SimulationCanary[] = [
     name: "queue-without-room",
     why: "the queue for a peer has no room for large messages",
     file: "packages/tls/src/frames/outgoing-queue.ts",
-    find: "this.queuedBytes + byteLength <= this.limits.outgoingBytesMax;",
-    replace: "this.queuedBytes + byteLength <= this.limits.outgoingBytesMax / 1_000;",
+    find: "this.queuedBytes + byteLength <= this.#limits.outgoingBytesMax;",
+    replace: "this.queuedBytes + byteLength <= this.#limits.outgoingBytesMax / 1_000;",
   },
   {
     name: "writes-wait-without-bound",

@@ -29,7 +29,7 @@ export const STORED_STATE_CANARIES: readonly (Canary & { readonly why: string })
     name: "cached-entry-outlives-a-flush",
     why: "a read returns an entry that the cache had before a flush has changed it in the file",
     file: `${SQLITE}/memtable/memtable.ts`,
-    find: "this.cache?.put(entry);",
+    find: "this.#cache?.put(entry);",
     replace: "",
   },
   {

@@ -10,16 +10,16 @@ export type LogReader = Pick<LogStore, "read">;
  * stay here until the step's effects hand them to the store.
  */
 export class RaftLog {
-  private readonly reader: LogReader;
-  private terms: TermRuns;
+  readonly #reader: LogReader;
+  #terms: TermRuns;
   /** Entries that the store does not have yet, contiguous up to `last`. */
-  private fresh: LogEntry[] = [];
+  #fresh: LogEntry[] = [];
   purged: LogId;
   last: LogId;
 
   constructor(reader: LogReader, state: LogState, runs: readonly TermRun[]) {
-    this.reader = reader;
-    this.terms = new TermRuns(state.purged.index, runs, state.last.index);
+    this.#reader = reader;
+    this.#terms = new TermRuns(state.purged.index, runs, state.last.index);
     this.purged = state.purged;
     this.last = state.last;
   }
@@ -31,7 +31,7 @@ export class RaftLog {
     if (index === this.last.index) return this.last.term;
     if (index === this.purged.index) return this.purged.term;
     if (index < this.purged.index || index > this.last.index) return undefined;
-    return this.terms.termAt(index);
+    return this.#terms.termAt(index);
   }
 
   logIdAt(index: LogIndex): LogId {
@@ -51,8 +51,8 @@ export class RaftLog {
   appendEntry(entry: LogEntry): LogId {
     assert(entry.index === this.last.index + 1, "entries are contiguous");
     assert(entry.term >= this.last.term, "terms in a log never decrease");
-    this.terms.push(entry.term, entry.index);
-    this.fresh.push(entry);
+    this.#terms.push(entry.term, entry.index);
+    this.#fresh.push(entry);
     this.last = { term: entry.term, index: entry.index };
     return this.last;
   }
@@ -61,30 +61,30 @@ export class RaftLog {
     assert(from > this.purged.index, "what is purged cannot be truncated");
     assert(from <= this.last.index, "only what is there can be truncated");
     this.last = this.logIdAt(from - 1);
-    this.terms.truncateFrom(from);
-    this.fresh = this.fresh.filter((entry) => entry.index < from);
+    this.#terms.truncateFrom(from);
+    this.#fresh = this.#fresh.filter((entry) => entry.index < from);
   }
 
   purge(through: LogIndex): LogId {
     const logId = this.logIdAt(through);
-    assert(this.fresh.length === 0 || (this.fresh[0]?.index ?? 0) > through, "only what the store holds is purged");
-    this.terms.purgeThrough(through);
+    assert(this.#fresh.length === 0 || (this.#fresh[0]?.index ?? 0) > through, "only what the store holds is purged");
+    this.#terms.purgeThrough(through);
     this.purged = logId;
     return logId;
   }
 
   /** Empties the log, because a snapshot that ends at `to` has replaced it. */
   reset(to: LogId): void {
-    this.terms = new TermRuns(to.index);
-    this.fresh = [];
+    this.#terms = new TermRuns(to.index);
+    this.#fresh = [];
     this.purged = to;
     this.last = to;
   }
 
   /** Returns the entries that were appended since the last call, which the caller hands to the log store. */
   takeFresh(): readonly LogEntry[] {
-    const fresh = this.fresh;
-    this.fresh = [];
+    const fresh = this.#fresh;
+    this.#fresh = [];
     return fresh;
   }
 
@@ -96,11 +96,11 @@ export class RaftLog {
     const from = previousIndex + 1;
     const to = Math.min(this.last.index, previousIndex + entriesMax) + 1;
     if (from >= to) return { kind: "entries", entries: [] };
-    const freshStart = this.fresh[0]?.index ?? this.last.index + 1;
+    const freshStart = this.#fresh[0]?.index ?? this.last.index + 1;
     if (from >= freshStart) {
-      return { kind: "entries", entries: boundedByBytes(this.fresh, from - freshStart, to - freshStart, bytesMax) };
+      return { kind: "entries", entries: boundedByBytes(this.#fresh, from - freshStart, to - freshStart, bytesMax) };
     }
-    return this.reader.read(from, Math.min(to, freshStart), bytesMax);
+    return this.#reader.read(from, Math.min(to, freshStart), bytesMax);
   }
 
   /**
@@ -111,7 +111,7 @@ export class RaftLog {
   lastPossibleMatch(logId: LogId): LogId {
     let index = Math.min(logId.index, this.last.index);
     while (index > this.purged.index) {
-      const term = this.terms.termAt(index);
+      const term = this.#terms.termAt(index);
       if (term !== undefined && term <= logId.term) return { term, index };
       index -= 1;
     }

@@ -37,37 +37,37 @@ export interface ApplierDeps<Result> {
  * follows from how long the last one took (RS4).
  */
 export class Applier<Result> {
-  private readonly deps: ApplierDeps<Result>;
+  readonly #deps: ApplierDeps<Result>;
   /** The last index that the core has asked to be applied. That entry is committed, and durable in the log. */
   through: LogIndex;
-  private sliceEntries = 1;
-  private isStopped = false;
+  #sliceEntries = 1;
+  #isStopped = false;
   /** Resolves when the state machine is free for the next task. */
-  private tail: Promise<void> = Promise.resolve();
-  private isRunning = false;
+  #tail: Promise<void> = Promise.resolve();
+  #isRunning = false;
   /**
    * The applied index at which damage has stopped the state machine. Applying resumes when a snapshot changes that
    * index.
    */
-  private stuckAt: LogIndex | undefined;
-  private isPaused = false;
+  #stuckAt: LogIndex | undefined;
+  #isPaused = false;
 
   constructor(deps: ApplierDeps<Result>) {
-    this.deps = deps;
+    this.#deps = deps;
     this.through = deps.stateMachine.appliedState.lastApplied.index;
   }
 
   get applied(): LogIndex {
-    return this.deps.stateMachine.appliedState.lastApplied.index;
+    return this.#deps.stateMachine.appliedState.lastApplied.index;
   }
 
   get isStuck(): boolean {
-    return this.isPaused || (this.stuckAt !== undefined && this.stuckAt === this.applied) || this.isBehindLog;
+    return this.#isPaused || (this.#stuckAt !== undefined && this.#stuckAt === this.applied) || this.isBehindLog;
   }
 
   /** Whether the state is damaged and ends before the log starts, so that only a snapshot can repair it (RS6). */
   get isBehindLog(): boolean {
-    return this.deps.stateMachine.damage !== undefined && this.applied < this.deps.logStore.state.purged.index;
+    return this.#deps.stateMachine.damage !== undefined && this.applied < this.#deps.logStore.state.purged.index;
   }
 
   /**
@@ -75,14 +75,14 @@ export class Applier<Result> {
    * point: the core counts that point as applied, and takes the membership only from a later snapshot.
    */
   get neededIndex(): LogIndex {
-    return this.isBehindLog ? this.deps.logStore.state.purged.index + 1 : this.applied;
+    return this.isBehindLog ? this.#deps.logStore.state.purged.index + 1 : this.applied;
   }
 
   /** Resolves when no entry is being applied. No more are applied until `resume`. */
   pause(): Promise<void> {
-    this.isPaused = true;
-    this.deps.onStuck();
-    return this.tail;
+    this.#isPaused = true;
+    this.#deps.onStuck();
+    return this.#tail;
   }
 
   /**
@@ -90,22 +90,22 @@ export class Applier<Result> {
    * replaced.
    */
   resume(): void {
-    this.isPaused = false;
-    this.stuckAt = undefined;
+    this.#isPaused = false;
+    this.#stuckAt = undefined;
     this.applyThrough(this.through);
   }
 
   applyThrough(index: LogIndex): void {
     this.through = Math.max(this.through, index);
-    if (this.isRunning || this.isStopped || this.isStuck) return;
-    this.isRunning = true;
-    this.tail = this.tail.then(this.run);
+    if (this.#isRunning || this.#isStopped || this.isStuck) return;
+    this.#isRunning = true;
+    this.#tail = this.#tail.then(this.#run);
   }
 
   /** Runs `task` while no entry is applied: for installing a snapshot. */
   exclusive<Value>(task: () => Promise<Value>): Promise<Value> {
-    const result = this.tail.then(task);
-    this.tail = result.then(
+    const result = this.#tail.then(task);
+    this.#tail = result.then(
       () => {},
       () => {},
     );
@@ -113,15 +113,15 @@ export class Applier<Result> {
   }
 
   async stop(): Promise<void> {
-    this.isStopped = true;
-    await this.tail;
+    this.#isStopped = true;
+    await this.#tail;
   }
 
-  private readonly run = async (): Promise<void> => {
-    const { stateMachine, clock, refusals } = this.deps;
+  readonly #run = async (): Promise<void> => {
+    const { stateMachine, clock, refusals } = this.#deps;
     try {
-      for (let { applied } = this; !this.isStopped && !this.isPaused && applied < this.through;) {
-        let entries = this.readSlice(applied);
+      for (let { applied } = this; !this.#isStopped && !this.#isPaused && applied < this.through;) {
+        let entries = this.#readSlice(applied);
         if (entries === undefined) return;
         const startMs = clock.nowMs();
         let outcome = await stateMachine.apply(entries);
@@ -129,35 +129,35 @@ export class Applier<Result> {
         if (refusable && refusals?.isAllowed(refusable.index) === true) {
           await refusable.prepare();
           entries = entries.slice(0, refusable.index - applied);
-          outcome = await this.applyWithout(refusable.index, entries);
+          outcome = await this.#applyWithout(refusable.index, entries);
         }
-        if (!this.noteOutcome(entries, outcome, clock.nowMs() - startMs)) return;
+        if (!this.#noteOutcome(entries, outcome, clock.nowMs() - startMs)) return;
         applied = this.applied;
-        this.deps.onApplied(applied);
+        this.#deps.onApplied(applied);
         if (applied < this.through) await new Promise<void>((resolve) => clock.defer(resolve));
       }
     } catch (cause) {
-      this.fail({ code: "io_failed", message: "the state machine failed unexpectedly", cause });
+      this.#fail({ code: "io_failed", message: "the state machine failed unexpectedly", cause });
     } finally {
-      this.isRunning = false;
+      this.#isRunning = false;
     }
   };
 
   /** @returns whether the entries were applied */
-  private noteOutcome(entries: readonly LogEntry[], outcome: ApplyOutcome<Result>, durationMs: number): boolean {
+  #noteOutcome(entries: readonly LogEntry[], outcome: ApplyOutcome<Result>, durationMs: number): boolean {
     if (outcome.kind === "fault") {
-      this.fail(outcome.fault);
+      this.#fail(outcome.fault);
       return false;
     }
     if (outcome.kind === "damaged") {
-      this.stuckAt = this.applied;
-      this.deps.onStuck();
+      this.#stuckAt = this.applied;
+      this.#deps.onStuck();
       return false;
     }
-    this.deps.latency.record(durationMs);
-    this.adaptSlice(entries.length, durationMs);
+    this.#deps.latency.record(durationMs);
+    this.#adaptSlice(entries.length, durationMs);
     assert(outcome.results.length === entries.length, "the state machine returns a result for every entry");
-    this.deps.onResults(entries, outcome.results);
+    this.#deps.onResults(entries, outcome.results);
     return true;
   }
 
@@ -165,8 +165,8 @@ export class Applier<Result> {
    * Applies the entries with a blank one in place of the refused entry at `index`. The refusal is reported only when
    * the state is durable beyond that entry, because a restart would otherwise apply it after all.
    */
-  private async applyWithout(index: LogIndex, entries: readonly LogEntry[]): Promise<ApplyOutcome<Result>> {
-    const { stateMachine, refusals } = this.deps;
+  async #applyWithout(index: LogIndex, entries: readonly LogEntry[]): Promise<ApplyOutcome<Result>> {
+    const { stateMachine, refusals } = this.#deps;
     const outcome = await stateMachine.apply(
       entries.map((entry) => (entry.index === index ? { ...entry, payload: { kind: "blank" } } : entry)),
     );
@@ -180,36 +180,36 @@ export class Applier<Result> {
     return outcome;
   }
 
-  private readSlice(applied: LogIndex): readonly LogEntry[] | undefined {
+  #readSlice(applied: LogIndex): readonly LogEntry[] | undefined {
     const from = applied + 1;
-    const sliceEntries = globalThis.aspenFaultPoint?.("raft/apply-one-entry") === true ? 1 : this.sliceEntries;
+    const sliceEntries = globalThis.aspenFaultPoint?.("raft/apply-one-entry") === true ? 1 : this.#sliceEntries;
     const to = Math.min(this.through, applied + sliceEntries) + 1;
-    const outcome = this.deps.logStore.read(from, to, limits.applyBytesMax);
+    const outcome = this.#deps.logStore.read(from, to, limits.applyBytesMax);
     switch (outcome.kind) {
       case "entries":
         return outcome.entries;
       case "purged":
-        this.fail({ code: "corrupt", message: `the log was purged before entry ${from} was applied` });
+        this.#fail({ code: "corrupt", message: `the log was purged before entry ${from} was applied` });
         return undefined;
       case "fault":
-        this.fail(outcome.fault);
+        this.#fail(outcome.fault);
         return undefined;
     }
   }
 
-  private adaptSlice(entryCount: number, durationMs: number): void {
+  #adaptSlice(entryCount: number, durationMs: number): void {
     if (durationMs > limits.applySliceMs) {
       // Shrink the slice in proportion to the measured time. Halving it would adapt too slowly, as one command may take
       // a second.
-      this.sliceEntries = Math.max(1, Math.floor((entryCount * limits.applySliceMs) / durationMs));
-    } else if (entryCount >= this.sliceEntries && durationMs < limits.applySliceMs / 2) {
-      this.sliceEntries = Math.min(limits.applyEntriesMax, this.sliceEntries * 2);
+      this.#sliceEntries = Math.max(1, Math.floor((entryCount * limits.applySliceMs) / durationMs));
+    } else if (entryCount >= this.#sliceEntries && durationMs < limits.applySliceMs / 2) {
+      this.#sliceEntries = Math.min(limits.applyEntriesMax, this.#sliceEntries * 2);
     }
   }
 
-  private fail(fault: StorageFault): void {
-    if (this.isStopped) return;
-    this.isStopped = true;
-    this.deps.onFault(fault);
+  #fail(fault: StorageFault): void {
+    if (this.#isStopped) return;
+    this.#isStopped = true;
+    this.#deps.onFault(fault);
   }
 }

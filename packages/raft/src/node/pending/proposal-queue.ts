@@ -56,52 +56,52 @@ const PART_MS = 0.9;
  * web server, would wait in vain. A lone node collects pipelined commands too, until they are more work than a sync.
  */
 export class ProposalQueue {
-  private readonly clock: Clock;
-  private readonly onDue: () => void;
-  private readonly slowSyncMs: () => number;
-  private waiting: WaitingCommand[] = [];
-  private waitingBytes = 0;
+  readonly #clock: Clock;
+  readonly #onDue: () => void;
+  readonly #slowSyncMs: () => number;
+  #waiting: WaitingCommand[] = [];
+  #waitingBytes = 0;
   /**
    * The arrival times of the first and the latest part of a client's concurrent writes. It is `undefined` unless the
    * newest waiting command is such a part, after which more may follow.
    */
-  private parts: { readonly firstMs: number; readonly latestMs: number } | undefined;
+  #parts: { readonly firstMs: number; readonly latestMs: number } | undefined;
   /** How many writes of the log have started since the last pipelined command has arrived. */
-  private writesSincePipelined = Number.POSITIVE_INFINITY;
+  #writesSincePipelined = Number.POSITIVE_INFINITY;
   /**
    * These four fields describe the newest write: its last entry, its number of commands, and when it started and was
    * applied.
    */
-  private lastIndex: LogIndex = 0;
-  private count = 0;
-  private startMs = Number.NEGATIVE_INFINITY;
-  private appliedMs: number | undefined;
+  #lastIndex: LogIndex = 0;
+  #count = 0;
+  #startMs = Number.NEGATIVE_INFINITY;
+  #appliedMs: number | undefined;
   /** How many commands will be waiting once every caller of the newest write has sent its next one. */
-  private expectedCount = 0;
+  #expectedCount = 0;
   /** How many callers of the last applied write have not sent a command since, and until when they are prompt. */
-  private absentCount = 0;
-  private promptUntilMs = 0;
+  #absentCount = 0;
+  #promptUntilMs = 0;
   /**
    * The number of consecutive log writes after which all callers sent their next command soon (see `PROMPT_SHARE`).
    * A high number shows that waiting for them is worthwhile.
    */
-  private promptWrites = 0;
-  private appliedIndex: LogIndex = 0;
-  private timerMs = Number.POSITIVE_INFINITY;
-  private cancelTimer: CancelTimer = () => {};
+  #promptWrites = 0;
+  #appliedIndex: LogIndex = 0;
+  #timerMs = Number.POSITIVE_INFINITY;
+  #cancelTimer: CancelTimer = () => {};
 
   /**
    * @param onDue called by a timer when the waiting commands are due, so that the node takes a step and calls `take`
    * @param slowSyncMs returns how long a sync takes if the disk is slow, and 0 if it is fast
    */
   constructor(clock: Clock, onDue: () => void, slowSyncMs: () => number) {
-    this.clock = clock;
-    this.onDue = onDue;
-    this.slowSyncMs = slowSyncMs;
+    this.#clock = clock;
+    this.#onDue = onDue;
+    this.#slowSyncMs = slowSyncMs;
   }
 
   get isEmpty(): boolean {
-    return this.waiting.length === 0;
+    return this.#waiting.length === 0;
   }
 
   /**
@@ -110,18 +110,18 @@ export class ProposalQueue {
    * pipelined command counts only if the unapplied ones are more work than a sync.
    */
   get isPipelining(): boolean {
-    return this.writesSincePipelined <= 2;
+    return this.#writesSincePipelined <= 2;
   }
 
   push(token: Token, command: Uint8Array | RefusableCommand): void {
-    const nowMs = this.clock.nowMs();
+    const nowMs = this.#clock.nowMs();
     const isPipelined = "seal" in command && command.isPipelined === true;
-    const unappliedCount = Math.max(0, this.lastIndex - this.appliedIndex) + this.waiting.length + 1;
-    if (isPipelined && unappliedCount * PART_MS >= this.slowSyncMs()) this.writesSincePipelined = 0;
-    this.parts = isPipelined ? { firstMs: this.parts?.firstMs ?? nowMs, latestMs: nowMs } : undefined;
-    if (nowMs <= this.promptUntilMs) this.absentCount -= 1;
-    this.waiting.push({ token, command });
-    this.waitingBytes += command.byteLength;
+    const unappliedCount = Math.max(0, this.#lastIndex - this.#appliedIndex) + this.#waiting.length + 1;
+    if (isPipelined && unappliedCount * PART_MS >= this.#slowSyncMs()) this.#writesSincePipelined = 0;
+    this.#parts = isPipelined ? { firstMs: this.#parts?.firstMs ?? nowMs, latestMs: nowMs } : undefined;
+    if (nowMs <= this.#promptUntilMs) this.#absentCount -= 1;
+    this.#waiting.push({ token, command });
+    this.#waitingBytes += command.byteLength;
   }
 
   /**
@@ -131,18 +131,18 @@ export class ProposalQueue {
    */
   take(applied: LogIndex, isAlone: boolean, onRefused: (token: Token, error: AspenError) => void): readonly Proposal[] {
     if (this.isEmpty) return [];
-    const nowMs = this.clock.nowMs();
-    const dueMs = this.dueMs(applied, isAlone);
+    const nowMs = this.#clock.nowMs();
+    const dueMs = this.#dueMs(applied, isAlone);
     if (nowMs < dueMs) {
-      this.wakeAt(dueMs, nowMs);
+      this.#wakeAt(dueMs, nowMs);
       return [];
     }
-    this.writesSincePipelined += 1;
-    this.startMs = nowMs;
-    this.appliedMs = undefined;
-    this.count = this.waiting.length;
-    this.expectedCount = 0;
-    const taken = this.waiting;
+    this.#writesSincePipelined += 1;
+    this.#startMs = nowMs;
+    this.#appliedMs = undefined;
+    this.#count = this.#waiting.length;
+    this.#expectedCount = 0;
+    const taken = this.#waiting;
     this.clear();
     const proposals: Proposal[] = [];
     for (const { token, command } of taken) {
@@ -154,56 +154,56 @@ export class ProposalQueue {
   }
 
   notePlaced(index: LogIndex): void {
-    this.lastIndex = index;
+    this.#lastIndex = index;
   }
 
   noteApplied(index: LogIndex): void {
-    this.appliedIndex = index;
-    if (index < this.lastIndex || this.appliedMs !== undefined) return;
-    this.appliedMs = this.clock.nowMs();
-    this.expectedCount = this.count + this.waiting.length;
-    this.promptWrites = this.absentCount > 0 ? 0 : this.promptWrites + 1;
-    this.absentCount = this.count;
-    this.promptUntilMs = this.appliedMs + PROMPT_SHARE * this.slowSyncMs();
+    this.#appliedIndex = index;
+    if (index < this.#lastIndex || this.#appliedMs !== undefined) return;
+    this.#appliedMs = this.#clock.nowMs();
+    this.#expectedCount = this.#count + this.#waiting.length;
+    this.#promptWrites = this.#absentCount > 0 ? 0 : this.#promptWrites + 1;
+    this.#absentCount = this.#count;
+    this.#promptUntilMs = this.#appliedMs + PROMPT_SHARE * this.#slowSyncMs();
   }
 
   /** Stops waiting for the commands that this node proposed as the leader. */
   noteLeadershipLost(): void {
-    this.lastIndex = 0;
-    this.expectedCount = 0;
+    this.#lastIndex = 0;
+    this.#expectedCount = 0;
   }
 
   clear(): void {
-    this.waiting = [];
-    this.waitingBytes = 0;
-    this.parts = undefined;
-    this.cancelTimer();
-    this.timerMs = Number.POSITIVE_INFINITY;
+    this.#waiting = [];
+    this.#waitingBytes = 0;
+    this.#parts = undefined;
+    this.#cancelTimer();
+    this.#timerMs = Number.POSITIVE_INFINITY;
   }
 
-  private dueMs(applied: LogIndex, isAlone: boolean): number {
+  #dueMs(applied: LogIndex, isAlone: boolean): number {
     if (isAlone && this.isPipelining) return Number.NEGATIVE_INFINITY;
-    const syncMs = this.slowSyncMs();
-    if (this.waitingBytes >= limits.heldBytesMax * (1 + syncMs)) return Number.NEGATIVE_INFINITY;
-    if (applied < this.lastIndex) return this.startMs + syncMs + limits.holdMsMax;
-    const isComplete = this.waiting.length >= this.expectedCount;
-    const shortMs = (this.appliedMs ?? Number.NEGATIVE_INFINITY) + limits.gatherMsMax;
-    if (this.promptWrites >= PROMPT_WRITES_MIN && this.clock.nowMs() < this.promptUntilMs) {
-      return isComplete ? Number.NEGATIVE_INFINITY : this.promptUntilMs;
+    const syncMs = this.#slowSyncMs();
+    if (this.#waitingBytes >= limits.heldBytesMax * (1 + syncMs)) return Number.NEGATIVE_INFINITY;
+    if (applied < this.#lastIndex) return this.#startMs + syncMs + limits.holdMsMax;
+    const isComplete = this.#waiting.length >= this.#expectedCount;
+    const shortMs = (this.#appliedMs ?? Number.NEGATIVE_INFINITY) + limits.gatherMsMax;
+    if (this.#promptWrites >= PROMPT_WRITES_MIN && this.#clock.nowMs() < this.#promptUntilMs) {
+      return isComplete ? Number.NEGATIVE_INFINITY : this.#promptUntilMs;
     }
     const dueMs = isComplete ? Number.NEGATIVE_INFINITY : shortMs;
-    if (!isAlone || this.parts === undefined) return dueMs;
-    const { firstMs, latestMs } = this.parts;
+    if (!isAlone || this.#parts === undefined) return dueMs;
+    const { firstMs, latestMs } = this.#parts;
     return Math.max(dueMs, Math.min(latestMs + NEXT_PART_SHARE * syncMs, firstMs + syncMs));
   }
 
-  private wakeAt(dueMs: number, nowMs: number): void {
-    if (this.timerMs <= dueMs) return;
-    this.cancelTimer();
-    this.timerMs = dueMs;
-    this.cancelTimer = this.clock.setTimer(dueMs - nowMs, () => {
-      this.timerMs = Number.POSITIVE_INFINITY;
-      this.onDue();
+  #wakeAt(dueMs: number, nowMs: number): void {
+    if (this.#timerMs <= dueMs) return;
+    this.#cancelTimer();
+    this.#timerMs = dueMs;
+    this.#cancelTimer = this.#clock.setTimer(dueMs - nowMs, () => {
+      this.#timerMs = Number.POSITIVE_INFINITY;
+      this.#onDue();
     });
   }
 }

@@ -25,16 +25,16 @@ export type NewWords = (count: number) => Uint32Array;
 /** A hash table with linear probing. Each slot has two words: a hash, and the position of a record. */
 class SlotTable {
   readonly slots: number;
-  private readonly words: Uint32Array;
-  private readonly mask: number;
+  readonly #words: Uint32Array;
+  readonly #mask: number;
   /** Slots that are not free. */
   usedCount = 0;
 
   /** @param slots a power of two */
   constructor(slots: number, newWords: NewWords) {
     this.slots = slots;
-    this.words = newWords(2 * slots);
-    this.mask = 2 * slots - 1;
+    this.#words = newWords(2 * slots);
+    this.#mask = 2 * slots - 1;
   }
 
   get isFull(): boolean {
@@ -42,31 +42,31 @@ class SlotTable {
   }
 
   hashAt(slot: number): number {
-    return this.words[2 * slot] as number;
+    return this.#words[2 * slot] as number;
   }
 
   positionAt(slot: number): number {
-    return this.words[2 * slot + 1] as number;
+    return this.#words[2 * slot + 1] as number;
   }
 
   /**
    * Returns the next slot whose record has this hash, or -1. `after` is the slot that was found last, or -1 to begin.
    */
   find(hash: number, after: number): number {
-    const words = this.words;
-    let at = after < 0 ? (2 * hash) & this.mask : (2 * after + 2) & this.mask;
+    const words = this.#words;
+    let at = after < 0 ? (2 * hash) & this.#mask : (2 * after + 2) & this.#mask;
     for (;;) {
       const position = words[at + 1] as number;
       if (position === FREE) return -1;
       if (words[at] === hash && position !== REMOVED) return at >>> 1;
-      at = (at + 2) & this.mask;
+      at = (at + 2) & this.#mask;
     }
   }
 
   add(hash: number, position: number): void {
-    const words = this.words;
-    let at = (2 * hash) & this.mask;
-    while (words[at + 1] !== FREE) at = (at + 2) & this.mask;
+    const words = this.#words;
+    let at = (2 * hash) & this.#mask;
+    while (words[at + 1] !== FREE) at = (at + 2) & this.#mask;
     words[at] = hash;
     words[at + 1] = position;
     this.usedCount += 1;
@@ -84,8 +84,8 @@ class SlotTable {
    * there, and so leaves the next gap.
    */
   free(slot: number): void {
-    const words = this.words;
-    const mask = this.mask;
+    const words = this.#words;
+    const mask = this.#mask;
     let gap = 2 * slot;
     for (let at = (gap + 2) & mask; words[at + 1] !== FREE; at = (at + 2) & mask) {
       const hash = words[at] as number;
@@ -104,89 +104,89 @@ class SlotTable {
    * could land among the slots that were already moved, and get lost.
    */
   markRemoved(slot: number): void {
-    this.words[2 * slot + 1] = REMOVED;
+    this.#words[2 * slot + 1] = REMOVED;
   }
 }
 
 export class HashIndex {
-  private readonly newWords: NewWords;
-  private table: SlotTable;
+  readonly #newWords: NewWords;
+  #table: SlotTable;
   /** The previous, smaller table while the index grows. Its records move to `table` a few at a time. */
-  private old: SlotTable | undefined;
-  private movedSlots = 0;
+  #old: SlotTable | undefined;
+  #movedSlots = 0;
   /** The slot at which the last call of `first` or `next` found a record. */
-  private slot = -1;
-  private isInOld = false;
+  #slot = -1;
+  #isInOld = false;
 
   /** @param expectedCount how many records the index can take before it has to grow */
   constructor(expectedCount = 0, newWords: NewWords = (count) => new Uint32Array(count)) {
-    this.newWords = newWords;
-    this.table = new SlotTable(slotsFor(expectedCount), newWords);
+    this.#newWords = newWords;
+    this.#table = new SlotTable(slotsFor(expectedCount), newWords);
   }
 
   get wordCount(): number {
-    return 2 * this.table.slots;
+    return 2 * this.#table.slots;
   }
 
   /** Whether the old table, which has half as many words, still has records. */
   get isGrowing(): boolean {
-    return this.old !== undefined;
+    return this.#old !== undefined;
   }
 
   /** Returns the position of the first record with this hash, or 0 if there is none. */
   first(hash: number): number {
-    this.slot = -1;
-    this.isInOld = false;
+    this.#slot = -1;
+    this.#isInOld = false;
     return this.next(hash);
   }
 
   /** Continues the search of `first`: returns the position of the next record with this hash, or 0. */
   next(hash: number): number {
-    if (!this.isInOld) {
-      this.slot = this.table.find(hash, this.slot);
-      if (this.slot >= 0) return this.table.positionAt(this.slot);
-      if (this.old === undefined) return 0;
-      this.isInOld = true;
+    if (!this.#isInOld) {
+      this.#slot = this.#table.find(hash, this.#slot);
+      if (this.#slot >= 0) return this.#table.positionAt(this.#slot);
+      if (this.#old === undefined) return 0;
+      this.#isInOld = true;
     }
-    if (this.old === undefined) return 0;
-    this.slot = this.old.find(hash, this.slot);
-    return this.slot < 0 ? 0 : this.old.positionAt(this.slot);
+    if (this.#old === undefined) return 0;
+    this.#slot = this.#old.find(hash, this.#slot);
+    return this.#slot < 0 ? 0 : this.#old.positionAt(this.#slot);
   }
 
   add(hash: number, position: number): void {
-    if (this.old !== undefined) this.move(this.old);
-    else if (this.table.isFull) this.beginTable();
-    this.table.add(hash, position);
+    if (this.#old !== undefined) this.#move(this.#old);
+    else if (this.#table.isFull) this.#beginTable();
+    this.#table.add(hash, position);
   }
 
   /** Removes a record, which must be in the index. */
   remove(hash: number, position: number): void {
-    const slot = this.table.slotOf(hash, position);
-    if (slot >= 0) this.table.free(slot);
-    else this.old?.markRemoved(this.old.slotOf(hash, position));
+    const slot = this.#table.slotOf(hash, position);
+    if (slot >= 0) this.#table.free(slot);
+    else this.#old?.markRemoved(this.#old.slotOf(hash, position));
   }
 
   clear(): void {
-    this.table = new SlotTable(SLOTS_MIN, this.newWords);
-    this.old = undefined;
+    this.#table = new SlotTable(SLOTS_MIN, this.#newWords);
+    this.#old = undefined;
   }
 
-  private beginTable(): void {
-    this.old = this.table;
-    this.movedSlots = 0;
-    this.table = new SlotTable(2 * this.old.slots, this.newWords);
+  #beginTable(): void {
+    this.#old = this.#table;
+    this.#movedSlots = 0;
+    this.#table = new SlotTable(2 * this.#old.slots, this.#newWords);
   }
 
-  private move(old: SlotTable): void {
-    const end = Math.min(old.slots, this.movedSlots + SLOTS_PER_MOVE);
-    for (let slot = this.movedSlots; slot < end; slot += 1) {
+  #move(old: SlotTable): void {
+    const end = Math.min(old.slots, this.#movedSlots + SLOTS_PER_MOVE);
+    for (let slot = this.#movedSlots; slot < end; slot += 1) {
       const position = old.positionAt(slot);
       if (position === FREE || position === REMOVED) continue;
-      this.table.add(old.hashAt(slot), position);
+      this.#table.add(old.hashAt(slot), position);
       old.markRemoved(slot);
     }
-    this.movedSlots = end;
-    if (end === old.slots) this.old = undefined;
+    this.#movedSlots = end;
+    if (end === old.slots) this.#old = undefined;
   }
 }
 

@@ -36,219 +36,219 @@ const EMPTY = new Uint8Array();
 const GROWTH_FACTOR = 1.25;
 
 export class Memtable implements KeyValueTable, TableBelow {
-  private below: TableBelow;
+  #below: TableBelow;
   /** The cache gets every change too, so that it is up to date when this memtable has been flushed. */
-  private readonly cache: EntryCache | undefined;
+  readonly #cache: EntryCache | undefined;
   /** The memtable's rows. A row is identified by its position in this memory, and 0 stands for no row. */
-  private readonly rows: EntryRecords<RowMemory>;
+  readonly #rows: EntryRecords<RowMemory>;
   rowCount = 0;
-  private readonly added = new SortedKeys();
-  private readonly deleted = new SortedKeys();
-  private readonly deletedRuns = new DeletedRuns();
+  readonly #added = new SortedKeys();
+  readonly #deleted = new SortedKeys();
+  readonly #deletedRuns = new DeletedRuns();
   /**
    * The keys of this memtable that are bound to each lease. A single key, the usual case, is stored without a `Set`.
    */
-  private readonly keysByLease = new Map<LeaseId, string | Set<string>>();
+  readonly #keysByLease = new Map<LeaseId, string | Set<string>>();
   /**
    * These three fields remember the last lookup: the key, its row, and whether the table below has it. That saves a
    * second lookup, because commands read a key before they change it.
    */
-  private readKey: string | undefined;
-  private readRow = 0;
-  private isReadBelow = false;
+  #readKey: string | undefined;
+  #readRow = 0;
+  #isReadBelow = false;
 
   /** @param expectedCount about how many keys will change */
   constructor(below: TableBelow, cache?: EntryCache, expectedCount?: number, pool?: RowMemoryPool) {
-    this.rows = new EntryRecords(new RowMemory(pool), expectedCount);
-    this.below = below;
-    this.cache = cache;
+    this.#rows = new EntryRecords(new RowMemory(pool), expectedCount);
+    this.#below = below;
+    this.#cache = cache;
   }
 
   /** How many of the rows change or delete a key that the table below has. */
   get replacedCount(): number {
-    return this.rowCount - this.added.size;
+    return this.rowCount - this.#added.size;
   }
 
   /** About what the rows take in memory. */
   get byteLength(): number {
-    return this.rows.memory.byteLength;
+    return this.#rows.memory.byteLength;
   }
 
   /** Replaces the table below this memtable by one with the same entries, such as the file after a flush. */
   moveTo(below: TableBelow): void {
-    this.below = below;
+    this.#below = below;
   }
 
   get(key: string): KeyValueEntry | undefined {
-    const row = this.rows.find(key);
-    if (row === 0) return this.noteBelow(key, this.below.get(key));
-    return this.noteRow(key, row) ? this.rows.read(row, key) : undefined;
+    const row = this.#rows.find(key);
+    if (row === 0) return this.#noteBelow(key, this.#below.get(key));
+    return this.#noteRow(key, row) ? this.#rows.read(row, key) : undefined;
   }
 
   peek(key: string): KeyValueEntry | undefined {
-    const row = this.rows.find(key);
-    if (row === 0) return this.noteBelow(key, this.below.peek(key));
-    return this.noteRow(key, row) ? this.rows.view(row, key) : undefined;
+    const row = this.#rows.find(key);
+    if (row === 0) return this.#noteBelow(key, this.#below.peek(key));
+    return this.#noteRow(key, row) ? this.#rows.view(row, key) : undefined;
   }
 
   put(entry: KeyValueEntry): void {
     const { key } = entry;
-    if (this.readKey !== key) this.peek(key);
-    const row = this.readRow;
+    if (this.#readKey !== key) this.peek(key);
+    const row = this.#readRow;
     if (row === 0) {
-      this.addRow(entry, 1);
-      if (!this.isReadBelow) this.added.add(key);
+      this.#addRow(entry, 1);
+      if (!this.#isReadBelow) this.#added.add(key);
     } else {
-      if (this.rows.hasFlag(row, IS_DELETED)) {
-        this.deleted.delete(key);
-        this.deletedRuns.noteRestored(key);
-      } else this.unbind(key, row);
-      if (this.rows.canHold(row, entry)) this.rows.replace(row, entry);
+      if (this.#rows.hasFlag(row, IS_DELETED)) {
+        this.#deleted.delete(key);
+        this.#deletedRuns.noteRestored(key);
+      } else this.#unbind(key, row);
+      if (this.#rows.canHold(row, entry)) this.#rows.replace(row, entry);
       else {
-        this.removeRow(row);
-        this.addRow(entry, GROWTH_FACTOR);
+        this.#removeRow(row);
+        this.#addRow(entry, GROWTH_FACTOR);
       }
     }
-    this.bind(key, entry.leaseId);
-    this.cache?.put(entry);
+    this.#bind(key, entry.leaseId);
+    this.#cache?.put(entry);
   }
 
   delete(key: string): void {
-    if (this.readKey !== key) this.peek(key);
-    const row = this.readRow;
-    if (row === 0 ? !this.isReadBelow : this.rows.hasFlag(row, IS_DELETED)) return;
-    this.cache?.delete(key);
-    if (row !== 0) this.unbind(key, row);
-    if (!this.isReadBelow) {
-      this.removeRow(row);
-      return this.added.delete(key);
+    if (this.#readKey !== key) this.peek(key);
+    const row = this.#readRow;
+    if (row === 0 ? !this.#isReadBelow : this.#rows.hasFlag(row, IS_DELETED)) return;
+    this.#cache?.delete(key);
+    if (row !== 0) this.#unbind(key, row);
+    if (!this.#isReadBelow) {
+      this.#removeRow(row);
+      return this.#added.delete(key);
     }
-    if (row === 0) this.addRow(nameOf(key), 1);
-    this.rows.setFlag(this.readRow, IS_DELETED);
-    this.deleted.add(key);
+    if (row === 0) this.#addRow(nameOf(key), 1);
+    this.#rows.setFlag(this.#readRow, IS_DELETED);
+    this.#deleted.add(key);
   }
 
-  private noteBelow(key: string, entry: KeyValueEntry | undefined): KeyValueEntry | undefined {
-    this.readKey = key;
-    this.readRow = 0;
-    this.isReadBelow = entry !== undefined;
+  #noteBelow(key: string, entry: KeyValueEntry | undefined): KeyValueEntry | undefined {
+    this.#readKey = key;
+    this.#readRow = 0;
+    this.#isReadBelow = entry !== undefined;
     return entry;
   }
 
   /** Remembers the result of a lookup. Returns whether the row has an entry, and not a tombstone. */
-  private noteRow(key: string, row: number): boolean {
-    this.readKey = key;
-    this.readRow = row;
-    this.isReadBelow = this.rows.hasFlag(row, IS_BELOW);
-    return !this.rows.hasFlag(row, IS_DELETED);
+  #noteRow(key: string, row: number): boolean {
+    this.#readKey = key;
+    this.#readRow = row;
+    this.#isReadBelow = this.#rows.hasFlag(row, IS_BELOW);
+    return !this.#rows.hasFlag(row, IS_DELETED);
   }
 
-  private addRow(entry: KeyValueEntry, roomFactor: number): void {
-    this.readRow = this.rows.memory.take(recordBytes(entry) * roomFactor, hashOf(entry.key));
-    this.rows.add(this.readRow, entry, this.isReadBelow ? IS_BELOW : 0);
+  #addRow(entry: KeyValueEntry, roomFactor: number): void {
+    this.#readRow = this.#rows.memory.take(recordBytes(entry) * roomFactor, hashOf(entry.key));
+    this.#rows.add(this.#readRow, entry, this.#isReadBelow ? IS_BELOW : 0);
     this.rowCount += 1;
   }
 
-  private removeRow(row: number): void {
-    this.rows.remove(row);
-    this.readRow = 0;
+  #removeRow(row: number): void {
+    this.#rows.remove(row);
+    this.#readRow = 0;
     this.rowCount -= 1;
   }
 
-  private isDeleted(key: string): boolean {
-    const row = this.rows.find(key);
-    return row !== 0 && this.rows.hasFlag(row, IS_DELETED);
+  #isDeleted(key: string): boolean {
+    const row = this.#rows.find(key);
+    return row !== 0 && this.#rows.hasFlag(row, IS_DELETED);
   }
 
-  private has(key: string): boolean {
-    return this.rows.find(key) !== 0;
+  #has(key: string): boolean {
+    return this.#rows.find(key) !== 0;
   }
 
   count(bounds: KeyBounds): number {
-    return this.below.count(bounds) + this.added.count(bounds) - this.deleted.count(bounds);
+    return this.#below.count(bounds) + this.#added.count(bounds) - this.#deleted.count(bounds);
   }
 
   *entriesIn(bounds: KeyBounds, order: TableOrder, entriesMax: number): Generator<KeyValueEntry> {
     let left = entriesMax;
     if (left === 0) return;
     const { reverse, keysOnly, namesOnly = false, isReplaced } = order;
-    const added = reverse ? this.added.descending(bounds) : this.added.ascending(bounds);
+    const added = reverse ? this.#added.descending(bounds) : this.#added.ascending(bounds);
     let next = added.next();
     const orderBelow = {
       reverse,
       keysOnly,
       namesOnly,
-      isReplaced: (key: string) => namesOnly || this.has(key) || isReplaced?.(key) === true,
+      isReplaced: (key: string) => namesOnly || this.#has(key) || isReplaced?.(key) === true,
     };
-    const deletedCount = this.deleted.count(bounds);
+    const deletedCount = this.#deleted.count(bounds);
     const belowMax = Math.min(Number.MAX_SAFE_INTEGER, entriesMax + deletedCount);
-    const read = (part: KeyBounds) => this.below.entriesIn(part, orderBelow, belowMax);
-    const remaining = deletedCount === 0 ? read(bounds) : this.withoutDeleted(bounds, reverse, read);
+    const read = (part: KeyBounds) => this.#below.entriesIn(part, orderBelow, belowMax);
+    const remaining = deletedCount === 0 ? read(bounds) : this.#withoutDeleted(bounds, reverse, read);
     for (const below of remaining) {
       while (next.done !== true && compareKeys(next.value, below.key) < 0 !== reverse) {
-        yield this.held(next.value, order);
+        yield this.#held(next.value, order);
         left -= 1;
         if (left === 0) return;
         next = added.next();
       }
-      yield !namesOnly && this.has(below.key) ? this.held(below.key, order) : below;
+      yield !namesOnly && this.#has(below.key) ? this.#held(below.key, order) : below;
       left -= 1;
       if (left === 0) return;
     }
     for (; next.done !== true && left > 0; next = added.next()) {
-      yield this.held(next.value, order);
+      yield this.#held(next.value, order);
       left -= 1;
     }
   }
 
-  private withoutDeleted(bounds: KeyBounds, isReverse: boolean, read: ScannedTables["read"]): Iterable<KeyValueEntry> {
-    return this.deletedRuns.remaining(bounds, isReverse, {
+  #withoutDeleted(bounds: KeyBounds, isReverse: boolean, read: ScannedTables["read"]): Iterable<KeyValueEntry> {
+    return this.#deletedRuns.remaining(bounds, isReverse, {
       read,
-      isDeleted: (key) => this.isDeleted(key),
-      deletedIn: (part) => (isReverse ? this.deleted.descending(part) : this.deleted.ascending(part)),
-      countBelow: (part) => this.below.count(part),
+      isDeleted: (key) => this.#isDeleted(key),
+      deletedIn: (part) => (isReverse ? this.#deleted.descending(part) : this.#deleted.ascending(part)),
+      countBelow: (part) => this.#below.count(part),
     });
   }
 
   leaseKeys(leaseId: LeaseId, keysMax: number): readonly string[] {
     if (keysMax === 0) return [];
-    const below = this.below.leaseKeys(leaseId, keysMax + this.rowCount).filter((key) => !this.has(key));
-    const held = this.keysByLease.get(leaseId);
+    const below = this.#below.leaseKeys(leaseId, keysMax + this.rowCount).filter((key) => !this.#has(key));
+    const held = this.#keysByLease.get(leaseId);
     if (held === undefined) return below.slice(0, keysMax);
     return [...below, ...(typeof held === "string" ? [held] : held)].sort(compareKeys).slice(0, keysMax);
   }
 
   /** Returns the buffers with all rows, for the thread that flushes them. The memtable must not change afterwards. */
   pieces(): readonly RowPiece[] {
-    return this.rows.memory.all();
+    return this.#rows.memory.all();
   }
 
   /** Returns the rows' memory to its pool. Neither this memtable nor the result of `pieces` may be used afterwards. */
   release(): void {
-    this.rows.memory.release();
+    this.#rows.memory.release();
   }
 
-  private held(key: string, { keysOnly, namesOnly }: EntryOrder): KeyValueEntry {
+  #held(key: string, { keysOnly, namesOnly }: EntryOrder): KeyValueEntry {
     if (namesOnly === true) return nameOf(key);
-    const row = this.rows.find(key);
+    const row = this.#rows.find(key);
     assert(row !== 0, "MM2: an added key has a row");
-    return keysOnly ? this.rows.withoutValue(row, key) : this.rows.read(row, key);
+    return keysOnly ? this.#rows.withoutValue(row, key) : this.#rows.read(row, key);
   }
 
-  private bind(key: string, leaseId: LeaseId | undefined): void {
+  #bind(key: string, leaseId: LeaseId | undefined): void {
     if (leaseId === undefined) return;
-    const keys = this.keysByLease.get(leaseId);
-    if (keys === undefined) this.keysByLease.set(leaseId, key);
-    else if (typeof keys === "string") this.keysByLease.set(leaseId, new Set([keys, key]));
+    const keys = this.#keysByLease.get(leaseId);
+    if (keys === undefined) this.#keysByLease.set(leaseId, key);
+    else if (typeof keys === "string") this.#keysByLease.set(leaseId, new Set([keys, key]));
     else keys.add(key);
   }
 
-  private unbind(key: string, row: number): void {
-    if (!this.rows.hasFlag(row, HAS_LEASE)) return;
-    const leaseId = this.rows.memory.number(row, LEASE_ID);
-    const keys = this.keysByLease.get(leaseId);
+  #unbind(key: string, row: number): void {
+    if (!this.#rows.hasFlag(row, HAS_LEASE)) return;
+    const leaseId = this.#rows.memory.number(row, LEASE_ID);
+    const keys = this.#keysByLease.get(leaseId);
     if (typeof keys === "object") keys.delete(key);
-    if (typeof keys === "string" || keys?.size === 0) this.keysByLease.delete(leaseId);
+    if (typeof keys === "string" || keys?.size === 0) this.#keysByLease.delete(leaseId);
   }
 }
 
