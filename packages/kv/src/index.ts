@@ -40,7 +40,7 @@ export type {
 } from "./documents/cluster-document.ts";
 export { limits } from "./limits.ts";
 export type { KeyRange } from "./entries/key-range.ts";
-export type { KeyValueEntry, KeyValuePair, Revision } from "./entries/key-value-entry.ts";
+export type { KeyDeadline, KeyExpiry, KeyValueEntry, KeyValuePair, Revision } from "./entries/key-value-entry.ts";
 export { decodeValueBlob } from "./blobs/blob-reference.ts";
 export { compareKeys } from "./entries/key.ts";
 export type {
@@ -58,6 +58,8 @@ export type {
 export type {
   AddResult,
   AddStep,
+  TouchResult,
+  TouchStep,
   AppendResult,
   AppendStep,
   MoveResult,
@@ -136,6 +138,7 @@ export type {
   ChangePage,
   CommandResult,
   KeyValueStateMachine,
+  RecordedRevision,
   LeaseKeys,
   StoredLease,
 } from "./state/key-value-state-machine.ts";

@@ -96,6 +96,7 @@ export {
 } from "./documents/document-catalog.ts";
 export type { DocumentPosition } from "./documents/document-fields.ts";
 export { decodeKeyOrigin, encodeKeyOrigin, keyOriginKey } from "./documents/key-origin.ts";
+export { entryLength, writeEntry } from "./fields/entry-list.ts";
 export { keyValueEntryRow, readKeyValueEntry } from "./fields/key-value-entry.ts";
 export { SIGNATURE_BYTES, verifierOf } from "./keys/signing-key.ts";
 export { COMMAND_RESULT_BYTES_MAX, COMMAND_RESULT_CELLS_MAX, LOG_COMMAND_BYTES_MAX } from "./limits.ts";

@@ -9,10 +9,10 @@ const CHANGES_MAX = Math.max(limits.transactionItemsMax, limits.batchItemsMax) +
 /** The maximum encoded size of one change with its new and previous entry, not counting their keys and values. */
 const CHANGE_OVERHEAD_BYTES_MAX = 128;
 /**
- * What one change counts towards the decoder's limit on cells: its list head, its kind, and two entries of 13 cells. An
- * entry has a list head, four numbers, and a key and a value that count four cells each.
+ * What one change counts towards the decoder's limit on cells: its list head, its kind, and two entries of 15 cells. An
+ * entry has a list head, six numbers, and a key and a value that count four cells each.
  */
-const CHANGE_CELLS = 2 + 2 * 13;
+const CHANGE_CELLS = 2 + 2 * 15;
 
 /**
  * The bounds of the state machine. The limits on sessions and on the history affect the result of a log entry. All

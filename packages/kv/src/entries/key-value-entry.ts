@@ -7,6 +7,20 @@ import type { LeaseId } from "../leases/lease.ts";
  */
 export type Revision = number;
 
+/** The time to live of a key, and when it ends. */
+export interface KeyExpiry {
+  /** The whole time to live, which `touch` starts again. */
+  readonly ttlMs: number;
+  /** The key is gone from this log time on. Log time is the cluster's own clock, and no date: `ttl` gives the time left. */
+  readonly deadlineMs: number;
+}
+
+/** A key, and the log time from which it is gone. */
+export interface KeyDeadline {
+  readonly key: string;
+  readonly deadlineMs: number;
+}
+
 /** A key as the store holds it: its value, and when it was created and last changed. */
 export interface KeyValueEntry {
   readonly key: string;
@@ -19,6 +33,8 @@ export interface KeyValueEntry {
   readonly version: number;
   /** Absent when the key has no lease. */
   readonly leaseId?: LeaseId;
+  /** Absent when the key has no time to live of its own. */
+  readonly expiry?: KeyExpiry;
   /**
    * The blob that holds the content, if this is a large value. The content is in `value` too, unless the read has
    * `omitLargeValues`. The store's `readBlob` then reads it.

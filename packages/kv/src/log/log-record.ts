@@ -14,6 +14,11 @@ export type LogAction =
   | { readonly kind: "openSession" }
   | { readonly kind: "closeSession" }
   | LeaseAction
+  /**
+   * Deletes those of the keys that have expired, in this order and as far as one revision can keep their values for
+   * watches. Reads have skipped them since their deadlines.
+   */
+  | { readonly kind: "expireKeys"; readonly keys: readonly string[] }
   /** Turns on commands and rules that all members now support. Subscribers of the log do not receive this action. */
   | { readonly kind: "raiseWriteLevel"; readonly level: number };
 

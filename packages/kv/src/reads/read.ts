@@ -34,6 +34,10 @@ export interface ReadLabel {
   readonly appliedIndex: LogIndex;
   /** The store's revision when it answered. */
   readonly revision: Revision;
+  /** The log time of the read: it has skipped the keys whose deadlines are not after it. @internal */
+  readonly logTimeMs?: number;
+  /** How far the cluster's clock was ahead of `logTimeMs`, as far as the node knew. @internal */
+  readonly lagMs?: number;
 }
 
 export interface ValueOptions {
@@ -78,6 +82,8 @@ export interface ScanQuery {
   readonly keysOnly: boolean;
   /** The scan continues after this key in its direction. The key itself is excluded and need not exist any more. */
   readonly after: string | undefined;
+  /** Skips the keys that have expired by this log time, earlier or later. Default: the log time that is applied. */
+  readonly logTimeMs?: number | undefined;
 }
 
 /** The entries that one scan returns, in the order of the scan. */
@@ -102,6 +108,8 @@ export interface ScanRequest extends ReadOptions, ValueOptions {
   readonly keysOnly?: boolean;
   /** The `continuation` of the previous page, to get the next one. Its content is opaque. */
   readonly continuation?: string;
+  /** Skips only the keys that had expired by this log time of an earlier page, and not those that have since. @internal */
+  readonly logTimeMs?: number;
 }
 
 /** One page of a scan. Pass its `continuation` to the next request to get the next page. */

@@ -1,5 +1,5 @@
 import type { FlushOutcome, SnapshotReader, StateMachine } from "@aspenjs/ports";
-import type { KeyValueEntry, Revision } from "../entries/key-value-entry.ts";
+import type { KeyDeadline, KeyValueEntry, Revision } from "../entries/key-value-entry.ts";
 import type { LeaseId } from "../leases/lease.ts";
 import type { ScanPage, ScanQuery } from "../reads/read.ts";
 import type { RevisionChanges } from "../watches/watch.ts";
@@ -40,10 +40,16 @@ export interface StoredLease {
   readonly deadlineMs: number;
 }
 
+/** What one revision has changed, including what watches do not hear. */
+export interface RecordedRevision extends RevisionChanges {
+  /** The keys that have only got a later deadline, in key order. Absent if there are none. */
+  readonly touches?: readonly KeyDeadline[];
+}
+
 /** The changes from one revision on, as far as they are still kept. */
 export type ChangePage =
   /** Whole revisions, the oldest first. Empty when there is no such revision yet. */
-  | { readonly kind: "changes"; readonly revisions: readonly RevisionChanges[] }
+  | { readonly kind: "changes"; readonly revisions: readonly RecordedRevision[] }
   /** The requested revision is no longer kept. The history starts at `firstRevision`. */
   | { readonly kind: "compacted"; readonly firstRevision: Revision };
 
@@ -55,19 +61,21 @@ export interface KeyValueStateMachine extends StateMachine<CommandResult> {
   /** The first revision whose changes are still kept. The next revision when none is kept. */
   readonly firstRevision: Revision;
   /**
-   * Whether the four methods that read leases also find the leases of keys with a time to live, as `AllLeases` of
-   * `@aspenjs/kv-rules` does. A node requires it.
-   */
-  readonly hasExpiryIndex: boolean;
-  /**
    * Whether `apply` accepts log entries that hold several writes, as `decodeEntries` and `ReplicaState` of
    * `@aspenjs/state-machine` do. A node requires it.
    */
   readonly appliesBatches: boolean;
+  /** Like `scan`, it skips a key that has expired by `logTimeMs`, from write level 7 on. */
   get(key: string): KeyValueEntry | undefined;
   scan(query: ScanQuery): ScanPage;
   /** The first system entries from the key `lower` up to, but not including, `upper`. */
   scanSystem(bounds: { readonly lower: string; readonly upper: string }, limit: number): ScanPage;
+  /**
+   * The keys with the earliest deadlines, up to the log time `byMs` and in that order. Expired keys are among them until they
+   * are deleted. A node requires this method.
+   */
+  firstDeadlines(countMax: number, byMs: number): readonly KeyDeadline[];
+  /** Below write level 7, a key's own time to live has a lease too. This method finds it, but the two lists do not. */
   lease(leaseId: LeaseId): StoredLease | undefined;
   /**
    * Like `lease`, but it also says whether the lease ends with its only key. Without this method, files of changes record
@@ -79,26 +87,6 @@ export interface KeyValueStateMachine extends StateMachine<CommandResult> {
   leases(after: LeaseId, limit: number): readonly StoredLease[];
   /** Leases whose deadline is at or before this log time, in the order of their ids. */
   leasesDueBy(logTimeMs: number, limit: number): readonly LeaseId[];
-  /**
-   * Like `leasesDueBy`, but only for the leases of keys with a time to live. Without this method, such keys get the
-   * same grace period as granted leases after a change of leader.
-   */
-  keyLeasesDueBy?(logTimeMs: number, limit: number): readonly LeaseId[];
-  /**
-   * Quick ways to find due leases. Without them a node uses the two methods above, which is slow while many keys are due.
-   * @internal
-   */
-  readonly deadlines?: {
-    /** No key's own time to live ends before this log time. It reads no file, and never throws. */
-    readonly keyFloorMs: () => number;
-    /** Like `leasesDueBy`, but only for granted leases. */
-    readonly grantedDueBy: (logTimeMs: number, limit: number) => readonly LeaseId[];
-    /** A page of the leases of keys that are due by this log time. Pass `next` as `after` for the following page. */
-    readonly keysDueBy: (
-      logTimeMs: number,
-      after: string | undefined,
-    ) => { readonly leaseIds: readonly LeaseId[]; readonly next: string | undefined };
-  };
   leaseKeys(leaseId: LeaseId, limit: number): LeaseKeys;
   /**
    * Changes from this revision on: about `bytesMax` bytes at most, but at least one revision. `compacted` below

@@ -61,6 +61,22 @@ export interface AddStep {
   readonly isDraining?: boolean;
 }
 
+/**
+ * Starts a key's own time to live again, if that is `ttlMs`. The key keeps its `modRevision`, and no watch hears of it. The
+ * command takes a revision, so that backups have the new deadline.
+ */
+export interface TouchStep {
+  readonly kind: "touch";
+  readonly key: string;
+  readonly ttlMs: number;
+}
+
+/** Whether a {@link TouchStep} has found the key with that time to live. */
+export interface TouchResult {
+  readonly kind: "touch";
+  readonly isRestarted: boolean;
+}
+
 /** The key that an {@link AppendStep} has created. */
 export interface AppendResult {
   readonly kind: "append";

@@ -1,7 +1,7 @@
 import type { KeyRange } from "../entries/key-range.ts";
 import type { KeyValueEntry, Revision } from "../entries/key-value-entry.ts";
 import type { LeaseBinding } from "../leases/lease.ts";
-import type { AddResult, AddStep, AppendResult, AppendStep, MoveResult, MoveStep } from "./coordination-steps.ts";
+import type { AddResult, AddStep, AppendResult, AppendStep, MoveResult, MoveStep, TouchResult, TouchStep } from "./coordination-steps.ts";
 
 /** All values of {@link CompareOperator}. */
 export const COMPARE_OPERATORS = ["=", "!=", "<", ">"] as const;
@@ -81,6 +81,7 @@ export type TransactionOperation =
   | AppendStep
   | MoveStep
   | AddStep
+  | TouchStep
   | TransactionCommand;
 
 /**
@@ -119,6 +120,7 @@ export type OperationResult =
   | AppendResult
   | MoveResult
   | AddResult
+  | TouchResult
   | { readonly kind: "transaction"; readonly succeeded: boolean; readonly results: readonly OperationResult[] };
 
 /** Which branch of a transaction ran, and what its operations returned. */

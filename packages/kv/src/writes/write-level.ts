@@ -13,7 +13,7 @@ export const WRITE_LEVELS = {
    * and compares of ranges.
    */
   coordination: 1,
-  /** The leases of keys with a time to live are in the expiry index, and do not count towards the limit of leases. */
+  /** The leases of keys with a time to live do not count towards the limit of leases. */
   expiryIndex: 2,
   /** A write may name earlier writes of its session that it must follow. */
   writeOrder: 3,
@@ -25,11 +25,13 @@ export const WRITE_LEVELS = {
   ttlStep: 6,
   /** No leader gives a vote to an instance with `voter: false`. It shares its level with `ttlStep`. */
   permanentLearners: 6,
+  /** A key is gone when log time reaches its deadline, and has no lease for that. This adds `touch` and `expireKeys`. */
+  deadlines: 7,
   /** Every node supports this level, and a leader raises its cluster to it before it serves. */
   required: 6,
 } as const;
 
-export const WRITE_LEVEL_MAX: number = WRITE_LEVELS.ttlStep;
+export const WRITE_LEVEL_MAX: number = WRITE_LEVELS.deadlines;
 
 /** The system key that stores the cluster's write level, as one byte. Without this key the level is 0. */
 export const WRITE_LEVEL_KEY = `${SYSTEM_KEY_PREFIX}write-level`;

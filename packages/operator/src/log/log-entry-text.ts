@@ -37,6 +37,8 @@ function actionText(action: LogAction, widthMax: number | undefined): string {
       return `renew leases ${action.leaseIds.join(" ")}`;
     case "expireLeases":
       return `expire leases ${action.leaseIds.join(" ")}`;
+    case "expireKeys":
+      return `delete ${action.keys.length} expired keys`;
     case "extendLeases":
       return "extend all leases";
     case "raiseWriteLevel":

@@ -5,12 +5,14 @@
 import { CellWriter, headLength, type CellParser } from "@aspenjs/codec/internal";
 import { limits, type KeyValueEntry } from "@aspenjs/kv";
 import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
-import { leaseIdCell } from "./lease.ts";
+import { encodedExpiryOf } from "./key-value-entry.ts";
+import { leaseIdCell, leaseTtlCell } from "./lease.ts";
 import { integerCell, isInteger, valueCell } from "./scalars.ts";
 
 const ENTRY_CELLS = 6;
+const EXPIRING_ENTRY_CELLS = 8;
 const NO_BYTES = new Uint8Array();
-const writer = /* @__PURE__ */ new CellWriter();
+const listWriter = /* @__PURE__ */ new CellWriter();
 
 export function encodeEntryList(
   entries: readonly KeyValueEntry[],
@@ -23,20 +25,23 @@ export function encodeEntryList(
     byteLength += entryLength(entries[at] as KeyValueEntry, keyLengths[at] as number);
   }
   const bytes = new Uint8Array(byteLength);
+  const writer = listWriter;
   writer.moveTo(bytes, 0);
   writer.copy(before);
   writer.list(entries.length);
-  for (let at = 0; at < entries.length; at += 1) writeEntry(entries[at] as KeyValueEntry, keyLengths[at] as number);
+  for (let at = 0; at < entries.length; at += 1) writeEntry(writer, entries[at] as KeyValueEntry, keyLengths[at] as number);
   writer.copy(after);
   assert(writer.offset === byteLength, "a row has the computed length");
   return bytes;
 }
 
 /** Returns the encoded length of an entry. Asserts the same bounds as `keyValueEntryRow`. */
-function entryLength(entry: KeyValueEntry, keyLength: number): number {
+export function entryLength(entry: KeyValueEntry, keyLength: number): number {
   assert(keyLength <= limits.keyBytesMax, "a key fits its bound");
   const valueLength = valueCell(entry.value).byteLength;
+  const expiry = encodedExpiryOf(entry);
   const numbersLength =
+    (expiry === undefined ? 0 : headLength(leaseTtlCell(expiry.ttlMs)) + headLength(integerCell("a deadline", expiry.deadlineMs, 1))) +
     headLength(integerCell("the revision of a creation", entry.createRevision, 1)) +
     headLength(integerCell("the revision of an entry", entry.modRevision, 1)) +
     headLength(integerCell("the version of an entry", entry.version, 1)) +
@@ -44,8 +49,9 @@ function entryLength(entry: KeyValueEntry, keyLength: number): number {
   return 1 + headLength(keyLength) + keyLength + headLength(valueLength) + valueLength + numbersLength;
 }
 
-function writeEntry(entry: KeyValueEntry, keyLength: number): void {
-  writer.list(ENTRY_CELLS);
+export function writeEntry(writer: CellWriter, entry: KeyValueEntry, keyLength: number): void {
+  const expiry = encodedExpiryOf(entry);
+  writer.list(expiry === undefined ? ENTRY_CELLS : EXPIRING_ENTRY_CELLS);
   writer.text(entry.key, keyLength);
   writer.bytes(entry.value);
   writer.integer(entry.createRevision);
@@ -53,6 +59,9 @@ function writeEntry(entry: KeyValueEntry, keyLength: number): void {
   writer.integer(entry.version);
   if (entry.leaseId === undefined) writer.nothing();
   else writer.integer(entry.leaseId);
+  if (expiry === undefined) return;
+  writer.integer(expiry.ttlMs);
+  writer.integer(expiry.deadlineMs);
 }
 
 /** @returns `undefined` unless the next cell is a list of at most `entriesMax` valid entries @throws DecodeError */
@@ -70,7 +79,8 @@ export function readEntryList(cells: CellParser, entriesMax: number): KeyValueEn
 
 /** Reads one entry, or returns `undefined` if it is invalid. Checks the same bounds as `readKeyValueEntry`. */
 function readEntry(cells: CellParser): KeyValueEntry | undefined {
-  if (!cells.skipsListHead(ENTRY_CELLS)) return undefined;
+  const hasExpiry = !cells.skipsListHead(ENTRY_CELLS);
+  if (hasExpiry && !cells.skipsListHead(EXPIRING_ENTRY_CELLS)) return undefined;
   const key = cells.cell();
   const value = cells.cell();
   const createRevision = cells.cell();
@@ -82,6 +92,12 @@ function readEntry(cells: CellParser): KeyValueEntry | undefined {
     typeof key === "string" && (key.length * 3 <= limits.keyBytesMax || utf8ByteLength(key) <= limits.keyBytesMax);
   if (!isKey || !(value instanceof Uint8Array) || value.byteLength > limits.valueBytesMax) return undefined;
   if (!isInteger(createRevision, 1) || !isInteger(modRevision, 1) || !isInteger(version, 1)) return undefined;
+  if (hasExpiry) {
+    const ttlMs = cells.cell();
+    const deadlineMs = cells.cell();
+    const isValid = leaseId === null && isInteger(ttlMs, limits.leaseTtlMsMin, limits.leaseTtlMsMax) && isInteger(deadlineMs, 1);
+    return isValid ? { key, value, createRevision, modRevision, version, expiry: { ttlMs, deadlineMs } } : undefined;
+  }
   if (leaseId === null) return { key, value, createRevision, modRevision, version };
   if (!isInteger(leaseId, 1, limits.leaseIdMax)) return undefined;
   return { key, value, createRevision, modRevision, version, leaseId };

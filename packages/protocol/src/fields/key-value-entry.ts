@@ -1,12 +1,21 @@
 import type { Row, RowReader } from "@aspenjs/codec";
-import { limits, type KeyValueEntry } from "@aspenjs/kv";
+import { limits, type KeyExpiry, type KeyValueEntry } from "@aspenjs/kv";
 import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
-import { leaseIdCell, readLeaseId } from "./lease.ts";
+import { leaseIdCell, leaseTtlCell, readLeaseId, readLeaseTtl } from "./lease.ts";
 import { integerCell, readValue, valueCell } from "./scalars.ts";
 
+/**
+ * Returns the expiry that an entry's row has, in two further cells. Below write level 7, a key's own time to live has a
+ * lease too, and the row has only that.
+ */
+export function encodedExpiryOf({ leaseId, expiry }: KeyValueEntry): KeyExpiry | undefined {
+  return leaseId === undefined ? expiry : undefined;
+}
+
 export function keyValueEntryRow(entry: KeyValueEntry): Row {
+  const expiry = encodedExpiryOf(entry);
   assert(utf8ByteLength(entry.key) <= limits.keyBytesMax, "a key fits its bound");
-  return [
+  const row = [
     entry.key,
     valueCell(entry.value),
     integerCell("the revision of a creation", entry.createRevision, 1),
@@ -14,6 +23,7 @@ export function keyValueEntryRow(entry: KeyValueEntry): Row {
     integerCell("the version of an entry", entry.version, 1),
     entry.leaseId === undefined ? null : leaseIdCell(entry.leaseId),
   ];
+  return expiry === undefined ? row : [...row, leaseTtlCell(expiry.ttlMs), integerCell("a deadline", expiry.deadlineMs, 1)];
 }
 
 /** Reads the row to its end. @throws DecodeError */
@@ -26,7 +36,10 @@ export function readKeyValueEntry(row: RowReader): KeyValueEntry {
     version: row.integer("version", 1),
   };
   const leaseId = row.optional((cells) => readLeaseId(cells));
+  const hasExpiry = leaseId === undefined && row.remaining > 0;
+  const expiry = hasExpiry ? { ttlMs: readLeaseTtl(row), deadlineMs: row.integer("deadlineMs", 1) } : undefined;
   row.end();
+  if (expiry !== undefined) return { ...unbound, expiry };
   return leaseId === undefined ? unbound : { ...unbound, leaseId };
 }
 

@@ -10,11 +10,11 @@
  */
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import { CellWriter, headLength, SlabAllocator } from "@aspenjs/codec/internal";
-import type { LeaseId, LogAction, WriteCommand } from "@aspenjs/kv";
+import { limits, type LeaseId, type LogAction, type WriteCommand } from "@aspenjs/kv";
 import { isWrite, WRITE_LEVEL_MAX, type ByTag } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { leaseIdsCell, readLeaseIds } from "../fields/lease.ts";
-import { integerCell, isInteger } from "../fields/scalars.ts";
+import { integerCell, isInteger, keyCell, readKey } from "../fields/scalars.ts";
 import { emptyVariant, kindOf, variantCodec } from "../fields/variant-codec.ts";
 import { LOG_COMMAND_BYTES_MAX, protocolLimits } from "../limits.ts";
 import { cellsOf, readPlainSet } from "./plain-set.ts";
@@ -65,6 +65,14 @@ const actionCodec = variantCodec<ByTag<LogAction, "kind">>(kindOf, {
     row: (code, { level }) => [code, integerCell("a write level", level, 1, WRITE_LEVEL_MAX)],
     read: (row) => ({ kind: "raiseWriteLevel", level: row.integer("level", 1, WRITE_LEVEL_MAX) }),
   },
+  expireKeys: {
+    code: 16,
+    row: (code, { keys }) => {
+      assert(keys.length <= limits.batchItemsMax, "the keys of an expiry fit their bound");
+      return [code, keys.map(keyCell)];
+    },
+    read: (row) => ({ kind: "expireKeys", keys: row.list("keys", limits.batchItemsMax, readKey) }),
+  },
 });
 
 const CBOR_NULL = 0xf6;
@@ -84,6 +92,7 @@ const SESSION_RULES: Readonly<Record<Exclude<LogAction, WriteCommand>["kind"], "
   renewLeases: "none",
   expireLeases: "none",
   extendLeases: "none",
+  expireKeys: "none",
   raiseWriteLevel: "none",
 };
 
