@@ -5,7 +5,7 @@
 import type { KeyRange } from "../entries/key-range.ts";
 import type { LeaseBinding } from "../leases/lease.ts";
 import { limits } from "../limits.ts";
-import type { AddStep, AppendStep, MoveStep } from "../writes/coordination-steps.ts";
+import type { AddStep, AppendStep, MoveStep, TouchStep } from "../writes/coordination-steps.ts";
 import { isDate } from "../writes/dates.ts";
 import type { ByTag } from "../writes/definitions.ts";
 import { COMPARE_OPERATORS, type TransactionCommand, type TransactionOperation } from "../writes/transaction.ts";
@@ -130,6 +130,7 @@ const STEPS: Omit<FieldShapes<Steps>, "transaction"> = {
     keysOnly: flag,
   }),
   add: exact<AddStep>({ kind, key, amount: is.number, min: amount, max: amount, isDraining: flag }),
+  touch: exact<TouchStep>({ kind, key, ttlMs: is.number }),
 };
 
 /**

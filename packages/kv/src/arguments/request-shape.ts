@@ -26,6 +26,7 @@ const KEY_ENTRY: EntryKind = {
     modRevision: true,
     version: true,
     leaseId: true,
+    expiry: true,
     blob: true,
   } satisfies Record<keyof KeyValueEntry, true>),
   marks: ["createRevision", "modRevision"],

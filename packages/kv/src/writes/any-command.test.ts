@@ -30,6 +30,7 @@ const SAMPLES: readonly (readonly [WriteCommand, readonly string[], boolean, boo
   [inFailure({ kind: "set", key: "a", value }), ["a"], false, true],
   [inFailure({ kind: "delete", key: "a" }), ["a"], false, false],
   [inFailure({ kind: "deleteRange", range }), [], true, false],
+  [inFailure({ kind: "touch", key: "a", ttlMs: 1_000 }), ["a"], false, false],
   [inFailure({ kind: "scan", range }), [], true, false],
   [
     {

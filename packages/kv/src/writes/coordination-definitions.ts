@@ -1,14 +1,14 @@
 /**
- * The definitions of the steps `append`, `move` and `add`. Their prefixes are checked like keys, because a ticket or
+ * The definitions of the steps `append`, `move`, `add` and `touch`. Prefixes are checked like keys, because a ticket or
  * namespace that covers a prefix also covers every key that starts with it.
  */
 import { AspenError } from "@aspenjs/runtime";
 import { utf8ByteLength } from "@aspenjs/runtime/internal";
 import { assertUserKey } from "../entries/key.ts";
 import { assertValue } from "../entries/value-validation.ts";
-import { assertLeaseId } from "../leases/lease-validation.ts";
+import { assertLeaseId, assertLeaseTtl } from "../leases/lease-validation.ts";
 import { limits } from "../limits.ts";
-import type { AddStep, AppendStep, MoveStep } from "./coordination-steps.ts";
+import type { AddStep, AppendStep, MoveStep, TouchStep } from "./coordination-steps.ts";
 import type { Definition } from "./definition.ts";
 import * as is from "./field-scope.ts";
 import { STAMP_LENGTH } from "./stamp.ts";
@@ -59,6 +59,15 @@ export const ADD: Definition<AddStep> = {
   },
   scope: { key: is.readKey },
   addsData: () => true,
+};
+
+export const TOUCH: Definition<TouchStep> = {
+  validate: ({ key, ttlMs }) => {
+    assertUserKey(key);
+    assertLeaseTtl(ttlMs);
+  },
+  scope: { key: is.changedKey },
+  addsData: () => false,
 };
 
 /**

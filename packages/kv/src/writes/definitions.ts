@@ -12,7 +12,7 @@ import { assertLeaseBinding, assertLeaseId, assertLeaseTtl } from "../leases/lea
 import { limits } from "../limits.ts";
 import type { LogAction } from "../log/log-record.ts";
 import { assertScanLimit } from "../reads/read-validation.ts";
-import { ADD, APPEND, MOVE } from "./coordination-definitions.ts";
+import { ADD, APPEND, MOVE, TOUCH } from "./coordination-definitions.ts";
 import type { Definition } from "./definition.ts";
 import { byteLengthOf, hasRepeatedChange } from "./field-checks.ts";
 import * as is from "./field-scope.ts";
@@ -132,6 +132,7 @@ const STEPS: Definitions<ByTag<TransactionOperation, "kind">> = {
   append: APPEND,
   move: MOVE,
   add: ADD,
+  touch: TOUCH,
   get: {
     validate: ({ key }) => assertUserKey(key),
     scope: { key: is.readKey },
@@ -204,6 +205,7 @@ const STEP_RESULTS: Scopes<ByTag<OperationResult, "kind">> = {
   append: { scope: { key: is.readKey } },
   move: { scope: { entries: is.listOf(is.returnedEntry) } },
   add: { scope: {} },
+  touch: { scope: {} },
 };
 
 /**
@@ -239,11 +241,13 @@ export function transactionByteLength(transaction: TransactionCommand): number {
 }
 
 /**
- * Whether two `set`, `delete` or `deleteRange` steps directly in the branch change the same key, which is treated as a
- * mistake. Other steps may change a key again; watches then report the combined effect.
+ * Whether two `set`, `delete`, `deleteRange` or `touch` steps directly in the branch change the same key, which is
+ * treated as a mistake. Other steps may change a key again; watches then report the combined effect.
  */
 export function changesKeyTwice(branch: readonly TransactionOperation[]): boolean {
-  const own = branch.filter(({ kind }) => kind === "set" || kind === "delete" || kind === "deleteRange");
+  const own = branch.filter(
+    ({ kind }) => kind === "set" || kind === "delete" || kind === "deleteRange" || kind === "touch",
+  );
   return own.length > 1 && hasRepeatedChange(branchFields, own);
 }
 

@@ -50,6 +50,8 @@ export function describeCommand(item: WriteCommand | TransactionOperation, text:
       return `move ${item.limit} of ${text.key(item.from)} to ${text.key(item.to)}`;
     case "add":
       return `add ${item.amount} to ${text.key(item.key)}`;
+    case "touch":
+      return `touch ${text.key(item.key)} if it lives for ${text.duration(item.ttlMs)}`;
     default:
       return unreachable(item);
   }

@@ -166,6 +166,11 @@ const stepResultCodec: VariantCodec<OperationResult> = variantCodec<ByTag<Operat
     row: (code, result) => [code, ...branchCells(result)],
     read: (row) => ({ kind: "transaction", ...readBranch(row) }),
   },
+  touch: {
+    code: 8,
+    row: (code, { isRestarted }) => [code, isRestarted],
+    read: (row) => ({ kind: "touch", isRestarted: row.boolean("isRestarted") }),
+  },
 });
 
 /** The result of a transaction, as a command or as a step. */

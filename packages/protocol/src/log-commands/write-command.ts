@@ -161,6 +161,11 @@ const stepCodec: VariantCodec<TransactionOperation> = variantCodec<ByTag<Transac
   move: { code: 6, ...MOVE_CELLS },
   add: { code: 7, ...ADD_CELLS },
   transaction: { code: 8, row: branchesRow, read: readBranches },
+  touch: {
+    code: 9,
+    row: (code, { key, ttlMs }) => [code, keyCell(key), leaseTtlCell(ttlMs)],
+    read: (row) => ({ kind: "touch", key: readKey(row), ttlMs: readLeaseTtl(row) }),
+  },
 });
 
 const commandCodec = variantCodec(kindOf, COMMANDS);

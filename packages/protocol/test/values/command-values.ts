@@ -111,6 +111,7 @@ const operation: fc.Arbitrary<TransactionOperation> = fc.oneof(
     .map(([compares, success, other]) => ({ kind: "transaction" as const, compares, success, failure: [other] })),
   fc.record({ kind: fc.constant("get" as const), key }, plain),
   fc.record({ kind: fc.constant("get" as const), key, onlyTtl: fc.constant(true) }, plain),
+  fc.record({ kind: fc.constant("touch" as const), key, ttlMs: fc.constantFrom(100, 60_000) }, plain),
   set,
   deletion,
   rangeDeletion,
@@ -192,6 +193,7 @@ const optionalEntry = fc.option(keyValueEntry, { nil: undefined });
 const sum = fc.record({ kind: fc.constant("add" as const), isAdded: fc.boolean(), number: signed }, plain);
 const operationResult: fc.Arbitrary<OperationResult> = fc.oneof(
   sum,
+  fc.record({ kind: fc.constant("touch" as const), isRestarted: fc.boolean() }, plain),
   fc.record({ kind: fc.constant("append" as const), key }, plain),
   fc.record(
     {

@@ -58,6 +58,7 @@ function stepWeight(step: TransactionOperation, depth: number): number {
     case "delete":
     case "append":
     case "add":
+    case "touch":
       return 1;
     case "scan":
       return step.limit === 0 ? COUNT_WEIGHT : (step.limit ?? limits.scanLimitDefault);
