@@ -75,6 +75,8 @@ export { commandResultRow, readCommandResult } from "./command-results/command-r
 export {
   CLIENT_FEATURES,
   clientTooOldError,
+  DEADLINES_FEATURE,
+  DEADLINES_VERSION,
   isTooOld,
   memberTooOldError,
   NODE_FEATURE,
@@ -161,7 +163,7 @@ export { WITNESSED_READS, type GetKeyRequest, type TermAnswer } from "./requests
 export { READ_ONLY_REASON, type BackupDescription, type BackupRequestStatus } from "./backup/backup-operations.ts";
 export { BACKUP_TASKS, OTHER_CLUSTER_TASK } from "./requests/state-details.ts";
 export { deniesMembership, notMemberError, removedNodeError } from "./requests/removed-node.ts";
-export type { WriteRequest } from "./requests/write-operations.ts";
+export type { WriteAnswer, WriteRequest } from "./requests/write-operations.ts";
 export { SECRET_ADVICE, secretOf } from "./secrets/secret-option.ts";
 export {
   decodeSecretRotation,

@@ -77,10 +77,20 @@ export function getKeyRequest(request: GetRequest): GetKeyRequest {
 }
 
 export function scanKeysRequest(request: ScanRequest): ScanKeysRequest {
-  const { range, limit = limits.scanLimitDefault, reverse = false, keysOnly = false, continuation } = request;
+  const {
+    range,
+    limit = limits.scanLimitDefault,
+    reverse = false,
+    keysOnly = false,
+    continuation,
+    logTimeMs,
+  } = request;
   assertKeyRange(range);
   assertScanLimit(limit);
   if (continuation !== undefined) assertText("a continuation", continuation, protocolLimits.continuationBytesMax);
+  if (logTimeMs !== undefined && !(Number.isSafeInteger(logTimeMs) && logTimeMs >= 0)) {
+    throw invalid("a log time is a whole number of milliseconds, at least 0");
+  }
   return {
     kind: "scan",
     range: copyOf(range),
@@ -89,6 +99,7 @@ export function scanKeysRequest(request: ScanRequest): ScanKeysRequest {
     keysOnly,
     consistency: consistencyOf(request),
     continuation,
+    ...(logTimeMs === undefined ? {} : { logTimeMs }),
   };
 }
 

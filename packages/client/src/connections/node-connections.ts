@@ -14,6 +14,7 @@ import { relayNodeOf, responderAt, type Responder } from "@aspenjs/ports/interna
 import { decodeClientAnswer, encodeClientCall, PROTOCOL_IDS } from "@aspenjs/protocol";
 import {
   CLIENT_FEATURES,
+  DEADLINES_FEATURE,
   isOfOtherCluster,
   isTooOld,
   isUnknownRequest,
@@ -36,6 +37,8 @@ export interface NodeConnection {
   readonly kind: "open";
   readonly peerId: PeerId;
   readonly nodeId: NodeId;
+  /** Whether the node takes requests and streams of version 2. */
+  readonly knowsDeadlines: boolean;
 }
 
 export type DialFailure = { readonly kind: "unreachable" | "ticketRefused"; readonly error: AspenError };
@@ -340,7 +343,8 @@ export class NodeConnections {
     });
     if (dialed === "responder") this.#trust.assertContinues(peerId, hello.nodes, answer.features);
     if (!transport.connectedPeers.includes(peerId)) return unreachable("the connection was lost");
-    const connection: NodeConnection = { kind: "open", peerId, nodeId: hello.nodeId };
+    const knowsDeadlines = answer.features.includes(DEADLINES_FEATURE);
+    const connection: NodeConnection = { kind: "open", peerId, nodeId: hello.nodeId, knowsDeadlines };
     this.#byPeer.set(peerId, connection);
     this.#byNode.set(hello.nodeId, connection);
     endpoints.learnNodes(hello.nodes);

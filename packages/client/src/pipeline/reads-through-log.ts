@@ -17,9 +17,8 @@ export function stepsOf(read: ReadRequest, { keys }: KeySet): TransactionOperati
     const fits = keys.length * limits.valueBytesMax < limits.scanPageBytesMax;
     return fits ? keys.map((key) => ({ kind: "get", key })) : undefined;
   }
-  if (read.kind !== "scan" || read.continuation !== undefined || (read.limit > 0 && keys.length === 0)) {
-    return undefined;
-  }
+  if (read.kind !== "scan" || read.continuation !== undefined || read.logTimeMs !== undefined) return undefined;
+  if (read.limit > 0 && keys.length === 0) return undefined;
   return [{ kind: "scan", range: read.range, limit: Math.min(read.limit, 1), keysOnly: read.keysOnly }];
 }
 

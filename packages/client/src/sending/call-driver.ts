@@ -133,7 +133,7 @@ export class CallDriver extends CallTable {
       if (outcome.kind !== "response") {
         return call.endWith(this.request(call, "get", () => request, prefers, { endpoint, failure: outcome }));
       }
-      this.minimumRevision.raise(outcome.response.revision);
+      this.minimumRevision.raise(outcome.response.revision, outcome.response.logTimeMs);
       call.policy.onResponse();
       call.complete(outcome.response);
     };
@@ -263,7 +263,11 @@ export class CallDriver extends CallTable {
         ) as Attempt<AnswerOf<Request>>;
       }
       // This throws if the call ended while the client was connecting, so that nothing is sent for an ended call (CD1).
-      const body = encodeClientCall({ deadlineMs: call.remainingMs(), request });
+      const body = encodeClientCall({
+        deadlineMs: call.remainingMs(),
+        request,
+        knowsDeadlines: connection.knowsDeadlines,
+      });
       if (!this.takeRoom(call, body.byteLength)) return { kind: "mustWait", requestBytes: body.byteLength };
       call.policy.onSent(body.byteLength);
       return this.send<Request["kind"]>(call, { endpoint, connection }, { request, body }, call.signal);

@@ -101,7 +101,11 @@ export class GetBatches {
   #sendAlone(route: Route, { call, request, resolve, reject }: Get): void {
     try {
       // `remainingMs` throws if the call has ended, so that nothing is sent for it (CD1).
-      const body = encodeClientCall({ deadlineMs: call.remainingMs(), request });
+      const body = encodeClientCall({
+        deadlineMs: call.remainingMs(),
+        request,
+        knowsDeadlines: route.connection.knowsDeadlines,
+      });
       call.policy.onSent(body.byteLength);
       this.#sender.send(call, route, { request, body }, call.signal).then(resolve, reject);
     } catch (error) {
@@ -113,7 +117,11 @@ export class GetBatches {
   async #sendAll({ route, consistency }: Batch, gets: readonly Get[]): Promise<void> {
     const patient = gets.reduce((left, right) => (right.call.expiresAtMs > left.call.expiresAtMs ? right : left)).call;
     const request = { kind: "getMulti", keys: gets.map((get) => get.request.key), consistency } as const;
-    const body = encodeClientCall({ deadlineMs: patient.remainingMs(), request });
+    const body = encodeClientCall({
+      deadlineMs: patient.remainingMs(),
+      request,
+      knowsDeadlines: route.connection.knowsDeadlines,
+    });
     const sharesBytes = gets.every(({ call }) => call.sharesBytes);
     for (const { call } of gets) call.policy.onSent();
     const outcome = await this.#sender.send(patient, route, { request, body, sharesBytes, isUrgent: true }, undefined);
@@ -124,14 +132,15 @@ export class GetBatches {
       }
       return;
     }
-    const { appliedIndex, revision, entries } = outcome.response;
+    const { appliedIndex, revision, logTimeMs, lagMs = 0, entries } = outcome.response;
     const responseBytes = outcome.responseBytes / gets.length;
     gets.forEach(({ resolve }, position) => {
-      resolve({
-        kind: "response",
-        response: { consistency, appliedIndex, revision, entry: entries[position] },
-        responseBytes,
-      });
+      const entry = entries[position];
+      const response =
+        logTimeMs === undefined
+          ? { consistency, appliedIndex, revision, entry }
+          : { consistency, appliedIndex, revision, logTimeMs, lagMs, entry };
+      resolve({ kind: "response", response, responseBytes });
     });
   }
 }

@@ -65,7 +65,7 @@ export interface StreamUser {
   readonly frameBytesMax: number;
   /** Whether the stream is still needed. */
   readonly isWanted: () => boolean;
-  readonly header: () => Uint8Array;
+  readonly header: (knowsDeadlines: boolean) => Uint8Array;
   readonly onOpened: () => void;
   /** Handles one frame of the stream. @throws AspenError to make the stream continue on another node */
   readonly onFrame: (frame: Uint8Array) => void;
@@ -196,7 +196,12 @@ export class ReconnectingStream {
     if (!isWanted()) return;
     try {
       const opening = { deadlineMs: connections.hasManyClients ? limits.crowdStreamMs : limits.streamOpenMs };
-      const stream = await transport.openStream(connection.peerId, protocol, header(), opening);
+      const stream = await transport.openStream(
+        connection.peerId,
+        protocol,
+        header(connection.knowsDeadlines),
+        opening,
+      );
       await this.#listen(stream, endpoint, connection);
     } catch (error) {
       if (error instanceof AspenError && error.code === "unauthorized") {

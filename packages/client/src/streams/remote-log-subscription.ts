@@ -85,7 +85,8 @@ export class RemoteLogSubscription implements LogSubscription {
       protocol: PROTOCOL_IDS.log,
       frameBytesMax: protocolLimits.logEventBytesMax,
       isWanted: () => !this.#queue.isEnded,
-      header: () => encodeLogStreamRequest({ fromIndex: this.#nextIndex, keyPrefixes: request.keyPrefixes ?? [] }),
+      header: (knowsDeadlines) =>
+        encodeLogStreamRequest({ fromIndex: this.#nextIndex, keyPrefixes: request.keyPrefixes ?? [], knowsDeadlines }),
       onOpened: () => {},
       onFrame: (frame) => this.#onFrame(frame),
       waitForRoom: () => this.#waitForRoom(),

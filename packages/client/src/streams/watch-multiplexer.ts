@@ -11,6 +11,7 @@ import type { CallOptions, Watch, WatchRequest } from "@aspenjs/kv";
 import { assertWatchRequest } from "@aspenjs/kv/internal";
 import { PROTOCOL_IDS, protocolLimits } from "@aspenjs/protocol";
 import {
+  DEADLINES_VERSION,
   decodeWatchStreamEvent,
   encodeWatchStreamRequest,
   joinFrames,
@@ -29,8 +30,6 @@ export interface WatchMultiplexerOptions extends ChangeStreamOptions {
   readonly deadlineMsDefault: number;
   readonly minimumRevision: MinimumRevision;
 }
-
-const NO_HEADER = new Uint8Array(0);
 
 export class WatchMultiplexer {
   readonly #stream: ReconnectingStream;
@@ -63,7 +62,7 @@ export class WatchMultiplexer {
       protocol: PROTOCOL_IDS.watch,
       frameBytesMax: protocolLimits.watchEventBytesMax,
       isWanted: () => this.#watches.size > 0,
-      header: () => NO_HEADER,
+      header: (knowsDeadlines) => Uint8Array.from(knowsDeadlines ? [DEADLINES_VERSION] : []),
       onOpened: () => this.#onStreamOpened(),
       onFrame: (frame) => this.#onEvent(decodeWatchStreamEvent(frame)),
       onLost: () => this.#onStreamLost(),

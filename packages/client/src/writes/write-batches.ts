@@ -4,12 +4,12 @@
  *
  * SPEC.md has the rules for when a batch leaves and in which order (CWB1 to CWB7).
  */
-import type { CommandResult } from "@aspenjs/kv";
 import {
   encodeWriteCall,
   PIPELINED_WRITES,
   WRITE_BATCH_MAX,
   type BatchedAnswer,
+  type WriteAnswer,
   type WriteRequest,
 } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock } from "@aspenjs/runtime";
@@ -24,7 +24,7 @@ import { WritePacing } from "./write-pacing.ts";
 
 /** Receives the outcome of each write in a batch. Neither method may throw. */
 export interface BatchListener<Write> {
-  onResult(write: Write, result: CommandResult): void;
+  onResult(write: Write, result: WriteAnswer): void;
   onFailed(write: Write, failed: FailedAttempt): void;
 }
 
@@ -110,7 +110,7 @@ export class WriteBatches<Write extends BatchedWrite> {
 
   async #sendOne(route: Route, { write, request, cells }: Attempt<Write>): Promise<void> {
     const { call } = write;
-    const body = encodeWriteCall(call.remainingMs(), [cells]);
+    const body = encodeWriteCall(call.remainingMs(), [cells], route.connection.knowsDeadlines);
     const sentMs = this.#clock.nowMs();
     const encoded = { request, body, timeoutMsMin: this.pacing.timeoutMs };
     const outcome = await this.#driver.send(call, route, encoded, call.signal);
@@ -130,7 +130,7 @@ export class WriteBatches<Write extends BatchedWrite> {
       right.write.call.expiresAtMs > left.write.call.expiresAtMs ? right : left,
     ).write.call;
     const cells = writes.map((write) => write.cells);
-    const body = encodeWriteCall(patient.remainingMs(), cells);
+    const body = encodeWriteCall(patient.remainingMs(), cells, route.connection.knowsDeadlines);
     const request = {
       request: WRITE_BATCH,
       body,
@@ -148,14 +148,14 @@ export class WriteBatches<Write extends BatchedWrite> {
     });
   }
 
-  #complete(write: Write, result: CommandResult): void {
+  #complete(write: Write, result: WriteAnswer): void {
     write.call.policy.onResponse();
     if (result.kind === "written") this.pacing.noteResult(result.result);
     this.#listener.onResult(write, result);
   }
 }
 
-function resultOf(response: BatchedAnswer | undefined): CommandResult | AspenError {
+function resultOf(response: BatchedAnswer | undefined): WriteAnswer | AspenError {
   if (typeof response === "number") return { kind: "written", result: { kind: "set", revision: response } };
   if (response?.isError === false) return readResponse("write", response.bytes);
   return (

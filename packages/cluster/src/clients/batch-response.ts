@@ -1,7 +1,7 @@
 /** Makes the response to a request for several writes, which has a result or an error for each of them. */
 import type { CommandResult } from "@aspenjs/kv";
 import { encodeClientAnswer, protocolLimits } from "@aspenjs/protocol";
-import type { BatchedAnswer } from "@aspenjs/protocol/internal";
+import type { BatchedAnswer, WriteAnswer } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock } from "@aspenjs/runtime";
 import { encodeWireError } from "@aspenjs/transport/internal";
 import type { WriteOutcome } from "../core/replication/write-batcher.ts";
@@ -21,8 +21,10 @@ export interface BatchResponseDeps {
  */
 const RESERVED_BYTES = 128;
 
+/** @param answerOf makes the response to one write from its result */
 export function respondingToBatches(
   handler: BatchHandler,
+  answerOf: (result: CommandResult) => WriteAnswer,
   { reject, activity, clock }: BatchResponseDeps,
 ): Handler<"writeBatch"> {
   return async (request, context) => {
@@ -38,7 +40,7 @@ export function respondingToBatches(
       if (outcome.kind === "failed") responses.push(await reject(outcome.error).catch(errorResponse));
       else {
         activity.noteResponse("write", durationMs);
-        responses.push(resultResponse(outcome));
+        responses.push(resultResponse(answerOf(outcome)));
       }
     }
     return fitting(responses);
@@ -49,7 +51,7 @@ function isNotLeader(outcome: WriteOutcome): boolean {
   return outcome.kind === "failed" && AspenError.isCode(outcome.error, "not_leader");
 }
 
-function resultResponse(response: CommandResult): BatchedAnswer {
+function resultResponse(response: WriteAnswer): BatchedAnswer {
   if (response.kind === "written" && response.result.kind === "set" && response.result.previous === undefined) {
     return response.result.revision;
   }

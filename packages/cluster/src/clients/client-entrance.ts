@@ -21,7 +21,7 @@ type Network = Needs<"transport" | "directory" | "unauthenticated" | "keyring" |
  */
 export function createClientEntrance(
   node: Network &
-    Needs<"foundingId"> &
+    Needs<"foundingId" | "state"> &
     Needs<"raft" | "identity" | "config" | "observation" | "background" | "clock" | "random">,
   registry: { readonly isRemoved: boolean },
   explain: (error: unknown) => unknown,
@@ -68,6 +68,7 @@ export function createClientEntrance(
       reject,
       activity,
       clock,
+      logTimeMs: () => node.state.machine.logTimeMs,
       onRequest: node.background.noteRequest,
     });
   return { issuer, local, connected, access, openWatches, activity, reject, serve };

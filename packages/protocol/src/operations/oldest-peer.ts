@@ -10,6 +10,13 @@ export const CLIENT_FEATURES: readonly string[] = [LARGE_VALUES, "writeLevel1"];
 /** What every node lists, to its clients and to other members. */
 export const NODE_FEATURE = "writeLevel6";
 
+/**
+ * A node that lists this feature takes requests and streams of version 2, whose entries may have an `expiry`. Each request
+ * and stream says its own version, because the local callers of a node share its connections to other members.
+ */
+export const DEADLINES_FEATURE = "writeLevel7";
+export const DEADLINES_VERSION = 2;
+
 /** What a client that sends a retired request, or opens a retired stream, must do. */
 export const UPGRADE_CLIENT = `this client is too old for the cluster. Upgrade it to release ${OLDEST_RELEASE} or later`;
 

@@ -6,9 +6,10 @@
 import { decodeRow, encodeRow } from "@aspenjs/codec";
 import { CellWriter, headLength, SlabAllocator } from "@aspenjs/codec/internal";
 import { assert } from "@aspenjs/runtime/internal";
-import { isInteger } from "../fields/scalars.ts";
+import { integerCell, isInteger } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
 import { cellsOf, encodePlainSet, readPlainSet } from "../log-commands/plain-set.ts";
+import { DEADLINES_VERSION } from "../operations/oldest-peer.ts";
 import { operationOf, readRequestKind, type ClientRequest } from "../operations/operation-table.ts";
 import type { WriteRequest } from "./write-operations.ts";
 
@@ -17,6 +18,8 @@ export interface ClientCall {
   /** The time that the call has left, in whole milliseconds and at least 1. */
   readonly deadlineMs: number;
   readonly request: ClientRequest;
+  /** Whether the request is of version 2, which only a node that lists `writeLevel7` takes. Default: `false`. */
+  readonly knowsDeadlines?: boolean;
 }
 
 const VERSION = 1;
@@ -32,13 +35,26 @@ const slabs = /* @__PURE__ */ new SlabAllocator(SLAB_BYTES);
 const writer = /* @__PURE__ */ new CellWriter();
 
 /** Encodes a request. A request beyond the limits fails an assertion, because the client must have validated it. */
-export function encodeClientCall({ deadlineMs, request }: ClientCall): Uint8Array {
+export function encodeClientCall({ deadlineMs, request, knowsDeadlines = false }: ClientCall): Uint8Array {
   assert(Number.isSafeInteger(deadlineMs), "a deadline is whole milliseconds");
   assert(deadlineMs >= 1 && deadlineMs <= protocolLimits.deadlineMsMax, "a deadline fits its bounds");
   const operation = operationOf(request.kind);
-  const bytes = encodeRow([VERSION, operation.tag, deadlineMs, ...operation.request.cells(request)]);
+  const cells = [versionOf(knowsDeadlines), operation.tag, deadlineMs, ...operation.request.cells(request)];
+  // A node that takes only version 1 skips no keys by log time, so its scans need none.
+  if (knowsDeadlines && request.kind === "scan") {
+    cells.push(request.logTimeMs === undefined ? null : integerCell("a log time", request.logTimeMs));
+  }
+  const bytes = encodeRow(cells);
   assert(bytes.byteLength <= protocolLimits.clientRequestBytesMax, "an encoded request fits its bound");
   return bytes;
+}
+
+function versionOf(knowsDeadlines: boolean): number {
+  return knowsDeadlines ? DEADLINES_VERSION : VERSION;
+}
+
+function callOf(version: number, deadlineMs: number, request: ClientRequest): ClientCall {
+  return version === VERSION ? { deadlineMs, request } : { deadlineMs, request, knowsDeadlines: true };
 }
 
 /** The cells of the session and the command, for `encodeWriteCall`. Asserts their bounds. */
@@ -51,16 +67,17 @@ export function writeCells(request: WriteRequest): Uint8Array {
  * Builds a request from writes that `writeCells` has encoded: a `write` for a single one, and a `writeBatch` for
  * several.
  */
-export function encodeWriteCall(deadlineMs: number, writes: readonly Uint8Array[]): Uint8Array {
+export function encodeWriteCall(deadlineMs: number, writes: readonly Uint8Array[], knowsDeadlines = false): Uint8Array {
+  const version = versionOf(knowsDeadlines);
   const isBatch = writes.length > 1;
   const tag = isBatch ? WRITE_BATCH : WRITE;
   let byteLength = 0;
   for (const cells of writes) byteLength += cells.byteLength + (isBatch ? headLength(cells.byteLength) : 0);
-  const headBytes = LIST_HEAD_BYTES + headLength(VERSION) + headLength(tag) + headLength(deadlineMs);
+  const headBytes = LIST_HEAD_BYTES + headLength(version) + headLength(tag) + headLength(deadlineMs);
   const bytes = slabs.take(headBytes + (isBatch ? headLength(byteLength) : 0) + byteLength);
   writer.moveTo(bytes, 0);
   writer.list(isBatch ? WRITE_BATCH_CELLS : WRITE_CELLS);
-  for (const integer of [VERSION, tag, deadlineMs]) writer.integer(integer);
+  for (const integer of [version, tag, deadlineMs]) writer.integer(integer);
   if (isBatch) writer.bytesHead(byteLength);
   for (const cells of writes) {
     if (isBatch) writer.bytes(cells);
@@ -80,24 +97,28 @@ export function decodeClientCall(bytes: Uint8Array, sharesBytes = false): Client
 
 function decodePlainSet(bytes: Uint8Array, sharesBytes: boolean): ClientCall | undefined {
   const cells = cellsOf(bytes, WRITE_CELLS, sharesBytes);
-  if (cells?.cell() !== VERSION || cells.cell() !== WRITE) return undefined;
+  const version = cells?.cell();
+  if ((version !== DEADLINES_VERSION && version !== VERSION) || cells?.cell() !== WRITE) return undefined;
   const deadlineMs = cells.cell();
   if (!isInteger(deadlineMs, 1, protocolLimits.deadlineMsMax)) return undefined;
   const set = readPlainSet(cells, bytes.byteLength);
   if (set === undefined) return undefined;
   const { session, command } = set;
-  return {
+  return callOf(
+    version,
     deadlineMs,
-    request: session === undefined ? { kind: "write", command } : { kind: "write", session, command },
-  };
+    session === undefined ? { kind: "write", command } : { kind: "write", session, command },
+  );
 }
 
 function decodeAnyCall(bytes: Uint8Array, sharesBytes: boolean): ClientCall {
   const row = decodeRow(bytes, protocolLimits.clientRequestBytesMax, undefined, sharesBytes);
-  row.integer("version", VERSION, VERSION);
+  const version = row.integer("version", VERSION, DEADLINES_VERSION);
   const kind = readRequestKind(row);
   const deadlineMs = row.integer("deadlineMs", 1, protocolLimits.deadlineMsMax);
   const request = operationOf(kind).request.read(row, "request");
+  const hasTime = version === DEADLINES_VERSION && request.kind === "scan";
+  const logTimeMs = hasTime ? row.optional((cells) => cells.integer("logTimeMs")) : undefined;
   row.end();
-  return { deadlineMs, request };
+  return callOf(version, deadlineMs, hasTime && logTimeMs !== undefined ? { ...request, logTimeMs } : request);
 }

@@ -49,6 +49,19 @@ export function readConsistency(row: RowReader): ReadConsistency {
   return readEnum(row, "consistency", READ_CONSISTENCIES);
 }
 
+/** What a response of version 2 has after the cells of version 1. */
+export type AnswerTimes = Pick<ReadLabel, "logTimeMs" | "lagMs">;
+
+/** Returns no cells for a response without a log time, which is of version 1. */
+export function timeCells({ logTimeMs, lagMs = 0 }: AnswerTimes): Row {
+  return logTimeMs === undefined ? [] : [integerCell("a log time", logTimeMs), integerCell("a lag", lagMs)];
+}
+
+/** @throws DecodeError */
+export function withTimes<Answer>(answer: Answer, row: RowReader): Answer & AnswerTimes {
+  return { ...answer, logTimeMs: row.integer("logTimeMs"), lagMs: row.integer("lagMs") };
+}
+
 function labelCells(label: ReadLabel): Row {
   return [
     consistencyCell(label.consistency),

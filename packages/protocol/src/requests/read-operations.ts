@@ -1,6 +1,6 @@
 /** Operations that read keys, leases and query results, with the consistency that the client asks for. */
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
-import { limits, type GetResult, type ReadConsistency, type SqlCell } from "@aspenjs/kv";
+import { limits, type GetResult, type KeyRange, type ReadConsistency, type SqlCell } from "@aspenjs/kv";
 import type { NodeId, PeerId, Term } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { keyRangeRow, readKeyRange } from "../fields/key-range.ts";
@@ -41,6 +41,18 @@ export interface GetKeyRequest {
   readonly kind: "get";
   readonly key: string;
   readonly consistency: ReadConsistency;
+}
+
+export interface ScanPageRequest {
+  readonly kind: "scan";
+  readonly range: KeyRange;
+  readonly limit: number;
+  readonly reverse: boolean;
+  readonly keysOnly: boolean;
+  readonly consistency: ReadConsistency;
+  readonly continuation: string | undefined;
+  /** The log time at which the scan skips expired keys. Only a request of version 2 has a cell for it. */
+  readonly logTimeMs?: number;
 }
 
 export interface GetWitnessedRequest {
@@ -97,6 +109,14 @@ const TERM_ANSWER: Field<TermAnswer> = {
 const CONSISTENCY = cell(consistencyCell, readConsistency);
 const LIMIT = cell(limitCell, readLimit);
 const PARAMETER = cell<SqlCell>(sqlCell, (row) => readSqlCell(row, limits.sqlParameterBytesMax));
+const SCAN: Message<ScanPageRequest> = message("scan", {
+  range: nested(keyRangeRow, readKeyRange),
+  limit: LIMIT,
+  reverse: BOOLEAN,
+  keysOnly: BOOLEAN,
+  consistency: CONSISTENCY,
+  continuation: optional(text(protocolLimits.continuationBytesMax)),
+});
 
 export const READ_OPERATIONS = [
   operation({
@@ -150,14 +170,7 @@ export const READ_OPERATIONS = [
     retry: "repeatable",
   }),
   operation({
-    request: message("scan", {
-      range: nested(keyRangeRow, readKeyRange),
-      limit: LIMIT,
-      reverse: BOOLEAN,
-      keysOnly: BOOLEAN,
-      consistency: CONSISTENCY,
-      continuation: optional(text(protocolLimits.continuationBytesMax)),
-    }),
+    request: SCAN,
     answer: SCAN_ANSWER,
     tag: 5,
     access: "read",

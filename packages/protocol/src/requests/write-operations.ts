@@ -1,6 +1,6 @@
 /** Operations that go through the log: writes, their sessions, and the renewal of leases. */
 import type { RowReader } from "@aspenjs/codec";
-import { limits, type WriteCommand } from "@aspenjs/kv";
+import { limits, type CommandResult, type WriteCommand } from "@aspenjs/kv";
 import { keySetOfWrite } from "@aspenjs/kv/internal";
 import { commandResultRow, readCommandResult } from "../command-results/command-result.ts";
 import {
@@ -49,7 +49,14 @@ const WRITE: Message<WriteRequest> = {
   },
 };
 
+/**
+ * The response to a write. One that may have changed nothing has a log time that is not before that of the write, because
+ * its revision does not show which keys it has found expired.
+ */
+export type WriteAnswer = CommandResult & { readonly logTimeMs?: number };
+
 const RESULT = nested(commandResultRow, readCommandResult);
+const WRITE_ANSWER: Field<WriteAnswer> = RESULT;
 
 /**
  * The feature name by which a node announces that it answers `writeBatch`, and can serve the log with one record for
@@ -77,7 +84,7 @@ export const WRITE_OPERATIONS = [
   // Writes may be retried, because clients send each one in a session, by which the cluster recognises a duplicate.
   operation({
     request: WRITE,
-    answer: RESULT,
+    answer: WRITE_ANSWER,
     tag: 1,
     access: "write",
     scope: ({ command }) => keySetOfWrite(command),

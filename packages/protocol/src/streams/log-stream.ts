@@ -13,6 +13,7 @@ import { errorMessageCell, integerCell, readErrorMessage } from "../fields/scala
 import { protocolLimits } from "../limits.ts";
 import { logActionRow, readLogAction } from "../log-commands/log-command.ts";
 import { readLegalMembership } from "../nodes/cluster-state.ts";
+import { DEADLINES_VERSION } from "../operations/oldest-peer.ts";
 import { scopeOfPrefixes, type Permission } from "../operations/operation.ts";
 
 export interface LogStreamRequest {
@@ -20,6 +21,8 @@ export interface LogStreamRequest {
   readonly fromIndex: LogIndex | undefined;
   /** The keys to report. An empty list means every key that the ticket allows. */
   readonly keyPrefixes: readonly string[];
+  /** Whether the client can decode the actions and steps of write level 7. Only a node of that level takes this. */
+  readonly knowsDeadlines?: boolean;
 }
 
 /**
@@ -67,9 +70,14 @@ const BLANK = 0;
 const MEMBERSHIP = 1;
 const COMMAND = 2;
 
-export function encodeLogStreamRequest({ fromIndex, keyPrefixes }: LogStreamRequest): Uint8Array {
+export function encodeLogStreamRequest({
+  fromIndex,
+  keyPrefixes,
+  knowsDeadlines = false,
+}: LogStreamRequest): Uint8Array {
   assert(keyPrefixes.length <= limits.logKeyPrefixesMax, "the prefixes of a subscription fit their bound");
-  const bytes = encodeRow([fromIndex === undefined ? null : integerCell("an index", fromIndex, 1), keyPrefixes]);
+  const from = fromIndex === undefined ? null : integerCell("an index", fromIndex, 1);
+  const bytes = encodeRow([from, keyPrefixes, ...(knowsDeadlines ? [DEADLINES_VERSION] : [])]);
   assert(bytes.byteLength <= protocolLimits.logRequestBytesMax, "an encoded request fits its bound");
   return bytes;
 }
@@ -81,8 +89,10 @@ export function decodeLogStreamRequest(bytes: Uint8Array): LogStreamRequest {
   const keyPrefixes = row.list("keyPrefixes", limits.logKeyPrefixesMax, (items) =>
     items.text("keyPrefix", limits.keyBytesMax),
   );
+  const knowsDeadlines = row.remaining > 0;
+  if (knowsDeadlines) row.integer("version", DEADLINES_VERSION, DEADLINES_VERSION);
   row.end();
-  return { fromIndex, keyPrefixes };
+  return knowsDeadlines ? { fromIndex, keyPrefixes, knowsDeadlines } : { fromIndex, keyPrefixes };
 }
 
 export function encodeLogStreamEvent(event: LogStreamEvent): Uint8Array {

@@ -7,7 +7,7 @@
  * KF2  A subscriber with key prefixes gets no entries that name no keys: sessions, leases, memberships. The log does
  *      not say which keys were bound to a lease, so the end of a lease cannot be shown either.
  * KF3  No subscriber sees system keys, or the write level.
- * KF4  A client of write level 0 gets the part of a command that it can decode, marked as partial.
+ * KF4  A client without write level 7 gets the part of a command that it can decode, marked as partial.
  */
 import type { KeyRange, LogAction, LogRecord, TransactionCommand, TransactionOperation } from "@aspenjs/kv";
 import { filterCommand, isWrite, namesKeys, SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
@@ -63,6 +63,11 @@ export class LogFilter {
   #visibleAction(action: LogAction): LogAction | undefined {
     // No subscriber sees changes of the write level (KF3).
     if (action.kind === "raiseWriteLevel") return undefined;
+    if (action.kind === "expireKeys") {
+      const keys = action.keys.filter((key) => this.#visible.has(key));
+      if (keys.length === 0) return undefined;
+      return keys.length === action.keys.length ? action : { ...action, keys };
+    }
     // Commands that name no keys, such as those of sessions and leases, are hidden from subscribers with key prefixes
     // (KF2).
     if (!isWrite(action) || !namesKeys(action)) return this.#isUnrestricted ? action : undefined;

@@ -19,6 +19,7 @@ import {
   type LogStreamEvent,
 } from "@aspenjs/protocol/internal";
 import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
+import { recordWithoutDeadlines } from "../../../clients/without-deadlines.ts";
 import { limits } from "../../../limits.ts";
 import { isForeignPosition } from "../sending/foreign-position.ts";
 import { LeaderWatchdog } from "../sending/leader-watchdog.ts";
@@ -131,7 +132,11 @@ export class LogSender {
   #messagesOf(page: readonly LogRecord[]): readonly LogStreamEvent[] {
     const last = page.at(-1);
     if (last !== undefined) this.#nextIndex = last.index + 1;
-    const visible = page.flatMap((record) => this.#filter.view(record) ?? []);
+    const permitted = page.flatMap((record) => this.#filter.view(record) ?? []);
+    const visible =
+      this.#request.knowsDeadlines === true
+        ? permitted
+        : permitted.flatMap((record) => recordWithoutDeadlines(record) ?? []);
     const isDue = visible.length > 0 || this.#deps.clock.nowMs() - this.#sentMs >= limits.streamProgressMs;
     return isDue ? [...visible.map((record) => ({ kind: "record", record }) as const), this.#progress()] : [];
   }

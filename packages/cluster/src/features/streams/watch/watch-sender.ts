@@ -8,6 +8,7 @@ import { assertWatchFilter, isProgressRequest } from "@aspenjs/kv/internal";
 import type { PeerId, TransportStream } from "@aspenjs/ports";
 import { protocolLimits } from "@aspenjs/protocol";
 import {
+  DEADLINES_VERSION,
   decodeWatchStreamRequest,
   encodeWatchStreamEvent,
   FrameAssembly,
@@ -19,6 +20,7 @@ import {
 import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import type { Ticker } from "@aspenjs/runtime/internal";
 import type { Places } from "../../../clients/client-limits.ts";
+import { changeWithoutDeadlines } from "../../../clients/without-deadlines.ts";
 import { isForeignPosition } from "../sending/foreign-position.ts";
 import { LeaderWatchdog } from "../sending/leader-watchdog.ts";
 import { writeFrames } from "../sending/write-frames.ts";
@@ -187,7 +189,8 @@ export class WatchSender {
 
   #accept(watchId: number, revision: Revision, changes: readonly KeyChange[]): boolean {
     if (this.#queuedBytes >= this.#deps.queueBytesMax || !this.#deps.writes.hasRoom) return false;
-    const parts = partsOf(changes);
+    const knowsDeadlines = this.#deps.stream.header[0] === DEADLINES_VERSION;
+    const parts = partsOf(knowsDeadlines ? changes : changes.map(changeWithoutDeadlines));
     for (const [position, part] of parts.entries()) {
       const isLastPart = position === parts.length - 1;
       this.#send({ kind: "changes", watchId, revision, isLastPart, changes: part });
