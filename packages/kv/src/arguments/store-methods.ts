@@ -107,7 +107,7 @@ export const STORE_METHODS = {
     request: request<GetMultiRequest>({ ...READ_FIELDS, keys: is.listOf(is.string), omitLargeValues: nullableFlag }),
   }),
   scan: requestSignature('scan({ range: { kind: "prefix", prefix: "a/" }, limit: 100 })', {
-    request: request<ScanRequest>({ ...SCAN_FIELDS, limit: amount }),
+    request: request<ScanRequest>({ ...SCAN_FIELDS, limit: amount, logTimeMs: amount }),
   }),
   watch: requestSignature('watch({ filter: { kind: "prefix", prefix: "a/" } }, { signal })', {
     request: request<WatchRequest>({

@@ -225,7 +225,7 @@ describe("client requests", () => {
   });
 
   test.each<readonly [string, readonly Cell[]]>([
-    ["another version", [2, 2, 100]],
+    ["another version", [3, 2, 100]],
     ["an unknown kind", [1, 200, 100]],
     ["the retired kind 24", [1, 24, 100]],
     ["the retired kind 34", [1, 34, 100]],
