@@ -19,7 +19,7 @@ import { SESSION_KEY_KEY } from "../tickets/session-key.ts";
 export interface BackupLease {
   readonly leaseId: LeaseId;
   readonly ttlMs: number;
-  /** Whether the lease was made for the time to live of a single key, and so ends when that key is deleted. */
+  /** Whether the lease stands for the time to live of a single key, as below write level 7. It ends with that key. */
   readonly isOwnedByKey: boolean;
 }
 
@@ -57,17 +57,19 @@ export function viewBackupEntries(content: Uint8Array): readonly KeyValueEntry[]
   return entries;
 }
 
-/**
- * How many leases a node puts into one part. It is below the bound of the format, because the node's own thread encodes
- * them, and 10,000 keep it busy for 20 ms.
- */
-export const BACKUP_PART_LEASES = 2_000;
-
 /** @param leases in the order of their ids, up to `backupPartEntriesMax` */
 export function encodeBackupLeases(leases: readonly BackupLease[]): Uint8Array {
   assert(leases.length <= protocolLimits.backupPartEntriesMax, "the leases of a part fit their bound");
   return encodeRow(
     leases.map(({ leaseId, ttlMs, isOwnedByKey }) => [leaseIdCell(leaseId), leaseTtlCell(ttlMs), isOwnedByKey]),
+  );
+}
+
+/** Encodes any number of leases as the contents of parts. */
+export function encodeLeaseParts(leases: readonly BackupLease[]): Uint8Array[] {
+  const { backupPartEntriesMax: countMax } = protocolLimits;
+  return Array.from({ length: Math.ceil(leases.length / countMax) }, (_, at) =>
+    encodeBackupLeases(leases.slice(at * countMax, (at + 1) * countMax)),
   );
 }
 
@@ -116,3 +118,6 @@ export function decodeBackupDocument(content: Uint8Array): BackupDocument {
   row.end();
   return document;
 }
+
+/** How many leases a node puts into one part. */
+export const BACKUP_PART_LEASES = 2_000;

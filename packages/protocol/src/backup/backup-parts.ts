@@ -7,7 +7,8 @@ import { assert, bytesToHex, equalBytes } from "@aspenjs/runtime/internal";
 import { createSha256, type Sha256 } from "@aspenjs/runtime/internal/crypto";
 import { protocolLimits } from "../limits.ts";
 
-const FORMAT_VERSION = 1;
+/** Files have format 2 from write level 7 on. Their entries can have an expiry, and their revisions can have touches. */
+const FORMAT_MAX = 2;
 /** Each part starts with one byte for its kind and four bytes for its length. */
 const PART_HEAD_BYTES = 5;
 const CHECKSUM_BYTES = 8;
@@ -21,7 +22,8 @@ export type BackupPartKind = (typeof PART_KINDS)[number];
 /** A file of changes has the same parts as a backup, and another first line. */
 type FileKind = "backup" | "changes";
 
-const firstLineOf = (file: FileKind): Uint8Array => new TextEncoder().encode(`aspen-${file} ${FORMAT_VERSION}\n`);
+const firstLineOf = (file: FileKind, format: number): Uint8Array =>
+  new TextEncoder().encode(`aspen-${file} ${format}\n`);
 
 export interface BackupPart {
   readonly kind: BackupPartKind;
@@ -31,17 +33,18 @@ export interface BackupPart {
 /** Writes the parts of one backup. */
 export class BackupWriter {
   readonly #hash = createSha256();
-  readonly #file: FileKind;
+  readonly #firstLine: Uint8Array;
   #isStarted = false;
 
-  constructor(file: FileKind = "backup") {
-    this.#file = file;
+  /** @param hasDeadlines whether the cluster has write level 7, which a reader of format 1 cannot restore */
+  constructor(file: FileKind = "backup", hasDeadlines = false) {
+    this.#firstLine = firstLineOf(file, hasDeadlines ? 2 : 1);
   }
 
   /** Returns the next part with its header and checksum. The first part also gets the line that names the format. */
   part(kind: Exclude<BackupPartKind, "end">, content: Uint8Array): Uint8Array {
     assert((kind === "head") === !this.#isStarted, "PB1: a backup begins with its head");
-    const firstLine = this.#isStarted ? new Uint8Array() : firstLineOf(this.#file);
+    const firstLine = this.#isStarted ? new Uint8Array() : this.#firstLine;
     this.#isStarted = true;
     return sealedPart(this.#hash, kind, content, firstLine);
   }
@@ -90,14 +93,20 @@ export class BackupParts {
   #checkedBytes = 0;
   #last: BackupPartKind | undefined;
   #digest: string | undefined;
+  #format = 0;
 
   constructor(file: FileKind = "backup") {
     this.#file = file;
-    this.#next = new Uint8Array(firstLineOf(file).byteLength);
+    this.#next = new Uint8Array(firstLineOf(file, FORMAT_MAX).byteLength);
   }
 
   get #noun(): string {
     return this.#file === "backup" ? "the backup" : "the file";
+  }
+
+  /** Whether the file has format 2. That is known once its head has been returned. */
+  get hasDeadlines(): boolean {
+    return this.#format === 2;
   }
 
   /** The total size of the intact parts so far. */
@@ -138,7 +147,8 @@ export class BackupParts {
   /** Consumes the first line or one part. For the header of a part, it only makes room for the rest. */
   #take(bytes: Uint8Array): BackupPart | undefined {
     if (this.#checkedBytes === 0) {
-      assertFirstLine(bytes, this.#file);
+      this.#format = formatIn(bytes, this.#file);
+      if (this.#file === "backup") this.#assertKnownFormat();
       this.#hash.update(bytes);
       this.#advance();
       return undefined;
@@ -156,6 +166,8 @@ export class BackupParts {
     if (!equalBytes(checksumWith(this.#hash, bytes.subarray(0, end)), bytes.subarray(end))) {
       throw this.#damage("a part does not match its checksum, or parts before it are missing");
     }
+    // A flipped bit in the first line of a file of changes must count as damage, so the checksum is compared first.
+    this.#assertKnownFormat();
     const kind = this.#kindOf(view.getUint8(0));
     const content = bytes.subarray(PART_HEAD_BYTES, end);
     if (kind === "end") {
@@ -165,6 +177,12 @@ export class BackupParts {
     this.#last = kind;
     this.#advance();
     return { kind, content };
+  }
+
+  #assertKnownFormat(): void {
+    if (this.#format <= FORMAT_MAX) return;
+    const problem = `${this.#noun} has format ${this.#format}, and this release knows formats up to ${FORMAT_MAX}`;
+    throw new AspenError("unsupported", `${problem}; use the release that made it, or a later one`);
   }
 
   #advance(): void {
@@ -195,14 +213,10 @@ export class BackupParts {
   }
 }
 
-function assertFirstLine(bytes: Uint8Array, file: FileKind): void {
-  if (equalBytes(firstLineOf(file), bytes)) return;
-  const version = /^aspen-backup (\d+)/.exec(new TextDecoder("latin1").decode(bytes))?.[1];
-  if (version === undefined || file === "changes") throw otherFileError(file);
-  throw new AspenError(
-    "unsupported",
-    `the backup has format ${version}, and this release knows format ${FORMAT_VERSION}; use the release that made it, or a later one`,
-  );
+function formatIn(firstLine: Uint8Array, file: FileKind): number {
+  const [, kind, format] = /^aspen-(\w+) ([1-9]\d?)\n?$/.exec(new TextDecoder("latin1").decode(firstLine)) ?? [];
+  if (kind !== file) throw otherFileError(file);
+  return Number(format);
 }
 
 function otherFileError(file: FileKind): AspenError {

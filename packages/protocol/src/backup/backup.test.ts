@@ -34,8 +34,8 @@ const PARTS: readonly (BackupPart & { readonly kind: Exclude<BackupPart["kind"],
   { kind: "content", content: bytesOf("abc") },
 ];
 
-function backupOf(parts: typeof PARTS): Buffer {
-  const writer = new BackupWriter();
+function backupOf(parts: typeof PARTS, hasDeadlines = false): Buffer {
+  const writer = new BackupWriter("backup", hasDeadlines);
   return Buffer.concat([...parts.map(({ kind, content }) => writer.part(kind, content)), writer.end()]);
 }
 
@@ -115,11 +115,22 @@ describe("a backup", () => {
   });
 
   test("of a later format is `unsupported`, and other files are not backups", async () => {
-    await expect(read(bytesOf("aspen-backup 2\nwhat this release cannot know"))).rejects.toMatchObject({
+    await expect(read(bytesOf("aspen-backup 3\nwhat this release cannot know"))).rejects.toMatchObject({
       code: "unsupported",
-      message: expect.stringContaining("format 2"),
+      message: expect.stringContaining("format 3"),
     });
     await expect(read(bytesOf("SQLite format 3 and so on"))).rejects.toMatchObject({ code: "invalid_request" });
+  });
+
+  test("from write level 7 has format 2, and its entries keep their expiry", async () => {
+    const expiring = entries.map(({ leaseId: _, ...entry }) => ({ ...entry, expiry: { ttlMs: 500, deadlineMs: 7 } }));
+    const parts = PARTS.with(1, { kind: "entries", content: encodeBackupEntries(expiring) });
+    const bytes = backupOf(parts, true);
+    expect([whole, bytes].map((each) => each.toString("latin1", 0, 15))).toEqual([
+      "aspen-backup 1\n",
+      "aspen-backup 2\n",
+    ]);
+    expect((await read(bytes))[1]).toEqual({ kind: "entries", entries: expiring });
   });
 
   test("may be followed by nothing", async () => {

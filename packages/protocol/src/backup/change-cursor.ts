@@ -2,7 +2,7 @@
 import { decodeRow, encodeRow } from "@aspenjs/codec";
 import { mustDecode } from "@aspenjs/codec/internal";
 import { limits, type KeyValueEntry, type Revision } from "@aspenjs/kv";
-import { COUNT, fields, optional, record, text, type Field } from "../operations/field.ts";
+import { COUNT, fields, optional, record, text } from "../operations/field.ts";
 import { BACKUP_LEDGER_KEY } from "./backup-ledger.ts";
 
 /** A point in the history of a cluster. Two copies of a cluster that have diverged have different hashes there. */
@@ -21,6 +21,8 @@ export interface ChangeCursor extends ChangePosition {
   readonly backupNumber: number;
   /** The number of the first full backup from which the changes have no gap. */
   readonly baseNumber: number;
+  /** Whether the latest full backup was begun at write level 7. */
+  readonly hasDeadlines?: boolean;
 }
 
 /** The moment to which a restore has brought its cluster. */
@@ -40,6 +42,8 @@ export const CHANGE_CURSOR_KEY = `${BACKUP_LEDGER_KEY}/cursor`;
 export const RESTORE_NOTE_KEY = `${BACKUP_LEDGER_KEY}/restored`;
 
 const VERSION = 1;
+/** The version of a cursor with `hasDeadlines`. It has the same cells. */
+const DEADLINES_VERSION = 2;
 const NAME = text(80);
 const CURSOR = fields({
   seriesId: NAME,
@@ -58,17 +62,20 @@ const NOTE = fields({
 });
 
 export function encodeChangeCursor(cursor: ChangeCursor): Uint8Array {
-  return encodeRow([VERSION, ...CURSOR.cells(cursor)]);
+  return encodeRow([cursor.hasDeadlines === true ? DEADLINES_VERSION : VERSION, ...CURSOR.cells(cursor)]);
 }
 
 /** Decodes the entry of `CHANGE_CURSOR_KEY`. @throws AspenError `unsupported` */
 export function changeCursorOf({ value }: KeyValueEntry): ChangeCursor {
-  return mustDecode(
-    (bytes) => decodeVersioned(CURSOR, bytes),
-    value,
-    "unsupported",
-    "a later release has stored changes",
-  );
+  return mustDecode(decodeCursor, value, "unsupported", "a later release has stored changes");
+}
+
+function decodeCursor(bytes: Uint8Array): ChangeCursor {
+  const row = decodeRow(bytes, limits.valueBytesMax);
+  const hasDeadlines = row.integer("version", VERSION, DEADLINES_VERSION) === DEADLINES_VERSION;
+  const cursor = CURSOR.read(row, "value");
+  row.end();
+  return hasDeadlines ? { ...cursor, hasDeadlines } : cursor;
 }
 
 export function encodeRestoreNote(note: RestoreNote): Uint8Array {
@@ -77,13 +84,9 @@ export function encodeRestoreNote(note: RestoreNote): Uint8Array {
 
 /** @throws DecodeError on anything that `encodeRestoreNote` does not write */
 export function decodeRestoreNote(bytes: Uint8Array): RestoreNote {
-  return decodeVersioned(NOTE, bytes);
-}
-
-function decodeVersioned<Value>(field: Field<Value>, bytes: Uint8Array): Value {
   const row = decodeRow(bytes, limits.valueBytesMax);
   row.integer("version", VERSION, VERSION);
-  const value = field.read(row, "value");
+  const value = NOTE.read(row, "value");
   row.end();
   return value;
 }

@@ -4,7 +4,7 @@
  */
 import { DecodeError, encodeRow } from "@aspenjs/codec";
 import { CellParser } from "@aspenjs/codec/internal";
-import type { KeyValueEntry, Revision } from "@aspenjs/kv";
+import type { KeyDeadline, KeyValueEntry, Revision } from "@aspenjs/kv";
 import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import type { ValueBlob } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
@@ -17,7 +17,7 @@ import {
   decodeBackupBlob,
   decodeBackupLeases,
   encodeBackupBlob,
-  encodeBackupLeases,
+  encodeLeaseParts,
   KEYS_WITHOUT_BACKUP,
   type BackupLease,
 } from "./backup-contents.ts";
@@ -30,6 +30,8 @@ export interface RevisionEffects {
   readonly revision: Revision;
   readonly puts: readonly KeyValueEntry[];
   readonly deletedKeys: readonly string[];
+  /** The keys that have only got a later deadline. */
+  readonly touches?: readonly KeyDeadline[];
 }
 
 /** When a node applied a revision. Nodes differ in this, so the chain hash leaves it out. */
@@ -46,6 +48,8 @@ export interface EncodedRevision extends ChangePosition, RevisionTime {
 export type StoredRevision = RevisionEffects & RevisionTime & ChangePosition;
 
 export interface ChangeFileContents {
+  /** Whether the cluster has write level 7. Its revisions may still be from before that. */
+  readonly hasDeadlines?: boolean;
   readonly from: ChangePosition;
   readonly revisions: readonly EncodedRevision[];
   readonly leases: readonly BackupLease[];
@@ -74,8 +78,10 @@ export function isInChangeFiles(key: string): boolean {
 }
 
 export function encodeRevision(before: ChangePosition, effects: RevisionEffects, time: RevisionTime): EncodedRevision {
-  const { revision, puts, deletedKeys } = effects;
-  const body = encodeEntryList(puts, encodeRow([revision, deletedKeys]));
+  const { revision, puts, deletedKeys, touches = [] } = effects;
+  // A revision without touches has the same bytes, and so the same chain hash, in both formats.
+  const touchCells = touches.length === 0 ? [] : [touches.map(({ key, deadlineMs }) => [key, deadlineMs])];
+  const body = encodeEntryList(puts, encodeRow([revision, deletedKeys, ...touchCells]));
   return { revision, hash: chainHash(before.hash, body), wallMs: time.wallMs, logTimeMs: time.logTimeMs, body };
 }
 
@@ -86,16 +92,14 @@ function chainHash(before: string, body: Uint8Array): string {
 /** Yields the bytes of a file of changes. @throws as `readBlob` */
 export async function* changeFileBytes(contents: ChangeFileContents): AsyncGenerator<Uint8Array, void> {
   const { from, revisions, leases, blobs, readBlob } = contents;
-  const { backupPartBytes, backupPartEntriesMax } = protocolLimits;
-  const writer = new BackupWriter("changes");
+  const { backupPartBytes } = protocolLimits;
+  const writer = new BackupWriter("changes", contents.hasDeadlines);
   yield writer.part("head", headOf(from));
   for (const blob of blobs) {
     yield writer.part("blob", encodeBackupBlob(blob));
     for await (const bytes of readBlob(blob)) yield writer.part("content", bytes);
   }
-  for (let at = 0; at < leases.length; at += backupPartEntriesMax) {
-    yield writer.part("leases", encodeBackupLeases(leases.slice(at, at + backupPartEntriesMax)));
-  }
+  for (const part of encodeLeaseParts(leases)) yield writer.part("leases", part);
   // One revision can be larger than a part, so the revisions form one stream, which is cut at any byte.
   const stream = concatBytes(
     revisions.flatMap(({ wallMs, logTimeMs, body }) => [encodeRow([wallMs, logTimeMs]), body]),
@@ -112,7 +116,7 @@ function headOf({ revision, hash }: ChangePosition): Uint8Array {
 
 /**
  * Reads a file of changes, and checks that its revisions lead from one position to the other.
- * @throws AspenError `corrupt`; as the source
+ * @throws AspenError `corrupt`; `unsupported`: a later release wrote it; as the source
  */
 export async function* readChangeFile(
   source: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
@@ -145,14 +149,16 @@ function decodeRevisions(stream: Uint8Array, from: ChangePosition): readonly Sto
   for (let before = from; !cells.isDone;) {
     const [wallMs, logTimeMs] = cells.skipsListHead(2) ? [cells.cell(), cells.cell()] : [];
     const start = cells.offset;
-    const [revision, deletedKeys] = cells.skipsListHead(2) ? [cells.cell(), cells.cell()] : [];
+    const hasTouches = cells.skipsListHead(3);
+    const [revision, deletedKeys] = hasTouches || cells.skipsListHead(2) ? [cells.cell(), cells.cell()] : [];
+    const touches = hasTouches ? touchesIn(cells.cell()) : [];
     const puts = readEntryList(cells, stream.byteLength);
     const isTimed = isInteger(wallMs, 0) && isInteger(logTimeMs, 0);
     if (!isTimed || !isInteger(revision, before.revision + 1) || puts === undefined || !areKeys(deletedKeys)) {
       throw new DecodeError("it has an invalid revision");
     }
     const hash = chainHash(before.hash, stream.subarray(start, cells.offset));
-    revisions.push({ revision, hash, wallMs, logTimeMs, puts, deletedKeys });
+    revisions.push({ revision, hash, wallMs, logTimeMs, puts, deletedKeys, touches });
     before = { revision, hash };
   }
   return revisions;
@@ -162,12 +168,22 @@ function areKeys(cell: unknown): cell is readonly string[] {
   return Array.isArray(cell) && cell.every((key) => typeof key === "string");
 }
 
-/** Reports every refusal as damage. One flipped bit in the first line would otherwise look like a later format. */
+/** @throws DecodeError */
+function touchesIn(cell: unknown): readonly KeyDeadline[] {
+  if (!Array.isArray(cell)) throw new DecodeError("it has an invalid touch");
+  return cell.map((pair: unknown) => {
+    const [key, deadlineMs] = Array.isArray(pair) && pair.length === 2 ? (pair as unknown[]) : [];
+    if (typeof key !== "string" || !isInteger(deadlineMs, 1)) throw new DecodeError("it has an invalid touch");
+    return { key, deadlineMs };
+  });
+}
+
+/** Reports bytes that cannot be decoded as damage. */
 function asDamage<Value>(decode: () => Value): Value {
   try {
     return decode();
   } catch (error) {
-    if (!(error instanceof DecodeError || error instanceof AspenError)) throw error;
+    if (!(error instanceof DecodeError)) throw error;
     throw new AspenError("corrupt", error.message, { cause: error });
   }
 }
