@@ -4,7 +4,7 @@
  * example, after a put at revision 8, the client discards a response at revision 7, and asks another node. Every
  * response carries its revision, so nodes need no support for this.
  *
- * A key expires without a revision, so the client also tracks the highest log time that it has seen (CO11). A response
+ * A key expires without a revision, so the client also tracks the highest log time that it has seen (CO13). A response
  * without a log time comes from a node that skips no keys, and needs none.
  */
 import type { ReadLabel, Revision } from "@aspenjs/kv";

@@ -86,7 +86,9 @@ async function entriesOf(
   const first = { ...page, continuation, revision, consistency: "linearizable", appliedIndex: 0 } as const;
   const request = { range, reverse, limit: Math.min(limit, limits.scanLimitMax) };
   const entries: KeyValueEntry[] = [];
-  for await (const restored of restoredPages(store, request, revision, first, options)) {
+  // A transaction does not tell its log time, so the remaining pages also skip the keys that have expired since.
+  const now = await store.scan({ range, limit: 1, keysOnly: true }, options);
+  for await (const restored of restoredPages(store, request, { ...now, revision }, first, options)) {
     if (entries.push(...restored.entries) >= limit) break;
   }
   return entries.slice(0, limit);

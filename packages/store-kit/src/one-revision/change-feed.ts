@@ -1,11 +1,13 @@
 import type { CallOptions, KeyRange, KeyValueStore, Revision, Watch, WatchBatch } from "@aspenjs/kv";
 import { watchWithProgress } from "@aspenjs/kv/internal";
-import { AspenError, type Clock } from "@aspenjs/runtime";
+import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
 import { waitFor } from "@aspenjs/runtime/internal";
 import { environmentOf } from "../pipeline/keyspace.ts";
 import { askForProgress } from "./ask-for-progress.ts";
 
 const DEADLINE_MS_DEFAULT = 10_000;
+/** Much less than the time in which a cluster can replace its whole history, for example by deleting expired keys. */
+const OPENING_DELAY_MS = 200;
 
 export interface ChangeFeedRequest {
   readonly range: KeyRange;
@@ -17,14 +19,19 @@ export interface ChangeFeedRequest {
   readonly onBatch: (batch: WatchBatch) => void;
 }
 
-/** The changes of a range while it is scanned. It opens its watch only when a page has a later revision than the first. */
+/**
+ * The changes of a range while it is scanned. A short scan opens a watch only when a page has a later revision than the
+ * first. A longer one always does, because the history may move on while the reader asks for no page.
+ */
 export class ChangeFeed {
   readonly #store: KeyValueStore;
   readonly #clock: Clock;
   readonly #request: ChangeFeedRequest;
   readonly #options: CallOptions;
   #revision: Revision;
-  #watch: Watch | undefined;
+  readonly #cancelTimer: CancelTimer;
+  /** Resolves with the watch, or with `undefined` if it could not be opened. */
+  #opening: Promise<Watch | undefined> | undefined;
   #failure: { readonly error: unknown } | undefined;
   #wake: (() => void) | undefined;
 
@@ -34,6 +41,7 @@ export class ChangeFeed {
     this.#request = request;
     this.#options = options;
     this.#revision = request.after;
+    this.#cancelTimer = this.#clock.setTimer(OPENING_DELAY_MS, () => (this.#opening ??= this.#open()));
   }
 
   /** The revision up to which `onBatch` has received every change. It has received no later one. */
@@ -47,14 +55,8 @@ export class ChangeFeed {
    */
   async expect(revision: Revision): Promise<void> {
     if (revision <= this.#revision) return;
-    if (this.#failure !== undefined) throw this.#failure.error;
-    if (this.#watch !== undefined) return;
-    const { range, after, withPrevious, omitLargeValues } = this.#request;
-    this.#watch = await this.#store.watch(
-      { ...watchWithProgress(range, after + 1), withPrevious, omitLargeValues },
-      this.#options,
-    );
-    void this.#read(this.#watch);
+    await (this.#opening ??= this.#open());
+    if (revision > this.#revision && this.#failure !== undefined) throw this.#failure.error;
   }
 
   /** Waits until the feed has reported all changes up to `revision`. The deadline starts again with each batch. */
@@ -70,7 +72,22 @@ export class ChangeFeed {
   }
 
   async close(): Promise<void> {
-    await this.#watch?.close();
+    this.#cancelTimer();
+    await (await this.#opening)?.close();
+  }
+
+  /** A failure is kept until the scan needs a change, which it never does if the store stays at its revision. */
+  async #open(): Promise<Watch | undefined> {
+    const { range, after, withPrevious, omitLargeValues } = this.#request;
+    try {
+      const request = { ...watchWithProgress(range, after + 1), withPrevious, omitLargeValues };
+      const watch = await this.#store.watch(request, this.#options);
+      void this.#read(watch);
+      return watch;
+    } catch (error) {
+      this.#failure = { error };
+      return undefined;
+    }
   }
 
   async #read(watch: Watch): Promise<void> {

@@ -4,6 +4,8 @@
  *
  * AVS2  The first change of a key after that revision carries the key's previous entry. An entry of a page that has not
  *       changed since that revision is correct as it is. If neither is known, the scan fails.
+ * AVS5  A key that had expired by the scan's log time is in no page, even if it is deleted later. A key that expires
+ *       later is in its page.
  */
 import {
   compareKeys,
@@ -15,7 +17,8 @@ import {
 } from "@aspenjs/kv";
 import { changedKey } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { firstWhere } from "@aspenjs/runtime/internal";
+import { KeyHeap } from "./key-heap.ts";
+import type { ScanStart } from "./later-page.ts";
 
 const EARLIER_BYTES_MAX = 256 * 1_048_576;
 /** The approximate memory of an entry's objects, without its key and value. */
@@ -25,11 +28,8 @@ const NO_BYTES = new Uint8Array();
 /** The reason why a scan fails when the history has omitted the previous entries of a large write. */
 export const PREVIOUS_OMITTED = "one write has replaced more than 1 MiB of entries";
 
-interface Earlier {
-  readonly key: string;
-  /** The key's entry at the scan's revision. It is `unknown` if the history did not keep the previous entry. */
-  readonly entry: KeyValueEntry | "absent" | "unknown";
-}
+/** A key's entry at the scan's revision. It is `unknown` if the history did not keep the previous entry. */
+type Earlier = KeyValueEntry | "absent" | "unknown";
 
 export function heldBytes(key: string, entry: KeyValueEntry | string): number {
   return ENTRY_OVERHEAD_BYTES + key.length + (typeof entry === "string" ? 0 : entry.value.byteLength);
@@ -37,15 +37,21 @@ export function heldBytes(key: string, entry: KeyValueEntry | string): number {
 
 export class EarlierEntries {
   readonly #revision: Revision;
+  readonly #logTimeMs: number;
   readonly #direction: number;
   readonly #keysOnly: boolean;
-  /** The changed keys that the scan has not reached, in reverse scan order, so that the next one is at the end. */
-  readonly #ahead: Earlier[] = [];
+  /** The changed keys that the scan has not reached. */
+  readonly #ahead = new Map<string, Earlier>();
+  readonly #order = new KeyHeap((left, right) => this.#compare(left, right));
   #position: string | undefined;
   #bytes = 0;
 
-  constructor(revision: Revision, { reverse = false, keysOnly = false }: { reverse?: boolean; keysOnly?: boolean }) {
+  constructor(
+    { revision, logTimeMs = -1 }: ScanStart,
+    { reverse = false, keysOnly = false }: { reverse?: boolean; keysOnly?: boolean },
+  ) {
     this.#revision = revision;
+    this.#logTimeMs = logTimeMs;
     this.#direction = reverse ? -1 : 1;
     this.#keysOnly = keysOnly;
   }
@@ -54,11 +60,11 @@ export class EarlierEntries {
     for (const change of changes) {
       const key = changedKey(change);
       if (this.#position !== undefined && this.#compare(key, this.#position) <= 0) continue;
-      const index = firstWhere(this.#ahead, (other) => this.#compare(other.key, key) <= 0);
-      if (this.#ahead[index]?.key === key) continue;
+      if (this.#ahead.has(key) || this.#hadExpired(change)) continue;
       const entry =
         change.previous === undefined ? (looksNew(change) ? "absent" : "unknown") : this.#kept(change.previous);
-      this.#ahead.splice(index, 0, { key, entry });
+      this.#ahead.set(key, entry);
+      this.#order.add(key);
       this.#bytes += heldBytes(key, entry);
     }
     if (this.#bytes <= EARLIER_BYTES_MAX) return;
@@ -76,18 +82,27 @@ export class EarlierEntries {
     const entries = page.entries.filter(({ modRevision }) => modRevision <= this.#revision);
     const end = page.continuation === undefined ? undefined : page.entries.at(-1)?.key;
     this.#position = end ?? this.#position;
-    const reached = this.#ahead.splice(
-      end === undefined ? 0 : firstWhere(this.#ahead, ({ key }) => this.#compare(key, end) <= 0),
-    );
+    const reached = this.#order.takeThrough(end);
     if (reached.length === 0) return entries;
     const unchanged = new Set(entries.map(({ key }) => key));
-    for (const { key, entry } of reached) {
+    for (const key of reached) {
+      const entry = this.#ahead.get(key) as Earlier;
+      this.#ahead.delete(key);
       this.#bytes -= heldBytes(key, entry);
       if (entry === "absent" || unchanged.has(key)) continue;
       if (entry === "unknown") throw scanOvertaken(this.#revision, PREVIOUS_OMITTED);
       entries.push(entry);
     }
     return entries.sort((left, right) => this.#compare(left.key, right.key));
+  }
+
+  /**
+   * Whether the change only removes a key that the scan skips (AVS5). It needs no record, because the next change of the key
+   * creates it. A put never replaces an expired key, which is deleted first.
+   */
+  #hadExpired({ kind, previous }: KeyChange): boolean {
+    if (kind !== "delete" || previous?.expiry === undefined || previous.leaseId !== undefined) return false;
+    return previous.expiry.deadlineMs <= this.#logTimeMs;
   }
 
   #compare(left: string, right: string): number {

@@ -6,11 +6,11 @@
  * AVS3  A scan that ends has returned as many entries as the range had. Without previous entries, a key that one
  *       transaction has deleted and created again looks like a new one, and only this count shows that it is missing.
  */
-import type { CallOptions, KeyValueStore, Revision, ScanRequest, ScanResult } from "@aspenjs/kv";
+import type { CallOptions, KeyValueStore, ScanRequest, ScanResult } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";
 import { ChangeFeed, isHistoryGone } from "./change-feed.ts";
 import { EarlierEntries, heldBytes, PREVIOUS_OMITTED, scanOvertaken } from "./earlier-entries.ts";
-import { readLaterPage } from "./later-page.ts";
+import { readLaterPage, type ScanStart } from "./later-page.ts";
 
 /**
  * When only keys outside the range change, the node has to confirm that, which takes up to a second if it does not report progress on request.
@@ -30,15 +30,18 @@ export async function* pagesAtOneRevision(
   }
   const first = await store.scan(request, options);
   if (first.continuation === undefined) return yield first;
-  const { revision, appliedIndex, count } = await store.scan({ ...request, limit: 0 }, options);
-  let missingCount = count;
+  const start = await store.scan({ ...request, limit: 0 }, options);
+  const { revision, appliedIndex, logTimeMs, lagMs = 0 } = start;
+  const label = { revision, appliedIndex, ...(logTimeMs === undefined ? {} : { logTimeMs, lagMs }) };
+  let missingCount = start.count;
+  const isFirstCurrent = first.revision === revision && first.logTimeMs === logTimeMs;
   try {
-    for await (const page of restoredPages(store, request, revision, first, options)) {
+    for await (const page of restoredPages(store, request, start, isFirstCurrent ? first : undefined, options)) {
       missingCount -= page.entries.length;
       // At the end, the scan must have returned as many entries as the range had at its revision (AVS3).
       if (!page.isTruncated && missingCount !== 0) throw scanOvertaken(revision, PREVIOUS_OMITTED);
       if (page.entries.length === 0 && page.isTruncated) continue;
-      yield { ...page, revision, appliedIndex, count: page.entries.length };
+      yield { ...page, ...label, count: page.entries.length };
     }
   } catch (error) {
     if (!isHistoryGone(error) || error.details["revision"] !== undefined) throw error;
@@ -47,22 +50,22 @@ export async function* pagesAtOneRevision(
 }
 
 /**
- * Yields the pages with all changes after `revision` undone.
- * @param first the first page, which is read again unless it was read at `revision`
+ * Yields the pages with all changes after `start` undone.
+ * @param first the first page, if it has been read at `start`
  */
 export async function* restoredPages(
   store: KeyValueStore,
   request: ScanRequest,
-  revision: Revision,
-  first: ScanResult,
+  start: ScanStart,
+  first: ScanResult | undefined,
   options: CallOptions,
 ): AsyncGenerator<ScanResult, void, void> {
-  const earlier = new EarlierEntries(revision, request);
+  const earlier = new EarlierEntries(start, request);
   const feed = new ChangeFeed(
     store,
     {
       range: request.range,
-      after: revision,
+      after: start.revision,
       withPrevious: true,
       omitLargeValues: request.omitLargeValues === true,
       onBatch: (batch) => earlier.record(batch),
@@ -78,13 +81,13 @@ export async function* restoredPages(
     unconfirmedBytes += bytes;
     unread = page.continuation === undefined ? undefined : { ...request, continuation: page.continuation };
   };
-  if (first.revision === revision) add(first);
+  if (first !== undefined) add(first);
   try {
     for (;;) {
       const [next] = unconfirmed;
       const mustWait = next === undefined || next.page.revision > feed.revision;
       if (mustWait && unread !== undefined && unconfirmedBytes < READ_AHEAD_BYTES_MAX) {
-        const page = await readLaterPage(store, unread, revision, options);
+        const page = await readLaterPage(store, unread, start, options);
         add(page);
         await feed.expect(page.revision);
         continue;

@@ -4,7 +4,8 @@
  * forward to a revision that is at least that of every page.
  *
  * AVS1  Each page has a revision from the first page's to the feed's. So a key that has not changed between these two
- *       is correct in its page, and any other key is as its last change left it.
+ *       is correct in its page, and any other key is as its last change left it. All pages skip the keys that had expired
+ *       by the log time of the first page, and no others.
  */
 import {
   compareKeys,
@@ -61,6 +62,7 @@ async function readOnce(store: KeyValueStore, request: RangeRequest, options: Ca
   const { range, limit = Infinity, reverse = false } = request;
   const scan = { range, reverse, limit: Math.max(1, Math.min(limit, limits.scanLimitMax)), omitLargeValues: true };
   let page = await store.scan(scan, options);
+  const start = page;
   const first = page.revision;
   const read = [...page.entries];
   if (page.continuation === undefined || read.length >= limit) {
@@ -78,7 +80,7 @@ async function readOnce(store: KeyValueStore, request: RangeRequest, options: Ca
   );
   try {
     for (let newest = first, { continuation } = page; ;) {
-      page = await readLaterPage(store, { ...scan, continuation }, first, options);
+      page = await readLaterPage(store, { ...scan, continuation }, start, options);
       continuation = page.continuation ?? continuation;
       for (const entry of page.entries) read.push(entry);
       newest = Math.max(newest, page.revision);
