@@ -120,7 +120,9 @@ function letters(random: SeededRandom): string {
 
 export function entryOf(action: LogAction): LogEntry {
   const session = { sessionId: 5, sequence: 6, acknowledgedThrough: 0 };
-  const hasSession = !["openSession", "renewLeases", "expireLeases", "extendLeases"].includes(action.kind);
+  const hasSession = !["openSession", "renewLeases", "expireLeases", "expireKeys", "extendLeases"].includes(
+    action.kind,
+  );
   const command = encodeLogCommand({ logTimeMs: 9, action, ...(hasSession ? { session } : {}) });
   return { index: 7, term: 2, payload: { kind: "command", command } };
 }

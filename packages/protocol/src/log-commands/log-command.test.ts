@@ -98,6 +98,7 @@ const GOLDEN: readonly (readonly [string, LogCommand, string])[] = [
     "840101f6820c8301181819012c",
   ],
   ["expireLeases", { logTimeMs: 1, action: { kind: "expireLeases", leaseIds: [7] } }, "840101f6820d8107"],
+  ["expireKeys", { logTimeMs: 1, action: { kind: "expireKeys", keys: ["b", "a"] } }, "840101f682108261626161"],
   ["raiseWriteLevel", { logTimeMs: 1, action: { kind: "raiseWriteLevel", level: 2 } }, "840101f6820f02"],
   ["extendLeases", { logTimeMs: 1, action: { kind: "extendLeases" } }, "840101f6810e"],
 ];
@@ -168,7 +169,9 @@ describe("log commands", () => {
     ["an unknown expectation", [1, 0, null, [7, "k", [3]]]],
     ["renewLeases in a session", [1, 0, [1, 1, 0], [12, [1]]]],
     ["expireLeases in a session", [1, 0, [1, 1, 0], [13, [1]]]],
-    ["a write level of a later release", [1, 0, null, [15, 7]]],
+    ["a write level of a later release", [1, 0, null, [15, 8]]],
+    ["expireKeys in a session", [1, 0, [1, 1, 0], [16, ["a"]]]],
+    ["expireKeys with too many keys", [1, 0, null, [16, Array.from({ length: 1_001 }, () => "a")]]],
     ["extendLeases in a session", [1, 0, [1, 1, 0], [14]]],
     ["no leases to renew", [1, 0, null, [12, []]]],
     ["no leases to expire", [1, 0, null, [13, []]]],

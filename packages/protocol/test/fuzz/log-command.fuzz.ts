@@ -15,6 +15,7 @@ function assertPassesGate(action: LogAction): void {
     case "closeSession":
     case "renewLeases":
     case "expireLeases":
+    case "expireKeys":
     case "extendLeases":
     case "raiseWriteLevel":
       return;

@@ -9,7 +9,7 @@ export const target = defineTarget<LogStreamRequest>({
   decodes: "the header of a stream of the log",
   covers: ["decodeLogStreamRequest"],
   frameBytesMax: protocolLimits.logRequestBytesMax,
-  seeds: () => bytesOfHex("82f680", "820180", "8219012c8162612f", "82f6826161623b3b"),
+  seeds: () => bytesOfHex("82f680", "820180", "8219012c8162612f", "82f6826161623b3b", "83f68002"),
   values: logStreamRequest,
   decode: throwing(decodeLogStreamRequest, DecodeError),
   encode: { form: "canonical", write: encodeLogStreamRequest },
@@ -23,8 +23,8 @@ export const target = defineTarget<LogStreamRequest>({
     {
       name: "cells after a request",
       file: "packages/protocol/src/streams/log-stream.ts",
-      find: "  row.end();\n  return { fromIndex, keyPrefixes };",
-      replace: "  return { fromIndex, keyPrefixes };",
+      find: "  row.end();\n  return knowsDeadlines",
+      replace: "  return knowsDeadlines",
     },
   ],
 });

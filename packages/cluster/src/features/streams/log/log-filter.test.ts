@@ -22,6 +22,14 @@ describe("what a log subscriber sees of an entry", () => {
     });
   });
 
+  test("KF1: has only the expired keys with its prefixes", () => {
+    const action: LogAction = { kind: "expireKeys", keys: ["b/1", "a/1", "a/2"] };
+    const [record] = recordsOf(entryOf(action));
+    const viewOf = (...keyPrefixes: string[]) => new LogFilter(keyPrefixes).view(record);
+    expect(viewOf("a/")).toMatchObject({ action: { kind: "expireKeys", keys: ["a/1", "a/2"] }, isPartial: true });
+    expect([viewOf(), viewOf("a/", "b/"), viewOf("c/")]).toEqual([record, record, undefined]);
+  });
+
   test("KF2: is nothing if the subscriber has prefixes and the entry names no keys", () => {
     const actions: LogAction[] = [
       { kind: "openSession" },
