@@ -16,6 +16,8 @@ export { detailsOf, valuesOnly, withDetails, type Call, type CallBody } from "./
 export { environmentOf, Keyspace, keyspaceOf, setEnvironment, withoutLargeContent } from "./pipeline/keyspace.ts";
 export { LocalOrder } from "./pipeline/local-order.ts";
 export type { LifetimeChange, ReservedPlace, Pipeline } from "./pipeline/pipeline.ts";
+export { readLifetime, remainingMsOf, restartLifetime } from "./convenience/lifetimes.ts";
+export { withSpreadExpiry } from "./convenience/spread-entry.ts";
 export { deleteInSteps } from "./convenience/delete-prefix.ts";
 export { frozenMap } from "./subscriptions/frozen-map.ts";
 export { Notifier } from "./subscriptions/notifier.ts";

@@ -39,7 +39,7 @@ import type { ValueBlob } from "@aspenjs/ports";
 import type { GetKeyRequest } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { bindCallbacks } from "@aspenjs/runtime/internal";
-import { tellEnvironment, type StoreEnvironment } from "@aspenjs/store-kit/internal";
+import { tellEnvironment, withSpreadExpiry, type StoreEnvironment } from "@aspenjs/store-kit/internal";
 import { copyOf } from "../arguments/copy-argument.ts";
 import { withoutLargeValues, withValueBlobs } from "../arguments/large-values.ts";
 import {
@@ -94,8 +94,9 @@ export class KeyRequests implements LargeValueStore {
   }
 
   /** This method is not `async`, because each extra promise measurably slows a write. */
-  write<Command extends WriteCommand>(command: Command, options?: CallOptions): Promise<WriteResultOf<Command>> {
+  write<Command extends WriteCommand>(given: Command, options?: CallOptions): Promise<WriteResultOf<Command>> {
     try {
+      const command = withSpreadExpiry(given);
       this.#pipeline.assertOpen(options);
       tellEnvironment(this.#environment, command, options);
       const { inlineValueBytesMax } = this.#streams.options.connections;

@@ -1,4 +1,5 @@
 import { AspenError } from "@aspenjs/runtime";
+import type { KeyValueEntry } from "../entries/key-value-entry.ts";
 import { limits } from "../limits.ts";
 import { epochMsOf } from "../writes/dates.ts";
 import type { LeaseBinding, LeaseId } from "./lease.ts";
@@ -34,7 +35,12 @@ export function computedLifetime(given: number): Pick<LeaseBinding, "ttlMs" | "k
 }
 
 /** @throws AspenError `invalid_request` */
-export function assertLeaseBinding({ leaseId, ttlMs, expiresAt, keepLifetime }: LeaseBinding): void {
+export function assertLeaseBinding(binding: LeaseBinding & Pick<KeyValueEntry, "expiry">): void {
+  const { leaseId, ttlMs, expiresAt, keepLifetime, expiry } = binding;
+  if (expiry !== undefined && (leaseId ?? ttlMs ?? expiresAt ?? keepLifetime) === undefined) {
+    const remedy = "add ttlMs, keepLifetime: true, or keepLifetime: false for a key that never expires";
+    throw new AspenError("invalid_request", `the entry has a time to live, which this write would remove; ${remedy}`);
+  }
   // An `expiresAt` of `null` counts as omitted.
   if (expiresAt !== undefined && expiresAt !== null) {
     epochMsOf("expiresAt", expiresAt);

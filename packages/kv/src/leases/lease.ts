@@ -17,14 +17,11 @@ export interface LeaseStatus {
  * How long a key lives: as long as an existing lease, for its own time to live, or as before. Give at most one field.
  */
 export interface LeaseBinding {
-  /**
-   * Binds the key to this lease. The write fails with `not_found` if there is no such lease, or if it was created by a
-   * key's `ttlMs`.
-   */
+  /** Binds the key to this granted lease. The write fails with `not_found` if there is no such lease. */
   readonly leaseId?: LeaseId;
   /**
-   * Creates a lease for this key alone. It ends with the key or with its next change that does not keep it. No
-   * other key can be bound to it, and it does not count towards the limit of leases.
+   * Gives the key a time to live of its own, which its entry shows as `expiry`. It needs no lease. The next change of the key
+   * replaces it, unless that change keeps the lifetime.
    */
   readonly ttlMs?: number;
   /**

@@ -11,7 +11,7 @@ import { changesOf } from "./change-watch.ts";
 import { compareAndSwap } from "./compare-and-swap.ts";
 import { deletePrefix } from "./delete-prefix.ts";
 import { getMany } from "./get-many.ts";
-import { headOf, touch, ttlOf } from "./lifetimes.ts";
+import { scanHead, touch, ttlOf } from "./lifetimes.ts";
 import { scanPrefix } from "./scan-prefix.ts";
 import type {
   Change,
@@ -56,7 +56,7 @@ export abstract class ConvenienceMethods<Value> implements ShortForms<Value> {
   }
 
   async has(key: string, options?: CallOptions): Promise<boolean> {
-    return (await headOf(this.coder().store, key, valuesOnly(options))) !== undefined;
+    return (await scanHead(this.coder().store, key, valuesOnly(options))).entries.length > 0;
   }
 
   async put(key: string, value: Value, options?: PutOptions): Promise<{ readonly revision: Revision }> {

@@ -214,7 +214,7 @@ function swapOf({ options }: UpdateCall, entry: KeyValueEntry | undefined, value
   if (entry === undefined) return { ...swap, expected: { kind: "absent" } };
   const isKept = (lifetime.ttlMs ?? lifetime.expiresAt ?? lifetime.leaseId ?? lifetime.keepLifetime) === undefined;
   const expected = { kind: "modRevision", modRevision: entry.modRevision } as const;
-  return { ...swap, expected, ...(isKept && entry.leaseId !== undefined && { keepLifetime: true }) };
+  return { ...swap, expected, ...(isKept && (entry.leaseId ?? entry.expiry) !== undefined && { keepLifetime: true }) };
 }
 
 /**
