@@ -1,6 +1,6 @@
 /** The fixed windows in which the rate limiters count. Each is a counter that expires. */
 import type { ClientNamespace, Counter, CounterState } from "@aspenjs/coordination";
-import { counterKeyOf } from "@aspenjs/coordination/internal";
+import { counterKeyOf, SPARES_ENDLESS } from "@aspenjs/coordination/internal";
 import { limits } from "@aspenjs/kv";
 import { keyOf } from "./items.ts";
 
@@ -12,6 +12,12 @@ export function lifetimeOf(durationMs: number): number {
 /** Returns the counter of a rate-limit window. A window that it begins lasts `ttlMs`, by default for ever. */
 export function windowOf(keys: ClientNamespace, name: string, ttlMs = Infinity): Counter {
   return keys.counter(keyOf(name), { ttlMs });
+}
+
+/** Like `windowOf`, but a window that is open and has no end does not get one. */
+export function sparingWindowOf(keys: ClientNamespace, name: string, ttlMs: number): Counter {
+  const options = { ttlMs, [SPARES_ENDLESS]: true };
+  return keys.counter(keyOf(name), options);
 }
 
 /** Returns the key in which a window's counter keeps its count as text, for changes that `Counter` does not offer. */

@@ -7,5 +7,5 @@ export {
   listServices,
   type ServiceListing,
 } from "./listings.ts";
-export { counterKeyOf } from "./numbers/counter.ts";
+export { counterKeyOf, SPARES_ENDLESS } from "./numbers/counter.ts";
 export { decodeMessageBatch } from "./topics/message-batch.ts";

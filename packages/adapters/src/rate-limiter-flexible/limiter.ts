@@ -1,4 +1,4 @@
-import type { ClientNamespace, Counter, CounterState } from "@aspenjs/coordination";
+import type { ClientNamespace, CounterState } from "@aspenjs/coordination";
 import { AspenError } from "@aspenjs/runtime";
 import { LocalOrder } from "@aspenjs/store-kit/internal";
 import {
@@ -10,7 +10,7 @@ import {
 import { queuedNamespaceOf, type AdapterOptions, type ClientSource } from "../client.ts";
 import type { Lazy } from "../lazy.ts";
 import { withOwnCounts } from "../own-counts.ts";
-import { lifetimeOf, readWindow, windowKeyOf, windowOf } from "../windows.ts";
+import { lifetimeOf, readWindow, sparingWindowOf, windowKeyOf } from "../windows.ts";
 
 /** The base class of the library's stores. It is taken from a subclass, because the library does not export it. */
 const StoreLimiter = Object.getPrototypeOf(RateLimiterRedis) as typeof RateLimiterStoreAbstract;
@@ -90,7 +90,7 @@ export class RateLimiterAspen extends StoreLimiter {
    * A window that was already over the limit keeps having none, because that is how `block(key, 0)` is stored.
    */
   async #add(keys: ClientNamespace, name: string, points: number, ttlMs: number): Promise<CounterState> {
-    const state = await addPoints(windowOf(keys, name, ttlMs), points);
+    const state = await sparingWindowOf(keys, name, ttlMs).addWithTtl(points);
     if (state.ttlMs !== Infinity || ttlMs === Infinity || state.value - points > this.points) return state;
     await keys.touch(windowKeyOf(name), { ttlMs });
     return { ...state, ttlMs };
@@ -113,11 +113,4 @@ export class RateLimiterAspen extends StoreLimiter {
     });
     return result;
   }
-}
-
-async function addPoints(window: Counter, points: number): Promise<CounterState> {
-  const { value, ttlMs } = await window.addWithTtl(points);
-  // The lifetime is 0 if the window has just ended, which also happens when another process replaces it with a block.
-  // The lifetime is then read again, so that a blocked caller is not told to retry at once.
-  return { value, ttlMs: ttlMs > 0 ? ttlMs : ((await window.ttl()) ?? 0) };
 }

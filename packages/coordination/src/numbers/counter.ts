@@ -15,14 +15,19 @@ import {
   transaction,
   writeInOrder,
 } from "@aspenjs/store-kit/internal/primitives";
-import { remainingMsOf } from "./lease-ends.ts";
 
 const { MAX_SAFE_INTEGER, MIN_SAFE_INTEGER } = Number;
 const BLOCK_MAX = 1_000_000_000;
 
+/** With this option, a counter that exists without a lifetime stays so. An adapter stores an endless block that way. */
+export const SPARES_ENDLESS: unique symbol = Symbol.for("aspen.counter.sparesEndless");
+
 /** The options of a counter. */
 export interface CounterOptions {
-  /** The counter ends this long after the `add` that began it, and then starts at 0 again. Default: never. */
+  /**
+   * An `add` gives the counter this time to live unless it has one. When that ends, the counter starts at 0 again. Default:
+   * never.
+   */
   readonly ttlMs?: number;
 }
 
@@ -35,7 +40,7 @@ export interface CounterBounds extends WaitOptions {
 /** The value of a counter, and how long it lasts. */
 export interface CounterState {
   readonly value: number;
-  /** The milliseconds until the counter ends: `Infinity` if it does not expire, 0 if it has ended during the call. */
+  /** The milliseconds until the counter ends: at least 1, and `Infinity` if it does not expire. */
   readonly ttlMs: number;
 }
 
@@ -84,15 +89,9 @@ function beginIfAbsent(key: string, ttlMs: number): TransactionOperation {
   return transaction([{ kind: "set", key, value: textToBytes("0"), ttlMs }], [isAbsent]);
 }
 
-/** Adds an amount to the integer in a key. If the key is new and `ttlMs` is given, the key gets that lifetime. */
-export async function addTo(
-  context: Context,
-  { ttlMs, ...step }: Omit<AddStep, "kind"> & { readonly ttlMs?: number | undefined },
-  signal?: AbortSignal,
-): Promise<AddResult> {
-  const { key, amount, min = amount, max = amount } = step;
-  const before = ttlMs !== undefined && amount >= min && amount <= max ? [beginIfAbsent(key, ttlMs)] : [];
-  const result = (await writeInOrder(context, key, [...before, { kind: "add", ...step }], signal)).at(-1);
+/** Adds an amount to the integer in a key. */
+export async function addTo(context: Context, step: Omit<AddStep, "kind">, signal?: AbortSignal): Promise<AddResult> {
+  const [result] = await writeInOrder(context, step.key, [{ kind: "add", ...step }], signal);
   assert(result?.kind === "add", "a step has a result of its kind");
   return result;
 }
@@ -129,27 +128,42 @@ export function createCounter(context: Context, name: string, counterOptions?: C
   const key = `${context.prefixOf("counter", name)}value`;
   assertOptions(counterOptions, ["ttlMs"]);
   const { ttlMs } = computedLifetime(counterOptions?.ttlMs ?? Infinity);
+  const keys = () => withCodec(context.keyspace.store, bytes());
+  /** Adds, and returns how long the counter lasts. A counter without a lifetime gets `ttlMs` in a second write. */
+  const addTimed = async (step: AddStep, signal: AbortSignal | undefined): Promise<[AddResult, number]> => {
+    const { amount, min = amount, max = amount } = step;
+    const before = ttlMs !== undefined && amount >= min && amount <= max ? [beginIfAbsent(key, ttlMs)] : [];
+    const steps = [...before, step, { kind: "get", key, onlyTtl: true } as const];
+    const [read, added] = (await writeInOrder(context, key, steps, signal)).toReversed();
+    assert(added?.kind === "add" && read?.kind === "get", "a step has a result of its kind");
+    if (ttlMs === undefined || read.ttlMs !== Infinity || SPARES_ENDLESS in { ...counterOptions }) {
+      return [added, read.ttlMs ?? Infinity];
+    }
+    try {
+      await keys().touch(key, { ttlMs, ...(signal && { signal }) });
+      return [added, ttlMs];
+    } catch (cause) {
+      if (!(cause instanceof AspenError) || !added.isAdded) throw cause;
+      // The amount has been added, so the error must not suggest to the caller that nothing was applied.
+      throw new AspenError(cause.code, cause.message, { details: { outcome: "applied" }, retryable: false, cause });
+    }
+  };
   const add = async (amount = 1, options: CounterBounds = {}): Promise<number | undefined> => {
     assertInteger("the amount", amount, MIN_SAFE_INTEGER, MAX_SAFE_INTEGER);
     assertWaitOptions(options, ["min", "max"]);
-    const { signal, ...bounds } = { ...options, ttlMs };
-    const { isAdded, number } = await addTo(context, { key, amount, ...bounds }, signal);
+    const { signal, ...bounds } = options;
+    const step = { kind: "add", key, amount, ...bounds } as const;
+    const [{ isAdded, number }] =
+      ttlMs === undefined
+        ? [await addTo(context, step, signal)]
+        : await context.keyspace.delayClose(addTimed(step, signal));
     return isAdded ? number : undefined;
   };
   const addWithTtl: Counter["addWithTtl"] = async (amount = 1, options) => {
     assertInteger("the amount", amount, MIN_SAFE_INTEGER, MAX_SAFE_INTEGER);
     assertWaitOptions(options);
-    const before = ttlMs === undefined ? [] : [beginIfAbsent(key, ttlMs)];
-    const steps = [...before, { kind: "add", key, amount }, { kind: "get", key }] as const;
-    const [read, added, begun] = (await writeInOrder(context, key, steps, options?.signal)).toReversed();
-    assert(added?.kind === "add" && read?.kind === "get", "a step has a result of its kind");
-    const leaseId = read.entry?.leaseId;
-    if (leaseId === undefined) return { value: added.number, ttlMs: Infinity };
-    const grantedMs = begun?.kind === "transaction" && begun.succeeded ? ttlMs : undefined;
-    return {
-      value: added.number,
-      ttlMs: await unlessAborted(remainingMsOf(context, leaseId, grantedMs), options?.signal),
-    };
+    const [{ number }, leftMs] = await addTimed({ kind: "add", key, amount }, options?.signal);
+    return { value: number, ttlMs: leftMs };
   };
   return {
     add: add as Counter["add"],
@@ -161,7 +175,7 @@ export function createCounter(context: Context, name: string, counterOptions?: C
       if (number !== undefined) return number;
       throw new AspenError("unsupported", "the counter's key does not hold an integer", { details: { key } });
     },
-    ttl: (options) => withCodec(context.keyspace.store, bytes()).ttl(key, options),
+    ttl: (options) => keys().ttl(key, options),
     reset: (options) => resetNumber(context, key, options),
   };
 }
