@@ -1,17 +1,17 @@
-import { limits, type KeyValuePair, type KeyValueStore, type LeaseId } from "@aspenjs/kv";
+import { limits, type KeyValuePair, type KeyValueStore } from "@aspenjs/kv";
 import { computedLifetime } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import type { Namespace } from "@aspenjs/store-kit";
-import { environmentOf, keyspaceOf } from "@aspenjs/store-kit/internal";
+import { environmentOf, keyspaceOf, restartLifetime } from "@aspenjs/store-kit/internal";
 import { queuedNamespaceOf, type AdapterOptions, type ClientSource } from "./client.ts";
 import { itemOf, Items, keyOf, pairOf } from "./items.ts";
 import type { Lazy } from "./lazy.ts";
-import { LeaseRenewals, type Lifetime } from "./lease-renewals.ts";
+import { SessionRenewals, type Lifetime, type SessionHead } from "./session-renewals.ts";
 import { dateOf, msUntil } from "./system/dates.ts";
 
 const DAY_MS = 86_400_000;
 /**
- * A session is renewed at most this often in its lifetime. Its lease is longer by the time between two renewals, the
+ * A session is renewed at most this often in its lifetime. Its time to live is longer by the time between two renewals, the
  * "slack", so that a skipped renewal cannot end the session early.
  */
 const RENEWALS_PER_LIFETIME = 100;
@@ -69,9 +69,9 @@ export function sessionsOf(client: ClientSource, options: SessionStoreOptions): 
 }
 
 /** The renewals are remembered for one cluster, because a restored one has not seen them. */
-class SessionRenewals extends LeaseRenewals {
+class ClusterRenewals extends SessionRenewals {
   constructor(store: KeyValueStore) {
-    super((leaseId) => store.keepLeaseAlive(leaseId), environmentOf(store).clock);
+    super((head) => restartLifetime(store, head), environmentOf(store).clock);
   }
 }
 
@@ -87,9 +87,11 @@ export class Sessions {
     this.#settings = settings;
   }
 
-  async read(id: string): Promise<{ session: object; leaseId?: LeaseId } | undefined> {
+  async read(id: string): Promise<{ session: object; head: SessionHead } | undefined> {
     const { entry } = await this.keys.get({ key: keyOf(id) });
-    return entry && { ...entry, session: sessionOf(entry) };
+    if (entry === undefined) return undefined;
+    const { value: _value, ...head } = entry;
+    return { session: sessionOf(entry), head };
   }
 
   async write(id: string, session: object): Promise<void> {
@@ -115,13 +117,13 @@ export class Sessions {
     const { ttlMs, slackMs } = this.#lifetimeOf(saved);
     const found = await this.read(id);
     // Fastify touches a session by saving it with a later expiry. It also rejects a session whose stored expiry has
-    // passed, so that date needs the same slack as the lease.
+    // passed, so that date needs the same slack as the key.
     if (found !== undefined && withoutExpiry(found.session) === withoutExpiry(saved)) {
       check(found.session);
       if (this.#settings.disableTouch) return;
       const spareMs = expiryMsOf(found.session) - expiryMsOf(saved);
       if (spareMs === 0 && hasFixedExpiry(saved)) return;
-      if (spareMs >= 0 && spareMs <= slackMs && (await this.#renew(found.leaseId, { ttlMs, slackMs }))) return;
+      if (spareMs >= 0 && spareMs <= slackMs && (await this.#renew(found.head, { ttlMs, slackMs }))) return;
       pair = pairOf(id, JSON.stringify(withSlack(saved, slackMs)));
     }
     const change = (value: Uint8Array | undefined): Uint8Array => {
@@ -131,11 +133,11 @@ export class Sessions {
     await this.keys.bytes().update(pair.key, change, { ttlMs: Math.max(1, ttlMs) });
   }
 
-  /** Restarts the session's lifetime. @param leaseId the lease that `read` returned, which saves a lookup */
-  async touch(id: string, session: object, leaseId: LeaseId | undefined): Promise<void> {
+  /** Restarts the session's lifetime. @param head what `read` returned, which saves a lookup */
+  async touch(id: string, session: object, head: SessionHead | undefined): Promise<void> {
     if (this.#settings.disableTouch) return;
     const { ttlMs, slackMs } = this.#lifetimeOf(session);
-    if (await this.#renew(leaseId, { ttlMs, slackMs })) return;
+    if (await this.#renew(head, { ttlMs, slackMs })) return;
     await (ttlMs > 0 ? this.keys.touch(keyOf(id), { ttlMs }) : this.items.delete(id));
   }
 
@@ -143,10 +145,10 @@ export class Sessions {
     await this.items.delete(id);
   }
 
-  /** Returns `false` if the session needs a new lease. */
-  async #renew(leaseId: LeaseId | undefined, lifetime: Lifetime): Promise<boolean> {
-    const renewals = keyspaceOf(this.keys).pinned().state.get(SessionRenewals);
-    return leaseId !== undefined && (await renewals.ensure(leaseId, lifetime));
+  /** Returns `false` if the session needs a new time to live. */
+  async #renew(head: SessionHead | undefined, lifetime: Lifetime): Promise<boolean> {
+    const renewals = keyspaceOf(this.keys).pinned().state.get(ClusterRenewals);
+    return head !== undefined && (await renewals.ensure(head, lifetime));
   }
 
   #lifetimeOf(session: Session): Lifetime {

@@ -1,8 +1,8 @@
-import type { LeaseId } from "@aspenjs/kv";
 import { Store, type Session, type SessionData } from "express-session";
 import { passToCallback, type Callback } from "../callback.ts";
 import type { ClientSource } from "../client.ts";
 import type { Lazy } from "../lazy.ts";
+import type { SessionHead } from "../session-renewals.ts";
 import { sessionsOf, type Sessions, type SessionStoreOptions } from "../sessions.ts";
 
 /**
@@ -12,8 +12,8 @@ import { sessionsOf, type Sessions, type SessionStoreOptions } from "../sessions
  */
 export class AspenStore extends Store {
   readonly #sessions: Lazy<Sessions>;
-  /** Remembers, for each session object that was read from this store, under which id and lease it was stored. */
-  readonly #origins = new WeakMap<object, { readonly id: string; readonly leaseId: LeaseId | undefined }>();
+  /** Remembers, for each session object that was read from this store, under which id and with which lifetime it was stored. */
+  readonly #origins = new WeakMap<object, { readonly id: string; readonly head: SessionHead }>();
 
   constructor(client: ClientSource, options: SessionStoreOptions = {}) {
     super();
@@ -25,7 +25,7 @@ export class AspenStore extends Store {
       .use((sessions) => sessions.read(id))
       .then((found) => {
         if (found === undefined) return null;
-        this.#origins.set(found.session, { id, leaseId: found.leaseId });
+        this.#origins.set(found.session, { id, head: found.head });
         return found.session as SessionData;
       });
     return passToCallback(reading, callback);
@@ -49,7 +49,7 @@ export class AspenStore extends Store {
   override touch(id: string, session: SessionData, callback?: Callback): Promise<void> {
     const origin = this.#origins.get(session);
     return this.#runWithCallback(callback, (sessions) =>
-      sessions.touch(id, session, origin?.id === id ? origin.leaseId : undefined),
+      sessions.touch(id, session, origin?.id === id ? origin.head : undefined),
     );
   }
 
