@@ -1,7 +1,7 @@
 /** Finds out why a job does not run, and which steps it has finished. Nothing here writes. */
 import { limits } from "@aspenjs/kv";
 import { STEPS } from "@aspenjs/steps/internal";
-import { scanAll, type WaitOptions } from "@aspenjs/store-kit";
+import { bytes, scanAll, type WaitOptions, withCodec } from "@aspenjs/store-kit";
 import { entriesUnder, jsonOrNothing, unescapeName } from "@aspenjs/store-kit/internal/primitives";
 import type { JobHindrance, JobStep } from "../job-info.ts";
 import { spanOf, type Subject } from "../queue-counts.ts";
@@ -57,17 +57,16 @@ export function delayOf(header: JobHeader): JobHindrance {
 
 /**
  * Returns how long the queue's rate limit delays the next start. The bucket's key expires when the bucket has drained,
- * so the time left on its lease tells how full it is.
+ * so the time that it has left tells how full it is.
  */
 async function waitMsOf(
   { context: { store } }: Subject,
   bucket: Bucket | undefined,
   options?: WaitOptions,
 ): Promise<number> {
-  const leaseId = bucket && (await store.get({ key: bucket.key }, options)).entry?.leaseId;
-  if (bucket === undefined || leaseId === undefined) return 0;
-  const { lease } = await store.getLease({ leaseId }, options);
-  return (lease?.remainingMs ?? 0) - (bucket.maxUs - bucket.startUs) / 1_000;
+  if (bucket === undefined) return 0;
+  const leftMs = (await withCodec(store, bytes()).ttl(bucket.key, options)) ?? 0;
+  return leftMs - (bucket.maxUs - bucket.startUs) / 1_000;
 }
 
 /** The id of the job that is directly before this one in its group. */

@@ -6,6 +6,7 @@
  */
 import { type KeyValueEntry, limits, type TransactionCommand } from "@aspenjs/kv";
 import { scanPages, type WaitOptions } from "@aspenjs/store-kit";
+import { readLifetime } from "@aspenjs/store-kit/internal";
 import { transaction, wholeEntry } from "@aspenjs/store-kit/internal/primitives";
 import { readLogTime, spanOf } from "../queue-counts.ts";
 import { exists, isUnchanged } from "../queue-keys.ts";
@@ -28,13 +29,13 @@ export async function applyAge(
 ): Promise<number> {
   const { store } = queue.context;
   const range = spanOf(`${queue.keys.prefix}${state}/`);
-  const [oldest] = (await store.scan({ range, limit: 1, keysOnly: true }, options)).entries;
+  const page = await store.scan({ range, limit: 1, keysOnly: true }, options);
+  const [oldest] = page.entries;
   if (oldest === undefined) return Infinity;
-  const { leaseId } = oldest;
-  const life = leaseId === undefined ? undefined : (await store.getLease({ leaseId }, options)).lease;
+  const life = await readLifetime(store, oldest, page, options);
   // The oldest job has expired since the scan, so the caller should call again at once.
-  if (leaseId !== undefined && life === undefined) return 0;
-  const { ttlMs = Infinity, remainingMs = Infinity } = life ?? {};
+  if (life === undefined) return 0;
+  const { ttlMs, remainingMs } = life;
   if (ttlMs === ageMs) return remainingMs;
   let logTimeMs = await readLogTime(queue, options);
   const leftMsOf = ({ key }: KeyValueEntry): number => keptPlaceOf(queue, key).endedMs + ageMs - logTimeMs;

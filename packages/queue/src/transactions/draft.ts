@@ -11,6 +11,7 @@ import {
   type KeyValueEntry,
   type LeaseBinding,
   limits,
+  type ReadLabel,
   type TransactionCommand,
   type TransactionOperation,
 } from "@aspenjs/kv";
@@ -45,6 +46,9 @@ export class Draft {
   readonly #reads = new Map<string, Promise<Uint8Array | undefined>>();
   readonly #revisions = new Set<number>();
   readonly #changes = new Map<string, Change>();
+  /** The latest log time of a read, and the earliest deadline of a key that a read has returned. */
+  #logTimeMs = 0;
+  #deadlineMs = Infinity;
   #scanned: Set<string> | undefined;
   #hasForgotten = false;
   #isEnded = false;
@@ -55,9 +59,9 @@ export class Draft {
     this.#signal = signal;
   }
 
-  /** Whether all reads saw the store at one moment. */
+  /** Whether all reads saw the store at one moment. One revision does not prove that, because a key expires without one. */
   get isConsistent(): boolean {
-    return this.#revisions.size <= 1;
+    return this.#revisions.size <= 1 && this.#logTimeMs < this.#deadlineMs;
   }
 
   /** Whether adding the jobs needs a read first, as with `replace`. `planJobs` then builds their writes. */
@@ -186,7 +190,9 @@ export class Draft {
   }
 
   async #read(key: string): Promise<Uint8Array | undefined> {
-    const { entry, revision } = await this.context.store.get({ key }, { signal: this.#signal() });
+    const result = await this.context.store.get({ key }, { signal: this.#signal() });
+    const { entry, revision } = result;
+    this.#noteTime(result, [entry]);
     const compare = { key, target: "modRevision", operator: "=", number: entry?.modRevision ?? 0 } as const;
     // The condition of the first read suffices, and a loop that polls a key must not fill the transaction.
     const isRepeated = this.#hasForgotten && this.compares.some((each) => "key" in each && each.key === key);
@@ -206,6 +212,7 @@ export class Draft {
       const request = { range: all, limit: Math.min(limits.scanLimitMax, limit - entries.length) };
       const page = await store.scan(continuation === undefined ? request : { ...request, continuation }, options);
       this.#noteRead(page.revision);
+      this.#noteTime(page, page.entries);
       firstRevision ??= page.revision;
       entries.push(...(await this.#withValues(page.entries)));
       assertScanSize(entries.length);
@@ -253,6 +260,13 @@ export class Draft {
     if (this.#isEnded) return;
     this.#revisions.add(revision);
     this.compares.push(...compares);
+  }
+
+  /** A read that does not tell its log time counts as later than every deadline. */
+  #noteTime({ logTimeMs = Number.MAX_SAFE_INTEGER }: ReadLabel, entries: readonly (KeyValueEntry | undefined)[]): void {
+    if (this.#isEnded) return;
+    this.#logTimeMs = Math.max(this.#logTimeMs, logTimeMs);
+    for (const entry of entries) this.#deadlineMs = Math.min(this.#deadlineMs, entry?.expiry?.deadlineMs ?? Infinity);
   }
 
   #assertOpen(): void {
