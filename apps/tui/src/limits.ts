@@ -71,8 +71,6 @@ export const limits = {
   eventPollMs: 500,
   eventLineUnitsMax: 16 * 1_024,
   sqlDeadlineMs: apiLimits.sqlDeadlineMsMax,
-  /** When a key with its own time to live is edited, the new value lives at least this long. */
-  leaseRestMsMin: apiLimits.leaseTtlMsMin,
   /** How many SQL statements the history of the prompt keeps. */
   historyLines: 100,
   /** The most keys that one write deletes. A folder with more keys is deleted in several writes. */

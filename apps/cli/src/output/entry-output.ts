@@ -1,7 +1,14 @@
 /** Formats entries, leases, and the consistency and revision of a read, for the commands that print them. */
-import type { KeyValueEntry, LeaseStatus, ReadLabel } from "@aspenjs/kv";
-import { entryValueFields, printable, printableEntryValue, type CheckedEntry } from "@aspenjs/operator/internal";
+import type { KeyExpiry, KeyValueEntry, LeaseStatus, ReadLabel } from "@aspenjs/kv";
+import {
+  entryValueFields,
+  formatDuration,
+  printable,
+  printableEntryValue,
+  type CheckedEntry,
+} from "@aspenjs/operator/internal";
 import { assert } from "@aspenjs/runtime/internal";
+import { remainingMsOf } from "@aspenjs/store-kit/internal";
 import type { JsonValue, TableView } from "./report.ts";
 import { itemTable, right } from "./table.ts";
 
@@ -9,15 +16,19 @@ type JsonObject = { readonly [name: string]: JsonValue };
 
 export interface EntryOptions {
   readonly keysOnly?: boolean;
+  /** The label of the read that has returned the entries. With it, the output has the time that a key has left. */
+  readonly label?: ReadLabel;
 }
 
 export interface EntryTableOptions extends EntryOptions {
-  /** Whether the table has a column for leases. By default it has one if any entry is bound to a lease. */
-  readonly showsLeases?: boolean;
+  /** Default: those that the entries need. */
+  readonly lifetimeColumns?: ReadonlySet<LifetimeColumn>;
 }
 
-export function entryJson(entry: CheckedEntry, { keysOnly = false }: EntryOptions = {}): JsonValue {
-  const { key, createRevision, modRevision, version, leaseId } = entry;
+export type LifetimeColumn = "LEASE" | "TTL";
+
+export function entryJson(entry: CheckedEntry, { keysOnly = false, label }: EntryOptions = {}): JsonValue {
+  const { key, createRevision, modRevision, version, leaseId, expiry } = entry;
   return {
     key,
     ...(keysOnly ? {} : entryValueFields(entry)),
@@ -25,6 +36,7 @@ export function entryJson(entry: CheckedEntry, { keysOnly = false }: EntryOption
     modRevision,
     version,
     ...(leaseId === undefined ? {} : { leaseId: String(leaseId) }),
+    ...(expiry && { expiry: { ...expiry, ...(label && { remainingMs: remainingMsOf(expiry, label) }) } }),
   };
 }
 
@@ -37,20 +49,26 @@ export function labelJson({ consistency, appliedIndex, revision }: ReadLabel): J
   return { consistency, appliedIndex, revision };
 }
 
-export function isBoundToLease({ leaseId }: CheckedEntry): boolean {
-  return leaseId !== undefined;
+export function lifetimeColumnsOf(entries: readonly CheckedEntry[]): Set<LifetimeColumn> {
+  return new Set(entries.flatMap(({ leaseId, expiry }) => (expiry ? "TTL" : leaseId === undefined ? [] : "LEASE")));
+}
+
+function ttlText(expiry: KeyExpiry, label: ReadLabel | undefined): string {
+  const whole = formatDuration(expiry.ttlMs);
+  return label === undefined ? whole : `${formatDuration(remainingMsOf(expiry, label))} of ${whole}`;
 }
 
 export function entryTable(
   entries: readonly CheckedEntry[],
   view: TableView,
-  { keysOnly = false, showsLeases = entries.some(isBoundToLease) }: EntryTableOptions = {},
+  { keysOnly = false, label, lifetimeColumns = lifetimeColumnsOf(entries) }: EntryTableOptions = {},
 ): string {
   return itemTable(entries, view, {
     KEY: ({ key }) => printable(key),
     VERSION: right(({ version }) => version),
     MODIFIED: right(({ modRevision }) => modRevision),
-    ...(showsLeases ? { LEASE: right(({ leaseId }) => leaseId ?? "-") } : {}),
+    ...(lifetimeColumns.has("LEASE") ? { LEASE: right(({ leaseId }) => leaseId ?? "-") } : {}),
+    ...(lifetimeColumns.has("TTL") ? { TTL: right(({ expiry }) => (expiry ? ttlText(expiry, label) : "-")) } : {}),
     ...(keysOnly ? {} : { VALUE: (entry) => printableEntryValue(entry, view.widthMax) }),
   });
 }

@@ -128,16 +128,18 @@ export async function editKey(key: string, { cluster, host, options }: Resources
   if (Buffer.from(value).equals(before)) return { kind: "unchanged" };
   const keep = () => host.createFile(join(temporaryFolder(), `aspen-edit-${host.clock.wallMs()}`), value);
   try {
-    if (await setKeepingLease(cluster.client, { entry, value }, options)) return { kind: "saved" };
+    if (await setKeepingLifetime(cluster.client, { entry, value }, options)) return { kind: "saved" };
   } catch (error) {
     if (!(error instanceof AspenError)) throw error;
     return { kind: "failed", problem: `your text is in ${await keep()}; the write has failed: ${error.message}` };
   }
-  return { kind: "conflict", dialog: overwriteDialog(key, value, await keep()) };
+  return { kind: "conflict", dialog: overwriteDialog({ entry, value }, await keep()) };
 }
 
-function overwriteDialog(key: string, value: Uint8Array, path: string): Dialog {
+function overwriteDialog({ entry: { key, expiry }, value }: EditedEntry, path: string): Dialog {
   let present: CheckedEntry | undefined;
+  // A key that has expired meanwhile must not come back for ever.
+  const anew = expiry === undefined ? {} : { ttlMs: expiry.ttlMs };
   return {
     title: "The key has changed while you edited it",
     review: async (_values, { cluster, options }) => {
@@ -153,8 +155,8 @@ function overwriteDialog(key: string, value: Uint8Array, path: string): Dialog {
     act: async (_values, { cluster, options }) => {
       const isSet =
         present === undefined
-          ? await setIfUnchanged(cluster.client, { key, value, binding: {}, expected: 0 }, options)
-          : await setKeepingLease(cluster.client, { entry: present, value }, options);
+          ? await setIfUnchanged(cluster.client, { key, value, binding: anew, expected: 0 }, options)
+          : await setKeepingLifetime(cluster.client, { entry: present, value }, options);
       if (isSet) return { kind: "done", text: `${key} has your value now` };
       throw new AspenError("conflict", `${key} has changed once more; your text is in ${path}`);
     },
@@ -173,32 +175,14 @@ interface EditedEntry {
   readonly value: Uint8Array;
 }
 
-/**
- * Writes the edited value with the key's lease, because a write that names no lease would detach the key from it.
- * @returns false if the key has changed since it was read
- */
-async function setKeepingLease(
+/** @returns false if the key has changed since it was read */
+function setKeepingLifetime(
   client: ClusterClient,
   { entry, value }: EditedEntry,
   options: CallOptions,
 ): Promise<boolean> {
-  const { key, leaseId, modRevision: expected } = entry;
-  if (leaseId === undefined) return setIfUnchanged(client, { key, value, binding: {}, expected }, options);
-  try {
-    return await setIfUnchanged(client, { key, value, binding: { leaseId }, expected }, options);
-  } catch (error) {
-    if (!AspenError.isCode(error, "not_found")) throw error;
-  }
-  // A lease that was made for one key's time to live cannot be named in a write, so the new value gets a time to live
-  // of its own, for the time that is left.
-  const { lease } = await client.store.getLease({ leaseId }, options);
-  if (lease === undefined) {
-    const [present] = (await client.store.getMulti({ keys: [key], omitLargeValues: true }, options)).entries;
-    if (present?.modRevision !== expected) return false;
-    throw new AspenError("forbidden", "the key's lease also has keys that this ticket cannot read");
-  }
-  const ttlMs = Math.max(limits.leaseRestMsMin, Math.floor(lease.remainingMs));
-  return setIfUnchanged(client, { key, value, binding: { ttlMs }, expected }, options);
+  const { key, modRevision: expected } = entry;
+  return setIfUnchanged(client, { key, value, binding: { keepLifetime: true }, expected }, options);
 }
 
 interface ConditionalSet {

@@ -176,21 +176,21 @@ function notFoundText(key: string): string {
 
 /** Reports one key. In `jsonl`, the line is the entry alone, as for several keys. */
 function getReport(label: ReadLabel, entry: CheckedEntry): Omit<Report, "raw"> {
-  const json = { entry: entryJson(entry), ...labelJson(label) };
+  const json = { entry: entryJson(entry, { label }), ...labelJson(label) };
   return {
     json,
     jsonLines: [json.entry],
-    table: (view) => entryTable([entry], view),
+    table: (view) => entryTable([entry], view, { label }),
   };
 }
 
 function getMultiReport(result: Checked<GetMultiResult>, missing: readonly string[]): Report {
   const entries = result.entries.filter((entry) => entry !== undefined);
-  const lines = entries.map((entry) => entryJson(entry));
+  const lines = entries.map((entry) => entryJson(entry, { label: result }));
   return {
     json: { entries: lines, missing, ...labelJson(result) },
     jsonLines: lines,
-    table: (view) => (entries.length === 0 ? "" : entryTable(entries, view)),
+    table: (view) => (entries.length === 0 ? "" : entryTable(entries, view, { label: result })),
     raw: () => entryLines(entries),
   };
 }

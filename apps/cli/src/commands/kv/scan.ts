@@ -15,7 +15,14 @@ import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import { consistencyOption, fallbackOption, hintIfStale } from "../../invocation/read-options.ts";
 import { limits } from "../../limits.ts";
-import { entryJson, entryLines, entryTable, isBoundToLease, labelJson } from "../../output/entry-output.ts";
+import {
+  entryJson,
+  entryLines,
+  entryTable,
+  labelJson,
+  lifetimeColumnsOf,
+  type LifetimeColumn,
+} from "../../output/entry-output.ts";
 import { tableView, type OutputFormat } from "../../output/report.ts";
 import type { Host } from "../../terminal/host.ts";
 import { keyRangeOf } from "./kv-arguments.ts";
@@ -107,7 +114,7 @@ export async function scan(
     );
     if (last.consistency === "stale") stale ??= last;
     count += last.entries.length;
-    await printer.page(last.entries);
+    await printer.page(last);
   } while (last.continuation !== undefined && count < countMax);
   assert(count <= countMax, "a scan returns no more keys than requested");
   // One stale page makes the whole result stale.
@@ -140,7 +147,7 @@ class ScanPrinter {
   readonly #format: OutputFormat;
   readonly #keysOnly: boolean;
   #pages = 0;
-  #showsLeases = false;
+  #lifetimeColumns = new Set<LifetimeColumn>();
 
   constructor(host: Host, format: OutputFormat, keysOnly: boolean) {
     this.#host = host;
@@ -148,8 +155,8 @@ class ScanPrinter {
     this.#keysOnly = keysOnly;
   }
 
-  async page(entries: readonly CheckedEntry[]): Promise<void> {
-    if (entries.length > 0) await this.#host.terminal.output.write(this.#pageText(entries));
+  async page({ entries, ...label }: Checked<ScanResult>): Promise<void> {
+    if (entries.length > 0) await this.#host.terminal.output.write(this.#pageText(entries, label));
   }
 
   async end({ count, isTruncated, label }: ScanSummary): Promise<void> {
@@ -166,24 +173,25 @@ class ScanPrinter {
     }
   }
 
-  #pageText(entries: readonly CheckedEntry[]): string | Uint8Array {
+  #pageText(entries: readonly CheckedEntry[], label: ReadLabel): string | Uint8Array {
     const keysOnly = this.#keysOnly;
     const isFirst = this.#pages === 0;
     this.#pages += 1;
     switch (this.#format) {
       case "table": {
-        // The column for leases appears with the first page that needs it, which repeats the headings.
-        const hasHeadings = isFirst || (!this.#showsLeases && entries.some(isBoundToLease));
-        this.#showsLeases ||= entries.some(isBoundToLease);
-        const table = entryTable(entries, tableView(this.#host), { keysOnly, showsLeases: this.#showsLeases });
+        // A column for lifetimes appears with the first page that needs it, which repeats the headings.
+        const lifetimeColumns = this.#lifetimeColumns.union(lifetimeColumnsOf(entries));
+        const hasHeadings = isFirst || lifetimeColumns.size > this.#lifetimeColumns.size;
+        this.#lifetimeColumns = lifetimeColumns;
+        const table = entryTable(entries, tableView(this.#host), { keysOnly, label, lifetimeColumns });
         return `${hasHeadings ? table : table.slice(table.indexOf("\n") + 1)}\n`;
       }
       case "json": {
-        const lines = entries.map((entry) => `\n    ${safeJson(entryJson(entry, { keysOnly }))}`);
+        const lines = entries.map((entry) => `\n    ${safeJson(entryJson(entry, { keysOnly, label }))}`);
         return `${isFirst ? '{\n  "entries": [' : ","}${lines.join(",")}`;
       }
       case "jsonl":
-        return entries.map((entry) => `${safeJson(entryJson(entry, { keysOnly }))}\n`).join("");
+        return entries.map((entry) => `${safeJson(entryJson(entry, { keysOnly, label }))}\n`).join("");
       case "raw":
         return entryLines(entries, { keysOnly });
       default:

@@ -20,7 +20,9 @@ export function leaseListCommand(): AspenCommand {
   return new AspenCommand("ls")
     .alias("list")
     .summary("list all leases")
-    .description("Lists all leases, sorted by ID. This includes the leases of keys that were put with --ttl.")
+    .description(
+      "Lists all leases, sorted by ID. A key that was put with --ttl has none; kv get and kv scan show its time.",
+    )
     .addOption(consistencyOption())
     .notes(`
 Leases are read ${formatCount(limits.leasePageEntries)} at a time, so the list is not a snapshot if leases change in the meantime.

@@ -1,8 +1,9 @@
 /** The state of the keys screen, and how it changes when the user moves, searches or watches a key. */
-import type { KeyChange, LeaseStatus, ReadLabel, Revision } from "@aspenjs/kv";
+import type { KeyChange, ReadLabel, Revision } from "@aspenjs/kv";
 import type { Checked, CheckedEntry } from "@aspenjs/operator/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
+import { remainingMsOf } from "@aspenjs/store-kit/internal";
 import { parentOf, readLevel, startBefore, type KeyRow, type LevelPage } from "../../cluster/key-level.ts";
 import { keySourceOf } from "../../cluster/key-scan.ts";
 import { searchAnywhere, searchByPrefix } from "../../cluster/key-search.ts";
@@ -28,7 +29,8 @@ export interface ReadValue {
   readonly key: string;
   /** The stored entry, or `undefined` if the key does not exist. */
   readonly entry: CheckedEntry | undefined;
-  readonly lease: LeaseStatus | undefined;
+  /** The time that the key had left at `atMs`, if it has a lifetime that the ticket may see. */
+  readonly remainingMs: number | undefined;
   readonly atMs: number;
 }
 
@@ -213,15 +215,16 @@ function readValueEffect(key: string): Effect<KeysState> {
       if (signal.aborted) return undefined;
       const { store } = cluster.client;
       // `getMulti` is used with `omitLargeValues` so that the content of a large value is not downloaded.
-      const [entry] = (await store.getMulti({ keys: [key], omitLargeValues: true, fallback: "local" }, options))
-        .entries;
+      const result = await store.getMulti({ keys: [key], omitLargeValues: true, fallback: "local" }, options);
+      const [entry] = result.entries;
       const leaseId = entry?.leaseId;
-      if (leaseId === undefined) return { key, entry, lease: undefined };
+      if (leaseId === undefined)
+        return { key, entry, remainingMs: entry?.expiry && remainingMsOf(entry.expiry, result) };
       const read = await store.getLease({ leaseId, fallback: "local" }, options).catch((error: unknown) => {
         // The value is shown without its lifetime if the lease also has keys that the ticket cannot read.
         if (!AspenError.isCode(error, "forbidden")) throw error;
       });
-      return { key, entry, lease: read?.lease };
+      return { key, entry, remainingMs: read?.lease?.remainingMs };
     },
     (state, value, { nowMs }) => ({
       state: value === undefined ? state : { ...state, value: { ...value, atMs: nowMs } },

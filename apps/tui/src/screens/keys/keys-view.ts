@@ -111,14 +111,16 @@ function valuePane(state: KeysState, columns: number, rows: number, context: Scr
   return [...head, ...lines.slice(top, top + room).map((line): Line => [line])];
 }
 
-function entryLines({ key, entry, lease, atMs }: ReadValue, { nowMs, cluster }: ScreenContext): readonly Line[] {
+function entryLines({ key, entry, remainingMs, atMs }: ReadValue, { nowMs, cluster }: ScreenContext): readonly Line[] {
   if (entry === undefined) return [];
   const { byteLength } = entry.blob === undefined ? entry.value : entry.blob;
-  const { version, createRevision, modRevision, leaseId } = entry;
-  const remainingMs = lease === undefined ? 0 : Math.max(0, lease.remainingMs - (nowMs - atMs));
+  const { version, createRevision, modRevision, leaseId, expiry } = entry;
+  const leftMs = Math.max(0, (remainingMs ?? 0) - (nowMs - atMs));
   // To a ticket with key prefixes, a lease that also has other keys looks like one that has ended.
   const absent = hasPrefixes(cluster.ticket) ? "ended, or hidden from this ticket" : "has ended";
-  const left = lease === undefined ? absent : `${formatDuration(Math.floor(remainingMs / 1_000) * 1_000)} left`;
+  const left = remainingMs === undefined ? absent : `${formatDuration(Math.floor(leftMs / 1_000) * 1_000)} left`;
+  const lifetime =
+    leaseId === undefined ? expiry && `time to live ${formatDuration(expiry.ttlMs)}` : `lease ${leaseId}`;
   return [
     [toned("strong", key)],
     [
@@ -127,7 +129,7 @@ function entryLines({ key, entry, lease, atMs }: ReadValue, { nowMs, cluster }: 
         `revision ${modRevision}  created ${createRevision}  version ${version}  ${shortBytes(byteLength)}`,
       ),
     ],
-    ...(leaseId === undefined ? [] : [[toned("warning", `lease ${leaseId}, ${left}`)]]),
+    ...(lifetime === undefined ? [] : [[toned("warning", `${lifetime}, ${left}`)]]),
     [],
   ];
 }
