@@ -3,10 +3,12 @@
  * the actions and steps of write level 7.
  *
  * Invariants
- * KWD1  Such a client gets a key with a time to live as a key of the lease `PLACEHOLDER_LEASE_ID`. Without a lease, it would
+ * KWD1  Such a client gets a key with a time to live as a key of a placeholder lease. Without a lease, it would
  *       take the key for a lasting one, and its `touch` would succeed and do nothing.
- * KWD2  Each of its requests that uses this id fails, even if a granted lease has the id. So it never renews, revokes or
- *       joins that lease by mistake.
+ * KWD2  Each of its requests that uses the id of a placeholder fails, even if a granted lease has that id. So it never
+ *       renews, revokes or joins that lease by mistake.
+ * KWD3  The id follows from the key's deadline. A client's counters remember the time left by lease id, and with one id for
+ *       all keys they would report each other's time.
  */
 import { mustDecode } from "@aspenjs/codec/internal";
 import type {
@@ -25,8 +27,9 @@ import { AspenError } from "@aspenjs/runtime";
 import { failed, type WriteOutcome } from "../core/replication/write-batcher.ts";
 import type { BatchHandler, Handlers } from "../foundation/request-handlers.ts";
 
-/** The id is arbitrary. It is far from the ids that a cluster gives, and from the round ones that a program may choose. */
-export const PLACEHOLDER_LEASE_ID: LeaseId = 7_318_264_905_137_407;
+/** These ids are arbitrary. They are far from those that a cluster gives, and from round ones that a program may choose. */
+const FIRST_PLACEHOLDER: LeaseId = 7_318_264_000_000_000;
+const PLACEHOLDER_COUNT = 2 ** 32;
 
 export function handlersWithoutDeadlines(handlers: Handlers): Handlers {
   return {
@@ -50,11 +53,11 @@ export function handlersWithoutDeadlines(handlers: Handlers): Handlers {
     listLeases: async (request, context) => withoutTimes(await handlers.listLeases(request, context)),
     query: async (request, context) => withoutTimes(await handlers.query(request, context)),
     async getLease(request, context) {
-      if (request.leaseId === PLACEHOLDER_LEASE_ID) throw upgradeError();
+      if (isPlaceholder(request.leaseId)) throw upgradeError();
       return withoutTimes(await handlers.getLease(request, context));
     },
     async keepLeaseAlive(request, context) {
-      if (request.leaseId === PLACEHOLDER_LEASE_ID) throw upgradeError();
+      if (isPlaceholder(request.leaseId)) throw upgradeError();
       return handlers.keepLeaseAlive(request, context);
     },
     async write(request, context) {
@@ -95,9 +98,8 @@ function stepsOf(step: TransactionOperation): readonly TransactionOperation[] {
 
 /** Below write level 7, the entry has a real lease, and is encoded with only that. */
 function withLease(entry: KeyValueEntry): KeyValueEntry {
-  return entry.expiry === undefined || entry.leaseId !== undefined
-    ? entry
-    : { ...entry, leaseId: PLACEHOLDER_LEASE_ID };
+  if (entry.expiry === undefined || entry.leaseId !== undefined) return entry;
+  return { ...entry, leaseId: FIRST_PLACEHOLDER + (entry.expiry.deadlineMs % PLACEHOLDER_COUNT) };
 }
 
 function withLeases<Outcome extends WriteOutcome>(outcome: Outcome): Outcome {
@@ -108,6 +110,10 @@ function withoutTimes<Answer extends ReadLabel>({ logTimeMs: _logTimeMs, lagMs: 
   return answer;
 }
 
+function isPlaceholder(leaseId: LeaseId): boolean {
+  return leaseId >= FIRST_PLACEHOLDER && leaseId < FIRST_PLACEHOLDER + PLACEHOLDER_COUNT;
+}
+
 function usesPlaceholder(command: WriteCommand): boolean {
   const leaseIds: LeaseId[] = [];
   mapCommand(command, { lease: (leaseId) => void leaseIds.push(leaseId) });
@@ -115,7 +121,7 @@ function usesPlaceholder(command: WriteCommand): boolean {
     if (step.kind !== "transaction") continue;
     for (const compare of step.compares) if (compare.target === "lease") leaseIds.push(compare.number);
   }
-  return leaseIds.includes(PLACEHOLDER_LEASE_ID);
+  return leaseIds.some(isPlaceholder);
 }
 
 /** Fails the writes of a batch that use the placeholder (KWD2), and passes the others on in their order. */

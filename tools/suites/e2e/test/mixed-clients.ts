@@ -15,7 +15,11 @@ const ROUNDS = 3;
 const TEST_MS_MAX = 900_000;
 const decoder = new TextDecoder();
 
-async function connectBoth(release: EarlierRelease, skip: TestContext["skip"], nodeRelease: "earlier" | "current") {
+export async function connectBoth(
+  release: EarlierRelease,
+  skip: TestContext["skip"],
+  nodeRelease: "earlier" | "current",
+) {
   skip(!(await hasRelease(release)), `this clone lacks the commit ${release.commit}`);
   const earlier = createRequire(import.meta.url)((await installRelease(release)).embedded) as typeof current;
   const directory = await mkdtemp(join(tmpdir(), "aspen-mixed-clients-"));
