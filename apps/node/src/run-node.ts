@@ -105,6 +105,7 @@ async function runOnce(run: Run): Promise<NodeExit | "restart"> {
     secret,
     logger,
     discovery: mayInitialize(options) ? withTicketPeers(ticket, options) : options.discovery,
+    foundingNodeCount: options.bootstrap?.foundingNodeCount,
     // The ticket's cluster id wins, because the setting may be left over from the cluster before a restore or a recovery.
     clusterId: ticket?.clusterId ?? options.clusterId,
     backups: options.backups && { ...options.backups, onRestartNeeded: () => ended.resolve("restart") },

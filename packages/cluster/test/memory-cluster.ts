@@ -7,7 +7,7 @@ import type { BlobStore } from "@aspenjs/blobs";
 import { connectClient, type AspenClient } from "@aspenjs/client";
 import { createMemoryLogStore, MemoryDisk } from "@aspenjs/log-store/memory";
 import { clientTicketBytes, ClusterSecret, encodeClientTicket, type ClientTicket } from "@aspenjs/protocol";
-import { clusterIdOf } from "@aspenjs/protocol/internal";
+import { clusterIdOf, KEYS_WITHOUT_BACKUP } from "@aspenjs/protocol/internal";
 import { createMemoryStateMachine, MemoryStateDisk } from "@aspenjs/state-machine/memory";
 import { createMemoryNetwork, type MemoryNetwork } from "@aspenjs/transport/memory";
 import type { BackupParts } from "../src/foundation/backup-parts.ts";
@@ -180,6 +180,31 @@ export class MemoryCluster {
     }
     await Promise.all(nodeIds.map((nodeId) => this.node(nodeId).stop()));
     for (const nodeId of nodeIds) await this.startNode(nodeId, { ...overrides, keepsDisks: true });
+  }
+
+  /**
+   * Gives a node new disks with the keys of a stopped one, as the only member of a new cluster, like a restore or a
+   * recovery. Start it with `keepsDisks`. Granted leases are not copied.
+   */
+  async restore(from: NodeId, nodeId: NodeId): Promise<void> {
+    const { table, state } = this.#disksOf(from, `peer-${from}`, { keepsDisks: true }).state.contents;
+    const { lastApplied: last, revision, logTimeMs } = state.saved();
+    const lastApplied = { term: last.term, index: Math.max(last.index, revision) + 1 };
+    const peerId = `peer-${nodeId}`;
+    const disks = this.#disksOf(nodeId, peerId, {});
+    const opened = await createMemoryLogStore({ storeId: peerId, disk: disks.log });
+    assert(opened.kind === "opened", "a memory log store opens");
+    await opened.store.append({ hardState: { term: last.term, vote: undefined }, entries: [] });
+    await opened.store.reset(lastApplied);
+    await opened.store.close();
+    const membership = {
+      voters: [nodeId],
+      outgoingVoters: [],
+      learners: [],
+      nodes: [{ nodeId, peerId, addresses: [] }],
+    };
+    const entries = table.heldEntries().filter(({ key }) => !KEYS_WITHOUT_BACKUP.includes(key));
+    disks.state.found(entries, { lastApplied, membership, revision: lastApplied.index, logTimeMs, leases: [] });
   }
 
   /** Starts nodes that bootstrap a cluster. */

@@ -110,6 +110,8 @@ export interface NodeBuilderOptions extends Omit<DefaultNodeOptions, "listen"> {
   readonly upgrades?: Libp2pTransportOptions["upgrades"];
   /** How an instance without a list of members searches for the other instances. @internal */
   readonly search?: InstanceSearch | undefined;
+  /** The count that `bootstrap` gets. A restored node waits for the clocks of these nodes. @internal */
+  readonly foundingNodeCount?: number | undefined;
 }
 
 /** What a node tells a state machine of your own when it opens it. */
@@ -364,7 +366,7 @@ export class NodeBuilder {
   }
 
   async #openDiscovery(context: DiscoveryContext): Promise<DiscoveryWithSettings | undefined> {
-    const { discovery, search } = this.#options;
+    const { discovery, search, foundingNodeCount } = this.#options;
     if (discovery === undefined) return undefined;
     const logger = context.logger.child({ part: "discovery" });
     const opened = await openDiscovery(
@@ -372,7 +374,7 @@ export class NodeBuilder {
       { ...context, logger },
       this.#createTransport !== createDefaultTransport,
     );
-    return { ...opened, search, ownSettings: ownSettingsOf(discovery, this.#options) };
+    return { ...opened, search, foundingNodeCount, ownSettings: ownSettingsOf(discovery, this.#options) };
   }
 }
 

@@ -42,6 +42,7 @@ const NODE_OPTIONS = {
   willBeTakenOver: is.callback,
   upgrades: is.anything,
   search: is.anything,
+  foundingNodeCount: is.number,
 };
 
 /** @throws AspenError `invalid_request` */

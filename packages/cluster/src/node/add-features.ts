@@ -45,7 +45,7 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
   const { registry, ...registration } = registryFeature(node);
   const { writeLevel, ...writeLevels } = writeLevelFeature(node);
   const clients = createClientEntrance(node, registry, (error): unknown => explain(error));
-  const { time, ...timing } = timeFeature(node);
+  const { time, ...timing } = timeFeature(node, (): number => forming.instanceCount());
   const { leases, ...leasing } = leasesFeature(node, time);
   const { overdue, endOverdueKeys, ...expiring } = expiryFeature(node);
   // Documents are passed lazily, because they store their content as large values, so each needs the other.
@@ -68,7 +68,7 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
   const guards = { replacement, endOverdueKeys };
   const { automaticBackups, lastChanges, ...backingUp } = backupFeature(node, { ...backupUses, ...guards });
   const shared = { guard: automaticBackups?.restorer, registry, content, standings, warnings };
-  const forming = formationFeature(node, { ...shared, controller, agreement, observer });
+  const forming = formationFeature(node, { ...shared, controller, agreement, observer, time });
   const { formation, bootstrap, cloneCheck, explain } = forming;
   const prepare = (): Promise<void> | undefined => automaticBackups?.awaitBase();
   const { depart, ...leaving } = departureFeature(node, { ...shared, formation, prepare });

@@ -10,7 +10,7 @@
  * that a right clock can have, and a clock that may have been corrected measures from there.
  */
 import { limits } from "@aspenjs/kv";
-import type { Membership, NodeId } from "@aspenjs/ports";
+import type { NodeId, NodeRecord } from "@aspenjs/ports";
 import type { ClockRecord } from "@aspenjs/protocol/internal";
 
 /**
@@ -124,7 +124,12 @@ function boundsOfRightClock(voters: readonly NodeId[], readings: Readings): Read
 }
 
 export type Offsets = Pick<ClockRecord, "offsetsMs" | "trustedOffsetMs">;
-type Members = Pick<Membership, "nodes" | "voters">;
+
+/** The nodes whose clocks are recorded, and those of them whose majority decides. */
+export interface Members {
+  readonly nodes: readonly Pick<NodeRecord, "nodeId" | "peerId">[];
+  readonly voters: readonly NodeId[];
+}
 
 export interface Election {
   readonly leader: NodeId;

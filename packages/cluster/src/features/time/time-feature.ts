@@ -15,12 +15,13 @@ import { TimeKeeper } from "./time-keeper.ts";
 import { lastCommandOf, type LastCommand } from "../../migrations/void-clock-record.ts";
 
 type TimeNeeds = Needs<"nodeId" | "config" | "raft" | "state" | "gate" | "logClock" | "testClock"> &
-  Needs<"logStore" | "isTakeover" | "transport" | "peers" | "clock" | "logger">;
+  Needs<"logStore" | "isTakeover" | "transport" | "directory" | "peers" | "clock" | "logger">;
 
 /**
  * Adds timekeeping to a node: a new leader counts the downtime before it serves, and tells clients the cluster's date.
+ * @param instanceCount says how many instances the cluster is to have
  */
-export function timeFeature(node: TimeNeeds) {
+export function timeFeature(node: TimeNeeds, instanceCount: () => number) {
   const { raft, gate, logClock, clock } = node;
   const logger = node.logger.child({ part: "time" });
   const state = new ConsensusGateway({ raft, machine: node.state.machine, logClock });
@@ -41,7 +42,7 @@ export function timeFeature(node: TimeNeeds) {
   };
   const openTerm: LeaderDuty = async (term) => {
     if (current?.term !== term) {
-      const deps = { ...node, state, logger, lastCommand, isSteadySince, onJump: gate.checkClock };
+      const deps = { ...node, state, logger, lastCommand, isSteadySince, instanceCount, onJump: gate.checkClock };
       current = { term, keeper: new TimeKeeper(deps, term) };
     }
     const own = current;
@@ -79,7 +80,8 @@ export function timeFeature(node: TimeNeeds) {
   } satisfies Feature;
   const wallMs = (): number => current?.keeper.wallMs() ?? clock.wallMs();
   const wokeMs = (): number => current?.keeper.wokeMs ?? -Infinity;
-  return { ...feature, time: { noteRole, wallMs, wokeMs, outage: () => current?.outage } };
+  const waitingFor = (): string | undefined => (current?.term.isOver === false ? current.keeper.waitingFor : undefined);
+  return { ...feature, time: { noteRole, wallMs, wokeMs, waitingFor, outage: () => current?.outage } };
 }
 
 /** Returns a function that tells whether this node has run since before a term, with a wall clock that was not set. */

@@ -12,7 +12,8 @@
  *       the leader adds that time, before it stamps another command of a client.
  */
 import { mustDecode } from "@aspenjs/codec/internal";
-import type { Membership, NodeId, NodeRecord, Term } from "@aspenjs/ports";
+import { limits as apiLimits } from "@aspenjs/kv";
+import type { NodeId, Term } from "@aspenjs/ports";
 import { CLOCK_RECORD_KEY, decodeClockRecord, encodeClockRecord, type ClockRecord } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
@@ -30,12 +31,16 @@ import {
   measureSuspendMs,
   nextOffsets,
   ofMajority,
+  type Members,
   type Reading,
   type Readings,
 } from "./clock-offsets.ts";
+import { adoptedBy, CLOCKS_ENOUGH, isInherited, reasonToWait } from "./restored-clocks.ts";
 import { isVoid, type LastCommand } from "../../migrations/void-clock-record.ts";
 
-export interface TimeKeeperDeps extends Needs<"nodeId" | "raft" | "logClock" | "peers" | "clock" | "logger"> {
+export interface TimeKeeperDeps extends Needs<
+  "nodeId" | "config" | "raft" | "logClock" | "transport" | "directory" | "peers" | "clock" | "logger"
+> {
   /** Access to the state that bypasses `TermGate`, which holds other writes back until the time is set. */
   readonly state: ConsensusGateway;
   /** The term of the last command in the log, as of this leader's election. */
@@ -44,6 +49,8 @@ export interface TimeKeeperDeps extends Needs<"nodeId" | "raft" | "logClock" | "
   readonly isSteadySince: (term: Term) => boolean;
   /** Is called when a poll finds that `hasJumped` is true. */
   readonly onJump: () => void;
+  /** How many instances the cluster is to have, by the settings of this node. */
+  readonly instanceCount: () => number;
 }
 
 const CLOCK_POLL_MS = 1_000;
@@ -56,6 +63,7 @@ const MAJORITY_WAIT_MS = 10_000;
 /** A smaller jump of the wall clock is no suspend. The bound exceeds `AGREEMENT_MS`, so an unchanged clock disagrees. */
 const JUMP_MS_MIN = 2 * AGREEMENT_MS;
 const LARGE_GAP_MS = 60_000;
+const WRONG_CLOCK = "the instances disagree on the time since the backup, so keys may expire late; check the clocks";
 /**
  * The leader reports its own wall clock as the date if that is this close to the majority's, because it is more exact
  * than the recorded offsets.
@@ -63,6 +71,8 @@ const LARGE_GAP_MS = 60_000;
 const OWN_CLOCK_MS = 250;
 
 export class TimeKeeper {
+  /** Why a restored cluster does not serve yet, if it waits for further clocks. */
+  waitingFor: string | undefined;
   readonly #deps: TimeKeeperDeps;
   readonly #term: LeaderTerm;
   #record: ClockRecord | undefined;
@@ -75,6 +85,8 @@ export class TimeKeeper {
   /** The wall clock minus the monotonic clock. Only a suspend, or setting the clock, changes the difference. */
   #differenceMs: number;
   #wokeMs = -Infinity;
+  /** The instances whose clocks stand in for those of the voters after a restore, until the cluster has its voters. */
+  #instances: Members | undefined;
 
   constructor(deps: TimeKeeperDeps, term: LeaderTerm) {
     this.#deps = deps;
@@ -128,14 +140,20 @@ export class TimeKeeper {
    */
   async catchUp(): Promise<Outage> {
     const { nodeId: leader, raft, state, logClock, logger, isSteadySince } = this.#deps;
-    const { voters } = this.#membership;
-    const before = this.#storedRecord();
+    const stored = this.#storedRecord();
     const recordedMs = state.machine.logTimeMs;
     // On a single node, lease holders get their grace for reconnecting only once, and downtime counts against it,
     // because the node may run for only a moment each time.
-    const outage = { recordedMs, resumedMs: voters.length === 1 ? 0 : (before?.resumedMs ?? 0) };
-    const readings = await this.#readVoters(before);
+    const outage = {
+      recordedMs,
+      resumedMs: this.#membership.voters.length === 1 ? 0 : (stored?.record.resumedMs ?? 0),
+    };
+    const readings = await (stored?.isInherited === true
+      ? this.#readInstances(stored.record)
+      : this.#readVoters(stored?.record));
     if (this.#term.isOver) return outage;
+    const { voters } = this.#membership;
+    const before = stored && this.#instances ? adoptedBy(voters, stored.record) : stored?.record;
     const { gapMs, gapMsMax } = measureGap(before, voters, readings);
     const loneMs = voters.length === 1 ? readings.get(leader)?.highMs : undefined;
     const hasGoneBack =
@@ -146,7 +164,7 @@ export class TimeKeeper {
       logger.log("warn", "a wall clock was changed, so keys may expire late; check the clocks", { gapMs, gapMsMax });
     }
     for (const nodeId of readings.keys()) this.#measured.add(nodeId);
-    const isLeaderSteady = before !== undefined && isSteadySince(before.term);
+    const isLeaderSteady = before !== undefined && this.#instances === undefined && isSteadySince(before.term);
     this.#record = {
       term: raft.view.hardState.term,
       resumedMs: nextResumedMs(outage, logClock.nowMs()),
@@ -183,20 +201,21 @@ export class TimeKeeper {
     return offsetsMs.length < 2 || Math.abs(agreedMs - ownMs) < OWN_CLOCK_MS ? ownMs : agreedMs;
   }
 
-  get #membership(): Membership {
-    return this.#deps.raft.view.membership.membership;
+  get #membership(): Members {
+    return this.#instances ?? this.#deps.raft.view.membership.membership;
   }
 
   /**
    * Reads the stored record of the clocks. It is ignored if a leader that did not count downtime has written commands
    * since (KTI4).
    */
-  #storedRecord(): ClockRecord | undefined {
+  #storedRecord(): { readonly record: ClockRecord; readonly isInherited: boolean } | undefined {
     const { state, lastCommand, logger } = this.#deps;
     try {
       const entry = state.machine.get(CLOCK_RECORD_KEY);
       const record = entry && mustDecode(decodeClockRecord, entry.value, "unsupported", "a newer release wrote it");
-      return record === undefined || isVoid(record, lastCommand, state.machine) ? undefined : record;
+      if (record === undefined || isVoid(record, lastCommand, state.machine)) return undefined;
+      return { record, isInherited: isInherited(record, this.#membership.voters, state.machine) };
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
       logger.log("warn", "the record of the clocks cannot be read, so keys may expire late", { reason: error.message });
@@ -227,6 +246,41 @@ export class TimeKeeper {
     return new Map(readings);
   }
 
+  /** Reads the clocks of the connected instances, members or not, until they settle the time since a backup (KTI7). */
+  async #readInstances(record: ClockRecord): Promise<Readings> {
+    const { nodeId: self, transport, directory, clock, logger } = this.#deps;
+    const startMs = clock.nowMs();
+    let comparedSinceMs = Infinity;
+    let logged: string | undefined;
+    while (!this.#term.isOver) {
+      const others = transport.connectedPeers.flatMap((peerId) => {
+        const nodeId = directory.nodeIdOf(peerId);
+        return nodeId === undefined ? [] : { nodeId, peerId };
+      });
+      const all = [{ nodeId: self, peerId: transport.localPeerId }, ...others].slice(0, apiLimits.peersMax);
+      const instanceCount = Math.max(this.#deps.instanceCount(), this.#membership.voters.length);
+      // Each round reads all clocks anew, because an operator may have corrected one.
+      const readings = this.#readOwn();
+      if (instanceCount === 1) return readings;
+      await this.#readOthers(readings, undefined, all);
+      const voters = [...readings.keys()];
+      const gapsMs = voters.map((nodeId) => measureGap(adoptedBy(voters, record), [nodeId], readings).gapMs);
+      comparedSinceMs = voters.length < 2 ? Infinity : Math.min(comparedSinceMs, clock.nowMs());
+      const reason = reasonToWait({ instanceCount, gapsMs, comparedMs: clock.nowMs() - comparedSinceMs });
+      // While the node is alone, formation says more exactly who is missing.
+      this.waitingFor = voters.length < 2 ? undefined : reason;
+      if (reason === undefined) {
+        const fields = { gapsMs: voters.map((nodeId, position) => `${nodeId}: ${gapsMs[position]}`).join(", ") };
+        if (Math.max(...gapsMs) - Math.min(...gapsMs) >= LARGE_GAP_MS) logger.log("warn", WRONG_CLOCK, fields);
+        this.#instances = { voters, nodes: all.filter(({ nodeId }) => readings.has(nodeId)) };
+        return readings;
+      }
+      if (reason !== logged && clock.nowMs() - startMs >= DISAGREEMENT_WAIT_MS) logger.log("warn", (logged = reason));
+      await sleep(clock, limits.formationPeriodMs, this.#term.signal);
+    }
+    return new Map();
+  }
+
   #readDifferenceMs(): number {
     const { clock } = this.#deps;
     return clock.wallMs() - clock.nowMs();
@@ -243,10 +297,14 @@ export class TimeKeeper {
    * Reads the clocks of the other members into `readings`. Members that do not respond are skipped; `NodeObserver`
    * reports them.
    */
-  async #readOthers(readings: Map<NodeId, Reading>, isEnough = (): boolean => false): Promise<void> {
+  async #readOthers(
+    readings: Map<NodeId, Reading>,
+    isEnough = (): boolean => false,
+    nodes = this.#membership.nodes,
+  ): Promise<void> {
     const { peers, logClock } = this.#deps;
     const enough = Promise.withResolvers<void>();
-    const ask = async ({ nodeId, peerId }: NodeRecord): Promise<void> => {
+    const ask = async ({ nodeId, peerId }: Members["nodes"][number]): Promise<void> => {
       const sentMs = logClock.nowMs();
       try {
         const { answeredAtMs } = await peers.request(peerId, { kind: "compareClocks" }, CLOCK_POLL_MS);
@@ -256,7 +314,7 @@ export class TimeKeeper {
       }
       if (isEnough()) enough.resolve();
     };
-    const missing = this.#membership.nodes.filter(({ nodeId }) => !readings.has(nodeId));
+    const missing = nodes.filter(({ nodeId }) => !readings.has(nodeId));
     await Promise.race([enough.promise, Promise.all(missing.map(ask))]);
   }
 
@@ -265,6 +323,9 @@ export class TimeKeeper {
   }
 
   async #poll(): Promise<void> {
+    const { raft, config } = this.#deps;
+    const votersWanted = Math.min(this.#instances?.voters.length ?? 0, config.voters ?? Infinity, CLOCKS_ENOUGH);
+    if (raft.view.membership.membership.voters.length >= votersWanted) this.#instances = undefined;
     const readings = this.#readOwn();
     const wokeMs = this.#wokeMs;
     try {

@@ -24,6 +24,7 @@ import { AGREED, type Announcement } from "./voter-plan.ts";
 export interface ClusterFormationDeps extends Needs<"raft" | "nextApply" | "config" | "clock" | "logger"> {
   readonly pollScheduler?: Pick<Clock, "setTimer">;
   readonly releases?: Pick<ReleaseCheck, "problem">;
+  readonly time?: { readonly waitingFor: () => string | undefined };
   readonly survey: MemberSurvey;
   readonly view: () => FormationView;
   readonly calls: Pick<LeaderCalls, "announce">;
@@ -86,7 +87,7 @@ export class ClusterFormation {
   /** What keeps this node from being ready, or `undefined` if it is ready, or `run` was not called. */
   get waitingFor(): string | undefined {
     const { state } = this;
-    const problem = this.#releaseProblem;
+    const problem = this.#problem;
     if (problem !== undefined) return problem;
     if (state === undefined) return this.#isForming ? "it has only just started" : undefined;
     if (state.kind === "ready") return undefined;
@@ -96,10 +97,13 @@ export class ClusterFormation {
     return this.#deps.view().membership === undefined ? state.error.message : undefined;
   }
 
-  /** Says which node is too old, while this node has no leader. No other reason to wait matters then (KRC1). */
-  get #releaseProblem(): string | undefined {
+  /**
+   * Says which node is too old, while this node has no leader (KRC1), or that clocks disagree after a restore. No other
+   * reason to wait matters then.
+   */
+  get #problem(): string | undefined {
     const problem = this.#deps.releases?.problem;
-    return problem !== undefined && this.#deps.raft.view.leader === undefined ? problem : undefined;
+    return problem !== undefined && this.#deps.raft.view.leader === undefined ? problem : this.#deps.time?.waitingFor();
   }
 
   /** Resolves when the node can be used. Only the first call starts anything. */
@@ -157,7 +161,7 @@ export class ClusterFormation {
         await sleep(clock, limits.refusalLingerMs, signal);
         throw state.error;
       }
-      const reason = this.#releaseProblem ?? state.reason;
+      const reason = this.#problem ?? state.reason;
       if (reason !== lastReason) {
         logger.log("info", "waiting for the cluster", { reason });
         onWaiting(reason);

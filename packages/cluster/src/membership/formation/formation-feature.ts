@@ -13,6 +13,7 @@ import type { PeerRecords } from "../peers/peer-records.ts";
 import type { RegistryKeeper } from "../registry/registry-keeper.ts";
 import { withoutPeerId } from "./address-reports.ts";
 import { ClusterFormation } from "./cluster-formation.ts";
+import { instanceCountOf } from "./formation-plan.ts";
 import type { FormationView } from "./formation-view.ts";
 import { FoundingId } from "../bootstrap/founding-id.ts";
 import { LeaderCalls } from "./leader-calls.ts";
@@ -37,6 +38,7 @@ interface Uses {
   readonly standings: { readonly hasJustLostMember: boolean };
   readonly warnings: NodeWarnings;
   readonly guard?: BootstrapGuard | undefined;
+  readonly time: { readonly waitingFor: () => string | undefined };
 }
 
 /** Adds formation to a node: it bootstraps or joins a cluster, and stays a member. */
@@ -91,7 +93,17 @@ export function formationFeature(node: FormationNeeds, uses: Uses) {
     },
   } satisfies Feature;
   const cloneCheck = { name: "clone check", start: () => assertNoClone(node, uses, survey) };
-  return { ...feature, formation, bootstrap, cloneCheck, explain: (error: unknown) => calls.explain(error) };
+  const instanceCount = (): number =>
+    node.knownPeers?.foundingNodeCount ??
+    instanceCountOf({ reports: list.reports, search: search?.view, voters: node.config.voters });
+  return {
+    ...feature,
+    formation,
+    bootstrap,
+    cloneCheck,
+    instanceCount,
+    explain: (error: unknown) => calls.explain(error),
+  };
 }
 
 function descriptionHandlers(node: FormationNeeds, foundingId: FoundingId, otherClusters: OtherClusters) {

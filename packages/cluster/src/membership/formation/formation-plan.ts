@@ -38,6 +38,8 @@ export type FormationPlan =
   | { readonly kind: "ready" }
   | { readonly kind: "reject"; readonly error: AspenError };
 
+type Settings = Pick<FormationView, "reports" | "search" | "voters">;
+
 /**
  * A cluster with this many voters survives the loss of one. It is assumed to be the cluster that the list of members
  * means, without further checks.
@@ -225,15 +227,19 @@ function waitForSearch({ reports, own }: FormationView, { foundingNodeCount, unc
  * Returns how many instances the settings expect, if the responses from the listed addresses cannot show that, and
  * otherwise 0.
  */
-function expectedCount({ reports, search, voters }: FormationView): number {
+function expectedCount({ reports, search, voters }: Settings): number {
   if (search === undefined) return isCountUnknown(reports) ? (voters ?? 0) : 0;
   return Math.min(search.foundingNodeCount ?? 0, voters ?? Infinity);
 }
 
+/** Returns how many instances the cluster is to have, including this one. */
+export function instanceCountOf(settings: Settings): number {
+  return Math.max(memberCount(settings.reports), expectedCount(settings));
+}
+
 function planVoter(view: FormationView, membership: Membership): FormationPlan {
   const { reports } = view;
-  const count = Math.max(memberCount(reports), expectedCount(view));
-  const needed = Math.min(Math.floor(count / 2) + 1, ESTABLISHED_VOTERS);
+  const needed = Math.min(Math.floor(instanceCountOf(view) / 2) + 1, ESTABLISHED_VOTERS);
   if (membership.nodes.length < needed || membership.voters.length < Math.min(needed, view.voters ?? needed)) {
     const stranger = reports.find((report) => isOfOtherCluster(report, membership, view.invited));
     if (stranger !== undefined) {

@@ -23,6 +23,8 @@ export interface DiscoveryWithSettings extends NodeDiscovery {
   readonly ownSettings?: OwnSettings | undefined;
   /** Set if `formCluster` uses discovery in place of a list of members. @internal */
   readonly search?: InstanceSearch | undefined;
+  /** How many nodes make a cluster together, if they use `bootstrap` and not `formCluster`. @internal */
+  readonly foundingNodeCount?: number | undefined;
 }
 
 export interface KnownPeersDeps extends DiscoveryWithSettings {
@@ -85,6 +87,10 @@ export class KnownPeers {
     const { ownSettings } = this.#deps;
     const trouble = { misleading: this.#misleading, sourceFailures: this.#sourceFailures };
     return ownSettings && { ...ownSettings, ...trouble, addresses: this.#ownAddresses };
+  }
+
+  get foundingNodeCount(): number | undefined {
+    return this.#deps.foundingNodeCount;
   }
 
   get search(): InstanceSearch | undefined {
