@@ -163,7 +163,7 @@ export class MemoryHost {
       this.closedClients += 1;
     };
     return {
-      store: this.blobs.store,
+      store: { ...this.blobs.store, clusterTime: async () => this.nowMs },
       blobs: this.blobs.client,
       documents: this.documents.client,
       sql: this.#options.sql ?? { query: () => Promise.reject(new AspenError("unsupported", "SQL is not supported")) },

@@ -72,6 +72,6 @@ export function ttlUntil(expiresAt: Date | number, nowMs: number): number {
   const ttlMs = durationUntil("expiresAt", expiresAt, nowMs);
   if (ttlMs > 0) return Math.max(ttlMs, limits.leaseTtlMsMin);
   throw new AspenError("invalid_request", `expiresAt passed ${-ttlMs} ms ago, so nothing was written`, {
-    details: { outcome: "not_applied" },
+    details: { outcome: "not_applied", reason: "expiresAtPassed" },
   });
 }

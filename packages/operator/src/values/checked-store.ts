@@ -41,7 +41,7 @@ type CheckedStream = Omit<ValueStream, "entry"> & { readonly entry: Omit<KeyValu
 
 export interface CheckedStore extends Pick<
   LargeValueStore,
-  "putStream" | "readBlob" | "keepLeaseAlive" | "getLease" | "listLeases"
+  "putStream" | "readBlob" | "keepLeaseAlive" | "getLease" | "listLeases" | "clusterTime"
 > {
   write<Command extends WriteCommand>(
     command: Command,

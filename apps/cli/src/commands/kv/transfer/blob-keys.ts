@@ -20,6 +20,7 @@ interface Upload {
   readonly key: string;
   readonly byteLength: number;
   readonly source: ValueSource;
+  readonly expiresAt?: number;
   /** Whether the source is a directory, as one stream of its index and its files. */
   readonly isDirectory: boolean;
 }
@@ -44,6 +45,6 @@ export async function putBlob(
   const { key } = request;
   const source = isBlobKey(key) ? await storedDirectoryAt(target, key, signal) : undefined;
   if (source !== undefined) {
-    await putBlob(target, { key, byteLength: source.byteLength, source, isDirectory: true }, signal);
+    await putBlob(target, { ...request, byteLength: source.byteLength, source, isDirectory: true }, signal);
   }
 }

@@ -1,5 +1,5 @@
 import type { BlobClient, BlobContent } from "@aspenjs/client";
-import { limits as apiLimits, type KeyValueStore, type ReadConsistency } from "@aspenjs/kv";
+import { limits as apiLimits, type KeyValueEntry, type KeyValueStore, type ReadConsistency } from "@aspenjs/kv";
 import type { ValueBlob } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
 import type { OutputFile } from "@aspenjs/runtime/internal/output";
@@ -16,6 +16,8 @@ import { showTransfer } from "../../../output/transfer-progress.ts";
 import { watchForInterruption } from "../../../terminal/interruption.ts";
 import { writeOutput } from "../../../content/output.ts";
 import { PieceReader } from "../../../content/piece-reader.ts";
+import { DeadlineDates } from "./deadline-dates.ts";
+import { keyCountText } from "./import-report.ts";
 import { EXPORT_BEGIN, EXPORT_END, formatPart, formatRecord, PART_BYTES } from "./record-line.ts";
 import type { ValuePart } from "./source/import-record.ts";
 import { commandWord } from "../../../terminal/command-word.ts";
@@ -34,14 +36,19 @@ interface ExportSource {
 interface ExportChunk {
   readonly text: string;
   readonly pairs: number;
+  /** How many keys were left out, because they are bound to a lease. */
+  readonly leased?: number;
 }
+
+/** The fields that all lines of one key share. */
+type Head = Pick<ValuePart, "key" | "isDirectory" | "expiresAt">;
 
 export function kvExportCommand(): AspenCommand {
   return new AspenCommand("export")
     .summary("export keys to a JSON Lines file")
     .description(
-      "Writes key-value pairs as one JSON object per line, sorted by the bytes of the keys. The same pairs always give the\n" +
-        "same bytes, so exports can be compared. Importing an export restores the same pairs, and the blobs of tags.",
+      "Writes key-value pairs as one JSON object per line, sorted by the bytes of the keys. Pairs without a time to live\n" +
+        "always give the same bytes, so exports can be compared. Importing an export restores the same pairs, and the blobs of tags.",
     )
     .argument("[prefix]", 'only keys with this prefix; "" exports all keys')
     .argument("[file]", "the file to write; - is standard output (default)", argParser(parsePath))
@@ -50,6 +57,7 @@ export function kvExportCommand(): AspenCommand {
     .notes(`
 An export has the keys as they were at its start, whatever is written in the meantime. It fails if one write replaces more
 than 1 MiB of keys and values that it has not read yet. A value above 1 MiB takes several lines.
+A key with a time to live gets its deadline as a date. Keys that are bound to a lease, such as locks, are left out.
 The first and the last line have the field "aspenExport" instead of a key, so that an import notices a file that was cut
 short. Only its owner can read the file.
 `)
@@ -107,14 +115,19 @@ async function exportTo(
   await target.write(`${EXPORT_BEGIN}\n`);
   return invocation.withClient(async (client) => {
     let pairs = 0;
+    let leased = 0;
     using _status = showTransfer(invocation.host, () => ({ pairs }));
     for await (const chunk of exportRecords(client, options)) {
       if (signal?.aborted === true) return pairs;
       if (chunk.text !== "") await target.write(chunk.text);
       pairs += chunk.pairs;
+      leased += chunk.leased ?? 0;
     }
-    if (pairs === 0 && file !== "-") assertNoFile(options.prefix, file);
+    if (pairs + leased === 0 && file !== "-") assertNoFile(options.prefix, file);
     await target.write(`${EXPORT_END}\n`);
+    if (leased > 0) {
+      invocation.hint(`left out because they would outlive their lease: ${keyCountText(leased)}; a backup has them`);
+    }
     return pairs;
   });
 }
@@ -144,6 +157,7 @@ export async function* exportRecords(
 ): AsyncGenerator<ExportChunk, void, void> {
   const range = { kind: "prefix", prefix } as const;
   const request = { range, pageEntries: limits.exportPageEntries, consistency, atOneRevision: snapshot };
+  const dates = new DeadlineDates(client.store, consistency);
   const reading = new AbortController();
   // The cast is safe, because a `CheckedStore` is a `KeyValueStore` with stricter types for large values.
   const pages = scanPages(client.store as unknown as KeyValueStore, request, { signal: reading.signal });
@@ -154,23 +168,29 @@ export async function* exportRecords(
       // If the consumer stops early, the next page is never awaited: ignore its failure then.
       next.catch(() => undefined);
       let lines: string[] = [];
-      for (const entry of page.value.entries) {
+      const entries = page.value.entries.filter((entry) => !isLeased(entry));
+      for (const entry of entries) {
         if (entry.blob === undefined) {
-          lines.push(`${formatRecord(entry)}\n`);
+          const pair = entry.expiry === undefined ? entry : { ...(await headOf(entry, dates)), value: entry.value };
+          lines.push(`${formatRecord(pair)}\n`);
           continue;
         }
         yield { text: lines.join(""), pairs: lines.length };
         lines = [];
+        const head = await headOf(entry, dates);
+        // The cluster may have removed the content of a key that has expired during the export, and no import needs it.
+        if (head.expiresAt !== undefined && head.expiresAt <= (await dates.nowMs())) continue;
         if (entry.blob.format === "sequence") {
-          yield* exportDirectory(client, entry.key, entry.blob);
+          yield* exportDirectory(client, head, entry.blob);
           continue;
         }
         const current = await client.store.getStream({ key: entry.key, consistency });
-        const isOutdated = snapshot && current?.entry.modRevision !== entry.modRevision;
-        const content = isOutdated ? await earlierContent(client, entry.key, entry.blob) : current;
-        if (content !== undefined) yield* exportContent(entry.key, content);
+        if (snapshot && current?.entry.modRevision !== entry.modRevision) {
+          yield* exportContent(head, await earlierContent(client, entry.key, entry.blob));
+        } else if (current !== undefined && isLeased(current.entry)) yield { text: "", pairs: 0, leased: 1 };
+        else if (current !== undefined) yield* exportContent(await headOf(current.entry, dates), current);
       }
-      yield { text: lines.join(""), pairs: lines.length };
+      yield { text: lines.join(""), pairs: lines.length, leased: page.value.entries.length - entries.length };
       page = await next;
     }
   } catch (error) {
@@ -181,6 +201,19 @@ export async function* exportRecords(
     reading.abort();
     await pages.return();
   }
+}
+
+/**
+ * Whether the key is bound to a lease (IJ7). Below write level 7, a node sends a key with a time to live in the same way,
+ * so that key is left out too.
+ */
+function isLeased({ leaseId, expiry }: Pick<KeyValueEntry, "leaseId" | "expiry">): boolean {
+  return leaseId !== undefined && expiry === undefined;
+}
+
+async function headOf(entry: Pick<KeyValueEntry, "key" | "expiry">, dates: DeadlineDates): Promise<Head> {
+  const expiresAt = await dates.of(entry);
+  return expiresAt === undefined ? { key: entry.key } : { key: entry.key, expiresAt };
 }
 
 /**
@@ -200,25 +233,23 @@ async function earlierContent({ blobs }: ExportSource, key: string, { hash }: Va
 /** Exports the files of a directory. The value of its key is only the list of their hashes. */
 async function* exportDirectory(
   { blobs }: ExportSource,
-  key: string,
+  head: Head,
   { hash }: ValueBlob,
 ): AsyncGenerator<ExportChunk, void, void> {
+  const { key } = head;
   const content = await blobs.getDirectory(hash);
-  if (content !== undefined) return yield* exportParts({ key, isDirectory: true }, content);
+  if (content !== undefined) return yield* exportParts({ ...head, isDirectory: true }, content);
   const message = `the directory of the key ${JSON.stringify(key)} is gone, or the ticket does not reach its files`;
   throw new AspenError("not_found", message, { details: { key } });
 }
 
-async function* exportContent(key: string, stream: BlobContent): AsyncGenerator<ExportChunk, void, void> {
-  if (stream.byteLength > apiLimits.valueBytesMax) return yield* exportParts({ key }, stream);
+async function* exportContent(head: Head, stream: BlobContent): AsyncGenerator<ExportChunk, void, void> {
+  if (stream.byteLength > apiLimits.valueBytesMax) return yield* exportParts(head, stream);
   const value = await new PieceReader(stream).takeAll(stream.byteLength);
-  yield { text: `${formatRecord({ key, value })}\n`, pairs: 1 };
+  yield { text: `${formatRecord({ ...head, value })}\n`, pairs: 1 };
 }
 
-async function* exportParts(
-  whole: Pick<ValuePart, "key" | "isDirectory">,
-  stream: BlobContent,
-): AsyncGenerator<ExportChunk, void, void> {
+async function* exportParts(whole: Head, stream: BlobContent): AsyncGenerator<ExportChunk, void, void> {
   const { byteLength } = stream;
   const reader = new PieceReader(stream);
   for (let offset = 0; offset < byteLength; offset += PART_BYTES) {

@@ -22,16 +22,17 @@ export function checkReport(
   };
 }
 
-export function explainLosses(invocation: Invocation, { skipped, expired, withoutLease, withoutFlags }: Tally): void {
+export function explainLosses(invocation: Invocation, { skipped, expired, leased, withoutFlags }: Tally): void {
   if (skipped > 0) invocation.hint(`skipped because of their type: ${keyCountText(skipped)}`);
   if (expired > 0) invocation.hint(`skipped because their time to live had ended: ${keyCountText(expired)}`);
-  if (withoutLease > 0) {
-    invocation.hint(`imported without a lease, whose time the export does not contain: ${keyCountText(withoutLease)}`);
+  if (leased > 0) {
+    invocation.hint(`skipped because of their lease, whose time the dump does not contain: ${keyCountText(leased)}`);
+    invocation.hint("  to import them so that they never expire, remove the leases: jq 'del(.kvs[].lease)' FILE");
   }
   if (withoutFlags > 0) invocation.hint(`imported without flags: ${keyCountText(withoutFlags)}`);
 }
 
-function keyCountText(count: number): string {
+export function keyCountText(count: number): string {
   return `${formatCount(count)} ${count === 1 ? "key" : "keys"}`;
 }
 

@@ -74,13 +74,15 @@ export function kvImportCommand(): AspenCommand {
 
 const HELP_NOTES = `
 Formats (--from), and how to export from other stores:
-  jsonl       {"key": "…", "value": "…"} on each line, or "valueBase64" for binary values
+  jsonl       {"key": "…", "value": "…"} on each line, or "valueBase64" for binary values; "expiresAt" is a date
   etcd        etcdctl get "" --prefix -w json > FILE
   consul      consul kv export > FILE
   redis-dump  redis-dump > FILE
   object      an object of names and values, as redis-cli --json prints it
   redis       one of these two
   csv         a table with the columns "key" and "value", separated by commas, semicolons or tabs
+
+Keys whose date has passed, and keys with a lease of etcd, are skipped and counted.
 
 A file is checked first: if it is incomplete, has bytes that are not text, or can be read in several ways, nothing is written. A pipe is written as it
 arrives. After Ctrl-C or an invalid line, the import completes the batches in flight, stops, and prints the last line up to

@@ -17,6 +17,7 @@ import { lineRecords } from "./source/line-records.ts";
 import {
   NOTHING_LOST,
   tallied,
+  type DatedPair,
   type ImportRecord,
   type RecordPlace,
   type Tally,
@@ -51,9 +52,11 @@ interface TimedPair extends KeyValuePair {
 
 /** Consecutive records that are written together. Of several records with the same key, only the last is kept. */
 interface Batch {
-  readonly pairs: Map<string, KeyValuePair | TimedPair>;
+  readonly pairs: Map<string, DatedPair | TimedPair>;
   bytes: number;
   records: number;
+  /** How many of the records were left out, because their dates had passed at the write. */
+  expired: number;
   lastLine: number;
   /** The line on which the next batch starts. If it equals `lastLine`, that line is only partly in this batch. */
   nextLine: number | undefined;
@@ -155,9 +158,11 @@ export class Importer {
     if (this.#failure !== undefined) return undefined;
     const value = new LargeValueLines(first, place, records);
     this.#large = value;
-    const { key, byteLength, isDirectory = false } = first;
+    const { value: _value, offset: _offset, isDirectory = false, ...upload } = first;
+    const batch = { ...emptyBatch(), records: 1 };
     try {
-      await putBlob(this.#options, { key, byteLength, isDirectory, source: value.content() }, signal);
+      // The date is compared after the upload, which has read all lines of the value.
+      await unlessExpired(batch, putBlob(this.#options, { ...upload, isDirectory, source: value.content() }, signal));
     } catch (error) {
       if (signal.aborted) return { kind: "interrupted" };
       if (value.problem !== undefined) return { kind: "badLine", ...value.problem };
@@ -167,15 +172,14 @@ export class Importer {
     } finally {
       this.#large = undefined;
     }
-    const { lastLine, endOffset } = value.lastPlace;
-    const batch = { ...emptyBatch(), records: 1, lastLine, endOffset };
+    ({ lastLine: batch.lastLine, endOffset: batch.endOffset } = value.lastPlace);
     this.#lastRead = batch;
     this.#sent.push(batch);
     this.#written(batch);
     return undefined;
   }
 
-  #add(pair: KeyValuePair | TimedPair, place: RecordPlace): void {
+  #add(pair: DatedPair | TimedPair, place: RecordPlace): void {
     const batch = this.#batch;
     if (batch.records === 0) this.#lastRead.nextLine = place.line;
     this.#lastRead = batch;
@@ -216,7 +220,7 @@ export class Importer {
     const together = pairs.filter((pair) => !isWrittenAlone(pair));
     const writes: Promise<unknown>[] = pairs
       .filter(isWrittenAlone)
-      .map((pair) => store.write({ kind: "set", ...pair }));
+      .map((pair) => unlessExpired(batch, store.write({ kind: "set", ...pair })));
     if (together.length > 0) writes.push(store.write({ kind: "setMulti", pairs: together }));
     // Even if one write fails, the batch counts as in flight until all of its writes have ended.
     await Promise.allSettled(writes);
@@ -233,20 +237,41 @@ export class Importer {
   #written(batch: Batch): void {
     batch.isWritten = true;
     while (this.#sent[0]?.isWritten === true) this.#lastWritten = this.#sent.shift() ?? batch;
-    this.#pairsWritten += batch.records;
+    this.#pairsWritten += batch.records - batch.expired;
+    this.#tally = { ...this.#tally, expired: this.#tally.expired + batch.expired };
     this.#options.onProgress?.(this.progress);
   }
 }
 
-/** Whether a pair needs a write of its own, because `setMulti` supports neither a time to live nor a large value. */
-function isWrittenAlone(pair: KeyValuePair | TimedPair): boolean {
-  return "ttlMs" in pair || pair.value.byteLength > apiLimits.valueBytesMax;
+/** Awaits a write. If the store refuses it because the key's date has passed, the key counts as expired. */
+async function unlessExpired(batch: Batch, write: Promise<unknown>): Promise<void> {
+  try {
+    await write;
+  } catch (error) {
+    const isExpired = error instanceof AspenError && error.details["reason"] === "expiresAtPassed";
+    if (!isExpired) throw error;
+    batch.expired += 1;
+  }
 }
 
-function onlyPart(pair: KeyValuePair): ValuePart {
+/** Whether a pair needs a write of its own, because `setMulti` supports neither a time to live nor a large value. */
+function isWrittenAlone(pair: DatedPair | TimedPair): boolean {
+  return "ttlMs" in pair || "expiresAt" in pair || pair.value.byteLength > apiLimits.valueBytesMax;
+}
+
+function onlyPart(pair: DatedPair): ValuePart {
   return { ...pair, byteLength: pair.value.byteLength, offset: 0 };
 }
 
 function emptyBatch(): Batch {
-  return { pairs: new Map(), bytes: 0, records: 0, lastLine: 0, nextLine: undefined, endOffset: 0, isWritten: false };
+  return {
+    pairs: new Map(),
+    bytes: 0,
+    records: 0,
+    expired: 0,
+    lastLine: 0,
+    nextLine: undefined,
+    endOffset: 0,
+    isWritten: false,
+  };
 }

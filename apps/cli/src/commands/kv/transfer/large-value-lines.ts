@@ -43,6 +43,7 @@ export class LargeValueLines {
         record.part.key === key &&
         record.part.byteLength === byteLength &&
         record.part.isDirectory === this.#first.isDirectory &&
+        record.part.expiresAt === this.#first.expiresAt &&
         record.part.offset === offset;
       if (!isNext) throw this.#refuse("the next part of the value before it is missing");
       yield record.part.value;

@@ -10,10 +10,20 @@
  *      each but the last. A directory of any size has such lines too, with `"directory": true`.
  * IJ6  An export lies between the lines `EXPORT_BEGIN` and `EXPORT_END`, so that a cut at any byte shows. A file without
  *      both lines has format 1.
+ * IJ7  A key with a time to live has `"expiresAt"`, a date in ISO 8601, on each of its lines. A key of a granted lease
+ *      has no line, because it would outlive its holder.
  */
-import { limits, type KeyValuePair } from "@aspenjs/kv";
-import { decodeBase64, decodeText, encodeText, safeJson, valueFields } from "@aspenjs/operator/internal";
-import { badOutcome, pairOutcome, type RecordOutcome, type ValuePart } from "./source/import-record.ts";
+import { limits } from "@aspenjs/kv";
+import {
+  decodeBase64,
+  decodeText,
+  encodeText,
+  parseDate,
+  safeJson,
+  UsageError,
+  valueFields,
+} from "@aspenjs/operator/internal";
+import { badOutcome, pairOutcome, type DatedPair, type RecordOutcome, type ValuePart } from "./source/import-record.ts";
 
 const FORMAT = 2;
 export const EXPORT_BEGIN: string = JSON.stringify({ aspenExport: "begin", format: FORMAT });
@@ -28,19 +38,24 @@ const EXAMPLE = '{"key":"greeting","value":"hello"}';
 export const PART_BYTES = 65_536;
 
 /** Formats a key and its value as one line of an export, without the line feed. */
-export function formatRecord({ key, value }: KeyValuePair): string {
-  return safeJson({ key, ...valueFields(value) });
+export function formatRecord({ key, value, expiresAt }: DatedPair): string {
+  return safeJson({ key, ...valueFields(value), ...dateField(expiresAt) });
 }
 
 /** Formats one part of a large value as a line of an export, without the line feed. */
-export function formatPart({ key, byteLength, offset, value, isDirectory }: ValuePart): string {
+export function formatPart({ key, byteLength, offset, value, isDirectory, expiresAt }: ValuePart): string {
   return safeJson({
     key,
     ...(isDirectory && { directory: true }),
     size: byteLength,
     offset,
     valueBase64: Buffer.from(value).toString("base64"),
+    ...dateField(expiresAt),
   });
+}
+
+function dateField(epochMs: number | undefined): { readonly expiresAt?: string } {
+  return epochMs === undefined ? {} : { expiresAt: new Date(epochMs).toISOString() };
 }
 
 export function parseRecord(line: Uint8Array): RecordOutcome {
@@ -64,10 +79,12 @@ function readFields(fields: ReadonlyMap<string, unknown>, text: string): RecordO
   if (fields.has("aspenExport")) return readBound(fields);
   const isPart = fields.has("size") && fields.has("offset");
   const names = isPart ? ["key", "directory", "size", "offset", "valueBase64"] : ["key", "value", "valueBase64"];
-  const unknown = [...fields.keys()].find((name) => !names.includes(name));
+  const unknown = [...fields.keys()].find((name) => !names.includes(name) && name !== "expiresAt");
   if (unknown !== undefined) {
     const hint = fields.has("key") ? "" : "; --from object imports the fields of an object as keys";
-    return badOutcome(`unknown field "${unknown}"; a line has only "key" and "value" or "valueBase64"${hint}`);
+    return badOutcome(
+      `unknown field "${unknown}"; a line has only "key", "value" or "valueBase64", and "expiresAt"${hint}`,
+    );
   }
   const key = fields.get("key");
   if (typeof key !== "string") return badOutcome('"key" must be a string');
@@ -76,11 +93,14 @@ function readFields(fields: ReadonlyMap<string, unknown>, text: string): RecordO
   }
   const value = fields.has("value") ? readText(fields.get("value")) : readBase64(fields.get("valueBase64"));
   if (typeof value === "string") return badOutcome(value);
-  if (stringCount(text) > (isPart ? fields.size + 2 : 2 * fields.size)) return badOutcome("a field occurs twice");
+  const expiresAt = fields.has("expiresAt") ? readDate(fields.get("expiresAt")) : undefined;
+  if (typeof expiresAt === "string") return badOutcome(expiresAt);
+  const textCount = [...fields.values()].filter((field) => typeof field === "string").length;
+  if (stringCount(text) > fields.size + textCount) return badOutcome("a field occurs twice");
   if (value.byteLength > limits.valueBytesMax) {
     return badOutcome(`the value has ${value.byteLength} bytes, more than the limit of ${limits.valueBytesMax}`);
   }
-  const outcome = pairOutcome({ key, value });
+  const outcome = pairOutcome(expiresAt === undefined ? { key, value } : { key, value, expiresAt });
   return isPart && outcome.kind === "pair" ? readPart(outcome.pair, fields) : outcome;
 }
 
@@ -94,7 +114,7 @@ function readBound(fields: ReadonlyMap<string, unknown>): RecordOutcome {
   return badOutcome(`the line is neither ${EXPORT_BEGIN} nor ${EXPORT_END}`);
 }
 
-function readPart(pair: KeyValuePair, fields: ReadonlyMap<string, unknown>): RecordOutcome {
+function readPart(pair: DatedPair, fields: ReadonlyMap<string, unknown>): RecordOutcome {
   const byteLength = fields.get("size");
   const offset = fields.get("offset");
   const isDirectory = fields.get("directory");
@@ -135,6 +155,16 @@ function isEscaped(text: string, position: number): boolean {
 function readText(text: unknown): Uint8Array | string {
   if (typeof text !== "string") return '"value" must be a string';
   return text.isWellFormed() ? encodeText(text) : '"value" has an unpaired surrogate';
+}
+
+/** Returns the milliseconds since 1970, or the reason why the field is invalid. */
+function readDate(text: unknown): number | string {
+  try {
+    return parseDate(typeof text === "string" ? text : JSON.stringify(text));
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    return `"expiresAt": ${error.message}`;
+  }
 }
 
 function readBase64(text: unknown): Uint8Array | string {

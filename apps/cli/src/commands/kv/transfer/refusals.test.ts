@@ -123,7 +123,15 @@ test("an export that fails between two pages is not taken for a whole one", asyn
   expect(run).toMatchObject({ exitCode: 1, errors: expect.stringContaining("incomplete") });
 });
 
-test("an empty export is imported, with a warning", async () => {
-  const run = await (await hostWith("")).run("kv", "import", "in");
+test.each(["", " \n"])("a file with only %j is refused, unless no keys are expected", async (text) => {
+  const host = await hostWith(text);
+  const refusal = { exitCode: 1, errors: expect.stringContaining("the file is empty") };
+  expect(await host.run("kv", "import", "in")).toMatchObject(refusal);
+  expect(await new MemoryHost({ input: [Buffer.from(text)] }).run("kv", "import", "-")).toMatchObject(refusal);
+  expect(await host.run("kv", "import", "in", "--expect-keys", "0")).toMatchObject({ exitCode: 0 });
+});
+
+test("a whole export without keys is imported, with a warning", async () => {
+  const run = await (await hostWith(exportText())).run("kv", "import", "in");
   expect(run).toMatchObject({ exitCode: 0, errors: expect.stringContaining("no keys") });
 });

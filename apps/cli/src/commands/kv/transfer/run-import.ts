@@ -68,7 +68,7 @@ async function check(
   const { records, format, notes } = await openSourceRecords(task);
   explain(task, notes);
   const status = new StatusLine(task.invocation.host, () => `checking ${printable(task.source.name)}`);
-  const found = await checkRecords(records, keyPrefixes).finally(() => status.end());
+  const found = await checkRecords(records, keyPrefixes, Date.now()).finally(() => status.end());
   explain(task, [found.repeats.note]);
   return { ...found, format };
 }
@@ -146,7 +146,7 @@ async function write(task: Import, { store, blobs }: ImportTarget, startedAtMs: 
   const { tally } = importer;
   await invocation.print(importReport({ outcome, tally, format }, host.nowMs() - startedAtMs));
   explainLosses(invocation, tally);
-  if (outcome.kind === "complete" && outcome.pairsWritten + tally.skipped + tally.expired === 0) {
+  if (outcome.kind === "complete" && outcome.pairsWritten + tally.skipped + tally.expired + tally.leased === 0) {
     explain(task, ["there are no keys in it; if there should be, its export has failed"]);
   }
   return explainEnd(invocation, outcome, source.name);

@@ -44,10 +44,12 @@ export function assertMayImport({ access, expiresAtMs }: ClientTicket, nowMs: nu
 /**
  * Reads all records without writing them, and collects what an import would refuse or lose.
  * @param keyPrefixes the prefixes that the ticket allows; an empty list allows all keys
+ * @param nowMs the date by which keys count as expired
  */
 export async function checkRecords(
   records: AsyncIterable<ImportRecord>,
   keyPrefixes: readonly string[],
+  nowMs: number,
 ): Promise<SourceCheck> {
   const problems: Problem[] = [];
   const repeats = new KeyRepeats();
@@ -58,7 +60,8 @@ export async function checkRecords(
   for await (const record of { [Symbol.asyncIterator]: () => iterator }) {
     const { line, outcome } = record;
     tally = tallied(tally, outcome);
-    const key = outcome.kind === "pair" ? outcome.pair.key : outcome.kind === "part" ? outcome.part.key : undefined;
+    const pair = outcome.kind === "pair" ? outcome.pair : outcome.kind === "part" ? outcome.part : undefined;
+    const key = pair?.key;
     // Once a problem is known, leftover parts of a large value are skipped, because each would only repeat that
     // problem.
     if (outcome.kind === "part" && outcome.part.offset > 0 && problems.length > 0) continue;
@@ -68,7 +71,8 @@ export async function checkRecords(
     else if (keyPrefixes.length > 0 && !keyPrefixes.some((prefix) => key.startsWith(prefix))) {
       const reason = `the ticket does not reach the key ${JSON.stringify(key)}; it reaches ${JSON.stringify(keyPrefixes)}`;
       problems.push({ line, reason, code: "forbidden", isOfOneLine: false });
-    } else {
+    } else if ((pair?.expiresAt ?? Infinity) <= nowMs) tally = tallied(tally, { kind: "expired" });
+    else {
       pairs += 1;
       repeats.add(key, line);
     }

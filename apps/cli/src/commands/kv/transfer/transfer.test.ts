@@ -97,12 +97,6 @@ describe("kv export", () => {
     expect(await host.run("kv", "export", "app.v1", "new.jsonl")).toMatchObject({ exitCode: 0 });
   });
 
-  test("leases are not exported", async () => {
-    const host = new MemoryHost();
-    await host.store.write({ kind: "set", key: "a", value: textBytes("1"), ttlMs: 1_000 });
-    expect((await host.run("kv", "export")).output).toBe(exportText('{"key":"a","value":"1"}\n'));
-  });
-
   test("a path that does not allow a file is a usage error", async () => {
     await writeFile(join(directory, "file"), "");
     const host = new MemoryHost({ workingDirectory: directory });

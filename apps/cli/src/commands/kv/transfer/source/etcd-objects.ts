@@ -80,5 +80,5 @@ function entryOutcome(text: Uint8Array): RecordOutcome {
   const name = decodeText(key);
   if (name === undefined) return badOutcome(`the key ${JSON.stringify(fields["key"])} is not text in UTF-8`);
   const hasLease = fields["lease"] !== undefined && fields["lease"] !== 0 && fields["lease"] !== "0";
-  return pairOutcome({ key: name, value }, hasLease ? { loss: "lease" } : {});
+  return hasLease ? { kind: "leased" } : pairOutcome({ key: name, value });
 }

@@ -3,8 +3,13 @@ import type { KeyValuePair } from "@aspenjs/kv";
 import { assertLeaseTtl, assertUserKey } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 
+export interface DatedPair extends KeyValuePair {
+  /** When the key expires, in milliseconds since 1970. Absent if it does not. */
+  readonly expiresAt?: number;
+}
+
 /** A part of a large value. */
-export interface ValuePart extends KeyValuePair {
+export interface ValuePart extends DatedPair {
   /** The size of the whole value. */
   readonly byteLength: number;
   readonly offset: number;
@@ -12,16 +17,18 @@ export interface ValuePart extends KeyValuePair {
   readonly isDirectory?: true;
 }
 
-/** What a key had in the store that it was exported from, and loses in the import: Consul's flags or etcd's lease. */
-type Loss = "flags" | "lease";
+/** What a key had in the store that it was exported from, and loses in the import: Consul's flags. */
+type Loss = "flags";
 
 export type RecordOutcome =
   | { readonly kind: "part"; readonly part: ValuePart }
-  | { readonly kind: "pair"; readonly pair: KeyValuePair; readonly ttlMs?: number; readonly loss?: Loss }
+  | { readonly kind: "pair"; readonly pair: DatedPair; readonly ttlMs?: number; readonly loss?: Loss }
   /** The value is not text, and the user has asked with `--other-types skip` to omit such values. */
   | { readonly kind: "skipped" }
-  /** The key's time to live had already ended when it was exported. */
+  /** The key's time to live has ended. */
   | { readonly kind: "expired" }
+  /** The key was bound to a lease of etcd. The dump does not say when that ends, so the key would stay for ever. */
+  | { readonly kind: "leased" }
   | { readonly kind: "empty" }
   /** The first or the last line of an export. */
   | { readonly kind: "bound"; readonly bound: "begin" | "end" }
@@ -49,7 +56,7 @@ export type RecordPlace = Omit<ImportRecord, "outcome">;
  * Returns the outcome for a pair, which is `bad` if its key or time to live is invalid. The value may have any size.
  */
 export function pairOutcome(
-  pair: KeyValuePair,
+  pair: DatedPair,
   extra: { readonly ttlMs?: number; readonly loss?: Loss } = {},
 ): RecordOutcome {
   try {
@@ -70,17 +77,16 @@ export function badOutcome(reason: string): RecordOutcome {
 export interface Tally {
   readonly skipped: number;
   readonly expired: number;
-  readonly withoutLease: number;
+  readonly leased: number;
   readonly withoutFlags: number;
 }
 
-export const NOTHING_LOST: Tally = { skipped: 0, expired: 0, withoutLease: 0, withoutFlags: 0 };
+export const NOTHING_LOST: Tally = { skipped: 0, expired: 0, leased: 0, withoutFlags: 0 };
 
 export function tallied(tally: Tally, outcome: RecordOutcome): Tally {
   if (outcome.kind === "skipped") return { ...tally, skipped: tally.skipped + 1 };
   if (outcome.kind === "expired") return { ...tally, expired: tally.expired + 1 };
+  if (outcome.kind === "leased") return { ...tally, leased: tally.leased + 1 };
   if (outcome.kind !== "pair" || outcome.loss === undefined) return tally;
-  return outcome.loss === "lease"
-    ? { ...tally, withoutLease: tally.withoutLease + 1 }
-    : { ...tally, withoutFlags: tally.withoutFlags + 1 };
+  return { ...tally, withoutFlags: tally.withoutFlags + 1 };
 }

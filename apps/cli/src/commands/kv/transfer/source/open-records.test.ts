@@ -28,7 +28,7 @@ const ETCD = JSON.stringify({
   header: { cluster_id: 324952591200643719n.toString(), revision: 4 },
   kvs: [
     { key: base64("config/max"), create_revision: 2, mod_revision: 2, version: 1, value: base64("1500") },
-    { key: base64("user/1"), create_revision: 4, mod_revision: 4, version: 1, value: base64("José"), lease: 7 },
+    { key: base64("user/1"), create_revision: 4, mod_revision: 4, version: 1, value: base64("José"), lease: 0 },
   ],
   count: 2,
 });

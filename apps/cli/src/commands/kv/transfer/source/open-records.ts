@@ -26,7 +26,6 @@ export interface SourceOptions extends FormatOptions {
   readonly encoding?: string | undefined;
   readonly otherTypes?: OtherTypes | undefined;
   readonly allowPartial?: boolean | undefined;
-  readonly expectKeys?: number | undefined;
 }
 
 export interface OpenedRecords {

@@ -30,10 +30,12 @@ interface Unknown {
 
 export interface FormatOptions extends CsvOptions {
   readonly format?: SourceFormat | undefined;
+  readonly expectKeys?: number | undefined;
 }
 
 const ETCD_COMMAND = 'etcdctl get "" --prefix -w json';
 const FORMS = `"aspen kv import --help" lists the formats`;
+const EMPTY = "the file is empty, so its export has failed";
 const NUMBER_START = /\d/;
 
 /**
@@ -47,7 +49,9 @@ export async function layoutOf(head: Uint8Array, options: FormatOptions, isWhole
   if (problem !== undefined) return unknown(problem);
   if (text === "") {
     const isNeverEmpty = format === "etcd" || format === "consul" || format === "object";
-    return isNeverEmpty ? unknown("the file is empty, so its export has failed") : { kind: "lines" };
+    if (isNeverEmpty) return unknown(EMPTY);
+    const isRefused = isWhole && options.expectKeys !== 0;
+    return isRefused ? unknown(`${EMPTY}; if there really were no keys, use --expect-keys 0`) : { kind: "lines" };
   }
   const isJson = /^[[{]/.test(text);
   const isTable = format === "csv" || (format === undefined && (columns ?? delimiter ?? headerLine) !== undefined);
