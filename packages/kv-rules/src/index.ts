@@ -6,6 +6,7 @@
 export { AllLeases } from "./leases/all-leases.ts";
 export { applyLeaseAction } from "./leases/lease-actions.ts";
 export { applyWrite } from "./commands/write-interpreter.ts";
+export { LiveKeys } from "./expiry/live-keys.ts";
 export { scanTable } from "./keys/scan-page.ts";
 export { LeaseTable } from "./leases/lease-table.ts";
 export { MemoryTable } from "./keys/memory-table.ts";

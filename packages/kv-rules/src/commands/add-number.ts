@@ -11,7 +11,7 @@ const encoder = new TextEncoder();
 
 export function addNumber(step: AddStep, changes: KeyChanges, context: ChangeContext): AddResult | Refused {
   const { key, amount, min = -Infinity, max = Infinity } = step;
-  const entry = context.table.get(key);
+  const entry = changes.keys.get(key);
   const stored = entry === undefined ? 0 : integerOf(entry.value);
   if (stored === undefined) return { kind: "refused", reason: "notAnInteger" };
   const isDraining = step.isDraining === true;

@@ -37,9 +37,9 @@ export function allHold(
     if (compare.target === "count" || compare.target === "newestModRevision") ofRanges.push(compare);
     else ofKeys.push(compare as Compare);
   }
-  if (!keysHold(ofKeys, context)) return false;
+  if (!keysHold(ofKeys, changes, context)) return false;
   for (const compare of ofRanges) {
-    const number = measureRange(compare, changes, context);
+    const number = measureRange(compare, changes);
     if (number === undefined) return undefined;
     if (!isInOrder(compare.operator, number - compare.number)) return false;
   }
@@ -53,14 +53,13 @@ export function allHold(
 function measureRange(
   { range, target }: RangeCompare,
   changes: KeyChanges,
-  { table }: ChangeContext,
 ): number | undefined {
   const bounds = userKeyBounds(range);
   if (bounds === undefined) return 0;
-  if (target === "count") return table.count(bounds);
+  if (target === "count") return changes.keys.count(bounds);
   const room = limits.comparedKeysMax - changes.comparedKeyCount;
   let newest = 0;
-  for (const { modRevision } of table.entriesIn(bounds, { reverse: false, keysOnly: true }, room + 1)) {
+  for (const { modRevision } of changes.keys.entriesIn(bounds, { reverse: false, keysOnly: true }, room + 1)) {
     changes.comparedKeyCount += 1;
     newest = Math.max(newest, modRevision);
   }
@@ -71,7 +70,7 @@ function measureRange(
  * Whether all compares of single keys hold. It reads each key once, as a thousand compares may name the same large
  * value.
  */
-function keysHold(compares: readonly Compare[], context: ChangeContext): boolean {
+function keysHold(compares: readonly Compare[], changes: KeyChanges, context: ChangeContext): boolean {
   const byKey = new Map<string, Compare[]>();
   for (const compare of compares) {
     const others = byKey.get(compare.key);
@@ -79,7 +78,7 @@ function keysHold(compares: readonly Compare[], context: ChangeContext): boolean
     else others.push(compare);
   }
   return [...byKey].every(([key, ofKey]) => {
-    const entry = context.table.get(key);
+    const entry = changes.keys.get(key);
     return ofKey.every((compare) => holds(compare, entry, context));
   });
 }

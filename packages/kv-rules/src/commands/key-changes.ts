@@ -2,19 +2,19 @@ import {
   compareKeys,
   limits,
   type KeyChange,
+  type KeyDeadline,
   type KeyValueEntry,
   type KeyValuePair,
   type LeaseBinding,
-  type LeaseId,
   type Revision,
   type WriteRefusal,
 } from "@aspenjs/kv";
 import type { LogIndex } from "@aspenjs/ports";
 import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
+import { deadlineOf, entryAt, LiveKeys, NEVER } from "../expiry/live-keys.ts";
 import type { KeyValueTable } from "../keys/key-value-table.ts";
-import type { FoundLease } from "../leases/all-leases.ts";
-import { KeyLeases } from "../leases/key-leases.ts";
-import type { LeaseTable } from "../leases/lease-table.ts";
+import { expiryAfter, KeyLeases } from "../leases/key-leases.ts";
+import type { LeaseTable, SavedLease } from "../leases/lease-table.ts";
 
 /** Receives the changes of each revision, to keep them as the history for watches. */
 export interface ChangeRecorder {
@@ -25,8 +25,11 @@ export interface ChangeRecorder {
   readonly previousBytesMax?: number;
   /** Whether `record` copies the values, so that the caller may pass views of memory that it reuses. @internal */
   readonly copiesChanges?: boolean;
-  /** @param changes what is different after the revision: each key once, in key order */
-  record(revision: Revision, logTimeMs: number, changes: readonly KeyChange[]): void;
+  /**
+   * @param changes what is different after the revision: each key once, in key order
+   * @param touches the other keys that have only got a later deadline, in key order. Watches do not hear of them.
+   */
+  record(revision: Revision, logTimeMs: number, changes: readonly KeyChange[], touches?: readonly KeyDeadline[]): void;
 }
 
 /** The state that a command runs on, and where the command stands in the log. */
@@ -39,6 +42,8 @@ export interface ChangeContext {
   /** The index of the entry that holds the command. New leases take their numbers from it. */
   readonly index: LogIndex;
   readonly logTimeMs: number;
+  /** Whether the table is known to have write level 7, which saves reading that. @internal */
+  readonly hasDeadlines?: boolean;
   /**
    * Compares values by their bytes, as `Buffer.compare` does. This package imports no module of Node.js, so without
    * this function it uses a loop, which takes 50 times as long for a value of 1 MiB.
@@ -52,20 +57,22 @@ export interface Refused {
 }
 
 type SetOutcome = { readonly kind: "set"; readonly previous: KeyValueEntry | undefined } | Refused;
-type BindingOutcome = { readonly kind: "bound"; readonly leaseId: LeaseId | undefined } | Refused;
+type Lifetime = { readonly [Name in "leaseId" | "expiry"]?: KeyValueEntry[Name] | undefined };
 
 /** One change of one key. A command may change a key several times. */
 export interface KeyStep {
   readonly key: string;
   readonly previous: KeyValueEntry | undefined;
   readonly entry: KeyValueEntry | undefined;
+  /** Whether only the deadline has changed. */
+  readonly isTouch?: boolean;
 }
 
 interface UndoableStep extends KeyStep {
   /** The lease of the key's earlier time to live, if this change has ended one. Undoing the change restores it. */
-  readonly ended: FoundLease | undefined;
-  /** The lease that this change has granted for the key's time to live, if any. Undoing the change ends it. */
-  readonly granted: LeaseId | undefined;
+  readonly ended?: SavedLease | undefined;
+  /** Whether this change has given the key a time to live. Undoing the change ends a lease that was granted for it. */
+  readonly isGranted?: boolean;
 }
 
 const NO_VALUE = new Uint8Array();
@@ -87,7 +94,11 @@ export class KeyChanges {
    * the first key of the line was not due yet.
    */
   passedLineCount = 0;
+  /** The keys as the command sees them. */
+  readonly keys: LiveKeys;
   readonly leases: KeyLeases;
+  /** The expired entries that the command has overwritten. Its changes must then be undone (AX2). */
+  readonly overwritten: KeyValueEntry[] = [];
   readonly #context: ChangeContext;
   readonly #steps: UndoableStep[] = [];
   readonly #isUndoable: boolean;
@@ -95,9 +106,10 @@ export class KeyChanges {
   #returnedBytes = 0;
   #previousBytes = 0;
 
-  /** @param isUndoable whether the command can still be refused after its first change */
+  /** @param isUndoable whether the command may have to be undone after its first change */
   constructor(context: ChangeContext, isUndoable: boolean) {
     this.#context = context;
+    this.keys = new LiveKeys(context.table, context.logTimeMs, context.hasDeadlines);
     this.leases = new KeyLeases(context);
     this.#isUndoable = isUndoable;
   }
@@ -124,52 +136,53 @@ export class KeyChanges {
     return true;
   }
 
-  /**
-   * Moves an entry to another key, and returns the new entry. It keeps its lease, even the one of its own time to live.
-   */
+  /** Moves an entry to another key, and returns the new entry. It keeps its lease or its deadline. */
   rename(previous: KeyValueEntry, key: string): KeyValueEntry {
     const { table, revision } = this.#context;
-    const entry = entryOf(key, previous.value, revision + 1, revision + 1, previous.version + 1, previous.leaseId);
+    const entry = entryOf(key, previous.value, revision + 1, revision + 1, previous.version + 1, previous);
     table.delete(previous.key);
-    this.#steps.push({ key: previous.key, previous, entry: undefined, ended: undefined, granted: undefined });
-    this.delete(key);
+    this.#steps.push({ key: previous.key, previous, entry: undefined });
+    if (this.#toOverwrite(key) !== undefined) this.delete(key);
     table.put(entry);
-    this.#steps.push({ key, previous: undefined, entry, ended: undefined, granted: undefined });
+    this.#steps.push({ key, previous: undefined, entry });
     return entry;
   }
 
   set(key: string, value: Uint8Array, binding: LeaseBinding = {}): SetOutcome {
     const { table, revision } = this.#context;
-    const { ttlMs } = binding;
-    // The expiry index is read before the key and written after it. That keeps the key's read and write together, and a
-    // table is fastest at the key that it has read last.
-    const indexed = ttlMs !== undefined && this.leases.isIndexed ? this.leases.takeNumber() : undefined;
-    const previous = table.get(key);
+    const own = binding.ttlMs === undefined ? undefined : this.#ownLifetime(binding.ttlMs);
+    const previous = this.#toOverwrite(key);
     const isKept = binding.keepLifetime === true;
     const ended = isKept ? undefined : this.leases.release(previous);
-    const bound: BindingOutcome =
-      isKept || indexed !== undefined ? { kind: "bound", leaseId: indexed ?? previous?.leaseId } : this.#bind(binding);
-    if (bound.kind === "refused") {
+    const lifetime = isKept ? previous : (own ?? this.#bind(binding));
+    if (lifetime !== undefined && "reason" in lifetime) {
       this.leases.rebind(previous, ended);
-      return bound;
+      return lifetime;
     }
-    const { leaseId } = bound;
     const createRevision = previous?.createRevision ?? revision + 1;
-    const entry = entryOf(key, value, createRevision, revision + 1, (previous?.version ?? 0) + 1, leaseId);
+    const entry = entryOf(key, value, createRevision, revision + 1, (previous?.version ?? 0) + 1, lifetime);
     table.put(entry);
-    if (indexed !== undefined && ttlMs !== undefined) this.leases.addToIndex(indexed, ttlMs);
-    const granted = ttlMs === undefined ? undefined : leaseId;
-    this.#steps.push({ key, previous: this.#needed(previous), entry, ended, granted });
+    this.#steps.push({ key, previous: this.#needed(previous), entry, ended, isGranted: binding.ttlMs !== undefined });
     return { kind: "set", previous };
+  }
+
+  /** Starts the key's own time to live again if that is `ttlMs`, and returns whether it is. */
+  touch(key: string, ttlMs: number): boolean {
+    const previous = this.keys.get(key);
+    if (previous?.expiry?.ttlMs !== ttlMs || this.keys.expiredByMs === NEVER) return false;
+    const entry = { ...previous, expiry: expiryAfter(ttlMs, this.#context.logTimeMs) };
+    this.#context.table.put(entry);
+    this.#steps.push({ key, previous, entry, isTouch: true });
+    return true;
   }
 
   /** Returns the deleted entry, if there was one. */
   delete(key: string): KeyValueEntry | undefined {
-    const previous = this.#context.table.get(key);
+    const previous = this.keys.get(key);
     if (previous === undefined) return undefined;
     this.#context.table.delete(key);
     const ended = this.leases.release(previous);
-    this.#steps.push({ key, previous: this.#needed(previous), entry: undefined, ended, granted: undefined });
+    this.#steps.push({ key, previous: this.#needed(previous), entry: undefined, ended });
     return previous;
   }
 
@@ -177,7 +190,9 @@ export class KeyChanges {
   keep(): void {
     const { history, logTimeMs } = this.#context;
     this.leases.keep();
-    if (this.#steps.length > 0) history.record(this.revision, logTimeMs, netChanges(this.#steps));
+    if (this.#steps.length === 0) return;
+    const { changes, touches } = netChanges(this.#steps);
+    history.record(this.revision, logTimeMs, changes, touches);
   }
 
   /**
@@ -190,12 +205,29 @@ export class KeyChanges {
       "a command that cannot be undone is refused before it changes",
     );
     const { table } = this.#context;
-    for (const { key, previous, entry, ended, granted } of this.#steps.splice(0).reverse()) {
-      if (entry?.leaseId !== undefined) this.leases.unbind(entry.leaseId, granted !== undefined);
+    for (const { key, previous, entry, ended, isGranted = false } of this.#steps.splice(0).reverse()) {
+      this.leases.unbind(entry, isGranted);
       if (previous === undefined) table.delete(key);
       else table.put(previous);
       this.leases.rebind(previous, ended);
     }
+    for (const entry of this.overwritten) table.put(entry);
+  }
+
+  /** Reads a key that the command is about to set. */
+  #toOverwrite(key: string): KeyValueEntry | undefined {
+    const stored = this.#context.table.get(key);
+    const entry = entryAt(stored, this.keys.expiredByMs);
+    if (stored !== undefined && entry === undefined) this.overwritten.push(stored);
+    return entry;
+  }
+
+  /** Returns what an entry gets for a time to live, or `undefined` below write level 2, where `#bind` grants a lease. */
+  #ownLifetime(durationMs: number): Lifetime | undefined {
+    const expiry = expiryAfter(durationMs, this.#context.logTimeMs);
+    if (this.keys.expiredByMs !== NEVER) return { expiry };
+    const leaseId = this.leases.takeNumber();
+    return leaseId === undefined ? undefined : { leaseId, expiry };
   }
 
   /**
@@ -212,7 +244,7 @@ export class KeyChanges {
   }
 
   /** Binds a key to the lease that the command names or, for a time to live, to a new lease in the lease table. */
-  #bind({ leaseId: named, ttlMs }: LeaseBinding): BindingOutcome {
+  #bind({ leaseId: named, ttlMs }: LeaseBinding): Lifetime | Refused {
     const { leases } = this.#context;
     let leaseId = named;
     if (ttlMs !== undefined) {
@@ -225,7 +257,7 @@ export class KeyChanges {
       if (leases.keyCount(leaseId) >= limits.changedKeysMax) return { kind: "refused", reason: "tooManyKeys" };
     }
     if (leaseId !== undefined) leases.bind(leaseId);
-    return { kind: "bound", leaseId };
+    return { leaseId };
   }
 }
 
@@ -235,24 +267,30 @@ export function entryOf(
   createRevision: Revision,
   modRevision: Revision,
   version: number,
-  leaseId: LeaseId | undefined,
+  lifetime: Lifetime | undefined,
 ): KeyValueEntry {
-  if (leaseId === undefined) return { key, value, createRevision, modRevision, version };
-  return { key, value, createRevision, modRevision, version, leaseId };
+  const leaseId = lifetime?.leaseId;
+  const expiry = lifetime?.expiry;
+  if (leaseId !== undefined) return { key, value, createRevision, modRevision, version, leaseId, ...(expiry && { expiry }) };
+  if (expiry === undefined) return { key, value, createRevision, modRevision, version };
+  return { key, value, createRevision, modRevision, version, expiry };
 }
 
 /** The difference that all steps make together: each key once, in key order. */
-export function netChanges(steps: readonly KeyStep[]): readonly KeyChange[] {
+export function netChanges(steps: readonly KeyStep[]): { changes: KeyChange[]; touches: KeyDeadline[] } {
   // The sort is stable, so the steps of one key stay in their order.
   const sorted = steps.length === 1 ? steps : steps.toSorted((left, right) => compareKeys(left.key, right.key));
   const changes: KeyChange[] = [];
+  const touches: KeyDeadline[] = [];
   for (let position = 0; position < sorted.length; position += 1) {
     const { key, previous } = sorted[position] as KeyStep;
-    while (sorted[position + 1]?.key === key) position += 1;
+    let isTouch = sorted[position]?.isTouch === true;
+    for (; sorted[position + 1]?.key === key; position += 1) isTouch &&= sorted[position + 1]?.isTouch === true;
     const { entry } = sorted[position] as KeyStep;
-    if (entry !== undefined) {
+    if (isTouch) touches.push({ key, deadlineMs: deadlineOf(entry) });
+    else if (entry !== undefined) {
       changes.push(previous === undefined ? { kind: "put", entry } : { kind: "put", entry, previous });
     } else if (previous !== undefined) changes.push({ kind: "delete", key, previous });
   }
-  return changes;
+  return { changes, touches };
 }

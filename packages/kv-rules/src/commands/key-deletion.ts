@@ -1,7 +1,7 @@
 import { compareKeys, limits, type DeleteRangeCommand, type KeyValueEntry } from "@aspenjs/kv";
 import { userKeyBounds } from "../keys/key-bounds.ts";
 import { NAMES_ASCENDING } from "../keys/key-value-table.ts";
-import type { ChangeContext, KeyChanges, Refused } from "./key-changes.ts";
+import type { KeyChanges, Refused } from "./key-changes.ts";
 
 export type DeleteOutcome =
   | { readonly kind: "delete"; readonly deletedCount: number; readonly previous?: readonly KeyValueEntry[] }
@@ -32,12 +32,11 @@ export function deleteKeys(
 export function deleteRange(
   { range, returnPrevious }: DeleteRangeCommand,
   changes: KeyChanges,
-  { table }: ChangeContext,
 ): DeleteOutcome {
   const bounds = userKeyBounds(range);
   if (bounds === undefined) return deleteKeys([], returnPrevious, changes);
   const room = limits.changedKeysMax - changes.rangedKeyCount;
-  const keys = Array.from(table.entriesIn(bounds, NAMES_ASCENDING, room + 1), ({ key }) => key);
+  const keys = Array.from(changes.keys.entriesIn(bounds, NAMES_ASCENDING, room + 1), ({ key }) => key);
   if (keys.length > room) return { kind: "refused", reason: "tooManyKeys" };
   changes.rangedKeyCount += keys.length;
   return deleteKeys(keys, returnPrevious, changes);

@@ -43,7 +43,7 @@ export function moveKeys(step: MoveStep, changes: KeyChanges, context: ChangeCon
   for (const key of front.keys.slice(0, limit)) {
     const newKey = to === undefined ? key : to + key.slice(from.length);
     if (utf8ByteLength(newKey) > limits.keyBytesMax) return KEY_TOO_LARGE;
-    const previous = context.table.get(key);
+    const previous = changes.keys.get(key);
     assert(previous !== undefined, "a move changes no key that it has yet to take");
     // Values count towards the result's limit even if they are not returned, because the command holds them in memory.
     if (!changes.addToResult({ key: newKey, value: previous.value })) {
@@ -93,7 +93,7 @@ function findFront(
   while (bounds !== undefined) {
     const searched = bounds;
     bounds = undefined;
-    for (const { key } of context.table.entriesIn(searched, NAMES_ASCENDING, limit + 1 - keys.length)) {
+    for (const { key } of changes.keys.entriesIn(searched, NAMES_ASCENDING, limit + 1 - keys.length)) {
       const dueMs = isDueOnly === true ? dueMsOf(key, from) : undefined;
       if (dueMs === undefined || dueMs <= context.logTimeMs) {
         keys.push(key);

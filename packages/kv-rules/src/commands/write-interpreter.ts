@@ -2,6 +2,7 @@
  * What each write and each step of a transaction does to the keys.
  *
  * - A command that changes at least one key takes the next revision; any other takes none.
+ * - If it sets a key that has expired, the deletion of that key takes a revision before it.
  * - Every result carries the store's revision after the command.
  * - A refused command has changed nothing.
  */
@@ -21,6 +22,7 @@ import {
 } from "@aspenjs/kv";
 import { entryOf, type ByTag } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
+import { expireKeys } from "../expiry/expire-keys.ts";
 import { scanTable } from "../keys/scan-page.ts";
 import { AllLeases } from "../leases/all-leases.ts";
 import { endLease } from "../leases/lease-actions.ts";
@@ -37,8 +39,8 @@ export type WriteOutcome = { readonly kind: "written"; readonly result: WriteRes
 type Rule<Item, Result> = (item: Item, changes: KeyChanges, context: ChangeContext) => Result | Refused;
 
 export interface CommandRule<Command extends WriteCommand> {
-  /** Whether the command may be refused after it has changed keys, which then have to be restored. */
-  readonly isRefusedLate: (command: Command) => boolean;
+  /** Whether the command may have to be undone, because it is refused late or has set an expired key. */
+  readonly isUndoable: (command: Command) => boolean;
   readonly run: Rule<Command, WriteResultOf<Command>>;
 }
 
@@ -47,7 +49,7 @@ type Steps = ByTag<TransactionOperation, "kind">;
 
 const COMMANDS: { readonly [Kind in keyof Commands]: CommandRule<Commands[Kind]> } = {
   set: {
-    isRefusedLate: () => false,
+    isUndoable: () => true,
     run: (command, changes) => {
       const outcome = changes.set(command.key, command.value, command);
       if (outcome.kind === "refused") return outcome;
@@ -57,7 +59,7 @@ const COMMANDS: { readonly [Kind in keyof Commands]: CommandRule<Commands[Kind]>
     },
   },
   setMulti: {
-    isRefusedLate: () => false,
+    isUndoable: () => true,
     run: ({ pairs }, changes) => {
       for (const { key, value } of pairs) {
         const outcome = changes.set(key, value);
@@ -67,21 +69,21 @@ const COMMANDS: { readonly [Kind in keyof Commands]: CommandRule<Commands[Kind]>
     },
   },
   delete: {
-    isRefusedLate: () => false,
+    isUndoable: () => false,
     run: ({ key, returnPrevious }, changes) => withRevision(deleteKeys([key], returnPrevious, changes), changes),
   },
   deleteMulti: {
-    isRefusedLate: ({ returnPrevious }) => returnPrevious === true,
+    isUndoable: ({ returnPrevious }) => returnPrevious === true,
     run: ({ keys, returnPrevious }, changes) => withRevision(deleteKeys(keys, returnPrevious, changes), changes),
   },
   deleteRange: {
-    isRefusedLate: ({ returnPrevious }) => returnPrevious === true,
-    run: (command, changes, context) => withRevision(deleteRange(command, changes, context), changes),
+    isUndoable: ({ returnPrevious }) => returnPrevious === true,
+    run: (command, changes) => withRevision(deleteRange(command, changes), changes),
   },
-  compareAndSwap: { isRefusedLate: () => false, run: runCompare },
-  compareAndDelete: { isRefusedLate: () => false, run: runCompare },
+  compareAndSwap: { isUndoable: () => true, run: runCompare },
+  compareAndDelete: { isUndoable: () => false, run: runCompare },
   transaction: {
-    isRefusedLate: () => true,
+    isUndoable: () => true,
     run: (command, changes, context) => {
       const result = runBranch(command, changes, context);
       if (result.kind === "refused") return result;
@@ -89,14 +91,14 @@ const COMMANDS: { readonly [Kind in keyof Commands]: CommandRule<Commands[Kind]>
     },
   },
   leaseGrant: {
-    isRefusedLate: () => false,
+    isUndoable: () => false,
     run: ({ leaseId, ttlMs }, changes, { revision }) => {
       const outcome = changes.leases.grant(leaseId, ttlMs, false);
       return outcome.kind === "refused" ? outcome : { kind: "leaseGrant", revision, leaseId: outcome.leaseId, ttlMs };
     },
   },
   leaseRevoke: {
-    isRefusedLate: () => false,
+    isUndoable: () => false,
     run: ({ leaseId }, changes, context) => {
       const wasGranted = new AllLeases(context.leases, context.table).find(leaseId) !== undefined;
       const deletedCount = wasGranted ? endLease(leaseId, context, changes) : 0;
@@ -108,7 +110,7 @@ const COMMANDS: { readonly [Kind in keyof Commands]: CommandRule<Commands[Kind]>
 /** The rule for each kind of transaction step. A rule must count every entry that it returns with `addToResult`. */
 const STEPS: { readonly [Kind in keyof Steps]: Rule<Steps[Kind], OperationResult> } = {
   get: ({ key, onlyTtl }, changes, context) => {
-    const entry = context.table.get(key);
+    const entry = changes.keys.get(key);
     if (entry !== undefined && onlyTtl === true) {
       return { kind: "get", entry: undefined, ttlMs: ttlMsOf(entry, context) };
     }
@@ -124,25 +126,25 @@ const STEPS: { readonly [Kind in keyof Steps]: Rule<Steps[Kind], OperationResult
   },
   delete: ({ key, returnPrevious }, changes) => deleteKeys([key], returnPrevious, changes),
   deleteRange,
-  scan: ({ range, limit, reverse, keysOnly }, changes, { table }) => {
+  scan: ({ range, limit, reverse, keysOnly }, changes) => {
     // `??` is used instead of default values, because the in-memory store passes on the caller's fields, which may be
     // `null`.
     const order = { reverse: reverse ?? false, keysOnly: keysOnly ?? false };
-    const page = scanTable(table, { range, limit: limit ?? limits.scanLimitDefault, ...order, after: undefined });
+    const page = scanTable(changes.keys, { range, limit: limit ?? limits.scanLimitDefault, ...order, after: undefined });
     return page.entries.every((entry) => changes.addToResult(entry)) ? { kind: "scan", ...page } : RESULT_TOO_LARGE;
   },
   append: appendKey,
   move: moveKeys,
   add: addNumber,
+  touch: ({ key, ttlMs }, changes) => ({ kind: "touch", isRestarted: changes.touch(key, ttlMs) }),
   transaction: runBranch,
 };
 
-function ttlMsOf({ leaseId }: KeyValueEntry, { leases, table, logTimeMs }: ChangeContext): number {
-  if (leaseId === undefined) return Infinity;
-  const lease = new AllLeases(leases, table).status(leaseId);
-  assert(lease !== undefined, "AL3: keys are bound to existing leases");
-  // A key stays past its deadline until the leader ends its lease. It gets 1, because `put` refuses a time of 0.
-  return Math.max(1, Math.floor(lease.deadlineMs - logTimeMs));
+function ttlMsOf({ leaseId, expiry }: KeyValueEntry, { leases, logTimeMs }: ChangeContext): number {
+  const deadlineMs = expiry?.deadlineMs ?? (leaseId === undefined ? Infinity : leases.status(leaseId)?.deadlineMs);
+  assert(deadlineMs !== undefined, "AL3: keys are bound to existing leases");
+  // A key stays until the leader ends its lease. It then gets 1, because `put` refuses a time of 0.
+  return Math.max(1, Math.floor(deadlineMs - logTimeMs));
 }
 
 function runBranch(
@@ -167,14 +169,22 @@ export function applyWrite(command: WriteCommand, context: ChangeContext): Write
   const plain = command.kind === "set" ? applyPlainSet(command, context) : undefined;
   if (plain !== undefined) return { kind: "written", result: plain };
   const rule = entryOf(COMMANDS, command.kind) as CommandRule<WriteCommand>;
-  const changes = new KeyChanges(context, rule.isRefusedLate(command));
+  const changes = new KeyChanges(context, rule.isUndoable(command));
   const result = rule.run(command, changes, context);
   if (result.kind === "refused") {
     changes.undo();
     return result;
   }
-  changes.keep();
-  return { kind: "written", result };
+  if (changes.overwritten.length === 0) {
+    changes.keep();
+    return { kind: "written", result };
+  }
+  // Watches must first hear that the overwritten keys have expired (AX2). Only running a command shows which keys it sets,
+  // so it runs again after their deletion.
+  changes.undo();
+  let expired: ReturnType<typeof expireKeys> = { revision: context.revision, rest: changes.overwritten.map(({ key }) => key) };
+  while (expired.rest.length > 0) expired = expireKeys(expired.rest, { ...context, revision: expired.revision });
+  return applyWrite(command, { ...context, revision: expired.revision });
 }
 
 function withRevision(outcome: DeleteOutcome, { revision }: KeyChanges): DeleteResult | Refused {
@@ -188,7 +198,7 @@ function runCompare(
   changes: KeyChanges,
   context: ChangeContext,
 ): CompareResult | Refused {
-  const actual = context.table.get(command.key);
+  const actual = changes.keys.get(command.key);
   if (!isExpected(actual, command.expected, context)) {
     return { kind: "compare", outcome: "conflict", revision: context.revision, actual };
   }

@@ -1,4 +1,4 @@
-import type { KeyValueEntry, LeaseId } from "@aspenjs/kv";
+import type { KeyDeadline, KeyValueEntry, LeaseId } from "@aspenjs/kv";
 import type { KeyBounds } from "./key-bounds.ts";
 
 /** In which direction a table returns its entries, and whether it may leave out their values. */
@@ -11,11 +11,13 @@ export interface EntryOrder {
    * version.
    */
   readonly namesOnly?: boolean;
+  /** The table leaves out the entries whose deadlines are not after this log time. Default: it leaves out none. */
+  readonly expiredByMs?: number;
 }
 
 export const NAMES_ASCENDING: EntryOrder = { reverse: false, keysOnly: true, namesOnly: true };
 
-/** What commands need of a backend. Each call sees the changes of all earlier calls. */
+/** What commands need of a backend. Each call sees the changes of all earlier calls, and `get` returns expired keys too. */
 export interface KeyValueTable {
   get(key: string): KeyValueEntry | undefined;
   /**
@@ -23,15 +25,18 @@ export interface KeyValueTable {
    * copies values has this method.
    */
   peek?(key: string): KeyValueEntry | undefined;
-  /** Stores exactly this entry, in place of any other with its key. */
+  /** Stores exactly this entry, with its `expiry`, in place of any other with its key. */
   put(entry: KeyValueEntry): void;
   /** Does nothing when the key does not exist. */
   delete(key: string): void;
-  count(bounds: KeyBounds): number;
+  /** Counts the keys within the bounds, without those whose deadlines are not after `expiredByMs`. */
+  count(bounds: KeyBounds, expiredByMs?: number): number;
   /**
    * Yields at most `entriesMax` entries within the bounds, lazily. The iteration must end before the table is changed.
    */
   entriesIn(bounds: KeyBounds, order: EntryOrder, entriesMax: number): Iterable<KeyValueEntry>;
+  /** The keys with the earliest deadlines, up to the log time `byMs` and in that order. */
+  firstDeadlines(countMax: number, byMs: number): readonly KeyDeadline[];
   /** Keys that are bound to the lease, in key order. */
   leaseKeys(leaseId: LeaseId, keysMax: number): readonly string[];
 }

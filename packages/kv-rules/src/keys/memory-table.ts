@@ -1,4 +1,6 @@
-import { compareKeys, type KeyValueEntry, type LeaseId } from "@aspenjs/kv";
+import { compareKeys, type KeyDeadline, type KeyValueEntry, type LeaseId } from "@aspenjs/kv";
+import { DeadlineQueue } from "../expiry/deadline-queue.ts";
+import { deadlineOf } from "../expiry/live-keys.ts";
 import type { KeyBounds } from "./key-bounds.ts";
 import type { EntryOrder, KeyValueTable } from "./key-value-table.ts";
 import { SortedKeys } from "./sorted-keys.ts";
@@ -14,6 +16,7 @@ export class MemoryTable implements KeyValueTable {
   readonly #entries = new Map<string, KeyValueEntry>();
   readonly #keys = new SortedKeys();
   readonly #keysByLease = new Map<LeaseId, Set<string>>();
+  readonly #deadlines = new DeadlineQueue();
 
   constructor(entries: Iterable<KeyValueEntry> = []) {
     for (const entry of entries) this.put(entry);
@@ -25,10 +28,18 @@ export class MemoryTable implements KeyValueTable {
   }
 
   put(entry: KeyValueEntry): void {
-    this.#unbind(this.#entries.get(entry.key));
-    if (!this.#entries.has(entry.key)) this.#keys.add(entry.key);
-    this.#entries.set(entry.key, copyOf(entry));
+    const { key } = entry;
+    const deadlineMs = deadlineOf(entry);
+    this.#unbind(this.#entries.get(key));
+    if (this.#entries.has(key)) this.#keys.setDeadline(key, deadlineMs);
+    else this.#keys.add(key, deadlineMs);
+    this.#entries.set(key, copyOf(entry));
     this.#bind(entry);
+    if (deadlineMs === Infinity) return;
+    this.#deadlines.add({ key, deadlineMs });
+    if (this.#deadlines.size <= 2 * this.#entries.size) return;
+    // Keys that are overwritten before they expire leave items behind, which reading the whole queue drops.
+    this.firstDeadlines(Infinity, Infinity);
   }
 
   delete(key: string): void {
@@ -36,17 +47,23 @@ export class MemoryTable implements KeyValueTable {
     if (this.#entries.delete(key)) this.#keys.delete(key);
   }
 
-  count(bounds: KeyBounds): number {
-    return this.#keys.count(bounds);
+  count(bounds: KeyBounds, expiredByMs?: number): number {
+    return this.#keys.count(bounds, expiredByMs);
   }
 
-  *entriesIn(bounds: KeyBounds, { reverse, keysOnly }: EntryOrder, entriesMax: number): Generator<KeyValueEntry> {
+  firstDeadlines(countMax: number, byMs: number): readonly KeyDeadline[] {
+    const isCurrent = ({ key, deadlineMs }: KeyDeadline): boolean => deadlineOf(this.#entries.get(key)) === deadlineMs;
+    return this.#deadlines.first(countMax, byMs, isCurrent);
+  }
+
+  *entriesIn(bounds: KeyBounds, order: EntryOrder, entriesMax: number): Generator<KeyValueEntry> {
+    const { reverse, keysOnly, expiredByMs } = order;
     let count = 0;
-    for (const key of reverse ? this.#keys.descending(bounds) : this.#keys.ascending(bounds)) {
+    for (const key of reverse ? this.#keys.descending(bounds, expiredByMs) : this.#keys.ascending(bounds, expiredByMs)) {
       if (count === entriesMax) return;
       count += 1;
       const entry = this.#entries.get(key);
-      if (entry !== undefined) yield keysOnly ? { ...entry, value: EMPTY } : copyOf(entry);
+      if (entry !== undefined) yield copyOf(keysOnly ? { ...entry, value: EMPTY } : entry);
     }
   }
 
@@ -93,5 +110,5 @@ export class MemoryTable implements KeyValueTable {
  * Copies an entry with its value. It uses the constructor, because `slice` of a Node.js Buffer would share its memory.
  */
 export function copyOf(entry: KeyValueEntry): KeyValueEntry {
-  return { ...entry, value: new Uint8Array(entry.value) };
+  return { ...entry, value: new Uint8Array(entry.value), ...(entry.expiry && { expiry: { ...entry.expiry } }) };
 }

@@ -1,4 +1,5 @@
 import { compareKeys } from "@aspenjs/kv";
+import { NEVER } from "../expiry/live-keys.ts";
 import type { KeyBounds } from "./key-bounds.ts";
 
 /** A block that grows beyond this is cut in two. Small enough to sort fast, large enough to keep the blocks few. */
@@ -15,6 +16,10 @@ interface Block {
   readonly keys: string[];
   /** How many keys at the start of `keys` are sorted. The rest are in the order in which they were added. */
   sortedCount: number;
+  /** The deadlines of those keys that have one. */
+  readonly deadlines: Map<string, number>;
+  /** No key of the block has an earlier deadline. */
+  floorMs: number;
 }
 
 interface Position {
@@ -25,11 +30,11 @@ interface Position {
 /**
  * A set of keys in the order of their UTF-8 bytes. They are kept in blocks, of which each change touches only one. A block is
  * sorted when it is read or cut, because an import adds many keys and reads none. The lower bound of a query must not lie
- * above its upper bound.
+ * above its upper bound. A query with `expiredByMs` leaves out the keys whose deadlines are not after it.
  */
 export class SortedKeys {
   /** The blocks in key order. There is at least one, and a block may be empty only if it is the only one. */
-  readonly #blocks: Block[] = [{ start: "", keys: [], sortedCount: 0 }];
+  readonly #blocks: Block[] = [{ start: "", keys: [], sortedCount: 0, deadlines: new Map(), floorMs: Infinity }];
   #size = 0;
   /**
    * The index of the block that was found last. It is tried first, because changes often hit neighbouring keys, as in a
@@ -42,15 +47,26 @@ export class SortedKeys {
   }
 
   /** Adds a key, which must not be in the set yet. */
-  add(key: string): void {
+  add(key: string, deadlineMs: number = Infinity): void {
     this.#size += 1;
     const block = this.#blockOf(key);
-    const { keys: held, sortedCount } = this.#at(block);
+    const { keys: held, sortedCount, deadlines } = this.#at(block);
+    if (deadlineMs < Infinity) noteDeadline(this.#at(block), key, deadlineMs);
     if (sortedCount === held.length && compareKeys(key, held.at(-1) ?? "") > 0) this.#at(block).sortedCount += 1;
     if (held.push(key) <= BLOCK_KEYS_MAX) return;
     const keys = this.#sorted(block).splice(BLOCK_KEYS_MAX / 2);
     this.#at(block).sortedCount -= keys.length;
-    this.#blocks.splice(block + 1, 0, { start: keys[0] ?? "", keys, sortedCount: keys.length });
+    const next: Block = { start: keys[0] ?? "", keys, sortedCount: keys.length, deadlines: new Map(), floorMs: Infinity };
+    this.#blocks.splice(block + 1, 0, next);
+    for (const moved of deadlines.size === 0 ? [] : keys) {
+      noteDeadline(next, moved, deadlines.get(moved) ?? Infinity);
+      deadlines.delete(moved);
+    }
+  }
+
+  /** Changes the deadline of a key, which must be in the set. */
+  setDeadline(key: string, deadlineMs: number): void {
+    noteDeadline(this.#at(this.#blockOf(key)), key, deadlineMs);
   }
 
   /** Deletes a key, which must be in the set. */
@@ -58,38 +74,44 @@ export class SortedKeys {
     this.#size -= 1;
     const { block, offset } = this.#positionOf(key);
     const keys = this.#sorted(block);
+    this.#at(block).deadlines.delete(key);
     if (offset === 0) keys.shift();
     else keys.splice(offset, 1);
     this.#at(block).sortedCount -= 1;
     if (keys.length === 0 && this.#blocks.length > 1) this.#blocks.splice(block, 1);
   }
 
-  count(bounds: KeyBounds): number {
+  count(bounds: KeyBounds, expiredByMs: number = NEVER): number {
     const start = this.#positionOf(bounds.lower);
     const end = this.#endOf(bounds);
-    let count = end.offset - start.offset;
-    for (let block = start.block; block < end.block; block += 1) count += this.#at(block).keys.length;
+    let count = 0;
+    for (let at = start.block; at <= end.block; at += 1) {
+      const block = this.#at(at);
+      const first = at === start.block ? start.offset : 0;
+      const last = at === end.block ? end.offset : block.keys.length;
+      count += last - first - (block.floorMs <= expiredByMs ? expiredCount(block, first, last, expiredByMs) : 0);
+    }
     return count;
   }
 
-  *ascending(bounds: KeyBounds): Generator<string> {
+  *ascending(bounds: KeyBounds, expiredByMs: number = NEVER): Generator<string> {
     const end = this.#endOf(bounds);
     let { block, offset } = this.#positionOf(bounds.lower);
     for (; block <= end.block; block += 1, offset = 0) {
       const keys = this.#sorted(block);
       const last = block === end.block ? end.offset : keys.length;
-      for (; offset < last; offset += 1) yield keys[offset] ?? "";
+      for (; offset < last; offset += 1) if (isLive(this.#at(block), offset, expiredByMs)) yield keys[offset] ?? "";
     }
   }
 
-  *descending(bounds: KeyBounds): Generator<string> {
+  *descending(bounds: KeyBounds, expiredByMs: number = NEVER): Generator<string> {
     const start = this.#positionOf(bounds.lower);
     const end = this.#endOf(bounds);
     for (let block = end.block; block >= start.block; block -= 1) {
       const keys = this.#sorted(block);
       const first = block === start.block ? start.offset : 0;
       for (let offset = (block === end.block ? end.offset : keys.length) - 1; offset >= first; offset -= 1) {
-        yield keys[offset] ?? "";
+        if (isLive(this.#at(block), offset, expiredByMs)) yield keys[offset] ?? "";
       }
     }
   }
@@ -127,6 +149,25 @@ export class SortedKeys {
   #at(block: number): Block {
     return this.#blocks[block] as Block;
   }
+}
+
+function noteDeadline(block: Block, key: string, deadlineMs: number): void {
+  if (deadlineMs === Infinity) block.deadlines.delete(key);
+  else block.deadlines.set(key, deadlineMs);
+  block.floorMs = Math.min(block.floorMs, deadlineMs);
+}
+
+function isLive({ keys, deadlines, floorMs }: Block, offset: number, expiredByMs: number): boolean {
+  return floorMs > expiredByMs || (deadlines.get(keys[offset] ?? "") ?? Infinity) > expiredByMs;
+}
+
+/** Counts the expired keys between two offsets. Unless that is the whole block, the block must be sorted. */
+function expiredCount(block: Block, first: number, last: number, expiredByMs: number): number {
+  let count = 0;
+  if (last - first < block.keys.length) {
+    for (let offset = first; offset < last; offset += 1) if (!isLive(block, offset, expiredByMs)) count += 1;
+  } else for (const deadlineMs of block.deadlines.values()) if (deadlineMs <= expiredByMs) count += 1;
+  return count;
 }
 
 function offsetOf(sorted: readonly string[], key: string): number {

@@ -1,16 +1,12 @@
 import type { LeaseId, StoredLease } from "@aspenjs/kv";
+import { expiredByMsOf, NEVER } from "../expiry/live-keys.ts";
 import type { KeyValueTable } from "../keys/key-value-table.ts";
+import { ownerOf } from "../migrations/own-leases.ts";
 import type { LeaseTable, SavedLease } from "./lease-table.ts";
 
-/** A lease, with the information whether the lease table or the expiry index holds it. */
-export interface FoundLease extends SavedLease {
-  /** Set if the lease is in the expiry index, and not in the table of leases. */
-  readonly isIndexed?: true;
-}
-
 /**
- * The leases of a store: those of its {@link LeaseTable}, and those of keys with a time to live, which are in its table
- * of keys. It has no state of its own, so a backend creates one for each read.
+ * Finds a lease by its id: in the {@link LeaseTable} or, below write level 7, in the entry of a key with a time to live. It
+ * has no state of its own, so a backend creates one for each read.
  */
 export class AllLeases {
   readonly #leases: LeaseTable;
@@ -22,58 +18,35 @@ export class AllLeases {
   }
 
   status(leaseId: LeaseId): StoredLease | undefined {
-    return this.#leases.status(leaseId) ?? this.#indexed(leaseId);
-  }
-
-  /** Returns up to `leasesMax` leases with numbers above `after`, in the order of their numbers. */
-  page(after: LeaseId, leasesMax: number): readonly StoredLease[] {
-    const all = [...this.#leases.page(after, leasesMax), ...this.#leases.expiry.page(this.#table, after, leasesMax)];
-    return all.sort((left, right) => left.leaseId - right.leaseId).slice(0, leasesMax);
-  }
-
-  /**
-   * Returns the leases that are due by this log time, in the order of their numbers. If there are too many, those of
-   * the lease table are chosen first, so that a lock does not wait for a million keys, and then those with the earliest
-   * deadlines.
-   * @param isKeysOnly leaves out granted leases, and returns only those of keys with a time to live
-   */
-  dueBy(logTimeMs: number, leasesMax: number, isKeysOnly = false): readonly LeaseId[] {
-    const due = this.#leases.dueBy(logTimeMs, leasesMax, isKeysOnly);
-    const indexed = this.#leases.expiry.dueBy(this.#table, logTimeMs, leasesMax - due.length);
-    return indexed.length === 0 ? due : [...due, ...indexed].sort((left, right) => left - right);
+    const lease = this.#leases.status(leaseId);
+    const expiry = lease === undefined ? this.#ownerOf(leaseId)?.expiry : undefined;
+    return expiry === undefined ? lease : { leaseId, ...expiry };
   }
 
   keyCount(leaseId: LeaseId): number {
     if (this.#leases.find(leaseId) !== undefined) return this.#leases.keyCount(leaseId);
-    return this.#indexed(leaseId) === undefined ? 0 : 1;
+    return this.#ownerOf(leaseId) === undefined ? 0 : 1;
   }
 
   /** @internal */
-  find(leaseId: LeaseId): FoundLease | undefined {
-    const saved = this.#leases.find(leaseId);
-    if (saved !== undefined) return saved;
-    const lease = this.#indexed(leaseId);
-    return lease && { ...lease, isOwnedByKey: true, isIndexed: true };
-  }
-
-  /** @internal */
-  isDue(leaseId: LeaseId, logTimeMs: number): boolean {
-    return (this.status(leaseId)?.deadlineMs ?? Infinity) <= logTimeMs;
+  find(leaseId: LeaseId): SavedLease | undefined {
+    const lease = this.status(leaseId);
+    return lease && (this.#leases.find(leaseId) ?? { ...lease, isOwnedByKey: true });
   }
 
   /** Gives the leases their full time to live again, and returns the ids of those that exist. @internal */
   renew(leaseIds: readonly LeaseId[], logTimeMs: number): readonly LeaseId[] {
     const renewed = new Set(this.#leases.renew(leaseIds, logTimeMs));
     return leaseIds.filter((leaseId) => {
-      if (renewed.has(leaseId)) return true;
-      const lease = this.#indexed(leaseId);
-      if (lease === undefined) return false;
-      this.#leases.expiry.put(this.#table, { ...lease, deadlineMs: Math.ceil(logTimeMs) + lease.ttlMs });
+      const owner = renewed.has(leaseId) ? undefined : this.#ownerOf(leaseId);
+      if (owner?.expiry === undefined) return renewed.has(leaseId);
+      const { ttlMs } = owner.expiry;
+      this.#table.put({ ...owner, expiry: { ttlMs, deadlineMs: Math.ceil(logTimeMs) + ttlMs } });
       return true;
     });
   }
 
-  #indexed(leaseId: LeaseId): StoredLease | undefined {
-    return this.#leases.expiry.find(this.#table, leaseId);
+  #ownerOf(leaseId: LeaseId) {
+    return expiredByMsOf(this.#table, 0) === NEVER ? ownerOf(this.#table, leaseId) : undefined;
   }
 }

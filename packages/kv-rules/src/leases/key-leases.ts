@@ -1,12 +1,16 @@
-// `KeyLeases` makes the changes that one command causes to the leases of the keys that it sets and deletes.
+import { limits, type KeyExpiry, type KeyValueEntry, type LeaseId } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX, WRITE_LEVELS, writeLevelIn } from "@aspenjs/kv/internal";
+import { withoutOwnLease } from "../expiry/live-keys.ts";
+import type { KeyValueTable } from "../keys/key-value-table.ts";
+import { systemEntry } from "../keys/system-entry.ts";
+import { ownerOf } from "../migrations/own-leases.ts";
+import { AllLeases } from "./all-leases.ts";
+import type { GrantOutcome, LeaseTable, SavedLease } from "./lease-table.ts";
+
+/** The system key with the next free lease number, in 16 decimal digits. */
+export const NEXT_LEASE_KEY = `${SYSTEM_KEY_PREFIX}ttl/n`;
 
 /** The state that a command runs on, and the index and time of its log entry. */
-import { limits, type KeyValueEntry, type LeaseId, type StoredLease } from "@aspenjs/kv";
-import { assert } from "@aspenjs/runtime/internal";
-import type { KeyValueTable } from "../keys/key-value-table.ts";
-import type { FoundLease } from "./all-leases.ts";
-import type { GrantOutcome, LeaseTable } from "./lease-table.ts";
-
 interface Place {
   readonly table: KeyValueTable;
   readonly leases: LeaseTable;
@@ -14,9 +18,14 @@ interface Place {
   readonly logTimeMs: number;
 }
 
+/** Returns the expiry of a key that gets this time to live now. */
+export function expiryAfter(durationMs: number, logTimeMs: number): KeyExpiry {
+  return { ttlMs: Math.max(durationMs, limits.leaseTtlMsMin), deadlineMs: Math.ceil(logTimeMs) + durationMs };
+}
+
+/** Makes the changes that one command causes to the leases of the keys that it sets and deletes. */
 export class KeyLeases {
   readonly #place: Place;
-  #knownIndexed: boolean | undefined;
   /** The next free lease number, once this command has taken one. `keep` stores it. */
   #nextNumber: LeaseId | undefined;
 
@@ -24,93 +33,66 @@ export class KeyLeases {
     this.#place = place;
   }
 
-  /** Whether the leases of keys with a time to live go into the expiry index. */
-  get isIndexed(): boolean {
-    const { table, leases } = this.#place;
-    return (this.#knownIndexed ??= leases.expiry.isInUse(table));
-  }
-
   /** Grants a lease in the lease table. */
   grant(leaseId: LeaseId | undefined, ttlMs: number, isOwnedByKey: boolean): GrantOutcome {
     const { table, leases, index, logTimeMs } = this.#place;
-    if (leaseId !== undefined && leases.expiry.find(table, leaseId) !== undefined) {
-      return { kind: "refused", reason: "leaseExists" };
+    if (leaseId !== undefined) {
+      if (new AllLeases(leases, table).keyCount(leaseId) > 0) return { kind: "refused", reason: "leaseExists" };
+      // A key that had this id below write level 7 must not count as a key of the new lease.
+      const owner = ownerOf(table, leaseId);
+      if (owner !== undefined) table.put(withoutOwnLease(owner));
     }
-    const firstNumber = leaseId === undefined && this.isIndexed ? this.takeNumber() : index;
+    const firstNumber = leaseId ?? this.takeNumber() ?? index;
     return leases.grant({ leaseId, firstNumber, ttlMs, logTimeMs, isOwnedByKey });
   }
 
   /**
-   * Returns a lease number that is not in use (AX1). It is the index of the log entry, unless earlier commands have
-   * taken several numbers each and so run ahead of the log.
+   * Returns a lease number that has never been in use, from write level 2 on. It is the index of the log entry, unless
+   * earlier commands have taken several numbers each and so run ahead of the log.
    */
-  takeNumber(): LeaseId {
+  takeNumber(): LeaseId | undefined {
     const { table, leases, index } = this.#place;
-    const leaseId = leases.firstFree(this.#nextNumber ?? Math.max(index, leases.expiry.nextNumber(table)));
+    if (this.#nextNumber === undefined && writeLevelIn(table) < WRITE_LEVELS.expiryIndex) return undefined;
+    const stored = (): LeaseId => Number(new TextDecoder().decode(table.get(NEXT_LEASE_KEY)?.value));
+    const leaseId = leases.firstFree(this.#nextNumber ?? Math.max(index, stored()));
     this.#nextNumber = leaseId + 1;
     return leaseId;
   }
 
-  /**
-   * Adds the lease for a key's time to live to the expiry index.
-   * @param leaseId a number from `takeNumber`
-   * @param durationMs the time until the deadline. If it is below the minimum time to live, the lease reports that
-   * minimum.
-   */
-  addToIndex(leaseId: LeaseId, durationMs: number): void {
-    const { table, leases, logTimeMs } = this.#place;
-    const ttlMs = Math.max(durationMs, limits.leaseTtlMsMin);
-    leases.expiry.put(table, { leaseId, ttlMs, deadlineMs: Math.ceil(logTimeMs) + durationMs });
-  }
-
-  /**
-   * Unbinds a key from its lease. If that is the lease of the key's own time to live, it ends too (AL4), and is
-   * returned.
-   */
-  release(entry: KeyValueEntry | undefined): FoundLease | undefined {
-    if (entry?.leaseId === undefined) return undefined;
+  /** Unbinds a key from its lease. If that is the key's own lease, it ends too (AL4), and is returned. */
+  release(entry: KeyValueEntry | undefined): SavedLease | undefined {
+    const leaseId = boundLeaseOf(entry);
+    if (leaseId === undefined) return undefined;
     const { leases } = this.#place;
-    const lease = leases.find(entry.leaseId);
-    if (lease === undefined) {
-      const { leaseId, ttlMs, deadlineMs } = this.#removeFromIndex(entry.leaseId);
-      return { leaseId, ttlMs, deadlineMs, isOwnedByKey: true, isIndexed: true };
-    }
-    leases.unbind(entry.leaseId);
-    return lease.isOwnedByKey ? leases.end(entry.leaseId) : undefined;
+    leases.unbind(leaseId);
+    return leases.find(leaseId)?.isOwnedByKey === true ? leases.end(leaseId) : undefined;
   }
 
   /** Undoes `release`. */
-  rebind(entry: KeyValueEntry | undefined, ended: FoundLease | undefined): void {
-    const { table, leases } = this.#place;
-    if (ended?.isIndexed === true) return leases.expiry.put(table, ended);
+  rebind(entry: KeyValueEntry | undefined, ended: SavedLease | undefined): void {
+    const { leases } = this.#place;
+    const leaseId = boundLeaseOf(entry);
     if (ended !== undefined) leases.put(ended);
-    // Only a lease of the lease table needs its key counted again, because the expiry index keeps no counts.
-    if (entry?.leaseId !== undefined && leases.find(entry.leaseId) !== undefined) leases.bind(entry.leaseId);
+    if (leaseId !== undefined) leases.bind(leaseId);
   }
 
-  /**
-   * Undoes the binding of a new entry to its lease. With `isGranted`, the lease was created for that entry and ends
-   * too.
-   */
-  unbind(leaseId: LeaseId, isGranted: boolean): void {
+  /** Undoes the binding of a new entry. With `isGranted`, its lease was created for that entry and ends too. */
+  unbind(entry: KeyValueEntry | undefined, isGranted: boolean): void {
     const { leases } = this.#place;
-    if (leases.find(leaseId) === undefined) {
-      if (isGranted) this.#removeFromIndex(leaseId);
-      return;
-    }
+    const leaseId = boundLeaseOf(entry);
+    if (leaseId === undefined) return;
     leases.unbind(leaseId);
     if (isGranted) leases.end(leaseId);
   }
 
   keep(): void {
-    const { table, leases } = this.#place;
-    if (this.#nextNumber !== undefined) leases.expiry.setNextNumber(table, this.#nextNumber);
+    if (this.#nextNumber === undefined) return;
+    const digits = new TextEncoder().encode(String(this.#nextNumber).padStart(16, "0"));
+    this.#place.table.put(systemEntry(NEXT_LEASE_KEY, digits));
   }
+}
 
-  #removeFromIndex(leaseId: LeaseId): StoredLease {
-    const { table, leases } = this.#place;
-    const lease = leases.expiry.remove(table, leaseId);
-    assert(lease !== undefined, "AL3: keys are bound to existing leases");
-    return lease;
-  }
+/** Returns the lease of the lease table to which the key is bound. */
+export function boundLeaseOf(entry: KeyValueEntry | undefined): LeaseId | undefined {
+  return entry?.expiry === undefined ? entry?.leaseId : undefined;
 }

@@ -37,7 +37,7 @@ function expireLeases(leaseIds: readonly LeaseId[], context: ChangeContext): Lea
   const ended: LeaseId[] = [];
   for (const leaseId of leaseIds) {
     // A lease ends only after its deadline (AL1), so one that was renewed since the leader proposed this is skipped.
-    if (!leases.isDue(leaseId, logTimeMs)) continue;
+    if ((leases.status(leaseId)?.deadlineMs ?? Infinity) > logTimeMs) continue;
     if (changes.count + leases.keyCount(leaseId) > limits.changedKeysMax) break;
     endLease(leaseId, context, changes);
     ended.push(leaseId);

@@ -10,11 +10,10 @@
  *      proposes it.
  * AL3  Keys are bound to existing leases only: when a lease ends, its keys are deleted.
  * AL4  A key's own lease, made by the command that set the key, ends when the key is deleted, or changed without
- *      `keepLifetime`. From write level 2 on, new ones are not here but in the expiry index.
+ *      `keepLifetime`. From write level 2 on, new ones are not here (`migrations/own-leases.ts`).
  */
 import { limits, type LeaseId, type StoredLease, type WriteRefusal } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
-import { ExpiryIndex } from "./expiry-index.ts";
 import { LeaseNumbers } from "./lease-numbers.ts";
 
 /** A lease as a backend stores it. */
@@ -50,24 +49,19 @@ export type GrantOutcome =
   | { readonly kind: "refused"; readonly reason: WriteRefusal };
 
 /**
- * The granted leases of a store, and how many keys each has. It runs on log time, so that all replicas agree. `AllLeases`
- * also finds the leases of keys with a time to live.
+ * The granted leases of a store, and how many keys each has. It runs on log time, so that all replicas agree.
  */
 export class LeaseTable {
-  /** @internal */
-  readonly expiry: ExpiryIndex = new ExpiryIndex();
   readonly #leases = new Map<LeaseId, SavedLease>();
   readonly #numbers: LeaseNumbers;
   readonly #keyCounts = new Map<LeaseId, number>();
   readonly #changed = new Set<LeaseId>();
   #extendedAtMs: number;
-  /** No key's own lease in this table is due before this log time. `dueBy` raises it to the earliest deadline. */
-  #keyFloorMs = Infinity;
 
   /** @param keyCounts how many keys are bound to each lease that has any */
   constructor(saved: SavedLeases, keyCounts: Iterable<readonly [LeaseId, number]> = []) {
     this.#extendedAtMs = saved.extendedAtMs;
-    for (const lease of saved.leases) this.#hold(lease);
+    for (const lease of saved.leases) this.#leases.set(lease.leaseId, lease);
     this.#numbers = new LeaseNumbers(this.#leases.keys());
     for (const [leaseId, count] of keyCounts) {
       assert(this.#leases.has(leaseId), "AL3: keys are bound to existing leases");
@@ -81,11 +75,6 @@ export class LeaseTable {
 
   get extendedAtMs(): number {
     return this.#extendedAtMs;
-  }
-
-  /** No key's own time to live ends before this log time, here or in the expiry index. @internal */
-  get keyFloorMs(): number {
-    return Math.min(this.#keyFloorMs, this.expiry.lowerBoundMs);
   }
 
   find(leaseId: LeaseId): SavedLease | undefined {
@@ -122,7 +111,7 @@ export class LeaseTable {
 
   put(lease: SavedLease): void {
     if (!this.#leases.has(lease.leaseId)) this.#numbers.add(lease.leaseId);
-    this.#hold(lease);
+    this.#leases.set(lease.leaseId, lease);
     this.#changed.add(lease.leaseId);
   }
 
@@ -169,18 +158,11 @@ export class LeaseTable {
     return lease !== undefined && this.#deadlineOf(lease) <= logTimeMs;
   }
 
-  /**
-   * Returns the leases that are due by this log time, in the order of their numbers. `isKeysOnly` leaves out granted
-   * leases.
-   */
-  dueBy(logTimeMs: number, leasesMax: number, isKeysOnly = false): readonly LeaseId[] {
-    if (isKeysOnly && this.#keyFloorMs > logTimeMs) return [];
-    return this.#due(logTimeMs, leasesMax, (lease) => lease.isOwnedByKey || !isKeysOnly);
-  }
-
-  /** Like `dueBy`, but only for granted leases. @internal */
-  grantedDueBy(logTimeMs: number, leasesMax: number): readonly LeaseId[] {
-    return this.#due(logTimeMs, leasesMax, (lease) => !lease.isOwnedByKey);
+  /** Returns the leases that are due by this log time, in the order of their numbers. */
+  dueBy(logTimeMs: number, leasesMax: number): readonly LeaseId[] {
+    const due: LeaseId[] = [];
+    for (const [leaseId, lease] of this.#leases) if (this.#deadlineOf(lease) <= logTimeMs) due.push(leaseId);
+    return due.sort((left, right) => left - right).slice(0, leasesMax);
   }
 
   /** The numbers of leases that were granted, renewed or ended since the last call, in ascending order. */
@@ -188,22 +170,6 @@ export class LeaseTable {
     const changed = [...this.#changed].sort((left, right) => left - right);
     this.#changed.clear();
     return changed;
-  }
-
-  #hold(lease: SavedLease): void {
-    this.#leases.set(lease.leaseId, lease);
-    if (lease.isOwnedByKey) this.#keyFloorMs = Math.min(this.#keyFloorMs, lease.deadlineMs);
-  }
-
-  #due(logTimeMs: number, leasesMax: number, isWanted: (lease: SavedLease) => boolean): readonly LeaseId[] {
-    const due: LeaseId[] = [];
-    this.#keyFloorMs = Infinity;
-    for (const [leaseId, lease] of this.#leases) {
-      const deadlineMs = this.#deadlineOf(lease);
-      if (lease.isOwnedByKey) this.#keyFloorMs = Math.min(this.#keyFloorMs, deadlineMs);
-      if (deadlineMs <= logTimeMs && isWanted(lease)) due.push(leaseId);
-    }
-    return due.sort((left, right) => left - right).slice(0, leasesMax);
   }
 
   #deadlineOf({ deadlineMs, ttlMs }: SavedLease): number {

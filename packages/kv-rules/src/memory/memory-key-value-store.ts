@@ -1,4 +1,5 @@
 import {
+  compareKeys,
   limits,
   type CallOptions,
   type GetLeaseRequest,
@@ -52,9 +53,9 @@ import {
 import type { ChangeContext } from "../commands/key-changes.ts";
 import { writeLevelEntry } from "../commands/raise-write-level.ts";
 import { applyWrite } from "../commands/write-interpreter.ts";
+import { expireKeys } from "../expiry/expire-keys.ts";
 import { copyOf, MemoryTable } from "../keys/memory-table.ts";
 import { scanTable } from "../keys/scan-page.ts";
-import { AllLeases } from "../leases/all-leases.ts";
 import { applyLeaseAction } from "../leases/lease-actions.ts";
 import { LeaseTable } from "../leases/lease-table.ts";
 import { ExpiryTimer } from "./expiry-timer.ts";
@@ -71,8 +72,8 @@ export interface MemoryKeyValueStoreOptions {
  * Calls take effect in the order in which they are made, so that a program under test runs the same way every time.
  * Nothing is kept when the process ends.
  *
- * Every read is linearizable, even if it asked for a weaker consistency, and says so. Leases end in the order of their
- * deadlines, then of their numbers, and watches see that without another call. The store sets a timer only while a watch waits.
+ * Every read is linearizable, even if it asked for a weaker consistency, and says so. Leases and keys end in the order of their
+ * deadlines, and watches see that without another call. The store sets a timer only while a watch waits.
  * @example
  * const store = createMemoryKeyValueStore();
  * await store.write({ kind: "set", key: "tree", value: new TextEncoder().encode("aspen") });
@@ -91,8 +92,7 @@ class MemoryKeyValueStore implements KeyValueStore {
   }
 
   readonly #table = new MemoryTable([writeLevelEntry(WRITE_LEVEL_MAX)]);
-  readonly #granted = new LeaseTable({ leases: [], extendedAtMs: 0 });
-  readonly #leases = new AllLeases(this.#granted, this.#table);
+  readonly #leases = new LeaseTable({ leases: [], extendedAtMs: 0 });
   readonly #history = new MemoryHistory();
   readonly #clock: Clock | undefined;
   readonly #expiry: ExpiryTimer;
@@ -111,7 +111,7 @@ class MemoryKeyValueStore implements KeyValueStore {
     this.#catchUp();
     const timed = hasDates(command) ? withDurations(command, environmentOf(this).clock.wallMs()) : command;
     const outcome = applyWrite(timed, this.#nextEntry());
-    this.#expiry.dueAtMs = Math.min(this.#expiry.dueAtMs, this.#earliestOf(this.#granted.takeChanges()));
+    this.#expiry.dueAtMs = Math.min(this.#expiry.dueAtMs, this.#earliestOf(this.#leases.takeChanges()));
     if (outcome.kind === "refused") throw writeRefusalError(outcome.reason);
     return outcome.result as WriteResultOf<Command>;
   }
@@ -189,21 +189,27 @@ class MemoryKeyValueStore implements KeyValueStore {
     return new MemoryWatch(this.#history, this.#expiry, request, this.#clock, options?.signal);
   }
 
-  /** Advances to the clock's current time, and ends each lease that is due, as if by a log entry of its own. */
+  /**
+   * Advances to the clock's current time, and ends each lease and key that is due, as if by a log entry of its own. So reads
+   * meet no expired key.
+   */
   #catchUp(): void {
     const nowMs = this.#clock?.nowMs() ?? 0;
     this.#nowMs = nowMs;
     if (nowMs < this.#expiry.dueAtMs) return;
-    const due = this.#leases.dueBy(nowMs, Infinity).flatMap((leaseId) => this.#leases.status(leaseId) ?? []);
-    due.sort((left, right) => left.deadlineMs - right.deadlineMs || left.leaseId - right.leaseId);
-    for (const { leaseId } of due) applyLeaseAction({ kind: "expireLeases", leaseIds: [leaseId] }, this.#nextEntry());
-    this.#expiry.dueAtMs = this.#earliestOf(this.#granted.dueBy(Infinity, Infinity));
+    const leases = this.#leases.dueBy(nowMs, Infinity).flatMap((leaseId) => this.#leases.status(leaseId) ?? []);
+    const keys = this.#table.firstDeadlines(Infinity, nowMs).toSorted((left, right) => compareKeys(left.key, right.key));
+    for (const due of [...leases, ...keys].sort((left, right) => left.deadlineMs - right.deadlineMs)) {
+      if ("key" in due) expireKeys([due.key], this.#nextEntry());
+      else applyLeaseAction({ kind: "expireLeases", leaseIds: [due.leaseId] }, this.#nextEntry());
+    }
+    this.#expiry.dueAtMs = this.#earliestOf(this.#leases.dueBy(Infinity, Infinity));
   }
 
   /** Returns the earliest deadline among the given leases and all keys with a time to live. */
-  #earliestOf(granted: readonly LeaseId[]): number {
-    const leaseIds = [...granted, ...this.#granted.expiry.dueBy(this.#table, Infinity, 1)];
-    return leaseIds.reduce((ms, leaseId) => Math.min(ms, this.#leases.status(leaseId)?.deadlineMs ?? ms), Infinity);
+  #earliestOf(leaseIds: readonly LeaseId[]): number {
+    const keyMs = this.#table.firstDeadlines(1, Infinity)[0]?.deadlineMs ?? Infinity;
+    return leaseIds.reduce((ms, leaseId) => Math.min(ms, this.#leases.status(leaseId)?.deadlineMs ?? ms), keyMs);
   }
 
   /**
@@ -213,16 +219,18 @@ class MemoryKeyValueStore implements KeyValueStore {
     this.#appliedIndex += 1;
     return {
       table: this.#table,
-      leases: this.#granted,
+      leases: this.#leases,
       history: this.#history,
       revision: this.#history.revision,
       index: this.#appliedIndex,
       logTimeMs: this.#nowMs,
+      hasDeadlines: true,
     };
   }
 
   #label(): ReadLabel {
-    return { consistency: "linearizable", appliedIndex: this.#appliedIndex, revision: this.#history.revision };
+    const position = { appliedIndex: this.#appliedIndex, revision: this.#history.revision };
+    return { consistency: "linearizable", ...position, logTimeMs: this.#nowMs, lagMs: 0 };
   }
 
   #statusOf({ leaseId, ttlMs, deadlineMs }: StoredLease): LeaseStatus {

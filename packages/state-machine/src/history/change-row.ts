@@ -1,20 +1,22 @@
 /**
  * The changes of one revision as a row: `[0, entry, previous or null]` for each key that was set and `[1, key, previous
- * or null]` for each deleted one, in key order. Revision and log time are stored alongside the row, so that a backend
+ * or null]` for each deleted one, in key order. Then follows `[2, key, deadlineMs]` for each touched key. Revision and log time are stored alongside the row, so that a backend
  * can read them without decoding it.
  */
 import { DecodeError, decodeRow, type RowReader } from "@aspenjs/codec";
 import { CellWriter, headLength } from "@aspenjs/codec/internal";
-import { compareKeys, limits, type KeyChange, type KeyValueEntry, type Revision } from "@aspenjs/kv";
+import { compareKeys, limits, type KeyChange, type KeyDeadline, type KeyValueEntry, type RecordedRevision, type Revision } from "@aspenjs/kv";
 import { changedKey } from "@aspenjs/kv/internal";
-import { readKeyValueEntry } from "@aspenjs/protocol/internal";
+import { entryLength, readKeyValueEntry, writeEntry } from "@aspenjs/protocol/internal";
 import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
 import { stateMachineLimits } from "../limits.ts";
 
 const PUT = 0;
 const DELETE = 1;
+const TOUCH = 2;
 const CHANGE_CELLS = 3;
-const ENTRY_CELLS = 6;
+
+export const NO_TOUCHES: readonly KeyDeadline[] = [];
 
 /** The changes of one revision, encoded. */
 export interface SavedChanges {
@@ -25,10 +27,11 @@ export interface SavedChanges {
 }
 
 /** The size of the row that `encodeChanges` makes. */
-export function changesByteLength(changes: readonly KeyChange[]): number {
-  assert(changes.length <= stateMachineLimits.changesMax, "one command changes at most changesMax keys");
-  let byteLength = headLength(changes.length);
+export function changesByteLength(changes: readonly KeyChange[], touches: readonly KeyDeadline[] = NO_TOUCHES): number {
+  assert(changes.length + touches.length <= stateMachineLimits.changesMax, "one command changes at most changesMax keys");
+  let byteLength = headLength(changes.length + touches.length);
   for (const change of changes) byteLength += changeLength(change);
+  for (const { key, deadlineMs } of touches) byteLength += 2 + textLength(key) + headLength(deadlineMs);
   return byteLength;
 }
 
@@ -43,72 +46,66 @@ export function encodeChanges(changes: readonly KeyChange[]): Uint8Array {
   return row;
 }
 
-export function writeChanges(cells: CellWriter, changes: readonly KeyChange[]): void {
-  cells.list(changes.length);
+export function writeChanges(cells: CellWriter, changes: readonly KeyChange[], touches: readonly KeyDeadline[] = NO_TOUCHES): void {
+  cells.list(changes.length + touches.length);
   for (const change of changes) writeChange(cells, change);
+  for (const { key, deadlineMs } of touches) {
+    cells.list(CHANGE_CELLS);
+    cells.integer(TOUCH);
+    cells.text(key, utf8ByteLength(key));
+    cells.integer(deadlineMs);
+  }
+}
+
+/** Decodes what watches hear of a revision. @throws DecodeError */
+export function decodeChanges(saved: Pick<SavedChanges, "revision" | "content">): readonly KeyChange[] {
+  return decodeRevision(saved).changes;
 }
 
 /** @throws DecodeError */
-export function decodeChanges({ revision, content }: Pick<SavedChanges, "revision" | "content">): readonly KeyChange[] {
+export function decodeRevision({ revision, content }: Pick<SavedChanges, "revision" | "content">): RecordedRevision {
   const row = decodeRow(content, stateMachineLimits.changeRowBytesMax, stateMachineLimits.changeRowCellsMax);
   if (row.remaining > stateMachineLimits.changesMax) throw new DecodeError(`${row.remaining} keys at one revision`);
   const changes: KeyChange[] = [];
-  let lastKey: string | undefined;
+  const touches: KeyDeadline[] = [];
   while (row.remaining > 0) {
-    const change = readChange(row.row("change"), revision);
-    const key = changedKey(change);
-    if (lastKey !== undefined && compareKeys(lastKey, key) >= 0) throw new DecodeError("changes are not in key order");
-    lastKey = key;
-    changes.push(change);
+    const cells = row.row("change");
+    const kind = cells.integer("kind", touches.length === 0 ? PUT : TOUCH, TOUCH);
+    if (kind === TOUCH) touches.push({ key: readKey(cells), deadlineMs: cells.integer("deadlineMs", 1) });
+    else changes.push(readChange(cells, kind, revision));
+    cells.end();
   }
-  return changes;
+  assertKeyOrder(changes.map(changedKey));
+  assertKeyOrder(touches.map(({ key }) => key));
+  return touches.length === 0 ? { revision, changes } : { revision, changes, touches };
+}
+
+function assertKeyOrder(keys: readonly string[]): void {
+  if (keys.every((key, at) => at === 0 || compareKeys(keys[at - 1] as string, key) < 0)) return;
+  throw new DecodeError("changes are not in key order");
 }
 
 /** The encoded size of the list head, the kind, the entry or key, and the previous entry. */
 function changeLength(change: KeyChange): number {
-  const current = change.kind === "put" ? entryLength(change.entry) : textLength(change.key);
-  return 2 + current + (change.previous === undefined ? 1 : entryLength(change.previous));
+  const current = change.kind === "put" ? lengthOf(change.entry) : textLength(change.key);
+  return 2 + current + (change.previous === undefined ? 1 : lengthOf(change.previous));
 }
 
 function writeChange(writer: CellWriter, change: KeyChange): void {
   writer.list(CHANGE_CELLS);
   if (change.kind === "put") {
     writer.integer(PUT);
-    writeEntry(writer, change.entry);
+    writeEntry(writer, change.entry, utf8ByteLength(change.entry.key));
   } else {
     writer.integer(DELETE);
     writer.text(change.key, utf8ByteLength(change.key));
   }
   if (change.previous === undefined) writer.nothing();
-  else writeEntry(writer, change.previous);
+  else writeEntry(writer, change.previous, utf8ByteLength(change.previous.key));
 }
 
-function entryLength({ key, value, createRevision, modRevision, version, leaseId }: KeyValueEntry): number {
-  return (
-    1 +
-    textLength(key) +
-    headLength(value.byteLength) +
-    value.byteLength +
-    headLength(createRevision) +
-    headLength(modRevision) +
-    headLength(version) +
-    (leaseId === undefined ? 1 : headLength(leaseId))
-  );
-}
-
-/** Writes an entry in the same encoding as `keyValueEntryRow`, without building an array first. */
-function writeEntry(
-  writer: CellWriter,
-  { key, value, createRevision, modRevision, version, leaseId }: KeyValueEntry,
-): void {
-  writer.list(ENTRY_CELLS);
-  writer.text(key, utf8ByteLength(key));
-  writer.bytes(value);
-  writer.integer(createRevision);
-  writer.integer(modRevision);
-  writer.integer(version);
-  if (leaseId === undefined) writer.nothing();
-  else writer.integer(leaseId);
+function lengthOf(entry: KeyValueEntry): number {
+  return entryLength(entry, utf8ByteLength(entry.key));
 }
 
 function textLength(text: string): number {
@@ -116,21 +113,25 @@ function textLength(text: string): number {
   return headLength(byteLength) + byteLength;
 }
 
-function readChange(row: RowReader, revision: Revision): KeyChange {
-  if (row.integer("kind", PUT, DELETE) === PUT) {
+function readChange(row: RowReader, kind: number, revision: Revision): KeyChange {
+  if (kind === PUT) {
     const entry = readKeyValueEntry(row.row("entry"));
     if (entry.modRevision !== revision) throw new DecodeError("a change belongs to another revision");
     const previous = readPrevious(row, entry.key, revision);
     return { kind: "put", entry, ...previous };
   }
+  const key = readKey(row);
+  return { kind: "delete", key, ...readPrevious(row, key, revision) };
+}
+
+function readKey(row: RowReader): string {
   const key = row.text("key", limits.keyBytesMax);
   if (key.length === 0) throw new DecodeError("a key must not be empty");
-  return { kind: "delete", key, ...readPrevious(row, key, revision) };
+  return key;
 }
 
 function readPrevious(row: RowReader, key: string, revision: Revision): { readonly previous?: KeyValueEntry } {
   const previous = row.optional((cells) => readKeyValueEntry(cells.row("previous")));
-  row.end();
   if (previous === undefined) return {};
   if (previous.key !== key) throw new DecodeError("the previous entry belongs to another key");
   if (previous.modRevision >= revision) throw new DecodeError("the previous entry is not older than the change");

@@ -1,4 +1,4 @@
-import type { KeyChange, Revision } from "@aspenjs/kv";
+import type { KeyChange, KeyDeadline, Revision } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 import { CellWriter, headLength } from "@aspenjs/codec/internal";
 import { writeChanges, type SavedChanges } from "./change-row.ts";
@@ -58,9 +58,9 @@ export class ChangeSegment {
   }
 
   /** Encodes and appends the changes of the next revision. The caller has checked `hasRoomFor`. */
-  add(logTimeMs: number, changes: readonly KeyChange[], rowBytes: number): void {
+  add(logTimeMs: number, changes: readonly KeyChange[], rowBytes: number, touches?: readonly KeyDeadline[]): void {
     const end = this.#begin(logTimeMs, rowBytes);
-    writeChanges(writer, changes);
+    writeChanges(writer, changes, touches);
     this.#finish(end);
   }
 

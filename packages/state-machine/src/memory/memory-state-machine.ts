@@ -1,6 +1,7 @@
 import type {
   ChangePage,
   CommandResult,
+  KeyDeadline,
   KeyValueEntry,
   KeyValueStateMachine,
   LeaseId,
@@ -25,13 +26,12 @@ import type {
 import { anExactObject, optional, withMethods } from "@aspenjs/runtime/internal";
 import { checkedMachine } from "../checked/checked-machine.ts";
 import { decodeEntries } from "../decoded-entry.ts";
-import { leaseDeadlinesOf } from "../lease-deadlines.ts";
 import { scanSystem } from "../scan-system.ts";
 import { Blake3 } from "../snapshots/blake3.ts";
 import { isSameSnapshot } from "../snapshots/snapshot-meta.ts";
 import { storageFaultError } from "../storage-fault-error.ts";
 import { MemorySnapshotSink, MemorySnapshotSource } from "./memory-snapshots.ts";
-import { MemoryStateDisk } from "./memory-state-disk.ts";
+import { MemoryStateDisk, type MemoryContents } from "./memory-state-disk.ts";
 
 /** Lets a machine continue from the disk of an earlier one, as after a restart. */
 export interface MemoryStateMachineOptions {
@@ -61,16 +61,7 @@ export function createMemoryStateMachine(options: MemoryStateMachineOptions = {}
 }
 
 class MemoryStateMachine implements KeyValueStateMachine {
-  readonly hasExpiryIndex = true;
   readonly appliesBatches = true;
-  /** @internal */
-  readonly deadlines = leaseDeadlinesOf({
-    peek: () => this.#disk.contents.state.leases,
-    read: (read) => {
-      this.#assertReadable();
-      return read(this.#disk.contents.state.leases, this.#disk.contents.table);
-    },
-  });
   readonly #disk: MemoryStateDisk;
   readonly #generation: number;
   #fault: StorageFault | undefined;
@@ -128,13 +119,17 @@ class MemoryStateMachine implements KeyValueStateMachine {
   }
 
   get(key: string): KeyValueEntry | undefined {
-    this.#assertReadable();
-    return this.#disk.contents.table.get(key);
+    const { state, table } = this.#readable();
+    return state.keysIn(table).get(key);
   }
 
   scan(query: ScanQuery): ScanPage {
-    this.#assertReadable();
-    return scanTable(this.#disk.contents.table, query);
+    const { state, table } = this.#readable();
+    return scanTable(state.keysIn(table, query.logTimeMs), query);
+  }
+
+  firstDeadlines(countMax: number, byMs: number): readonly KeyDeadline[] {
+    return this.#readable().table.firstDeadlines(countMax, byMs);
   }
 
   scanSystem(bounds: KeyBounds, limit: number): ScanPage {
@@ -151,19 +146,16 @@ class MemoryStateMachine implements KeyValueStateMachine {
   }
 
   leases(after: LeaseId, limit: number): readonly StoredLease[] {
-    return this.#allLeases().page(after, limit);
-  }
-
-  keyLeasesDueBy(logTimeMs: number, limit: number): readonly LeaseId[] {
-    return this.#allLeases().dueBy(logTimeMs, limit, true);
+    return this.#readable().state.leases.page(after, limit);
   }
 
   leasesDueBy(logTimeMs: number, limit: number): readonly LeaseId[] {
-    return this.#allLeases().dueBy(logTimeMs, limit);
+    return this.#readable().state.leases.dueBy(logTimeMs, limit);
   }
 
   leaseKeys(leaseId: LeaseId, limit: number): LeaseKeys {
-    return { keyCount: this.#allLeases().keyCount(leaseId), keys: this.#disk.contents.table.leaseKeys(leaseId, limit) };
+    const keyCount = this.#allLeases().keyCount(leaseId);
+    return { keyCount, keys: this.#disk.contents.table.leaseKeys(leaseId, Math.min(limit, keyCount)) };
   }
 
   changesFrom(revision: Revision, bytesMax: number): ChangePage {
@@ -212,9 +204,13 @@ class MemoryStateMachine implements KeyValueStateMachine {
   }
 
   #allLeases(): AllLeases {
-    this.#assertReadable();
-    const { state, table } = this.#disk.contents;
+    const { state, table } = this.#readable();
     return new AllLeases(state.leases, table);
+  }
+
+  #readable(): MemoryContents {
+    this.#assertReadable();
+    return this.#disk.contents;
   }
 
   #writeFault(): StorageFault | undefined {

@@ -17,6 +17,7 @@ import { keyValueEntryRow, readKeyValueEntry } from "@aspenjs/protocol/internal"
 import { changeHistoryProblem, keptChanges } from "../history/change-history.ts";
 import { decodeChanges, type SavedChanges } from "../history/change-row.ts";
 import { stateMachineLimits } from "../limits.ts";
+import { canonicalEntriesOf, storedEntriesOf } from "../migrations/canonical-entries.ts";
 import { entryBindingProblem } from "./lease-bindings.ts";
 import { readMembership } from "./membership-row.ts";
 import type { SavedState } from "../replica-state.ts";
@@ -36,7 +37,7 @@ export interface CanonicalRow {
   readonly row: () => Row;
 }
 
-/** Yields the rows of the whole state in their canonical order. `entries` must be in key order. */
+/** Yields the rows of the whole state in their canonical order. `entries` must be canonical, and in key order. */
 export function* canonicalRows(entries: Iterable<KeyValueEntry>, state: SavedState): Generator<CanonicalRow> {
   for (const entry of entries) yield { source: entry, row: () => [ENTRY, keyValueEntryRow(entry)] };
   for (const session of state.sessions) yield { source: session, row: () => [SESSION, encodeSession(session)] };
@@ -56,7 +57,7 @@ export function* canonicalRows(entries: Iterable<KeyValueEntry>, state: SavedSta
 
 /** Yields the canonical bytes of the state: for each row its length, then the encoded row. */
 export function* canonicalChunks(entries: Iterable<KeyValueEntry>, state: SavedState): Generator<Uint8Array> {
-  for (const { row } of canonicalRows(entries, state)) {
+  for (const { row } of canonicalRows(canonicalEntriesOf([...entries]), state)) {
     const bytes = encodeRow(row());
     const length = new Uint8Array(LENGTH_BYTES);
     new DataView(length.buffer).setUint32(0, bytes.byteLength);
@@ -94,25 +95,26 @@ export function readCanonicalState(bytes: Uint8Array): CanonicalState {
     else if (kind === CHANGES) changes.push(readChanges(reader));
     else {
       if (offset !== bytes.byteLength) throw new DecodeError("the state is followed by more bytes");
-      checkRows(entries, sessions, leases);
-      return { entries, state: readState(reader, sessions, leases, changes) };
+      return { entries: checkRows(entries, sessions, leases), state: readState(reader, sessions, leases, changes) };
     }
   }
 }
 
-/** Checks that the rows are sorted, so that a state has only one encoding, and that its keys and leases agree. */
+/** Checks that the rows are sorted, so that a state has only one encoding, and that its keys and leases agree. Returns the entries as a table holds them. */
 function checkRows(
   entries: readonly KeyValueEntry[],
   sessions: readonly SavedSession[],
   leases: readonly SavedLease[],
-): void {
+): readonly KeyValueEntry[] {
   const isOrdered =
     isAscending(entries, (left, right) => compareKeys(left.key, right.key)) &&
     isAscending(sessions, (left, right) => left.sessionId - right.sessionId) &&
     isAscending(leases, (left, right) => left.leaseId - right.leaseId);
   if (!isOrdered) throw new DecodeError("the rows of the state are not in order");
-  const bindingProblem = entryBindingProblem(leases, entries);
+  const stored = storedEntriesOf(entries);
+  const bindingProblem = entryBindingProblem(leases, stored);
   if (bindingProblem !== undefined) throw new DecodeError(bindingProblem);
+  return stored;
 }
 
 function isAscending<Item>(items: readonly Item[], compare: (left: Item, right: Item) => number): boolean {

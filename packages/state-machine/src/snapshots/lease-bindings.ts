@@ -1,6 +1,6 @@
 import { limits, type KeyValueEntry, type LeaseId } from "@aspenjs/kv";
 import type { SavedLease } from "@aspenjs/kv-rules";
-import { ExpiryAudit } from "@aspenjs/kv-rules/internal";
+import { boundLeaseOf } from "@aspenjs/kv-rules/internal";
 
 /**
  * Checks that every bound key has an existing lease (AL3), and that a key's own lease has exactly one key (AL4).
@@ -22,21 +22,14 @@ export function leaseBindingProblem(
   return stray === undefined ? undefined : `a key is bound to lease ${stray}, which does not exist`;
 }
 
-/**
- * Checks that the leases, the keys and the expiry index of a state in memory agree. Returns the problem, or
- * `undefined`.
- */
+/** Checks that the leases and the keys of a state in memory agree. Returns the problem, or `undefined`. */
 export function entryBindingProblem(
   leases: readonly SavedLease[],
   entries: readonly KeyValueEntry[],
 ): string | undefined {
-  const listed = new Set(leases.map(({ leaseId }) => leaseId));
-  const audit = new ExpiryAudit((leaseId) => listed.has(leaseId));
-  for (const entry of entries) audit.note(entry);
   const counts = new Map<LeaseId, number>();
-  for (const { leaseId } of entries) {
-    if (leaseId === undefined || (audit.leaseCount > 0 && !listed.has(leaseId))) continue;
-    counts.set(leaseId, (counts.get(leaseId) ?? 0) + 1);
+  for (const leaseId of entries.map(boundLeaseOf)) {
+    if (leaseId !== undefined) counts.set(leaseId, (counts.get(leaseId) ?? 0) + 1);
   }
-  return leaseBindingProblem(leases, counts) ?? audit.problem;
+  return leaseBindingProblem(leases, counts);
 }

@@ -18,13 +18,14 @@ import {
 import { SqliteError, type Database } from "better-sqlite3";
 import { decodeChanges } from "../history/change-row.ts";
 import { openWriter } from "./database/open-database.ts";
-import { assertIntact, checkSchema, formatOf } from "./database/state-schema.ts";
+import { assertIntact, checkSchema, formatOf, STATE_FORMAT } from "./database/state-schema.ts";
 import { verifyState } from "./maintenance/verify-state.ts";
 import { CorruptStateError } from "./sqlite-fault.ts";
 import { STATE_FILE } from "./state-directory.ts";
 import { storageFaultOf } from "./state-fault.ts";
 import { stateFileNames } from "./migrations/change-files.ts";
 import { importChanges, planImport } from "./migrations/import-changes.ts";
+import { moveExpiryIndex } from "./migrations/own-leases.ts";
 import { checkExamineOptions } from "./sqlite-options.ts";
 
 /** Which closed state to examine, and where a temporary copy may go. */
@@ -134,6 +135,8 @@ async function examineDatabase(
     }
     importChanges(database, plan);
   }
+  // The node may have been stopped during its migration.
+  if (formatOf(database) === STATE_FORMAT) moveExpiryIndex(database);
   const { state, entryCount, leaseCount, checksum } = await verifyState(database);
   for (const changes of state.changes) void decodeChanges(changes);
   const { lastApplied, membership, revision, sessions } = state;

@@ -56,13 +56,12 @@ export const BUG: StorageFault = {
  * The position that callers see: that after the last successful batch. The state in memory may be ahead of it when a
  * batch has failed halfway.
  */
-export type Committed = Pick<ReplicaState, "lastApplied" | "membership" | "revision" | "logTimeMs"> &
-  Pick<ReplicaState["history"], "firstRevision"> & { readonly keyFloorMs: number };
+export type Committed = Pick<ReplicaState, "lastApplied" | "membership" | "revision" | "logTimeMs" | "expiredByMs"> &
+  Pick<ReplicaState["history"], "firstRevision">;
 
 export function committedOf(state: ReplicaState): Committed {
-  const { lastApplied, membership, revision, logTimeMs, history, leases } = state;
-  const { keyFloorMs } = leases;
-  return { lastApplied, membership, revision, logTimeMs, firstRevision: history.firstRevision, keyFloorMs };
+  const { lastApplied, membership, revision, logTimeMs, expiredByMs, history } = state;
+  return { lastApplied, membership, revision, logTimeMs, firstRevision: history.firstRevision, expiredByMs };
 }
 
 /** Returns the phase after a fault. A state machine that has already failed keeps its first fault. */

@@ -4,11 +4,11 @@ import { rm, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import { SqliteError, type Database } from "better-sqlite3";
 import { SAVED_STATE_EMPTY } from "../replica-state.ts";
 import { createPrivateFile, emptyWal, openWriter } from "./database/open-database.ts";
-import { checkSchema, createSchema, formatOf, isSchemaMissing, STATE_FORMAT } from "./database/state-schema.ts";
+import { checkSchema, createSchema, isSchemaMissing } from "./database/state-schema.ts";
 import { insertState, sealState } from "./database/state-tables.ts";
 import { CorruptStateError } from "./sqlite-fault.ts";
 import { changeFilePaths, unfinishedChangeFilePath } from "./migrations/change-files.ts";
-import { migrateState, type MigrationOptions } from "./migrations/migrate-state.ts";
+import { migrateState, needsMigration, type MigrationOptions } from "./migrations/migrate-state.ts";
 
 export interface PreparedState {
   /**
@@ -32,7 +32,7 @@ export async function prepareState(path: string, options: MigrationOptions): Pro
     // This statement changes nothing, but fails if a damaged header makes SQLite treat the file as read-only.
     // Permissions cannot be the cause, because `createPrivateFile` has opened the file for writing.
     database.exec("DELETE FROM applied WHERE 0");
-    const isEarlier = formatOf(database) < STATE_FORMAT;
+    const isEarlier = needsMigration(database);
     const problem = isEarlier ? migrateState(database, options) : undefined;
     if (problem !== undefined) return { database, problem };
     const obsolete = changeFilePaths(path);

@@ -2,6 +2,7 @@
 import type {
   ChangePage,
   CommandResult,
+  KeyDeadline,
   KeyValueEntry,
   KeyValueStateMachine,
   LeaseId,
@@ -31,7 +32,6 @@ import {
 import { AspenError } from "@aspenjs/runtime";
 import { assert, SerialQueue } from "@aspenjs/runtime/internal";
 import { decodeEntries, type DecodedEntry } from "../decoded-entry.ts";
-import { leaseDeadlinesOf } from "../lease-deadlines.ts";
 import { scanSystem } from "../scan-system.ts";
 import { snapshotOrderProblem } from "../snapshots/snapshot-meta.ts";
 import { storageFaultError } from "../storage-fault-error.ts";
@@ -57,12 +57,7 @@ import { storageFaultOf } from "./state-fault.ts";
 import { prepareState } from "./prepare-state.ts";
 
 export class SqliteStateMachine implements CachingMachine {
-  readonly hasExpiryIndex = true;
   readonly appliesBatches = true;
-  readonly deadlines = leaseDeadlinesOf({
-    peek: () => (this.#phase.kind === "open" ? this.#phase.live.state.leases : undefined),
-    read: (read) => this.#read(({ state, table }) => read(state.leases, table)),
-  });
   readonly #parts: Omit<MachineParts, "live">;
   readonly #maintenance: Maintenance;
   readonly #flusher: Flusher;
@@ -230,11 +225,15 @@ export class SqliteStateMachine implements CachingMachine {
 
   get(key: string): KeyValueEntry | undefined {
     // System keys are readable even in a damaged state, because the node needs them to admit the peer that repairs it.
-    return this.#read(({ table }) => table.get(key), key.startsWith(SYSTEM_KEY_PREFIX));
+    return this.#read((live) => live.get(key), key.startsWith(SYSTEM_KEY_PREFIX));
   }
 
   scan(query: ScanQuery): ScanPage {
-    return this.#read(({ table }) => scanTable(table, query));
+    return this.#read(({ state, table }) => scanTable(state.keysIn(table, query.logTimeMs), query));
+  }
+
+  firstDeadlines(countMax: number, byMs: number): readonly KeyDeadline[] {
+    return this.#read(({ table }) => table.firstDeadlines(countMax, byMs));
   }
 
   scanSystem(bounds: KeyBounds, limit: number): ScanPage {
@@ -250,15 +249,11 @@ export class SqliteStateMachine implements CachingMachine {
   }
 
   leases(after: LeaseId, limit: number): readonly StoredLease[] {
-    return this.#read(({ leases }) => leases.page(after, limit));
-  }
-
-  keyLeasesDueBy(logTimeMs: number, limit: number): readonly LeaseId[] {
-    return this.#read(({ leases }) => leases.dueBy(logTimeMs, limit, true));
+    return this.#read(({ state }) => state.leases.page(after, limit));
   }
 
   leasesDueBy(logTimeMs: number, limit: number): readonly LeaseId[] {
-    return this.#read(({ leases }) => leases.dueBy(logTimeMs, limit));
+    return this.#read(({ state }) => state.leases.dueBy(logTimeMs, limit));
   }
 
   leaseKeys(leaseId: LeaseId, limit: number): LeaseKeys {
@@ -461,8 +456,8 @@ export class SqliteStateMachine implements CachingMachine {
     }
     this.#isStuck = true;
     const { fault } = this.#noteDamage(storageFaultOf(error));
-    // An entry that expires keys is never reported as one that may be rejected, because skipping it would let keys
-    // outlive their time to live.
+    // An entry that expires keys is never reported as one that may be rejected, because no client can be told
+    // and the leader would propose it again.
     if (entries.some((entry) => entry.index === index && isExpiry(entry))) return { kind: "damaged", fault };
     const prepare = (): Promise<void> => {
       this.#isStuck = false;

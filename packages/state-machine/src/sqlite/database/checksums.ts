@@ -1,29 +1,34 @@
 /** SQLite does not detect a flipped bit in a row, so every row has a checksum. */
 import { crc32 } from "node:zlib";
-import type { KeyValueEntry } from "@aspenjs/kv";
+import type { KeyExpiry, KeyValueEntry } from "@aspenjs/kv";
 import { undoFlippedBit } from "@aspenjs/runtime/internal";
 import type { ChangeChunk } from "../../history/change-chunk.ts";
 import type { SavedChanges } from "../../history/change-row.ts";
 import { OLD_EMPTY_VALUE_CRC } from "../migrations/empty-value-crc.ts";
 import { DamagedEntryError } from "../sqlite-fault.ts";
-import { STATE_FORMAT, type StateFormat } from "./state-schema.ts";
+import { VERIFIED_FORMAT, type StateFormat } from "./state-schema.ts";
 
 export const CRC32_RANGE: number = 2 ** 32;
 /**
  * The modulus of `numbersChecksum`. It is a prime, so that every flipped bit changes the remainder, and small enough
  * that SQLite stores an entry's whole checksum in six bytes.
  */
-const PRIME = 32_749;
+export const PRIME = 32_749;
 
 /**
- * The checksum of an entry's revisions, version and lease id. A scan of keys can verify it without reading the value.
+ * The checksum of an entry's revisions, version, lease id and expiry. A scan of keys can verify it without reading the value.
  */
-export function numbersChecksum({ createRevision, modRevision, version, leaseId = -1 }: KeyValueEntry): number {
+export function numbersChecksum({ createRevision, modRevision, version, leaseId = -1, expiry }: KeyValueEntry): number {
   const sum = (createRevision % PRIME) * 3 + (modRevision % PRIME) * 257 + (version % PRIME) * 4_099;
-  return (sum + ((leaseId + 1) % PRIME)) % PRIME;
+  return (sum + ((leaseId + 1) % PRIME) + (expiry === undefined ? 0 : expiryChecksum(expiry))) % PRIME;
 }
 
-/** The SQL expression that computes `numbersChecksum` for a row of the table `entries`. */
+/** What an expiry adds to `numbersChecksum`. */
+export function expiryChecksum({ ttlMs, deadlineMs }: KeyExpiry): number {
+  return (ttlMs % PRIME) * 17 + (deadlineMs % PRIME) * 1_031;
+}
+
+/** The SQL expression that computes `numbersChecksum` for a row of the table `entries` that has no expiry. */
 export const NUMBERS_CHECKSUM: string =
   `(create_revision % ${PRIME} * 3 + mod_revision % ${PRIME} * 257 + version % ${PRIME} * 4099` +
   ` + ifnull(lease_id + 1, 0) % ${PRIME}) % ${PRIME}`;
@@ -46,7 +51,7 @@ function entryCrc(entry: KeyValueEntry): number {
  * that an interrupted migration has converted.
  */
 export function matchesEntryChecksum(entry: KeyValueEntry, format: StateFormat, checksum: number): boolean {
-  const hasNumbers = format === STATE_FORMAT || checksum >= CRC32_RANGE;
+  const hasNumbers = format >= VERIFIED_FORMAT || checksum >= CRC32_RANGE;
   const crc = hasNumbers ? checksum - CRC32_RANGE * numbersChecksum(entry) : checksum;
   return crc === entryCrc(entry) || (entry.value.byteLength === 0 && crc === OLD_EMPTY_VALUE_CRC);
 }

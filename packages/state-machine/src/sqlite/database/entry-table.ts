@@ -1,13 +1,14 @@
-import type { KeyValueEntry, LeaseId, Revision } from "@aspenjs/kv";
+import type { KeyDeadline, KeyValueEntry, LeaseId, Revision } from "@aspenjs/kv";
 import type { EntryOrder, KeyBounds } from "@aspenjs/kv-rules";
+import { EXPIRY_INDEX } from "@aspenjs/kv-rules/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import type { Database, Statement } from "better-sqlite3";
 import { CorruptStateError, DamagedEntryError } from "../sqlite-fault.ts";
 import { correctValue, CRC32_RANGE, matchesEntryChecksum, numbersChecksum, plainBytes } from "./checksums.ts";
 import { ENTRIES_BY_INDEX, EntryRows, type EntryRow } from "./entry-rows.ts";
-import { EXPIRY_SQL, indexedLeaseCount } from "./expiry-sql.ts";
 import { ABOVE_ALL_KEYS, damagedIndex, KeyBlocks, type UpperBound } from "./key-blocks.ts";
-import { formatOf, STATE_FORMAT, type StateFormat } from "./state-schema.ts";
+import { expiryCells, formatOf, STATE_FORMAT, VERIFIED_FORMAT, type StateFormat } from "./state-schema.ts";
+import { StoredDeadlines } from "./stored-deadlines.ts";
 
 type Scan = Statement<[string, UpperBound, number], EntryRow>;
 
@@ -41,19 +42,24 @@ export class EntryTable {
    * a file is read only by an examination, or because it is too damaged to migrate.
    */
   readonly #blocks: KeyBlocks | undefined;
+  readonly #deadlines: StoredDeadlines;
   readonly #statements = new Map<string, Statement>();
   readonly #get: Statement<[string], EntryRow>;
   #rows: EntryRows | undefined;
   #isCorrecting = false;
 
-  /** The connection must not see a later commit while this table is used. */
-  constructor(database: Database) {
+  /**
+   * The connection must not see a later commit while this table is used.
+   * @param deadlineFloorMs where `firstDeadlines` may begin
+   */
+  constructor(database: Database, deadlineFloorMs = 0) {
     this.#database = database;
     this.#format = formatOf(database);
     this.#revision = database.prepare<[], Revision>("SELECT revision FROM applied").pluck().get() ?? 0;
-    this.#blocks = this.#format === STATE_FORMAT ? new KeyBlocks(database, this.#revision) : undefined;
+    this.#blocks = this.#format >= VERIFIED_FORMAT ? new KeyBlocks(database, this.#revision) : undefined;
+    this.#deadlines = new StoredDeadlines(database, this.#format === STATE_FORMAT ? deadlineFloorMs : Infinity);
     this.#get = database
-      .prepare<[string], EntryRow>(`SELECT ${COLUMNS}, t.value FROM entries AS t WHERE key = ?`)
+      .prepare<[string], EntryRow>(`SELECT ${this.#columns(false)} FROM entries AS t WHERE key = ?`)
       .raw();
   }
 
@@ -68,7 +74,7 @@ export class EntryTable {
   }
 
   /**
-   * Runs `work` in a mode where a read corrects a flipped bit in the value of a key with a lease, instead of failing.
+   * Runs `work` in a mode where a read corrects a flipped bit in the value of a key with a lifetime, instead of failing.
    */
   whileCorrecting<Result>(work: () => Result): Result {
     this.#isCorrecting = true;
@@ -79,8 +85,17 @@ export class EntryTable {
     }
   }
 
-  count(bounds: KeyBounds): number {
-    if (this.#blocks !== undefined) return this.#blocks.count(bounds);
+  firstDeadlines(countMax: number, byMs: number, isReplaced: (key: string) => boolean): readonly KeyDeadline[] {
+    return this.#deadlines.first(countMax, byMs, isReplaced);
+  }
+
+  /** No entry has an earlier deadline, unless a memtable has replaced it. */
+  get deadlineFloorMs(): number {
+    return this.#deadlines.floorMs;
+  }
+
+  count(bounds: KeyBounds, expiredByMs?: number): number {
+    if (this.#blocks !== undefined) return this.#blocks.count(bounds, expiredByMs);
     const count = this.#prepared("SELECT count(*) FROM entries WHERE key >= ? AND key < ?").pluck();
     return count.get(bounds.lower, bounds.upper ?? ABOVE_ALL_KEYS) as number;
   }
@@ -92,19 +107,22 @@ export class EntryTable {
   /**
    * Yields the keys within the bounds as one list for each block of neighbouring keys. The caller may change the lists.
    */
-  keysIn(bounds: KeyBounds, reverse: boolean): Iterable<string[]> {
+  keysIn(bounds: KeyBounds, reverse: boolean, expiredByMs?: number): Iterable<string[]> {
     assert(this.#blocks !== undefined, "the file has blocks of keys");
-    return this.#blocks.keyListsIn(bounds, reverse);
+    return this.#blocks.keyListsIn(bounds, reverse, expiredByMs);
   }
 
   /**
-   * Reads the entries of consecutive keys in one SQL call.
+   * Reads the entries of neighbouring keys in one SQL call.
    * @param keys a list from `keysIn`, or the start of one. It must not be empty.
    * @returns a function that verifies and returns the entry at a position of `keys`. Other entries are not verified.
    */
   readEntries(keys: readonly string[], { reverse, keysOnly }: EntryOrder): (position: number) => KeyValueEntry {
     const [first = "", last = ""] = reverse ? [keys.at(-1), keys[0]] : [keys[0], keys.at(-1)];
-    const rows = (this.#rows ??= new EntryRows(this.#database)).between(first, last, keysOnly);
+    const between = (this.#rows ??= new EntryRows(this.#database)).between(first, last, keysOnly);
+    // Expired keys lie between the wanted ones.
+    const wanted = between.length > keys.length ? new Set(keys) : undefined;
+    const rows = wanted === undefined ? between : between.filter(([key]) => wanted.has(key));
     if (reverse) rows.reverse();
     return (position) => {
       const key = keys[position] as string;
@@ -116,7 +134,7 @@ export class EntryTable {
   }
 
   /**
-   * Yields the verified entries within the bounds, row by row. It takes the same path through the index as a user's SQL
+   * Yields the verified entries within the bounds, expired ones too, row by row. It takes the same path through the index as a user's SQL
    * query of these bounds, so it finds the damage that would mislead such a query.
    */
   *entriesIn(
@@ -130,7 +148,7 @@ export class EntryTable {
     // file.
     if (expected?.done === true) return;
     const order = `ORDER BY i.key ${reverse ? "DESC" : "ASC"} LIMIT ${NUMBER}`;
-    const sql = `SELECT ${COLUMNS}${keysOnly ? "" : ", t.value"} ${ENTRIES_BY_INDEX} WHERE i.key >= ? AND i.key < ? ${order}`;
+    const sql = `SELECT ${this.#columns(keysOnly)} ${ENTRIES_BY_INDEX} WHERE i.key >= ? AND i.key < ? ${order}`;
     const scan = this.#prepared(sql).raw() as Scan;
     let count = 0;
     for (const row of scan.iterate(bounds.lower, bounds.upper ?? ABOVE_ALL_KEYS, entriesMax)) {
@@ -159,13 +177,17 @@ export class EntryTable {
     const entry = entryIn(row, keysOnly ? EMPTY : plainBytes(row[6]));
     const [key, , modRevision, , , checksum] = row;
     const isIntact = keysOnly
-      ? this.#format < STATE_FORMAT || numbersChecksum(entry) === Math.floor(checksum / CRC32_RANGE)
+      ? this.#format < VERIFIED_FORMAT || numbersChecksum(entry) === Math.floor(checksum / CRC32_RANGE)
       : typeof key === "string" &&
         (matchesEntryChecksum(entry, this.#format, checksum) ||
-          (this.#isCorrecting && entry.leaseId !== undefined && correctValue(entry, this.#format, checksum)));
+          (this.#isCorrecting && (entry.leaseId ?? entry.expiry) !== undefined && correctValue(entry, this.#format, checksum)));
     // Revision 1 is always accepted, because the system entry for the write level has it even in a store at revision 0.
     if (isIntact && modRevision <= Math.max(1, this.#revision) && hasNumbers(entry)) return entry;
     throw new DamagedEntryError(`the entry at revision ${modRevision} does not match its checksum`);
+  }
+
+  #columns(keysOnly: boolean): string {
+    return [COLUMNS, keysOnly ? "NULL" : "t.value", ...expiryCells(this.#format)].join(", ");
   }
 
   #prepared(sql: string): Statement {
@@ -174,18 +196,23 @@ export class EntryTable {
 }
 
 export function entryIn(
-  [key, createRevision, modRevision, version, leaseId]: EntryRow,
+  [key, createRevision, modRevision, version, leaseId, , , ttlMs = null, deadlineMs = null]: EntryRow,
   value: Uint8Array,
 ): KeyValueEntry {
-  const entry = { key, value, createRevision, modRevision, version };
-  return leaseId === null ? entry : { ...entry, leaseId };
+  if (ttlMs === null && deadlineMs === null) {
+    const entry = { key, value, createRevision, modRevision, version };
+    return leaseId === null ? entry : { ...entry, leaseId };
+  }
+  // A missing half of an expiry becomes 0, which `hasNumbers` refuses.
+  const expiry = { ttlMs: ttlMs ?? 0, deadlineMs: deadlineMs ?? 0 };
+  if (leaseId === null) return { key, value, createRevision, modRevision, version, expiry };
+  return { key, value, createRevision, modRevision, version, leaseId, expiry };
 }
 
-/**
- * Whether the entry's revisions, version and lease id are positive integers. A flipped bit can change a column's type.
- */
-export function hasNumbers({ createRevision, modRevision, version, leaseId = 1 }: KeyValueEntry): boolean {
-  return isPositive(createRevision) && isPositive(modRevision) && isPositive(version) && isPositive(leaseId);
+/** Whether the entry's numbers are positive integers. A flipped bit can change a column's type. */
+export function hasNumbers({ createRevision, modRevision, version, leaseId = 1, expiry }: KeyValueEntry): boolean {
+  const hasTimes = expiry === undefined || (isPositive(expiry.ttlMs) && isPositive(expiry.deadlineMs));
+  return hasTimes && isPositive(createRevision) && isPositive(modRevision) && isPositive(version) && isPositive(leaseId);
 }
 
 function isPositive(number: number): boolean {
@@ -193,8 +220,8 @@ function isPositive(number: number): boolean {
 }
 
 /**
- * How many keys are bound to each lease that has any, in the order of the leases. It leaves out the leases of the expiry
- * index, which may be millions, and names at most one lease that does not exist.
+ * How many keys are bound to each lease that has any, in the order of the leases. It leaves out the leases that keys
+ * have had for their times to live, which may be millions, and names at most one lease that does not exist.
  */
 export function leaseKeyCounts(database: Database): readonly (readonly [LeaseId, number])[] {
   const countsOf = (condition: string, limit: number): [LeaseId, number][] =>
@@ -205,13 +232,17 @@ export function leaseKeyCounts(database: Database): readonly (readonly [LeaseId,
       .raw()
       .all();
   const listed = countsOf("lease_id IN (SELECT lease_id FROM leases)", -1);
-  const boundCount = database.prepare("SELECT count(*) FROM entries WHERE lease_id IS NOT NULL").pluck().get();
-  if (listed.reduce((sum, [, count]) => sum + count, indexedLeaseCount(database)) === boundCount) return listed;
-  const isIndexed = `EXISTS (SELECT 1 FROM entries AS expiry WHERE ${EXPIRY_SQL.hasRecord})`;
-  const strays = countsOf(
-    `lease_id NOT IN (SELECT lease_id FROM leases) AND lease_id IS NOT NULL AND NOT ${isIndexed}`,
-    1,
-  );
-  if (strays.length === 0) throw new CorruptStateError("the keys with a time to live do not match the expiry index");
+  // Until the migration has moved the expiry index into the entries, they do not show which leases those are.
+  const index = database.prepare("SELECT 1 FROM entries WHERE key >= ? AND key < ?");
+  if (index.get(EXPIRY_INDEX.lower, EXPIRY_INDEX.upper) !== undefined) return listed;
+  const countOf = (condition: string): unknown => database.prepare(`SELECT count(*) FROM entries ${condition}`).pluck().get();
+  const otherCount = listed.reduce((rest, [, count]) => rest - count, Number(countOf("WHERE lease_id IS NOT NULL")));
+  if (otherCount === 0) return listed;
+  const format = formatOf(database);
+  const withDeadline = "INDEXED BY entries_by_deadline WHERE deadline_ms IS NOT NULL AND lease_id IS NOT NULL";
+  if (format === STATE_FORMAT && countOf(withDeadline) === otherCount) return listed;
+  const [, deadline] = expiryCells(format, "entry");
+  const strays = countsOf(`lease_id NOT IN (SELECT lease_id FROM leases) AND lease_id IS NOT NULL AND ${deadline} IS NULL`, 1);
+  if (strays.length === 0) throw new CorruptStateError("the indexes of leases and deadlines do not match");
   return [...listed, ...strays];
 }

@@ -1,5 +1,4 @@
-import { compareKeys, type KeyValueEntry, type Revision } from "@aspenjs/kv";
-import type { KeyBounds } from "@aspenjs/kv-rules";
+import { compareKeys, type KeyDeadline, type KeyValueEntry, type Revision } from "@aspenjs/kv";
 import type { Database, Statement } from "better-sqlite3";
 import { entryChecksum } from "./checksums.ts";
 import { joinedColumns, readJoined, type Joined } from "./joined-columns.ts";
@@ -7,7 +6,7 @@ import { ABOVE_ALL_KEYS, blockRow, damagedIndex, hashOf, isWithin, KeyBlocks, ty
 import { addToFilter, emptyFilter, isCrowded, unionOf } from "./key-filter.ts";
 import type { Cell } from "./statements.ts";
 
-const COLUMNS = "create_revision, mod_revision, version, lease_id, crc32, value, key";
+const COLUMNS = "create_revision, mod_revision, version, lease_id, crc32, value, ttl_ms, deadline_ms, key";
 /** Rows are inserted this many at a time, because one call of the SQLite driver for each row takes a third longer. */
 const ROWS_PER_INSERT = 32;
 /** The usual number of keys in a block (see `key-blocks.ts`). It is small, because a scan verifies whole blocks. */
@@ -17,8 +16,8 @@ const BLOCK_KEYS_MAX = 96;
 
 /** Returns the values to bind for an entry, in the order of `COLUMNS`. */
 export function entryCells(entry: KeyValueEntry): Cell[] {
-  const { createRevision, modRevision, version, leaseId = null, value, key } = entry;
-  return [createRevision, modRevision, version, leaseId, entryChecksum(entry), value, key];
+  const { createRevision, modRevision, version, leaseId = null, value, key, expiry } = entry;
+  return [createRevision, modRevision, version, leaseId, entryChecksum(entry), value, expiry?.ttlMs ?? null, expiry?.deadlineMs ?? null, key];
 }
 
 /** Inserts new entries. Call it in a transaction, which must be rolled back after an error. */
@@ -31,7 +30,7 @@ export function insertRows<Row>(database: Database, rows: Iterable<Row>, cellsOf
   // With `OR FAIL`, SQLite keeps no journal to undo the statement.
   const insert = (rowCount: number): Statement<Cell[]> =>
     database.prepare(
-      `INSERT OR FAIL INTO entries (${COLUMNS}) VALUES ${"(?,?,?,?,?,?,?),".repeat(rowCount).slice(0, -1)}`,
+      `INSERT OR FAIL INTO entries (${COLUMNS}) VALUES ${"(?,?,?,?,?,?,?,?,?),".repeat(rowCount).slice(0, -1)}`,
     );
   let insertMany: Statement<Cell[]> | undefined;
   let cells: Cell[] = [];
@@ -45,6 +44,11 @@ export function insertRows<Row>(database: Database, rows: Iterable<Row>, cellsOf
     rowCount = 0;
   }
   if (rowCount > 0) insert(rowCount).run(...cells);
+}
+
+/** A key that was added (1) or deleted (-1), or has only got another deadline (0). A key without one has `Infinity`. */
+export interface BlockChange extends KeyDeadline {
+  readonly sign: 1 | 0 | -1;
 }
 
 /**
@@ -62,20 +66,20 @@ export class KeyBlockWriter {
   constructor(database: Database) {
     this.#revision = database.prepare<[], Revision>("SELECT revision FROM applied").pluck().get() ?? 0;
     this.#blocks = new KeyBlocks(database, this.#revision);
-    this.#save = database.prepare("INSERT OR REPLACE INTO key_blocks VALUES (?, ?, ?, ?, ?, ?, ?)");
+    this.#save = database.prepare("INSERT OR REPLACE INTO key_blocks VALUES (?, ?, ?, ?, ?, ?, ?, ?)");
     this.#delete = database.prepare("DELETE FROM key_blocks WHERE lower = ?");
     // With a plain parameter in a limit, SQLite compiles the statement again for each call.
     const keys = "SELECT key FROM entries WHERE key >= ? AND key < ? ORDER BY key LIMIT ? + 0";
     this.#keys = database.prepare<Cell[], Joined>(`SELECT ${joinedColumns(["key"])} FROM (${keys})`).raw();
   }
 
-  /** Updates the blocks after these keys were added to and deleted from the table. It is fastest with sorted keys. */
-  update(added: readonly string[], deleted: readonly string[]): void {
-    for (const lower of [...this.#count(added, 1), ...this.#count(deleted, -1)]) {
+  /** Updates the blocks after these changes of the table, which must be in key order. */
+  update(changes: readonly BlockChange[]): void {
+    for (const lower of Array.from(this.#count(changes))) {
       let block = this.#blocks.at(lower);
       if (block.keyCount < BLOCK_KEYS_MIN && block.lower !== "") block = this.#joinWithPrevious(block);
       if (block.keyCount <= BLOCK_KEYS_MAX && !isCrowded(block.filter)) continue;
-      const found = this.divide(block, block.keyCount);
+      const found = this.divide(block);
       if (found.keyCount !== block.keyCount || found.keySum !== block.keySum) throw damagedIndex();
     }
   }
@@ -83,7 +87,7 @@ export class KeyBlockWriter {
   /**
    * Divides the table's keys in a range into blocks, and saves them. Returns the count and the hash sum of those keys.
    */
-  divide({ lower, upper }: KeyBounds, keyCount: number): Pick<KeyBlock, "keyCount" | "keySum"> {
+  divide({ lower, upper, keyCount, deadlines }: Omit<KeyBlock, "keySum" | "filter">): Pick<KeyBlock, "keyCount" | "keySum"> {
     const keysMax = keyCount > 0 ? Math.ceil(keyCount / Math.ceil(keyCount / BLOCK_KEYS)) : BLOCK_KEYS;
     const totals = { keyCount: 0, keySum: 0 };
     for (let start: string | undefined = lower; start !== undefined;) {
@@ -96,7 +100,8 @@ export class KeyBlockWriter {
         block.keySum = (block.keySum + hash) | 0;
         addToFilter(block.filter, hash);
       }
-      this.#save.run(...blockRow(block, this.#revision));
+      const own = deadlines?.subarray(totals.keyCount, totals.keyCount + keys.length);
+      this.#save.run(...blockRow({ ...block, deadlines: own }, this.#revision));
       totals.keyCount += block.keyCount;
       totals.keySum = (totals.keySum + block.keySum) | 0;
       start = next;
@@ -105,21 +110,28 @@ export class KeyBlockWriter {
   }
 
   /**
-   * Adds the keys to the totals of their blocks, or subtracts them if `sign` is -1. Yields the lower bound of each
-   * block that has become too small or too large, or needs a new Bloom filter.
+   * Applies the changes to their blocks. Yields the lower bound of each block that has become too small or too large, or
+   * needs a new Bloom filter.
    */
-  *#count(keys: readonly string[], sign: 1 | -1): Generator<string> {
-    for (let next = 0; next < keys.length;) {
+  *#count(changes: readonly BlockChange[]): Generator<string> {
+    for (let next = 0; next < changes.length;) {
       const first = next;
-      const block = this.#blocks.at(keys[next] as string);
-      let sum = 0;
-      for (; next < keys.length && isWithin(keys[next] as string, block); next += 1) {
-        const hash = hashOf(keys[next]);
-        sum = (sum + hash) | 0;
-        if (sign === 1) addToFilter(block.filter, hash);
+      const block = this.#blocks.at((changes[next] as BlockChange).key);
+      let { keyCount, keySum } = block;
+      let hasDeadlines = block.deadlines !== undefined;
+      for (let change = changes[next]; change !== undefined && isWithin(change.key, block); change = changes[next]) {
+        const hash = hashOf(change.key);
+        keyCount += change.sign;
+        keySum = (keySum + change.sign * hash) | 0;
+        if (change.sign === 1) addToFilter(block.filter, hash);
+        hasDeadlines ||= change.deadlineMs < Infinity;
+        next += 1;
       }
-      const keyCount = block.keyCount + sign * (next - first);
-      this.#save.run(...blockRow({ ...block, keyCount, keySum: (block.keySum + sign * sum) | 0 }, this.#revision));
+      const counted = { ...block, keyCount, keySum };
+      const deadlines = hasDeadlines
+        ? changedDeadlines(block.deadlines, changes.slice(first, next), this.#blocks.keysOf(counted))
+        : undefined;
+      this.#save.run(...blockRow({ ...counted, deadlines }, this.#revision));
       if (keyCount < BLOCK_KEYS_MIN || keyCount > BLOCK_KEYS_MAX || isCrowded(block.filter)) yield block.lower;
     }
   }
@@ -132,7 +144,29 @@ export class KeyBlockWriter {
   }
 }
 
-function joined({ lower, keyCount, keySum, filter }: KeyBlock, next: KeyBlock): KeyBlock {
-  const totals = { keyCount: keyCount + next.keyCount, keySum: (keySum + next.keySum) | 0 };
-  return { lower, upper: next.upper, ...totals, filter: unionOf(filter, next.filter) };
+/** Returns the deadlines of a block's keys, given those that it had before the changes. */
+function changedDeadlines(
+  before: Float64Array | undefined,
+  changes: readonly BlockChange[],
+  keys: readonly string[],
+): Float64Array {
+  const deadlines = new Float64Array(keys.length);
+  for (let at = 0, old = 0, next = 0; at < keys.length;) {
+    const key = keys[at] as string;
+    const change = changes[next];
+    const isDeleted = change?.sign === -1 && compareKeys(change.key, key) < 0;
+    const isChanged = change?.key === key;
+    if (!isDeleted) deadlines[at++] = isChanged ? change.deadlineMs : (before?.[old] ?? Infinity);
+    if (!isChanged || change.sign === 0) old += 1;
+    if (isChanged || isDeleted) next += 1;
+  }
+  return deadlines;
+}
+
+function joined(block: KeyBlock, next: KeyBlock): KeyBlock {
+  const totals = { keyCount: block.keyCount + next.keyCount, keySum: (block.keySum + next.keySum) | 0 };
+  const deadlines = new Float64Array(totals.keyCount).fill(Infinity);
+  deadlines.set(block.deadlines ?? []);
+  deadlines.set(next.deadlines ?? [], block.keyCount);
+  return { lower: block.lower, upper: next.upper, ...totals, filter: unionOf(block.filter, next.filter), deadlines };
 }

@@ -4,16 +4,20 @@
  * 64 neighbouring keys. The table `key_blocks` has a row for each block: its range, the number of its keys, the sum of
  * their hashes and a Bloom filter. A read compares the keys that SQLite finds with that row. A flush updates the row by
  * the keys that it adds and deletes, never by what it reads, so damage stays visible.
+ *
+ * The row also has the deadlines of its keys, so that counts and scans leave out expired keys without reading their rows.
  */
 import { Buffer } from "node:buffer";
 import { crc32 } from "node:zlib";
 import { compareKeys, type Revision } from "@aspenjs/kv";
 import type { KeyBounds } from "@aspenjs/kv-rules";
+import { NEVER } from "@aspenjs/kv-rules/internal";
 import { firstWhere } from "@aspenjs/runtime/internal";
 import type { Database, Statement } from "better-sqlite3";
 import { DamagedEntryError } from "../sqlite-fault.ts";
 import { plainBytes } from "./checksums.ts";
 import { mayContain } from "./key-filter.ts";
+import { formatOf, STATE_FORMAT } from "./state-schema.ts";
 
 export type UpperBound = string | Buffer;
 
@@ -24,6 +28,15 @@ export interface KeyBlock extends KeyBounds {
   readonly keyCount: number;
   readonly keySum: number;
   readonly filter: Uint8Array;
+  /** The deadline of each key in key order, with `Infinity` for none. It is `undefined` if no key has one. */
+  readonly deadlines: Float64Array | undefined;
+}
+
+/** What a count needs to know of all blocks. */
+interface Ranks {
+  /** For each block's lower bound, the number of keys below it. */
+  readonly byLower: ReadonlyMap<string, number>;
+  readonly expiring: readonly { readonly rank: number; readonly floorMs: number; readonly deadlines: Float64Array }[];
 }
 
 type BlockRow = [
@@ -34,6 +47,7 @@ type BlockRow = [
   revision: Revision,
   filter: Uint8Array,
   crc: number,
+  deadlines: Uint8Array | null,
 ];
 
 interface RecentBlock {
@@ -46,11 +60,12 @@ const RECENT_BYTES_MAX = 4 * 1_048_576;
 /** About what a block and a key take in memory, besides their text. */
 const BLOCK_BYTES = 1_024;
 const KEY_BYTES = 32;
-const SELECT = "SELECT lower, upper, key_count, key_sum, revision, key_filter, crc32 FROM key_blocks";
+const COLUMNS = "lower, upper, key_count, key_sum, revision, key_filter, crc32";
 
 export class KeyBlocks {
   readonly #database: Database;
   readonly #revision: Revision;
+  readonly #select: string;
   readonly #at: Statement<[string], BlockRow>;
   readonly #before: Statement<[UpperBound], BlockRow>;
   readonly #keys: Statement<[string, UpperBound], string>;
@@ -59,18 +74,16 @@ export class KeyBlocks {
    */
   readonly #recent: RecentBlock[] = [];
   #recentBytes = 0;
-  /**
-   * For each block's lower bound, the number of keys below it. With these sums, counting a range does not visit its
-   * keys, which matters because one transaction may count 1,000 ranges.
-   */
-  #ranks: ReadonlyMap<string, number> | undefined;
+  /** With the ranks, counting a range does not visit its keys, which matters because one transaction may count 1,000 ranges. */
+  #ranks: Ranks | undefined;
 
   /** @param revision the revision that the file has. A block with a later one counts as damaged. */
   constructor(database: Database, revision: Revision) {
     this.#database = database;
     this.#revision = revision;
-    this.#at = database.prepare<[], BlockRow>(`${SELECT} WHERE lower <= ? ORDER BY lower DESC LIMIT 1`).raw();
-    this.#before = database.prepare<[], BlockRow>(`${SELECT} WHERE lower < ? ORDER BY lower DESC LIMIT 1`).raw();
+    this.#select = `SELECT ${COLUMNS}, ${formatOf(database) === STATE_FORMAT ? "deadlines" : "NULL"} FROM key_blocks`;
+    this.#at = database.prepare<[], BlockRow>(`${this.#select} WHERE lower <= ? ORDER BY lower DESC LIMIT 1`).raw();
+    this.#before = database.prepare<[], BlockRow>(`${this.#select} WHERE lower < ? ORDER BY lower DESC LIMIT 1`).raw();
     this.#keys = database
       .prepare<[], string>("SELECT json_group_array(key) FROM entries WHERE key >= ? AND key < ?")
       .pluck();
@@ -105,12 +118,12 @@ export class KeyBlocks {
     for (const keys of this.keyListsIn(bounds, reverse)) yield* keys;
   }
 
-  /** Yields the verified keys within the bounds, as a new list for each block. */
-  *keyListsIn(bounds: KeyBounds, reverse: boolean): Generator<string[], undefined> {
+  /** Yields the verified keys within the bounds, without expired ones, as a new list for each block. */
+  *keyListsIn(bounds: KeyBounds, reverse: boolean, expiredByMs: number = NEVER): Generator<string[], undefined> {
     const { lower, upper } = bounds;
     if (upper !== undefined && compareKeys(lower, upper) >= 0) return;
     for (let recent = reverse ? this.#recentBefore(upper) : this.#recentAt(lower); ;) {
-      const keys = this.#keysWithin(recent, bounds);
+      const keys = this.#keysWithin(recent, bounds, expiredByMs);
       yield reverse ? keys.reverse() : keys;
       const edge = reverse ? recent.block.lower : recent.block.upper;
       if (edge === undefined || edge === lower || !isWithin(edge, bounds)) return;
@@ -118,17 +131,23 @@ export class KeyBlocks {
     }
   }
 
-  count(bounds: KeyBounds): number {
+  count(bounds: KeyBounds, expiredByMs: number = NEVER): number {
     if (bounds.upper !== undefined && compareKeys(bounds.lower, bounds.upper) >= 0) return 0;
     const first = this.#recentAt(bounds.lower);
     const last = this.#recentBefore(bounds.upper);
-    const within = (recent: RecentBlock): number => this.#keysWithin(recent, bounds).length;
+    const within = (recent: RecentBlock): number => this.#keysWithin(recent, bounds, expiredByMs).length;
     if (first.block.lower === last.block.lower) return within(first);
-    const ranks = (this.#ranks ??= this.#readRanks());
-    const from = ranks.get(first.block.lower);
-    const to = ranks.get(last.block.lower);
+    const { byLower, expiring } = (this.#ranks ??= this.#readRanks());
+    const from = byLower.get(first.block.lower);
+    const to = byLower.get(last.block.lower);
     if (from === undefined || to === undefined) throw damagedIndex();
-    return within(first) + (to - from - first.block.keyCount) + within(last);
+    const start = from + first.block.keyCount;
+    let count = within(first) + (to - start) + within(last);
+    for (const { rank, floorMs, deadlines } of expiring) {
+      if (floorMs > expiredByMs || rank < start || rank >= to) continue;
+      for (const deadlineMs of deadlines) if (deadlineMs <= expiredByMs) count -= 1;
+    }
+    return count;
   }
 
   #recentAt(key: string): RecentBlock {
@@ -150,7 +169,7 @@ export class KeyBlocks {
   }
 
   #keep(block: KeyBlock): RecentBlock {
-    this.#makeRoom(BLOCK_BYTES + block.lower.length + (block.upper?.length ?? 0));
+    this.#makeRoom(BLOCK_BYTES + block.lower.length + (block.upper?.length ?? 0) + (block.deadlines?.byteLength ?? 0));
     const recent = { block };
     this.#recent.splice(this.#placeOf(block.lower), 0, recent);
     return recent;
@@ -163,51 +182,66 @@ export class KeyBlocks {
     this.#recentBytes = byteLength;
   }
 
-  #readRanks(): ReadonlyMap<string, number> {
-    const ranks = new Map<string, number>();
+  #readRanks(): Ranks {
+    const byLower = new Map<string, number>();
+    const expiring: Ranks["expiring"][number][] = [];
     let next: string | undefined = "";
     let rank = 0;
-    for (const row of this.#database.prepare<[], BlockRow>(`${SELECT} ORDER BY lower`).raw().iterate()) {
-      const { lower, upper, keyCount } = this.#verified(row);
+    for (const row of this.#database.prepare<[], BlockRow>(`${this.#select} ORDER BY lower`).raw().iterate()) {
+      const { lower, upper, keyCount, deadlines } = this.#verified(row);
       if (lower !== next) throw damagedIndex();
-      ranks.set(lower, rank);
+      byLower.set(lower, rank);
+      if (deadlines !== undefined) expiring.push({ rank, floorMs: Math.min(...deadlines), deadlines });
       rank += keyCount;
       next = upper;
     }
-    return ranks;
+    return { byLower, expiring };
   }
 
-  #keysWithin(recent: RecentBlock, { lower, upper }: KeyBounds): string[] {
+  #keysWithin(recent: RecentBlock, { lower, upper }: KeyBounds, expiredByMs: number): string[] {
+    const { deadlines } = recent.block;
+    if (deadlines?.every((deadlineMs) => deadlineMs <= expiredByMs) === true) return [];
     const keys = this.#keysOf(recent);
     const positionOf = (bound: string): number => firstWhere(keys, (key) => compareKeys(key, bound) >= 0);
-    return keys.slice(positionOf(lower), upper === undefined ? keys.length : positionOf(upper));
+    const start = positionOf(lower);
+    const within = keys.slice(start, upper === undefined ? keys.length : positionOf(upper));
+    return deadlines === undefined ? within : within.filter((_, at) => (deadlines[start + at] as number) > expiredByMs);
   }
 
   #keysOf(recent: RecentBlock): readonly string[] {
     if (recent.keys !== undefined) return recent.keys;
-    const { block } = recent;
-    const text = this.#keys.get(block.lower, block.upper ?? ABOVE_ALL_KEYS) ?? "[]";
-    const keys = JSON.parse(text) as string[];
+    const keys = this.keysOf(recent.block);
+    this.#makeRoom(keys.reduce((sum, key) => sum + KEY_BYTES + key.length, 0));
+    return (recent.keys = keys);
+  }
+
+  /** Reads the keys in a block's range, in order, and verifies them by its count and sum. */
+  keysOf(block: KeyBlock): readonly string[] {
+    const keys = JSON.parse(this.#keys.get(block.lower, block.upper ?? ABOVE_ALL_KEYS) ?? "[]") as string[];
     const keySum = keys.reduce((sum, key) => (sum + hashOf(key)) | 0, 0);
     if (keys.length !== block.keyCount || keySum !== block.keySum) throw damagedIndex();
-    this.#makeRoom(text.length + KEY_BYTES * keys.length);
     // The keys are sorted here, because the sum of their hashes does not prove that SQLite returned them in order.
-    recent.keys = keys.sort(compareKeys);
-    return keys;
+    return keys.sort(compareKeys);
   }
 
   #verified(row: BlockRow | undefined): KeyBlock {
     if (row === undefined) throw damagedIndex();
-    const [lower, upper, keyCount, keySum, revision, filter, crc] = row;
-    const block = { lower, upper: upper ?? undefined, keyCount, keySum, filter: plainBytes(filter) };
+    const [lower, upper, keyCount, keySum, revision, filter, crc, bytes] = row;
+    if (bytes !== null && plainBytes(bytes).byteLength !== Float64Array.BYTES_PER_ELEMENT * keyCount) throw damagedIndex();
+    // The bytes are copied, because they may not be aligned.
+    const deadlines = bytes === null ? undefined : new Float64Array(new Uint8Array(bytes).buffer);
+    const block = { lower, upper: upper ?? undefined, keyCount, keySum, filter: plainBytes(filter), deadlines };
     if (blockRow(block, revision)[6] !== crc || revision > this.#revision) throw damagedIndex();
     return block;
   }
 }
 
-export function blockRow({ lower, upper, keyCount, keySum, filter }: KeyBlock, revision: Revision): BlockRow {
+export function blockRow({ lower, upper, keyCount, keySum, filter, deadlines }: KeyBlock, revision: Revision): BlockRow {
   const cells = [lower, upper ?? null, keyCount, keySum, revision] as const;
-  return [...cells, filter, crc32(filter, crc32(JSON.stringify(cells)))];
+  const crc = crc32(filter, crc32(JSON.stringify(cells)));
+  if (deadlines?.some((deadlineMs) => deadlineMs < Infinity) !== true) return [...cells, filter, crc, null];
+  const bytes = new Uint8Array(deadlines.buffer, deadlines.byteOffset, deadlines.byteLength);
+  return [...cells, filter, crc32(bytes, crc), bytes];
 }
 
 /** FNV-1a of the UTF-16 units, with its high bits mixed into the low ones. */

@@ -26,7 +26,7 @@ import {
   type AppliedRow,
   type LeaseRow,
 } from "./checksums.ts";
-import { formatOf, STATE_FORMAT } from "./state-schema.ts";
+import { formatOf, VERIFIED_FORMAT } from "./state-schema.ts";
 import { ROW_SUM, statementRunner, type BoundStatement } from "./statements.ts";
 
 type ContentRow = [content: Buffer, crc: number];
@@ -142,9 +142,16 @@ export function sealState(database: Database): void {
   const summary = summaryOf(loadWith(database, keyCounts, loadOutlines), keyCounts);
   const keyCount = database.prepare<[], number>("SELECT count(*) FROM entries").pluck().get() ?? 0;
   database.transaction(() => {
-    new KeyBlockWriter(database).divide({ lower: "", upper: undefined }, keyCount);
+    new KeyBlockWriter(database).divide({ lower: "", upper: undefined, keyCount, deadlines: allDeadlines(database) });
     statementRunner(database)(["saveSummary", summary]);
   })();
+}
+
+/** Returns the deadlines of all entries in key order, or `undefined` if none has one. */
+function allDeadlines(database: Database): Float64Array | undefined {
+  if (database.prepare("SELECT 1 FROM entries WHERE deadline_ms IS NOT NULL").get() === undefined) return undefined;
+  const select = database.prepare<[], number | null>("SELECT deadline_ms FROM entries ORDER BY key").pluck();
+  return Float64Array.from(select.all(), (deadlineMs) => deadlineMs ?? Infinity);
 }
 
 /**
@@ -183,7 +190,7 @@ function loadWith<Changes extends ChangesOutline>(
 }
 
 function checkSummary<State extends StateOutline>(database: Database, keyCounts: KeyCounts, saved: State): State {
-  if (formatOf(database) < STATE_FORMAT) return saved;
+  if (formatOf(database) < VERIFIED_FORMAT) return saved;
   const summary = database.prepare(`SELECT crc32 FROM summary WHERE row_sum = ${ROW_SUM}`).pluck().get();
   if (summary === summaryOf(saved, keyCounts)) return saved;
   throw new CorruptStateError("sessions, leases or the history do not match their summary");

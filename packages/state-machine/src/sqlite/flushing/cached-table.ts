@@ -22,6 +22,7 @@ export function cached(file: EntryTable, cache: EntryCache): TableBelow {
     entriesIn: file.hasKeyBlocks
       ? (bounds, order, entriesMax) => entriesIn(file, cache, bounds, order, entriesMax)
       : file.entriesIn.bind(file),
+    firstDeadlines: file.firstDeadlines.bind(file),
     leaseKeys: file.leaseKeys.bind(file),
   };
 }
@@ -33,11 +34,11 @@ function* entriesIn(
   file: EntryTable,
   cache: EntryCache,
   bounds: KeyBounds,
-  { reverse, keysOnly, isReplaced }: TableOrder,
+  { reverse, keysOnly, isReplaced, expiredByMs }: TableOrder,
   entriesMax: number,
 ): Generator<KeyValueEntry> {
   let left = entriesMax;
-  for (const keys of file.keysIn(bounds, reverse)) {
+  for (const keys of file.keysIn(bounds, reverse, expiredByMs)) {
     if (keys.length > left) keys.length = left;
     let stored: ((position: number) => KeyValueEntry) | undefined;
     for (let position = 0; position < keys.length; position += 1) {

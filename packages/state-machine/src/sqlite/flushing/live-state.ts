@@ -1,6 +1,7 @@
 import type { FileHandle } from "node:fs/promises";
-import type { CommandResult, LeaseId, LeaseKeys, Revision } from "@aspenjs/kv";
+import type { CommandResult, KeyValueEntry, LeaseId, LeaseKeys, Revision } from "@aspenjs/kv";
 import { AllLeases } from "@aspenjs/kv-rules";
+import { entryAt } from "@aspenjs/kv-rules/internal";
 import type { LogEntry, LogId, LogIndex, LogStore } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { open } from "@aspenjs/runtime/internal/fs";
@@ -19,7 +20,7 @@ import type { Unflushed } from "../maintenance/export-state.ts";
 import { EntryCache } from "../memtable/entry-cache.ts";
 import { Memtable, type TableBelow } from "../memtable/memtable.ts";
 import { RowMemoryPool } from "../memtable/row-memory.ts";
-import { FaultError } from "../sqlite-fault.ts";
+import { FaultError, isDamagedPart } from "../sqlite-fault.ts";
 import { cached } from "./cached-table.ts";
 import type { Backlog } from "./flush-plan.ts";
 
@@ -98,6 +99,13 @@ export class LiveState {
     this.#storedThrough = saved.lastApplied;
     this.#fileSpace = spaceOf(database);
     this.#active = this.#newMemtable(this.#stored);
+    try {
+      // This reads the write level, which the reader of the shared cache needs before any entry is applied.
+      state.keysIn(this.#active);
+    } catch (error) {
+      // The first read of a key with a deadline meets this damage again, and reports it.
+      if (!isDamagedPart(error)) throw error;
+    }
   }
 
   /** Takes over a connection to a file whose schema was checked. */
@@ -118,9 +126,14 @@ export class LiveState {
     return this.#state;
   }
 
-  /** The active memtable. Reads through it see all keys as they are now. */
+  /** The active memtable. Reads through it see all keys as they are now, including expired ones. */
   get table(): Memtable {
     return this.#active;
+  }
+
+  get(key: string): KeyValueEntry | undefined {
+    const entry = this.#active.get(key);
+    return entry?.expiry === undefined ? entry : entryAt(entry, this.#state.keysIn(this.#active).expiredByMs);
   }
 
   get leases(): AllLeases {
@@ -129,7 +142,7 @@ export class LiveState {
 
   leaseKeys(leaseId: LeaseId, limit: number): LeaseKeys {
     const keyCount = this.leases.keyCount(leaseId);
-    const keys = this.#active.leaseKeys(leaseId, limit);
+    const keys = this.#active.leaseKeys(leaseId, Math.min(limit, keyCount));
     if (keys.length !== Math.min(limit, keyCount)) throw damagedIndex();
     return { keyCount, keys };
   }
@@ -173,7 +186,7 @@ export class LiveState {
   /** Applies log entries and returns their results. `decoded` has the same entries with their commands decoded. */
   apply(entries: readonly LogEntry[], decoded: readonly DecodedEntry[]): (CommandResult | undefined)[] {
     const startMs = this.options.nowMs?.() ?? 0;
-    const results = this.#state.leases.expiry.batch(this.#active, () => decoded.map((entry) => this.#applyOne(entry)));
+    const results = decoded.map((entry) => this.#applyOne(entry));
     this.#applyMs += (this.options.nowMs?.() ?? 0) - startMs;
     for (const entry of entries) {
       if (entry.payload.kind === "command") this.#logBytes += entry.payload.command.byteLength;
@@ -239,7 +252,7 @@ export class LiveState {
     const flushed = this.#frozen.shift();
     assert(flushed !== undefined, "a memtable was frozen");
     this.readAnew();
-    this.#file = new EntryTable(this.#database);
+    this.#file = new EntryTable(this.#database, Math.min(this.#file.deadlineFloorMs, flushed.table.deadlineFloorMs));
     this.#stored = cached(this.#file, this.cache);
     this.#storedThrough = flushed.through;
     this.#state.history.noteStored(flushed.revision);
@@ -283,7 +296,7 @@ export class LiveState {
   }
 
   /**
-   * Applies one entry. While it expires leases, a flipped bit in a value is corrected instead of failing the read: an
+   * Applies one entry. While it deletes expired keys, a flipped bit in a value is corrected instead of failing the read: an
    * expiry cannot be refused, and only moves the values of its keys to the history.
    */
   #applyOne(entry: DecodedEntry): CommandResult | undefined {
@@ -326,5 +339,5 @@ export class LiveState {
 }
 
 export function isExpiry({ payload }: DecodedEntry): boolean {
-  return payload.kind === "command" && payload.command.action.kind === "expireLeases";
+  return payload.kind === "command" && (payload.command.action.kind === "expireKeys" || payload.command.action.kind === "expireLeases");
 }

@@ -10,10 +10,10 @@ import type { Cell } from "../database/statements.ts";
 const ENTRIES_MAX = 16_384;
 const BYTES_MAX = 4 * 1_048_576;
 /**
- * Each entry takes six numbers: its two revisions, its version, its lease id or 0, its checksum, and the offset at
- * which its value ends.
+ * Each entry takes eight numbers: its two revisions, its version, its lease id or 0, its checksum, its time to live
+ * and deadline or 0, and the offset at which its value ends.
  */
-const NUMBERS = 6;
+const NUMBERS = 8;
 
 export interface PackedEntries {
   readonly keys: readonly string[];
@@ -59,7 +59,9 @@ export class EntryBatch {
     numbers[at + 3] = entry.leaseId ?? 0;
     // The checksum is computed on this thread, because the thread that inserts the entries is the busier one.
     numbers[at + 4] = entryChecksum(entry);
-    numbers[at + 5] = this.#valueBytes;
+    numbers[at + 5] = entry.expiry?.ttlMs ?? 0;
+    numbers[at + 6] = entry.expiry?.deadlineMs ?? 0;
+    numbers[at + 7] = this.#valueBytes;
   }
 }
 
@@ -67,7 +69,7 @@ export class EntryBatch {
 export function insertPacked(path: string, { keys, numbers, values }: PackedEntries): undefined {
   const cellsOf = (row: number): Cell[] => {
     const at = NUMBERS * row;
-    const value = values.subarray(row === 0 ? 0 : numbers[at - 1], numbers[at + 5]);
+    const value = values.subarray(row === 0 ? 0 : numbers[at - 1], numbers[at + 7]);
     return [
       numbers[at],
       numbers[at + 1],
@@ -75,6 +77,8 @@ export function insertPacked(path: string, { keys, numbers, values }: PackedEntr
       numbers[at + 3] || null,
       numbers[at + 4],
       value,
+      numbers[at + 5] || null,
+      numbers[at + 6] || null,
       keys[row],
     ] as Cell[];
   };

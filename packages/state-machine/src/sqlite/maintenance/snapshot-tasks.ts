@@ -18,7 +18,7 @@ import { migrateCopy } from "../migrations/state-format.ts";
 import { convertForSending, SENT_FORMAT } from "../snapshots/sent-format.ts";
 import { assertIntact, checkSchema, formatOf, spaceOf, STATE_FORMAT } from "../database/state-schema.ts";
 import { loadState } from "../database/state-tables.ts";
-import { verifiedEntries, verifyLeaseIndex } from "../database/verified-entries.ts";
+import { verifiedEntries, verifyIndexes } from "../database/verified-entries.ts";
 import { CorruptStateError } from "../sqlite-fault.ts";
 
 /** Why a received snapshot must be refused; `undefined` if the task has found no reason. */
@@ -38,7 +38,7 @@ export function copyState(databasePath: string, targetPath: string, historyBytes
     });
     const { lastApplied, membership } = withDatabase(openBuilder(targetPath), (copy) => {
       checkStructure(copy);
-      // The rows are verified before the conversion to format 3, which drops some of their checksums.
+      // The rows are verified before a conversion to format 3, which drops some of their checksums.
       const state = checkRows(copy);
       convertForSending(copy);
       return state;
@@ -53,7 +53,7 @@ export function copyState(databasePath: string, targetPath: string, historyBytes
  * table and its index of keys agree.
  */
 function checkStructure(database: Database): void {
-  verifyLeaseIndex(database);
+  verifyIndexes(database);
   const others = database.prepare<[], string>(
     "SELECT name FROM sqlite_schema WHERE type = 'table' AND name != 'entries'",
   );

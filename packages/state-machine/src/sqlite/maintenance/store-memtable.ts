@@ -1,9 +1,9 @@
-import type { KeyValueEntry } from "@aspenjs/kv";
+import { compareKeys, type KeyValueEntry } from "@aspenjs/kv";
 import type { Database } from "better-sqlite3";
-import { entryCells, insertEntries, KeyBlockWriter } from "../database/entry-writer.ts";
+import { entryCells, insertEntries, KeyBlockWriter, type BlockChange } from "../database/entry-writer.ts";
 import { damagedIndex } from "../database/key-blocks.ts";
 import type { Cell } from "../database/statements.ts";
-import { EntryRecords, IS_BELOW, IS_DELETED, IS_LINKED } from "../memtable/entry-records.ts";
+import { EntryRecords, IS_BELOW, IS_DELETED, IS_HIDING, IS_LINKED } from "../memtable/entry-records.ts";
 import { RowMemory, type RowPiece } from "../memtable/row-memory.ts";
 
 /** The position of each key's row in the memtable. */
@@ -16,32 +16,38 @@ type Rows = Map<string, number>;
 export function storeMemtable(database: Database, pieces: readonly RowPiece[]): void {
   const records = new EntryRecords(new RowMemory());
   for (const piece of pieces) records.memory.append(piece);
-  const added: Rows = new Map();
   const updated: Rows = new Map();
-  const deleted: Rows = new Map();
+  /** The keys that change their block: those that are added or deleted, or have a deadline before or after. */
+  const listed: Rows = new Map();
   for (const row of records.memory.positions()) {
     if (!records.hasFlag(row, IS_LINKED)) continue;
-    const existing = records.hasFlag(row, IS_DELETED) ? deleted : updated;
-    (records.hasFlag(row, IS_BELOW) ? existing : added).set(records.keyAt(row), row);
+    const key = records.keyAt(row);
+    if (records.hasFlag(row, IS_BELOW) && !records.hasFlag(row, IS_DELETED)) updated.set(key, row);
+    if (!records.hasFlag(row, IS_BELOW) || records.hasFlag(row, IS_HIDING)) listed.set(key, row);
   }
   const entriesOf = function* (keys: Iterable<string>, rows: Rows): Generator<KeyValueEntry> {
     for (const key of keys) yield records.view(rows.get(key) as number, key);
   };
-  const addedKeys = [...added.keys()].sort();
-  const deletedKeys = [...deleted.keys()].sort();
+  // The built-in sort by UTF-16 is much faster, and leaves little to do for the second sort, by UTF-8.
+  const changes = [...listed.keys()].sort().sort(compareKeys).map((key): BlockChange => {
+    const row = listed.get(key) as number;
+    if (records.hasFlag(row, IS_DELETED)) return { key, sign: -1, deadlineMs: Infinity };
+    return { key, sign: records.hasFlag(row, IS_BELOW) ? 0 : 1, deadlineMs: records.deadlineAt(row) };
+  });
+  const keysWith = (sign: number): string[] => changes.filter((change) => change.sign === sign).map(({ key }) => key);
   // Deletions come first, so that new entries reuse the freed pages.
   const remove = database.prepare<[string]>("DELETE FROM entries WHERE key = ?");
-  for (const key of deletedKeys) if (remove.run(key).changes !== 1) throw damagedIndex();
+  for (const key of keysWith(-1)) if (remove.run(key).changes !== 1) throw damagedIndex();
   const update = database.prepare<Cell[]>(
-    "UPDATE entries SET create_revision = ?, mod_revision = ?, version = ?, lease_id = ?, crc32 = ?, value = ? " +
-      "WHERE key = ? AND rowid = ?",
+    "UPDATE entries SET create_revision = ?, mod_revision = ?, version = ?, lease_id = ?, crc32 = ?, value = ?, " +
+      "ttl_ms = ?, deadline_ms = ? WHERE key = ? AND rowid = ?",
   );
   for (const [key, rowId] of inFileOrder(database, [...updated.keys()].sort())) {
     const entry = records.view(updated.get(key) as number, key);
     if (update.run(...entryCells(entry), rowId).changes !== 1) throw damagedIndex();
   }
-  insertEntries(database, entriesOf(addedKeys, added));
-  if (added.size + deleted.size > 0) new KeyBlockWriter(database).update(addedKeys, deletedKeys);
+  insertEntries(database, entriesOf(keysWith(1), listed));
+  if (changes.length > 0) new KeyBlockWriter(database).update(changes);
 }
 
 /**

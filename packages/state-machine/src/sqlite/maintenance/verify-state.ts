@@ -1,14 +1,15 @@
 import type { KeyValueEntry } from "@aspenjs/kv";
 import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
-import { ExpiryAudit } from "@aspenjs/kv-rules/internal";
 import type { Database } from "better-sqlite3";
+import { canonicalEntries } from "../../migrations/canonical-entries.ts";
 import type { SavedState } from "../../replica-state.ts";
-import { stateChecksum } from "../../snapshots/state-checksum.ts";
-import { EntryTable, leaseKeyCounts } from "../database/entry-table.ts";
-import { damagedIndex } from "../database/key-blocks.ts";
+import { canonicalChecksum } from "../../snapshots/state-checksum.ts";
+import { leaseKeyCounts } from "../database/entry-table.ts";
+import { formatOf, STATE_FORMAT } from "../database/state-schema.ts";
 import { loadState } from "../database/state-tables.ts";
-import { verifiedEntries } from "../database/verified-entries.ts";
-import { CorruptStateError, FaultError } from "../sqlite-fault.ts";
+import { verifiedEntries, verifyIndexes } from "../database/verified-entries.ts";
+import { ownLeasesIn } from "../migrations/own-leases.ts";
+import { FaultError } from "../sqlite-fault.ts";
 import { yieldToEventLoop } from "./thread-priority.ts";
 
 /**
@@ -26,15 +27,12 @@ export interface VerifiedState {
 }
 
 /**
- * Verifies every row and both indexes, and computes the state's checksum. Another thread cancels it by setting
+ * Verifies every row and every index, and computes the state's checksum. Another thread cancels it by setting
  * `stop[0]`.
  */
 export async function verifyState(database: Database, stop: Int32Array = new Int32Array(1)): Promise<VerifiedState> {
-  const table = new EntryTable(database);
   const keyCounts = leaseKeyCounts(database);
   const state = loadState(database, keyCounts);
-  const listed = new Set(state.leases.leases.map(({ leaseId }) => leaseId));
-  const audit = new ExpiryAudit((leaseId) => listed.has(leaseId));
   let rowCount = 0;
   let entryCount = 0;
   const counted = function* (): Generator<KeyValueEntry> {
@@ -43,14 +41,10 @@ export async function verifyState(database: Database, stop: Int32Array = new Int
       rowCount += 1;
       if (rowCount === URGENT_ROWS_MAX) yieldToEventLoop();
       if (!entry.key.startsWith(SYSTEM_KEY_PREFIX)) entryCount += 1;
-      audit.note(entry);
-      const { key, leaseId } = entry;
-      if (leaseId !== undefined && !listed.has(leaseId) && table.leaseKeys(leaseId, 1)[0] !== key) throw damagedIndex();
       yield entry;
     }
   };
-  const checksum = await stateChecksum(counted(), state);
-  for (const [leaseId, count] of keyCounts) if (table.leaseKeys(leaseId, count).length !== count) throw damagedIndex();
-  if (audit.problem !== undefined) throw new CorruptStateError(audit.problem);
-  return { state, entryCount, leaseCount: listed.size + audit.leaseCount, checksum };
+  const checksum = await canonicalChecksum(canonicalEntries(counted(), ownLeasesIn(database)), state);
+  if (formatOf(database) === STATE_FORMAT) verifyIndexes(database);
+  return { state, entryCount, leaseCount: state.leases.leases.length, checksum };
 }

@@ -4,7 +4,8 @@
  * would read all keys that were taken since the last flush. After a mass expiry, one scan would read them for 300 ms.
  *
  * Invariants
- * MM4  Every key of the table below from the first to the last key of a run is deleted.
+ * MM4  Every key of the table below from the first to the last key of a run is deleted, or had expired when the run
+ *      was found.
  */
 import { compareKeys, type KeyValueEntry } from "@aspenjs/kv";
 import type { KeyBounds } from "@aspenjs/kv-rules";
@@ -17,6 +18,8 @@ const READ_KEYS_MAX = 256;
 
 /** What a scan needs of a memtable and the table below it. */
 export interface ScannedTables {
+  /** All four functions leave out the keys that have expired by this log time. */
+  readonly expiredByMs: number;
   /** Reads the table below, in the direction of the scan. */
   read(bounds: KeyBounds): Iterable<KeyValueEntry>;
   isDeleted(key: string): boolean;
@@ -29,22 +32,19 @@ export interface ScannedTables {
 interface Run {
   first: string;
   last: string;
+  readonly expiredByMs: number;
 }
 
 export class DeletedRuns {
   /** The known ranges of deleted keys, with the most recently used at the end. */
   #runs: Run[] = [];
 
-  /** Forgets the ranges that contain a key which was set again, because a range may have only deleted keys (MM4). */
-  noteRestored(key: string): void {
-    if (this.#runs.length > 0) this.#runs = this.#runs.filter((run) => !contains(run, key));
-  }
-
   /**
    * Yields the entries of the table below that are not deleted. It jumps over known runs of deleted keys, and remembers new
    * ones.
    */
   *remaining(bounds: KeyBounds, isReverse: boolean, tables: ScannedTables): Generator<KeyValueEntry> {
+    const { expiredByMs } = tables;
     let run: Run | undefined;
     let keyCount = 0;
     for (let unread: KeyBounds | undefined = bounds; unread !== undefined;) {
@@ -60,9 +60,9 @@ export class DeletedRuns {
           yield entry;
           continue;
         }
-        const known = this.#runs.findLast((each) => contains(each, key));
+        const known = this.#runs.findLast((each) => each.expiredByMs <= expiredByMs && contains(each, key));
         const { first, last } = known ?? { first: key, last: key };
-        run ??= { first, last };
+        run ??= { first, last, expiredByMs };
         if (isReverse) run.first = first;
         else run.last = last;
         keyCount += known === undefined ? 1 : RUN_KEYS_MIN;

@@ -15,7 +15,9 @@ export const CREATE_REVISION = 3;
 export const MOD_REVISION = 4;
 export const VERSION = 5;
 export const LEASE_ID = 6;
-export const KEY_WORDS = 14;
+export const TTL_MS = 7;
+export const DEADLINE_MS = 8;
+export const KEY_WORDS = 18;
 const RECORD_HEAD_BYTES = 4 * KEY_WORDS;
 const EMPTY = new Uint8Array();
 /**
@@ -33,6 +35,9 @@ export const IS_WIDE = 4;
 export const IS_BELOW = 8;
 /** The flag of a memtable's record that is a tombstone for a deleted key. */
 export const IS_DELETED = 16;
+export const HAS_EXPIRY = 32;
+/** The flag of a memtable's record whose key counts as deleted from the table below, even if it was set again (MM2). */
+export const IS_HIDING = 64;
 
 /** Stores entries as records in large buffers, and finds them by key through a hash index. */
 export class EntryRecords<Memory extends RecordMemory> {
@@ -89,6 +94,11 @@ export class EntryRecords<Memory extends RecordMemory> {
     return this.#entryWith(position, key, EMPTY);
   }
 
+  /** Returns the deadline of a record's entry, or `Infinity`. */
+  deadlineAt(position: number): number {
+    return this.hasFlag(position, HAS_EXPIRY) ? this.memory.number(position, DEADLINE_MS) : Infinity;
+  }
+
   keyAt(position: number): string {
     const { bytes } = this.memory.pieceOf(position);
     const start = this.memory.unitOf(position) * UNIT_BYTES + RECORD_HEAD_BYTES;
@@ -120,17 +130,21 @@ export class EntryRecords<Memory extends RecordMemory> {
   }
 
   /** Overwrites a record with another entry of the same key. The record must have room for the new value. */
-  replace(position: number, { value, createRevision, modRevision, version, leaseId }: KeyValueEntry): void {
+  replace(position: number, { value, createRevision, modRevision, version, leaseId, expiry }: KeyValueEntry): void {
     const { words, numbers, bytes } = this.memory.pieceOf(position);
     const unit = this.memory.unitOf(position);
     const word = unit * WORDS_PER_UNIT;
-    const flags = (words[word + FLAGS] as number) & ~(HAS_LEASE | IS_DELETED);
+    const flags = (words[word + FLAGS] as number) & ~(HAS_LEASE | HAS_EXPIRY | IS_DELETED);
     words[word + VALUE_LENGTH] = value.byteLength;
-    words[word + FLAGS] = leaseId === undefined ? flags : flags | HAS_LEASE;
+    words[word + FLAGS] = flags | (leaseId === undefined ? 0 : HAS_LEASE) | (expiry === undefined ? 0 : HAS_EXPIRY);
     numbers[unit + CREATE_REVISION] = createRevision;
     numbers[unit + MOD_REVISION] = modRevision;
     numbers[unit + VERSION] = version;
     if (leaseId !== undefined) numbers[unit + LEASE_ID] = leaseId;
+    if (expiry !== undefined) {
+      numbers[unit + TTL_MS] = expiry.ttlMs;
+      numbers[unit + DEADLINE_MS] = expiry.deadlineMs;
+    }
     const start = valueStartIn(words, unit);
     if (value.byteLength < FILLED_BYTES_MIN) bytes.set(value, start);
     else bytes.fill(value, start, start + value.byteLength);
@@ -148,13 +162,7 @@ export class EntryRecords<Memory extends RecordMemory> {
   }
 
   #entryWith(position: number, key: string, value: Uint8Array): KeyValueEntry {
-    const { numbers } = this.memory.pieceOf(position);
-    const unit = this.memory.unitOf(position);
-    const createRevision = numbers[unit + CREATE_REVISION] as number;
-    const modRevision = numbers[unit + MOD_REVISION] as number;
-    const version = numbers[unit + VERSION] as number;
-    if (!this.hasFlag(position, HAS_LEASE)) return { key, value, createRevision, modRevision, version };
-    return { key, value, createRevision, modRevision, version, leaseId: numbers[unit + LEASE_ID] as number };
+    return entryOfRecord(this.memory.pieceOf(position), this.memory.unitOf(position), key, value);
   }
 
   #hasKey(position: number, keyLength: number, key: KeyWords): boolean {
@@ -164,6 +172,25 @@ export class EntryRecords<Memory extends RecordMemory> {
     for (let at = 0; at < key.count; at += 1) if (words[word + KEY_WORDS + at] !== key.words[at]) return false;
     return true;
   }
+}
+
+/** Returns the entry of the record that begins at this unit. */
+export function entryOfRecord(
+  { words, numbers }: { readonly words: Uint32Array; readonly numbers: Float64Array },
+  unit: number,
+  key: string,
+  value: Uint8Array,
+): KeyValueEntry {
+  const flags = words[unit * WORDS_PER_UNIT + FLAGS] as number;
+  const createRevision = numbers[unit + CREATE_REVISION] as number;
+  const modRevision = numbers[unit + MOD_REVISION] as number;
+  const version = numbers[unit + VERSION] as number;
+  if ((flags & (HAS_LEASE | HAS_EXPIRY)) === 0) return { key, value, createRevision, modRevision, version };
+  const leaseId = numbers[unit + LEASE_ID] as number;
+  if ((flags & HAS_EXPIRY) === 0) return { key, value, createRevision, modRevision, version, leaseId };
+  const expiry = { ttlMs: numbers[unit + TTL_MS] as number, deadlineMs: numbers[unit + DEADLINE_MS] as number };
+  if ((flags & HAS_LEASE) === 0) return { key, value, createRevision, modRevision, version, expiry };
+  return { key, value, createRevision, modRevision, version, leaseId, expiry };
 }
 
 function isWideAt(words: Uint32Array, word: number): boolean {

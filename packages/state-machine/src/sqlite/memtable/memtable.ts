@@ -4,17 +4,18 @@
  *
  * Invariants
  * MM1  A key has a row here exactly when its entry differs from the one below, or was set or deleted since.
- * MM2  `added` has the keys that exist here and not below, and `deleted` those that exist below and not here. Counts
- *      and scans rely on it, so no key may be added or deleted below while this table is in front of it.
+ * MM2  The keys of this table are those below, without `hidden` and with `added`. Both sets know the deadlines of their
+ *      keys, so a key that is deleted or has a deadline, here or below, is hidden below and added again. Counts and
+ *      scans rely on it, so no key may change below while this table is in front of it.
  * MM3  The entry below a row is never read: it may be damaged, and is about to be replaced.
  */
-import { compareKeys, type KeyValueEntry, type LeaseId } from "@aspenjs/kv";
+import { compareKeys, type KeyDeadline, type KeyValueEntry, type LeaseId } from "@aspenjs/kv";
 import { assert } from "@aspenjs/runtime/internal";
 import type { EntryOrder, KeyBounds, KeyValueTable } from "@aspenjs/kv-rules";
-import { SortedKeys } from "@aspenjs/kv-rules/internal";
+import { deadlineOf, DeadlineQueue, NEVER, SortedKeys } from "@aspenjs/kv-rules/internal";
 import { DeletedRuns, type ScannedTables } from "./deleted-runs.ts";
 import type { EntryCache } from "./entry-cache.ts";
-import { EntryRecords, HAS_LEASE, IS_BELOW, IS_DELETED, LEASE_ID, recordBytes } from "./entry-records.ts";
+import { EntryRecords, HAS_LEASE, IS_BELOW, IS_DELETED, IS_HIDING, LEASE_ID, recordBytes } from "./entry-records.ts";
 import { hashOf } from "./key-hash.ts";
 import { RowMemory, type RowMemoryPool, type RowPiece } from "./row-memory.ts";
 
@@ -29,6 +30,8 @@ export interface TableOrder extends EntryOrder {
 export interface TableBelow extends Pick<KeyValueTable, "get" | "count" | "leaseKeys"> {
   peek(key: string): KeyValueEntry | undefined;
   entriesIn(bounds: KeyBounds, order: TableOrder, entriesMax: number): Iterable<KeyValueEntry>;
+  /** @param isReplaced tells which keys to leave out. It must keep doing so for them in later calls. */
+  firstDeadlines(countMax: number, byMs: number, isReplaced: (key: string) => boolean): readonly KeyDeadline[];
 }
 
 const EMPTY = new Uint8Array();
@@ -42,20 +45,24 @@ export class Memtable implements KeyValueTable, TableBelow {
   /** The memtable's rows. A row is identified by its position in this memory, and 0 stands for no row. */
   readonly #rows: EntryRecords<RowMemory>;
   rowCount = 0;
+  /** How many of the rows change or delete a key that the table below has. */
+  replacedCount = 0;
   readonly #added = new SortedKeys();
-  readonly #deleted = new SortedKeys();
+  readonly #hidden = new SortedKeys();
+  readonly #deadlines = new DeadlineQueue();
   readonly #deletedRuns = new DeletedRuns();
   /**
    * The keys of this memtable that are bound to each lease. A single key, the usual case, is stored without a `Set`.
    */
   readonly #keysByLease = new Map<LeaseId, string | Set<string>>();
   /**
-   * These three fields remember the last lookup: the key, its row, and whether the table below has it. That saves a
+   * These fields remember the last lookup: the key, its row, and whether and until when the table below has it. That saves a
    * second lookup, because commands read a key before they change it.
    */
   #readKey: string | undefined;
   #readRow = 0;
   #isReadBelow = false;
+  #belowDeadlineMs = Infinity;
 
   /** @param expectedCount about how many keys will change */
   constructor(below: TableBelow, cache?: EntryCache, expectedCount?: number, pool?: RowMemoryPool) {
@@ -64,9 +71,9 @@ export class Memtable implements KeyValueTable, TableBelow {
     this.#cache = cache;
   }
 
-  /** How many of the rows change or delete a key that the table below has. */
-  get replacedCount(): number {
-    return this.rowCount - this.#added.size;
+  /** No row has an earlier deadline, unless a later memtable has replaced it. */
+  get deadlineFloorMs(): number {
+    return this.#deadlines.floorMs;
   }
 
   /** About what the rows take in memory. */
@@ -95,20 +102,24 @@ export class Memtable implements KeyValueTable, TableBelow {
     const { key } = entry;
     if (this.#readKey !== key) this.peek(key);
     const row = this.#readRow;
-    if (row === 0) {
-      this.#addRow(entry, 1);
-      if (!this.#isReadBelow) this.#added.add(key);
-    } else {
-      if (this.#rows.hasFlag(row, IS_DELETED)) {
-        this.#deleted.delete(key);
-        this.#deletedRuns.noteRestored(key);
-      } else this.#unbind(key, row);
-      if (this.#rows.canHold(row, entry)) this.#rows.replace(row, entry);
-      else {
-        this.#removeRow(row);
-        this.#addRow(entry, GROWTH_FACTOR);
-      }
+    const deadlineMs = deadlineOf(entry);
+    const isHeld = row !== 0 && !this.#rows.hasFlag(row, IS_DELETED);
+    const wasHiding = row !== 0 && this.#rows.hasFlag(row, IS_HIDING);
+    const oldDeadlineMs = isHeld ? this.#rows.deadlineAt(row) : Infinity;
+    if (isHeld) this.#unbind(key, row);
+    if (row !== 0 && this.#rows.canHold(row, entry)) this.#rows.replace(row, entry);
+    else {
+      if (row !== 0) this.#removeRow(row);
+      this.#addRow(entry, row === 0 ? 1 : GROWTH_FACTOR, wasHiding);
     }
+    if (isHeld && (wasHiding || !this.#isReadBelow)) {
+      if (deadlineMs !== oldDeadlineMs) this.#added.setDeadline(key, deadlineMs);
+    } else if (wasHiding || !this.#isReadBelow) this.#added.add(key, deadlineMs);
+    else if (Math.min(deadlineMs, this.#belowDeadlineMs) < Infinity) {
+      this.#hide(key);
+      this.#added.add(key, deadlineMs);
+    }
+    if (deadlineMs < Infinity && deadlineMs !== oldDeadlineMs) this.#deadlines.add({ key, deadlineMs });
     this.#bind(key, entry.leaseId);
     this.#cache?.put(entry);
   }
@@ -123,15 +134,22 @@ export class Memtable implements KeyValueTable, TableBelow {
       this.#removeRow(row);
       return this.#added.delete(key);
     }
-    if (row === 0) this.#addRow(nameOf(key), 1);
+    if (row === 0) this.#addRow(nameOf(key), 1, false);
+    if (this.#rows.hasFlag(this.#readRow, IS_HIDING)) this.#added.delete(key);
+    else this.#hide(key);
     this.#rows.setFlag(this.#readRow, IS_DELETED);
-    this.#deleted.add(key);
+  }
+
+  #hide(key: string): void {
+    this.#rows.setFlag(this.#readRow, IS_HIDING);
+    this.#hidden.add(key, this.#belowDeadlineMs);
   }
 
   #noteBelow(key: string, entry: KeyValueEntry | undefined): KeyValueEntry | undefined {
     this.#readKey = key;
     this.#readRow = 0;
     this.#isReadBelow = entry !== undefined;
+    this.#belowDeadlineMs = deadlineOf(entry);
     return entry;
   }
 
@@ -140,50 +158,66 @@ export class Memtable implements KeyValueTable, TableBelow {
     this.#readKey = key;
     this.#readRow = row;
     this.#isReadBelow = this.#rows.hasFlag(row, IS_BELOW);
+    // An entry below that has a deadline is hidden already (MM2).
+    this.#belowDeadlineMs = Infinity;
     return !this.#rows.hasFlag(row, IS_DELETED);
   }
 
-  #addRow(entry: KeyValueEntry, roomFactor: number): void {
+  #addRow(entry: KeyValueEntry, roomFactor: number, isHiding: boolean): void {
     this.#readRow = this.#rows.memory.take(recordBytes(entry) * roomFactor, hashOf(entry.key));
-    this.#rows.add(this.#readRow, entry, this.#isReadBelow ? IS_BELOW : 0);
+    this.#rows.add(this.#readRow, entry, (this.#isReadBelow ? IS_BELOW : 0) | (isHiding ? IS_HIDING : 0));
+    this.replacedCount += Number(this.#isReadBelow);
     this.rowCount += 1;
   }
 
   #removeRow(row: number): void {
     this.#rows.remove(row);
     this.#readRow = 0;
+    this.replacedCount -= Number(this.#isReadBelow);
     this.rowCount -= 1;
   }
 
-  #isDeleted(key: string): boolean {
+  #isHidden(key: string): boolean {
     const row = this.#rows.find(key);
-    return row !== 0 && this.#rows.hasFlag(row, IS_DELETED);
+    return row !== 0 && this.#rows.hasFlag(row, IS_HIDING);
   }
 
   #has(key: string): boolean {
     return this.#rows.find(key) !== 0;
   }
 
-  count(bounds: KeyBounds): number {
-    return this.#below.count(bounds) + this.#added.count(bounds) - this.#deleted.count(bounds);
+  count(bounds: KeyBounds, expiredByMs?: number): number {
+    const changeCount = this.#added.count(bounds, expiredByMs) - this.#hidden.count(bounds, expiredByMs);
+    return this.#below.count(bounds, expiredByMs) + changeCount;
+  }
+
+  firstDeadlines(countMax: number, byMs: number, isReplaced?: (key: string) => boolean): readonly KeyDeadline[] {
+    const below = this.#below.firstDeadlines(countMax, byMs, (key) => this.#has(key) || isReplaced?.(key) === true);
+    const own = this.#deadlines.first(countMax, byMs, ({ key, deadlineMs }) => {
+      const row = this.#rows.find(key);
+      const isHeld = row !== 0 && !this.#rows.hasFlag(row, IS_DELETED);
+      return isHeld && this.#rows.deadlineAt(row) === deadlineMs && isReplaced?.(key) !== true;
+    });
+    return [...below, ...own].sort((left, right) => left.deadlineMs - right.deadlineMs).slice(0, countMax);
   }
 
   *entriesIn(bounds: KeyBounds, order: TableOrder, entriesMax: number): Generator<KeyValueEntry> {
     let left = entriesMax;
     if (left === 0) return;
-    const { reverse, keysOnly, namesOnly = false, isReplaced } = order;
-    const added = reverse ? this.#added.descending(bounds) : this.#added.ascending(bounds);
+    const { reverse, keysOnly, namesOnly = false, isReplaced, expiredByMs = NEVER } = order;
+    const added = reverse ? this.#added.descending(bounds, expiredByMs) : this.#added.ascending(bounds, expiredByMs);
     let next = added.next();
     const orderBelow = {
       reverse,
       keysOnly,
       namesOnly,
+      expiredByMs,
       isReplaced: (key: string) => namesOnly || this.#has(key) || isReplaced?.(key) === true,
     };
-    const deletedCount = this.#deleted.count(bounds);
+    const deletedCount = this.#hidden.count(bounds, expiredByMs);
     const belowMax = Math.min(Number.MAX_SAFE_INTEGER, entriesMax + deletedCount);
     const read = (part: KeyBounds) => this.#below.entriesIn(part, orderBelow, belowMax);
-    const remaining = deletedCount === 0 ? read(bounds) : this.#withoutDeleted(bounds, reverse, read);
+    const remaining = deletedCount === 0 ? read(bounds) : this.#withoutHidden(bounds, reverse, expiredByMs, read);
     for (const below of remaining) {
       while (next.done !== true && compareKeys(next.value, below.key) < 0 !== reverse) {
         yield this.#held(next.value, order);
@@ -201,12 +235,13 @@ export class Memtable implements KeyValueTable, TableBelow {
     }
   }
 
-  #withoutDeleted(bounds: KeyBounds, isReverse: boolean, read: ScannedTables["read"]): Iterable<KeyValueEntry> {
+  #withoutHidden(bounds: KeyBounds, isReverse: boolean, expiredByMs: number, read: ScannedTables["read"]): Iterable<KeyValueEntry> {
     return this.#deletedRuns.remaining(bounds, isReverse, {
+      expiredByMs,
       read,
-      isDeleted: (key) => this.#isDeleted(key),
-      deletedIn: (part) => (isReverse ? this.#deleted.descending(part) : this.#deleted.ascending(part)),
-      countBelow: (part) => this.#below.count(part),
+      isDeleted: (key) => this.#isHidden(key),
+      deletedIn: (part) => (isReverse ? this.#hidden.descending(part, expiredByMs) : this.#hidden.ascending(part, expiredByMs)),
+      countBelow: (part) => this.#below.count(part, expiredByMs),
     });
   }
 

@@ -6,7 +6,7 @@
  */
 import type { LogId, LogIndex } from "@aspenjs/ports";
 import type { Database } from "better-sqlite3";
-import { entryCells } from "../database/entry-writer.ts";
+import { entryChecksum } from "../database/checksums.ts";
 import { readNumber } from "../database/state-schema.ts";
 import { statementRunner, type Cell } from "../database/statements.ts";
 import { CorruptStateError } from "../sqlite-fault.ts";
@@ -76,7 +76,10 @@ export function importChanges(database: Database, { from, flushes }: ImportPlan)
       if (frame.kind !== "rows") continue;
       for (const { key, entry } of frame.rows) {
         if (entry === undefined) remove.run(key);
-        else save.run(...entryCells(entry));
+        else {
+          const { createRevision, modRevision, version, leaseId = null, value } = entry;
+          save.run(createRevision, modRevision, version, leaseId, entryChecksum(entry), value, key);
+        }
       }
     }
     if (next < flushes.length) throw new CorruptStateError("the files of changes have changed while they were read");

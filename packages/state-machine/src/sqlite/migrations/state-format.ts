@@ -1,8 +1,9 @@
-/** Converts a state of format 3, 4 or 5 to the current format. */
+/** Converts a state of format 3 to 6 to the current format. */
 import type { Database } from "better-sqlite3";
 import { CRC32_RANGE, NUMBERS_CHECKSUM } from "../database/checksums.ts";
-import { changeSchema, formatOf, STATE_FORMAT } from "../database/state-schema.ts";
-import { loadOutline, sealState } from "../database/state-tables.ts";
+import { changeSchema, formatOf, STATE_FORMAT, VERIFIED_FORMAT } from "../database/state-schema.ts";
+import { sealState } from "../database/state-tables.ts";
+import { moveExpiryIndex } from "./own-leases.ts";
 
 /**
  * A migration converts about this many bytes in each transaction. That bounds the WAL, so it needs little free space.
@@ -15,10 +16,8 @@ const ADD_NUMBERS = `UPDATE entries SET crc32 = crc32 % ${CRC32_RANGE} + ${CRC32
  * changes nothing, and the format changes last. A row that did not match its checksum still does not.
  */
 export function migrateFormat(database: Database): void {
-  // A file with damaged sessions, leases or history is refused before any row is changed.
-  loadOutline(database);
   const convert = database.prepare(`${ADD_NUMBERS} WHERE rowid BETWEEN ? AND ?`);
-  for (const [first, last] of planSteps(database)) {
+  for (const [first, last] of formatOf(database) < VERIFIED_FORMAT ? planSteps(database) : []) {
     convert.run(first, last);
     database.pragma("wal_checkpoint(PASSIVE)");
   }
@@ -28,15 +27,17 @@ export function migrateFormat(database: Database): void {
 /** Migrates a copy of the state in one step, if needed. The copy has no WAL, and is removed if this is interrupted. */
 export function migrateCopy(database: Database): void {
   if (formatOf(database) === STATE_FORMAT) return;
-  database.exec(ADD_NUMBERS);
+  if (formatOf(database) < VERIFIED_FORMAT) database.exec(ADD_NUMBERS);
   completeFormat(database);
+  moveExpiryIndex(database);
 }
 
 /** Adds the tables of the current format to a file whose entries have the checksums of that format. */
 function completeFormat(database: Database): void {
   database.transaction(() => {
+    const isSealed = formatOf(database) >= VERIFIED_FORMAT;
     changeSchema(database, STATE_FORMAT);
-    sealState(database);
+    if (!isSealed) sealState(database);
   })();
 }
 
