@@ -207,7 +207,8 @@ function sqlLines(state: SqlState, { columns, rows, nowMs, appearance }: ScreenC
 
 function helpLines(): readonly Line[] {
   return [
-    [toned("faint", "kv(key, value, value_text, version, create_revision, mod_revision, lease_id, large_value)")],
+    [toned("faint", "kv(key, value, value_text, version, create_revision, mod_revision, lease_id, large_value,")],
+    [toned("faint", "   deadline_ms, remaining_ms)")],
     [toned("faint", "leases(lease_id, ttl_ms, deadline_ms, key_count)")],
     [],
     [toned("faint", "SELECT key, length(value) AS size FROM kv ORDER BY size DESC LIMIT 20")],

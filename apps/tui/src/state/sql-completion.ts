@@ -3,7 +3,7 @@ import { insertText, type TextField } from "./text-field.ts";
 
 const WORDS = [
   ...["kv", "key", "value", "value_text", "version", "create_revision", "mod_revision", "lease_id", "large_value"],
-  ...["leases", "ttl_ms", "deadline_ms", "key_count"],
+  ...["leases", "ttl_ms", "deadline_ms", "remaining_ms", "key_count"],
   ...[
     "SELECT",
     "FROM",

@@ -13,8 +13,10 @@ export type SqlParameter = SqlCell | boolean;
 /**
  * One `SELECT` (`WITH` and `VALUES` included) or `EXPLAIN QUERY PLAN` over two views:
  *
- * - `kv(key, value, value_text, version, create_revision, mod_revision, lease_id, large_value)`
- * - `leases(lease_id, ttl_ms, deadline_ms, key_count)`, where `deadline_ms` is a log time
+ * - `kv(key, value, value_text, version, create_revision, mod_revision, lease_id, large_value, deadline_ms, remaining_ms)`
+ * - `leases(lease_id, ttl_ms, deadline_ms, key_count)`
+ *
+ * `deadline_ms` is a log time. In `kv`, it and `remaining_ms` are NULL unless the key has a time to live of its own.
  */
 export interface SqlQueryRequest {
   /** How current the queried state must be. Default: `linearizable`. */

@@ -39,6 +39,7 @@ export const checkScanQuery = anExactObject({
   reverse: optional(A_BOOLEAN),
   keysOnly: optional(A_BOOLEAN),
   after: optional(checkText),
+  logTimeMs: optional(checkAmount),
 });
 
 export const checkSnapshotMeta = anObject({
@@ -55,6 +56,7 @@ export const checkKeyValueEntry = anObject({
   modRevision: checkInteger,
   version: checkInteger,
   leaseId: optional(checkId),
+  expiry: optional(anObject({ ttlMs: checkId, deadlineMs: checkId })),
 });
 
 export const checkSessionReference = anObject({

@@ -18,6 +18,7 @@ const checkReading = anExactObject({
   parameters: anArray(matching("null, a boolean, a number, a bigint, text or bytes", (value) => value !== undefined)),
   keyPrefixes: anArray(checkText),
   appliedIndexMin: checkInteger,
+  nowMs: optional(aNumber({ max: Number.MAX_SAFE_INTEGER })),
   deadlineMs: aNumber({ max: TIMER_MS_MAX }),
   signal: optional(A_SIGNAL),
 });
@@ -28,11 +29,11 @@ const READS = {
   get: { key: matching("a string", (value) => typeof value === "string") },
   scan: { query: checkScanQuery },
   scanSystem: { bounds: checkBounds, limit: checkLimit },
+  firstDeadlines: { countMax: checkLimit, byMs: checkAmount },
   lease: { leaseId: checkInteger },
   savedLease: { leaseId: checkInteger },
   leases: { after: checkInteger, limit: checkLimit },
   leasesDueBy: { logTimeMs: checkAmount, limit: checkLimit },
-  keyLeasesDueBy: { logTimeMs: checkAmount, limit: checkLimit },
   leaseKeys: { leaseId: checkInteger, limit: checkLimit },
   changesFrom: { revision: checkInteger, bytesMax: checkAmount },
   markDamaged: { message: checkText },
@@ -43,7 +44,7 @@ const TASKS = ["flush", "sync", "reclaimSpace", "checksum", "takeSnapshot", "clo
 
 const FIELDS = [
   ...(["appliedState", "latestSnapshot", "revision", "firstRevision", "logTimeMs"] as const),
-  ...(["damage", "fault", "space", "hasExpiryIndex", "appliesBatches", "deadlines"] as const),
+  ...(["damage", "fault", "space", "appliesBatches"] as const),
 ];
 
 type Listed = keyof typeof READS | (typeof TASKS)[number] | (typeof FIELDS)[number];
@@ -114,13 +115,12 @@ function checkedApply(machine: KeyValueStateMachine): KeyValueStateMachine["appl
 
 function checkedSql(reader: SqlReader): SqlReader {
   return {
-    ...reader,
     async read(reading) {
       checkReading(reading, "reading");
-      const { sql, appliedIndexMin, deadlineMs, signal } = reading;
+      const { sql, appliedIndexMin, nowMs = 0, deadlineMs, signal } = reading;
       const [parameters, keyPrefixes] = [copyData(reading.parameters), [...reading.keyPrefixes]];
       assertSqlQuery(sql, parameters);
-      return reader.read({ sql, parameters, keyPrefixes, appliedIndexMin, deadlineMs, ...(signal && { signal }) });
+      return reader.read({ sql, parameters, keyPrefixes, appliedIndexMin, nowMs, deadlineMs, ...(signal && { signal }) });
     },
   };
 }

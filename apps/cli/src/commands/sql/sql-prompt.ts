@@ -24,7 +24,7 @@ const HELP = `End each statement with a semicolon; it may span several lines. Ct
 .quit            exit, as Ctrl-D does
 `;
 const TABLES = "kv  leases\n";
-const SCHEMA = `kv(key TEXT, value BLOB, value_text TEXT, version INTEGER, create_revision INTEGER, mod_revision INTEGER, lease_id INTEGER, large_value TEXT)
+const SCHEMA = `kv(key TEXT, value BLOB, value_text TEXT, version INTEGER, create_revision INTEGER, mod_revision INTEGER, lease_id INTEGER, large_value TEXT, deadline_ms INTEGER, remaining_ms INTEGER)
 leases(lease_id INTEGER, ttl_ms INTEGER, deadline_ms INTEGER, key_count INTEGER)
 `;
 

@@ -14,7 +14,7 @@ import { StatementSplitter } from "./statement-splitter.ts";
 
 const HELP = `
 Views:
-  kv(key, value, value_text, version, create_revision, mod_revision, lease_id, large_value)
+  kv(key, value, value_text, version, create_revision, mod_revision, lease_id, large_value, deadline_ms, remaining_ms)
   leases(lease_id, ttl_ms, deadline_ms, key_count)
 
 Parameters that look like numbers are numbers. A query that returns more than ${formatCount(apiLimits.sqlRowsMax)} rows or ${formatBytes(apiLimits.resultBytesMax)} fails.

@@ -1,11 +1,12 @@
 import type { SqlReading, SqlReadResult } from "@aspenjs/kv";
+import { expiredByMsOf } from "@aspenjs/kv-rules/internal";
 import type { Database } from "better-sqlite3";
 import type { MemoryContents } from "../../memory/memory-state-disk.ts";
 import { openEmpty } from "../database/open-database.ts";
 import { createSchema } from "../database/state-schema.ts";
 import { SqlStatementGate, statementProblem } from "./sql-statement-gate.ts";
 import { boundValue, tableOf } from "./sql-task.ts";
-import { createViews } from "./sql-views.ts";
+import { createViews, maySearchLeaseIds } from "./sql-views.ts";
 
 /**
  * Answers queries about a state in memory, with the same views and the same checks of statements as a node on disk. The
@@ -17,18 +18,25 @@ export class MemoryQueries {
   #copy: { readonly database: Database; readonly appliedIndex: number } | undefined;
 
   /** @throws AspenError as `SqlReader.read` */
-  read(contents: MemoryContents, { sql, parameters, keyPrefixes }: SqlReading): SqlReadResult {
-    const { lastApplied, revision } = contents.state;
+  read(contents: MemoryContents, { sql, parameters, keyPrefixes, nowMs = 0 }: SqlReading): SqlReadResult {
+    const { lastApplied, revision, logTimeMs } = contents.state;
     if (this.#copy?.appliedIndex !== lastApplied.index) {
       this.close();
       this.#copy = { database: copyOf(contents), appliedIndex: lastApplied.index };
     }
     const { database, appliedIndex } = this.#copy;
     database.exec("DROP VIEW IF EXISTS temp.kv; DROP VIEW IF EXISTS temp.leases");
-    createViews(database, keyPrefixes, "by key");
+    createViews(database, {
+      keyPrefixes,
+      order: "by key",
+      expiredByMs: expiredByMsOf(contents.table, logTimeMs),
+      expiredFilter: "by row",
+      nowMs: Math.max(logTimeMs, nowMs),
+      searchesLeaseIds: maySearchLeaseIds(sql),
+    });
     try {
       const bound = parameters.map(boundValue);
-      return { ...tableOf(this.#gate.admit(sql, bound, database), bound), appliedIndex, revision };
+      return { ...tableOf(this.#gate.admit(sql, bound, database), bound), appliedIndex, revision, logTimeMs };
     } catch (error) {
       throw statementProblem(error);
     }
@@ -46,13 +54,18 @@ function copyOf({ table, state }: MemoryContents): Database {
   database.pragma("temp_store = MEMORY");
   database.transaction(() => {
     createSchema(database);
-    const insertEntry = database.prepare("INSERT INTO entries VALUES (?, ?, ?, ?, ?, 0, ?)");
-    for (const { key, createRevision, modRevision, version, leaseId, value } of table.heldEntries()) {
-      insertEntry.run(key, createRevision, modRevision, version, leaseId ?? null, boundValue(value));
+    const insertEntry = database.prepare(
+      "INSERT INTO entries (key, create_revision, mod_revision, version, lease_id, deadline_ms, crc32, value) " +
+        "VALUES (?, ?, ?, ?, ?, ?, 0, ?)",
+    );
+    for (const { key, createRevision, modRevision, version, leaseId, expiry, value } of table.heldEntries()) {
+      insertEntry.run(key, createRevision, modRevision, version, leaseId ?? null, expiry?.deadlineMs ?? null, boundValue(value));
     }
-    const insertLease = database.prepare("INSERT INTO leases VALUES (?, ?, ?, 0, 0)");
+    const insertLease = database.prepare("INSERT INTO leases VALUES (?, ?, ?, ?, 0)");
     const { leases, extendedAtMs } = state.leases.saved();
-    for (const { leaseId, ttlMs, deadlineMs } of leases) insertLease.run(leaseId, ttlMs, deadlineMs);
+    for (const { leaseId, ttlMs, deadlineMs, isOwnedByKey } of leases) {
+insertLease.run(leaseId, ttlMs, deadlineMs, Number(isOwnedByKey));
+}
     database.prepare("INSERT INTO applied VALUES (1, 0, 0, 0, 0, ?, 0)").run(extendedAtMs);
   })();
   return database;

@@ -4,9 +4,9 @@
  * SQLite cannot compute the checksum of a row, and a call to JavaScript for each row makes a scan ten times slower. So a
  * query verifies a bounded number of entries, with the code that other reads use.
  */
-import type { Revision, SqlCell, SqlReading } from "@aspenjs/kv";
+import type { SqlCell, SqlReading, SqlReadResult } from "@aspenjs/kv";
 import type { KeyBounds } from "@aspenjs/kv-rules";
-import type { LogIndex } from "@aspenjs/ports";
+import { expiredByMsOf, NEVER } from "@aspenjs/kv-rules/internal";
 import type { ColumnDefinition, Database } from "better-sqlite3";
 import {
   APPLIED_COLUMNS,
@@ -20,7 +20,7 @@ import { ABOVE_ALL_KEYS, damagedIndex, isWithin } from "../database/key-blocks.t
 import { checkSchema } from "../database/state-schema.ts";
 import { CorruptStateError } from "../sqlite-fault.ts";
 import { intersection, namedRanges, type NamedRanges } from "./key-ranges.ts";
-import { visibleRanges } from "./sql-views.ts";
+import { visibleRanges, type ExpiredFilter } from "./sql-views.ts";
 
 const INPUT_ROWS_MAX = 1_000;
 /**
@@ -34,18 +34,22 @@ const VALUE_BYTES_MAX = 8 * 1_048_576;
  * and `WITHOUT_TABLE` those that read no table.
  */
 const BY_KEY =
-  /^SEARCH main\.entries USING (?:(?:COVERING )?INDEX sqlite_autoindex_entries_1 |INTEGER PRIMARY KEY \(rowid=\?\))/;
+  /^SEARCH (?:main\.entries|bound) USING (?:(?:COVERING )?INDEX sqlite_autoindex_entries_1 |INTEGER PRIMARY KEY \(rowid=\?\))/;
 const WITHOUT_TABLE = /^(?!SCAN |SEARCH )|^(?:SCAN|SEARCH) (?:kv|CONSTANT ROW)$/;
 const OF_LEASES = /^(?:SCAN|SEARCH) lease\b/;
 
 const POSITION = `SELECT ${APPLIED_COLUMNS} FROM main.applied`;
 const LEASES = `SELECT ${LEASE_COLUMNS} FROM main.leases LIMIT ${INPUT_ROWS_MAX}`;
 const KEY_COUNT = "SELECT count(*) FROM (SELECT 1 FROM main.entries WHERE key >= ? AND key < ? LIMIT ?)";
+const EXPIRED_COUNT = "SELECT count(*) FROM (SELECT 1 FROM main.entries WHERE deadline_ms <= ? LIMIT ?)";
 
 type Query = Pick<SqlReading, "sql" | "parameters" | "keyPrefixes">;
 
 /** Verifies the rows that one SQL query reads. The constructor and the methods throw CorruptStateError for damage. */
 export class QueryVerifier {
+  readonly position: Pick<SqlReadResult, "appliedIndex" | "revision" | "logTimeMs">;
+  /** The query skips the keys that have expired by this log time. */
+  readonly expiredByMs: number;
   readonly #database: Database;
   readonly #table: EntryTable;
   readonly #hasPrefixes: boolean;
@@ -59,15 +63,27 @@ export class QueryVerifier {
     this.#hasPrefixes = query.keyPrefixes.length > 0;
     this.#visible = visibleRanges(query.keyPrefixes);
     this.#named = namedRanges(query.sql, query.parameters);
-  }
-
-  position(): { readonly appliedIndex: LogIndex; readonly revision: Revision } {
-    const row = this.#database.prepare<[], AppliedRow>(POSITION).raw().get();
+    const row = database.prepare<[], AppliedRow>(POSITION).raw().get();
     if (row === undefined || !matchesChecksum(row)) {
       throw new CorruptStateError("the applied position does not match its checksum");
     }
-    const [, appliedIndex, revision] = row;
-    return { appliedIndex, revision };
+    const [, appliedIndex, revision, logTimeMs] = row;
+    this.position = { appliedIndex, revision, logTimeMs };
+    this.expiredByMs = expiredByMsOf(this.#table, logTimeMs);
+  }
+
+  /**
+   * Chooses how the query leaves out expired keys. A query whose range can be verified depends only on the rows of that
+   * range. Any other query may trust the index of deadlines, and does so where that saves reading rows.
+   */
+  expiredFilter(isOfKeysAlone: boolean): ExpiredFilter {
+    if (this.expiredByMs === NEVER) return "none";
+    const ranges = intersection(this.#named?.ranges ?? this.#visible, this.#visible);
+    if ([ranges, this.#visible].some((some) => this.#hasAtMost(some, INPUT_ROWS_MAX))) return "by row";
+    const expired = this.#database.prepare<number[], number>(EXPIRED_COUNT).pluck();
+    const expiredCount = expired.get(this.expiredByMs, isOfKeysAlone ? -1 : 1) ?? 0;
+    if (expiredCount === 0) return "none";
+    return isOfKeysAlone && !this.#hasAtMost(ranges, expiredCount) ? "by index" : "by row";
   }
 
   /** Call it before the query runs. Returns whether it has verified everything that this plan can read. */
@@ -98,20 +114,27 @@ export class QueryVerifier {
       // Keys that the ticket may not see are not looked up, because the time of the lookup could reveal that they
       // exist.
       const entry = this.#visible.some((bounds) => isWithin(key, bounds)) ? this.#table.get(key) : undefined;
-      if (entry === undefined && isPlain) throw damagedIndex();
+      const isLive = entry !== undefined && (entry.expiry?.deadlineMs ?? Infinity) > this.expiredByMs;
+      if (!isLive && isPlain) throw damagedIndex();
       byteLength += entry?.value.byteLength ?? 0;
     }
   }
 
-  /** Verifies all entries in the ranges. Returns `false` if there are too many, or their values are too large. */
-  #verifyRanges(ranges: readonly KeyBounds[]): boolean {
+  /** Whether the ranges have at most this many rows, including those of expired keys. */
+  #hasAtMost(ranges: readonly KeyBounds[], rowsMax: number): boolean {
     const keyCount = this.#database.prepare<unknown[], number>(KEY_COUNT).pluck();
-    let rowsLeft = INPUT_ROWS_MAX;
+    let rowsLeft = rowsMax;
     for (const { lower, upper } of ranges) {
       // An empty range counts as one row, because it takes a search too.
       rowsLeft -= Math.max(1, keyCount.get(lower, upper ?? ABOVE_ALL_KEYS, rowsLeft + 1) ?? 0);
       if (rowsLeft < 0) return false;
     }
+    return true;
+  }
+
+  /** Verifies all entries in the ranges. Returns `false` if there are too many, or their values are too large. */
+  #verifyRanges(ranges: readonly KeyBounds[]): boolean {
+    if (!this.#hasAtMost(ranges, INPUT_ROWS_MAX)) return false;
     let byteLength = 0;
     for (const bounds of ranges) {
       for (const entry of this.#table.entriesIn(bounds, { reverse: false, keysOnly: false }, INPUT_ROWS_MAX + 1)) {

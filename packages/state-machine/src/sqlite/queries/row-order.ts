@@ -18,6 +18,8 @@ const COLUMNS_BESIDE_KEY = new Set([
   "mod_revision",
   "lease_id",
   "large_value",
+  "deadline_ms",
+  "remaining_ms",
 ]);
 /**
  * The aggregates whose result does not depend on the order of rows. `FILTER (…)` is listed because it looks like a

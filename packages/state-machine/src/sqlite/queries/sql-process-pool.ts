@@ -104,10 +104,10 @@ export class SqlProcessPool {
     assert(process !== undefined, "a query starts when a process is idle");
     this.#running.set(process, job);
     job.onInterrupted = () => process.kill();
-    const { sql, parameters, keyPrefixes, appliedIndexMin, isFileVerified } = job.reading;
+    const { sql, parameters, keyPrefixes, appliedIndexMin, nowMs, isFileVerified } = job.reading;
     const databasePath = this.#databasePath;
     const deadlineMs = job.remainingMs;
-    process.post({ databasePath, sql, parameters, keyPrefixes, appliedIndexMin, deadlineMs, isFileVerified });
+    process.post({ databasePath, sql, parameters, keyPrefixes, appliedIndexMin, nowMs, deadlineMs, isFileVerified });
   }
 
   #startProcess(): void {

@@ -5,8 +5,8 @@ import { AspenError } from "@aspenjs/runtime";
 import { openReader } from "../database/open-database.ts";
 import { QueryVerifier } from "./query-verifier.ts";
 import { planOf, statementProblem, type ReadStatement, type SqlStatementGate } from "./sql-statement-gate.ts";
-import { unorderedQuery } from "./row-order.ts";
-import { createViews, type RowOrder } from "./sql-views.ts";
+import { unorderedQuery, type UnorderedQuery } from "./row-order.ts";
+import { createViews, maySearchLeaseIds, type RowOrder } from "./sql-views.ts";
 
 /** A query as it is sent to the process that runs it. */
 export interface SqlTask {
@@ -15,6 +15,7 @@ export interface SqlTask {
   readonly parameters: readonly SqlParameter[];
   readonly keyPrefixes: readonly string[];
   readonly appliedIndexMin: number;
+  readonly nowMs?: number | undefined;
   readonly deadlineMs: number;
   /** Whether the node has verified the whole file since its start. */
   readonly isFileVerified: boolean;
@@ -38,27 +39,37 @@ export type SqlProcessMessage = { readonly kind: "started" } | SqlTaskOutcome;
  */
 export function performSqlTask(task: SqlTask, gate: SqlStatementGate): SqlTaskOutcome {
   try {
-    const { sql, order } = plannedQuery(task);
-    const database = openReader(task.databasePath, (opened) => createViews(opened, task.keyPrefixes, order));
+    const { sql, order, isOfKeysAlone } = plannedQuery(task);
+    const database = openReader(task.databasePath);
     try {
       // One read transaction covers everything, so that the rows and the reported log position belong to the same
       // commit.
       database.exec("BEGIN");
       const verifier = new QueryVerifier(database, task);
-      const { appliedIndex, revision } = verifier.position();
+      const { position, expiredByMs } = verifier;
+      const { appliedIndex } = position;
       if (appliedIndex < task.appliedIndexMin) {
         throw new AspenError(
           "unavailable",
           `the state has applied index ${appliedIndex}, not yet ${task.appliedIndexMin}`,
         );
       }
+      createViews(database, {
+        keyPrefixes: task.keyPrefixes,
+        order,
+        expiredByMs,
+        expiredFilter: verifier.expiredFilter(isOfKeysAlone),
+        nowMs: Math.max(position.logTimeMs, task.nowMs ?? 0),
+        searchesLeaseIds: maySearchLeaseIds(sql),
+      });
+      database.pragma("query_only = ON");
       const parameters = task.parameters.map(boundValue);
       const statement = gate.admit(sql, parameters, database);
       const isVerified = verifier.verifyInput(planOf(sql, parameters, database));
       if (!isVerified && !task.isFileVerified) return { kind: "unverified" };
       const table = tableOf(statement, parameters);
       if (!isVerified) verifier.verifyResult(statement.columns(), table.rows);
-      return { kind: "read", result: { ...table, appliedIndex, revision } };
+      return { kind: "read", result: { ...table, ...position } };
     } finally {
       database.close();
     }
@@ -68,11 +79,12 @@ export function performSqlTask(task: SqlTask, gate: SqlStatementGate): SqlTaskOu
   }
 }
 
-function plannedQuery({ sql, keyPrefixes }: SqlTask): { readonly sql: string; readonly order: RowOrder } {
+function plannedQuery({ sql, keyPrefixes }: SqlTask): UnorderedQuery & { readonly order: RowOrder } {
   const query = unorderedQuery(sql);
+  if (query === undefined) return { sql, order: "by key", isOfKeysAlone: false };
   // Key order stays for a query of only keys under one prefix, because the index of keys answers it without the table.
-  const isByKey = query === undefined || (query.isOfKeysAlone && keyPrefixes.length === 1);
-  return isByKey ? { sql, order: "by key" } : { sql: query.sql, order: "any" };
+  const isByKey = query.isOfKeysAlone && keyPrefixes.length === 1;
+  return isByKey ? { ...query, sql, order: "by key" } : { ...query, order: "any" };
 }
 
 export function tableOf(

@@ -14,10 +14,9 @@ import { Buffer } from "node:buffer";
 import { decodeValueBlob } from "@aspenjs/kv";
 import { VALUE_BLOB_START } from "@aspenjs/kv/internal";
 import type { KeyBounds } from "@aspenjs/kv-rules";
-import { userKeyBounds } from "@aspenjs/kv-rules/internal";
+import { NEVER, userKeyBounds } from "@aspenjs/kv-rules/internal";
 import { AspenError } from "@aspenjs/runtime";
 import type { Database } from "better-sqlite3";
-import { EXPIRY_SQL } from "../database/expiry-sql.ts";
 
 export const VIEWED_TABLES: readonly string[] = ["entries", "leases", "applied"];
 
@@ -30,6 +29,8 @@ const KV_COLUMNS = [
   "mod_revision",
   "lease_id",
   "large_value",
+  "deadline_ms",
+  "remaining_ms",
 ];
 const LEASE_COLUMNS = ["lease_id", "ttl_ms", "deadline_ms", "key_count"];
 
@@ -41,16 +42,40 @@ export const DECOY_VIEWS: string = [emptyView("kv", KV_COLUMNS), emptyView("leas
 
 export type RowOrder = "by key" | "any";
 
+/**
+ * How the view `kv` leaves out expired keys: not at all, if there are none; by the deadline in each row; or by a list from
+ * the index of deadlines, with which a query of only keys reads no row.
+ */
+export type ExpiredFilter = "none" | "by row" | "by index";
+
+export interface ViewOptions {
+  readonly keyPrefixes: readonly string[];
+  readonly order: RowOrder;
+  /** The applied log time, or `NEVER` at a write level at which reads skip no key. */
+  readonly expiredByMs: number;
+  readonly expiredFilter: ExpiredFilter;
+  /** The log time from which `remaining_ms` counts. */
+  readonly nowMs: number;
+  /** Whether the query may look up keys by their lease. It changes only the plan. */
+  readonly searchesLeaseIds: boolean;
+}
+
+/** Whether a condition or a join of the query may name `lease_id`. */
+export function maySearchLeaseIds(sql: string): boolean {
+  const conditions = sql.search(/\b(?:where|join|having)\b/i);
+  return conditions >= 0 && (/lease_id/i.test(sql.slice(conditions)) || /natural/i.test(sql));
+}
+
 /** Whether a value begins like a reference to a blob. Only such values are passed to JavaScript, which is slow. */
 const MAY_BE_LARGE = `substr(value, 1, ${VALUE_BLOB_START.byteLength}) = X'${Buffer.from(VALUE_BLOB_START).toString("hex")}'`;
 const VALUE = `iif(${MAY_BE_LARGE}, small_value(key, value), value)`;
 
-export function createViews(database: Database, keyPrefixes: readonly string[], order: RowOrder): void {
+export function createViews(database: Database, options: ViewOptions): void {
   database.function("small_value", { deterministic: true }, smallValue);
   database.function("is_large", { deterministic: true }, (value: Uint8Array) =>
     Number(decodeValueBlob(value) !== undefined),
   );
-  database.exec(viewsFor(keyPrefixes, order));
+  database.exec(viewsFor(options));
 }
 
 function smallValue(key: string, value: Uint8Array): Uint8Array {
@@ -61,27 +86,47 @@ function smallValue(key: string, value: Uint8Array): Uint8Array {
   throw new AspenError("value_too_large", message, { details: { key, size: blob.byteLength } });
 }
 
-function viewsFor(keyPrefixes: readonly string[], order: RowOrder): string {
+function viewsFor(options: ViewOptions): string {
+  const { keyPrefixes, expiredByMs } = options;
   const fence = keyPrefixes.length === 0 ? "" : " LIMIT -1";
-  const ofVisibleKeys =
-    keyPrefixes.length === 0
-      ? ""
-      : ` WHERE ${keyCount(keyPrefixes)} > 0 AND ${keyCount(keyPrefixes)} = ${keyCount([])}`;
+  const [visibleCount, wholeCount] = [keyCount(keyPrefixes, expiredByMs), keyCount([], expiredByMs)];
+  const ofVisibleKeys = keyPrefixes.length === 0 ? "" : ` AND ${visibleCount} > 0 AND ${visibleCount} = ${wholeCount}`;
+  // The CAST keeps SQLite from the index of deadlines, which would return the rows in another order than by key.
   return `
 CREATE TEMP VIEW kv (${KV_COLUMNS.join(", ")}) AS
   SELECT key, ${VALUE}, CAST(${VALUE} AS TEXT), version, create_revision, mod_revision, lease_id,
-    iif(${MAY_BE_LARGE} AND is_large(value), CAST(value AS TEXT), NULL)
-  FROM (SELECT key, value, version, create_revision, mod_revision, lease_id
-    FROM main.entries WHERE ${order === "any" ? isVisibleInAnyOrder(keyPrefixes) : isVisibleByKey(keyPrefixes)}${fence}) AS kv;
+    iif(${MAY_BE_LARGE} AND is_large(value), CAST(value AS TEXT), NULL),
+    CAST(deadline_ms AS INTEGER), CAST(max(1, deadline_ms - ${Math.ceil(options.nowMs)}) AS INTEGER)
+  FROM (${liveEntries(options)}${fence}) AS kv;
 CREATE TEMP VIEW leases (${LEASE_COLUMNS.join(", ")}) AS
   SELECT lease.lease_id, lease.ttl_ms, max(lease.deadline_ms, applied.leases_extended_at_ms + lease.ttl_ms),
-    ${keyCount(keyPrefixes)}
-  FROM main.leases AS lease CROSS JOIN main.applied AS applied${ofVisibleKeys}
-  UNION ALL
-  SELECT entry.lease_id, ${EXPIRY_SQL.ttlMs}, ${EXPIRY_SQL.deadlineMs}, 1
-  FROM main.entries AS entry CROSS JOIN main.entries AS expiry ON ${EXPIRY_SQL.hasRecord}
-  WHERE entry.lease_id IS NOT NULL AND (${isVisible(keyPrefixes.length === 0 ? "+entry.key" : "entry.key", keyPrefixes)})${fence};
+    ${visibleCount}
+  FROM main.leases AS lease CROSS JOIN main.applied AS applied WHERE NOT lease.is_owned_by_key${ofVisibleKeys}${fence};
 `;
+}
+
+/** Returns SQL that selects the entries which the ticket may see and which have not expired. */
+function liveEntries({ keyPrefixes, order, expiredByMs, expiredFilter, searchesLeaseIds }: ViewOptions): string {
+  const visible = order === "any" ? isVisibleInAnyOrder(keyPrefixes) : isVisibleByKey(keyPrefixes);
+  const isExpired = `deadline_ms <= ${expiredByMs}`;
+  const isLive = {
+    none: "",
+    "by row": ` AND (${isExpired}) IS NOT TRUE`,
+    "by index": ` AND +entries.rowid NOT IN (SELECT rowid FROM main.entries AS expired WHERE ${isExpired})`,
+  }[expiredFilter];
+  // With OR, SQLite may evaluate a condition of the query first. The value of an expired key must not make it fail.
+  const value = expiredFilter === "none" ? "value" : `iif(${isExpired}, NULL, value)`;
+  const select = (leaseId: string): string =>
+    `SELECT key, ${value} AS value, version, create_revision, mod_revision, ${leaseId} AS lease_id, deadline_ms`;
+  const where = `WHERE (${visible})${isLive}`;
+  if (expiredByMs === NEVER) return `${select("lease_id")} FROM main.entries ${where}`;
+  // A row with a deadline may still have the id of the lease that its time to live had at a lower write level.
+  if (!searchesLeaseIds) {
+    return `${select("CAST(iif(deadline_ms IS NULL, lease_id, NULL) AS INTEGER)")} FROM main.entries ${where}`;
+  }
+  // The join hides that id too. It takes longer for each row, but SQLite can search it through the index of leases.
+  const bound = "SELECT rowid AS bound_row, lease_id AS bound_id FROM main.entries AS bound WHERE deadline_ms IS NULL";
+  return `${select("bound_id")} FROM main.entries LEFT JOIN (${bound}) ON bound_row = entries.rowid ${where}`;
 }
 
 /**
@@ -101,15 +146,16 @@ function isVisibleByKey(keyPrefixes: readonly string[]): string {
 function isVisibleInAnyOrder(keyPrefixes: readonly string[]): string {
   const condition = isVisible("key", keyPrefixes);
   if (keyPrefixes.length === 0) return `likely(${condition})`;
-  return `rowid IN (SELECT rowid FROM main.entries WHERE ${condition})`;
+  return `entries.rowid IN (SELECT rowid FROM main.entries WHERE ${condition})`;
 }
 
 /**
  * Returns SQL that counts the keys of a lease which have one of these prefixes. The view shows a lease to a ticket with
  * prefixes only if the lease has keys and all of them are visible.
  */
-function keyCount(keyPrefixes: readonly string[]): string {
-  const condition = `entry.lease_id = lease.lease_id AND (${isVisible("entry.key", keyPrefixes)})`;
+function keyCount(keyPrefixes: readonly string[], expiredByMs: number): string {
+  const isBound = expiredByMs === NEVER ? "" : " AND entry.deadline_ms IS NULL";
+  const condition = `entry.lease_id = lease.lease_id${isBound} AND (${isVisible("entry.key", keyPrefixes)})`;
   return `(SELECT count(*) FROM main.entries AS entry WHERE ${condition})`;
 }
 

@@ -37,14 +37,14 @@ const REFERENCE = { sessionId: 2, sequence: 1, acknowledgedThrough: 0 };
 /** The number of entries of `script` that every subject has applied. */
 const APPLIED = 5;
 
-/** A membership, a session, a lease and two keys, and then a long value and a membership that are not applied yet. */
+/** A membership, a session, a lease, a key of that lease and one with a time to live, and then a long value and a membership that are not applied yet. */
 function script(): LogEntry[] {
   const log = new LogScript();
   log.membership([1]);
   log.command({ kind: "openSession" });
   log.write({ kind: "leaseGrant", leaseId: 7, ttlMs: 60_000 });
   log.command({ kind: "set", key: "a", value: Buffer.from("oak"), leaseId: 7 }, REFERENCE);
-  log.set("b", "elm");
+  log.write({ kind: "set", key: "b", value: Buffer.from("elm"), ttlMs: 60_000 });
   log.set("b", "ash".repeat(30_000));
   log.membership([1, 2]);
   return structuredClone(log.entries);
@@ -104,8 +104,8 @@ const MACHINE_CALLS = Object.fromEntries([
     refused: () => [[script()], [script().slice(APPLIED + 1)], [[NEXT, NEXT]], [[{ ...NEXT, term: 0 }]]],
   }),
   method("machine", "get", () => ["a"], { accepts: { "0": ["surrogate"] } }),
-  method("machine", "scan", () => [{ ...ALL_KEYS, range: { kind: "range", start: "a", end: "z" }, after: "a" }], {
-    accepts: { "0.after": OMITTED, "0.reverse": OMITTED, "0.keysOnly": OMITTED },
+  method("machine", "scan", () => [{ ...ALL_KEYS, range: { kind: "range", start: "a", end: "z" }, after: "a", logTimeMs: 2_000 }], {
+    accepts: { "0.logTimeMs": [...OMITTED, ...AMOUNT], "0.after": OMITTED, "0.reverse": OMITTED, "0.keysOnly": OMITTED },
     refused: () => [[{ ...ALL_KEYS, limit: 10_001 }], [{ ...ALL_KEYS, range: { kind: "prefix", prefix: 1 } }]],
   }),
   ...[0, 10, Infinity].flatMap((limit) => [
@@ -115,7 +115,9 @@ const MACHINE_CALLS = Object.fromEntries([
     method("machine", `leases of ${limit}`, () => [0, limit], LIMIT),
     method("machine", `leaseKeys of ${limit}`, () => [7, limit], LIMIT),
     method("machine", `leasesDueBy of ${limit}`, () => [limit + 0.5, limit], DUE),
-    method("machine", `keyLeasesDueBy of ${limit}`, () => [limit + 0.5, limit], DUE),
+    method("machine", `firstDeadlines of ${limit}`, () => [limit, 100_000.5], {
+      accepts: { "0": ["infinity"], "1": AMOUNT },
+    }),
   ]),
   method("machine", "lease", () => [7]),
   method("machine", "savedLease", () => [7]),
@@ -173,13 +175,14 @@ const queried = subject({
       args: () => [
         {
           ...{ sql: "SELECT value FROM kv WHERE value <> ?", parameters: [Buffer.from("a")], keyPrefixes: ["a"] },
-          ...{ appliedIndexMin: APPLIED, deadlineMs: 25_000, signal: new AbortController().signal },
+          ...{ appliedIndexMin: APPLIED, nowMs: 2_000, deadlineMs: 25_000, signal: new AbortController().signal },
         },
       ],
       run: ({ machine }, reading) => must(machine.sql).read(reading),
       accepts: {
         "0.parameters.*": ["null", "boolean", "number", "bigint", "string"],
         "0.keyPrefixes.*": ["empty"],
+        "0.nowMs": [...OMITTED, "fraction"],
         "0.deadlineMs": ["fraction"],
         "0.signal": OMITTED,
       },
@@ -309,6 +312,7 @@ const entry = (): KeyValueEntry => ({
   createRevision: 3,
   modRevision: 3,
   version: 1,
+  expiry: { ttlMs: 1_000, deadlineMs: 2_000 },
 });
 
 function decodedNext(): unknown {
@@ -427,7 +431,6 @@ const INTERNAL = [
   "ChangeHistory.noteStored",
   "ChangeHistory.bytesFrom",
   "MemoryStateDisk.found",
-  "sql.rangesOf",
 ];
 
 export default {
