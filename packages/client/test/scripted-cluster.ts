@@ -76,6 +76,8 @@ export class ScriptedCluster {
   readonly nodes = new Map<NodeId, ScriptedNode>();
   /** The revisions that lagging nodes name in their responses to reads. */
   readonly frozenRevisions = new Map<NodeId, number>();
+  /** The log times that nodes name in their responses to reads and writes. Without one, a node responds in version 1. */
+  readonly logTimesMs = new Map<NodeId, number>();
   leader: NodeId | undefined = 1;
   clusterId: string | undefined = CLUSTER_ID;
   /** The members that nodes name. Default: all nodes. */
@@ -309,7 +311,10 @@ export class ScriptedCluster {
       case "closeSession":
         return encodeClientAnswer("closeSession", this.log.closeSession(request.session));
       case "write":
-        return encodeClientAnswer("write", this.log.write(request.command, request.session));
+        return encodeClientAnswer("write", {
+          ...this.log.write(request.command, request.session),
+          ...this.#timeAt(nodeId),
+        });
       case "removeNode":
         return encodeClientAnswer("removeNode", this.state);
       case "init":
@@ -333,7 +338,17 @@ export class ScriptedCluster {
 
   #labelAt({ record }: ScriptedNode) {
     const revision = this.frozenRevisions.get(record.nodeId) ?? this.log.revision;
-    return { consistency: "linearizable", appliedIndex: this.log.index, revision } as const;
+    return {
+      consistency: "linearizable",
+      appliedIndex: this.log.index,
+      revision,
+      ...this.#timeAt(record.nodeId),
+    } as const;
+  }
+
+  #timeAt(nodeId: NodeId) {
+    const logTimeMs = this.logTimesMs.get(nodeId);
+    return logTimeMs === undefined ? {} : { logTimeMs };
   }
 
   #delay(delayMs: number): Promise<void> {

@@ -70,6 +70,30 @@ describe.each(READS)("%s", (_name, read) => {
     expect(await settle(read(client, STALE))).toMatchObject({ revision: 1 });
   });
 
+  test.each([
+    ...READS.map(([name, earlier]) => [name, (client) => earlier(client, {})]),
+    ["write", (client) => client.put("a", "new")],
+    ["batch of writes", (client) => Promise.all([client.put("a", "new"), client.put("b", "new")])],
+  ])("CO13: does not go back behind the log time of an earlier %s", async (_earlier, earlier) => {
+    const { cluster, client, settle } = await start();
+    cluster.logTimesMs.set(1, 500).set(2, 500);
+    await settle(earlier(client));
+    cluster.logTimesMs.set(2, 499);
+    expect(await settle(read(client, STALE))).toMatchObject({ logTimeMs: 500 });
+  });
+
+  test("CO13: fails without a quorum while every node is behind in log time, and works again after a rollback", async () => {
+    const { cluster, client, settle } = await start();
+    cluster.logTimesMs.set(2, 500);
+    await settle(read(client, STALE));
+    for (const nodeId of [1, 2, 3]) cluster.logTimesMs.set(nodeId, 400);
+    loseQuorum(cluster);
+    await expect(settle(read(client, STALE))).rejects.toThrow("100 ms behind the log time");
+    cluster.leader = 1;
+    cluster.faultOf = () => undefined;
+    expect(await settle(read(client, STALE))).toMatchObject({ logTimeMs: 400 });
+  });
+
   test("CO7: sees a write that was not awaited, and that waits for an election", async () => {
     const { cluster, client, settle } = await start();
     cluster.leader = undefined;
@@ -159,6 +183,23 @@ test("CE3: a node that waits for a leader still gets stale reads, until those ti
   await cluster.clock.advance(100);
   cluster.faultOf = (_request, nodeId) => ({ isUnanswered: nodeId === 2 });
   expect([await askedFor(), await askedFor()]).toEqual([[2, 1], [1]]);
+});
+
+test("CO13: a stale read does not go back behind the log time of a cache, and the cache learns the client's log time", async () => {
+  const { cluster, settle } = await start();
+  const minimumsMs: number[] = [];
+  const read = (_keys, _consistency, { logTimeMs }) => {
+    minimumsMs.push(logTimeMs);
+    return { revision: 1, logTimeMs: 500, lagMs: 3, entries: [] };
+  };
+  const cache = { read, pause() {}, noteRequest() {} };
+  const client = await cluster.connect({ transport: await cluster.transport("cached"), cache });
+  const reads = Object.fromEntries(READS);
+  cluster.logTimesMs.set(1, 499).set(2, 600).set(3, 600);
+  expect(await reads.get(client, STALE)).toMatchObject({ logTimeMs: 500, lagMs: 3 });
+  expect(await settle(reads.scan(client, STALE))).toMatchObject({ logTimeMs: 600 });
+  await reads.get(client, STALE);
+  expect(minimumsMs).toEqual([0, 600]);
 });
 
 test("the released option wrapReads still answers gets", async () => {

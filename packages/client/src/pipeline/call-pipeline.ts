@@ -262,14 +262,14 @@ export class CallPipeline implements Pipeline {
     this.assertOpen(options);
     deadlineOf(options, limits.deadlineMsDefault);
     const { minimumRevision } = this.#driver;
-    const found = cache.read(keys, consistency, minimumRevision.revision, detailsOf(options).borrowsValues === true);
+    const found = cache.read(keys, consistency, minimumRevision, detailsOf(options).borrowsValues === true);
     if (found === undefined) return undefined;
-    const { appliedIndex, revision, entries } = found;
-    minimumRevision.raise(revision);
+    const { appliedIndex, revision, logTimeMs, lagMs, entries } = found;
+    minimumRevision.raise(revision, logTimeMs);
     const response =
       kind === "get"
-        ? { consistency, appliedIndex, revision, entry: entries[0] }
-        : { consistency, appliedIndex, revision, entries };
+        ? { consistency, appliedIndex, revision, logTimeMs, lagMs, entry: entries[0] }
+        : { consistency, appliedIndex, revision, logTimeMs, lagMs, entries };
     const pause = cache.pause();
     // The hit becomes a tracked call if its signal may still abort it, or if `close` must wait for the download of a
     // large value.

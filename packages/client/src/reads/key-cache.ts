@@ -6,12 +6,12 @@ import type { GetMultiResult, ReadConsistency, Revision } from "@aspenjs/kv";
 export interface KeyCache {
   /**
    * Returns the entries as the node would, or `undefined` if the node must be asked.
-   * @param minimumRevision the highest revision that the client has seen
+   * @param minimum the highest revision and log time that the client has seen
    */
   read(
     keys: readonly string[],
     consistency: ReadConsistency,
-    minimumRevision: Revision,
+    minimum: { readonly revision: Revision; readonly logTimeMs: number },
     borrowsValues: boolean,
   ): Omit<GetMultiResult, "consistency"> | undefined;
   /**

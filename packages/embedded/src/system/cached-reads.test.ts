@@ -11,9 +11,9 @@ function createReads() {
   const read = vi.spyOn(CacheReader.prototype, "read").mockReturnValue({ appliedIndex: 1, revision: 1, entries: [] });
   const wait = vi.spyOn(CacheReader.prototype, "waitUntilReadable").mockReturnValue(true);
   onTestFinished(() => [read, wait].forEach((spy) => spy.mockRestore()));
-  cache.add({ kind: "header", memory: new SharedArrayBuffer(64), pieceBytes: 1_024, secret: [0, 0] });
+  cache.add({ kind: "header", memory: new SharedArrayBuffer(72), pieceBytes: 1_024, secret: [0, 0] });
   const get = () => {
-    const found = cache.read(["a"], "linearizable", 0, false);
+    const found = cache.read(["a"], "linearizable", { revision: 0, logTimeMs: 0 }, false);
     if (found !== undefined) return Promise.resolve(cache.pause()).then(() => found);
     requests.push(Promise.withResolvers());
     cache.noteRequest(requests.at(-1).promise);

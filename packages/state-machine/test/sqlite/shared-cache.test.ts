@@ -64,7 +64,13 @@ test("MSC2: a reader sees all of a batch with its revision, and nothing while it
   await applied(machine, [log.set("a", "2"), log.set("b", "2"), log.blank()]);
   expect(seen).toEqual([undefined, undefined]);
   const entries = [machine.get("a"), machine.get("b"), undefined];
-  expect(reader.read(["a", "b", "c"], Infinity)).toStrictEqual({ revision: 4, appliedIndex: 5, entries });
+  expect(reader.read(["a", "b", "c"], Infinity)).toStrictEqual({
+    revision: 4,
+    appliedIndex: 5,
+    logTimeMs: machine.logTimeMs,
+    lagMs: 0,
+    entries,
+  });
 });
 
 type Damaged = Awaited<ReturnType<typeof openWithDamagedRow>>;
@@ -78,13 +84,15 @@ test.each<[string, (opened: Damaged) => unknown]>([
 ])("MSC3: nothing is read after %s", async (_, event) => {
   const opened = await openWithDamagedRow();
   await event(opened);
-  expect([opened.reader.isReadable(), opened.reader.isReadable(0)]).toEqual([false, false]);
+  expect([opened.reader.isReadable(), opened.reader.isReadable({ revision: 0, logTimeMs: 0 })]).toEqual([false, false]);
 });
 
 test("MSC3: a node with other members serves only reads that accept its revision", async () => {
   const { shared, reader } = await openWithDamagedRow();
   shared.setAlone(false);
-  const revisions = [1, 2, 3, "latest"].map((oldest) => reader.read(["good"], Infinity, false, oldest)?.revision);
+  const revisions = [...[1, 2, 3].map((revision) => ({ revision, logTimeMs: 0 })), "latest"].map(
+    (oldest) => reader.read(["good"], Infinity, false, oldest)?.revision,
+  );
   expect(revisions).toEqual([2, 2, undefined, undefined]);
 });
 
@@ -104,7 +112,13 @@ test("MSC3: nothing is read while a snapshot replaces the state, and afterwards 
   await installFrom(source, machine);
   expect([wasReadable, textsOf("good")]).toEqual([[false], undefined]);
   machine.get("good");
-  expect(reader.read(["good"], Infinity)).toEqual({ revision: 3, appliedIndex: 3, entries: [source.get("good")] });
+  expect(reader.read(["good"], Infinity)).toEqual({
+    revision: 3,
+    appliedIndex: 3,
+    logTimeMs: source.logTimeMs,
+    lagMs: 0,
+    entries: [source.get("good")],
+  });
 });
 
 test("MSC3: reads go on when a snapshot has repaired the damage", async () => {

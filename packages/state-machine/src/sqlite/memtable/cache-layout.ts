@@ -19,7 +19,7 @@ export type CachePart =
   /** A hash table for the cache's index. The cache has at most one table of each size. */
   | { readonly kind: "table"; readonly memory: SharedArrayBuffer };
 
-export const HEADER_BYTES = 64;
+export const HEADER_BYTES = 72;
 
 /**
  * Positions in the header, counted in 32-bit words. `SEQUENCE` is the counter of the sequence lock, which is odd while
@@ -33,10 +33,11 @@ export const IS_ALONE = 10;
 /** Positions in the header, counted in numbers of eight bytes. */
 export const REVISION = 2;
 export const APPLIED_INDEX = 3;
-/** No key's own time to live ends before this log time. */
-export const KEY_FLOOR_MS = 6;
+export const LOG_TIME_MS = 6;
 /** The log time of a node that is alone, minus `performance.now()`, which is the same in all threads of a process. */
 export const CLOCK_OFFSET_MS = 7;
+/** The keys with a deadline up to this log time are gone. It is `NEVER` below write level 7. */
+export const EXPIRED_BY_MS = 8;
 /**
  * The position in the header of a 64-bit counter, which the reading thread increments for each read that it answers.
  */

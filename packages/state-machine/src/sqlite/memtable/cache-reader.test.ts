@@ -1,5 +1,5 @@
 import type { KeyValueEntry } from "@aspenjs/kv";
-import { expiryEntries } from "@aspenjs/kv-rules/internal";
+import { NEVER } from "@aspenjs/kv-rules/internal";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { SEQUENCE, type CachePart } from "./cache-layout.ts";
@@ -8,6 +8,8 @@ import { EntryCache } from "./entry-cache.ts";
 import { SharedCache } from "./shared-cache.ts";
 
 const BYTES_MAX = 1_048_576;
+const POSITION = { revision: 5, lastApplied: { term: 1, index: 9 }, logTimeMs: 800, expiredByMs: 800 };
+const LABEL = { revision: 5, appliedIndex: 9, logTimeMs: 800, lagMs: 0 };
 
 function entryOf(key: string, valueBytes = 0, modRevision = 1): KeyValueEntry {
   return { key, value: new Uint8Array(valueBytes).fill(modRevision), createRevision: 1, modRevision, version: 1 };
@@ -24,7 +26,7 @@ function createPair(bytesMax: number, pieceBytes: number) {
   const cache = new EntryCache(bytesMax, pieceBytes);
   cache.beginWhole();
   cache.moveTo(shared);
-  shared.setPosition({ revision: 5, lastApplied: { term: 1, index: 9 }, keyFloorMs: Infinity });
+  shared.setPosition(POSITION);
   shared.setAlone(true);
   return { cache, shared, reader, parts, read: (...keys: string[]) => reader.read(keys, BYTES_MAX)?.entries };
 }
@@ -52,7 +54,7 @@ test.each([
     const found = reader.read([key], BYTES_MAX, revision % 2 === 0);
     if (found === undefined) continue;
     hitCount += 1;
-    expect(found).toStrictEqual({ revision: 5, appliedIndex: 9, entries: [present.get(key)] });
+    expect(found).toStrictEqual({ ...LABEL, entries: [present.get(key)] });
     found.entries[0]?.value.fill(255);
   }
   expect(hitCount).toBeGreaterThan(isWhole ? 4_999 : 500);
@@ -180,20 +182,35 @@ test.each([
   expect(checks.count).toBeLessThan(5);
 });
 
-test("MSC8: a read of the latest state misses an overdue key, and still finds the others", () => {
-  const { cache, shared, reader } = createPair(2 ** 30, 8_192);
-  const deadlines = [1_000, 2_000].map((deadlineMs, at) => ({ leaseId: at + 1, ttlMs: 500, deadlineMs }));
-  for (const entry of expiryEntries(deadlines)) cache.put(entry);
-  cache.put({ ...entryOf("early"), leaseId: 1 });
-  cache.put({ ...entryOf("late"), leaseId: 2 });
-  cache.put({ ...entryOf("unlisted"), leaseId: 99 });
-  cache.put(entryOf("plain"));
-  shared.setPosition({ revision: 5, lastApplied: { term: 1, index: 9 }, keyFloorMs: 1_000 });
-  shared.setClockOffset(900);
-  const hitsAt = (nowMs: number, oldest: number | "latest" = "latest") =>
-    ["early", "late", "unlisted", "plain"].filter((key) => reader.read([key], BYTES_MAX, false, oldest, nowMs));
-  expect(hitsAt(99)).toEqual(["early", "late", "unlisted", "plain"]);
-  expect(hitsAt(100)).toEqual(["late", "plain"]);
-  expect(hitsAt(1_100)).toEqual(["plain"]);
-  expect(hitsAt(1_100, 5)).toEqual(["early", "late", "unlisted", "plain"]);
+function createExpiringPair() {
+  const pair = createPair(2 ** 30, 8_192);
+  const expiring = (key: string, deadlineMs: number) => ({ ...entryOf(key), expiry: { ttlMs: 500, deadlineMs } });
+  pair.cache.put(expiring("gone", 800));
+  pair.cache.put(expiring("early", 1_000));
+  pair.cache.put({ ...expiring("late", 2_000), leaseId: 2 });
+  pair.cache.put({ ...entryOf("leased"), leaseId: 99 });
+  pair.shared.setClockOffset(900);
+  return { ...pair, expiring };
+}
+
+test("MSC8: only the applied log time ends a key, and a read of the latest state misses a key that is due by the clock", () => {
+  const { reader } = createExpiringPair();
+  const outcomesAt = (nowMs: number, oldest: Parameters<CacheReader["read"]>[3] = "latest") =>
+    ["gone", "early", "late", "leased"].map((key) => {
+      const found = reader.read([key], BYTES_MAX, false, oldest, nowMs);
+      return found === undefined ? "miss" : (found.entries[0]?.key ?? "absent");
+    });
+  expect(outcomesAt(99)).toEqual(["absent", "early", "late", "leased"]);
+  expect(outcomesAt(100)).toEqual(["absent", "miss", "late", "leased"]);
+  expect(outcomesAt(1_100)).toEqual(["absent", "miss", "miss", "leased"]);
+  expect(outcomesAt(1_100, { revision: 5, logTimeMs: 800 })).toEqual(["absent", "early", "late", "leased"]);
+  expect(outcomesAt(1_100, { revision: 5, logTimeMs: 801 })).toEqual(["miss", "miss", "miss", "miss"]);
+});
+
+test("MSC8: a hit has a key's expiry and the lag of the clock, and below write level 7 only the key's lease", () => {
+  const { reader, shared, read, expiring } = createExpiringPair();
+  const entries = [expiring("late", 2_000)];
+  expect(reader.read(["late"], BYTES_MAX, false, "latest", 50)).toStrictEqual({ ...LABEL, lagMs: 150, entries });
+  shared.setPosition({ ...POSITION, logTimeMs: 3_000, expiredByMs: NEVER });
+  expect(read("late")).toStrictEqual([{ ...entryOf("late"), leaseId: 2 }]);
 });

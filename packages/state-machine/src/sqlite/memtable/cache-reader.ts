@@ -8,18 +8,20 @@
  * MSC6  A record that is about to be evicted counts as missing. The node then reads it, which keeps it in the cache
  *       (MY2).
  * MSC7  The reader waits for each change at most once, for a bounded number of steps.
- * MSC8  A read of the latest state misses if a key may be overdue. The node then ends the key before it answers.
+ * MSC8  The reader skips a key only if the applied log time has reached its deadline. A read of the latest state misses if
+ *       only the clock has reached it. The node then advances log time before it answers.
  */
 import { SlabAllocator } from "@aspenjs/codec/internal";
-import type { KeyValueEntry, LeaseId, ReadLabel, Revision } from "@aspenjs/kv";
-import { blockKey, blockOf, findRecord } from "@aspenjs/kv-rules/internal";
+import type { KeyValueEntry, ReadLabel, Revision } from "@aspenjs/kv";
+import { entryAt, NEVER } from "@aspenjs/kv-rules/internal";
 import {
   APPLIED_INDEX,
   CLOCK_OFFSET_MS,
+  EXPIRED_BY_MS,
   IS_ALONE,
   IS_GROWING,
   IS_WHOLE,
-  KEY_FLOOR_MS,
+  LOG_TIME_MS,
   READ_COUNT,
   REVISION,
   SEQUENCE,
@@ -28,13 +30,16 @@ import {
 } from "./cache-layout.ts";
 import {
   CREATE_REVISION,
+  DEADLINE_MS,
   FLAGS,
+  HAS_EXPIRY,
   HAS_LEASE,
   IS_WIDE,
   KEY_LENGTH,
   KEY_WORDS,
   LEASE_ID,
   MOD_REVISION,
+  TTL_MS,
   VALUE_LENGTH,
   valueStart,
   VERSION,
@@ -44,15 +49,15 @@ import { wordsOf, type HashSecret, type KeyWords } from "./key-hash.ts";
 import { IS_AGING, Piece, UNIT_BYTES, WORDS_PER_UNIT } from "./record-memory.ts";
 
 /** The entries of some keys, all at one revision. */
-export interface CachedEntries extends Pick<ReadLabel, "appliedIndex" | "revision"> {
+export interface CachedEntries extends Required<Omit<ReadLabel, "consistency">> {
   readonly entries: readonly (KeyValueEntry | undefined)[];
 }
 
 /** The result of a lookup in the cache. `unknown` means that the cache cannot tell, so the node must be asked. */
 type Found = KeyValueEntry | "absent" | "unknown";
 
-/** The oldest state that a read accepts: a revision, or the latest state of the cluster. */
-type Oldest = Revision | "latest";
+/** The oldest state that a read accepts: a revision and a log time, or the latest state of the cluster. */
+type Oldest = { readonly revision: Revision; readonly logTimeMs: number } | "latest";
 
 const UTF8_BYTES_MAX = 3;
 const SLAB_BYTES = 16_384;
@@ -123,20 +128,20 @@ export class CacheReader {
     bytesMax: number,
     isPooled = false,
     oldest: Oldest = "latest",
-    nowMs = Infinity,
+    nowMs = -Infinity,
   ): CachedEntries | undefined {
     const sequence = Atomics.load(this.#words, SEQUENCE);
     if ((sequence & 1) === 1 || !this.#hasReached(oldest)) return undefined;
     this.#bytesLeft = bytesMax;
     this.#isPooled = isPooled;
+    const logTimeMs = this.#numbers[LOG_TIME_MS] as number;
+    const clockMs = this.#words[IS_ALONE] === 1 ? nowMs + (this.#numbers[CLOCK_OFFSET_MS] as number) : logTimeMs;
     const entries: (KeyValueEntry | undefined)[] = [];
     for (const key of keys) {
       const found = this.#find(key);
       if (found === "unknown") return undefined;
-      const entry = found === "absent" ? undefined : found;
-      if (entry?.leaseId !== undefined && oldest === "latest" && this.#mayBeOverdue(entry.leaseId, nowMs)) {
-        return undefined;
-      }
+      const entry = found === "absent" ? undefined : entryAt(found, this.#numbers[EXPIRED_BY_MS] as number);
+      if (entry?.expiry !== undefined && oldest === "latest" && entry.expiry.deadlineMs <= clockMs) return undefined;
       entries.push(entry);
     }
     const appliedIndex = this.#numbers[APPLIED_INDEX] as number;
@@ -146,20 +151,15 @@ export class CacheReader {
     // after this one, JavaScript's memory model orders all of them before the writer's changes.
     if (Atomics.add(this.#words, SEQUENCE, 0) !== sequence) return undefined;
     Atomics.add(this.#counts, READ_COUNT, 1n);
-    return { appliedIndex, revision, entries };
+    return { appliedIndex, revision, logTimeMs, lagMs: Math.max(0, Math.floor(clockMs - logTimeMs)), entries };
   }
 
   #hasReached(oldest: Oldest): boolean {
-    return oldest === "latest" ? this.#words[IS_ALONE] === 1 : (this.#numbers[REVISION] as number) >= oldest;
-  }
-
-  /** Looks a lease up in the expiry index, unless no key at all is due. The index is in the cache as other keys are. */
-  #mayBeOverdue(leaseId: LeaseId, nowMs: number): boolean {
-    const logTimeMs = nowMs + (this.#numbers[CLOCK_OFFSET_MS] as number);
-    const floorMs = this.#numbers[KEY_FLOOR_MS] as number;
-    if (floorMs > logTimeMs || floorMs === Infinity) return false;
-    const block = this.#find(blockKey(blockOf(leaseId)));
-    return typeof block === "string" || !((findRecord(block.value, leaseId)?.deadlineMs ?? 0) > logTimeMs);
+    if (oldest === "latest") return this.#words[IS_ALONE] === 1;
+    return (
+      (this.#numbers[REVISION] as number) >= oldest.revision &&
+      (this.#numbers[LOG_TIME_MS] as number) >= oldest.logTimeMs
+    );
   }
 
   #find(key: string): Found {
@@ -206,6 +206,11 @@ export class CacheReader {
     const modRevision = numbers[unit + MOD_REVISION] as number;
     const version = numbers[unit + VERSION] as number;
     const flags = words[head + FLAGS] as number;
+    // Below write level 7, the node responds with the lease of a time to live, and without its expiry.
+    if ((flags & HAS_EXPIRY) !== 0 && this.#numbers[EXPIRED_BY_MS] !== NEVER) {
+      const expiry = { ttlMs: numbers[unit + TTL_MS] as number, deadlineMs: numbers[unit + DEADLINE_MS] as number };
+      return { key, value, createRevision, modRevision, version, expiry };
+    }
     if ((flags & HAS_LEASE) === 0) return { key, value, createRevision, modRevision, version };
     return { key, value, createRevision, modRevision, version, leaseId: numbers[unit + LEASE_ID] as number };
   }
