@@ -55,12 +55,12 @@ test("a table needs every kind, a codec both directions, and a rule the result o
   expectTypeOf<Omit<Variant<Move>, "read">>().not.toExtend<Variant<Move>>();
   expectTypeOf<Omit<Variant<Move>, "row">>().not.toExtend<Variant<Move>>();
   const defineDelete = (rule: CommandRule<DeleteCommand>) => rule;
-  const { run, isRefusedLate } = defineDelete({
-    isRefusedLate: () => false,
+  const { run, isUndoable } = defineDelete({
+    isUndoable: () => false,
     run: () => ({ kind: "delete", revision: 1, deletedCount: 0 }),
   });
   // @ts-expect-error no word on undoing
   defineDelete({ run });
   // @ts-expect-error the result of another command
-  defineDelete({ isRefusedLate, run: () => ({ kind: "set", revision: 1 }) });
+  defineDelete({ isUndoable, run: () => ({ kind: "set", revision: 1 }) });
 });

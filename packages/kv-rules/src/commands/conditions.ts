@@ -50,10 +50,7 @@ export function allHold(
  * Returns the number of keys in a range or their newest revision, or `undefined` if that would read too many keys. A
  * count has no such limit, because a table counts without reading the keys.
  */
-function measureRange(
-  { range, target }: RangeCompare,
-  changes: KeyChanges,
-): number | undefined {
+function measureRange({ range, target }: RangeCompare, changes: KeyChanges): number | undefined {
   const bounds = userKeyBounds(range);
   if (bounds === undefined) return 0;
   if (target === "count") return changes.keys.count(bounds);

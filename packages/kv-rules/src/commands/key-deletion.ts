@@ -29,10 +29,7 @@ export function deleteKeys(
   return { kind: "delete", deletedCount, previous: previous.sort((left, right) => compareKeys(left.key, right.key)) };
 }
 
-export function deleteRange(
-  { range, returnPrevious }: DeleteRangeCommand,
-  changes: KeyChanges,
-): DeleteOutcome {
+export function deleteRange({ range, returnPrevious }: DeleteRangeCommand, changes: KeyChanges): DeleteOutcome {
   const bounds = userKeyBounds(range);
   if (bounds === undefined) return deleteKeys([], returnPrevious, changes);
   const room = limits.changedKeysMax - changes.rangedKeyCount;

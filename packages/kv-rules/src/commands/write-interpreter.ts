@@ -58,8 +58,9 @@ const COMMANDS: { readonly [Kind in keyof Commands]: CommandRule<Commands[Kind]>
       return command.returnPrevious !== true || previous === undefined ? result : { ...result, previous };
     },
   },
+  // Its previous values may not fit in memory together, so `applyWrite` deletes its expired keys first.
   setMulti: {
-    isUndoable: () => true,
+    isUndoable: () => false,
     run: ({ pairs }, changes) => {
       for (const { key, value } of pairs) {
         const outcome = changes.set(key, value);
@@ -130,7 +131,12 @@ const STEPS: { readonly [Kind in keyof Steps]: Rule<Steps[Kind], OperationResult
     // `??` is used instead of default values, because the in-memory store passes on the caller's fields, which may be
     // `null`.
     const order = { reverse: reverse ?? false, keysOnly: keysOnly ?? false };
-    const page = scanTable(changes.keys, { range, limit: limit ?? limits.scanLimitDefault, ...order, after: undefined });
+    const page = scanTable(changes.keys, {
+      range,
+      limit: limit ?? limits.scanLimitDefault,
+      ...order,
+      after: undefined,
+    });
     return page.entries.every((entry) => changes.addToResult(entry)) ? { kind: "scan", ...page } : RESULT_TOO_LARGE;
   },
   append: appendKey,
@@ -165,7 +171,8 @@ function runBranch(
 }
 
 /** Applies a valid command to the table and the leases, and records its changes in the history. */
-export function applyWrite(command: WriteCommand, context: ChangeContext): WriteOutcome {
+export function applyWrite(command: WriteCommand, given: ChangeContext): WriteOutcome {
+  const context = command.kind === "setMulti" ? afterExpiryOf(command.pairs, given) : given;
   const plain = command.kind === "set" ? applyPlainSet(command, context) : undefined;
   if (plain !== undefined) return { kind: "written", result: plain };
   const rule = entryOf(COMMANDS, command.kind) as CommandRule<WriteCommand>;
@@ -182,9 +189,16 @@ export function applyWrite(command: WriteCommand, context: ChangeContext): Write
   // Watches must first hear that the overwritten keys have expired (AX2). Only running a command shows which keys it sets,
   // so it runs again after their deletion.
   changes.undo();
-  let expired: ReturnType<typeof expireKeys> = { revision: context.revision, rest: changes.overwritten.map(({ key }) => key) };
-  while (expired.rest.length > 0) expired = expireKeys(expired.rest, { ...context, revision: expired.revision });
-  return applyWrite(command, { ...context, revision: expired.revision });
+  return applyWrite(command, afterExpiryOf(changes.overwritten, context));
+}
+
+/** Deletes those of the keys that have expired, and returns the context at the revision after that. */
+function afterExpiryOf(pairs: readonly { readonly key: string }[], context: ChangeContext): ChangeContext {
+  let { revision } = context;
+  for (let rest: readonly string[] = pairs.map(({ key }) => key); rest.length > 0;) {
+    ({ revision, rest } = expireKeys(rest, { ...context, revision }));
+  }
+  return { ...context, revision };
 }
 
 function withRevision(outcome: DeleteOutcome, { revision }: KeyChanges): DeleteResult | Refused {

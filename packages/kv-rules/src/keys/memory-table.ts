@@ -59,7 +59,9 @@ export class MemoryTable implements KeyValueTable {
   *entriesIn(bounds: KeyBounds, order: EntryOrder, entriesMax: number): Generator<KeyValueEntry> {
     const { reverse, keysOnly, expiredByMs } = order;
     let count = 0;
-    for (const key of reverse ? this.#keys.descending(bounds, expiredByMs) : this.#keys.ascending(bounds, expiredByMs)) {
+    for (const key of reverse
+      ? this.#keys.descending(bounds, expiredByMs)
+      : this.#keys.ascending(bounds, expiredByMs)) {
       if (count === entriesMax) return;
       count += 1;
       const entry = this.#entries.get(key);

@@ -56,7 +56,13 @@ export class SortedKeys {
     if (held.push(key) <= BLOCK_KEYS_MAX) return;
     const keys = this.#sorted(block).splice(BLOCK_KEYS_MAX / 2);
     this.#at(block).sortedCount -= keys.length;
-    const next: Block = { start: keys[0] ?? "", keys, sortedCount: keys.length, deadlines: new Map(), floorMs: Infinity };
+    const next: Block = {
+      start: keys[0] ?? "",
+      keys,
+      sortedCount: keys.length,
+      deadlines: new Map(),
+      floorMs: Infinity,
+    };
     this.#blocks.splice(block + 1, 0, next);
     for (const moved of deadlines.size === 0 ? [] : keys) {
       noteDeadline(next, moved, deadlines.get(moved) ?? Infinity);

@@ -49,6 +49,7 @@ import {
   publicClass,
   setEnvironment,
   tellEnvironment,
+  withSpreadExpiry,
 } from "@aspenjs/store-kit/internal";
 import type { ChangeContext } from "../commands/key-changes.ts";
 import { writeLevelEntry } from "../commands/raise-write-level.ts";
@@ -104,7 +105,8 @@ class MemoryKeyValueStore implements KeyValueStore {
     this.#expiry = new ExpiryTimer(clock, () => this.#catchUp());
   }
 
-  async write<Command extends WriteCommand>(command: Command, options?: CallOptions): Promise<WriteResultOf<Command>> {
+  async write<Command extends WriteCommand>(given: Command, options?: CallOptions): Promise<WriteResultOf<Command>> {
+    const command = withSpreadExpiry(given);
     tellEnvironment(environmentOf(this), command, options);
     throwIfAborted(options?.signal);
     assertWriteCommand(command);
@@ -198,7 +200,9 @@ class MemoryKeyValueStore implements KeyValueStore {
     this.#nowMs = nowMs;
     if (nowMs < this.#expiry.dueAtMs) return;
     const leases = this.#leases.dueBy(nowMs, Infinity).flatMap((leaseId) => this.#leases.status(leaseId) ?? []);
-    const keys = this.#table.firstDeadlines(Infinity, nowMs).toSorted((left, right) => compareKeys(left.key, right.key));
+    const keys = this.#table
+      .firstDeadlines(Infinity, nowMs)
+      .toSorted((left, right) => compareKeys(left.key, right.key));
     for (const due of [...leases, ...keys].sort((left, right) => left.deadlineMs - right.deadlineMs)) {
       if ("key" in due) expireKeys([due.key], this.#nextEntry());
       else applyLeaseAction({ kind: "expireLeases", leaseIds: [due.leaseId] }, this.#nextEntry());

@@ -120,7 +120,15 @@ function checkedSql(reader: SqlReader): SqlReader {
       const { sql, appliedIndexMin, nowMs = 0, deadlineMs, signal } = reading;
       const [parameters, keyPrefixes] = [copyData(reading.parameters), [...reading.keyPrefixes]];
       assertSqlQuery(sql, parameters);
-      return reader.read({ sql, parameters, keyPrefixes, appliedIndexMin, nowMs, deadlineMs, ...(signal && { signal }) });
+      return reader.read({
+        sql,
+        parameters,
+        keyPrefixes,
+        appliedIndexMin,
+        nowMs,
+        deadlineMs,
+        ...(signal && { signal }),
+      });
     },
   };
 }

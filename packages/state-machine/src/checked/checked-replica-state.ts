@@ -20,7 +20,16 @@ import {
 import { ChangeHistory, SessionTable } from "./checked-tables.ts";
 
 const checkCounts = anArray(anArray(checkInteger));
-const checkTable = withMethods("a KeyValueTable", "get", "put", "delete", "count", "entriesIn", "firstDeadlines", "leaseKeys");
+const checkTable = withMethods(
+  "a KeyValueTable",
+  "get",
+  "put",
+  "delete",
+  "count",
+  "entriesIn",
+  "firstDeadlines",
+  "leaseKeys",
+);
 /**
  * An action is not checked beyond its `kind`: it comes from `decodeEntries`, and a replica that refused a command which
  * others apply would differ from them.

@@ -5,7 +5,15 @@
  */
 import { DecodeError, decodeRow, type RowReader } from "@aspenjs/codec";
 import { CellWriter, headLength } from "@aspenjs/codec/internal";
-import { compareKeys, limits, type KeyChange, type KeyDeadline, type KeyValueEntry, type RecordedRevision, type Revision } from "@aspenjs/kv";
+import {
+  compareKeys,
+  limits,
+  type KeyChange,
+  type KeyDeadline,
+  type KeyValueEntry,
+  type RecordedRevision,
+  type Revision,
+} from "@aspenjs/kv";
 import { changedKey } from "@aspenjs/kv/internal";
 import { entryLength, readKeyValueEntry, writeEntry } from "@aspenjs/protocol/internal";
 import { assert, utf8ByteLength } from "@aspenjs/runtime/internal";
@@ -28,7 +36,10 @@ export interface SavedChanges {
 
 /** The size of the row that `encodeChanges` makes. */
 export function changesByteLength(changes: readonly KeyChange[], touches: readonly KeyDeadline[] = NO_TOUCHES): number {
-  assert(changes.length + touches.length <= stateMachineLimits.changesMax, "one command changes at most changesMax keys");
+  assert(
+    changes.length + touches.length <= stateMachineLimits.changesMax,
+    "one command changes at most changesMax keys",
+  );
   let byteLength = headLength(changes.length + touches.length);
   for (const change of changes) byteLength += changeLength(change);
   for (const { key, deadlineMs } of touches) byteLength += 2 + textLength(key) + headLength(deadlineMs);
@@ -46,7 +57,11 @@ export function encodeChanges(changes: readonly KeyChange[]): Uint8Array {
   return row;
 }
 
-export function writeChanges(cells: CellWriter, changes: readonly KeyChange[], touches: readonly KeyDeadline[] = NO_TOUCHES): void {
+export function writeChanges(
+  cells: CellWriter,
+  changes: readonly KeyChange[],
+  touches: readonly KeyDeadline[] = NO_TOUCHES,
+): void {
   cells.list(changes.length + touches.length);
   for (const change of changes) writeChange(cells, change);
   for (const { key, deadlineMs } of touches) {

@@ -32,7 +32,9 @@ export function storedEntriesOf(canonical: readonly KeyValueEntry[]): readonly K
   const isSame = ({ key, value, expiry }: KeyValueEntry, at: number): boolean => {
     const ttlMs = expiry?.ttlMs ?? limits.leaseTtlMsMin;
     const isValid = ttlMs >= limits.leaseTtlMsMin && ttlMs <= limits.leaseTtlMsMax;
-    return isValid && key === canonical[at]?.key && (value === canonical[at].value || equalBytes(value, canonical[at].value));
+    return (
+      isValid && key === canonical[at]?.key && (value === canonical[at].value || equalBytes(value, canonical[at].value))
+    );
   };
   if (again.length === canonical.length && again.every(isSame)) return entries;
   throw new DecodeError("the keys with a time to live do not match the expiry index");

@@ -13,7 +13,11 @@ export type RowDigests = WeakMap<object, Uint8Array>;
  * BLAKE3 over the BLAKE3 digests of all canonical rows, in their order, as lower-case hex.
  * @param known remembers digests from one checksum to the next, since most rows stay the same
  */
-export function stateChecksum(entries: Iterable<KeyValueEntry>, state: SavedState, known?: RowDigests): Promise<string> {
+export function stateChecksum(
+  entries: Iterable<KeyValueEntry>,
+  state: SavedState,
+  known?: RowDigests,
+): Promise<string> {
   return canonicalChecksum(canonicalEntriesOf([...entries]), state, known);
 }
 

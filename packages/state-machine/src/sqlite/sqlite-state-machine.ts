@@ -48,7 +48,6 @@ import { RetryingMaintenance, reopenWithRetries } from "./maintenance/retrying-m
 import type { CachePart } from "./memtable/cache-layout.ts";
 import type { CachingMachine } from "./memtable/share-cache.ts";
 import { SharedCache } from "./memtable/shared-cache.ts";
-import { sqlReaderOf } from "./queries/sql-reader.ts";
 import { checkIncoming, openLatest, rejectIncoming, verifyLatest, type CheckedMachine } from "./snapshot-checks.ts";
 import { SnapshotFileSink } from "./snapshots/snapshot-file-sink.ts";
 import { logFieldsOf } from "./snapshots/snapshot-meta-file.ts";
@@ -134,13 +133,14 @@ export class SqliteStateMachine implements CachingMachine {
   get sql(): SqlReader | undefined {
     const processes = this.#parts.sqlProcesses;
     if (processes === undefined) return undefined;
-    return sqlReaderOf(async (reading) => {
+    const read: SqlReader["read"] = async (reading) => {
       liveIn(this.#phase);
       if (this.damage !== undefined) throw storageFaultError(this.damage);
       const result = await this.#readers.query(processes, reading);
       liveIn(this.#phase);
       return result;
-    });
+    };
+    return { read };
   }
 
   get space(): KeyValueStateMachine["space"] {

@@ -42,14 +42,25 @@ export class EntryRows {
   /** The rows from the first to the last key, in the order of the index. @throws DamagedEntryError */
   between(first: string, last: string, keysOnly: boolean): EntryRow[] {
     const [columns, values] = readJoined(keysOnly ? this.#withoutValues : this.#withValues, first, last);
-    const [keys, createRevisions, modRevisions, versions, leaseIds, checksums, ttls, deadlines, lengths] = columns as Columns;
+    const [keys, createRevisions, modRevisions, versions, leaseIds, checksums, ttls, deadlines, lengths] =
+      columns as Columns;
     let end = 0;
     return keys.map((key, at) => {
       const length = lengths?.[at] ?? null;
       const start = end;
       end += length ?? 0;
       const value = length === null ? undefined : values.subarray(start, end);
-      return [key, createRevisions[at], modRevisions[at], versions[at], leaseIds[at], checksums[at], value, ttls[at], deadlines[at]] as EntryRow;
+      return [
+        key,
+        createRevisions[at],
+        modRevisions[at],
+        versions[at],
+        leaseIds[at],
+        checksums[at],
+        value,
+        ttls[at],
+        deadlines[at],
+      ] as EntryRow;
     });
   }
 }

@@ -180,7 +180,9 @@ export class EntryTable {
       ? this.#format < VERIFIED_FORMAT || numbersChecksum(entry) === Math.floor(checksum / CRC32_RANGE)
       : typeof key === "string" &&
         (matchesEntryChecksum(entry, this.#format, checksum) ||
-          (this.#isCorrecting && (entry.leaseId ?? entry.expiry) !== undefined && correctValue(entry, this.#format, checksum)));
+          (this.#isCorrecting &&
+            (entry.leaseId ?? entry.expiry) !== undefined &&
+            correctValue(entry, this.#format, checksum)));
     // Revision 1 is always accepted, because the system entry for the write level has it even in a store at revision 0.
     if (isIntact && modRevision <= Math.max(1, this.#revision) && hasNumbers(entry)) return entry;
     throw new DamagedEntryError(`the entry at revision ${modRevision} does not match its checksum`);
@@ -212,7 +214,9 @@ export function entryIn(
 /** Whether the entry's numbers are positive integers. A flipped bit can change a column's type. */
 export function hasNumbers({ createRevision, modRevision, version, leaseId = 1, expiry }: KeyValueEntry): boolean {
   const hasTimes = expiry === undefined || (isPositive(expiry.ttlMs) && isPositive(expiry.deadlineMs));
-  return hasTimes && isPositive(createRevision) && isPositive(modRevision) && isPositive(version) && isPositive(leaseId);
+  return (
+    hasTimes && isPositive(createRevision) && isPositive(modRevision) && isPositive(version) && isPositive(leaseId)
+  );
 }
 
 function isPositive(number: number): boolean {
@@ -235,14 +239,18 @@ export function leaseKeyCounts(database: Database): readonly (readonly [LeaseId,
   // Until the migration has moved the expiry index into the entries, they do not show which leases those are.
   const index = database.prepare("SELECT 1 FROM entries WHERE key >= ? AND key < ?");
   if (index.get(EXPIRY_INDEX.lower, EXPIRY_INDEX.upper) !== undefined) return listed;
-  const countOf = (condition: string): unknown => database.prepare(`SELECT count(*) FROM entries ${condition}`).pluck().get();
+  const countOf = (condition: string): unknown =>
+    database.prepare(`SELECT count(*) FROM entries ${condition}`).pluck().get();
   const otherCount = listed.reduce((rest, [, count]) => rest - count, Number(countOf("WHERE lease_id IS NOT NULL")));
   if (otherCount === 0) return listed;
   const format = formatOf(database);
   const withDeadline = "INDEXED BY entries_by_deadline WHERE deadline_ms IS NOT NULL AND lease_id IS NOT NULL";
   if (format === STATE_FORMAT && countOf(withDeadline) === otherCount) return listed;
   const [, deadline] = expiryCells(format, "entry");
-  const strays = countsOf(`lease_id NOT IN (SELECT lease_id FROM leases) AND lease_id IS NOT NULL AND ${deadline} IS NULL`, 1);
+  const strays = countsOf(
+    `lease_id NOT IN (SELECT lease_id FROM leases) AND lease_id IS NOT NULL AND ${deadline} IS NULL`,
+    1,
+  );
   if (strays.length === 0) throw new CorruptStateError("the indexes of leases and deadlines do not match");
   return [...listed, ...strays];
 }

@@ -17,7 +17,17 @@ const BLOCK_KEYS_MAX = 96;
 /** Returns the values to bind for an entry, in the order of `COLUMNS`. */
 export function entryCells(entry: KeyValueEntry): Cell[] {
   const { createRevision, modRevision, version, leaseId = null, value, key, expiry } = entry;
-  return [createRevision, modRevision, version, leaseId, entryChecksum(entry), value, expiry?.ttlMs ?? null, expiry?.deadlineMs ?? null, key];
+  return [
+    createRevision,
+    modRevision,
+    version,
+    leaseId,
+    entryChecksum(entry),
+    value,
+    expiry?.ttlMs ?? null,
+    expiry?.deadlineMs ?? null,
+    key,
+  ];
 }
 
 /** Inserts new entries. Call it in a transaction, which must be rolled back after an error. */
@@ -87,7 +97,12 @@ export class KeyBlockWriter {
   /**
    * Divides the table's keys in a range into blocks, and saves them. Returns the count and the hash sum of those keys.
    */
-  divide({ lower, upper, keyCount, deadlines }: Omit<KeyBlock, "keySum" | "filter">): Pick<KeyBlock, "keyCount" | "keySum"> {
+  divide({
+    lower,
+    upper,
+    keyCount,
+    deadlines,
+  }: Omit<KeyBlock, "keySum" | "filter">): Pick<KeyBlock, "keyCount" | "keySum"> {
     const keysMax = keyCount > 0 ? Math.ceil(keyCount / Math.ceil(keyCount / BLOCK_KEYS)) : BLOCK_KEYS;
     const totals = { keyCount: 0, keySum: 0 };
     for (let start: string | undefined = lower; start !== undefined;) {

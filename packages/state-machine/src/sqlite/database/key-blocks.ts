@@ -227,7 +227,8 @@ export class KeyBlocks {
   #verified(row: BlockRow | undefined): KeyBlock {
     if (row === undefined) throw damagedIndex();
     const [lower, upper, keyCount, keySum, revision, filter, crc, bytes] = row;
-    if (bytes !== null && plainBytes(bytes).byteLength !== Float64Array.BYTES_PER_ELEMENT * keyCount) throw damagedIndex();
+    if (bytes !== null && plainBytes(bytes).byteLength !== Float64Array.BYTES_PER_ELEMENT * keyCount)
+      throw damagedIndex();
     // The bytes are copied, because they may not be aligned.
     const deadlines = bytes === null ? undefined : new Float64Array(new Uint8Array(bytes).buffer);
     const block = { lower, upper: upper ?? undefined, keyCount, keySum, filter: plainBytes(filter), deadlines };
@@ -236,7 +237,10 @@ export class KeyBlocks {
   }
 }
 
-export function blockRow({ lower, upper, keyCount, keySum, filter, deadlines }: KeyBlock, revision: Revision): BlockRow {
+export function blockRow(
+  { lower, upper, keyCount, keySum, filter, deadlines }: KeyBlock,
+  revision: Revision,
+): BlockRow {
   const cells = [lower, upper ?? null, keyCount, keySum, revision] as const;
   const crc = crc32(filter, crc32(JSON.stringify(cells)));
   if (deadlines?.some((deadlineMs) => deadlineMs < Infinity) !== true) return [...cells, filter, crc, null];

@@ -101,13 +101,11 @@ export function openBuilder(path: string): Database {
 }
 
 /** Opens a read-only connection for the SQL queries of users. Temporary tables are in memory. */
-export function openReader(path: string, prepare: (database: Database) => void): Database {
+export function openReader(path: string): Database {
   const database = openAny(path, { fileMustExist: true, readonly: true });
   try {
     database.pragma("temp_store = MEMORY");
     database.pragma(`cache_size = -${CACHE_KIBIBYTES}`);
-    prepare(database);
-    database.pragma("query_only = ON");
     return database;
   } catch (error) {
     database.close();

@@ -47,14 +47,25 @@ export function* verifiedEntries(database: Database, { isReplaced }: Selection =
   let lastKey = "";
   let rowCount = 0;
   for (const [columns, values] of pagesOf(database)) {
-    const [keys, createRevisions, modRevisions, versions, leaseIds, checksums, lengths, ttls, deadlines] = columns as Columns;
+    const [keys, createRevisions, modRevisions, versions, leaseIds, checksums, lengths, ttls, deadlines] =
+      columns as Columns;
     for (let at = 0, start = 0; at < keys.length; at += 1) {
       const key = keys[at] as string;
       const length = lengths[at] as number;
       if (typeof key !== "string" || compareKeys(lastKey, key) >= 0) throw damagedIndex();
       const isJoined = length <= JOINED_VALUE_BYTES_MAX;
       const value = isJoined ? values.subarray(start, start + length) : plainBytes(largeValue.get(key));
-      const row = [key, createRevisions[at], modRevisions[at], versions[at], leaseIds[at], 0, value, ttls[at], deadlines[at]];
+      const row = [
+        key,
+        createRevisions[at],
+        modRevisions[at],
+        versions[at],
+        leaseIds[at],
+        0,
+        value,
+        ttls[at],
+        deadlines[at],
+      ];
       const entry = entryIn(row as EntryRow, value);
       // A revision after that of the file shows that SQLite has lost a part of the WAL. Revision 1 is always accepted,
       // because the system entry for the write level has it even in a store at revision 0.

@@ -339,5 +339,8 @@ export class LiveState {
 }
 
 export function isExpiry({ payload }: DecodedEntry): boolean {
-  return payload.kind === "command" && (payload.command.action.kind === "expireKeys" || payload.command.action.kind === "expireLeases");
+  return (
+    payload.kind === "command" &&
+    (payload.command.action.kind === "expireKeys" || payload.command.action.kind === "expireLeases")
+  );
 }

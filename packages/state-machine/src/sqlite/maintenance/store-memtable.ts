@@ -29,11 +29,14 @@ export function storeMemtable(database: Database, pieces: readonly RowPiece[]): 
     for (const key of keys) yield records.view(rows.get(key) as number, key);
   };
   // The built-in sort by UTF-16 is much faster, and leaves little to do for the second sort, by UTF-8.
-  const changes = [...listed.keys()].sort().sort(compareKeys).map((key): BlockChange => {
-    const row = listed.get(key) as number;
-    if (records.hasFlag(row, IS_DELETED)) return { key, sign: -1, deadlineMs: Infinity };
-    return { key, sign: records.hasFlag(row, IS_BELOW) ? 0 : 1, deadlineMs: records.deadlineAt(row) };
-  });
+  const changes = [...listed.keys()]
+    .sort()
+    .sort(compareKeys)
+    .map((key): BlockChange => {
+      const row = listed.get(key) as number;
+      if (records.hasFlag(row, IS_DELETED)) return { key, sign: -1, deadlineMs: Infinity };
+      return { key, sign: records.hasFlag(row, IS_BELOW) ? 0 : 1, deadlineMs: records.deadlineAt(row) };
+    });
   const keysWith = (sign: number): string[] => changes.filter((change) => change.sign === sign).map(({ key }) => key);
   // Deletions come first, so that new entries reuse the freed pages.
   const remove = database.prepare<[string]>("DELETE FROM entries WHERE key = ?");

@@ -4,10 +4,10 @@ import type { Database } from "better-sqlite3";
 import { canonicalEntries } from "../../migrations/canonical-entries.ts";
 import type { SavedState } from "../../replica-state.ts";
 import { canonicalChecksum } from "../../snapshots/state-checksum.ts";
-import { leaseKeyCounts } from "../database/entry-table.ts";
-import { formatOf, STATE_FORMAT } from "../database/state-schema.ts";
+import { EntryTable, leaseKeyCounts } from "../database/entry-table.ts";
+import { damagedIndex } from "../database/key-blocks.ts";
 import { loadState } from "../database/state-tables.ts";
-import { verifiedEntries, verifyIndexes } from "../database/verified-entries.ts";
+import { verifiedEntries } from "../database/verified-entries.ts";
 import { ownLeasesIn } from "../migrations/own-leases.ts";
 import { FaultError } from "../sqlite-fault.ts";
 import { yieldToEventLoop } from "./thread-priority.ts";
@@ -35,16 +35,21 @@ export async function verifyState(database: Database, stop: Int32Array = new Int
   const state = loadState(database, keyCounts);
   let rowCount = 0;
   let entryCount = 0;
+  let deadlineCount = 0;
   const counted = function* (): Generator<KeyValueEntry> {
     for (const entry of verifiedEntries(database)) {
       if (Atomics.load(stop, 0) !== 0) throw new FaultError({ code: "closed", message: "the checksum was cancelled" });
       rowCount += 1;
       if (rowCount === URGENT_ROWS_MAX) yieldToEventLoop();
       if (!entry.key.startsWith(SYSTEM_KEY_PREFIX)) entryCount += 1;
+      if (entry.expiry !== undefined) deadlineCount += 1;
       yield entry;
     }
   };
   const checksum = await canonicalChecksum(canonicalEntries(counted(), ownLeasesIn(database)), state);
-  if (formatOf(database) === STATE_FORMAT) verifyIndexes(database);
+  const table = new EntryTable(database);
+  for (const [leaseId, count] of keyCounts) if (table.leaseKeys(leaseId, count).length !== count) throw damagedIndex();
+  const indexed = "SELECT count(*) FROM entries INDEXED BY entries_by_deadline WHERE deadline_ms IS NOT NULL";
+  if (deadlineCount > 0 && database.prepare(indexed).pluck().get() !== deadlineCount) throw damagedIndex();
   return { state, entryCount, leaseCount: state.leases.leases.length, checksum };
 }

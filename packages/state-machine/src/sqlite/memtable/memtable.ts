@@ -235,12 +235,18 @@ export class Memtable implements KeyValueTable, TableBelow {
     }
   }
 
-  #withoutHidden(bounds: KeyBounds, isReverse: boolean, expiredByMs: number, read: ScannedTables["read"]): Iterable<KeyValueEntry> {
+  #withoutHidden(
+    bounds: KeyBounds,
+    isReverse: boolean,
+    expiredByMs: number,
+    read: ScannedTables["read"],
+  ): Iterable<KeyValueEntry> {
     return this.#deletedRuns.remaining(bounds, isReverse, {
       expiredByMs,
       read,
       isDeleted: (key) => this.#isHidden(key),
-      deletedIn: (part) => (isReverse ? this.#hidden.descending(part, expiredByMs) : this.#hidden.ascending(part, expiredByMs)),
+      deletedIn: (part) =>
+        isReverse ? this.#hidden.descending(part, expiredByMs) : this.#hidden.ascending(part, expiredByMs),
       countBelow: (part) => this.#below.count(part, expiredByMs),
     });
   }

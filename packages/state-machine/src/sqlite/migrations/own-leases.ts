@@ -21,11 +21,15 @@ export function moveExpiryIndex(database: Database): number {
   const select = "SELECT rowid, key, octet_length(key) + length(value) FROM entries WHERE lease_id = ? + 0";
   const find = database.prepare<[LeaseId], [number, string, number]>(`${select} AND deadline_ms IS NULL`).raw();
   const checksum = `crc32 % ${CRC32_RANGE} + ${CRC32_RANGE} * ((crc32 / ${CRC32_RANGE} + ?) % ${PRIME})`;
-  const update = database.prepare(`UPDATE entries SET ttl_ms = ?, deadline_ms = ?, crc32 = ${checksum} WHERE rowid = ?`);
+  const update = database.prepare(
+    `UPDATE entries SET ttl_ms = ?, deadline_ms = ?, crc32 = ${checksum} WHERE rowid = ?`,
+  );
   const remove = database.prepare("DELETE FROM entries WHERE key = ?");
   let keyCount = 0;
   const step = database.transaction((): boolean => {
-    const index = [...new EntryTable(database).entriesIn(EXPIRY_INDEX, { reverse: false, keysOnly: false }, STEP_ENTRIES)];
+    const index = [
+      ...new EntryTable(database).entriesIn(EXPIRY_INDEX, { reverse: false, keysOnly: false }, STEP_ENTRIES),
+    ];
     const changes: BlockChange[] = [];
     let stepBytes = 0;
     for (const entry of index) {

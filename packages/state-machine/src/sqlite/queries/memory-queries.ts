@@ -59,13 +59,21 @@ function copyOf({ table, state }: MemoryContents): Database {
         "VALUES (?, ?, ?, ?, ?, ?, 0, ?)",
     );
     for (const { key, createRevision, modRevision, version, leaseId, expiry, value } of table.heldEntries()) {
-      insertEntry.run(key, createRevision, modRevision, version, leaseId ?? null, expiry?.deadlineMs ?? null, boundValue(value));
+      insertEntry.run(
+        key,
+        createRevision,
+        modRevision,
+        version,
+        leaseId ?? null,
+        expiry?.deadlineMs ?? null,
+        boundValue(value),
+      );
     }
     const insertLease = database.prepare("INSERT INTO leases VALUES (?, ?, ?, ?, 0)");
     const { leases, extendedAtMs } = state.leases.saved();
     for (const { leaseId, ttlMs, deadlineMs, isOwnedByKey } of leases) {
-insertLease.run(leaseId, ttlMs, deadlineMs, Number(isOwnedByKey));
-}
+      insertLease.run(leaseId, ttlMs, deadlineMs, Number(isOwnedByKey));
+    }
     database.prepare("INSERT INTO applied VALUES (1, 0, 0, 0, 0, ?, 0)").run(extendedAtMs);
   })();
   return database;

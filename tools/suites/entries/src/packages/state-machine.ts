@@ -104,10 +104,20 @@ const MACHINE_CALLS = Object.fromEntries([
     refused: () => [[script()], [script().slice(APPLIED + 1)], [[NEXT, NEXT]], [[{ ...NEXT, term: 0 }]]],
   }),
   method("machine", "get", () => ["a"], { accepts: { "0": ["surrogate"] } }),
-  method("machine", "scan", () => [{ ...ALL_KEYS, range: { kind: "range", start: "a", end: "z" }, after: "a", logTimeMs: 2_000 }], {
-    accepts: { "0.logTimeMs": [...OMITTED, ...AMOUNT], "0.after": OMITTED, "0.reverse": OMITTED, "0.keysOnly": OMITTED },
-    refused: () => [[{ ...ALL_KEYS, limit: 10_001 }], [{ ...ALL_KEYS, range: { kind: "prefix", prefix: 1 } }]],
-  }),
+  method(
+    "machine",
+    "scan",
+    () => [{ ...ALL_KEYS, range: { kind: "range", start: "a", end: "z" }, after: "a", logTimeMs: 2_000 }],
+    {
+      accepts: {
+        "0.logTimeMs": [...OMITTED, ...AMOUNT],
+        "0.after": OMITTED,
+        "0.reverse": OMITTED,
+        "0.keysOnly": OMITTED,
+      },
+      refused: () => [[{ ...ALL_KEYS, limit: 10_001 }], [{ ...ALL_KEYS, range: { kind: "prefix", prefix: 1 } }]],
+    },
+  ),
   ...[0, 10, Infinity].flatMap((limit) => [
     method("machine", `scanSystem of ${limit}`, () => [{ lower: "", upper: "z" }, limit], {
       accepts: { ...LIMIT.accepts, "0.upper": OMITTED },
