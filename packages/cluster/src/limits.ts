@@ -23,7 +23,9 @@ const bounds = {
   /** How long the leader waits for a member to say what it understands. */
   featuresMs: 1_000,
   /** How often a leader asks the members whether all of them support a newer format of writes, until they do. */
-  writeLevelPeriodMs: 2_000,
+  writeLevelPeriodMs: 500,
+  /** How long the first leader of a cluster that was stopped waits for members, to raise the write level before it serves. */
+  writeLevelWaitMs: 2_000,
   /** The default limit of clients that are connected to one node. */
   clientsMax: 10_000,
   /** The share of a node's clients, and of its watches, that one ticket may have. */
@@ -134,7 +136,7 @@ const bounds = {
   /** How often a leader looks for the next lease that is due. */
   leasePollMs: 200,
   /**
-   * How many leases one log entry may end. It is limited because a node does nothing else while it applies the entry.
+   * How many leases or keys one log entry may end. It is limited because a node does nothing else while it applies the entry.
    */
   expiryBatchMax: 1_000,
   /** How many writes and reads may wait for a new leader to set log time. */

@@ -1,4 +1,4 @@
-/** The leases of keys with a time to live are entries of the state, which each way of copying a state must carry over. */
+/** Each way of copying a state must carry over the deadlines of its keys. */
 import { prepareRecovery, restoreBackup } from "@aspenjs/data-directory/fs";
 import { expect, onTestFinished, test } from "vitest";
 import type { AspenNode } from "../src/node/aspen-node.ts";
@@ -13,7 +13,6 @@ test("keys with a time to live end after a snapshot installation, a recovery and
   const cluster = await DiskCluster.form(1);
   onTestFinished(() => cluster.dispose());
   const client = await cluster.connect();
-  // More than one block of the index.
   const success = Array.from({ length: 40 }, (_, number) => {
     return { kind: "set", key: `long/${number}`, value, ttlMs: HOUR_MS } as const;
   });
@@ -28,7 +27,8 @@ test("keys with a time to live end after a snapshot installation, a recovery and
   const expectExpiry = async ({ store }: AspenNode): Promise<void> => {
     await cluster.eventually(async () => expect((await store.get({ key: "short" })).entry).toBeUndefined());
     expect((await store.scan({ range })).count).toBe(41);
-    expect((await store.listLeases()).leases.map(({ ttlMs }) => ttlMs)).toEqual(success.map(({ ttlMs }) => ttlMs));
+    const { entries } = await store.scan({ range: { kind: "prefix", prefix: "long/" } });
+    expect(entries.map(({ expiry }) => expiry?.ttlMs)).toEqual(success.map(({ ttlMs }) => ttlMs));
   };
   await expectExpiry(await cluster.start(1));
   await cluster.stop(1);

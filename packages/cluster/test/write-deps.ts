@@ -39,7 +39,7 @@ export function createWriteDeps() {
     state,
     unfenced: state,
     fence: { isClosed: false },
-    overdue: { admits: () => true, write: (_command, propose) => propose(), countRemovals() {} },
+    sweeper: { noteWrite() {} },
     space: {
       admitWrite(command, byteLength) {
         admitted.push([nameOf(command), byteLength]);

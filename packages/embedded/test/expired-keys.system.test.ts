@@ -45,7 +45,7 @@ test("after a stop in which many keys have expired, no kind of call sees one, an
   await sleep(ttlMs + 100);
 
   const aspen = await openForTest({ directory });
-  const rowsOf = async (sql, options) => (await aspen.sql.query({ sql, parameters: [] }, options)).rows;
+  const rowsOf = async (sql) => (await aspen.sql.query({ sql, parameters: [] })).rows;
   expect(
     await Promise.all([
       aspen.get("tokens/get"),
@@ -60,8 +60,7 @@ test("after a stop in which many keys have expired, no kind of call sees one, an
       rowsOf("SELECT key FROM kv WHERE key = 'tokens/sql'"),
     ]),
   ).toEqual([undefined, false, undefined, false, false, false, "absent", [undefined, "1"], 1, []]);
-  // This query first deletes all 20,000 keys, so it gets the longer deadline that the manual asks for.
-  expect(await rowsOf("SELECT key FROM kv WHERE key LIKE 'pages/%'", { deadlineMs: 30_000 })).toEqual([]);
+  expect(await rowsOf("SELECT key FROM kv WHERE key LIKE 'pages/%'")).toEqual([]);
 
   const deleted = [];
   const last = await aspen.put("pages/end", "");

@@ -45,9 +45,9 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
   const { registry, ...registration } = registryFeature(node);
   const { writeLevel, ...writeLevels } = writeLevelFeature(node);
   const clients = createClientEntrance(node, registry, (error): unknown => explain(error));
-  const { time, ...timing } = timeFeature(node, (): number => forming.instanceCount());
+  const { time, ...timing } = timeFeature(node, writeLevel, (): number => forming.instanceCount());
   const { leases, ...leasing } = leasesFeature(node, time);
-  const { overdue, endOverdueKeys, ...expiring } = expiryFeature(node);
+  const { dueKeys, sweeper, ...expiring } = expiryFeature(node);
   // Documents are passed lazily, because they store their content as large values, so each needs the other.
   const findDocuments = (): NodeDocuments | undefined => documents;
   const { largeValues, ...blobs } = blobsFeature(node, { clients, registry, references, documents: findDocuments });
@@ -65,7 +65,7 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
   const handOverMsLeft = (): number => leaving.handOverMsLeft();
   const { replacement, firstPoll, ...replacing } = replacementFeature(node, { clients, warnings });
   const backupUses = { clients, largeValues, documents, warnings, isForming, handOverMsLeft, wallMs: time.wallMs };
-  const guards = { replacement, endOverdueKeys };
+  const guards = { replacement, awaitExpiries: () => dueKeys.passAll() };
   const { automaticBackups, lastChanges, ...backingUp } = backupFeature(node, { ...backupUses, ...guards });
   const shared = { guard: automaticBackups?.restorer, registry, content, standings, warnings };
   const forming = formationFeature(node, { ...shared, controller, agreement, observer, time });
@@ -85,7 +85,7 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
     writeLevels,
     leasing,
     expiring,
-    keysFeature(node, { leases, overdue, largeValues }),
+    keysFeature(node, { leases, dueKeys, sweeper, largeValues }),
     watchesFeature(node, { clients }),
     serviceOf("peer discovery", node.knownPeers),
     observation,
@@ -104,7 +104,7 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
   const { features, leaderTerms, onApplied, listFeatures }: Hooks = hooksOf(list, node);
   clients.serve(merge(list, "handlers"));
   servePeers(node.transport, { ...merge(list, "peerHandlers"), listFeatures });
-  const reached = { clients, registry, time, leases, documents, observe, controller, formation, bootstrap };
+  const reached = { clients, registry, time, writeLevel, leases, documents, observe, controller, formation, bootstrap };
   return { ...node, ...reached, automaticBackups, firstPoll, depart, warnings, features, leaderTerms, onApplied };
 }
 

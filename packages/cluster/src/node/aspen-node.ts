@@ -43,7 +43,7 @@ interface SharedState {
    * the only member, and serves.
    */
   setAlone(isAlone: boolean): void;
-  /** Tells them log time, as an offset from the monotonic clock, so that they return no overdue key. */
+  /** Tells them log time, as an offset from the monotonic clock, so that they return no key that is due. */
   setClockOffset(offsetMs: number): void;
   /** How many reads the other threads have served. */
   readonly readCount: number;
@@ -279,6 +279,7 @@ export class AspenNode {
   noteRole(role: NodeRole, term: Term, leader: NodeId | undefined): void {
     this.#loneLeader?.noteChange();
     this.#node.pollScheduler.noteChange();
+    if (role !== "leader" && leader !== undefined) this.#node.writeLevel.noteLeader();
     this.#node.time.noteRole(role === "leader", term);
     this.#node.leaderTerms.setLeading(role === "leader");
     this.#node.clients.activity.noteLeader(term, leader);

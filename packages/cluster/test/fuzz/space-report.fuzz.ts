@@ -26,16 +26,19 @@ export const target = defineTarget<SpaceReport>({
       space: { status: "ok", limit: "reserve", reserveBytes: 300, roomBytes: 70_000, quota: undefined },
     }),
   ],
-  values: fc.record({ appliedIndex: fc.maxSafeNat(), space }, { noNullPrototype: true }),
+  values: fc.record(
+    { appliedIndex: fc.maxSafeNat(), space, spareBytes: fc.maxSafeNat() },
+    { noNullPrototype: true, requiredKeys: ["appliedIndex", "space"] },
+  ),
   decode: throwing(decodeSpaceReport, DecodeError),
   // Used bytes without a quota are ignored.
   encode: { form: "normal", write: encodeSpaceReport },
   check: (_report, bytes) => {
-    if (decodeRow(bytes, 256).remaining !== 7) throw new Error("a report has seven cells");
+    if (decodeRow(bytes, 256).remaining > 8) throw new Error("a report has at most eight cells");
   },
   canaries: [
     {
-      name: "cells after the quota",
+      name: "cells after the spare bytes",
       file: "packages/cluster/src/core/space/space-report.ts",
       find: "  row.end();\n",
       replace: "",

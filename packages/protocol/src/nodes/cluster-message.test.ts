@@ -95,6 +95,7 @@ const GOLDEN: readonly (readonly [string, ClusterMessage, string])[] = [
   ["describeFounding", { kind: "describeFounding" }, "820116"],
   ["endOverdue", { kind: "endOverdue", leaseIds: [3, 4] }, "830117820304"],
   ["getHostName", { kind: "getHostName" }, "82011818"],
+  ["advanceLogTime", { kind: "advanceLogTime", firstMs: 3, lastMs: 4 }, "840118190304"],
 ];
 
 const message: fc.Arbitrary<ClusterMessage> = fc.oneof(

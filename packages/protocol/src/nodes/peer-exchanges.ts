@@ -208,12 +208,15 @@ export const PEER_EXCHANGES = [
     answer: markable(fields({ node: NODE_RECORD, foundingId: optional(text(64)), hasLeader: BOOLEAN })),
     tag: 22,
   },
-  // Asks the leader to end those of these leases that belong to overdue keys. It responds with its log
-  // time when it has applied that. A member sends it without leases before its first read in a term.
+  // Asks the leader for its log time. A member sends it without leases before its first read in a term. Below write
+  // level 7, the leader first ends those of the leases that belong to keys whose time to live has passed.
   { request: message("endOverdue", { leaseIds: list(protocolLimits.leaseBatchMax, ID) }), answer: NUMBER, tag: 23 },
   // Asks a member for the name of its host, so that operators still see that name while the member is down.
   // It also shows that the member is not too old, because the oldest supported release has added it.
   { request: message("getHostName"), answer: optional(HOST_NAME), tag: 24 },
+  // Asks the leader to commit a log time of `lastMs`, or that of its clock if it is earlier, unless its clock is before
+  // `firstMs`. It responds with the time of its clock at the request, when it has applied that.
+  { request: message("advanceLogTime", { firstMs: NUMBER, lastMs: NUMBER }), answer: NUMBER, tag: 25 },
 ] as const;
 
 function checksumAnswerCells(answer: ChecksumAnswer): Row {

@@ -22,7 +22,7 @@ interface Uses extends Pick<
   "warnings" | "isForming" | "handOverMsLeft" | "wallMs" | "replacement"
 > {
   readonly clients: ClientEntrance;
-  readonly endOverdueKeys: () => Promise<void>;
+  readonly awaitExpiries: () => Promise<void>;
   readonly largeValues: LargeValues | undefined;
   readonly documents: NodeDocuments | undefined;
 }
@@ -30,9 +30,9 @@ interface Uses extends Pick<
 /** Adds backups to a node: those that clients ask for, and automatic ones if the node has a destination. */
 export function backupFeature(node: BackupNeeds, uses: Uses) {
   const { backups, identity, state, background, clock } = node;
-  const { clients, largeValues, documents, endOverdueKeys } = uses;
+  const { clients, largeValues, documents, awaitExpiries } = uses;
   const release = node.software?.release ?? "unknown";
-  const source = { state, background, documents, blobs: largeValues, endOverdueKeys, release };
+  const source = { state, background, documents, blobs: largeValues, awaitExpiries, release };
   serveBackups({
     ...source,
     clock,

@@ -35,8 +35,8 @@ export type { BackupBlobs };
 export interface BackupSourceDeps extends CopyHooks {
   readonly state: Pick<ConsensusGateway, "freshen">;
   readonly background: Pick<BackgroundShare, "run">;
-  /** Deletes the overdue keys. A backup must not have them, because a restore starts each time to live anew. */
-  readonly endOverdueKeys?: () => Promise<void>;
+  /** Waits until log time has passed the deadlines that have come, so that the backup skips those keys. */
+  readonly awaitExpiries?: () => Promise<void>;
   /** `undefined` on a node that stores no large values. */
   readonly blobs: BackupBlobs | undefined;
   /** `undefined` on a node that has no documents. */
@@ -153,9 +153,9 @@ function withDocumentBlobs(
 /**
  * Opens a snapshot after a linearizable read, so that the backup has every write that was acknowledged before it (KK1).
  */
-async function openSnapshotReader({ state, endOverdueKeys }: BackupSourceDeps): Promise<SnapshotReader> {
+async function openSnapshotReader({ state, awaitExpiries }: BackupSourceDeps): Promise<SnapshotReader> {
   const machine = await state.freshen("linearizable");
-  await endOverdueKeys?.();
+  await awaitExpiries?.();
   if (machine.openReader !== undefined) {
     return machine.openReader().catch((error: unknown) => {
       throw error instanceof AspenError ? noSnapshotError(error) : error;

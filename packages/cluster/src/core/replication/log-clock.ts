@@ -1,4 +1,12 @@
+import type { LogAction } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import type { Clock } from "@aspenjs/runtime";
+
+/**
+ * The command with which a leader writes the current log time into the log. It changes nothing else, because the key
+ * never exists. Every release can apply it, and watches and log subscribers do not see it.
+ */
+export const RECORD_TIME: LogAction = { kind: "delete", key: `${SYSTEM_KEY_PREFIX}log-time` };
 
 /**
  * Log time, which the leader stamps on commands. It continues from the last log time applied here and advances with the

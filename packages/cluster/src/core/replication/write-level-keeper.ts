@@ -6,14 +6,17 @@
  * KWL1  A leader raises the level to `WRITE_LEVELS.required` before it serves. Every member supports that level, so the
  *       leader asks no member, and a member that is down delays nothing.
  * KWL2  A later level is proposed only when every member, learners included, has just said that it supports it. Members
- *       need not be up afterwards.
+ *       need not be up afterwards. Only in a new cluster does a member that is silent count as supporting it.
  * KWL3  A node that does not support the level, or one that is being proposed, does not become a member.
+ * KWL4  The first leader that a node knows after its start tries the later levels before it serves, and waits briefly
+ *       for silent members. After a failover, the leader serves first.
  */
 import type { KeyValueStateMachine } from "@aspenjs/kv";
 import { WRITE_LEVELS, writeLevelIn, writeLevelOfFeatures } from "@aspenjs/kv/internal";
 import type { NodeRecord, PeerId } from "@aspenjs/ports";
 import type { RaftView } from "@aspenjs/raft";
-import { AspenError, type Logger } from "@aspenjs/runtime";
+import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
+import { sleep } from "@aspenjs/runtime/internal";
 import { limits } from "../../limits.ts";
 import type { PeerClient } from "../network/peer-client.ts";
 import type { ConsensusGateway } from "./consensus-gateway.ts";
@@ -26,47 +29,80 @@ export interface WriteLevelKeeperDeps {
   readonly localPeerId: PeerId;
   /** The highest write level that this node supports. */
   readonly levelMax: number;
+  readonly clock: Clock;
   readonly logger: Logger;
 }
 
 const NOT_APPLIED = { outcome: "not_applied" } as const;
+const ANY_KEY = {
+  range: { kind: "prefix", prefix: "" },
+  limit: 1,
+  reverse: false,
+  keysOnly: true,
+  after: undefined,
+} as const;
 
-/** Checks that a state machine of another backend supports the required level. @throws AspenError `unsupported` */
+/** The highest write level of each member that has responded. */
+type Levels = Map<PeerId, number>;
+
+/** Checks that a state machine of another backend has what the write levels need. @throws AspenError `unsupported` */
 export function assertSupportsRequiredLevel(machine: Partial<KeyValueStateMachine>): void {
   const missing = [
-    ...(machine.hasExpiryIndex === true ? [] : ["hasExpiryIndex: true"]),
+    ...(typeof machine.firstDeadlines === "function" ? [] : ["firstDeadlines()"]),
     ...(machine.appliesBatches === true ? [] : ["appliesBatches: true"]),
     ...(typeof machine.scanSystem === "function" ? [] : ["scanSystem()"]),
   ];
   if (missing.length === 0) return;
-  const problem = `the state machine must support write level ${WRITE_LEVELS.required}, and lacks ${missing.join(", ")}`;
+  const problem = `the state machine must support write level ${WRITE_LEVELS.deadlines}, and lacks ${missing.join(", ")}`;
   throw new AspenError("unsupported", `${problem}. See "Other backends" in SPEC.md of @aspenjs/state-machine`);
-}
-
-/**
- * Raises a new cluster, or one with data of a lower level, to the required write level (KWL1).
- * @param state access to the state that bypasses `TermGate`
- * @throws AspenError as `RaftNode.propose`
- */
-export async function raiseToRequiredLevel(state: ConsensusGateway): Promise<void> {
-  const level = WRITE_LEVELS.required;
-  if (writeLevelIn(state.machine) < level) await state.propose({ kind: "raiseWriteLevel", level });
 }
 
 export class WriteLevelKeeper {
   readonly #deps: WriteLevelKeeperDeps;
   /** The highest write level that this node has proposed, even if it does not know whether that was committed. */
   #proposed = 0;
+  #hasKnownLeader = false;
 
   constructor(deps: WriteLevelKeeperDeps) {
     this.#deps = deps;
   }
 
+  /** Call it when this node follows a leader. */
+  noteLeader(): void {
+    this.#hasKnownLeader = true;
+  }
+
+  /**
+   * Raises the write level before a new leader serves: to the required one (KWL1), and further if it can (KWL4).
+   * @param state access to the state that bypasses `TermGate`
+   * @throws AspenError as `RaftNode.propose`
+   */
+  async raiseBeforeServing(state: ConsensusGateway, term: LeaderTerm): Promise<void> {
+    const { levelMax, localPeerId, clock } = this.#deps;
+    const isFirst = !this.#hasKnownLeader;
+    this.#hasKnownLeader = true;
+    if (this.has(levelMax)) return;
+    const isNew = !this.has(WRITE_LEVELS.first + 1) && state.machine.scan(ANY_KEY).entries.length === 0;
+    const levels: Levels = new Map([[localPeerId, levelMax]]);
+    const endMs = clock.nowMs() + limits.writeLevelWaitMs;
+    const mayRise = (): boolean => this.#lowest(levels, 0) === 0 && this.#lowest(levels, levelMax) === levelMax;
+    if (isNew || isFirst) await this.#askMembers(levels);
+    if (isFirst && !isNew) {
+      while (mayRise() && clock.nowMs() < endMs && !term.isOver) {
+        await sleep(clock, limits.pollMs, term.signal);
+        await this.#askMembers(levels);
+      }
+    }
+    if (!term.isOver) await this.#raise(state, this.#lowest(levels, isNew ? levelMax : 0));
+  }
+
   /** Tries to raise the write level to the highest that this node supports, until that is done or the term ends. */
   async raiseInTerm(term: LeaderTerm): Promise<void> {
-    const { levelMax, logger } = this.#deps;
+    const { state, levelMax, logger } = this.#deps;
     try {
-      if (!this.has(levelMax)) await this.#raise();
+      const levels: Levels = new Map();
+      if (!this.has(levelMax)) await this.#askMembers(levels);
+      await this.#raise(state, this.#lowest(levels, 0));
       if (this.has(levelMax)) return;
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
@@ -100,24 +136,32 @@ export class WriteLevelKeeper {
     };
   }
 
-  /**
-   * Asks all members, and raises the write level to the highest that all of them have just said they support (KWL2).
-   * @throws AspenError as `RaftNode.propose`
-   */
-  async #raise(): Promise<void> {
-    const { raft, state, logger } = this.#deps;
-    const members = () => raft.view.membership.membership.nodes;
-    const levels = new Map(
-      await Promise.all(members().map(async (node) => [node.peerId, await this.#ask(node)] as const)),
-    );
-    // Read the members again, because a node may have joined meanwhile. It counts as not having responded.
-    const supported = Math.min(...members().map(({ peerId }) => levels.get(peerId) ?? 0), this.#deps.levelMax);
-    // The state lacks the required level only if a fault of the disk has failed `raiseToRequiredLevel`.
-    const level = Math.max(supported, WRITE_LEVELS.required);
+  /** Raises the write level to one that all members support (KWL2). @throws AspenError as `RaftNode.propose` */
+  async #raise(state: ConsensusGateway, supported: number): Promise<void> {
+    const isHeld = !this.has(supported) && globalThis.aspenFaultPoint?.("write-level/raise-later") === true;
+    const level = Math.max(isHeld ? 0 : supported, WRITE_LEVELS.required);
     if (this.has(level)) return;
+    const isUpgrade = this.has(WRITE_LEVELS.first + 1) && level > WRITE_LEVELS.required;
     this.#proposed = Math.max(this.#proposed, level);
     await state.propose({ kind: "raiseWriteLevel", level });
-    logger.log("info", "all members support a higher write level, and the cluster uses it", { writeLevel: level });
+    const message = "all members support a higher write level, and the cluster uses it";
+    if (isUpgrade) this.#deps.logger.log("info", message, { writeLevel: level });
+  }
+
+  /** Returns the lowest level of the members. A node that has joined since they were asked counts as silent. */
+  #lowest(levels: Levels, silentLevel: number): number {
+    const { nodes } = this.#deps.raft.view.membership.membership;
+    return Math.min(...nodes.map(({ peerId }) => levels.get(peerId) ?? silentLevel), this.#deps.levelMax);
+  }
+
+  /** Asks the members that are not in `levels`, and adds those that respond. */
+  async #askMembers(levels: Levels): Promise<void> {
+    const silent = this.#deps.raft.view.membership.membership.nodes.filter(({ peerId }) => !levels.has(peerId));
+    const ask = async (node: NodeRecord): Promise<void> => {
+      const level = await this.#ask(node);
+      if (level !== undefined) levels.set(node.peerId, level);
+    };
+    await Promise.all(silent.map(ask));
   }
 
   /** Returns the highest write level that a node supports, or `undefined` if the node does not respond. */

@@ -3,9 +3,10 @@ import type { NodeSpace } from "@aspenjs/kv";
 import type { NodeId, NodeRecord, Transport } from "@aspenjs/ports";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import { AspenError, type Clock } from "@aspenjs/runtime";
+import type { Spare } from "./deletion-debt.ts";
 import { quotaRoomOf } from "./space-budget.ts";
 import type { LedgerMark, SpaceLedger } from "./space-ledger.ts";
-import { decodeSpaceReport } from "./space-report.ts";
+import { decodeSpaceReport, SPACE_REQUEST } from "./space-report.ts";
 
 export interface MemberSpaceDeps {
   readonly nodeId: NodeId;
@@ -32,7 +33,7 @@ const REJECTED_MS = 30_000;
  * because it protects its disk itself when it returns.
  */
 export class MemberSpace {
-  readonly readings = new Map<NodeId, MemberReading>();
+  readonly readings = new Map<NodeId, MemberReading & Spare>();
   readonly #deps: MemberSpaceDeps;
   readonly #askAgainAtMs = new Map<NodeId, number>();
 
@@ -67,11 +68,11 @@ export class MemberSpace {
     let pauseMs = 0;
     this.#askAgainAtMs.set(nodeId, Infinity);
     try {
-      const response = await transport.request(peerId, PROTOCOL_IDS.space, new Uint8Array(0), {
+      const response = await transport.request(peerId, PROTOCOL_IDS.space, SPACE_REQUEST, {
         deadlineMs: RESPONSE_MS,
       });
-      const { space, appliedIndex } = decodeSpaceReport(response);
-      this.readings.set(nodeId, { space, mark: ledger.markOfMember(begun, appliedIndex) });
+      const { space, appliedIndex, spareBytes = Infinity } = decodeSpaceReport(response);
+      this.readings.set(nodeId, { space, appliedIndex, spareBytes, mark: ledger.markOfMember(begun, appliedIndex) });
     } catch (error) {
       if (!(error instanceof AspenError || error instanceof DecodeError)) throw error;
       this.readings.delete(nodeId);

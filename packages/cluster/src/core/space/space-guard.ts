@@ -8,6 +8,8 @@
  *      instead.
  * FS6  A full cluster takes what emptying it needs, within a bounded headroom: the keys of workers and locks, and
  *      writes that replace about as much as they add.
+ * FS7  The leader deletes expired keys only as far as that leaves the floor free, on its own disk and on that of each
+ *      member that responds.
  */
 import type { BlobStore } from "@aspenjs/blobs";
 import type { NodeSpace, WriteCommand } from "@aspenjs/kv";
@@ -16,6 +18,7 @@ import type { LogStore, NodeId, Transport } from "@aspenjs/ports";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
 import { ContentSpace } from "./content-space.ts";
+import { DeletionDebt, type Spare } from "./deletion-debt.ts";
 import { Headroom } from "./headroom.ts";
 import { MemberSpace, type MemberReading, type MemberSpaceDeps } from "./member-space.ts";
 import { OwnSpace, type OwnReading, type OwnSpaceDeps } from "./own-space.ts";
@@ -58,6 +61,7 @@ export class SpaceGuard {
   readonly #ledger: SpaceLedger;
   readonly #own: OwnSpace | undefined;
   readonly #members: MemberSpace;
+  readonly #deletions = new DeletionDebt();
   #measureDocuments: OwnSpaceDeps["measureDocuments"] = async () => undefined;
   #consensus: Consensus | undefined;
   #headroom: Headroom | undefined;
@@ -91,7 +95,7 @@ export class SpaceGuard {
       refresh: async () => await this.#own?.refresh(),
       onCharged: () => this.#noteCharged(),
     });
-    if (this.#own !== undefined) transport.handle(PROTOCOL_IDS.space, { onRequest: () => this.#report() });
+    if (this.#own !== undefined) transport.handle(PROTOCOL_IDS.space, { onRequest: ({ body }) => this.#report(body) });
   }
 
   /**
@@ -181,6 +185,26 @@ export class SpaceGuard {
     if (refusal !== undefined) throw refusal;
   }
 
+  /**
+   * Returns how many expired keys the leader may delete now (FS7). Call `chargeDeletions` when they are deleted.
+   * @throws AspenError `resource_exhausted` if that is none
+   */
+  deletionsMax(keysPerEntry: number): number {
+    const own = this.#own?.reading;
+    const { purged } = this.#deps.logStore.state;
+    // A member that waits for a snapshot gets no entries, and must not hold up deletions meanwhile.
+    const members: Spare[] = [...this.#members.readings.values()].filter((read) => read.appliedIndex >= purged.index);
+    if (own !== undefined) members.push({ spareBytes: this.#spareBytes(own), appliedIndex: own.appliedIndex });
+    const { keyCount, isOutdated } = this.#deletions.roomIn(members, keysPerEntry);
+    if (isOutdated) this.refreshSoon();
+    if (keyCount > 0) return keyCount;
+    throw new AspenError("resource_exhausted", "the disk of a member has no room for deletions now");
+  }
+
+  chargeDeletions(keyCount: number, entryCount: number): void {
+    this.#deletions.charge(this.#deps.stateMachine.appliedState.lastApplied.index, keyCount, entryCount);
+  }
+
   /** Whether the disk has room for log entries from the leader. If not, this node drops them and falls behind (FS5). */
   admitEntries(byteLength: number): boolean {
     if (this.#own === undefined) return true;
@@ -220,7 +244,7 @@ export class SpaceGuard {
   #refusalAtFloor(cost: Cost): AspenError | undefined {
     const reading = this.#own?.reading;
     if (reading === undefined || cost.diskBytes <= this.#spareBytes(reading)) return undefined;
-    this.#refreshSoon();
+    this.refreshSoon();
     const { space, disk, budget, isReclaimed } = reading;
     const isFinal = space.status === "full" && cost.diskBytes > (isReclaimed ? budget.spareBytes : disk.availableBytes);
     if (isFinal) return floorRefusal(this.#deps.nodeId, disk.availableBytes);
@@ -238,7 +262,7 @@ export class SpaceGuard {
         if (refusal?.retryable !== false) refusal = this.#refusalBy(nodeId, reading, elsewhere) ?? refusal;
       }
     }
-    if (refusal?.retryable === true) this.#refreshSoon();
+    if (refusal?.retryable === true) this.refreshSoon();
     return refusal;
   }
 
@@ -250,10 +274,11 @@ export class SpaceGuard {
 
   #noteCharged(): void {
     const { logBytes, fileBytes } = this.#ledger;
-    if (logBytes + fileBytes - this.#refreshedBytes >= REFRESH_BYTES) this.#refreshSoon();
+    if (logBytes + fileBytes - this.#refreshedBytes >= REFRESH_BYTES) this.refreshSoon();
   }
 
-  #refreshSoon(): void {
+  /** Has all members measure their disks. */
+  refreshSoon(): void {
     if (this.#isRefreshDue) return;
     this.#isRefreshDue = true;
     this.#plan(Math.max(0, this.#refreshedMs + REFRESH_MS_MIN - this.#deps.clock.nowMs()));
@@ -278,11 +303,13 @@ export class SpaceGuard {
     if (mustMeasure) void this.#own?.refresh();
   }
 
-  async #report(): Promise<Uint8Array> {
+  async #report(request: Uint8Array): Promise<Uint8Array> {
     this.#hasReported = true;
     await this.#own?.refresh();
     const reading = this.#own?.reading;
     if (reading === undefined) throw new AspenError("unavailable", "this node cannot measure its disk");
-    return encodeSpaceReport(reading);
+    return encodeSpaceReport(
+      request.byteLength === 0 ? reading : { ...reading, spareBytes: reading.budget.spareBytes },
+    );
   }
 }

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { recordOf } from "../../../test/member-fakes.ts";
 import { mockFunction } from "../../../test/mock-function.ts";
 import { SpaceGuard } from "./space-guard.ts";
-import { decodeSpaceReport, encodeSpaceReport } from "./space-report.ts";
+import { decodeSpaceReport, encodeSpaceReport, SPACE_REQUEST } from "./space-report.ts";
 
 const KIB = 1_024;
 const MIB = 1_024 * KIB;
@@ -40,8 +40,12 @@ async function start(availableBytes, members = []) {
     scan: mockFunction(() => ({ count: 1, isTruncated: false })),
   };
   const records = members.map((_, index) => recordOf(index + 2));
-  const reportOf = (fields) =>
-    encodeSpaceReport({ appliedIndex: 1, space: { status: "ok", limit: "reserve", reserveBytes: RESERVE, ...fields } });
+  const reportOf = ({ spareBytes, ...fields }) =>
+    encodeSpaceReport({
+      appliedIndex: 1,
+      spareBytes,
+      space: { status: "ok", limit: "reserve", reserveBytes: RESERVE, ...fields },
+    });
   const transport = {
     connectedPeers: records.map(({ peerId }) => peerId),
     request: mockFunction(async (peerId) => reportOf(members[transport.connectedPeers.indexOf(peerId)])),
@@ -217,16 +221,45 @@ test("a node that does not measure its disk admits everything, and serves no rep
   await guard.stop();
 });
 
+test.each([
+  { name: "the leader's disk", availableBytes: FLOOR + 5 * MIB, members: [ROOMY] },
+  { name: "a follower's disk", availableBytes: 2 ** 40, members: [ROOMY, { ...FULL, spareBytes: 5 * MIB }] },
+])("FS7: the deletion of expired keys stops above the floor of $name", async ({ availableBytes, members }) => {
+  const { guard } = await start(availableBytes, members);
+  expect(guard.deletionsMax(256)).toBe(256);
+});
+
+test("FS7: deletions count until a measurement includes them, and then free their room again", async () => {
+  const { clock, stateMachine, guard } = await start(FLOOR + 5 * MIB);
+  stateMachine.appliedState.lastApplied.index = 2;
+  guard.chargeDeletions(256, 1);
+  expect(() => guard.deletionsMax(256)).toThrow("no room for deletions");
+  await clock.advance(25);
+  expect(guard.deletionsMax(256)).toBe(256);
+});
+
+test("FS6: a full cluster takes a touch", async () => {
+  const { admit } = await start(FLOOR + MIB);
+  expect([admit(SET), admit(transaction({ kind: "touch", key: "job", ttlMs: 1_000 }))]).toEqual(["reject 1", "fits"]);
+});
+
+test("a report has the spare bytes only if the request asks for them", async () => {
+  const { transport } = await start(FLOOR + MIB);
+  const [[, { onRequest }]] = transport.handle.mock.calls;
+  const spareOf = async (body) => decodeSpaceReport(await onRequest({ body })).spareBytes;
+  expect([await spareOf(new Uint8Array()), await spareOf(SPACE_REQUEST)]).toEqual([undefined, MIB]);
+});
+
 test("a node reports a fresh measurement, and limits nothing while it has none", async () => {
   const { disk, measureDisk, transport, guard, admit } = await start(FLOOR);
   const [[, { onRequest }]] = transport.handle.mock.calls;
   disk.availableBytes = RESERVE + 100 * MIB;
-  expect([decodeSpaceReport(await onRequest()).space.roomBytes, guard.describe().roomBytes]).toEqual([
-    100 * MIB,
-    100 * MIB,
-  ]);
+  expect([
+    decodeSpaceReport(await onRequest({ body: new Uint8Array() })).space.roomBytes,
+    guard.describe().roomBytes,
+  ]).toEqual([100 * MIB, 100 * MIB]);
   measureDisk.mockRejectedValue(new Error("no such call"));
-  await expect(onRequest()).rejects.toMatchObject({ code: "unavailable" });
+  await expect(onRequest({ body: new Uint8Array() })).rejects.toMatchObject({ code: "unavailable" });
   expect([admit(SET, 2 ** 40), admit(DELETE, 2 ** 40), guard.describe()]).toEqual(["fits", "fits", undefined]);
 });
 

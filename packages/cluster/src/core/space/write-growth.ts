@@ -94,6 +94,7 @@ export function growthOf(write: Write, keys: StoredKeys, isStep = false): Growth
     }
     case "get":
     case "scan":
+    case "touch":
     case "deleteMulti":
     case "compareAndDelete":
     case "leaseRevoke":

@@ -1,25 +1,31 @@
 import type { Feature, Needs } from "../../foundation/feature.ts";
+import { endKeyLeases } from "./delete-keys.ts";
+import { DueKeys } from "./due-keys.ts";
 import { KeySweeper } from "./key-sweeper.ts";
-import { OverdueKeys } from "./overdue-keys.ts";
-import { ALL_KEYS } from "./touched-keys.ts";
 
-/** Adds the end of keys with a time to live: calls end those that they touch, and the leader deletes the others. */
+/** Adds the end of keys with a time to live: reads wait for log time if they must, and the leader deletes the keys. */
 export function expiryFeature(
-  node: Needs<"raft" | "state" | "gate" | "logClock" | "testClock" | "peers" | "background" | "clock" | "logger">,
+  node: Needs<"raft" | "state" | "gate" | "logClock" | "testClock" | "peers" | "background" | "clock" | "logger"> &
+    Needs<"space">,
 ) {
-  const { gate } = node;
+  const { gate, state, logClock } = node;
   const sweeper = new KeySweeper({ ...node, logger: node.logger.child({ part: "expiry" }) });
-  const overdue = new OverdueKeys({ ...node, onTtlWrite: (keyCount) => sweeper.noteTtlWrite(keyCount) });
-  gate.askLeader = (leader) => overdue.askLeader(leader, []);
-
-  const endOverdueKeys = (): Promise<void> => overdue.end(ALL_KEYS);
+  const dueKeys = new DueKeys(node);
+  gate.askLeader = async (leader) => void (await dueKeys.askLeader(leader, { kind: "endOverdue", leaseIds: [] }));
 
   const feature = {
     name: "expiry",
     // With a test's clock, `LeaseKeeper` ends keys too, exactly on time.
     leaderDuty: (term) => (node.testClock === undefined ? sweeper.beginTerm(term) : undefined),
-    onApplied: () => sweeper.plan(),
-    peerHandlers: { endOverdue: ({ leaseIds }) => overdue.endAsLeader(leaseIds) },
+    onApplied() {
+      dueKeys.noteApplied();
+      sweeper.plan();
+    },
+    peerHandlers: {
+      advanceLogTime: (span) => dueKeys.advanceAsLeader(span),
+      endOverdue: ({ leaseIds }) =>
+        gate.asLeader(() => endKeyLeases(state, leaseIds, logClock.nowMs()).then(() => logClock.nowMs())),
+    },
   } satisfies Feature;
-  return { ...feature, overdue, endOverdueKeys };
+  return { ...feature, dueKeys, sweeper };
 }

@@ -5,24 +5,20 @@ import { beforeEach, expect, test } from "vitest";
 import { LoneConsensus } from "../../../test/lone-consensus.ts";
 import { LeaderTerm } from "../../core/replication/leader-terms.ts";
 import { BackgroundShare } from "../../tasks/background-share.ts";
-import { KeySweeper } from "./key-sweeper.ts";
-import { SLICE_KEYS } from "./overdue-search.ts";
+import { DELAY_MS, KeySweeper, SLICE_KEYS } from "./key-sweeper.ts";
 
 const COMMIT_MS = 10;
 
-let clock, consensus, background, sweeper, term;
+let clock, consensus, background, space, sweeper, term;
 let nextKey = 0;
 
-const storedCount = () => consensus.machine.scan({ range: { kind: "prefix", prefix: "" }, limit: 0 }).count;
+const storedCount = () => consensus.machine.firstDeadlines(1_000_000, Infinity).length;
 
-async function put(count, ttlMs) {
-  const set = () => ({ kind: "set", key: `k${nextKey++}`, value: new Uint8Array(), ttlMs });
-  await consensus.apply({
-    kind: "transaction",
-    compares: [],
-    success: Array.from({ length: count }, set),
-    failure: [],
-  });
+async function put(count, ttlMs, valueBytes = 0) {
+  const set = () => ({ kind: "set", key: `k${nextKey++}`, value: new Uint8Array(valueBytes), ttlMs });
+  const command = { kind: "transaction", compares: [], success: Array.from({ length: count }, set), failure: [] };
+  sweeper.noteWrite(command);
+  await consensus.apply(command);
   sweeper.plan();
 }
 
@@ -32,8 +28,9 @@ beforeEach(async () => {
   Object.defineProperty(consensus, "held", { get: () => sleep(clock, COMMIT_MS) });
   background = new BackgroundShare(clock);
   const { state, logClock } = consensus;
-  sweeper = new KeySweeper({ state, logClock, background, clock, logger: SILENT_LOGGER });
-  await consensus.apply({ kind: "raiseWriteLevel", level: 2 });
+  space = { deletionsMax: () => Infinity, chargeDeletions() {}, refreshSoon() {} };
+  sweeper = new KeySweeper({ state, space, logClock, background, clock, logger: SILENT_LOGGER });
+  await consensus.apply({ kind: "raiseWriteLevel", level: 7 });
   term = new LeaderTerm(clock);
   sweeper.beginTerm(term);
   await clock.advance(100);
@@ -44,7 +41,7 @@ test("a key goes soon after its time, even if a later one was planned, and then 
   await put(1, 1_000);
   await clock.advance(1_000);
   expect(storedCount()).toBe(2);
-  await clock.advance(40);
+  await clock.advance(DELAY_MS + COMMIT_MS);
   expect(storedCount()).toBe(1);
   await clock.advance(5_000);
   expect([storedCount(), clock.pendingTimers]).toEqual([0, 0]);
@@ -52,28 +49,58 @@ test("a key goes soon after its time, even if a later one was planned, and then 
 
 test.each([
   [false, 20],
-  [true, 10],
+  [true, 11],
 ])("KSW1: with requests (%s), %i slices go in the time of twenty", async (hasRequests, sliceCount) => {
-  for (let count = 0; count < 4; count += 1) await put(1_000, 1_000);
-  await clock.advance(1_020);
+  for (let count = 0; count < 8; count += 1) await put(1_000, 1_000);
+  await clock.advance(1_000 + DELAY_MS);
   for (let passedMs = 0; passedMs < 20 * COMMIT_MS; passedMs += 1) {
     if (hasRequests) background.noteRequest();
     await clock.advance(1);
   }
-  expect(4_000 - storedCount()).toBe(sliceCount * SLICE_KEYS);
+  expect(8_000 - storedCount()).toBe(sliceCount * SLICE_KEYS);
 });
 
 test("KSW2: the deletion keeps up with a writer that is ten times as fast as its share", async () => {
   const counts = [];
   for (let passedMs = 0; passedMs < 600; passedMs += COMMIT_MS) {
     background.noteRequest();
-    sweeper.noteTtlWrite(5 * SLICE_KEYS);
-    await put(5 * SLICE_KEYS, 100);
+    for (let count = 0; count < 5; count += 1) await put(SLICE_KEYS, 100);
     await clock.advance(COMMIT_MS);
     counts.push(storedCount());
   }
   // The keys of 100 ms are alive. The grace and the pause between rounds add less than that.
   expect(Math.max(...counts)).toBeLessThan(2 * 10 * 5 * SLICE_KEYS);
+});
+
+test("KSW2: the deletion keeps up with a writer of large values, of which an entry deletes few", async () => {
+  for (let passedMs = 0; passedMs < 600; passedMs += COMMIT_MS) {
+    background.noteRequest();
+    for (let count = 0; count < 4; count += 1) await put(2, 100, 400_000);
+    await clock.advance(COMMIT_MS);
+  }
+  expect(storedCount()).toBeLessThan(2 * 10 * 8);
+});
+
+test("a deletion takes only as many keys as the disks have room for, and goes on when they have more", async () => {
+  let room = 30;
+  space.chargeDeletions = (count) => void (room -= count);
+  space.deletionsMax = () => {
+    if (room === 0) throw new AspenError("resource_exhausted", "no room");
+    return room;
+  };
+  await put(100, 100);
+  await clock.advance(1_000);
+  expect(storedCount()).toBe(70);
+  room = 1_000;
+  await clock.advance(300);
+  expect(storedCount()).toBe(0);
+});
+
+test("an entry that deletes nothing is repeated only after a pause", async () => {
+  consensus.machine.firstDeadlines = () => [{ key: "stuck", deadlineMs: 0 }];
+  sweeper.plan();
+  await clock.advance(1_000);
+  expect(consensus.proposed).toHaveLength(5);
 });
 
 test("a failed deletion is repeated, until another node leads", async () => {

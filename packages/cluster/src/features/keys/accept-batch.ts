@@ -11,7 +11,7 @@ import { batchWeightOf } from "../../core/replication/batch-weight.ts";
 import { failed, fitsBatch, type WriteOutcome } from "../../core/replication/write-batcher.ts";
 import { assertInScope } from "../../core/tickets/key-scope.ts";
 import type { ShownTicket } from "../../core/tickets/ticket-checker.ts";
-import { acceptWrite, type IncomingWrite, type WriteDeps } from "./accept-write.ts";
+import { acceptWrite, lacksLevel, type IncomingWrite, type WriteDeps } from "./accept-write.ts";
 
 type Outcomes = readonly WriteOutcome[];
 
@@ -34,19 +34,11 @@ function proposeAll(deps: WriteDeps, items: Uint8Array, ticket: ShownTicket): Pr
   // must be translated first. A closed fence lets only some writes pass.
   const mayGroup = ticket.keyPrefixes.length === 0 && !deps.fence.isClosed;
   const outcomes: Promise<Outcomes>[] = [];
-  const onResponses: (() => void)[] = [];
   let group = { start: 0, end: 0, writeCount: 0, weight: 0 };
   const endGroup = (next: number): void => {
     const { start, end, writeCount, weight } = group;
     if (writeCount > 0) {
-      const responded = deps.state.proposeGroup({
-        kind: "items",
-        bytes: items.subarray(start, end),
-        writeCount,
-        weight,
-      });
-      for (const onResponse of onResponses.splice(0)) void responded.then(onResponse);
-      outcomes.push(responded);
+      outcomes.push(deps.state.proposeGroup({ kind: "items", bytes: items.subarray(start, end), writeCount, weight }));
     }
     group = { start: next, end: next, writeCount: 0, weight: 0 };
   };
@@ -59,8 +51,6 @@ function proposeAll(deps: WriteDeps, items: Uint8Array, ticket: ShownTicket): Pr
         group.end = write.end;
         group.writeCount += 1;
         group.weight += weight;
-        const onResponse = deps.overdue.countRemovals(write.command);
-        if (onResponse !== undefined) onResponses.push(onResponse);
       } else {
         endGroup(write.end);
         const cells = items.subarray(write.start, write.end);
@@ -77,14 +67,14 @@ function proposeAll(deps: WriteDeps, items: Uint8Array, ticket: ShownTicket): Pr
 
 /**
  * Runs the checks of `acceptWrite` synchronously.
- * @returns `false` if the write references blobs, whose check is asynchronous, or touches overdue keys
+ * @returns `false` if the write references blobs or may need a higher write level, whose checks are asynchronous
  * @throws AspenError
  */
-function admitAtOnce({ space, overdue }: WriteDeps, { command, start, end }: BatchItem): boolean {
+function admitAtOnce({ state, space, sweeper }: WriteDeps, { command, start, end }: BatchItem): boolean {
   assertWriteCommand(command);
-  if (writtenBlobs(command) !== undefined) return false;
-  if (!overdue.admits(command)) return false;
+  if (writtenBlobs(command) !== undefined || lacksLevel(state, command)) return false;
   space?.admitWrite(command, end - start);
+  sweeper.noteWrite(command);
   return true;
 }
 

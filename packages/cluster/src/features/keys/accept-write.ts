@@ -3,7 +3,7 @@
  * passes.
  */
 import type { CommandResult, TransactionOperation, WriteCommand } from "@aspenjs/kv";
-import { assertWriteCommand } from "@aspenjs/kv/internal";
+import { assertWriteCommand, WRITE_LEVELS, writeLevelIn } from "@aspenjs/kv/internal";
 import type { ValueBlob } from "@aspenjs/ports";
 import type { SessionReference } from "@aspenjs/protocol";
 import { logCommandCells } from "@aspenjs/protocol/internal";
@@ -13,7 +13,7 @@ import type { ConsensusGateway } from "../../core/replication/consensus-gateway.
 import type { WriteFence } from "../../core/replication/write-fence.ts";
 import type { SpaceGuard } from "../../core/space/space-guard.ts";
 import type { ShownTicket } from "../../core/tickets/ticket-checker.ts";
-import type { OverdueKeys } from "../expiry/overdue-keys.ts";
+import type { KeySweeper } from "../expiry/key-sweeper.ts";
 import { LeaseAccess } from "../leases/lease-access.ts";
 import type { SessionNumbers } from "./session-numbers.ts";
 
@@ -33,7 +33,7 @@ export interface WriteDeps {
   readonly unfenced: ConsensusGateway;
   readonly fence: Pick<WriteFence, "isClosed" | "admit" | "assertNotRejecting">;
   readonly space?: Pick<SpaceGuard, "admitWrite">;
-  readonly overdue: Pick<OverdueKeys, "write" | "admits" | "countRemovals">;
+  readonly sweeper: Pick<KeySweeper, "noteWrite">;
   readonly sessions: SessionNumbers;
   /** `undefined` on a node that rejects large values. */
   readonly largeValues: LargeValueWriter | undefined;
@@ -59,6 +59,7 @@ export function acceptWrite(deps: WriteDeps, write: IncomingWrite): Promise<Comm
   const { command, cells, ticket } = write;
   assertWriteCommand(command);
   space?.admitWrite(command, cells.byteLength);
+  deps.sweeper.noteWrite(command);
   const blobs = writtenBlobs(command);
   if (blobs === undefined) return propose(deps, write);
   if (largeValues === undefined) {
@@ -73,8 +74,8 @@ export function acceptWrite(deps: WriteDeps, write: IncomingWrite): Promise<Comm
 function propose(deps: WriteDeps, write: IncomingWrite): Promise<CommandResult> {
   const { command, cells, ticket, mayShareEntry } = write;
   // Most writes need no check of leases or of their session, and go into the log as the client has encoded them.
-  if (ticket.keyPrefixes.length === 0 && command.kind !== "leaseRevoke") {
-    return deps.overdue.write(command, () => gatewayOf(deps, command).proposeWrite(command, cells, mayShareEntry));
+  if (ticket.keyPrefixes.length === 0 && command.kind !== "leaseRevoke" && !lacksLevel(deps.state, command)) {
+    return gatewayOf(deps, command).proposeWrite(command, cells, mayShareEntry);
   }
   return proposeChecked(deps, write);
 }
@@ -83,15 +84,31 @@ async function proposeChecked(
   deps: WriteDeps,
   { command, session: given, ticket, mayShareEntry }: IncomingWrite,
 ): Promise<CommandResult> {
-  const { state, sessions, overdue } = deps;
+  const { state, sessions } = deps;
+  // A follower or a new leader may only not have applied the level yet.
+  if (lacksLevel(state, command)) await state.freshen("linearizable");
+  if (lacksLevel(state, command)) {
+    const message = `the step touch needs write level ${WRITE_LEVELS.deadlines}. Upgrade all members of the cluster`;
+    throw new AspenError("unsupported", message, { details: { outcome: "not_applied" } });
+  }
   const session = given && (await sessions.resolve(given, ticket.keyPrefixes));
   const access = new LeaseAccess(state, ticket.keyPrefixes);
-  if (command.kind === "leaseGrant") return overdue.write(command, () => access.grant(command, session));
-  if (command.kind === "leaseRevoke") return overdue.write(command, () => access.revoke(command, session));
+  if (command.kind === "leaseGrant") return access.grant(command, session);
+  if (command.kind === "leaseRevoke") return access.revoke(command, session);
   if (command.kind === "transaction") access.assertVisibleLifetimes(command);
   await access.assertUsableIn(command);
   const cells = logCommandCells(session === undefined ? { action: command } : { action: command, session });
-  return overdue.write(command, () => gatewayOf(deps, command).proposeWrite(command, cells, mayShareEntry));
+  return gatewayOf(deps, command).proposeWrite(command, cells, mayShareEntry);
+}
+
+/** Whether the write has a step that some member cannot apply, as far as this node has applied the write level. */
+export function lacksLevel({ machine }: ConsensusGateway, command: WriteCommand): boolean {
+  return hasTouch(command) && writeLevelIn(machine) < WRITE_LEVELS.deadlines;
+}
+
+function hasTouch(write: WriteCommand | TransactionOperation): boolean {
+  if (write.kind === "transaction") return write.success.some(hasTouch) || write.failure.some(hasTouch);
+  return write.kind === "touch";
 }
 
 function gatewayOf({ state, unfenced, fence }: WriteDeps, command: WriteCommand): ConsensusGateway {

@@ -1,13 +1,13 @@
 import { FEATURES } from "../../core/network/features.ts";
 import type { Needs } from "../../foundation/feature.ts";
-import { readHandlers } from "./read-handlers.ts";
+import { readHandlers, type ReadHandlerDeps } from "./read-handlers.ts";
 import { SessionNumbers } from "./session-numbers.ts";
 import { writeHandlers, type WriteHandlerDeps } from "./write-handlers.ts";
 
 export function keysFeature(
   node: Needs<"nodeId" | "raft" | "state" | "gate" | "space" | "directory" | "peers" | "tickets" | "clock" | "random"> &
     Needs<"clientState" | "fence">,
-  uses: Pick<WriteHandlerDeps, "leases" | "overdue" | "largeValues">,
+  uses: Pick<WriteHandlerDeps & ReadHandlerDeps, "leases" | "dueKeys" | "sweeper" | "largeValues">,
 ) {
   const { state, clientState, fence, space, random } = node;
   const sessions = new SessionNumbers({ state, random });

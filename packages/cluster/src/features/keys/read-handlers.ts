@@ -2,7 +2,6 @@ import {
   limits,
   type KeyValueEntry,
   type KeyValueStateMachine,
-  type LeaseId,
   type ReadConsistency,
   type ReadLabel,
   type ScanResult,
@@ -29,9 +28,7 @@ import type { ConsensusGateway } from "../../core/replication/consensus-gateway.
 import type { TermGate } from "../../core/replication/term-gate.ts";
 import type { TicketChecker } from "../../core/tickets/ticket-checker.ts";
 import type { Handlers, RequestContext } from "../../foundation/request-handlers.ts";
-import type { OverdueKeys } from "../expiry/overdue-keys.ts";
-import { SLICE_KEYS } from "../expiry/overdue-search.ts";
-import { ALL_KEYS } from "../expiry/touched-keys.ts";
+import { UNTIL_NOW, type DueKeys } from "../expiry/due-keys.ts";
 import { LeaseAccess } from "../leases/lease-access.ts";
 import type { LeaseKeeper } from "../leases/lease-keeper.ts";
 import { WitnessPolicy } from "./witness-policy.ts";
@@ -40,7 +37,7 @@ export interface ReadHandlerDeps {
   readonly raft: { readonly view: RaftView };
   readonly state: ConsensusGateway;
   readonly gate: Pick<TermGate, "isServing">;
-  readonly overdue: OverdueKeys;
+  readonly dueKeys: DueKeys;
   readonly leases: LeaseKeeper;
   readonly tickets: Pick<TicketChecker, "clientCount">;
   readonly clock: Pick<Clock, "nowMs">;
@@ -48,10 +45,10 @@ export interface ReadHandlerDeps {
 
 /**
  * Creates the handlers of reads. Each waits until the state machine is as fresh as the client asks for, and then reads
- * from it. If it has met an overdue key, it ends the key and reads again (KOV1).
+ * from it. If its answer may have a key that is due, it waits for log time and reads again (KDK1).
  */
 export function readHandlers(deps: ReadHandlerDeps): Omit<Handlers<"reads">, "getTime"> {
-  const { raft, state, leases, overdue } = deps;
+  const { raft, state, leases, dueKeys } = deps;
   const witnessPolicy = new WitnessPolicy(deps.clock, deps.tickets);
   return {
     async get({ key, consistency }, { incoming }) {
@@ -59,11 +56,12 @@ export function readHandlers(deps: ReadHandlerDeps): Omit<Handlers<"reads">, "ge
       if (consistency === "linearizable") witnessPolicy.noteGet(incoming.peerId);
       const machine = await state.freshen(consistency);
       let entry = machine.get(key);
-      if (overdue.mayBeOverdue(entry?.leaseId, consistency)) {
-        await overdue.end({ keys: [key] });
+      const due = entry?.expiry && dueKeys.spanOf([entry], consistency);
+      if (due !== undefined) {
+        await dueKeys.pass(due);
         entry = machine.get(key);
       }
-      return { ...labelOf(machine, consistency), entry };
+      return { ...labelOf(deps, consistency), entry };
     },
     // Witnesses are the followers that the client asks for their term in parallel. If the response has a term, the
     // client must confirm with them that this node still leads.
@@ -79,12 +77,13 @@ export function readHandlers(deps: ReadHandlerDeps): Omit<Handlers<"reads">, "ge
       const { index } = machine.appliedState.lastApplied;
       const term = deps.gate.isServing() ? termToWitness(raft.view, index, witnesses) : undefined;
       const entry = term === undefined ? undefined : machine.get(key);
-      if (term !== undefined && !overdue.mayBeOverdue(entry?.leaseId, "linearizable")) {
-        return { term, ...labelOf(machine, "linearizable"), entry };
+      if (term !== undefined && dueKeys.spanOf([entry], "linearizable") === undefined) {
+        return { term, ...labelOf(deps, "linearizable"), entry };
       }
       await state.freshen("linearizable");
-      await overdue.end({ keys: [key] });
-      return { term: undefined, ...labelOf(machine, "linearizable"), entry: machine.get(key) };
+      const due = dueKeys.spanOf([machine.get(key)], "linearizable");
+      if (due !== undefined) await dueKeys.pass(due);
+      return { term: undefined, ...labelOf(deps, "linearizable"), entry: machine.get(key) };
     },
     getTerm: () => termOf(raft.view),
     async getMulti({ keys, consistency }, { incoming }) {
@@ -92,23 +91,23 @@ export function readHandlers(deps: ReadHandlerDeps): Omit<Handlers<"reads">, "ge
       if (consistency === "linearizable") witnessPolicy.noteGet(incoming.peerId);
       const machine = await state.freshen(consistency);
       let entries = entriesOf(machine, keys);
-      if (entries.some((entry) => overdue.mayBeOverdue(entry?.leaseId, consistency))) {
-        await overdue.end({ keys });
+      const due = dueKeys.spanOf(entries, consistency);
+      if (due !== undefined) {
+        await dueKeys.pass(due);
         entries = entriesOf(machine, keys);
       }
       assertReadEntries(entries);
-      return { ...labelOf(machine, consistency), entries };
+      return { ...labelOf(deps, consistency), entries };
     },
-    scan: (request, context) => scanKeys(deps, request, context),
+    scan: (request) => scanKeys(deps, request),
     async getLease({ leaseId, keysLimit, consistency }, { ticket }) {
       assertLeaseId(leaseId);
       assertScanLimit(keysLimit);
       const machine = await state.freshen(consistency);
-      if (overdue.mayBeOverdue(leaseId, consistency)) await overdue.end({ leaseIds: [leaseId] });
       const access = new LeaseAccess(state, ticket.keyPrefixes);
       const { lease: stored, keyCount, keys } = access.view(machine, leaseId, keysLimit);
       const lease = stored === undefined ? undefined : leases.statusOf(stored);
-      return { ...labelOf(machine, consistency), lease, keyCount, keys: keysOfOnePage(keys) };
+      return { ...labelOf(deps, consistency), lease, keyCount, keys: keysOfOnePage(keys) };
     },
     listLeases: (request) => listLeases(deps, request),
     query: (request, context) => runQuery(deps, request, context),
@@ -130,28 +129,24 @@ function entriesOf(machine: KeyValueStateMachine, keys: readonly string[]): read
   return entries;
 }
 
-async function scanKeys(
-  { state, overdue }: ReadHandlerDeps,
-  { continuation, ...scan }: ScanKeysRequest,
-  { incoming }: RequestContext,
-): Promise<ScanResult> {
-  const { consistency } = scan;
-  const query = scanQuery(continuation === undefined ? scan : { ...scan, continuation });
+async function scanKeys(deps: ReadHandlerDeps, { continuation, ...scan }: ScanKeysRequest): Promise<ScanResult> {
+  const { state, dueKeys } = deps;
+  const { consistency, logTimeMs = Infinity } = scan;
+  const asked = scanQuery(continuation === undefined ? scan : { ...scan, continuation });
   const machine = await state.freshen(consistency);
-  const isCount = query.limit === 0;
-  let page = isCount && overdue.mayHaveOverdue(consistency) ? undefined : machine.scan(query);
-  if (page === undefined || page.entries.some(({ leaseId }) => overdue.mayBeOverdue(leaseId, consistency))) {
-    const ranges = [{ ...query, limit: isCount ? Infinity : query.limit + 1 }];
-    const newlyDue = await overdue.finderOfDue();
-    let leaseIds: readonly LeaseId[] = [];
-    // If keys of the page are deleted while the scan waits, the page reaches further than the search has looked.
-    do {
-      await overdue.end({ leaseIds, ranges }, incoming.signal);
-      page = machine.scan(query);
-      leaseIds = newlyDue(page.entries);
-    } while (leaseIds.length > 0);
+  // A later page keeps the log time of the first. A time that this node has not applied would hide keys early.
+  const isPinned = logTimeMs <= machine.logTimeMs;
+  const query = { ...asked, logTimeMs: isPinned ? logTimeMs : undefined };
+  let page = machine.scan(query);
+  const mayHaveDue = (): boolean =>
+    query.limit === 0
+      ? dueKeys.mayBeIn(query.range, page.count)
+      : dueKeys.spanOf(page.entries, consistency) !== undefined;
+  if (!isPinned && consistency !== "stale" && mayHaveDue()) {
+    await dueKeys.pass(UNTIL_NOW);
+    page = machine.scan(query);
   }
-  const result = { ...labelOf(machine, consistency), ...page };
+  const result = { ...labelOf(deps, consistency), ...page };
   const last = page.entries.at(-1);
   if (!page.isTruncated || last === undefined) return result;
   return { ...result, continuation: encodeContinuation({ after: last.key, reverse: query.reverse }) };
@@ -162,15 +157,9 @@ async function listLeases(deps: ReadHandlerDeps, request: Parameters<Handlers<"r
   assertLeasePosition(after);
   assertScanLimit(limit);
   const machine = await deps.state.freshen(consistency);
-  if (deps.overdue.mayHaveOverdue(consistency)) {
-    const newlyDue = await deps.overdue.finderOfDue();
-    // The search looks beyond the page, so that each round ends many leases. It repeats, because others move up.
-    const search = (): readonly LeaseId[] => newlyDue(machine.leases(after, 2 * limit + SLICE_KEYS));
-    for (let leaseIds = search(); leaseIds.length > 0; leaseIds = search()) await deps.overdue.end({ leaseIds });
-  }
   const found = machine.leases(after, limit + 1);
   const page = found.slice(0, limit).map((lease) => deps.leases.statusOf(lease));
-  return { ...labelOf(machine, consistency), leases: page, isTruncated: found.length > limit };
+  return { ...labelOf(deps, consistency), leases: page, isTruncated: found.length > limit };
 }
 
 /**
@@ -178,7 +167,7 @@ async function listLeases(deps: ReadHandlerDeps, request: Parameters<Handlers<"r
  * now.
  */
 async function runQuery(
-  { state, overdue, clock }: ReadHandlerDeps,
+  { state, dueKeys, clock }: ReadHandlerDeps,
   request: SqlQueryCallRequest,
   context: RequestContext,
 ): Promise<SqlQueryResult> {
@@ -191,18 +180,16 @@ async function runQuery(
   if (reader === undefined) throw new AspenError("unsupported", "the state machine of this node has no SQL");
   const endMs = clock.nowMs() + deadlineMs;
   const machine = await state.freshen(consistency);
-  if (overdue.mayHaveOverdue(consistency)) {
-    const ranges = reader.rangesOf?.({ sql, parameters, keyPrefixes }).map((range) => ({ range, limit: Infinity }));
-    await overdue.end(ranges === undefined ? ALL_KEYS : { ranges }, incoming.signal);
-  }
+  if (consistency !== "stale") await dueKeys.passAll();
   const appliedIndexMin = machine.appliedState.lastApplied.index;
   const remainingMs = Math.max(1, endMs - clock.nowMs());
   const reading = { sql, parameters, keyPrefixes, appliedIndexMin, deadlineMs: remainingMs, signal: incoming.signal };
-  return { consistency, ...(await reader.read(reading)) };
+  return { consistency, ...(await reader.read({ ...reading, nowMs: machine.logTimeMs + dueKeys.lagMs })) };
 }
 
-function labelOf(machine: KeyValueStateMachine, consistency: ReadConsistency): ReadLabel {
-  return { consistency, appliedIndex: machine.appliedState.lastApplied.index, revision: machine.revision };
+function labelOf({ state, dueKeys }: ReadHandlerDeps, consistency: ReadConsistency): ReadLabel {
+  const { appliedState, revision, logTimeMs } = state.machine;
+  return { consistency, appliedIndex: appliedState.lastApplied.index, revision, logTimeMs, lagMs: dueKeys.lagMs };
 }
 
 function termOf({ hardState, leader }: RaftView): TermAnswer {

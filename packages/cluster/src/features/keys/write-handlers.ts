@@ -2,7 +2,6 @@ import { assertLeaseId, assertUserKey, writeRefusalError } from "@aspenjs/kv/int
 import { writeRequestCells } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import type { Handlers } from "../../foundation/request-handlers.ts";
-import type { OverdueKeys } from "../expiry/overdue-keys.ts";
 import { LeaseAccess } from "../leases/lease-access.ts";
 import type { LeaseKeeper } from "../leases/lease-keeper.ts";
 import { acceptBatch } from "./accept-batch.ts";
@@ -10,12 +9,11 @@ import { acceptWrite, type WriteDeps } from "./accept-write.ts";
 
 export interface WriteHandlerDeps extends WriteDeps {
   readonly leases: LeaseKeeper;
-  readonly overdue: OverdueKeys;
 }
 
 /** Creates the handlers of the requests that change the state, and so go through consensus. */
 export function writeHandlers(deps: WriteHandlerDeps): Handlers<"writes"> {
-  const { state, unfenced, fence, leases, overdue, sessions } = deps;
+  const { state, unfenced, fence, leases, sessions } = deps;
   return {
     write: ({ session, command }, { incoming, ticket }) =>
       acceptWrite(deps, { session, command, cells: writeRequestCells(incoming.body), ticket, mayShareEntry: false }),
@@ -31,7 +29,6 @@ export function writeHandlers(deps: WriteHandlerDeps): Handlers<"writes"> {
     async setLifetime({ key, modRevision, ttlMs }) {
       assertUserKey(key);
       await state.freshen("linearizable");
-      await overdue.end({ keys: [key] });
       const entry = state.machine.get(key);
       if (entry?.modRevision !== modRevision) return false;
       // The value may be a reference to a blob. It needs no check, because the swap succeeds only while the key still
@@ -52,8 +49,6 @@ export function writeHandlers(deps: WriteHandlerDeps): Handlers<"writes"> {
       // Renewals share entries that the leader proposes itself, so they do not pass the fence.
       if (fence.isClosed) await fence.admit();
       await new LeaseAccess(state, ticket.keyPrefixes).assertUsable(leaseId);
-      // A renewal of an overdue key would bring it back.
-      await overdue.prepareRenewal(leaseId);
       const status = await leases.keepAlive(leaseId);
       if (fence.isClosed) fence.assertNotRejecting();
       return status;

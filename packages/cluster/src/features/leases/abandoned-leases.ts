@@ -3,7 +3,6 @@ import { AspenError } from "@aspenjs/runtime";
 import type { LeaderTerm } from "../../core/replication/leader-terms.ts";
 import type { Needs } from "../../foundation/feature.ts";
 import { limits } from "../../limits.ts";
-import { deadlinesOf } from "../expiry/due-leases.ts";
 import { graceEndMs, NO_RETURNS, type Outage } from "./lease-timing.ts";
 
 interface Opening extends Outage {
@@ -31,7 +30,7 @@ export async function endAbandonedLeases(
     return lease !== undefined && (!opening.isReachable || graceEndMs(lease, start, NO_RETURNS) <= start.readyMs);
   };
   while (!term.isOver) {
-    const due = deadlinesOf(machine).grantedDueBy(start.readyMs - limits.leaseGraceMs, apiLimits.leasesMax);
+    const due = machine.leasesDueBy(start.readyMs - limits.leaseGraceMs, apiLimits.leasesMax);
     const leaseIds = due.filter(isOver).slice(0, limits.expiryBatchMax);
     if (leaseIds.length === 0) return;
     const result = await state.propose({ kind: "expireLeases", leaseIds });

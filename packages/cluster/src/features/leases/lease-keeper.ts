@@ -9,7 +9,8 @@
  *      response to it.
  * KL3  Leases are measured in log time. Where an end is applied, the state machine checks again that the lease is due,
  *      so one that was renewed in the meantime stays.
- * KL4  While there are leases, the leader of an idle cluster records log time, by which followers tell what is left.
+ * KL4  While there are leases or keys with a time to live, the leader of an idle cluster records log time, by which
+ *      followers tell what is left.
  * KL5  Leases that are due together end in batches, one at a time, so that other writes can run in between.
  * KL6  The grace goes on while other holders return to the new leader, because many of them have to wait for each
  *      other. It grows with their number, so a few holders do not keep the lease of a dead one.
@@ -17,17 +18,17 @@
  *      first.
  */
 import type { LeaseId, LeaseStatus, LogAction, StoredLease } from "@aspenjs/kv";
-import { SYSTEM_KEY_PREFIX, writeRefusalError } from "@aspenjs/kv/internal";
+import { writeRefusalError } from "@aspenjs/kv/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
 import { afterInputIfLate, DeadlineTimer } from "@aspenjs/runtime/internal";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import type { LeaderTerm } from "../../core/replication/leader-terms.ts";
-import type { LogClock } from "../../core/replication/log-clock.ts";
+import { RECORD_TIME, type LogClock } from "../../core/replication/log-clock.ts";
 import type { NextApply } from "../../core/replication/next-apply.ts";
 import { limits } from "../../limits.ts";
 import { RetryLog } from "../../tasks/retry-log.ts";
-import { deadlinesOf } from "../expiry/due-leases.ts";
+import { deleteKeys } from "../expiry/delete-keys.ts";
 import {
   graceEndMs,
   isInherited,
@@ -38,12 +39,6 @@ import {
   type Outage,
   type TermStart,
 } from "./lease-timing.ts";
-
-/**
- * The command with which an idle leader writes the current log time into the log (KL4). It changes nothing else,
- * because the key never exists. Every release can apply it, and watches and log subscribers do not see it.
- */
-const RECORD_TIME: LogAction = { kind: "delete", key: `${SYSTEM_KEY_PREFIX}log-time` };
 
 /**
  * With this many batches of keep-alives unanswered, the log is slow. Further keep-alives then wait briefly, so that
@@ -141,11 +136,11 @@ export class LeaseKeeper {
     return { leaseId, ttlMs, remainingMs: Math.max(0, deadlineMs - this.#nowMs()) };
   }
 
-  /** How long until the next lease is due, apart from the ignored ones, if that is within this time. */
+  /** How long until the next key or lease is due, apart from the ignored leases, if that is within this time. */
   nextExpiryInMs(withinMs: number, ignored: ReadonlySet<LeaseId> = new Set()): number | undefined {
     const { machine } = this.#deps.state;
     const nowMs = this.#nowMs();
-    let earliestMs = Infinity;
+    let earliestMs = machine.firstDeadlines(1, nowMs + withinMs)[0]?.deadlineMs ?? Infinity;
     // Query again with an earlier bound while the batch is full, because one batch need not contain the earliest lease.
     for (let byMs = nowMs + withinMs; ; byMs = earliestMs - 1) {
       const leaseIds = machine.leasesDueBy(byMs, limits.expiryBatchMax + ignored.size).filter((id) => !ignored.has(id));
@@ -156,14 +151,17 @@ export class LeaseKeeper {
   }
 
   /**
-   * Ends all leases that are due now, without waiting for the next poll and without grace.
+   * Ends all leases and keys that are due now, without waiting for the next poll and without grace.
    * @throws AspenError as `RaftNode.propose`
    */
   async expireAllDue(): Promise<void> {
+    const { state } = this.#deps;
     for (;;) {
-      const leaseIds = this.#deps.state.machine.leasesDueBy(this.#nowMs(), protocolLimits.leaseBatchMax);
-      if (leaseIds.length === 0) return;
-      await this.#propose({ kind: "expireLeases", leaseIds });
+      const keys = state.machine.firstDeadlines(limits.expiryBatchMax, this.#nowMs());
+      const leaseIds = state.machine.leasesDueBy(this.#nowMs(), protocolLimits.leaseBatchMax);
+      if (leaseIds.length > 0) await this.#propose({ kind: "expireLeases", leaseIds });
+      else if (keys.length > 0) await deleteKeys(state, keys, keys.length);
+      else return;
     }
   }
 
@@ -296,14 +294,14 @@ export class LeaseKeeper {
       this.#retries.noteFailure(error);
     }
     if (delayMs !== Infinity) return this.#pollLater(term, start, delayMs);
-    // There are no leases, and only a log entry can add one.
+    // Nothing has a deadline, and only a log entry can add one.
     await applied;
     this.#pollLater(term, start, Math.max(0, nextPollMs - clock.nowMs()));
   }
 
   /**
    * Ends one batch of due leases, so that other writes can run between batches (KL5).
-   * @returns the delay until the next check, or infinity if there are no leases
+   * @returns the delay until the next check, or infinity if no lease or key has a deadline
    */
   async #expireSome(start: TermStart): Promise<number> {
     const { state, logger } = this.#deps;
@@ -318,7 +316,7 @@ export class LeaseKeeper {
       if (ended.length > 0) logger.log("debug", "leases expired", { count: ended.length });
       return leaseIds.length === limits.expiryBatchMax ? 0 : limits.expirySpacingMs;
     }
-    if (machine.leasesDueBy(Infinity, 1).length === 0) return Infinity;
+    if (machine.leasesDueBy(Infinity, 1).length + machine.firstDeadlines(1, Infinity).length === 0) return Infinity;
     if (shouldRecordTime(nowMs, machine.logTimeMs, start)) await state.propose(RECORD_TIME);
     const pollMs = nowMs + limits.leasePollMs;
     const nextMs = Math.min(pollMs, ...this.#endsOfDue(pollMs, start).values());
@@ -327,8 +325,7 @@ export class LeaseKeeper {
 
   /** Returns a batch of leases that are due by this log time, each with the time from which it may be ended. */
   #endsOfDue(logTimeMs: number, start: TermStart): Map<LeaseId, number> {
-    const { grantedDueBy } = deadlinesOf(this.#deps.state.machine);
-    const leaseIds = grantedDueBy(logTimeMs - limits.leaseGraceMs, limits.expiryBatchMax);
+    const leaseIds = this.#deps.state.machine.leasesDueBy(logTimeMs - limits.leaseGraceMs, limits.expiryBatchMax);
     return new Map(leaseIds.map((leaseId) => [leaseId, this.#endMs(leaseId, start)]));
   }
 

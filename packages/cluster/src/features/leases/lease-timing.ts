@@ -15,7 +15,7 @@ export const RETURN_GAP_MS = 2_000;
 const GRACE_PER_RETURN_MS = 20;
 export const RETURN_GRACE_MS_MAX = 60_000;
 
-/** While there are leases, the log time of followers is at most this much behind. */
+/** While leases or keys have deadlines, the log time of followers is at most this much behind. */
 export const UNRECORDED_MS_MAX = 1_000;
 
 /** What a new leader knows about the time before its election, in log time. */

@@ -3,7 +3,7 @@ import { CLOCK_RECORD_KEY } from "@aspenjs/protocol/internal";
 import { AspenError, type Logger } from "@aspenjs/runtime";
 import { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import { LeaderTerms, type LeaderDuty, type LeaderTerm } from "../../core/replication/leader-terms.ts";
-import { raiseToRequiredLevel } from "../../core/replication/write-level-keeper.ts";
+import type { WriteLevelKeeper } from "../../core/replication/write-level-keeper.ts";
 import type { Feature, Needs } from "../../foundation/feature.ts";
 import { limits } from "../../limits.ts";
 import { asAspenError } from "../../tasks/background-faults.ts";
@@ -21,7 +21,11 @@ type TimeNeeds = Needs<"nodeId" | "config" | "raft" | "state" | "gate" | "logClo
  * Adds timekeeping to a node: a new leader counts the downtime before it serves, and tells clients the cluster's date.
  * @param instanceCount says how many instances the cluster is to have
  */
-export function timeFeature(node: TimeNeeds, instanceCount: () => number) {
+export function timeFeature(
+  node: TimeNeeds,
+  writeLevel: Pick<WriteLevelKeeper, "raiseBeforeServing">,
+  instanceCount: () => number,
+) {
   const { raft, gate, logClock, clock } = node;
   const logger = node.logger.child({ part: "time" });
   const state = new ConsensusGateway({ raft, machine: node.state.machine, logClock });
@@ -37,7 +41,7 @@ export function timeFeature(node: TimeNeeds, instanceCount: () => number) {
 
   // The level is raised after the time is set, because every command carries a stamp of log time (KTI3).
   const beginServing = async (term: LeaderTerm): Promise<void> => {
-    if (!term.isOver) await tryToRaiseLevel(state, logger);
+    if (!term.isOver) await tryToRaiseLevel(() => writeLevel.raiseBeforeServing(state, term), logger);
     if (!term.isOver) gate.open();
   };
   const openTerm: LeaderDuty = async (term) => {
@@ -121,9 +125,9 @@ async function tryToDeleteRecord(state: ConsensusGateway, logger: Logger): Promi
 }
 
 /** Raises the write level (KWL1). After a lasting fault, `WriteLevelKeeper` tries again while the leader serves. */
-async function tryToRaiseLevel(state: ConsensusGateway, logger: Logger): Promise<void> {
+async function tryToRaiseLevel(raise: () => Promise<void>, logger: Logger): Promise<void> {
   try {
-    await raiseToRequiredLevel(state);
+    await raise();
   } catch (error) {
     if (!isLasting(error)) throw error;
     logger.log("warn", "the write level cannot be raised yet", { reason: error.message });

@@ -1,9 +1,12 @@
-/** The background deletion is switched off here, so a key goes only if a call ends it. */
+/** The background deletion is switched off here, and an idle leader records no log time. So only calls advance it. */
 import { formatStamp } from "@aspenjs/kv/internal";
 import { readBackup } from "@aspenjs/protocol";
+import { AspenError } from "@aspenjs/runtime";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { WriteFence } from "../src/core/replication/write-fence.ts";
+import { DueKeys } from "../src/features/expiry/due-keys.ts";
 import { KeySweeper } from "../src/features/expiry/key-sweeper.ts";
-import { OverdueKeys } from "../src/features/expiry/overdue-keys.ts";
+import { LeaseKeeper } from "../src/features/leases/lease-keeper.ts";
 import { MemoryCluster } from "./memory-cluster.ts";
 
 const TTL_MS = 60_000;
@@ -22,9 +25,17 @@ const setAll = (keys, ttlMs) =>
     failure: [],
   });
 const numbered = (start, count) => Array.from({ length: count }, (_, at) => start + String(at).padStart(4, "0"));
-const storedCount = async (text) => (await store.scan({ range: prefix(text), limit: 0, consistency: "stale" })).count;
+const count = async (text) => (await store.scan({ range: prefix(text), limit: 0 })).count;
+const keysOf = ({ entries }) => entries.map((entry) => entry?.key);
 const transact = (success, compares = []) => store.write({ kind: "transaction", compares, success, failure: [] });
 const leaderId = () => cluster.node(1).metrics().leader;
+
+/** Returns the result of the calls, and how many log entries they have caused. */
+async function withEntries(calls) {
+  const indexOf = async () => (await store.get({ key: "first" })).appliedIndex;
+  const before = await indexOf();
+  return [await calls(), (await indexOf()) - before];
+}
 
 async function form(nodeIds, role) {
   await cluster.form(...nodeIds);
@@ -35,6 +46,7 @@ async function form(nodeIds, role) {
 beforeEach(() => {
   cluster = new MemoryCluster();
   vi.spyOn(KeySweeper.prototype, "plan").mockImplementation(() => {});
+  vi.spyOn(LeaseKeeper.prototype, "beginTerm").mockImplementation(() => {});
 });
 
 afterEach(async () => {
@@ -46,18 +58,14 @@ describe.each([
   ["a lone node", [1], "leader"],
   ["a follower", [1, 2, 3], "follower"],
 ])("on %s", (_, nodeIds, role) => {
-  let leaseId;
-
   beforeEach(async () => {
     await form(nodeIds, role);
     await setAll(numbered("other/", OTHER_COUNT), TTL_MS / 2);
     await setAll(["k/a"], TTL_MS);
     await setAll(["k/b"], 10 * TTL_MS);
-    ({ leaseId } = (await store.get({ key: "k/a" })).entry);
     await cluster.pass(TTL_MS);
   });
 
-  const keysOf = ({ entries }) => entries.map((entry) => entry?.key);
   const firstResult = async (step) => (await transact([step])).results[0];
   const holds = async (compare) => (await transact([], [compare])).succeeded;
   const key = "k/a";
@@ -70,10 +78,7 @@ describe.each([
     ["scan", async () => keysOf(await store.scan({ range, limit: 1 })), ["k/b"]],
     ["a reverse scan", async () => keysOf(await store.scan({ range, reverse: true })), ["k/b"]],
     ["count", async () => (await store.scan({ range, limit: 0 })).count, 1],
-    ["getLease", async () => (await store.getLease({ leaseId })).lease, undefined],
-    ["listLeases", async () => (await store.listLeases({ after: leaseId - 1 })).leases.length, 1],
-    ["a renewal", () => store.keepLeaseAlive(leaseId).catch(({ code }) => code), "not_found"],
-    ["a revocation", async () => (await store.write({ kind: "leaseRevoke", leaseId })).wasGranted, false],
+    ["the step touch", async () => (await firstResult({ kind: "touch", key, ttlMs: TTL_MS })).isRestarted, false],
     ["set", async () => (await store.write({ kind: "set", key, value, returnPrevious: true })).previous, undefined],
     ["delete", async () => (await store.write({ kind: "delete", key })).deletedCount, 0],
     ["deleteMulti", async () => (await store.write({ kind: "deleteMulti", keys: [key] })).deletedCount, 0],
@@ -89,43 +94,66 @@ describe.each([
     ["the step add", async () => (await firstResult({ kind: "add", key, amount: 1 })).number, 1],
     ["the step scan", async () => keysOf(await firstResult({ kind: "scan", range, limit: 1 })), ["k/b"]],
     ["the step move", async () => keysOf(await firstResult({ kind: "move", from: "k/", to: "m/", limit: 1 })), ["m/b"]],
-  ])("KOV1, KOV2: %s ends its overdue key, and no other", async (_name, call, expected) => {
+  ])("KDK1: %s does not see a due key", async (_name, call, expected) => {
     expect((await store.get({ key, consistency: "stale" })).entry?.key).toBe(key);
-    expect(await call()).toEqual(expected);
-    expect(await storedCount("other/")).toBe(OTHER_COUNT);
+    expect(await withEntries(call)).toEqual([expected, 1]);
+    expect((await store.get({ key, consistency: "stale" })).entry).toBeUndefined();
   });
 
-  test("KOV1: a count ends all overdue keys of its range, and a short scan those before its page", async () => {
-    await setAll(["other/0200-live", "other/0201-live"]);
-    expect(keysOf(await store.scan({ range: prefix("other/"), limit: 1 }))).toEqual(["other/0200-live"]);
-    expect(await storedCount("other/")).toBeGreaterThan(2);
-    expect((await store.scan({ range: prefix("other/"), limit: 0 })).count).toBe(2);
-    expect(await storedCount("k/")).toBe(2);
+  test("KDK2: reads that meet no due key cause no entry", async () => {
+    const reads = async () => [
+      (await store.get({ key: "k/b" })).entry.key,
+      keysOf(await store.scan({ range: prefix("k/b") })),
+      await count("k/b"),
+    ];
+    expect(await withEntries(reads)).toEqual([["k/b", ["k/b"], 1], 0]);
   });
 
-  test("KOV1: a scan finds no overdue key behind those that are deleted while it waits", async () => {
-    const live = numbered("k/b", 50);
-    await setAll(live);
-    await setAll(["k/c"], TTL_MS);
+  test("KDK2: all reads that wait share one entry, and keys that they skip already cause no more", async () => {
+    const gets = numbered("other/", OTHER_COUNT).map((name) => async () => (await store.get({ key: name })).entry);
+    const calls = [...gets, () => count("other/"), async () => keysOf(await store.scan({ range }))];
+    const reads = () => Promise.all(calls.map((call) => call()));
+    const expected = [...gets.map(() => undefined), 0, ["k/b"]];
+    expect(await withEntries(reads)).toEqual([expected, 1]);
+    await cluster.pass(1_000);
+    expect(await withEntries(reads)).toEqual([expected, 0]);
+  });
+
+  test("KDK2: a read of a due key works on a full disk", async () => {
+    for (const nodeId of nodeIds) cluster.setAvailableBytes(nodeId, nodeId === leaderId() ? 0 : 2 ** 40);
+    await cluster.pass(3_000);
+    await expect(store.write({ kind: "delete", key: "first" })).rejects.toMatchObject({ code: "resource_exhausted" });
+    expect((await store.get({ key })).entry).toBeUndefined();
+  });
+
+  test("KDK1: a scan finds no due key behind those that are deleted while it waits", async () => {
+    await setAll(["k/aa", "k/c"], TTL_MS);
     await setAll(["k/d"]);
     await cluster.pass(TTL_MS);
     const { store: other } = await cluster.connect();
-    const { end } = OverdueKeys.prototype;
-    vi.spyOn(OverdueKeys.prototype, "end").mockImplementationOnce(async function (touched, signal) {
-      await end.call(this, touched, signal);
-      await other.write({ kind: "deleteMulti", keys: ["k/b", ...live] });
+    const { pass } = DueKeys.prototype;
+    vi.spyOn(DueKeys.prototype, "pass").mockImplementationOnce(async function (span) {
+      await pass.call(this, span);
+      await other.write({ kind: "delete", key: "k/b" });
       // A follower has applied the deletion once it has answered a read.
       await store.get({ key: "first" });
     });
     expect(keysOf(await store.scan({ range, limit: 1 }))).toEqual(["k/d"]);
   });
 
-  test("KOV1: a short page of leases has none of an overdue key, however many come before the first live one", async () => {
-    const { leases } = await store.listLeases({ limit: 1 });
-    expect(leases.map(({ ttlMs }) => ttlMs)).toEqual([10 * TTL_MS]);
+  test("a label has the applied log time, and how far the leader's clock is ahead", async () => {
+    const { entry, logTimeMs, lagMs } = await store.get({ key: "k/b" });
+    expect(logTimeMs).toBe(entry.expiry.deadlineMs - 10 * TTL_MS);
+    expect(lagMs).toBeCloseTo(TTL_MS, -2);
   });
 
-  test("a watch hears the expiry once, before the write that has ended the key", async () => {
+  test("a page keeps an earlier log time, but a later one hides no key", async () => {
+    const { logTimeMs } = await store.get({ key: "first" });
+    expect(keysOf(await store.scan({ range, logTimeMs: 100 * TTL_MS }))).toEqual(["k/b"]);
+    expect(keysOf(await store.scan({ range, logTimeMs }))).toEqual([key, "k/b"]);
+  });
+
+  test("a watch hears the expiry once, before the next write of the key", async () => {
     const watch = await store.watch({ filter: range });
     await Promise.all([
       store.write({ kind: "set", key, value }),
@@ -148,59 +176,27 @@ describe.each([
   });
 });
 
-test("KOV1: a step that reaches behind the keys of earlier steps finds no overdue key there", async () => {
-  await form([1], "leader");
-  await setAll(numbered("k/", 300));
-  await setAll(["k/overdue"], TTL_MS);
-  await setAll(numbered("other/", OTHER_COUNT), TTL_MS / 2);
-  await cluster.pass(TTL_MS);
-  const { results } = await transact([
-    { kind: "move", from: "k/", limit: 300 },
-    { kind: "scan", range: prefix("k/"), limit: 1 },
-  ]);
-  expect(results[1].entries).toEqual([]);
-});
-
-test.each([
-  ["deletions", (keys) => keys.map((key) => ({ kind: "delete", key })), false],
-  ["one large deletion", (keys) => [{ kind: "deleteMulti", keys }], false],
-  ["moves", (keys) => keys.map(() => ({ kind: "move", from: "k/0", limit: 1 })), false],
-  ["a revocation", () => [{ kind: "leaseRevoke", leaseId: 10 ** 9 }], true],
-])("KOV1: a step finds no overdue key behind the keys of %s that it has not awaited", async (_, writesOf, isLeased) => {
+test("KDK2: a queue and a count cause no further entries while the keys of a cache expire", async () => {
   await form([1, 2, 3], "follower");
-  const keys = numbered("k/", 200);
-  await store.write({ kind: "leaseGrant", leaseId: 10 ** 9, ttlMs: 10 * TTL_MS });
-  await transact(keys.map((key) => ({ kind: "set", key, value, ...(isLeased && { leaseId: 10 ** 9 }) })));
-  await setAll(["k/overdue"], TTL_MS);
-  await setAll(numbered("other/", OTHER_COUNT), TTL_MS / 2);
+  await setAll(numbered("q/", 20));
+  await setAll(numbered("sessions/", 100), 100 * TTL_MS);
+  for (const key of numbered("pages/", 20)) await setAll([key], TTL_MS + 1_000 * Number(key.slice(-2)));
   await cluster.pass(TTL_MS);
-  const earlier = writesOf(keys).map((write) => (write.kind === "move" ? transact([write]) : store.write(write)));
-  // Another client sends the step, because this one would hold it back behind so many writes to its range.
-  const { store: other } = cluster.node(leaderId());
-  const { admits } = OverdueKeys.prototype;
-  const arrived = Promise.withResolvers();
-  vi.spyOn(OverdueKeys.prototype, "admits").mockImplementation(function (command) {
-    arrived.resolve();
-    return admits.call(this, command);
-  });
-  await arrived.promise;
-  const scan = { kind: "scan", range: prefix("k/"), limit: 1 };
-  const { results } = await other.write({ kind: "transaction", compares: [], success: [scan], failure: [] });
-  await Promise.all(earlier);
-  expect(results[0].entries.map(({ key }) => key)).not.toContain("k/overdue");
+  const work = async () => {
+    for (let step = 0; step < 20; step += 1) {
+      await cluster.pass(1_000);
+      expect(await count("sessions/")).toBe(100);
+      await transact([
+        { kind: "move", from: "q/", to: "held/", limit: 1 },
+        { kind: "deleteRange", range: prefix("ids/") },
+      ]);
+    }
+    return count("held/");
+  };
+  expect(await withEntries(work)).toEqual([20, 20]);
 });
 
-test("KOV2: a move from a long line does not wait while many other keys are overdue", async () => {
-  await form([1], "leader");
-  for (const line of ["q/a", "q/b", "q/c"]) await setAll(numbered(line, 1_000));
-  for (const other of ["other/a", "other/b", "other/c"]) await setAll(numbered(other, 1_000), TTL_MS);
-  await cluster.pass(TTL_MS);
-  const waits = vi.spyOn(OverdueKeys.prototype, "end");
-  for (let count = 0; count < 20; count += 1) await transact([{ kind: "move", from: "q/", to: "held/", limit: 100 }]);
-  expect([await storedCount("held/"), waits.mock.calls.length]).toEqual([2_000, 0]);
-});
-
-test("KOV1: a move finds no overdue key behind the keys that are not due", async () => {
+test("a move finds no expired key behind the keys whose stamps are not due", async () => {
   await form([1], "leader");
   const stamped = (line, dueMs, position) => line + formatStamp({ dueMs, revision: 1, position });
   await setAll(Array.from({ length: 300 }, (_, position) => stamped("q/a", 10 ** 12, position)));
@@ -211,22 +207,44 @@ test("KOV1: a move finds no overdue key behind the keys that are not due", async
   expect(results[0].entries).toEqual([]);
 });
 
-test("KOV3: a follower whose bound is ahead asks once, and the key stays until its time", async () => {
+test("KDK3: a follower whose bound is ahead asks once, causes no entry, and the key stays until its time", async () => {
   await form([1, 2, 3], "follower");
   await setAll(["k"], TTL_MS);
   await store.get({ key: "k" });
-  const asked = vi.spyOn(OverdueKeys.prototype, "askLeader");
+  const asked = vi.spyOn(DueKeys.prototype, "askLeader");
   await cluster.pass(TTL_MS / 2);
   expect((await store.get({ key: "k" })).entry).toBeDefined();
   expect(asked).toHaveBeenCalledTimes(0);
   await cluster.pass(TTL_MS / 2 - 400);
-  for (let count = 0; count < 3; count += 1) expect((await store.get({ key: "k" })).entry).toBeDefined();
+  const get = async () => (await store.get({ key: "k" })).entry?.key;
+  for (let step = 0; step < 3; step += 1) expect(await withEntries(get)).toEqual(["k", 0]);
   expect(asked).toHaveBeenCalledTimes(1);
   await cluster.pass(400);
   expect((await store.get({ key: "k" })).entry).toBeUndefined();
 });
 
-test("after a night, a node is ready without deleting its overdue keys", async () => {
+test("a new time to live does not bring a due key back", async () => {
+  await form([1], "leader");
+  const client = await cluster.connect();
+  await setAll(["due"], TTL_MS);
+  await setAll(["live"], 2 * TTL_MS);
+  await cluster.pass(TTL_MS);
+  const touch = (key) => client.touch(key, { ttlMs: 5 * TTL_MS });
+  expect([await touch("due"), await touch("live")]).toEqual([false, true]);
+  await cluster.pass(2 * TTL_MS);
+  expect(keysOf(await store.getMulti({ keys: ["due", "live"] }))).toEqual([undefined, "live"]);
+});
+
+test("KDK2: a read of a due key works in a read-only cluster", async () => {
+  await form([1, 2, 3], "follower");
+  await setAll(["k"], TTL_MS);
+  await cluster.pass(TTL_MS);
+  const error = new AspenError("conflict", "the cluster is read-only");
+  const refusals = vi.spyOn(WriteFence.prototype, "propose").mockRejectedValue(error);
+  expect([(await store.get({ key: "k" })).entry, refusals.mock.calls]).toEqual([undefined, []]);
+});
+
+test("after a night, a node is ready without deleting its expired keys", async () => {
   await form([1], "leader");
   await setAll(numbered("other/", OTHER_COUNT), TTL_MS);
   await cluster.node(1).stop();
@@ -234,11 +252,11 @@ test("after a night, a node is ready without deleting its overdue keys", async (
   const node = await cluster.startNode(1, { keepsDisks: true });
   await node.formCluster();
   ({ store } = node);
-  expect((await store.get({ key: "other/0000" })).entry).toBeUndefined();
-  expect(await storedCount("other/")).toBe(OTHER_COUNT - 1);
+  expect([(await store.get({ key: "other/0000" })).entry, await count("other/")]).toEqual([undefined, 0]);
+  expect(keysOf(await store.scan({ range: prefix("other/"), logTimeMs: 0 }))).toHaveLength(OTHER_COUNT);
 });
 
-test("a backup has no overdue key, which a restore would bring back", async () => {
+test("KDK1: a backup has no due key", async () => {
   await form([1], "leader");
   await setAll(numbered("other/", OTHER_COUNT), TTL_MS);
   await cluster.pass(TTL_MS);
