@@ -337,7 +337,7 @@ describe("examining a data directory", () => {
     const segment = await readFile(join(cluster.directory(2), LOG));
     // SQLite keeps `user_version` at byte 60, and a segment its version at byte 8; the others begin with theirs.
     const formats = { state: state.readUInt32BE(60), segment: segment.readUInt32LE(8) };
-    expect({ version: DIRECTORY_VERSION, ...formats }).toEqual({ version: 5, state: 6, segment: 1 });
+    expect({ version: DIRECTORY_VERSION, ...formats }).toEqual({ version: 6, state: 7, segment: 1 });
     expect([header[0], entry[0]]).toEqual([1, 1]);
   });
 

@@ -271,8 +271,9 @@ export function entryOf(
 ): KeyValueEntry {
   const leaseId = lifetime?.leaseId;
   const expiry = lifetime?.expiry;
-  if (leaseId !== undefined)
+  if (leaseId !== undefined) {
     return { key, value, createRevision, modRevision, version, leaseId, ...(expiry && { expiry }) };
+  }
   if (expiry === undefined) return { key, value, createRevision, modRevision, version };
   return { key, value, createRevision, modRevision, version, expiry };
 }

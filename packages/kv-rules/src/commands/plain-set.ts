@@ -12,8 +12,9 @@ import { entryOf, type ChangeContext } from "./key-changes.ts";
 export function applyPlainSet(command: SetCommand, context: ChangeContext): SetResult | undefined {
   const { key, value, ttlMs } = command;
   const { table, history, logTimeMs } = context;
-  if (history.copiesChanges !== true || context.hasDeadlines !== true || command.returnPrevious === true)
+  if (history.copiesChanges !== true || context.hasDeadlines !== true || command.returnPrevious === true) {
     return undefined;
+  }
   if (command.leaseId !== undefined || command.keepLifetime === true) return undefined;
   const previous = table.peek === undefined ? table.get(key) : table.peek(key);
   if (previous?.leaseId !== undefined || deadlineOf(previous) <= logTimeMs) return undefined;

@@ -9,7 +9,7 @@ import { dataPaths } from "../../data-paths.ts";
 import { readPrivateFile, throwAsDamage } from "./private-file.ts";
 
 /** The version that this release writes. `migrations/directory-versions.ts` describes the earlier ones. */
-export const DIRECTORY_VERSION = 5;
+export const DIRECTORY_VERSION = 6;
 
 /**
  * The file changes of a commit that may not be carried out yet. Paths are relative to the directory,

@@ -6,6 +6,7 @@
  * - Version 2 (release 0.2.0) has its log in segment files.
  * - Version 3 (release 0.3.0) has more checksums in the state, the documents and the blobs.
  * - The log of version 4 (release 0.5.0) may hold batches of writes.
+ * - Version 5 (release 0.8.0) has the times to live of its keys as leases.
  */
 import { hasSegmentLog } from "@aspenjs/log-store/internal/segments";
 import { dataPaths } from "../../data-paths.ts";

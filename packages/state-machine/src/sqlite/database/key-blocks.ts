@@ -227,8 +227,9 @@ export class KeyBlocks {
   #verified(row: BlockRow | undefined): KeyBlock {
     if (row === undefined) throw damagedIndex();
     const [lower, upper, keyCount, keySum, revision, filter, crc, bytes] = row;
-    if (bytes !== null && plainBytes(bytes).byteLength !== Float64Array.BYTES_PER_ELEMENT * keyCount)
+    if (bytes !== null && plainBytes(bytes).byteLength !== Float64Array.BYTES_PER_ELEMENT * keyCount) {
       throw damagedIndex();
+    }
     // The bytes are copied, because they may not be aligned.
     const deadlines = bytes === null ? undefined : new Float64Array(new Uint8Array(bytes).buffer);
     const block = { lower, upper: upper ?? undefined, keyCount, keySum, filter: plainBytes(filter), deadlines };
