@@ -20,6 +20,6 @@ export function decorate<Target, Name extends keyof Target, Own extends object>(
  */
 export const INSTANT_READS = [
   ...(["appliedState", "damage", "fault", "revision", "logTimeMs", "firstRevision", "latestSnapshot"] as const),
-  ...(["get", "scan", "lease", "savedLease", "leases", "leasesDueBy", "keyLeasesDueBy", "leaseKeys"] as const),
-  ...(["deadlines", "changesFrom", "hasExpiryIndex", "appliesBatches", "scanSystem"] as const),
+  ...(["get", "scan", "lease", "savedLease", "leases", "leasesDueBy", "leaseKeys"] as const),
+  ...(["firstDeadlines", "changesFrom", "appliesBatches", "scanSystem"] as const),
 ];

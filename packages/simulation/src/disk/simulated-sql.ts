@@ -29,6 +29,7 @@ type Query = Pick<SqlReading, "sql" | "parameters" | "keyPrefixes">;
 interface StateCopy {
   readonly appliedIndex: LogIndex;
   readonly revision: Revision;
+  readonly logTimeMs: number;
   readonly entries: readonly KeyValueEntry[];
 }
 
@@ -47,24 +48,20 @@ export class SimulatedSql implements SqlReader {
     this.#pace = pace;
   }
 
-  rangesOf(query: Query) {
-    return [rangeOf(query)];
-  }
-
   async read({ appliedIndexMin, ...query }: SqlReading): Promise<SqlReadResult> {
     const { start, end } = rangeOf(query);
     await this.#pace();
     if (this.#copy === undefined || this.#copy.appliedIndex < appliedIndexMin) this.#copy = this.#copyState();
-    const { appliedIndex, revision, entries } = this.#copy;
+    const { entries, ...label } = this.#copy;
     const found = entries.filter(({ key }) => compareKeys(key, start) >= 0 && compareKeys(key, end) < 0);
-    return { columns: COLUMNS, rows: found.map(rowOf), appliedIndex, revision };
+    return { columns: COLUMNS, rows: found.map(rowOf), ...label };
   }
 
   #copyState(): StateCopy {
-    const { appliedState, revision } = this.#machine;
+    const { appliedState, revision, logTimeMs } = this.#machine;
     const { entries, isTruncated } = this.#machine.scan(EVERYTHING);
     assert(!isTruncated, "simulated clients write few keys");
-    return { appliedIndex: appliedState.lastApplied.index, revision, entries };
+    return { appliedIndex: appliedState.lastApplied.index, revision, logTimeMs, entries };
   }
 }
 

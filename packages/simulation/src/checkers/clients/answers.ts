@@ -13,7 +13,7 @@ import { assert } from "@aspenjs/runtime/internal";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import { fellBack, type Answer, type Call, type RecordedCall } from "../../observation/client-events.ts";
 import { latin1 } from "../latin1.ts";
-import type { AppliedHistory } from "../state/applied-history.ts";
+import { hasLifetimeOf, type AppliedHistory } from "../state/applied-history.ts";
 
 interface KnownRevision {
   readonly sinceUs: number;
@@ -193,7 +193,7 @@ export class Answers implements ClusterObserver {
   #assertVersion(key: string, revision: Revision, reported: KeyValueEntry | undefined, who: string): void {
     const stored = this.#history.versionOf(key, revision);
     assert(
-      textOf(stored) === textOf(reported),
+      changeText(stored) === changeText(reported) && hasLifetimeOf(stored, reported),
       `${who}: ${key} was ${textOf(reported)} at revision ${revision}; in the history it is ${textOf(stored)}`,
     );
   }
@@ -259,8 +259,12 @@ function acknowledgedValues(command: WriteCommand, result: WriteResult): readonl
 }
 
 function textOf(entry: KeyValueEntry | undefined): string {
+  const lease = entry?.leaseId === undefined ? "" : `, of lease ${entry.leaseId}`;
+  return changeText(entry) + lease + (entry?.expiry === undefined ? "" : `, for ${entry.expiry.ttlMs} ms`);
+}
+
+function changeText(entry: KeyValueEntry | undefined): string {
   if (entry === undefined) return "absent";
-  const { value, createRevision, modRevision, version, leaseId } = entry;
-  const lease = leaseId === undefined ? "" : `, of lease ${leaseId}`;
-  return `${latin1(value)} of revision ${modRevision}, version ${version} since ${createRevision}${lease}`;
+  const { value, createRevision, modRevision, version } = entry;
+  return `${latin1(value)} of revision ${modRevision}, version ${version} since ${createRevision}`;
 }

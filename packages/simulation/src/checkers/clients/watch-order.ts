@@ -3,7 +3,7 @@ import { isWatched } from "@aspenjs/kv/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import type { WatchDelivery, WatchStart } from "../../observation/client-events.ts";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
-import type { AppliedHistory, KeyVersion } from "../state/applied-history.ts";
+import { hasLifetimeOf, type AppliedHistory, type KeyVersion } from "../state/applied-history.ts";
 
 type History = Pick<AppliedHistory, "revision" | "changesAt" | "versionOf">;
 
@@ -98,6 +98,13 @@ export class WatchOrder implements ClusterObserver {
       actual.join("; ") === expected.join("; "),
       `${watcher} received revision ${revision} as ${actual.join("; ")}, but it is ${expected.join("; ")}`,
     );
+    for (const [position, { key, entry }] of changed.entries()) {
+      const change = changes[position];
+      const isRight =
+        hasLifetimeOf(entry, change?.kind === "put" ? change.entry : undefined) &&
+        hasLifetimeOf(this.#history.versionOf(key, revision - 1), change?.previous);
+      assert(isRight, `${watcher} received revision ${revision} with another lease or time to live of ${key}`);
+    }
   }
 }
 
@@ -107,6 +114,6 @@ function textOf(key: string, entry: KeyVersion["entry"], previous: KeyVersion["e
 
 function entryText(entry: KeyVersion["entry"]): string {
   if (entry === undefined) return "nothing";
-  const { value, createRevision, modRevision, version, leaseId = 0 } = entry;
-  return `${Buffer.from(value).toString("latin1")}@${createRevision}/${modRevision}/${version}/${leaseId}`;
+  const { value, createRevision, modRevision, version } = entry;
+  return `${Buffer.from(value).toString("latin1")}@${createRevision}/${modRevision}/${version}`;
 }

@@ -55,7 +55,7 @@ export class AppliedHistory implements ClusterObserver {
   readonly #versions = new Map<string, Version[]>();
   readonly #changes = new Map<Revision, KeyVersion[]>();
   readonly #shadow: ShadowState;
-  #present: ReadonlySet<string> = new Set();
+  #stored: readonly KeyValueEntry[] = [];
   /** The number of log entries that hold a batch of writes. `batchedWriteCount` counts the writes in them. */
   batchCount = 0;
   batchedWriteCount = 0;
@@ -78,7 +78,7 @@ export class AppliedHistory implements ClusterObserver {
     return this.#entries[index - 1];
   }
 
-  /** The key at this revision; `undefined` if it was absent. */
+  /** The key as it was stored at this revision, even if it had expired; `undefined` if there was none. */
   versionOf(key: string, revision: Revision): KeyValueEntry | undefined {
     return this.#versions.get(key)?.findLast((version) => version.revision <= revision)?.entry;
   }
@@ -108,7 +108,7 @@ export class AppliedHistory implements ClusterObserver {
     const commands: AppliedCommand[] = [];
     for (const applied of this.#shadow.apply(entry)) {
       commands.push(applied);
-      if (applied.revision !== applied.revisionBefore) this.#noteChanges(applied.revision);
+      if (applied.revision !== applied.revisionBefore) this.#noteChanges(applied);
     }
     const { index, payload } = entry;
     const revision = commands.at(-1)?.revision ?? revisionBefore;
@@ -127,18 +127,32 @@ export class AppliedHistory implements ClusterObserver {
     if (revision !== revisionBefore) this.#assertKeys(index, revisionBefore, machine);
   }
 
-  /** Records the changes of a revision: the keys that now have it as their `modRevision`, and those that are gone. */
-  #noteChanges(revision: Revision): void {
+  /**
+   * Records the changes of a command: the keys that now have its revision as their `modRevision`, and those that are gone.
+   * A write that replaces expired keys must first delete them, in a revision of their own.
+   */
+  #noteChanges({ command: { action }, revisionBefore, revision }: AppliedCommand): void {
     const { entries } = this.#shadow;
-    const present = new Set(entries.map(({ key }) => key));
-    for (const key of this.#present) if (!present.has(key)) this.#noteVersion(key, { revision, entry: undefined });
+    const after = new Map(entries.map((entry) => [entry.key, entry]));
+    const changed = this.#stored.filter(({ key, modRevision }) => after.get(key)?.modRevision !== modRevision);
+    const expired = changed.filter((entry) => this.#shadow.hasExpired(entry));
+    const replaced = new Set(action.kind === "expireKeys" ? [] : expired.map(({ key }) => key));
+    assert(action.kind !== "expireKeys" || expired.length === changed.length, `revision ${revision} ends a key early`);
+    assert(
+      revision === revisionBefore + (replaced.size > 0 ? 2 : 1),
+      `a command that replaces ${replaced.size} expired keys leads from revision ${revisionBefore} to ${revision}`,
+    );
+    for (const { key } of changed) {
+      if (replaced.has(key)) this.#noteVersion(key, { revision: revision - 1, entry: undefined });
+      else if (!after.has(key)) this.#noteVersion(key, { revision, entry: undefined });
+    }
     for (const entry of entries) if (entry.modRevision === revision) this.#noteVersion(entry.key, { revision, entry });
-    this.#present = present;
+    this.#stored = entries;
     this.#changes.get(revision)?.sort((left, right) => compareKeys(left.key, right.key));
   }
 
   #assertKeys(index: LogIndex, revisionBefore: Revision, machine: KeyValueStateMachine): void {
-    const expected = this.#shadow.entries.slice(0, EVERYTHING.limit);
+    const expected = this.#shadow.entries.filter((entry) => !this.#shadow.hasExpired(entry)).slice(0, EVERYTHING.limit);
     const { entries } = machine.scan(EVERYTHING);
     assert(entries.length === expected.length, `entry ${index} leaves ${entries.length} keys, not ${expected.length}`);
     for (const [position, entry] of expected.entries()) {
@@ -156,9 +170,19 @@ export class AppliedHistory implements ClusterObserver {
 }
 
 function isSameEntry(actual: KeyValueEntry | undefined, expected: KeyValueEntry): boolean {
-  const fields = ["createRevision", "modRevision", "version", "leaseId"] as const;
+  const fields = ["createRevision", "modRevision", "version"] as const;
   if (actual === undefined || Buffer.compare(actual.value, expected.value) !== 0) return false;
-  return fields.every((field) => actual[field] === expected[field]);
+  const isSameLifetime = isDeepStrictEqual(actual.expiry, expected.expiry) && hasLifetimeOf(expected, actual);
+  return isSameLifetime && fields.every((field) => actual[field] === expected[field]);
+}
+
+/**
+ * Whether a reported entry has the lease or the time to live of a stored one. A key that got its time to live below the
+ * write level of deadlines is stored with both, and is reported with the one that the level of the moment calls for.
+ */
+export function hasLifetimeOf(stored: KeyValueEntry | undefined, reported: KeyValueEntry | undefined): boolean {
+  if (reported?.expiry !== undefined) return reported.expiry.ttlMs === stored?.expiry?.ttlMs;
+  return reported?.leaseId === stored?.leaseId && (stored?.expiry === undefined || stored.leaseId !== undefined);
 }
 
 export function resultText(result: CommandResult | undefined): string {

@@ -8,7 +8,7 @@
  * the index set back.
  */
 import type { CommandResult, KeyValueEntry, Revision } from "@aspenjs/kv";
-import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
+import { SYSTEM_KEY_PREFIX, WRITE_LEVELS, writeLevelIn } from "@aspenjs/kv/internal";
 import type { LogEntry } from "@aspenjs/ports";
 import type { LogCommand } from "@aspenjs/protocol";
 import { commandsOfEntry } from "@aspenjs/protocol/internal";
@@ -35,9 +35,15 @@ export class ShadowState {
     this.#state = new ReplicaState(undefined, [], this.#limits);
   }
 
-  /** All but the system entries, in key order. */
+  /** All stored entries but those of the system, in key order. Some may have expired. */
   get entries(): readonly KeyValueEntry[] {
     return this.#table.heldEntries().filter(({ key }) => !key.startsWith(SYSTEM_KEY_PREFIX));
+  }
+
+  /** Whether the entry is absent for all calls now, although it may still be stored. */
+  hasExpired({ expiry }: KeyValueEntry): boolean {
+    if (expiry === undefined || expiry.deadlineMs > this.#state.logTimeMs) return false;
+    return writeLevelIn(this.#table) >= WRITE_LEVELS.deadlines;
   }
 
   /** Applies the entry, and yields after each of its commands so that the caller can inspect `entries`. */

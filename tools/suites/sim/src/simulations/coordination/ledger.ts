@@ -68,7 +68,12 @@ export class Ledger implements ClusterObserver {
     this.revision = revision;
     const isFailed = outcome.kind === "written" && outcome.result.kind === "transaction" && !outcome.result.succeeded;
     if (isFailed && action.kind === "transaction") this.#listener.onFailedTransaction(action);
-    if (revision === revisionBefore) return;
+    // A write that replaces expired keys takes a further revision, which deletes them.
+    for (let next = revisionBefore + 1; next <= revision; next += 1) this.#onRevision(next);
+  }
+
+  #onRevision(revision: Revision): void {
+    this.revision = revision;
     const changes = this.history
       .changesAt(revision)
       .map(({ key, entry }) => ({ key, before: this.entries.get(key), after: entry }));

@@ -184,7 +184,7 @@ class CoordinationRun {
 
   #leftover(): string | undefined {
     const entries = [...this.#ledger.entries.values()];
-    const left = entries.find(({ leaseId }) => leaseId !== undefined);
+    const left = entries.find(({ leaseId, expiry }) => leaseId !== undefined || expiry !== undefined);
     // The bucket of a rate limit counts too, but it expires by itself while the caller repeats this check.
     if (left !== undefined) return `the key ${left.key} is left`;
     const watching = this.#fleet.programs.find(({ watchCount }) => watchCount > 0);
