@@ -5,6 +5,7 @@
  */
 import { setImmediate } from "node:timers/promises";
 import type { KeyValueStateMachine, LeaseBinding, LogAction } from "@aspenjs/kv";
+import { WRITE_LEVELS } from "@aspenjs/kv/internal";
 import type { LogEntry } from "@aspenjs/ports";
 import { encodeLogCommand } from "@aspenjs/protocol/internal";
 import { TemporaryDirectory } from "../../src/harness/clean-up.ts";
@@ -48,7 +49,7 @@ async function run(name: string, binding: LeaseBinding): Promise<void> {
   const opened = await openSqliteStateMachine({ directory });
   if (opened.kind === "fault") throw new Error(opened.fault.message);
   const { machine } = opened;
-  await apply(machine, [{ kind: "raiseWriteLevel", level: 2 }]);
+  await apply(machine, [{ kind: "raiseWriteLevel", level: WRITE_LEVELS.deadlines }]);
   await measure(name, machine, async () => {
     for (let first = 0; first < KEYS; first += BATCH) {
       const set = (_: unknown, at: number) => ({ kind: "set", key: `rate/${first + at}`, value, ...binding }) as const;
@@ -57,9 +58,9 @@ async function run(name: string, binding: LeaseBinding): Promise<void> {
   });
   if (binding.ttlMs !== undefined) {
     await measure("expiry", machine, async () => {
-      const due = () => machine.leasesDueBy(TTL_MS, BATCH);
-      for (let leaseIds = due(); leaseIds.length > 0; leaseIds = due()) {
-        await apply(machine, [{ kind: "expireLeases", leaseIds }], TTL_MS);
+      const due = () => machine.firstDeadlines(BATCH, TTL_MS).map(({ key }) => key);
+      for (let keys = due(); keys.length > 0; keys = due()) {
+        await apply(machine, [{ kind: "expireKeys", keys }], TTL_MS);
       }
     });
   }

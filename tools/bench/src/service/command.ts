@@ -8,7 +8,7 @@ import { DISTURBANCE_NAMES } from "./disturbances.ts";
 import { filledIn } from "./filled.ts";
 import type { Outcome } from "./instance.ts";
 import { LAYOUTS, measureLayout, type Layout, type Plan } from "./layout.ts";
-import { COLUMNS, expiredReadLinesOf, failureLinesOf, rowsOf } from "./report.ts";
+import { COLUMNS, expiredReadLinesOf, expiryCostLinesOf, failureLinesOf, rowsOf } from "./report.ts";
 
 interface ServiceFlags extends Plan {
   readonly versions: readonly string[];
@@ -57,7 +57,7 @@ async function report(title: string, measuring: AsyncIterable<Outcome>, { byKind
   } finally {
     // The earlier rows stay valid if a disturbance ends the process.
     printTable([title, ...COLUMNS], rowsOf(outcomes, byKind));
-    const lines = [...outcomes.flatMap(expiredReadLinesOf), ...outcomes.flatMap(failureLinesOf)];
+    const lines = [expiredReadLinesOf, expiryCostLinesOf, failureLinesOf].flatMap((of) => outcomes.flatMap(of));
     if (lines.length > 0) console.log(`${lines.join("\n")}\n`);
   }
 }

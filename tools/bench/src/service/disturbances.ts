@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AspenClient } from "@aspenjs/client";
 import { inBatches, inParallel } from "../harness/callers.ts";
-import { prepareExpiry } from "./expiry.ts";
+import { prepareExpiry, type ExpiryPlan } from "./expiry.ts";
 import { sampleOf, sendAtRate, type Request, type Sample } from "./open-loop.ts";
 import { TTL_MS, VALUE } from "./requests.ts";
 import { until } from "./until.ts";
@@ -63,8 +63,7 @@ export const DISTURBANCES: Record<DisturbanceName, (scene: Scene) => Run | Promi
   upload,
   "hot-key": hotKey,
   burst,
-  expiry: ({ aspen, sessions: { keys, fillMs } = SESSIONS_DEFAULT }) =>
-    prepareExpiry(aspen, { count: Math.ceil(EXPIRING_SHARE * keys), fillMs: EXPIRING_SHARE * fillMs }),
+  expiry: ({ aspen, sessions }) => prepareExpiry(aspen, expiryPlanOf(sessions)),
   backup,
   clear,
   // The command starts the new instance, because that is one of its processes.
@@ -75,6 +74,10 @@ export const DISTURBANCES: Record<DisturbanceName, (scene: Scene) => Run | Promi
   // The command has killed the other nodes by now, because they are its processes.
   quorum: (scene) => () => sleep(Math.max(scene.durationMs, OUTAGE_MS_MIN), []),
 };
+
+export function expiryPlanOf({ keys, fillMs }: Sessions = SESSIONS_DEFAULT): ExpiryPlan {
+  return { count: Math.ceil(EXPIRING_SHARE * keys), fillMs: EXPIRING_SHARE * fillMs };
+}
 
 /** Ends the row `deploy`. The new instance calls this when it is ready. */
 export async function reportDeployed(aspen: AspenClient): Promise<void> {

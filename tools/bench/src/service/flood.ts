@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { AspenClient } from "@aspenjs/client";
 import { callWhile } from "../harness/callers.ts";
 import { hashedKey, SESSION } from "./sessions.ts";
+import { StoredKeys } from "./stored-keys.ts";
 
 export interface Flood {
   readonly ttlMs: number;
@@ -20,7 +21,6 @@ export interface Reading {
 }
 
 const PREFIX = "tokens/";
-const COUNT_DEADLINE_MS = 60_000;
 const MARK_PERIOD_MS = 100;
 
 /**
@@ -28,6 +28,7 @@ const MARK_PERIOD_MS = 100;
  * @returns a function that takes a reading
  */
 export function startFlood(aspen: AspenClient, { ttlMs, callers }: Flood): () => Promise<Reading> {
+  const stored = StoredKeys.of(aspen, PREFIX);
   let [putCount, failedCount] = [0, 0];
   let last = { atMs: performance.now(), putCount: 0 };
   let marks = [last];
@@ -47,9 +48,6 @@ export function startFlood(aspen: AspenClient, { ttlMs, callers }: Flood): () =>
     const perSecond = (1_000 * (now.putCount - last.putCount)) / (now.atMs - last.atMs);
     const figures = { perSecond, failedCount, livingCount: now.putCount - (marks[0]?.putCount ?? 0) };
     [last, failedCount] = [now, 0];
-    // Only a `stale` count leaves the expired keys alone. Any other would delete them first.
-    const counting = { range: { kind: "prefix", prefix: PREFIX }, limit: 0, consistency: "stale" } as const;
-    const { count } = await aspen.store.scan(counting, { deadlineMs: COUNT_DEADLINE_MS });
-    return { ...figures, storedCount: count };
+    return { ...figures, storedCount: await (await stored).count() };
   };
 }

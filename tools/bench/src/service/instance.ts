@@ -2,6 +2,7 @@
 import { offer } from "../harness/child-program.ts";
 import { leadThreeVoters, openInstalled } from "../harness/installed-aspen.ts";
 import { DISTURBANCES, fillCache, reportDeployed, type DisturbanceName, type Sessions } from "./disturbances.ts";
+import { measureKeyCosts, type KeyCosts } from "./expiry.ts";
 import { startFlood, type Flood, type Reading } from "./flood.ts";
 import { failureOf, sendAtRate, type Sample } from "./open-loop.ts";
 import { prepareRequests, requestAt } from "./requests.ts";
@@ -21,6 +22,8 @@ export interface Outcome {
   readonly ownCalls: readonly Sample[];
   /** The errors of the worker and the subscriber. */
   readonly backgroundFailures: readonly string[];
+  /** Measured after the row `expiry`. */
+  readonly keyCosts?: KeyCosts;
 }
 
 export type InstanceFunctions = typeof functions;
@@ -45,6 +48,7 @@ const functions = {
   gauge: () => gauge?.() ?? Promise.reject(new Error("no flood has started")),
   close: async () => (await opening).close(),
   measure,
+  measureKeyCosts: async (keys: number, pids: readonly number[]) => measureKeyCosts(await opening, keys, pids),
 };
 offer(functions);
 

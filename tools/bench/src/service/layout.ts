@@ -6,7 +6,7 @@ import { ChildProgram, USES_INSTALLED } from "../harness/child-program.ts";
 import { TemporaryDirectory } from "../harness/clean-up.ts";
 import { cpuUsOf, untilIdle } from "../harness/process-usage.ts";
 import { HOST, runProgram, syncDisk, untilReady } from "../harness/servers.ts";
-import { DISTURBANCE_NAMES, type DisturbanceName, type Sessions } from "./disturbances.ts";
+import { DISTURBANCE_NAMES, expiryPlanOf, type DisturbanceName, type Sessions } from "./disturbances.ts";
 import type { InstanceFunctions, Load, Outcome } from "./instance.ts";
 
 export const LAYOUTS = ["one-node", "follower"] as const;
@@ -69,7 +69,11 @@ export async function* measureLayout(
       cluster.send({ ...load, disturbance, durationMs: 1_000 * plan.seconds }),
       disturbance === "deploy" ? cluster.deploy() : undefined,
     ]);
-    yield outcome;
+    if (disturbance === "expiry") {
+      await cluster.settle();
+      const { count } = expiryPlanOf(load.sessions);
+      yield { ...outcome, keyCosts: await cluster.service.call("measureKeyCosts", count, cluster.pids) };
+    } else yield outcome;
   }
 }
 

@@ -1,6 +1,6 @@
 import { latencyOf } from "../harness/statistics.ts";
 import { formatCell, formatFigure, formatRatio, MISSING, type Cell } from "../harness/table.ts";
-import { EXPIRED_GET, STILL_THERE } from "./expiry.ts";
+import { EXPIRED_GET, STILL_THERE, type CountSample } from "./expiry.ts";
 import type { Outcome } from "./instance.ts";
 import type { Sample } from "./open-loop.ts";
 import { STALE_GET } from "./requests.ts";
@@ -30,6 +30,22 @@ export function expiredReadLinesOf({ disturbance, ownCalls }: Outcome): string[]
   const p99 = formatFigure(latencyOf(gets.map(({ latencyMs }) => latencyMs)).p99Ms);
   const counts = `${formatCell(readCount)} of ${formatCell(gets.length)}`;
   return [`- ${disturbance}: ${counts} gets of expired keys still read them; their p99 is ${p99} ms`];
+}
+
+/** Returns a line for each count during the expiry, and one that compares deleting a key with putting it. */
+export function expiryCostLinesOf({ disturbance, ownCalls, keyCosts }: Outcome): string[] {
+  const lines = ownCalls
+    .filter((sample): sample is CountSample => "storedCount" in sample)
+    .map(({ kind, latencyMs, failure, storedCount }) => {
+      const ended = failure === undefined ? "took" : `failed (${failure}) after`;
+      return `a ${kind} ${ended} ${formatFigure(latencyMs)} ms, with ${formatCell(storedCount)} expired keys stored`;
+    });
+  if (keyCosts !== undefined) {
+    const { count, putUs, deletionUs } = keyCosts;
+    const costs = `deleting a key took ${formatFigure(deletionUs)} µs of CPU, and putting it ${formatFigure(putUs)}`;
+    lines.push(`${costs}: a ratio of ${formatRatio(deletionUs, putUs)}, over ${formatCell(count)} keys`);
+  }
+  return lines.map((line) => `- ${disturbance}: ${line}`);
 }
 
 /** Returns lines that count the failures, also those that the table leaves out. */

@@ -3,6 +3,7 @@ import { hash } from "node:crypto";
 import type { AspenClient } from "@aspenjs/client";
 import { inBatches } from "../harness/callers.ts";
 
+export const SESSION_PREFIX = "sessions/";
 export const SESSION = "s".repeat(400);
 /** This is long enough for filled directories to be used again on later days. */
 export const SESSION_TTL_MS = 365 * 86_400_000;
@@ -37,5 +38,5 @@ export async function fillHashed(
 }
 
 export async function fillSessions(aspen: AspenClient, count: number): Promise<void> {
-  await fillHashed(aspen, { prefix: "sessions/", count }, () => SESSION_TTL_MS);
+  await fillHashed(aspen, { prefix: SESSION_PREFIX, count }, () => SESSION_TTL_MS);
 }
