@@ -110,7 +110,7 @@ export class SimulatedNode {
   /** The address, settings and callbacks for the next process, if a simulated deploy runs this node. @internal */
   placement: Placement | undefined;
   /** Returns parts that each process gets in addition to the usual ones, or in their place. @internal */
-  partsOf: ((process: SimulatedProcess) => Pick<AspenNodeParts, "identityStore" | "backups">) | undefined;
+  partsOf: ((process: SimulatedProcess) => Pick<AspenNodeParts, "identityStore" | "backups" | "software">) | undefined;
   /** Whether the node's log was corrupted or erased. It may then refuse to start, and the cluster has to replace it. */
   isDamaged = false;
   /** Whether the machine was destroyed, so that it never comes back. */

@@ -20,7 +20,7 @@ export const SUITES = {
   },
   expiry: {
     simulate: simulateExpiry,
-    description: "simulate bursts of expiring keys beside calls, changes of leader and wrong clocks",
+    description: "simulate bursts of expiring keys beside calls, changes of leader, restores and wrong clocks",
   },
   restores: {
     simulate: simulateRestores,

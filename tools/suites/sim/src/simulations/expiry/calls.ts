@@ -1,11 +1,11 @@
 /** The calls that clients make on keys which are about to expire, or have just done so. */
 import type { AspenClient } from "@aspenjs/client";
-import type { KeyValueEntry, LeaseId, TransactionCommand, TransactionOperation } from "@aspenjs/kv";
+import type { KeyValueEntry, LeaseId, ReadLabel, TransactionCommand, TransactionOperation } from "@aspenjs/kv";
 import { prefixEnd } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { entryOfRow, SCAN_IN_SQL } from "@aspenjs/simulation/internal";
-import type { Answer, Reach } from "./check-calls.ts";
+import type { Answer, Reach, StateAnswer } from "./check-calls.ts";
 import { numberOf } from "./lifetimes.ts";
 
 /** What a call may use. All of it is drawn before the call. */
@@ -14,13 +14,15 @@ export interface CallTools {
   readonly random: SeededRandom;
   readonly key: string;
   readonly otherKey: string;
-  /** The lease that `key` has now. */
+  /** The lease that `key` got when it was written, and its own time to live. */
   readonly leaseId: LeaseId | undefined;
+  readonly ownTtlMs: number | undefined;
   /** A prefix of `key`. */
   readonly prefix: string;
   /** A decimal number, so that every key can be a counter. */
   readonly value: Uint8Array;
   readonly ttlMs: number;
+  readonly sleep: (delayMs: number) => Promise<void>;
 }
 
 export interface StartedCall {
@@ -30,16 +32,26 @@ export interface StartedCall {
 
 /** Starts a call, unless the tools do not suit it. */
 type Call = (tools: CallTools) => StartedCall | undefined;
-type Fits = (entries: readonly KeyValueEntry[]) => boolean;
+type Fits = StateAnswer["fits"];
+type Judgement = Pick<StateAnswer, "fits" | "isChange" | "isRestart" | "pinnedMs">;
 type Shown = readonly (KeyValueEntry | undefined)[];
 
 /** A rate limit's bucket drains by this much in a millisecond. */
 const DRAINED_PER_MS = 1_000;
+const PAGE_PAUSE_MS_MAX = 200;
 
 export const CALLS = {
   get: ({ client, random, key }) => {
     const result = client.store.get({ key, consistency: random.pick(["linearizable", "linearizable", "lease"]) });
     return started({ keys: [key] }, result, ({ entry }) => ({ fits: shows([entry]) }));
+  },
+  "stale get": ({ client, key }) =>
+    started({ keys: [key] }, client.store.get({ key, consistency: "stale" }), ({ entry }) => ({
+      fits: shows([entry]),
+    })),
+  "stale count": ({ client, prefix }) => {
+    const result = client.store.scan({ range: rangeOf(prefix), limit: 0, consistency: "stale" });
+    return started({ prefix }, result, ({ count }) => ({ fits: ({ length }) => length === count }));
   },
   getMulti: ({ client, key, otherKey }) => {
     const keys = [...new Set([key, otherKey])];
@@ -49,6 +61,22 @@ export const CALLS = {
     const order = { limit: random.pick([1, 3, 50]), reverse: random.below(2) === 0 };
     const result = client.store.scan({ range: rangeOf(prefix), ...order });
     return started({ prefix, ...order }, result, ({ entries }) => ({ fits: shows(entries) }));
+  },
+  "scan at the log time of an earlier page": ({ client, random, prefix, sleep }) => {
+    const [range, pauseMs] = [rangeOf(prefix), random.below(PAGE_PAUSE_MS_MAX)];
+    const result = client.store.scan({ range, limit: 1 }).then(async ({ logTimeMs }) => {
+      await sleep(pauseMs);
+      const page = await client.store.scan({ range, limit: 50, ...(logTimeMs !== undefined && { logTimeMs }) });
+      return { ...page, pinnedMs: logTimeMs };
+    });
+    return started({ prefix, limit: 50 }, result, ({ entries, pinnedMs }) => ({ pinnedMs, fits: shows(entries) }));
+  },
+  list: ({ client, prefix }) => {
+    const answer = client.scan(prefix, { limit: 20 }).then((listed): StateAnswer => {
+      const text = listed.map(({ key, value }) => [key, value]).join();
+      return { kind: "state", fits: (entries) => entries.map((each) => [each.key, numberOf(each)]).join() === text };
+    });
+    return { reach: { prefix, limit: 20 }, answer };
   },
   count: ({ client, prefix }) => {
     const result = client.store.scan({ range: rangeOf(prefix), limit: 0 });
@@ -65,7 +93,15 @@ export const CALLS = {
     }));
   },
   ttl: ({ client, key }) => presence(key, client.ttl(key).then(Boolean)),
-  touch: ({ client, random, key, ttlMs }) => presence(key, client.touch(key, random.pick([{}, { ttlMs }]))),
+  touch: ({ client, random, key, ttlMs }) => presence(key, client.touch(key, random.pick([{}, { ttlMs }])), true),
+  "touch in a transaction": ({ client, key, ownTtlMs }) => {
+    if (ownTtlMs === undefined) return undefined;
+    const result = transact(client, [{ kind: "touch", key, ttlMs: ownTtlMs }]);
+    return started({ keys: [key] }, result, ({ results: [step] }) => {
+      const isRestart = step?.kind === "touch" && step.isRestarted;
+      return { isChange: isRestart, isRestart, fits: ([entry]) => isRestart === (entry?.expiry?.ttlMs === ownTtlMs) };
+    });
+  },
   keepAlive: ({ client, key, leaseId }) => (leaseId === undefined ? undefined : keepAlive(client, key, leaseId)),
   put: ({ client, key, value, ttlMs }) => put(client, key, value, ttlMs),
   "put that keeps the lifetime": ({ client, key, value }) => {
@@ -143,16 +179,25 @@ export function keepAlive(client: AspenClient, key: string, leaseId: LeaseId): S
   return { reach: { keys: [key], leaseId }, answer };
 }
 
-function started<Result extends { readonly revision: number }>(
+function started<Result extends Partial<ReadLabel>>(
   reach: Reach,
   result: Promise<Result>,
-  judge: (result: Result) => { readonly isChange?: boolean; readonly fits: Fits },
+  judge: (result: Result) => Judgement,
 ): StartedCall {
-  return { reach, answer: result.then((each) => ({ kind: "state", revision: each.revision, ...judge(each) })) };
+  return { reach, answer: result.then((each) => ({ kind: "state", ...labelOf(each), ...judge(each) })) };
 }
 
-function presence(key: string, result: Promise<boolean>): StartedCall {
-  return { reach: { keys: [key] }, answer: result.then((exists) => ({ kind: "presence", key, exists })) };
+function labelOf(result: Partial<ReadLabel>): Partial<ReadLabel> {
+  const names = ["consistency", "appliedIndex", "revision", "logTimeMs"];
+  return Object.fromEntries(Object.entries(result).filter(([name]) => names.includes(name)));
+}
+
+/** A call that tells only whether the key exists. */
+function presence(key: string, result: Promise<boolean>, restarts = false): StartedCall {
+  const answer = result.then((exists): StateAnswer => {
+    return { kind: "state", isRestart: restarts && exists, fits: ({ length }) => exists === length > 0 };
+  });
+  return { reach: { keys: [key] }, answer };
 }
 
 function transact(
@@ -163,7 +208,7 @@ function transact(
   return store.write({ kind: "transaction", compares, success, failure: [] });
 }
 
-/** The answer to a put shows nothing, but a watch would miss the expiry of an overdue key that it replaces. */
+/** The answer to a put shows nothing. But if it replaces an overdue key that counts as live, no watch hears the expiry. */
 function blindChange() {
   return { isChange: true, fits: () => true };
 }

@@ -1,4 +1,4 @@
-/** The clients of a run of expiry: one that writes bursts, callers at each node, a holder of leases and a watcher. */
+/** The clients of a run of expiry: one that writes bursts, callers at each node, a holder of leases, a watcher and listers. */
 import type { AspenClient } from "@aspenjs/client";
 import { limits, type Revision } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";
@@ -11,8 +11,9 @@ import {
   type World,
 } from "@aspenjs/simulation/internal";
 import { CALLS, keepAlive, put, putAll, type StartedCall } from "./calls.ts";
-import type { AnsweredCall } from "./check-calls.ts";
+import { isStale, type AnsweredCall } from "./check-calls.ts";
 import type { Lifetimes } from "./lifetimes.ts";
+import { Listing } from "./listing.ts";
 
 /** Keys that are written at one moment and are due together. They form groups, each with a prefix of its own. */
 export interface Burst {
@@ -45,6 +46,7 @@ const encoder = new TextEncoder();
 
 export class ExpiryLoad {
   readonly calls: AnsweredCall[] = [];
+  readonly listings: Listing[] = [];
   /** The watcher has received everything up to this revision. */
   watchedRevision: Revision = 0;
   openCallCount = 0;
@@ -72,6 +74,14 @@ export class ExpiryLoad {
     this.#run("writer", undefined, (actor) => this.#writeBursts(actor));
     this.#run("holder", undefined, (actor) => this.#holdLeases(actor));
     this.#run("watcher", nodes.at(-1), (actor) => this.#watch(actor, watchOrder));
+    for (const [position, { prefix, dueMs }] of this.#bursts.entries()) {
+      const listing = new Listing(prefix);
+      this.listings.push(listing);
+      this.#run(`lister-${position}`, nodes.at(position % nodes.length), async ({ host, client, random }) => {
+        await host.sleep(Math.max(0, dueMs + random.between(-50, THINK_MS_MAX.calm) - this.#nowMs));
+        await listing.follow(host, client);
+      });
+    }
   }
 
   get #nowMs(): number {
@@ -90,7 +100,7 @@ export class ExpiryLoad {
     const entries = Array.from({ length: groupCount }, (_, group) =>
       lifetimes.versionOf(`${prefix}${group}/0`, Infinity),
     );
-    return GROUP_KEYS * entries.filter((entry) => entry?.version === 1 && entry.leaseId !== undefined).length;
+    return GROUP_KEYS * entries.filter((entry) => entry?.version === 1 && entry.expiry !== undefined).length;
   }
 
   #run(name: string, nearest: SimulatedNode | undefined, program: (actor: Actor) => Promise<void>): void {
@@ -123,14 +133,16 @@ export class ExpiryLoad {
   }
 
   async #callOnce(actor: Actor, group: string, burst: Burst | undefined): Promise<void> {
-    const { client, random } = actor;
+    const { host, client, random } = actor;
     const name = burst === undefined && random.below(3) === 0 ? "put" : random.pick(NAMES);
     // A call on a whole burst ends the backlog, so it is rare.
     const prefix = burst !== undefined && random.below(40) === 0 ? burst.prefix : group;
     const [key, otherKey] = [group + random.below(GROUP_KEYS), group + random.below(GROUP_KEYS)];
-    const leaseId = this.#lifetimes.versionOf(key, Infinity)?.leaseId;
+    const { leaseId, expiry } = this.#lifetimes.versionOf(key, Infinity) ?? {};
     const ttlMs = random.between(limits.leaseTtlMsMin, TTL_MS_MAX);
-    const call = CALLS[name]({ client, random, key, otherKey, leaseId, prefix, value: this.#nextValue(), ttlMs });
+    const sleep = (delayMs: number): Promise<void> => host.sleep(delayMs);
+    const keys = { key, otherKey, prefix, leaseId, ownTtlMs: expiry?.ttlMs };
+    const call = CALLS[name]({ ...keys, client, random, sleep, value: this.#nextValue(), ttlMs });
     if (call !== undefined) await this.#record(actor, name, call, burst);
   }
 
@@ -190,7 +202,8 @@ export class ExpiryLoad {
   async #record({ host, nearest }: Actor, name: string, call: StartedCall, burst?: Burst): Promise<void> {
     const { trace, nodes, leader } = this.#world;
     const { reach } = call;
-    const begun = { name, client: host.name, reach, knownRevision: this.#knownRevision, start: this.#lifetimes.now };
+    const known = { knownRevision: this.#knownRevision, answeredCount: this.calls.length };
+    const begun = { ...known, name, client: host.name, reach, start: this.#lifetimes.now };
     const circumstances: string[] = [];
     if (leader !== undefined && nearest?.node !== undefined) {
       circumstances.push(nearest === leader ? CIRCUMSTANCES.leader : CIRCUMSTANCES.follower);
@@ -204,7 +217,9 @@ export class ExpiryLoad {
       const answer = await call.answer;
       const end = this.#lifetimes.now;
       if (end.term > begun.start.term) circumstances.push(CIRCUMSTANCES.election);
-      if (answer.kind === "state") this.#knownRevision = Math.max(this.#knownRevision, answer.revision);
+      if (answer.kind === "state" && !isStale(answer)) {
+        this.#knownRevision = Math.max(this.#knownRevision, answer.revision ?? 0);
+      }
       this.calls.push({ ...begun, circumstances, end, answer });
       trace.note("call", host.name, `${text}: ${JSON.stringify(answer)}`);
     } catch (error) {

@@ -13,8 +13,12 @@ import { CLUSTER, type SuiteReport } from "../coordination/simulate-coordination
 import { CALLS } from "./calls.ts";
 import { CallChecker, metOverdue } from "./check-calls.ts";
 import { CIRCUMSTANCES, ExpiryLoad, GROUP_KEYS, type Burst } from "./expiry-load.ts";
-import { Lifetimes } from "./lifetimes.ts";
+import { EXPIRY_EVENTS, Lifetimes } from "./lifetimes.ts";
+import { RaiseDelay } from "./raise-delay.ts";
+import { simulateRestoredExpiry } from "./restored-expiry.ts";
 
+/** Every seed that is a multiple of this number simulates restores instead of bursts. */
+const RESTORE_PERIOD = 4;
 const BURST_KEYS = [300, 300, 600, 1_200, 2_500];
 const BURST_COUNT = 2;
 const BURST_PERIOD_MS = 3_000;
@@ -30,12 +34,17 @@ const FAULTS = new Set([
   ...["reset-connections", "bad-network", "slow-disk"],
 ]);
 
-/** Simulates bursts of expiring keys beside calls of all kinds, while nodes fail and wall clocks are wrong. */
+/**
+ * Simulates bursts of expiring keys beside calls of all kinds, while nodes fail and wall clocks are wrong. Some seeds
+ * restore keys with a time to live instead.
+ */
 export async function simulateExpiry(seed: number, onTraceLine?: (line: TraceLine) => void): Promise<SuiteReport> {
   await compileHashFunctions();
+  using raise = new RaiseDelay(new SeededRandom(seed).child("raise"));
+  if (seed % RESTORE_PERIOD === 0) return await simulateRestoredExpiry(seed, raise, onTraceLine);
   const run = new ExpiryRun(seed, onTraceLine);
   const { world, counts } = run;
-  await world.failOnRejections(() => run.run());
+  await world.failOnRejections(() => run.run(raise));
   return { violation: world.violation, traceHash: world.trace.digest(world.time.eventCount), counts };
 }
 
@@ -57,16 +66,17 @@ class ExpiryRun {
     this.world = new World({ ...CLUSTER, seed, pace, observers, onTraceLine });
     for (const what of [...Object.keys(CALLS), ...Object.values(CIRCUMSTANCES)]) this.#count(metOverdue(what), 0);
     for (const name of FAULTS) this.#count(`faults: ${name}`, 0);
-    for (const event of ["keys expired", "granted leases expired", "writes in batches"]) this.#count(event, 0);
+    for (const event of Object.values(EXPIRY_EVENTS)) this.#count(event, 0);
   }
 
-  async run(): Promise<void> {
+  async run(raise: RaiseDelay): Promise<void> {
     const { world } = this;
     const lifetimes = this.#lifetimes;
     const operator = await this.#initialize();
     const startMs = Math.ceil(world.time.nowUs / 1_000);
     const endMs = startMs + BURST_COUNT * BURST_PERIOD_MS;
     const bursts = Array.from({ length: BURST_COUNT }, (_, position) => this.#drawBurst(position, startMs));
+    raise.endWithin(world.time, endMs - startMs - BURST_PERIOD_MS);
     const load = new ExpiryLoad(world, lifetimes, bursts, this.#count);
     const watchOrder = new WatchOrder(lifetimes, () => 0);
     load.start(watchOrder);
@@ -81,6 +91,8 @@ class ExpiryRun {
     await this.#await(() => {
       if (load.openCallCount > 0) return "a call has no answer";
       if (lifetimes.mortalCount > 0) return `${lifetimes.mortalCount} keys do not expire`;
+      const wrong = load.listings.map((listing) => listing.problemIn(lifetimes)).find(Boolean);
+      if (wrong !== undefined) return wrong;
       return load.watchedRevision < lifetimes.revision ? `the watch stays at ${load.watchedRevision}` : undefined;
     });
     world.check(watchOrder.name, () => watchOrder.assertAllChecked());

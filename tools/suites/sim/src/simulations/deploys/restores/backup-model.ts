@@ -1,12 +1,12 @@
 import { limits, type KeyValueEntry, type KeyValueStateMachine } from "@aspenjs/kv";
 import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
-import type { BackupLease } from "@aspenjs/protocol";
 import type { Deployment } from "../deployment.ts";
 import {
   clientEntries,
   deletionsOf,
   digestOf,
   emptyState,
+  isRestoredAs,
   pathOf,
   putsOf,
   type CommittedState,
@@ -96,8 +96,9 @@ export class BackupModel {
     const state = (cluster.state = { previous: cluster.state, revision, atMs, entries, leases, digest });
     this.#states.push(state);
     if (cluster.replacedRevision === undefined) return;
-    // Leases still end in a cluster that is read-only.
-    const [written] = [...putsOf(state), ...deletionsOf(state).filter(({ leaseId }) => leaseId === undefined)];
+    // Leases and times to live still end in a cluster that is read-only.
+    const lasting = deletionsOf(state).filter(({ leaseId, expiry }) => leaseId === undefined && expiry === undefined);
+    const [written] = [...putsOf(state), ...lasting];
     const problem = `${written?.key} is changed at revision ${revision}, after the replacement at ${cluster.replacedRevision}`;
     this.#deployment.expect("write-after-replacement", written === undefined, problem);
   }
@@ -151,16 +152,16 @@ export class BackupModel {
   noteRestored(
     clusterId: string,
     backupName: string,
-    unpacked: Pick<Unpacked, "entries" | "leases" | "missing" | "isWhole">,
+    unpacked: Pick<Unpacked, "entries" | "logTimeMs" | "leases" | "missing" | "isWhole">,
   ): void {
     const deployment = this.#deployment;
     const { latest } = this;
     const origin = this.#backups.get(backupName);
     const newest = latest.history.find(({ state }) => state === "intact");
     deployment.expect("restored-data", origin === newest, `${backupName} is restored, and not ${newest?.name}`);
-    const state = this.#stateOf(clientEntries(unpacked.entries));
+    const state = this.#stateOf(clientEntries(unpacked.entries), unpacked.logTimeMs);
     if (origin === undefined || state === undefined) return;
-    this.#checkLeases(state, unpacked.leases);
+    this.#checkLeases(state, unpacked);
     const [missing] = unpacked.missing;
     deployment.expect("restored-data", missing === undefined, `the large value of ${missing} is not restored`);
     deployment.count("restores");
@@ -179,10 +180,9 @@ export class BackupModel {
   }
 
   /** Finds the committed state that has these entries, and includes all that was promised. */
-  #stateOf(entries: readonly KeyValueEntry[]): CommittedState | undefined {
+  #stateOf(entries: readonly KeyValueEntry[], logTimeMs: number): CommittedState | undefined {
     const { state: promised } = this.latest.promised;
-    const digest = digestOf(entries);
-    const equal = this.#states.filter((state) => state.digest === digest);
+    const equal = this.#states.filter((state) => isRestoredAs(state, entries, logTimeMs));
     const found = equal.find((state) => pathOf(state).includes(promised));
     this.#deployment.expect("restored-prefix", equal.length > 0, "the restored keys are no state that was committed");
     const reached = `revision ${equal.at(-1)?.revision} of ${equal.at(-1)?.atMs} ms`;
@@ -191,8 +191,9 @@ export class BackupModel {
     return found;
   }
 
-  #checkLeases(state: CommittedState, restored: readonly BackupLease[]): void {
-    for (const [leaseId, committed] of state.leases) {
+  #checkLeases(state: CommittedState, { entries, leases: restored }: Pick<Unpacked, "entries" | "leases">): void {
+    for (const leaseId of new Set(entries.flatMap((entry) => entry.leaseId ?? []))) {
+      const committed = state.leases.get(leaseId);
       const lease = restored.find((each) => each.leaseId === leaseId);
       // A lease that had ended when its key was stored comes back with the shortest time to live.
       const hasEnded = this.#states.some(

@@ -21,7 +21,7 @@ export interface CommittedState {
   readonly digest: string;
 }
 
-const lines = new WeakMap<KeyValueEntry, string>();
+const writes = new WeakMap<KeyValueEntry, string>();
 
 export function emptyState(): CommittedState {
   return { previous: undefined, revision: 0, atMs: 0, entries: [], leases: new Map(), digest: digestOf([]) };
@@ -37,10 +37,34 @@ export function digestOf(entries: readonly KeyValueEntry[]): string {
 }
 
 function lineOf(entry: KeyValueEntry): string {
-  const { key, value, createRevision, modRevision, version, leaseId } = entry;
-  const line = lines.get(entry) ?? [key, createRevision, modRevision, version, leaseId, hash("sha256", value)].join();
-  lines.set(entry, line);
-  return line;
+  return `${writeOf(entry)} ${lifetimeOf(entry)}`;
+}
+
+function writeOf(entry: KeyValueEntry): string {
+  const { key, value, createRevision, modRevision, version } = entry;
+  return writes.getOrInsertComputed(entry, () =>
+    [key, createRevision, modRevision, version, hash("sha256", value)].join(),
+  );
+}
+
+function lifetimeOf({ leaseId, expiry }: KeyValueEntry): string {
+  return expiry === undefined ? `lease ${leaseId}` : `${expiry.ttlMs} ms until ${expiry.deadlineMs}`;
+}
+
+/**
+ * Whether a restore that ends at this log time has brought back the state. It may leave out keys that have expired by then.
+ * A key that is stored with both a lease and a deadline comes back with the one that the write level of its file calls for.
+ */
+export function isRestoredAs(state: CommittedState, restored: readonly KeyValueEntry[], logTimeMs: number): boolean {
+  const byKey = new Map(restored.map((entry) => [entry.key, entry]));
+  const hasAll = state.entries.every((entry) => {
+    const found = byKey.get(entry.key);
+    if (found === undefined) return (entry.expiry?.deadlineMs ?? Infinity) <= logTimeMs;
+    byKey.delete(entry.key);
+    const hasItsLease = found.expiry === undefined && found.leaseId !== undefined && found.leaseId === entry.leaseId;
+    return writeOf(found) === writeOf(entry) && (hasItsLease || lifetimeOf(found) === lifetimeOf(entry));
+  });
+  return hasAll && byKey.size === 0;
 }
 
 /** Returns a state and those before it, with the newest first. */
@@ -50,7 +74,7 @@ export function pathOf(newest: CommittedState): readonly CommittedState[] {
   return path;
 }
 
-/** Returns the entries that the revision of a state has set. */
+/** Returns the entries that the revision of a state has set or touched. */
 export function putsOf({ entries, previous }: CommittedState): readonly KeyValueEntry[] {
   const before = new Set(previous?.entries.map(lineOf));
   return entries.filter((entry) => !before.has(lineOf(entry)));

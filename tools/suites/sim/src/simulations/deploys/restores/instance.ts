@@ -54,6 +54,8 @@ export class Instance extends Copy {
   readonly moments = new Set<Moment>();
   /** What is wrong with the way from this instance alone to the destination. */
   fault: DestinationFault | undefined;
+  /** Starts a further program whenever the instance becomes ready. */
+  onReady: ((running: Running) => void) | undefined;
   readonly #run: InstanceRun;
   /** The identity in the latest process, which may not be on the disk yet. */
   #identityStore: IdentityStore | undefined;
@@ -65,7 +67,10 @@ export class Instance extends Copy {
     const machine = run.world.addNode(1_000 * run.random.between(1, 9) + run.instances.length);
     super(run.world, machine, host, {
       onWaiting: (_copy, reason) => run.world.trace.note("life", machine.name, `waits: ${reason}`),
-      onReady: (running) => void this.#work(running, THINK_MS_MAX, Infinity),
+      onReady: (running) => {
+        void this.#work(running, THINK_MS_MAX, Infinity);
+        this.onReady?.(running);
+      },
     });
     this.group = group;
     this.#run = run;
@@ -73,6 +78,8 @@ export class Instance extends Copy {
     machine.partsOf = (process) => ({
       identityStore: (this.#identityStore = openIdentity(machine.storage, process, (change) => this.#pass(change))),
       backups: this.#backupsOf(process),
+      // Only then does a cluster keep the registry of nodes, by whose absence a leader knows that it was just restored.
+      software: { release: "simulated", dataVersion: 1 },
     });
   }
 

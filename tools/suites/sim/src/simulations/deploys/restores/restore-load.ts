@@ -55,6 +55,10 @@ export const WRITE_KINDS = {
     await writer.client.put(sharedKey(writer), valueOf(writer), { ttlMs: writer.random.pick([150, 3_000, 60_000]) });
   },
 
+  async touch(writer) {
+    await writer.client.touch(sharedKey(writer));
+  },
+
   async lease({ client: { store }, id, random }) {
     const { leaseId } = await store.write({ kind: "leaseGrant", ttlMs: random.pick([2_000, 9_000, 30_000]) });
     for (let count = random.between(1, 2); count > 0; count -= 1) {

@@ -21,10 +21,20 @@ export interface RestoreScript {
 }
 
 /** Simulates a service that makes backups and loses its disks. Without a script, the seed chooses two steps. */
-export async function simulateRestores(
+export function simulateRestores(
   seed: number,
   onTraceLine?: (line: TraceLine) => void,
   { peers, steps }: RestoreScript = drawScript(seed),
+): Promise<SuiteReport> {
+  return simulateRestoreRun(seed, onTraceLine, (run) => takeSteps(run, steps), peers);
+}
+
+/** Lets `play` run a service that has not started yet. Without `peers`, the seed chooses how its instances meet. */
+export async function simulateRestoreRun(
+  seed: number,
+  onTraceLine: ((line: TraceLine) => void) | undefined,
+  play: (run: RestoreRun) => Promise<void>,
+  peers: Peers = drawScript(seed).peers,
 ): Promise<SuiteReport> {
   await compileHashFunctions();
   const cluster = drawCluster(new SeededRandom(seed).child("options"));
@@ -37,10 +47,9 @@ export async function simulateRestores(
   const world = new World({ ...cluster, seed, observers: [observer], stateLimits, peerIdPrefix: "peer", onTraceLine });
   const run: RestoreRun = new RestoreRun(world, peers);
   const { counts } = run;
-  for (const name of Object.keys(STEPS)) counts[`step: ${name}`] = 0;
   run.count(`peers: ${peers}`);
   await world.failOnRejections(() =>
-    takeSteps(run, steps).catch((error: unknown) => {
+    play(run).catch((error: unknown) => {
       if (!(error instanceof RunOver)) throw error;
     }),
   );
@@ -57,6 +66,7 @@ function drawScript(seed: number): RestoreScript {
 }
 
 async function takeSteps(run: RestoreRun, names: readonly string[]): Promise<void> {
+  for (const name of Object.keys(STEPS)) run.counts[`step: ${name}`] = 0;
   await run.service.startOneByOne();
   await run.serves(AT_ONCE_MS);
   await run.backsUp();

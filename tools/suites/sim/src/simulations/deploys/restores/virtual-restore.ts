@@ -83,6 +83,7 @@ export function openIdentity(
 
 export interface Unpacked {
   readonly entries: readonly KeyValueEntry[];
+  readonly logTimeMs: number;
   readonly leases: readonly BackupLease[];
   /** The keys whose large values have no content. */
   readonly missing: readonly string[];
@@ -123,6 +124,12 @@ export async function unpack(
       for (const key of deletedKeys) byKey.delete(key);
       for (const entry of puts) byKey.set(entry.key, { ...entry, value: new Uint8Array(entry.value) });
     },
+    async update(keys, rewrite) {
+      for (const key of keys) {
+        const entry = byKey.get(key);
+        if (entry !== undefined) byKey.set(key, rewrite(entry));
+      }
+    },
     async leaseKeyCounts() {
       const byLease = Map.groupBy(byKey.values(), ({ leaseId }) => leaseId);
       return [...byLease].flatMap(([leaseId, bound]) =>
@@ -152,7 +159,7 @@ export async function unpack(
     copy.stateDisk.found(restored, { lastApplied, membership, revision, logTimeMs, leases });
   };
   const missing = restored.filter((entry) => lacksContent(storage, entry)).map(({ key }) => key);
-  return { entries: restored, leases, missing, isWhole: replay.outcome.problem === undefined, install };
+  return { entries: restored, logTimeMs, leases, missing, isWhole: replay.outcome.problem === undefined, install };
 }
 
 /** Whether the entry has a large value, and the storage lacks its content. */
