@@ -199,21 +199,21 @@ const CASES: readonly Case[] = [
   {
     title: "a directory of a later version",
     nodeId: 2,
-    damage: identify('"version": 5', '"version": 9'),
+    damage: identify('"version": 6', '"version": 9'),
     found: ["damage", "laterVersion"],
     doesStart: false,
   },
   {
     title: "an identity of version 1, which names a log in LMDB",
     nodeId: 2,
-    damage: identify('"version": 5', '"version": 1'),
+    damage: identify('"version": 6', '"version": 1'),
     found: ["damage", "logDamaged"],
     doesStart: false,
   },
   {
     title: "an interrupted upgrade",
     nodeId: 2,
-    damage: identify('"version": 5', '"version": 5, "pending": { "replaced": [], "removed": ["old"] }'),
+    damage: identify('"version": 6', '"version": 6, "pending": { "replaced": [], "removed": ["old"] }'),
     found: ["omission", "upgradeInterrupted"],
     doesStart: true,
   },
@@ -289,7 +289,7 @@ describe("examining a data directory", () => {
       const directory = cluster.directory(nodeId);
       const before = await pictureOf(directory);
       const examination = await examineHere(directory);
-      expect(examination).toMatchObject({ nodeId, version: 5, findings: [], state: { keyCount: WRITE_COUNT } });
+      expect(examination).toMatchObject({ nodeId, version: 6, findings: [], state: { keyCount: WRITE_COUNT } });
       expect((examination.log?.purged.index ?? 0) > 0).toBe(nodeId === 1);
       expect(await pictureOf(directory)).toEqual(before);
       checksums.add(`${examination.state?.lastApplied.index} ${examination.state?.checksum}`);
@@ -330,7 +330,7 @@ describe("examining a data directory", () => {
     expect(await readFile(join(directory, STAND_IN), "utf8")).toContain("not the Raft log");
   });
 
-  test("knows these formats of version 5: a part with another format needs a new version", async () => {
+  test("knows these formats of version 6: a part with another format needs a new version", async () => {
     const state = await readFile(join(cluster.directory(2), STATE));
     const header = encodeHeader(await loadChainHasher(), emptyHeader("store"));
     const entry = encodeEntry({ term: 1, index: 1, payload: { kind: "blank" } });

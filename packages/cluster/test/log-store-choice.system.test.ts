@@ -92,11 +92,11 @@ test("a new directory with LMDB has the current formats", async () => {
     (await readFile(join(root, store, "state/state.sqlite"))).readInt32BE(60);
   expect(await stateFormat("lmdb")).toBe(await stateFormat("segments"));
   const identity: unknown = JSON.parse(await readFile(join(root, "lmdb/identity.json"), "utf8"));
-  expect(identity).toMatchObject({ version: 5, logStore: "lmdb", checksum: expect.any(Number) });
+  expect(identity).toMatchObject({ version: 6, logStore: "lmdb", checksum: expect.any(Number) });
 });
 
 test.for([
-  { store: "lmdb", version: 5, remedy: "restore it into an empty directory" },
+  { store: "lmdb", version: 6, remedy: "restore it into an empty directory" },
   { store: "lmdb", version: 1, remedy: "restore it into an empty directory" },
   { store: "segments", version: 2, remedy: "restore it into an empty directory" },
 ] as const)("the other store than $store is rejected, and version $version stays as it is", async (row) => {

@@ -22,7 +22,7 @@ async function startElsewhere(of: ProcessCluster, node: NodeProcess): Promise<No
 }
 
 function listed({ record }: NodeProcess, status: RegisteredStatus): Partial<RegisteredNode> {
-  const software = { release: expect.stringMatching(/^\d+\.\d+\.\d+/) as string, dataVersion: 5 };
+  const software = { release: expect.stringMatching(/^\d+\.\d+\.\d+/) as string, dataVersion: 6 };
   return { ...record, status, software, lastSeenWallMs: expect.any(Number) as number };
 }
 
