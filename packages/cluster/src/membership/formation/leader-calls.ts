@@ -80,7 +80,7 @@ export class LeaderCalls {
     return this.atLeader(announcement, sender, async () => {
       const keeper = this.#deps.keeper();
       if (keeper === undefined || keeper.isOver) {
-        throw new AspenError("unavailable", "the leader was just elected, and deletes expired keys first");
+        throw new AspenError("unavailable", "the leader was just elected, and sets the time first");
       }
       const hasMoved = sender !== node.peerId && !transport.connectedPeers.includes(node.peerId);
       if (hasMoved) knownPeers?.note({ ...node, source: "static", expiresAtMs: Infinity });
