@@ -58,3 +58,4 @@ export {
 } from "./backups/series-secrets.ts";
 export { predecessorIdsOf, successorsOf } from "./backups/succession.ts";
 export { LOG_STORE_KINDS } from "./log-store-kind.ts";
+export { convertKeyLeases } from "./migrations/key-leases.ts";

@@ -55,7 +55,11 @@ async function contentOf({ store, documents }: AspenClient, without: readonly st
   await Promise.all(
     entries.map(async ({ key }) => {
       const { entry } = without.includes(key) ? {} : await store.get({ key });
-      if (entry) content.set(key, [entry.version, entry.leaseId, Buffer.from(entry.value).toString("latin1")].join());
+      if (entry)
+        content.set(
+          key,
+          [entry.version, entry.leaseId, entry.expiry?.deadlineMs, Buffer.from(entry.value).toString("latin1")].join(),
+        );
     }),
   );
   for (const { name } of await documents.list()) {

@@ -39,7 +39,6 @@ export {
   scanQuery,
 } from "./reads/read-validation.ts";
 export { assertSqlDeadline, assertSqlQuery, SqlResultBudget } from "./sql/sql-validation.ts";
-export { leasePagesOf } from "./state/snapshot-leases.ts";
 export {
   isProgressRequest,
   progressRequest,

@@ -11,12 +11,13 @@ export {
 export { AdmissionChallenges } from "./admission/admission-challenges.ts";
 export { admissionProof, isAdmissionProof } from "./admission/admission-proof.ts";
 export {
-  BACKUP_PART_LEASES,
   decodeBackupEntries,
+  decodeBackupLeases,
   encodeBackupBlob,
   encodeBackupDocument,
   encodeBackupEntries,
   encodeBackupLeases,
+  encodeLeaseParts,
   KEYS_WITHOUT_BACKUP,
 } from "./backup/backup-contents.ts";
 export { decodeBackupHead, encodeBackupHead } from "./backup/backup-head.ts";

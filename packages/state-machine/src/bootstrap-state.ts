@@ -10,7 +10,8 @@ export interface BootstrapState {
   /** No entry has a higher revision. */
   readonly revision: Revision;
   readonly logTimeMs: number;
-  readonly leases: readonly { readonly leaseId: LeaseId; readonly ttlMs: number; readonly isOwnedByKey: boolean }[];
+  /** The granted leases. */
+  readonly leases: readonly { readonly leaseId: LeaseId; readonly ttlMs: number }[];
 }
 
 /** Returns the state with which a new cluster starts. Every lease has its full time to live. */
@@ -22,7 +23,12 @@ export function savedStateOf({ lastApplied, membership, revision, logTimeMs, lea
     membership: { logId: lastApplied, membership },
     sessions: [],
     leases: {
-      leases: leases.map((lease) => ({ ...lease, deadlineMs: logTimeMs + lease.ttlMs })),
+      leases: leases.map(({ leaseId, ttlMs }) => ({
+        leaseId,
+        ttlMs,
+        deadlineMs: logTimeMs + ttlMs,
+        isOwnedByKey: false,
+      })),
       extendedAtMs: logTimeMs,
     },
     // The history must always have the newest revision, so it gets that revision with an empty list of changes.

@@ -56,7 +56,8 @@ export async function storeManualBackup({ destination, all, cluster, source, sig
   if (series.record === undefined) {
     await writeSmallFile(destination, recordName(id), { secretName, origin: undefined, replaces: [] }, signal);
   }
-  const parts = partsOf(source);
+  const splitter = new BackupParts();
+  const parts = partsOf(source, splitter);
   try {
     const { headPart, before, rest } = await readUpToLedger(parts);
     const head = decodeBackupHead(headPart);
@@ -66,7 +67,7 @@ export async function storeManualBackup({ destination, all, cluster, source, sig
     const addedBytes = added.reduce((sum, { key, value }) => sum + textByteLength(key) + value.byteLength, 0);
     const totals = { entryCount: head.entryCount + added.length, entryBytes: head.entryBytes + addedBytes };
     async function* content(): AsyncGenerator<Uint8Array, void> {
-      const writer = new BackupWriter();
+      const writer = new BackupWriter("backup", splitter.hasDeadlines);
       yield writer.part("head", encodeBackupHead({ ...head, ...totals }));
       for (const entries of [...before, added, rest]) {
         if (entries.length > 0) yield writer.part("entries", encodeBackupEntries(entries));
@@ -115,8 +116,7 @@ async function readUpToLedger(parts: ReturnType<typeof partsOf>) {
 }
 
 /** @throws AspenError `corrupt` if the source ends before the backup does */
-async function* partsOf(source: AsyncIterable<Uint8Array>): AsyncGenerator<Part, undefined> {
-  const parts = new BackupParts();
+async function* partsOf(source: AsyncIterable<Uint8Array>, parts: BackupParts): AsyncGenerator<Part, undefined> {
   for await (const chunk of source) yield* parts.push(chunk);
   assert(parts.digest !== "", "reading the digest throws unless the backup is complete");
 }

@@ -30,12 +30,13 @@ export interface SnapshotContents {
   /** The total size of all keys and values. */
   readonly entryBytes: number;
   /**
-   * The number of all leases, including those of keys with a time to live in the expiry index. Default:
-   * `leases.length`.
+   * Whether the state has write level 7. A key's own time to live is then in its entry, and expired keys are left out.
+   * Below that level it is among the leases.
    */
-  readonly leaseCount?: number;
-  /** The leases in the order of their ids, without those of keys with a time to live that are in the expiry index. */
-  readonly leases: readonly { readonly leaseId: number; readonly ttlMs: number; readonly isOwnedByKey: boolean }[];
+  readonly hasDeadlines: boolean;
+  readonly leaseCount: number;
+  /** The leases in the order of their ids, encoded as parts of a backup (see SPEC.md of `@aspenjs/protocol`). */
+  readonly leaseParts: readonly Uint8Array[];
   /** The blobs that entries refer to, without duplicates. */
   readonly blobs: readonly ValueBlob[];
 }
@@ -56,11 +57,6 @@ export interface SnapshotReader {
       }
     | undefined
   >;
-  /**
-   * Returns the next leases after `leaseId`, in the order of their ids. A backend needs this method only if it keeps
-   * leases in an expiry index, which `contents.leases` leaves out.
-   */
-  leasesAfter?(leaseId: number, limit: number): Promise<SnapshotContents["leases"]>;
   close(): Promise<void>;
 }
 

@@ -118,6 +118,3 @@ export function decodeBackupDocument(content: Uint8Array): BackupDocument {
   row.end();
   return document;
 }
-
-/** How many leases a node puts into one part. */
-export const BACKUP_PART_LEASES = 2_000;

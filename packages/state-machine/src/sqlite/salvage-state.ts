@@ -6,10 +6,10 @@
 import { existsSync } from "node:fs";
 import { encodeRow } from "@aspenjs/codec";
 import { tryDecode } from "@aspenjs/codec/internal";
-import { compareKeys, type KeyValueEntry, type LeaseId } from "@aspenjs/kv";
+import { compareKeys, type KeyExpiry, type KeyValueEntry, type LeaseId } from "@aspenjs/kv";
 import { WRITE_LEVEL_KEY, WRITE_LEVEL_MAX } from "@aspenjs/kv/internal";
 import type { KeyBounds, SavedLease } from "@aspenjs/kv-rules";
-import { blockIn, EXPIRY_LAYOUT, expiryEntries, leasesIn, writeLevelEntry } from "@aspenjs/kv-rules/internal";
+import { EXPIRY_INDEX, leasesIn, writeLevelEntry } from "@aspenjs/kv-rules/internal";
 import type { StoredMembership } from "@aspenjs/ports";
 import { firstWhere } from "@aspenjs/runtime/internal";
 import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
@@ -23,7 +23,6 @@ import {
   chunkCrc,
   contentCrc,
   correctValue,
-  entryChecksum,
   matchesChecksum,
   matchesEntryChecksum,
   type AppliedRow,
@@ -31,13 +30,14 @@ import {
 } from "./database/checksums.ts";
 import type { EntryRow } from "./database/entry-rows.ts";
 import { entryIn, hasNumbers } from "./database/entry-table.ts";
-import { insertEntries } from "./database/entry-writer.ts";
+import { entryCells, insertEntries } from "./database/entry-writer.ts";
 import { ABOVE_ALL_KEYS, blockRow, type KeyBlock } from "./database/key-blocks.ts";
 import { openBeside, openBuilder } from "./database/open-database.ts";
 import { withDatabase } from "./database/state-files.ts";
 import { createSchema } from "./database/state-schema.ts";
 import { decodeMembership, insertState, sealState } from "./database/state-tables.ts";
 import { statementRunner, type Cell } from "./database/statements.ts";
+import { rewriteEntries } from "./sqlite-state-builder.ts";
 import { storageFaultOf } from "./state-fault.ts";
 
 /** A record does not say which format its file had. The rules of the oldest format accept the checksums of all. */
@@ -126,19 +126,23 @@ function fill(database: Database, records: () => Iterable<FoundRecord>): StateLo
 function copyEntries(database: Database, records: Iterable<FoundRecord>): string[] {
   database.exec("CREATE TEMP TABLE copied (id INTEGER PRIMARY KEY)");
   const note = database.prepare("INSERT OR IGNORE INTO copied VALUES (?)");
-  const newer = database.prepare("SELECT 1 FROM entries WHERE key = ? AND mod_revision >= ?");
-  const insert = database.prepare("INSERT OR REPLACE INTO entries VALUES (?, ?, ?, ?, ?, ?, ?)");
+  // A touch changes only the deadline, so that decides between two records of one revision.
+  const newer = database.prepare(
+    "SELECT 1 FROM entries WHERE key = ? AND (mod_revision, ifnull(deadline_ms, 0)) >= (?, ?)",
+  );
+  const columns = "create_revision, mod_revision, version, lease_id, crc32, value, ttl_ms, deadline_ms, key";
+  const insert = database.prepare(`INSERT OR REPLACE INTO entries (${columns}) VALUES (?,?,?,?,?,?,?,?,?)`);
   const corrected: string[] = [];
   for (const { rowId, cells } of records) {
-    if (!/^tnnn[n-]nb$/.test(shapeOf(cells))) continue;
+    if (!/^tnnn[n-]nb(nn|--)?$/.test(shapeOf(cells))) continue;
     const [key, , modRevision, , , checksum, value] = cells as EntryRow;
     const entry = entryIn(cells as EntryRow, value as Uint8Array);
-    if (!hasNumbers(entry) || newer.get(key, modRevision) !== undefined) continue;
+    if (!hasNumbers(entry) || newer.get(key, modRevision, entry.expiry?.deadlineMs ?? 0) !== undefined) continue;
     if (!matchesEntryChecksum(entry, ANY_FORMAT, checksum)) {
       if (!correctValue(entry, ANY_FORMAT, checksum)) continue;
       corrected.push(key);
     }
-    insert.run(...cells.with(5, entryChecksum(entry)));
+    insert.run(...entryCells(entry));
     if (Number.isSafeInteger(rowId)) note.run(rowId);
   }
   return corrected;
@@ -171,9 +175,10 @@ function readOthers(database: Database, records: Iterable<FoundRecord>) {
       const chunk = { lastRevision: rowId, content };
       if (rowId > newest.revision && chunkCrc(chunk) === crc) newest = decodeChunk(chunk).at(-1) ?? newest;
       else if (contentOf(cells) && isSession(content, rowId)) run(["saveSession", rowId, content, crc]);
-    } else if (/^t[t-]nnnbn$/.test(shape)) {
-      const [lower, upper, keyCount, keySum, revision, filter, crc] = cells as ReturnType<typeof blockRow>;
-      const block = { lower, upper: upper ?? undefined, keyCount, keySum, filter };
+    } else if (/^t[t-]nnnbn[b-]?$/.test(shape)) {
+      const [lower, upper, keyCount, keySum, revision, filter, crc, bytes] = cells as ReturnType<typeof blockRow>;
+      const deadlines = bytes ? new Float64Array(new Uint8Array(bytes).buffer, 0, bytes.byteLength >> 3) : undefined;
+      const block = { lower, upper: upper ?? undefined, keyCount, keySum, filter, deadlines };
       if (blockRow(block, revision)[6] === crc) blocks.set(lower, block);
     }
   }
@@ -202,28 +207,24 @@ function unprovedRanges(database: Database, blocks: KeyBlock[], lost: readonly s
   return next === undefined ? ranges : [...ranges, { lower: next, upper: undefined }];
 }
 
-/** Drops the leases of lost keys, and the keys of lost leases, which would never end. */
+/**
+ * Drops the leases of lost keys, and the keys of lost leases, which would never end. If the file had an expiry index, it
+ * first moves the times from there into their entries.
+ */
 function matchLeases(database: Database, leases: ReadonlyMap<LeaseId, SavedLease>) {
-  const { blocks, deadlines } = EXPIRY_LAYOUT;
-  const bound = database.prepare<[], LeaseId>("SELECT lease_id FROM entries WHERE lease_id IS NOT NULL");
-  const unmatched = new Set(bound.pluck().all());
-  const listed = [...leases.values()].filter(({ leaseId, isOwnedByKey }) => unmatched.delete(leaseId) || !isOwnedByKey);
   const take = database.prepare<Cell[], KeyValueEntry>(
     "DELETE FROM entries WHERE key >= ? AND key < ? RETURNING key, value",
   );
-  take.all(deadlines.lower, deadlines.upper);
-  const indexed = take
-    .all(blocks.lower, blocks.upper)
-    .flatMap(({ key, value }) => leasesIn(blockIn(key), value))
-    .filter(({ leaseId }) => unmatched.delete(leaseId))
-    .sort((left, right) => left.leaseId - right.leaseId);
-  // The index's entry for the next free lease number is not replaced if the old one was salvaged.
-  const saved = database.prepare("SELECT 1 FROM entries WHERE key = ?");
-  insertEntries(
-    database,
-    [...expiryEntries(indexed)].filter(({ key }) => saved.get(key) === undefined),
-  );
-  const drop = database.prepare<[LeaseId], string>("DELETE FROM entries WHERE lease_id = ? RETURNING key").pluck();
+  const indexed = take.all(EXPIRY_INDEX.lower, EXPIRY_INDEX.upper).flatMap(leasesIn);
+  const expiries = new Map(indexed.map(({ leaseId, ...expiry }) => [leaseId, expiry]));
+  rewriteEntries(database, "lease_id", expiries.keys(), (entry) => ({
+    expiry: expiries.get(entry.leaseId as LeaseId) as KeyExpiry,
+    ...entry,
+  }));
+  const bound = "FROM entries WHERE lease_id IS NOT NULL AND deadline_ms IS NULL";
+  const unmatched = new Set(database.prepare<[], LeaseId>(`SELECT lease_id ${bound}`).pluck().all());
+  const listed = [...leases.values()].filter(({ leaseId, isOwnedByKey }) => unmatched.delete(leaseId) || !isOwnedByKey);
+  const drop = database.prepare<[LeaseId], string>(`DELETE ${bound} AND lease_id = ? RETURNING key`).pluck();
   return { listed, unboundKeys: [...unmatched].flatMap((leaseId) => drop.all(leaseId)) };
 }
 

@@ -2,16 +2,20 @@ import type { FileHandle } from "node:fs/promises";
 import { join } from "node:path";
 import type { KeyValueEntry, LeaseId } from "@aspenjs/kv";
 import { WRITE_LEVELS } from "@aspenjs/kv/internal";
-import { expiryEntries, writeLevelEntry } from "@aspenjs/kv-rules/internal";
+import { writeLevelEntry } from "@aspenjs/kv-rules/internal";
 import { makeDirectory, open, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import { EarlySyncs } from "@aspenjs/runtime/internal/output";
+import type { Database } from "better-sqlite3";
 import { savedStateOf, type BootstrapState } from "../bootstrap-state.ts";
 import { storageFaultError } from "../storage-fault-error.ts";
-import { insertEntries } from "./database/entry-writer.ts";
+import type { EntryRow } from "./database/entry-rows.ts";
+import { entryIn } from "./database/entry-table.ts";
+import { entryCells, insertEntries } from "./database/entry-writer.ts";
 import { createPrivateFile, openBuilder } from "./database/open-database.ts";
 import { withDatabase } from "./database/state-files.ts";
 import { createSchema } from "./database/state-schema.ts";
 import { insertState, sealState } from "./database/state-tables.ts";
+import type { Cell } from "./database/statements.ts";
 import { EntryBatch, insertPacked } from "./maintenance/entry-batch.ts";
 import type { MaintenanceOutcome } from "./maintenance/maintenance.ts";
 import { MaintenanceThread } from "./maintenance/maintenance-thread.ts";
@@ -24,7 +28,8 @@ const INSERTING_MAX = 3;
 
 /**
  * Builds the state of a new cluster from the entries of another one. Before `finish` has returned, the directory must
- * not be used. The history of changes begins with the new state, and every lease starts with its full time to live.
+ * not be used. The new state has write level 7, and its history of changes begins there. Keys keep their deadlines, and every
+ * lease starts with its full time to live.
  */
 export class SqliteStateBuilder {
   readonly #directory: string;
@@ -84,6 +89,16 @@ export class SqliteStateBuilder {
     });
   }
 
+  /** Replaces the entries that have one of these keys or lease ids. @throws AspenError */
+  update(...change: Rewrite): Promise<void> {
+    return guarded(async () => {
+      await this.#insertAll();
+      withDatabase(openBuilder(this.#path), (database) =>
+        database.transaction(() => rewriteEntries(database, ...change))(),
+      );
+    });
+  }
+
   /** Returns the leases to which keys are bound, each with the number of its keys. @throws AspenError */
   leaseKeyCounts(): Promise<readonly (readonly [LeaseId, number])[]> {
     const sql = "SELECT lease_id, count(*) FROM entries WHERE lease_id IS NOT NULL GROUP BY lease_id";
@@ -95,13 +110,12 @@ export class SqliteStateBuilder {
     });
   }
 
-  /** Returns the number of keys that clients can see. @throws AspenError */
-  keyCount(): Promise<number> {
+  /** Returns the number of keys that clients can see at this log time. @throws AspenError */
+  keyCount(logTimeMs: number): Promise<number> {
+    const sql = "SELECT count(*) FROM entries WHERE key >= char(1) AND (deadline_ms IS NULL OR deadline_ms > ?)";
     return guarded(async () => {
       await this.#insertAll();
-      return withDatabase(openBuilder(this.#path), (database) =>
-        Number(database.prepare("SELECT count(*) FROM kv").pluck().get()),
-      );
+      return withDatabase(openBuilder(this.#path), (database) => Number(database.prepare(sql).pluck().get(logTimeMs)));
     });
   }
 
@@ -115,12 +129,12 @@ export class SqliteStateBuilder {
   }
 
   async #complete(state: BootstrapState): Promise<void> {
-    const { logTimeMs, leases } = state;
     await this.#insertAll();
     withDatabase(openBuilder(this.#path), (database) => {
       database.exec("BEGIN");
-      insertEntries(database, expiryIndexOf(leases.filter(isIndexed), logTimeMs));
-      insertState(database, savedStateOf({ ...state, leases: leases.filter((lease) => !isIndexed(lease)) }));
+      database.prepare("DELETE FROM entries WHERE deadline_ms <= ?").run(state.logTimeMs);
+      insertEntries(database, [writeLevelEntry(WRITE_LEVELS.deadlines)]);
+      insertState(database, savedStateOf(state));
       database.exec("COMMIT");
       sealState(database);
     });
@@ -150,24 +164,21 @@ export class SqliteStateBuilder {
   }
 }
 
-/**
- * Leases with higher ids stay out of the expiry index. The log never assigns such an id, and the index needs room above
- * its highest id for new leases.
- */
-const INDEXED_NUMBER_MAX = 2 ** 52;
+type Rewrite = [
+  column: "key" | "lease_id",
+  values: Iterable<string | LeaseId>,
+  /** Returns the new entry, which has the same key. */
+  rewrite: (entry: KeyValueEntry) => KeyValueEntry,
+];
 
-function isIndexed({ leaseId, isOwnedByKey }: BootstrapState["leases"][number]): boolean {
-  return isOwnedByKey && leaseId <= INDEXED_NUMBER_MAX;
-}
-
-/**
- * Yields the system entries of the expiry index for these leases, and the write level that enables the index. The
- * first leader raises that level further.
- */
-function* expiryIndexOf(leases: BootstrapState["leases"], logTimeMs: number): Generator<KeyValueEntry> {
-  const byNumber = leases.map((lease) => ({ ...lease, deadlineMs: logTimeMs + lease.ttlMs }));
-  yield* expiryEntries(byNumber.sort((left, right) => left.leaseId - right.leaseId));
-  if (leases.length > 0) yield writeLevelEntry(WRITE_LEVELS.expiryIndex);
+/** Replaces entries in a file that is being built. Call it in a transaction. */
+export function rewriteEntries(database: Database, ...[column, values, rewrite]: Rewrite): void {
+  const columns = "create_revision, mod_revision, version, lease_id, crc32, value, ttl_ms, deadline_ms";
+  const select = database.prepare<Cell[], EntryRow>(`SELECT key, ${columns} FROM entries WHERE ${column} = ?`).raw();
+  const update = database.prepare<Cell[]>(`UPDATE entries SET (${columns}) = (?,?,?,?,?,?,?,?) WHERE key = ?`);
+  for (const value of values) {
+    for (const row of select.all(value)) update.run(...entryCells(rewrite(entryIn(row, row[6] as Uint8Array))));
+  }
 }
 
 async function guarded<Result>(work: () => Promise<Result>): Promise<Result> {

@@ -4,9 +4,8 @@ import { rm, stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { KeyValueStateMachine } from "@aspenjs/kv";
-import { leasePagesOf } from "@aspenjs/kv/internal";
 import type { LogEntry, SnapshotReader } from "@aspenjs/ports";
-import { decodeBackupEntries } from "@aspenjs/protocol/internal";
+import { decodeBackupEntries, decodeBackupLeases } from "@aspenjs/protocol/internal";
 import BetterSqlite3 from "better-sqlite3";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { createMemoryStateMachine } from "../../src/memory/index.ts";
@@ -40,14 +39,14 @@ function holding(kind: MaintenanceTask["kind"]) {
 
 async function textOf(reader: SnapshotReader): Promise<string> {
   const { lastApplied, revision, logTimeMs, entryCount, keyCount, entryBytes } = reader.contents;
-  const leaseCount = reader.contents.leaseCount ?? reader.contents.leases.length;
+  const leaseCount = reader.contents.leaseCount;
   const rows: unknown[] = [lastApplied, revision, logTimeMs, entryCount, keyCount, entryBytes, leaseCount];
   for (let page = await reader.entriesAfter(""); page !== undefined; page = await reader.entriesAfter(page.lastKey)) {
     for (const { value, ...rest } of decodeBackupEntries(page.part)) {
       rows.push(rest, Buffer.from(value).toString("base64"));
     }
   }
-  for await (const leases of leasePagesOf(reader, 1_000)) rows.push(leases);
+  rows.push(reader.contents.hasDeadlines, ...reader.contents.leaseParts.map(decodeBackupLeases));
   await reader.close();
   return JSON.stringify(rows);
 }

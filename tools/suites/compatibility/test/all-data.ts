@@ -54,6 +54,8 @@ export const CALL_MS_MAX = 60_000;
 const LARGE = "0123456789abcdef".repeat(70_000);
 /** The keys of the killed worker end within seconds, so `keys.json` leaves them out. */
 const WORKER_KEY = /\/(?:workers|turns)\//;
+/** The releases gave these keys a lease for their own time to live. They have an `expiry` in its place. */
+const OWN_LEASE_KEY = /^(?:(?:batch\/)?expiring |coordination\/(?:queue|rate-limit)\/)/;
 /** All lifetimes and delays. */
 export const DAY_MS = 86_400_000;
 /** From release 0.4.0 on, the age of the files would count as downtime, and end all lifetimes. */
@@ -69,10 +71,11 @@ async function expectContent(aspen: AspenClient, { release, keysFile }: Sample):
   const { entries } = await aspen.store.scan({ range: { kind: "prefix", prefix: "" }, omitLargeValues: true });
   const rows = entries
     .filter(({ key }) => !WORKER_KEY.test(key))
-    .map(({ key, value, createRevision, modRevision, version, leaseId = 0 }) =>
+    .map(({ key, value, createRevision, modRevision, version, expiry, leaseId = expiry ? "own" : 0 }) =>
       [key, Buffer.from(value).toString("base64"), createRevision, modRevision, version, leaseId].join(" "),
     );
-  expect(rows).toEqual(JSON.parse(readFileSync(keysFile ?? releasedFile(release, "keys.json"), "utf8")));
+  const recorded = JSON.parse(readFileSync(keysFile ?? releasedFile(release, "keys.json"), "utf8")) as string[];
+  expect(rows).toEqual(recorded.map((row) => (OWN_LEASE_KEY.test(row) ? row.replace(/ [1-9]\d*$/, " own") : row)));
   expect((await aspen.get("large")) === LARGE).toBe(true);
   expect(((await aspen.ttl("expiring")) ?? 0) / DAY_MS).toBeCloseTo(1);
   const tag = await aspen.blobs.tags.get("kept");

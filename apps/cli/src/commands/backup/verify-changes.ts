@@ -15,6 +15,7 @@ const NO_TARGET: ReplayTarget = {
   addBlob: discard,
   addDocument: discard,
   change: async () => {},
+  update: async () => {},
   leaseKeyCounts: async () => [],
 };
 

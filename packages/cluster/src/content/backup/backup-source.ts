@@ -5,23 +5,16 @@
  * KK1  A backup has everything that was acknowledged before it was asked for, and is the state as of one log entry.
  * KK2  The blobs that its entries name stay on this node until the backup has ended, even if no key names them any
  *      more.
- * KK3  Memory holds two parts at most, however large the state is.
+ * KK3  Memory holds the encoded leases and two further parts at most, however large the state is.
  * KK4  Every document that an entry lists is there, with all that this node and the members it can reach have of it.
  *      Keys of documents whose content is left out are reported, and so are documents that cannot be read.
  * KK5  The large value of an entry is left out only if it is lost (KLV1). While a member that may have it is away, the
  *      backup fails.
  * KK6  Each part is made in a slice of background work, so a backup gives way to requests (KSH1).
  */
-import { leasePagesOf } from "@aspenjs/kv/internal";
 import type { SnapshotContents, SnapshotReader, ValueBlob } from "@aspenjs/ports";
 import type { BackupDocument, BackupHead, BackupOmissions } from "@aspenjs/protocol";
-import {
-  BACKUP_PART_LEASES,
-  BackupWriter,
-  encodeBackupDocument,
-  encodeBackupHead,
-  encodeBackupLeases,
-} from "@aspenjs/protocol/internal";
+import { BackupWriter, encodeBackupDocument, encodeBackupHead } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import type { BackgroundShare } from "../../tasks/background-share.ts";
@@ -76,7 +69,7 @@ export async function* backupBytes(deps: BackupSourceDeps): AsyncGenerator<Uint8
     held?.release();
     held = heldAll;
     await deps.onCopied?.(contents.blobs);
-    const writer = new BackupWriter();
+    const writer = new BackupWriter("backup", contents.hasDeadlines);
     yield writer.part("head", encodeBackupHead(headOf(contents, copies?.documents ?? [], deps)));
     yield* inSlices(entryParts(reader, writer), deps);
     yield* inSlices(leaseParts(reader, writer), deps);
@@ -187,7 +180,7 @@ function noSnapshotError({ code, message }: { readonly code: string; readonly me
 }
 
 function headOf(
-  { blobs, leases, ...counts }: SnapshotContents,
+  { blobs, ...counts }: SnapshotContents,
   documents: readonly BackupDocument[],
   { clusterId, release, wallMs }: BackupSourceDeps,
 ): BackupHead {
@@ -196,7 +189,6 @@ function headOf(
     clusterId,
     release,
     createdMs: Math.max(0, Math.round(wallMs())),
-    leaseCount: counts.leaseCount ?? leases.length,
     blobCount: blobs.length,
     blobBytes: totalBytes(blobs),
     documentCount: documents.length,
@@ -221,9 +213,7 @@ async function* inSlices(
 }
 
 async function* leaseParts(reader: SnapshotReader, writer: BackupWriter): AsyncGenerator<Uint8Array, void> {
-  for await (const leases of leasePagesOf(reader, BACKUP_PART_LEASES)) {
-    yield writer.part("leases", encodeBackupLeases(leases));
-  }
+  for (const part of reader.contents.leaseParts) yield writer.part("leases", part);
 }
 
 async function* documentParts(copies: DocumentCopies, writer: BackupWriter): AsyncGenerator<Uint8Array, void> {

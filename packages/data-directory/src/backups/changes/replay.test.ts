@@ -1,3 +1,5 @@
+import { createHash } from "node:crypto";
+import { limits } from "@aspenjs/kv";
 import {
   CHANGE_CURSOR_KEY,
   changeFileBytes,
@@ -12,6 +14,7 @@ import { backupName, backupOfName } from "../destination-files.ts";
 import { changeName, changesOfName } from "./change-names.ts";
 import { forkedFilesOf } from "./fork-check.ts";
 import { isTooNewError, Replay } from "./replay.ts";
+import { RestoredLeases } from "./restored-leases.ts";
 
 const seriesId = "a".repeat(16);
 const ROOT = { revision: 10, hash: "0".repeat(16) };
@@ -19,20 +22,28 @@ const { signal } = new AbortController();
 let destination;
 beforeEach(() => void (destination = createMemoryDestination()));
 
-/** Makes a history from revision 11 on. Each step is like `a=1 -b c=2@7`, and revision N is made at N seconds. */
+/**
+ * Makes a history from revision 11 on, and revision N is made at N seconds. Each step is like `a=1 -b c=2@7 d=3~900 e~950`,
+ * where `@` gives a lease, and `~` the deadline of a write or a touch.
+ */
 function history(...steps: string[]) {
   const revisions = [ROOT];
   for (const step of steps) {
     const revision = revisions.at(-1).revision + 1;
     const words = step.split(" ");
     const puts = words.flatMap((word) => {
-      const [key, text, lease] = word.split(/[=@]/);
+      const [key, text, lease] = word.replace(/~.*/, "").split(/[=@]/);
+      const expiry = word.includes("~") ? { ttlMs: 500, deadlineMs: Number(word.split("~")[1]) } : undefined;
       const entry = { key, value: Buffer.from(text ?? ""), createRevision: 1, modRevision: revision, version: 1 };
-      return text === undefined ? [] : { ...entry, leaseId: lease && Number(lease) };
+      return text === undefined ? [] : { ...entry, leaseId: lease && Number(lease), expiry };
     });
     const deletedKeys = words.flatMap((word) => (word.startsWith("-") ? word.slice(1) : []));
+    const touches = words.flatMap((word) => {
+      const [, key, deadline] = /^(\w+)~(\d+)$/.exec(word) ?? [];
+      return key === undefined ? [] : { key, deadlineMs: Number(deadline) };
+    });
     const time = { wallMs: revision * 1_000, logTimeMs: revision };
-    revisions.push(encodeRevision(revisions.at(-1), { revision, puts, deletedKeys }, time));
+    revisions.push(encodeRevision(revisions.at(-1), { revision, puts, deletedKeys, touches }, time));
   }
   /** Stores the revisions after `first` up to `last`, and returns the name of the file. */
   return async (first: number, last: number, more = {}) => {
@@ -55,6 +66,9 @@ async function restore({ revision = 10, entries = [], leases = [], cursor = {}, 
       for (const key of deletedKeys) state.delete(key);
       for (const entry of puts) state.set(entry.key, entry);
     },
+    async update(keys, rewrite) {
+      for (const key of keys) if (state.has(key)) state.set(key, rewrite(state.get(key)));
+    },
     leaseKeyCounts: async () =>
       [...Map.groupBy(state.values(), ({ leaseId }) => leaseId)].flatMap(([id, { length }]) =>
         id ? [[id, length]] : [],
@@ -65,6 +79,7 @@ async function restore({ revision = 10, entries = [], leases = [], cursor = {}, 
     ...replay.outcome,
     keys: pairs.sort().join(" "),
     leases: restoredLeases,
+    entries: Object.fromEntries(state),
     blobs,
     end: decodeRestoreNote(replay.noteEntry(99).value).end,
   };
@@ -177,7 +192,64 @@ test("a lease lasts while it has keys, and one that the file lacks gets the shor
     { key: "kept", leaseId: 2 },
   ];
   const { leases } = await restore({ entries, leases: [lease(1), lease(2, true), lease(3)] });
-  expect(leases).toEqual([lease(2, true), lease(3), lease(4, true), lease(5), lease(6, true, 100)]);
+  expect(leases).toEqual([lease(2, true), lease(3), lease(4, true), lease(5), lease(6, false, 100)]);
+});
+
+test("leases that no file has become times to live only if a state cannot hold that many leases", () => {
+  const keyCounts = Array.from({ length: limits.leasesMax + 1 }, (_, at) => [at + 1, 1] as const);
+  const kinds = (counts) => new Set(new RestoredLeases([], []).settle(counts).map(({ isOwnedByKey }) => isOwnedByKey));
+  expect([kinds(keyCounts.slice(1)), kinds(keyCounts)]).toEqual([new Set([false]), new Set([true])]);
+});
+
+test("KBC4: a key has the deadline of its last write or touch up to the restored moment", async () => {
+  await history(
+    "a=1~600 b=1~600 c=1~600",
+    "a~700 b~700 c~700 old~700",
+    "b=2 -c",
+    "a~800",
+  )(10, 14, { hasDeadlines: true });
+  const old = { key: "old", value: Buffer.from("0"), modRevision: 3, expiry: { ttlMs: 400, deadlineMs: 450 } };
+  const { entries, keys } = await restore({ entries: [old] });
+  expect(keys).toBe("a=1 b=2 old=0");
+  expect(entries.old).toEqual({ ...old, expiry: { ttlMs: 400, deadlineMs: 700 } });
+  expect([entries.a.expiry, entries.a.modRevision, entries.b.expiry]).toEqual([
+    { ttlMs: 500, deadlineMs: 800 },
+    11,
+    undefined,
+  ]);
+  expect((await restore({ atMs: 13_000 })).entries.a.expiry.deadlineMs).toBe(700);
+  expect((await restore({ atMs: 11_000 })).entries.a.expiry.deadlineMs).toBe(600);
+});
+
+test("a touch gives a key from below write level 7 an expiry in place of its lease", async () => {
+  const lease = (leaseId) => ({ leaseId, ttlMs: 1_000 * leaseId, isOwnedByKey: true });
+  const store = history("b=1@2", "a~7000 b~8000");
+  await store(10, 11, { leases: [lease(2)] });
+  await store(11, 12, { hasDeadlines: true });
+  const backup = {
+    entries: [
+      { key: "a", leaseId: 1 },
+      { key: "c", leaseId: 3 },
+    ],
+    leases: [lease(1), lease(3)],
+  };
+  const { entries, leases } = await restore(backup);
+  expect(entries.a).toEqual({ key: "a", expiry: { ttlMs: 1_000, deadlineMs: 7_000 } });
+  expect([entries.b.leaseId, entries.b.expiry]).toEqual([undefined, { ttlMs: 2_000, deadlineMs: 8_000 }]);
+  expect(leases).toEqual([lease(3)]);
+});
+
+test("an intact file of a later format fails the restore, and does not count as damage", async () => {
+  const name = await history(...STEPS)(10, 12, { hasDeadlines: true });
+  const bytes = await bytesOf(name);
+  expect(bytes.toString("latin1", 0, 16)).toBe("aspen-changes 2\n");
+  bytes.write("3", 14);
+  await replace(name, bytes);
+  expect(await restore()).toMatchObject({ revision: 10, problem: expect.stringContaining("damaged") });
+  const headEnd = 21 + bytes.readUint32BE(17);
+  createHash("sha256").update(bytes.subarray(0, headEnd)).digest().copy(bytes, headEnd, 0, 8);
+  await replace(name, bytes);
+  await expect(restore()).rejects.toMatchObject({ code: "unsupported", message: expect.stringContaining("format 3") });
 });
 
 test("a large value comes before its change, and damage within it counts against its file", async () => {
@@ -190,6 +262,16 @@ test("a large value comes before its change, and damage within it counts against
   const bytes = await bytesOf(name);
   await replace(name, bytes.subarray(0, bytes.indexOf("def")));
   expect(await restore()).toMatchObject({ blobs: [], revision: 10, problem: expect.stringContaining("incomplete") });
+});
+
+test("a file of format 2 is read", async () => {
+  const name = await history("a=1~600 -b c~700")(10, 11, { hasDeadlines: true });
+  expect([name, (await bytesOf(name)).toString("base64")]).toMatchInlineSnapshot(`
+    [
+      "aspen.aaaaaaaaaaaaaaaa-0000000001-0000000000000010-0000000000000000-0000000000000011-12d7971c62b993cd-19700101t000011000z-00.changes",
+      "YXNwZW4tY2hhbmdlcyAyCgAAAAATggpwMDAwMDAwMDAwMDAwMDAwMNnP68VM9JVeAQAAACGCGSr4C4MLgWFigYJhYxkCvIGIYWFBMQELAfYZAfQZAliG3EzUBWOEuAYAAAAg0QGNRr+YKCTCJQORiFLvd6lC1A+EN8peih0JA9zZkLckskMVKPXbPQ==",
+    ]
+  `);
 });
 
 test("a file of format 1 is read", async () => {

@@ -5,6 +5,7 @@
  * KBC1  The result is the state of the cluster at one revision: revisions are applied whole, in order, and without a gap.
  * KBC2  Nothing of a file is applied unless the whole file is intact.
  * KBC3  If two files after the backup contradict each other, the restore fails until one branch is chosen.
+ * KBC4  A key with an expiry keeps the deadline of its last write or touch.
  */
 import type { KeyValueEntry, Revision } from "@aspenjs/kv";
 import type { BackupDestination } from "@aspenjs/ports";
@@ -47,6 +48,8 @@ export interface ReplayTarget {
   readonly addDocument?: DocumentTarget["addDocument"];
   /** Sets and deletes keys. No key appears twice. */
   change(puts: readonly KeyValueEntry[], deletedKeys: readonly string[]): Promise<void>;
+  /** Replaces the entries of those keys that exist. `rewrite` keeps the key and the value. */
+  update(keys: Iterable<string>, rewrite: (entry: KeyValueEntry) => KeyValueEntry): Promise<void>;
   leaseKeyCounts(): Promise<LeaseKeyCounts>;
 }
 
@@ -190,6 +193,8 @@ class ReplayedState {
   readonly #ofBackup: readonly BackupLease[];
   readonly #target: ReplayTarget;
   readonly #merged = new Map<string, KeyValueEntry | undefined>();
+  /** The deadlines of the keys that were touched after their last merged change. */
+  readonly #touched = new Map<string, number>();
   #mergedBytes = 0;
   #leases: RestoredLeases | undefined;
 
@@ -205,12 +210,13 @@ class ReplayedState {
     if (last === undefined) return;
     this.#leases ??= new RestoredLeases(this.#ofBackup, await this.#target.leaseKeyCounts());
     const boundIds = new Set<number | undefined>();
-    for (const { puts, deletedKeys } of revisions) {
-      for (const key of deletedKeys) this.#merged.set(key, undefined);
+    for (const { puts, deletedKeys, touches = [] } of revisions) {
+      for (const key of deletedKeys) this.#merge(key, undefined);
       for (const entry of puts) {
-        this.#merged.set(entry.key, entry);
+        this.#merge(entry.key, entry);
         boundIds.add(entry.leaseId);
       }
+      for (const { key, deadlineMs } of touches) this.#touched.set(key, deadlineMs);
     }
     this.#leases.add(leases.filter(({ leaseId }) => boundIds.has(leaseId)));
     this.reached = {
@@ -221,23 +227,34 @@ class ReplayedState {
     };
     this.#mergedBytes += fileBytes;
     if (this.#mergedBytes < MERGED_BYTES_MAX) return;
-    await this.#flush();
+    await this.#flush(this.#leases);
     if (this.#leases.isCrowded) this.#leases.settle(await this.#target.leaseKeyCounts());
   }
 
   /** Stores what is left, and returns the leases of the state. */
   async finish(): Promise<readonly BackupLease[]> {
     if (this.#leases === undefined) return this.#ofBackup;
-    await this.#flush();
+    await this.#flush(this.#leases);
     return this.#leases.settle(await this.#target.leaseKeyCounts());
   }
 
-  async #flush(): Promise<void> {
+  #merge(key: string, entry: KeyValueEntry | undefined): void {
+    this.#merged.set(key, entry);
+    this.#touched.delete(key);
+  }
+
+  async #flush(leases: RestoredLeases): Promise<void> {
     const puts = [...this.#merged.values()].filter((entry) => entry !== undefined);
     const deletedKeys = [...this.#merged].flatMap(([key, entry]) => (entry === undefined ? key : []));
     this.#merged.clear();
     this.#mergedBytes = 0;
     await this.#target.change(puts, deletedKeys);
+    await this.#target.update(this.#touched.keys(), ({ leaseId, ...entry }) => {
+      // A key that was set below write level 7 has its time to live in a lease.
+      const ttlMs = entry.expiry?.ttlMs ?? leases.ttlMsOf(leaseId);
+      return { ...entry, expiry: { ttlMs, deadlineMs: this.#touched.get(entry.key) as number } };
+    });
+    this.#touched.clear();
   }
 }
 

@@ -36,13 +36,20 @@ export class RestoredLeases {
     }
   }
 
+  /** A lease is unknown if it had ended before the writer read the change. It then gets the shortest time to live. */
+  ttlMsOf(leaseId: LeaseId | undefined): number {
+    return (leaseId === undefined ? undefined : this.#known.get(leaseId)?.ttlMs) ?? limits.leaseTtlMsMin;
+  }
+
   /** Forgets the leases that have ended, and returns the others in the order of their ids. */
   settle(keyCounts: LeaseKeyCounts): readonly BackupLease[] {
     const settled = new Map(this.#unused);
+    const isGranted = ([leaseId]: LeaseKeyCounts[number]): boolean => this.#known.get(leaseId)?.isOwnedByKey !== true;
+    // An unknown lease may be that of a lock, so it stays a lease, unless the state has no room for all of them.
+    const hasRoom = settled.size + keyCounts.filter(isGranted).length <= limits.leasesMax;
     for (const [leaseId, keyCount] of keyCounts) {
-      // A lease is unknown if it had ended before the writer read the change. It then gets the shortest time to live.
-      const { ttlMs = limits.leaseTtlMsMin, isOwnedByKey = true } = this.#known.get(leaseId) ?? {};
-      settled.set(leaseId, { leaseId, ttlMs, isOwnedByKey: isOwnedByKey && keyCount === 1 });
+      const isOwnedByKey = keyCount === 1 && (this.#known.get(leaseId)?.isOwnedByKey ?? !hasRoom);
+      settled.set(leaseId, { leaseId, ttlMs: this.ttlMsOf(leaseId), isOwnedByKey });
     }
     this.#known = settled;
     this.#sizeMax = 2 * settled.size + SLACK;

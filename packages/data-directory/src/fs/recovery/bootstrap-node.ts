@@ -11,12 +11,14 @@
  */
 import type { KeyValueEntry, Revision } from "@aspenjs/kv";
 import type { LogId, NodeId } from "@aspenjs/ports";
+import type { BackupLease } from "@aspenjs/protocol";
 import type { Logger, Random } from "@aspenjs/runtime";
 import { readFile } from "@aspenjs/runtime/internal/fs";
 import { SqliteStateBuilder, type BootstrapState } from "@aspenjs/state-machine/internal/sqlite";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { dataPaths } from "../../data-paths.ts";
 import type { LogStoreKind } from "../../log-store-kind.ts";
+import { convertKeyLeases } from "../../migrations/key-leases.ts";
 import { parseDirectoryRecord, type PendingChanges } from "../directory/directory-record.ts";
 import { commitStaged, makeStaging } from "../upgrade/directory-upgrade.ts";
 import { IdentityFile } from "../directory/identity-file.ts";
@@ -50,6 +52,7 @@ export interface Founded {
 
 /** The state that the old cluster had applied, from which the new one starts. */
 export interface OldState extends Omit<BootstrapState, "membership"> {
+  readonly leases: readonly BackupLease[];
   /** When the old cluster had this state, by its own clock, if that is known. */
   readonly wallMs: number | undefined;
 }
@@ -94,7 +97,10 @@ export class BootstrapNode {
     const nodes = [{ nodeId, peerId, addresses: [] }];
     const membership = { voters: [nodeId], outgoingVoters: [], learners: [], nodes };
     if (lastEntries !== undefined) await this.state.change(lastEntries(revision), []);
-    await this.state.finish({ ...old, lastApplied, revision, membership });
+    const leases = await convertKeyLeases(old.leases, old.logTimeMs, (...bound) =>
+      this.state.update("lease_id", ...bound),
+    );
+    await this.state.finish({ ...old, leases, lastApplied, revision, membership });
     await createLog({ directory: staging.log, logStore: this.#identity.logStore, storeId }, lastApplied);
     await this.#identity.recordLogMade();
     return { nodeId, clusterId, revision };

@@ -8,15 +8,17 @@
  */
 import { join } from "node:path";
 import type { KeyValueStateMachine } from "@aspenjs/kv";
-import { leasePagesOf } from "@aspenjs/kv/internal";
+import { WRITE_LEVELS } from "@aspenjs/kv/internal";
 import type { LogIndex, LogState, Membership, NodeId, SnapshotReader } from "@aspenjs/ports";
 import {
   decodeBackupEntries,
+  decodeBackupLeases,
   decodeDocumentCatalog,
   decodeNodeRegistry,
   DOCUMENT_CATALOG_KEY,
   documentEntries,
   encodeDocumentCatalog,
+  encodeLogCommand,
   documentsIn,
   NODE_REGISTRY_KEY,
 } from "@aspenjs/protocol/internal";
@@ -25,6 +27,7 @@ import { assert } from "@aspenjs/runtime/internal";
 import { isPresent, replaceFile, rm } from "@aspenjs/runtime/internal/fs";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { dataPaths } from "../../data-paths.ts";
+import { faultError } from "../../fault-error.ts";
 import type { LogStoreKind } from "../../log-store-kind.ts";
 import { assertRoom, bytesOfFiles } from "../directory/disk-room.ts";
 import { formatIdentityRecord, logStoreField, type IdentityRecord } from "../directory/identity-record.ts";
@@ -96,7 +99,6 @@ export interface PreparedRecovery {
   discard(): Promise<void>;
 }
 
-const LEASES_PER_READ = 10_000;
 /** How many copies of the state a recovery needs room for: the working copy and the new state. */
 const STATE_COPIES = 2;
 
@@ -189,11 +191,10 @@ async function takeOldState(task: OldStateTask, node: BootstrapNode): Promise<Ta
   try {
     const { reader, inList, summary } = await withOldState(task, async (machine, log) => {
       const catalog = machine.get(DOCUMENT_CATALOG_KEY);
-      assert(machine.openReader !== undefined, "a state in SQLite can be read for a backup");
       return {
         inList: catalog && new Set(decodeDocumentCatalog(catalog.value).documents.map(({ documentId }) => documentId)),
         summary: summaryOf(record, log, machine),
-        reader: await machine.openReader(),
+        reader: await openWithDeadlines(machine),
       };
     });
     try {
@@ -217,8 +218,7 @@ async function takeOldState(task: OldStateTask, node: BootstrapNode): Promise<Ta
       const catalogOwner = files.replaced.includes(CATALOG_PATH) ? dataPaths(paths.staging) : paths;
       const missing = await MissingBlobs.find(catalogOwner.blobs, blobs);
       await takeEntries(reader, node, missing, signal);
-      const leases: OldState["leases"][number][] = [];
-      for await (const page of leasePagesOf(reader, LEASES_PER_READ)) leases.push(...page);
+      const leases = reader.contents.leaseParts.flatMap(decodeBackupLeases);
       const preview = {
         ...summary,
         ...(await findDocuments(paths.documents, documents)),
@@ -237,6 +237,17 @@ async function takeOldState(task: OldStateTask, node: BootstrapNode): Promise<Ta
   } finally {
     await rm(copies, { recursive: true, force: true });
   }
+}
+
+/** Raises the working copy to write level 7 first, because a reader below that level has no deadlines. */
+async function openWithDeadlines(machine: KeyValueStateMachine): Promise<SnapshotReader> {
+  const { term, index } = machine.appliedState.lastApplied;
+  const action = { kind: "raiseWriteLevel", level: WRITE_LEVELS.deadlines } as const;
+  const command = encodeLogCommand({ logTimeMs: machine.logTimeMs, action });
+  const outcome = await machine.apply([{ term, index: index + 1, payload: { kind: "command", command } }]);
+  if (outcome.kind !== "applied") throw faultError(outcome.fault);
+  assert(machine.openReader !== undefined, "a state in SQLite can be read for a backup");
+  return machine.openReader();
 }
 
 async function takeEntries(

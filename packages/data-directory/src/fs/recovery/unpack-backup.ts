@@ -66,12 +66,13 @@ export async function unpackBackup(options: UnpackOptions) {
     const { digest, listedCount, ...taken } = await takeItems(items, node, content, options);
     const leases = (await replay?.run(head, taken.leases, targetOf(node, content, additions))) ?? taken.leases;
     await blobs.close();
-    const counts = { keyCount: await node.state.keyCount(), leaseCount: leases.length };
+    const { revision, logTimeMs, momentMs: wallMs } = replay?.outcome ?? { ...head, momentMs: head.createdMs };
+    const leaseCount = leases.filter(({ isOwnedByKey }) => !isOwnedByKey).length;
+    const counts = { keyCount: await node.state.keyCount(logTimeMs), leaseCount };
     if (additions !== undefined) await node.state.change(additions.entries(), []);
     if (listedCount > head.documentCount) logger.log("warn", WITHOUT_DOCUMENTS, { documents: listedCount });
     await documents.sync();
     const contentFolders = [...(blobs.isUsed ? ["blobs"] : []), ...(documents.isUsed ? ["documents"] : [])];
-    const { revision, logTimeMs, momentMs: wallMs } = replay?.outcome ?? { ...head, momentMs: head.createdMs };
     const created = await node.complete(
       { lastApplied: head.lastApplied, revision, logTimeMs, leases, wallMs },
       replay && ((first) => [replay.noteEntry(first)]),
@@ -95,6 +96,7 @@ function targetOf(
       additions?.note(puts, deletedKeys);
       return state.change(puts, deletedKeys);
     },
+    update: (keys, rewrite) => state.update("key", keys, rewrite),
     leaseKeyCounts: () => state.leaseKeyCounts(),
   };
 }

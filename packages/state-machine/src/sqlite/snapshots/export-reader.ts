@@ -1,6 +1,6 @@
 import type { FileHandle } from "node:fs/promises";
 import { join } from "node:path";
-import { compareKeys, type LeaseId } from "@aspenjs/kv";
+import { compareKeys } from "@aspenjs/kv";
 import type { SnapshotContents, SnapshotReader } from "@aspenjs/ports";
 import { decodeBackupEntries, encodeBackupEntries } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
@@ -70,23 +70,12 @@ export class ExportReader implements SnapshotReader {
     return { part: encodeBackupEntries(rest), lastKey: next.last };
   }
 
-  async leasesAfter(after: LeaseId, limit: number): Promise<SnapshotContents["leases"]> {
-    const { leaseParts } = this.#exported;
-    let leases: SnapshotContents["leases"] = [];
-    for (const part of leaseParts.slice(firstWhere(leaseParts, ({ last }) => last > after))) {
-      if (leases.length >= limit) break;
-      const page = JSON.parse(new TextDecoder().decode(await this.#read(part))) as typeof leases;
-      leases = leases.concat(page.filter(({ leaseId }) => leaseId > after));
-    }
-    return leases.slice(0, limit);
-  }
-
   /** Closes the file, after any read that is still running. */
   close(): Promise<void> {
     return this.#file.close();
   }
 
-  async #read({ offset, byteLength, crc }: ExportedPart<unknown>): Promise<Uint8Array> {
+  async #read({ offset, byteLength, crc }: ExportedPart): Promise<Uint8Array> {
     const bytes = new Uint8Array(byteLength);
     // The system may return fewer bytes than requested.
     for (let filled = 0, bytesRead = 1; filled < byteLength && bytesRead > 0; filled += bytesRead) {

@@ -1,6 +1,7 @@
 import { tryDecode } from "@aspenjs/codec/internal";
 import { backupOfName } from "@aspenjs/data-directory/internal";
 import type { BackupStatus } from "@aspenjs/kv";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/kv/internal";
 import { backupLimits, decodeRestoreNote, RESTORE_NOTE_KEY } from "@aspenjs/protocol/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
@@ -38,6 +39,9 @@ export interface AutomaticBackupsDeps
   /** Returns how much of `handOverMs` a node that stops has not used up. */
   readonly handOverMsLeft: () => number;
 }
+
+/** A change of this key only carries its log time to the destination. */
+const STOP_KEY = `${SYSTEM_KEY_PREFIX}stop`;
 
 /**
  * Starts and stops the tasks of a node that has a destination for backups. An empty node guards the bootstrap of a
@@ -168,6 +172,7 @@ export class AutomaticBackups {
   async awaitBase(): Promise<void> {
     const { raft, state, config, isForming, clock } = this.#deps;
     const startMs = clock.nowMs();
+    if (config.isClockUnreliable === true) await waitAtMost(clock, timing.localPollMs, this.#markStop());
     if (this.#ledger.isRestoredWithoutBackup && raft.view.leader !== undefined) {
       // A follower may not have applied the first write yet. Without a response, it goes by what it has.
       await waitAtMost(clock, timing.localPollMs, state.freshen("linearizable").catch(asAspenError));
@@ -229,6 +234,22 @@ export class AutomaticBackups {
   async commitRestore(): Promise<void> {
     const restored = await this.restorer?.commit();
     if (restored !== undefined) this.#reports.showRestore(restored.ledger, restored.note);
+  }
+
+  /**
+   * Makes a last change, if keys have deadlines. A restore that cannot measure the time since the last change would
+   * otherwise give them back all the time for which the cluster was idle.
+   */
+  async #markStop(): Promise<void> {
+    const { raft, state, logger } = this.#deps;
+    if (raft.view.role !== "leader" || this.#ledger.read() === undefined) return;
+    try {
+      if (state.machine.firstDeadlines(1, Number.MAX_SAFE_INTEGER).length === 0) return;
+      await state.propose({ kind: "set", key: STOP_KEY, value: new Uint8Array() });
+    } catch (error) {
+      const fields = { reason: asAspenError(error).message };
+      logger.log("warn", "the time of the stop cannot be recorded, so keys may expire late after a restore", fields);
+    }
   }
 
   /** Stores the changes, and aborts all storing if that takes longer. A failure is left to `#storeLastChanges`. */

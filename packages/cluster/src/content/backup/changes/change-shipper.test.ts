@@ -59,7 +59,7 @@ async function cluster(limits = {}) {
     (await contents()).map(({ revisions }) => revisions.flatMap(({ puts }) => puts.map(({ key }) => key)).join(""));
   await backUp(1);
   const advance = () => leader.advance(signal, signal);
-  return { leader, follower, destination, memory, time, put, backUp, advance, files, contents, keys };
+  return { leader, follower, destination, memory, time, put, propose, backUp, advance, files, contents, keys };
 }
 
 test("KAC1: a follower continues at the cursor without a majority, with the same chain hash as the leader", async () => {
@@ -152,4 +152,56 @@ test("a node adds no changes to the series of another secret", async () => {
   await expect(advance()).rejects.toThrow("another secret");
   await expect(follower.store(signal)).rejects.toThrow("another secret");
   expect(await keys()).toEqual([]);
+});
+
+const raise = (level: number) => ({ kind: "raiseWriteLevel", level });
+
+test("a touch is stored as a key and its deadline, without the value", async () => {
+  const { leader, time, put, propose, advance, contents } = await cluster();
+  await propose(raise(7));
+  await put("session", { ttlMs: 5_000 });
+  await advance();
+  time.ms = 2_000;
+  await propose({
+    kind: "transaction",
+    compares: [],
+    success: [{ kind: "touch", key: "session", ttlMs: 5_000 }],
+    failure: [],
+  });
+  await leader.read();
+  expect(leader.hasWork).toBe(true);
+  await advance();
+  expect((await contents()).flatMap(({ revisions }) => revisions)).toMatchObject([
+    { puts: [{ key: "session", expiry: { ttlMs: 5_000, deadlineMs: 5_000 } }], touches: [] },
+    { puts: [], touches: [{ key: "session", deadlineMs: 7_000 }] },
+  ]);
+});
+
+test("a revision from below write level 7 has the same chain hash and lease when it is read after the raise", async () => {
+  const { leader, follower, memory, put, propose, files, contents } = await cluster();
+  await propose(raise(6));
+  await put("session", { ttlMs: 5_000 });
+  await leader.store(signal);
+  await propose(raise(7));
+  await follower.store(signal);
+  const [first, second] = await contents();
+  expect(first.leases).toEqual([{ leaseId: first.revisions[0].puts[0].leaseId, ttlMs: 5_000, isOwnedByKey: true }]);
+  expect(second).toEqual(first);
+  const formatOf = async ({ name }) =>
+    Buffer.concat(await Array.fromAsync(memory.read(name, signal))).toString("latin1", 14, 15);
+  expect((await Promise.all((await files()).map(formatOf))).sort()).toEqual(["1", "2"]);
+});
+
+test("KAC5: one full backup is due when the cluster reaches write level 7, whichever node leads", async () => {
+  const { leader, follower, put, propose, backUp, advance } = await cluster();
+  await propose(raise(6));
+  expect(leader.needsBackup).toBe(false);
+  await propose(raise(7));
+  await put("a");
+  await advance();
+  expect([leader.needsBackup, follower.needsBackup, leader.hasBase]).toEqual([true, true, true]);
+  await backUp(2);
+  await put("b");
+  await advance();
+  expect([leader.needsBackup, follower.needsBackup]).toEqual([false, false]);
 });

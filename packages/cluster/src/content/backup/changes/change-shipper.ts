@@ -6,9 +6,11 @@
  * KAC2  The cursor names only a position up to which the destination has all changes, or the start of a new run.
  * KAC3  Every full backup holds a cursor with its own number, so the files that it needs have that number or a higher one.
  * KAC4  Until a restored cluster has a verified backup of its own, its changes also continue those of its origin.
+ * KAC5  When the cluster reaches write level 7, a full backup is due at once. The backups before have no deadlines.
  */
 import { backupOfName, isForeign, listSeries } from "@aspenjs/data-directory/internal";
 import type { Revision } from "@aspenjs/kv";
+import { WRITE_LEVELS, writeLevelIn } from "@aspenjs/kv/internal";
 import {
   CHAIN_HASH_BYTES,
   CHANGE_CURSOR_KEY,
@@ -65,6 +67,7 @@ export class ChangeShipper {
     const verified = backupOfName(this.#deps.ledger()?.verified?.name);
     const tail = this.refresh();
     if (tail === undefined) return verified !== undefined && !this.#isAsRestored;
+    if (tail.hasDeadlines && tail.cursor.hasDeadlines !== true) return true;
     return tail.hasGap || tail.cursor.backupNumber !== verified?.number || tail.cursor.seriesId !== verified.seriesId;
   }
 
@@ -172,7 +175,8 @@ export class ChangeShipper {
               baseNumber: backupNumber,
             }
           : { ...tail.stored, readRevision: tail.storedRevision, baseNumber: tail.cursor.baseNumber };
-      await this.#commit({ ...run, seriesId, backupNumber }, signal);
+      const hasDeadlines = writeLevelIn(state.machine) >= WRITE_LEVELS.deadlines;
+      await this.#commit({ ...run, seriesId, backupNumber, hasDeadlines }, signal);
     });
   }
 

@@ -4,8 +4,10 @@ import {
   type KeyValueEntry,
   type KeyValueStateMachine,
   type LeaseId,
+  type RecordedRevision,
   type Revision,
 } from "@aspenjs/kv";
+import { WRITE_LEVELS, writeLevelIn } from "@aspenjs/kv/internal";
 import type { ValueBlob } from "@aspenjs/ports";
 import type { BackupLease } from "@aspenjs/protocol";
 import {
@@ -25,7 +27,7 @@ export interface PendingRevision extends EncodedRevision {
 
 export type ChangeHistory = Pick<
   KeyValueStateMachine,
-  "revision" | "firstRevision" | "changesFrom" | "lease" | "savedLease"
+  "revision" | "firstRevision" | "changesFrom" | "get" | "lease" | "savedLease"
 >;
 
 /** How much of the history is read in one turn of the event loop. */
@@ -76,6 +78,11 @@ export class ChangeTail {
     return this.#readRevision + 1 < this.#history.firstRevision;
   }
 
+  /** Whether the cluster has write level 7. @throws AspenError as the state machine */
+  get hasDeadlines(): boolean {
+    return writeLevelIn(this.#history) >= WRITE_LEVELS.deadlines;
+  }
+
   get isFileFull(): boolean {
     return this.#pendingBytes >= FILE_BYTES;
   }
@@ -92,9 +99,9 @@ export class ChangeTail {
     if (isFull || this.hasGap || this.#readRevision >= this.#history.revision) return false;
     const page = this.#history.changesFrom(this.#readRevision + 1, PAGE_BYTES);
     if (page.kind === "compacted") return false;
-    for (const { revision, changes } of page.revisions) {
-      this.#add(revision, changes);
-      this.#readRevision = revision;
+    for (const recorded of page.revisions) {
+      this.#add(recorded);
+      this.#readRevision = recorded.revision;
     }
     return page.revisions.length > 0 && this.#readRevision < this.#history.revision;
   }
@@ -107,7 +114,8 @@ export class ChangeTail {
     }
   }
 
-  #add(revision: Revision, changes: readonly KeyChange[]): void {
+  #add({ revision, changes, touches: allTouches = [] }: RecordedRevision): void {
+    const touches = allTouches.filter(({ key }) => isInChangeFiles(key));
     const puts: KeyValueEntry[] = [];
     const deletedKeys: string[] = [];
     const leases: BackupLease[] = [];
@@ -119,15 +127,16 @@ export class ChangeTail {
         continue;
       }
       const { value, leaseId } = change.entry;
-      const lease = leaseId === undefined ? undefined : this.#leaseOf(leaseId);
+      const lease =
+        leaseId === undefined ? undefined : (this.#leaseOf(leaseId) ?? this.#formerLeaseOf(leaseId, change.entry));
       const blob = decodeValueBlob(value);
       puts.push(change.entry);
       if (lease !== undefined) leases.push(lease);
       if (blob !== undefined) blobs.push(blob);
     }
-    if (puts.length + deletedKeys.length === 0) return;
+    if (puts.length + deletedKeys.length + touches.length === 0) return;
     const before = this.pending.at(-1) ?? this.stored;
-    const encoded = encodeRevision(before, { revision, puts, deletedKeys }, this.#timeOf(revision));
+    const encoded = encodeRevision(before, { revision, puts, deletedKeys, touches }, this.#timeOf(revision));
     this.pending.push({ ...encoded, leases, blobs: blobs.length === 0 ? blobs : newBlobs(blobs, changes) });
     this.#pendingBytes += encoded.body.byteLength + REVISION_BYTES;
   }
@@ -137,6 +146,13 @@ export class ChangeTail {
     if (history.savedLease !== undefined) return history.savedLease(leaseId);
     const lease = history.lease(leaseId);
     return lease && { ...lease, isOwnedByKey: false };
+  }
+
+  /** Finds the time to live of a key that was set below write level 7, if the raise has taken away its lease since. */
+  #formerLeaseOf(leaseId: LeaseId, { key, modRevision }: KeyValueEntry): BackupLease | undefined {
+    const current = this.#history.get(key);
+    if (current?.expiry === undefined || current.modRevision !== modRevision) return undefined;
+    return { leaseId, ttlMs: current.expiry.ttlMs, isOwnedByKey: true };
   }
 }
 

@@ -1,6 +1,6 @@
 import { tryDecode } from "@aspenjs/codec/internal";
 import { backupOfName } from "@aspenjs/data-directory/internal";
-import type { KeyChange, KeyValueStateMachine, Revision } from "@aspenjs/kv";
+import type { KeyValueStateMachine, RecordedRevision, Revision } from "@aspenjs/kv";
 import { changedKey } from "@aspenjs/kv/internal";
 import {
   CLOCK_RECORD_KEY,
@@ -37,8 +37,7 @@ export class RestoredStart {
     const machine = this.#machine;
     for (this.#unchangedRevision ??= note.firstRevision; this.#unchangedRevision < machine.revision;) {
       const page = machine.changesFrom(this.#unchangedRevision + 1, SCAN_BYTES);
-      this.#hasChanged =
-        page.kind === "compacted" || page.revisions.some(({ changes }) => changes.some(isChangeOfData));
+      this.#hasChanged = page.kind === "compacted" || page.revisions.some(changesData);
       if (page.kind === "compacted" || this.#hasChanged) return false;
       this.#unchangedRevision = page.revisions.at(-1)?.revision ?? machine.revision;
     }
@@ -61,8 +60,11 @@ export class RestoredStart {
   }
 }
 
+function changesData({ changes, touches = [] }: RecordedRevision): boolean {
+  return changes.some((change) => isData(changedKey(change))) || touches.some(({ key }) => isData(key));
+}
+
 /** Every new cluster writes two of the keys that backups hold by itself. */
-function isChangeOfData(change: KeyChange): boolean {
-  const key = changedKey(change);
+function isData(key: string): boolean {
   return isInChangeFiles(key) && key !== CLOCK_RECORD_KEY && key !== LARGE_VALUE_MEMBERS_KEY;
 }

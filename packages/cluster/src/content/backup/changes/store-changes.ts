@@ -46,6 +46,7 @@ export async function storeChanges(
     const from = tail.stored;
     const leases = new Map(revisions.flatMap((each) => each.leases.map((lease) => [lease.leaseId, lease] as const)));
     const contents = {
+      hasDeadlines: tail.hasDeadlines,
       from,
       revisions,
       leases: [...leases.values()],
