@@ -1,5 +1,6 @@
 import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import type { KeyValueStoreSubject } from "./key-value-store-subject.ts";
+import { expiryCases } from "./leases/expiry-cases.ts";
 import { leaseBindingCases } from "./leases/lease-binding-cases.ts";
 import { leaseCases } from "./leases/lease-cases.ts";
 import { leaseTimeCases } from "./leases/lease-time-cases.ts";
@@ -20,7 +21,7 @@ import { writeValidationCases } from "./writes/write-validation-cases.ts";
 
 /**
  * Requirements for every `KeyValueStore`. The cases are independent, run in any order, and work on a new store as well
- * as on a used one. Together they write about 20 MiB and let about five seconds pass.
+ * as on a used one. Together they write about 20 MiB and let about ten seconds pass.
  */
 export const keyValueStoreCases: readonly AcceptanceCase<KeyValueStoreSubject>[] = [
   ...writeCases,
@@ -39,5 +40,6 @@ export const keyValueStoreCases: readonly AcceptanceCase<KeyValueStoreSubject>[]
   ...leaseValidationCases,
   ...leaseTimeCases,
   ...lifetimeCases,
+  ...expiryCases,
   ...watchCases,
 ];

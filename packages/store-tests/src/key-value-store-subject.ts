@@ -11,7 +11,7 @@ export interface KeyValueStoreSubject {
   readonly keyPrefixBytes?: number;
   /** The store accepts values above 1 MiB, as a cluster does by default. Default: it refuses them. */
   readonly hasLargeValues?: boolean;
-  /** Lets the time of leases pass: waits for a real store, advances the clock of a store with a virtual one. */
+  /** Lets the time of leases and keys pass: waits for a real store, advances the clock of a store with a virtual one. */
   pass(durationMs: number): Promise<void>;
 }
 

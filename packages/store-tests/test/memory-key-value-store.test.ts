@@ -45,6 +45,8 @@ describe("a new store", () => {
       consistency: "linearizable",
       appliedIndex: 0,
       revision: 0,
+      logTimeMs: 0,
+      lagMs: 0,
       entry: undefined,
     });
   });

@@ -1,8 +1,8 @@
 import type { TransactionCommand, WriteCommand } from "@aspenjs/kv";
-import { deepEqual, equal, notEqual, ok } from "@aspenjs/runtime/internal/assertions";
+import { deepEqual, equal } from "@aspenjs/runtime/internal/assertions";
 import { bytes, presentKeys, setAll, test, type KeyValueStoreCase } from "../key-value-store-subject.ts";
 import { refusal } from "../refusal.ts";
-import { boundKeys, freshLeaseIds, grant, leaseOf, LONG_TTL_MS, revoke } from "./lease-numbers.ts";
+import { boundKeys, expiryOf, freshLeaseIds, grant, leaseOf, LONG_TTL_MS, revoke } from "./lease-numbers.ts";
 
 const value = bytes("value");
 
@@ -96,55 +96,29 @@ const grantedLeaseCases: readonly KeyValueStoreCase[] = [
   }),
 ];
 
-const ownLeaseCases: readonly KeyValueStoreCase[] = [
-  test("a set with a time to live creates a lease for the key alone", async ({ subject, store, prefix }) => {
-    const keys = [`${prefix}a`, `${prefix}b`];
-    for (const key of keys) await store.write({ kind: "set", key, value, ttlMs: LONG_TTL_MS });
-    const leaseIds = await Promise.all(keys.map((key) => leaseOf(subject, key)));
-    equal(new Set(leaseIds).size, 2);
-    for (const [item, leaseId = 0] of leaseIds.entries()) {
-      const { lease, keyCount } = await store.getLease({ leaseId });
-      deepEqual([lease?.ttlMs, keyCount, await boundKeys(subject, leaseId)], [LONG_TTL_MS, 1, [keys[item]]]);
-      const { leases } = await store.listLeases({ after: leaseId - 1, limit: 1 });
-      deepEqual([leases[0]?.leaseId, leases[0]?.ttlMs], [leaseId, LONG_TTL_MS]);
-      const { ttlMs, remainingMs } = await store.keepLeaseAlive(leaseId);
-      ok(ttlMs === LONG_TTL_MS && remainingMs > 0 && remainingMs <= LONG_TTL_MS);
-      const { deletedCount } = await store.write({ kind: "leaseRevoke", leaseId });
-      equal(deletedCount, 1);
-    }
-    deepEqual(await presentKeys(subject, keys), []);
-  }),
-  test("a lease created by a time to live ends with the key or with its next change", async ({
-    subject,
-    store,
-    prefix,
-  }) => {
+const timeToLiveCases: readonly KeyValueStoreCase[] = [
+  test("every change of a key without a lifetime removes its time to live", async ({ store, prefix }) => {
     for (const [name, , isKept] of unbindingWrites("")) {
       const key = prefix + name;
       await store.write({ kind: "set", key, value, ttlMs: LONG_TTL_MS });
-      const own = await leaseOf(subject, key);
-      deepEqual(await boundKeys(subject, own), [key], name);
       const command = unbindingWrites(key).find((row) => row[0] === name)?.[1];
       if (command !== undefined) await store.write(command);
-      equal(await boundKeys(subject, own), undefined, name);
       const { entry } = await store.get({ key });
-      deepEqual([entry !== undefined, entry?.leaseId], [isKept, undefined], name);
+      deepEqual([entry !== undefined, entry?.expiry], [isKept, undefined], name);
     }
   }),
-  test("binding a key to another lease ends the lease created by its time to live", async ({ subject, store, key }) => {
+  test("a new time to live or lease replaces the lifetime that a key had", async ({ subject, store, key }) => {
     const leaseId = await grant(subject);
+    const lifetime = async () => [(await expiryOf(subject, key))?.ttlMs, await leaseOf(subject, key)];
     await store.write({ kind: "set", key, value, ttlMs: LONG_TTL_MS });
-    const first = await leaseOf(subject, key);
     await store.write({ kind: "set", key, value, ttlMs: 2 * LONG_TTL_MS });
-    const second = await leaseOf(subject, key);
-    notEqual(second, first);
-    equal(await boundKeys(subject, first), undefined);
-    equal((await store.getLease({ leaseId: second ?? 0 })).lease?.ttlMs, 2 * LONG_TTL_MS);
+    deepEqual(await lifetime(), [2 * LONG_TTL_MS, undefined]);
     await store.write({ kind: "set", key, value, leaseId });
-    deepEqual([await boundKeys(subject, second), await leaseOf(subject, key)], [undefined, leaseId]);
+    deepEqual(await lifetime(), [undefined, leaseId]);
     await store.write({ kind: "set", key, value, ttlMs: LONG_TTL_MS });
     deepEqual(await boundKeys(subject, leaseId), [], "a granted lease remains when it has no keys");
     await revoke(subject, leaseId);
+    deepEqual(await lifetime(), [LONG_TTL_MS, undefined]);
     await store.write({ kind: "delete", key });
   }),
 ];
@@ -153,7 +127,6 @@ const transactionCases: readonly KeyValueStoreCase[] = [
   test("a transaction binds keys to leases, and its later operations see this", async ({ subject, store, prefix }) => {
     const granted = `${prefix}granted`;
     const own = `${prefix}own`;
-    const other = `${prefix}other`;
     const leaseId = await grant(subject);
     const { revision, results } = await store.write({
       kind: "transaction",
@@ -161,21 +134,18 @@ const transactionCases: readonly KeyValueStoreCase[] = [
       success: [
         { kind: "set", key: granted, value, leaseId },
         { kind: "set", key: own, value, ttlMs: LONG_TTL_MS },
-        { kind: "set", key: other, value, ttlMs: LONG_TTL_MS },
         { kind: "get", key: granted },
         { kind: "get", key: own },
       ],
       failure: [],
     });
     const entry = { key: granted, value, createRevision: revision, modRevision: revision, version: 1, leaseId };
-    deepEqual(results[3], { kind: "get", entry });
-    const ownId = await leaseOf(subject, own);
-    deepEqual(results[4], { kind: "get", entry: { ...entry, key: own, leaseId: ownId } });
+    deepEqual(results[2], { kind: "get", entry });
+    const { entry: timed } = await store.get({ key: own });
+    deepEqual([results[3], timed?.expiry?.ttlMs], [{ kind: "get", entry: timed }, LONG_TTL_MS]);
     deepEqual(await boundKeys(subject, leaseId), [granted]);
-    deepEqual(await boundKeys(subject, ownId), [own]);
-    equal(new Set([leaseId, ownId, await leaseOf(subject, other)]).size, 3);
     await revoke(subject, leaseId);
-    await store.write({ kind: "deleteMulti", keys: [own, other] });
+    await store.write({ kind: "delete", key: own });
   }),
   test("a transaction whose running branch uses a lease that does not exist is not_found and changes nothing", async ({
     subject,
@@ -187,7 +157,6 @@ const transactionCases: readonly KeyValueStoreCase[] = [
     const [a = "", b = ""] = keys;
     await setAll(subject, keys);
     await store.write({ kind: "set", key: b, value, ttlMs: LONG_TTL_MS });
-    const own = await leaseOf(subject, b);
     const before = await store.scan({ range: { kind: "prefix", prefix } });
     const branch: TransactionCommand["success"] = [
       { kind: "set", key: a, value: bytes("changed"), ttlMs: LONG_TTL_MS },
@@ -200,7 +169,6 @@ const transactionCases: readonly KeyValueStoreCase[] = [
     deepEqual([error.details, error.retryable], [{ outcome: "not_applied" }, false]);
     const after = await store.scan({ range: { kind: "prefix", prefix } });
     deepEqual([after.entries, after.revision], [before.entries, before.revision]);
-    deepEqual(await boundKeys(subject, own), [b]);
     const { succeeded } = await store.write({ ...head, success: [{ kind: "delete", key: b }], failure: branch });
     deepEqual([succeeded, await presentKeys(subject, [a, b])], [true, [a]]);
   }),
@@ -208,6 +176,6 @@ const transactionCases: readonly KeyValueStoreCase[] = [
 
 export const leaseBindingCases: readonly KeyValueStoreCase[] = [
   ...grantedLeaseCases,
-  ...ownLeaseCases,
+  ...timeToLiveCases,
   ...transactionCases,
 ];

@@ -1,5 +1,5 @@
 /** Stores with faults in the binding of keys to leases. The named case of the acceptance suite must fail on each. */
-import type { GetLeaseResult, SetCommand, TransactionOperation } from "@aspenjs/kv";
+import type { SetCommand, TransactionOperation } from "@aspenjs/kv";
 import { writeRefusalError } from "@aspenjs/kv/internal";
 import { describe } from "vitest";
 import { inCommands, onRefusal, testMutants, type StoreMutant } from "../../test/mutant-store.ts";
@@ -92,45 +92,16 @@ const bindingMutants: readonly StoreMutant[] = [
     }),
   ],
   [
-    "ignores the time to live of a key",
-    /^a set with a time to live creates/,
-    inCommands("set", async (command, store) => store.write(command.ttlMs === undefined ? command : unbound(command))),
-  ],
-  [
-    "shares one lease among keys with a time to live",
-    /^a set with a time to live creates/,
-    () => {
-      let leaseId: number | undefined;
-      return {
-        write: async (command, store) => {
-          if (command.kind !== "set" || command.ttlMs === undefined) return await store.write(command);
-          leaseId ??= (await store.write({ kind: "leaseGrant", ttlMs: command.ttlMs })).leaseId;
-          return await store.write({ ...unbound(command), leaseId });
-        },
-      };
-    },
-  ],
-  [
-    "keeps the lease of a deleted key",
-    /^a lease created by a time to live ends/,
-    () => {
-      const known = new Map<number, GetLeaseResult>();
-      return {
-        getLease: async (request, store) => {
-          const result = await store.getLease(request);
-          if (result.lease !== undefined) known.set(request.leaseId, { ...result, keyCount: 0, keys: [] });
-          return result.lease === undefined ? (known.get(request.leaseId) ?? result) : result;
-        },
-      };
-    },
+    "keeps the time to live of a key that is set without one",
+    /^every change of a key without a lifetime/,
+    inCommands("set", async (command, store) => store.write({ ...command, keepLifetime: command.ttlMs === undefined })),
   ],
   [
     "does not restart the time to live when a key is set again",
-    /^binding a key to another lease/,
+    /^a new time to live or lease replaces/,
     inCommands("set", async (command, store) => {
-      const leaseId = (await store.get({ key: command.key })).entry?.leaseId;
-      if (leaseId === undefined || command.ttlMs === undefined) return await store.write(command);
-      return await store.write({ ...unbound(command), leaseId });
+      const isTimed = (await store.get({ key: command.key })).entry?.expiry !== undefined;
+      return await store.write(isTimed && command.ttlMs ? { ...unbound(command), keepLifetime: true } : command);
     }),
   ],
   [

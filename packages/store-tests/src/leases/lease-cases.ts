@@ -147,21 +147,15 @@ const readCases: readonly KeyValueStoreCase[] = [
     await revoke(subject, first, last);
     ok((await store.listLeases()).leases.every((lease) => !leaseIds.includes(lease.leaseId)));
   }),
-  test("a list of leases without a limit has at most 1,000", async ({ store, prefix }) => {
-    const keys = Array.from({ length: limits.scanLimitDefault + 1 }, (_, item) => `${prefix}${item}`);
-    const sets = keys.map((key) => ({ kind: "set", key, value: bytes("v"), ttlMs: LONG_TTL_MS }) as const);
-    for (const success of [sets.slice(0, 500), sets.slice(500)]) {
-      await store.write({ kind: "transaction", compares: [], success, failure: [] });
-    }
-    const { entries } = await store.scan({ range: { kind: "prefix", prefix }, limit: keys.length });
-    const numbers = entries.map((entry) => entry.leaseId ?? 0).toSorted((left, right) => left - right);
-    equal(new Set(numbers).size, keys.length);
+  test("a list of leases without a limit has at most 1,000", async ({ subject, store }) => {
+    const granted = await Promise.all(Array.from({ length: limits.scanLimitDefault + 1 }, () => grant(subject)));
+    const numbers = granted.toSorted((left, right) => left - right);
     const page = await store.listLeases({ after: (numbers[0] ?? 0) - 1 });
     deepEqual([page.leases.length, page.isTruncated], [limits.scanLimitDefault, true]);
     const larger = await store.listLeases({ after: (numbers[0] ?? 0) - 1, limit: limits.scanLimitMax });
     const listed = new Set(larger.leases.map((lease) => lease.leaseId));
     ok(numbers.every((number) => listed.has(number)));
-    await store.write({ kind: "deleteRange", range: { kind: "prefix", prefix } });
+    await Promise.all(numbers.map((leaseId) => revoke(subject, leaseId)));
   }),
 ];
 

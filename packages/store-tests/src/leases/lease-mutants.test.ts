@@ -191,18 +191,6 @@ const timeMutants: readonly StoreMutant[] = [
     ),
   ],
   [
-    "never ends the time to live of a key that a transaction set",
-    /^a key with a time to live is deleted/,
-    inCommands("transaction", async (command, store) => {
-      const success = command.success.map((operation) =>
-        operation.kind === "set" && operation.ttlMs !== undefined
-          ? { ...operation, ttlMs: limits.leaseTtlMsMax }
-          : operation,
-      );
-      return await store.write({ ...command, success });
-    }),
-  ],
-  [
     "takes a revision for the end of a lease without keys",
     /^the end of a lease without keys/,
     () => {

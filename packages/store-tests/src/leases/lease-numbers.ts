@@ -1,5 +1,5 @@
-import { limits, type LeaseId } from "@aspenjs/kv";
-import type { KeyValueStoreSubject } from "../key-value-store-subject.ts";
+import { limits, type KeyExpiry, type LeaseId } from "@aspenjs/kv";
+import { setAll, type KeyValueStoreSubject } from "../key-value-store-subject.ts";
 
 /** The lowest lease id that the cases choose themselves. It is above the ids that the log and other programs use. */
 const LOWEST = 2 ** 52;
@@ -32,6 +32,16 @@ export async function boundKeys(
   if (leaseId === undefined) return undefined;
   const { lease, keys } = await store.getLease({ leaseId, keysLimit: 100 });
   return lease === undefined ? undefined : keys;
+}
+
+export async function expiryOf({ store }: KeyValueStoreSubject, key: string): Promise<KeyExpiry | undefined> {
+  return (await store.get({ key })).entry?.expiry;
+}
+
+/** Overwrites and deletes expired keys. The store would otherwise delete them later, in a revision amid the next case. */
+export async function removeExpired(subject: KeyValueStoreSubject, keys: readonly string[]): Promise<void> {
+  await setAll(subject, keys);
+  await subject.store.write({ kind: "deleteMulti", keys });
 }
 
 /** The lease that the key is bound to. */

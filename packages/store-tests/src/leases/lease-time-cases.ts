@@ -8,7 +8,7 @@ import {
   type KeyValueStoreSubject,
 } from "../key-value-store-subject.ts";
 import { refusal } from "../refusal.ts";
-import { boundKeys, grant, leaseOf, LONG_TTL_MS, revoke } from "./lease-numbers.ts";
+import { boundKeys, grant, LONG_TTL_MS, revoke } from "./lease-numbers.ts";
 
 const SHORT_TTL_MS = 200;
 const WAIT_MS_MAX = 4_000;
@@ -66,26 +66,6 @@ const endCases: readonly KeyValueStoreCase[] = [
     await eventually(subject, "the lease has ended", hasEnded);
     equal((await store.get({ key: "acceptance/revision" })).revision, revision);
   }),
-  test("a key with a time to live is deleted after it, and its lease ends, even when a transaction set the key", async ({
-    subject,
-    store,
-    prefix,
-  }) => {
-    const keys = [`${prefix}plain`, `${prefix}transaction`];
-    const [plain = "", inTransaction = ""] = keys;
-    await store.write({ kind: "set", key: plain, value, ttlMs: SHORT_TTL_MS });
-    const leaseId = await leaseOf(subject, plain);
-    const success = [{ kind: "set", key: inTransaction, value, ttlMs: SHORT_TTL_MS } as const];
-    const { revision } = await store.write({ kind: "transaction", compares: [], success, failure: [] });
-    await eventually(subject, "both keys are deleted", async () => (await presentKeys(subject, keys)).length === 0);
-    ok(
-      (await store.get({ key: plain })).revision <= revision + 2,
-      "the end of each of the two leases takes one revision",
-    );
-    equal(await boundKeys(subject, leaseId), undefined);
-    await store.write({ kind: "set", key: plain, value });
-    equal((await store.get({ key: plain })).entry?.version, 1);
-  }),
   test("a lease does not end before it is due", async ({ subject, store, prefix }) => {
     const keys = [`${prefix}granted`, `${prefix}own`];
     const [granted = "", own = ""] = keys;
@@ -99,13 +79,13 @@ const endCases: readonly KeyValueStoreCase[] = [
     await revoke(subject, leaseId);
     await store.write({ kind: "delete", key: own });
   }),
-  test("a key that was set again is not deleted when its former lease is due", async ({ subject, store, prefix }) => {
+  test("a key that was set again is not deleted when its former lifetime ends", async ({ subject, store, prefix }) => {
     const keys = ["again", "anew", "longer", "unbound"].map((end) => prefix + end);
     const [again = "", anew = "", longer = "", unbound = ""] = keys;
     // The time to live is long enough to set all keys again on a slow machine.
     const ttlMs = 5 * SHORT_TTL_MS;
     for (const key of [again, anew, longer]) await store.write({ kind: "set", key, value, ttlMs });
-    // This lease is due last: when it has ended, the former leases of all keys would have ended too.
+    // This lease is due last: when it has ended, the former lifetimes of all keys would have ended too.
     const leaseId = await grant(subject, ttlMs);
     await store.write({ kind: "set", key: unbound, value, leaseId });
     await store.write({ kind: "delete", key: anew });
@@ -123,29 +103,19 @@ const keepAliveCases: readonly KeyValueStoreCase[] = [
   test("a lease that is kept alive does not end after its time to live, nor are its keys deleted", async ({
     subject,
     store,
-    prefix,
+    key,
   }) => {
     const ttlMs = 1_000;
-    const keys = [`${prefix}granted`, `${prefix}own`];
-    const [granted = "", own = ""] = keys;
     const leaseId = await grant(subject, ttlMs);
-    await store.write({ kind: "set", key: granted, value, leaseId });
-    await store.write({ kind: "set", key: own, value, ttlMs });
-    const ownId = (await leaseOf(subject, own)) ?? 0;
+    await store.write({ kind: "set", key, value, leaseId });
     for (let round = 0; round < 6; round += 1) {
       await subject.pass(ttlMs / 4);
-      const statuses = await Promise.all([store.keepLeaseAlive(leaseId), store.keepLeaseAlive(ownId)]);
-      deepEqual(
-        statuses.map((status) => [status.leaseId, status.ttlMs]),
-        [
-          [leaseId, ttlMs],
-          [ownId, ttlMs],
-        ],
-      );
-      ok(statuses.every((status) => status.remainingMs >= 0 && status.remainingMs <= ttlMs));
+      const status = await store.keepLeaseAlive(leaseId);
+      deepEqual([status.leaseId, status.ttlMs], [leaseId, ttlMs]);
+      ok(status.remainingMs >= 0 && status.remainingMs <= ttlMs);
     }
-    deepEqual(await presentKeys(subject, keys), keys);
-    await revoke(subject, leaseId, ownId);
+    deepEqual(await presentKeys(subject, [key]), [key]);
+    await revoke(subject, leaseId);
   }),
   test("keeping a lease alive takes no revision and does not change its keys", async ({ subject, store, key }) => {
     const leaseId = await grant(subject);

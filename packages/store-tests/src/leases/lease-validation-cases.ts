@@ -2,7 +2,7 @@ import { limits, type LeaseBinding, type WriteCommand } from "@aspenjs/kv";
 import { deepEqual, equal } from "@aspenjs/runtime/internal/assertions";
 import { bytes, test, type KeyValueStoreCase } from "../key-value-store-subject.ts";
 import { refusal } from "../refusal.ts";
-import { leaseOf, LONG_TTL_MS } from "./lease-numbers.ts";
+import { expiryOf, LONG_TTL_MS } from "./lease-numbers.ts";
 
 const { leaseTtlMsMin: min, leaseTtlMsMax: max } = limits;
 const INVALID_LEASE_IDS = [0, -1, 1.5, Number.NaN, limits.leaseIdMax + 1, Number.POSITIVE_INFINITY];
@@ -41,8 +41,7 @@ export const leaseValidationCases: readonly KeyValueStoreCase[] = [
     equal(granted.ttlMs, min);
     await store.write({ kind: "leaseRevoke", leaseId: granted.leaseId });
     await store.write({ kind: "set", key, value: bytes("value"), ttlMs: max });
-    const leaseId = (await leaseOf(subject, key)) ?? 0;
-    equal((await store.getLease({ leaseId })).lease?.ttlMs, max);
+    equal((await expiryOf(subject, key))?.ttlMs, max);
     await store.write({ kind: "delete", key });
   }),
   test("a set with both a lease and a time to live is an invalid_request", async ({ store, key }) => {

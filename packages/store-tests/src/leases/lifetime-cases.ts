@@ -2,7 +2,7 @@ import type { LeaseBinding, WriteCommand } from "@aspenjs/kv";
 import { deepEqual, equal, ok } from "@aspenjs/runtime/internal/assertions";
 import { bytes, test, type KeyValueStoreCase } from "../key-value-store-subject.ts";
 import { refusal } from "../refusal.ts";
-import { boundKeys, grant, leaseOf, LONG_TTL_MS, revoke } from "./lease-numbers.ts";
+import { boundKeys, expiryOf, grant, leaseOf, LONG_TTL_MS, revoke } from "./lease-numbers.ts";
 
 const value = bytes("value");
 const absent = { kind: "absent" } as const;
@@ -29,11 +29,10 @@ export const lifetimeCases: readonly KeyValueStoreCase[] = [
     const swap = { kind: "compareAndSwap", value, expected: absent } as const;
     await store.write({ ...swap, key: bound, leaseId });
     await store.write({ ...swap, key: timed, ttlMs: LONG_TTL_MS });
-    const own = (await leaseOf(subject, timed)) ?? 0;
     equal((await store.write({ ...swap, key: timed, leaseId })).outcome, "conflict");
-    deepEqual([await boundKeys(subject, leaseId), await boundKeys(subject, own)], [[bound], [timed]]);
-    equal((await store.getLease({ leaseId: own })).lease?.ttlMs, LONG_TTL_MS);
-    await revoke(subject, leaseId, own);
+    deepEqual([await boundKeys(subject, leaseId), (await expiryOf(subject, timed))?.ttlMs], [[bound], LONG_TTL_MS]);
+    await revoke(subject, leaseId);
+    await store.write({ kind: "delete", key: timed });
     await refusal(store.write({ ...swap, key: bound, leaseId }), "not_found");
     equal((await store.get({ key: bound })).entry, undefined);
   }),
@@ -47,23 +46,33 @@ export const lifetimeCases: readonly KeyValueStoreCase[] = [
     const leaseId = await grant(subject);
     await store.write({ kind: "set", key: bound, value, leaseId });
     await store.write({ kind: "set", key: timed, value, ttlMs: LONG_TTL_MS });
-    const own = (await leaseOf(subject, timed)) ?? 0;
-    const remainingMs = async () => (await store.getLease({ leaseId: own })).lease?.remainingMs ?? Infinity;
+    const expiry = await expiryOf(subject, timed);
+    ok(expiry !== undefined);
     await subject.pass(100);
-    await store.write({ kind: "set", key: bound, value, leaseId });
-    const beforeMs = await remainingMs();
     for (const command of [bound, timed].flatMap((key) => changes(key, { keepLifetime: true }))) {
       await store.write(command);
-      deepEqual([await boundKeys(subject, leaseId), await boundKeys(subject, own)], [[bound], [timed]], command.kind);
+      deepEqual([await boundKeys(subject, leaseId), await expiryOf(subject, timed)], [[bound], expiry], command.kind);
     }
-    ok((await remainingMs()) <= beforeMs);
     equal((await store.get({ key: timed })).entry?.version, 4);
-    await revoke(subject, leaseId, own);
-    equal((await store.get({ key: timed })).entry, undefined);
+    await revoke(subject, leaseId);
+    await store.write({ kind: "delete", key: timed });
+  }),
+  test("a write with a spread entry keeps its time to live, or is refused", async ({ subject, store, key }) => {
+    await store.write({ kind: "set", key, value, ttlMs: LONG_TTL_MS });
+    const { entry } = await store.get({ key });
+    ok(entry?.expiry !== undefined);
+    const expected = { kind: "modRevision", modRevision: entry.modRevision } as const;
+    equal((await store.write({ ...entry, kind: "compareAndSwap", expected })).outcome, "ok");
+    await refusal(store.write({ ...entry, kind: "compareAndSwap", expected: absent }), "invalid_request");
+    await refusal(store.write({ ...entry, kind: "set" }), "invalid_request");
+    await store.write({ ...entry, kind: "set", keepLifetime: true });
+    deepEqual(await expiryOf(subject, key), entry.expiry);
+    await store.write({ ...entry, kind: "set", keepLifetime: false });
+    equal(await expiryOf(subject, key), undefined);
   }),
   test("keepLifetime gives a new key no lifetime, and excludes a new one", async ({ subject, store, key }) => {
     await store.write({ kind: "compareAndSwap", key, value, expected: absent, keepLifetime: true });
-    equal(await leaseOf(subject, key), undefined);
+    deepEqual([await leaseOf(subject, key), await expiryOf(subject, key)], [undefined, undefined]);
     for (const command of changes(key, { keepLifetime: true, ttlMs: LONG_TTL_MS })) {
       await refusal(store.write(command), "invalid_request");
     }

@@ -11,6 +11,7 @@ import {
 import { stampOf } from "@aspenjs/kv/internal";
 import { deepEqual, equal, ok } from "@aspenjs/runtime/internal/assertions";
 import { bytes, countedLength, keysOf, setAll, test, type KeyValueStoreCase } from "../key-value-store-subject.ts";
+import { removeExpired } from "../leases/lease-numbers.ts";
 import { refusal } from "../refusal.ts";
 
 const HOUR_MS = 3_600_000;
@@ -80,6 +81,7 @@ const lineCases: readonly KeyValueStoreCase[] = [
     const exists = async () => (await store.get({ key: `${to}a` })).entry !== undefined;
     for (let turn = 0; turn < 300 && (await exists()); turn += 1) await subject.pass(100);
     equal(await exists(), false);
+    await removeExpired(subject, [`${to}a`]);
   }),
 
   test("a move of due keys passes over the rest of each line", async ({ store, prefix }) => {
