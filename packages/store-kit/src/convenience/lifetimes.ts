@@ -57,7 +57,7 @@ async function withHead<Result>(
 
 /**
  * Reads the lease that a key had a moment ago. A lease that the ticket may not use is returned as absent, because the key
- * may have left it since. `withHead` then reads the key again.
+ * may have left it since. `withHead` then reads the key again. Its `keyCount` is `Infinity`, and that of an ended lease is 0.
  */
 async function usableLease(
   store: KeyValueStore,
@@ -68,7 +68,7 @@ async function usableLease(
     return await store.getLease({ leaseId }, options);
   } catch (error) {
     if (!AspenError.isCode(error, "forbidden")) throw error;
-    return { lease: undefined, keyCount: 0 };
+    return { lease: undefined, keyCount: Infinity };
   }
 }
 
@@ -165,7 +165,8 @@ async function touchInOrder(
     if (lifetime === "kept") return false;
     if (leaseId === undefined) return (expiry?.ttlMs ?? Infinity) !== lifetime;
     const { lease, keyCount } = await usableLease(store, leaseId, call);
-    return keyCount !== 1 || lease?.ttlMs !== lifetime;
+    // If the lease has ended, its renewal fails and the key is read again. The key may still have this time to live.
+    return lease === undefined ? keyCount > 0 : keyCount !== 1 || lease.ttlMs !== lifetime;
   };
   const ttlMs = lifetime === "kept" || lifetime === Infinity ? undefined : lifetime;
   for (let attempts = 0; attempts < SETTING_ATTEMPTS_MAX; attempts += 1) {

@@ -26,7 +26,7 @@ test("every read returns the values that were written", async () => {
     { key: "a", value: ASPEN, createRevision: 1, modRevision: 1, version: 1 },
     { key: "b", value: BIRCH, createRevision: 2, modRevision: 2, version: 1 },
   ];
-  const label = { consistency: "linearizable", appliedIndex: 2, revision: 2 };
+  const label = { consistency: "linearizable", appliedIndex: 2, revision: 2, logTimeMs: 0, lagMs: 0 };
   expect(await trees.get({ key: "a" })).toEqual({ ...label, entry: a });
   expect(await trees.get({ key: "c" })).toEqual({ ...label, entry: undefined });
   expect(await trees.getMulti({ keys: ["b", "c", "a"] })).toEqual({ ...label, entries: [b, undefined, a] });
