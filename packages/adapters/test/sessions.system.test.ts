@@ -163,7 +163,7 @@ test.each([5_000, HOUR_MS, limits.leaseTtlMsMax])("three instances never shorten
   const stores = [0, 1, 2].map(() => new AspenStore(aspen, { ttlMs }));
   await stores[0].set("a", { cookie: {} });
   for (let turn = 0; turn < 60; turn += 1) {
-    // A stored session may have a lease without the added hundredth.
+    // A stored session may have a time to live without the added hundredth.
     if (turn % 25 === 0) await aspen.touch("sessions/a", { ttlMs });
     await aspen.clock.advance(Math.min(ttlMs, HOUR_MS) / 1_000);
     const store = stores[turn % 3];

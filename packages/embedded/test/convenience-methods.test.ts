@@ -109,15 +109,30 @@ test("a counter tells each client the end of the window in which it has counted"
   await expect(mine.addWithTtl(0.5)).rejects.toMatchObject({ code: "invalid_request" });
 });
 
-test("a client reads the end of a window once, and a failure of that read does not pass for a refusal", async () => {
+test("a counter without a lifetime gets the ttlMs of the next addition, even of a refused one", async () => {
   await using aspen = await openMemory();
-  await aspen.counter("hits", { ttlMs: 60_000 }).add();
-  const getLease = vi.spyOn(aspen.store, "getLease");
-  getLease.mockRejectedValueOnce(new AspenError("timeout", "late", { details: { outcome: "not_applied" } }));
+  const [hits, quota] = ["hits", "quota"].map((name) => aspen.counter(name, { ttlMs: 60_000 }));
+  await Promise.all([aspen.counter("hits").add(5), aspen.counter("quota").add(10)]);
+  const [state] = await Promise.all([hits.addWithTtl(), ...Array.from({ length: 200 }, () => hits.add())]);
+  expect([state, await hits.get()]).toEqual([{ value: 6, ttlMs: 60_000 }, 206]);
+  expect(await quota.add(1, { max: 10 })).toBeUndefined();
+  await aspen.clock.advance(40_000);
+  await aspen.counter("hits", { ttlMs: 3_600_000 }).add();
+  expect([await hits.ttl(), await quota.ttl()]).toEqual([20_000, 20_000]);
+  await aspen.clock.advance(20_000);
+  expect([await hits.add(), await quota.add(1, { max: 10 })]).toEqual([1, 1]);
+});
+
+test("an addition reports that it was applied if its counter then fails to get a lifetime", async () => {
+  await using aspen = await openMemory();
+  await aspen.counter("hits").add();
+  const scan = vi.spyOn(aspen.store, "scan");
+  scan.mockRejectedValueOnce(new AspenError("timeout", "late", { details: { outcome: "not_applied" } }));
   const hit = () => aspen.counter("hits", { ttlMs: 60_000 }).addWithTtl();
-  await expect(hit()).rejects.toMatchObject({ code: "timeout", retryable: false, details: { outcome: "unknown" } });
-  await Promise.all(Array.from({ length: 500 }, hit));
-  expect([await hit(), getLease.mock.calls.length]).toEqual([{ value: 503, ttlMs: 60_000 }, 2]);
+  await expect(hit()).rejects.toMatchObject({ code: "timeout", retryable: false, details: { outcome: "applied" } });
+  await hit();
+  scan.mockClear();
+  expect([await hit(), scan.mock.calls.length]).toEqual([{ value: 4, ttlMs: 60_000 }, 0]);
 });
 
 test("a rate limit can be looked at and reset", async () => {

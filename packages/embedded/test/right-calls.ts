@@ -28,6 +28,7 @@ const steps = [
   { kind: "append", prefix: "q", value: bytes },
   { kind: "move", from: "q", limit: 1 },
   { kind: "add", key: "n", amount: 1 },
+  { kind: "touch", key: "t", ttlMs: 1_000 },
 ];
 const compares = [
   { target: "value", key, operator: "=", value: bytes },

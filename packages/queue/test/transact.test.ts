@@ -66,6 +66,19 @@ describe("transact", () => {
     },
   );
 
+  test("a function runs again if a key expires between two of its reads at one revision (QT4)", async () => {
+    const { world, client, co } = setUp();
+    await co.transact((tx) => ["a", "b"].forEach((key) => tx.put(key, "1", { ttlMs: 1_000 })));
+    // A cluster skips expired keys before it deletes them, so the revision stays.
+    client.intercept = async ({ method }, apply) => (method === "get" ? { ...(await apply()), revision: 1 } : apply());
+    const values = await co.transact(async (tx) => {
+      const a = await tx.get("a");
+      await world.clock.advance(1_000);
+      return [a, await tx.get("b")];
+    });
+    expect(values).toEqual([undefined, undefined]);
+  });
+
   test("contended increments all count", async () => {
     const { world } = setUp();
     const increment = async (tx) => tx.put("n", String(Number((await tx.get("n")) ?? 0) + 1));

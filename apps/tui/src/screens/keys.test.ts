@@ -81,14 +81,27 @@ test("an edited key keeps its lease, or the rest of its own time to live", async
   const { leaseId } = await memory.store.write({ kind: "leaseGrant", ttlMs: 60_000 });
   await memory.store.write({ kind: "set", key: "a", value: bytes("old"), leaseId });
   await memory.store.write({ kind: "set", key: "b", value: bytes("old"), ttlMs: 60_000 });
+  const { expiry } = (await memory.store.get({ key: "b" })).entry;
   await memory.press("w", "1", "3", "e");
   await memory.press("down", "e");
   expect((await memory.store.get({ key: "a" })).entry).toMatchObject({ value: bytes("new"), leaseId });
-  const owned = (await memory.store.get({ key: "b" })).entry;
-  expect(owned).toMatchObject({ value: bytes("new") });
-  const { lease } = await memory.store.getLease({ leaseId: owned?.leaseId ?? 0 });
-  expect(lease?.ttlMs).toBeLessThan(60_000);
-  expect(lease?.ttlMs).toBeGreaterThan(50_000);
+  expect((await memory.store.get({ key: "b" })).entry).toMatchObject({ value: bytes("new"), expiry });
+  expect(memory.text).toMatch(/time to live 1 min 0 s, .+ left/);
+});
+
+test("a key that ends while it is edited comes back only with its time to live", async () => {
+  const edit = async () => {
+    await memory.store.write({ kind: "delete", key: "a" });
+    return bytes("new");
+  };
+  const memory: MemoryDashboard = await dashboardWith({}, { edit });
+  await memory.store.write({ kind: "set", key: "a", value: bytes("old"), ttlMs: 60_000 });
+  await memory.press("w", "1", "3", "e");
+  await memory.press("y");
+  expect((await memory.store.get({ key: "a" })).entry).toMatchObject({
+    value: bytes("new"),
+    expiry: { ttlMs: 60_000 },
+  });
 });
 
 test("a key is created unless it exists, and deleted unless it has changed", async () => {

@@ -145,18 +145,27 @@ test("with key prefixes, the tree has what the ticket reaches, and other folders
   expect(memory.text).not.toMatch(/reading|no keys/);
 });
 
-test("UN1: a lease that the ticket may not see has not ended, and an edit of its key is no conflict", async () => {
+test("UN1: a lease that the ticket may not see has not ended, and an edit of its key keeps it", async () => {
   const memory = await MemoryDashboard.start({ keyPrefixes: ["a"], edit: async () => Buffer.from("my text") });
   const { store } = memory.client;
   const { leaseId } = await store.write({ kind: "leaseGrant", ttlMs: 600_000 });
   await store.write({ kind: "set", key: "a", value: Buffer.of(), leaseId });
   const getLease = async () => ({ lease: undefined, keyCount: 0, keys: [] });
-  const write = () => Promise.reject(new AspenError("not_found", "no such lease"));
-  Object.assign(memory.client, { store: { ...store, getLease, write } });
+  Object.assign(memory.client, { store: { ...store, getLease } });
   await memory.press("3");
   expect(memory.text).toContain("ended, or hidden from this ticket");
   await memory.press("w", "e");
-  expect(memory.text.replaceAll("\n", " ")).toMatch(/your text is in .* keys that this ticket cannot read/);
+  expect((await store.get({ key: "a" })).entry).toMatchObject({ value: new TextEncoder().encode("my text"), leaseId });
+});
+
+test("the text of an edit is kept in a file if its write fails", async () => {
+  const memory = await MemoryDashboard.start({ edit: async () => Buffer.from("my text") });
+  const { store } = memory.client;
+  await store.write({ kind: "set", key: "a", value: Buffer.of() });
+  const write = () => Promise.reject(new AspenError("unavailable", "no leader"));
+  Object.assign(memory.client, { store: { ...store, write } });
+  await memory.press("3", "w", "e");
+  expect(memory.text.replaceAll("\n", " ")).toMatch(/your text is in .* no leader/);
   expect([...memory.files.values()].map(String)).toEqual(["my text"]);
 });
 

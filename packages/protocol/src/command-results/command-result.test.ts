@@ -58,6 +58,14 @@ const GOLDEN: readonly (readonly [string, CommandResult, string])[] = [
     "83010084050af5858200f6820186616b4105030902f6830202f68302018186616b4105030902f684038186616b410503090219012c01f5",
   ],
   [
+    "a touch",
+    {
+      kind: "written",
+      result: { kind: "transaction", revision: 10, succeeded: true, results: [{ kind: "touch", isRestarted: true }] },
+    },
+    "83010084050af5818208f5",
+  ],
+  [
     "times to live",
     {
       kind: "written",

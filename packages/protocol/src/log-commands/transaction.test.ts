@@ -41,6 +41,7 @@ const GOLDEN: readonly (readonly [string, Partial<TransactionCommand>, string])[
     "8385840061610041018401616101008402616102018403616103181884046162" + "0019012c8080",
   ],
   ["a get of a time to live", { success: [{ kind: "get", key: "a", onlyTtl: true }] }, "83808183006161f580"],
+  ["a touch", { success: [{ kind: "touch", key: "a", ttlMs: 1_000 }] }, "838081830961611903e880"],
   [
     "operations",
     {

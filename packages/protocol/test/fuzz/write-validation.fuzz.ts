@@ -75,6 +75,7 @@ function operationOf(source: ByteSource): TransactionOperation {
     () => ({ kind: "get", key: source.text(), onlyTtl: true }),
     () => ({ kind: "set", ...pairOf(source), ...returningOf(source), ...bindingOf(source) }),
     () => ({ kind: "delete", key: source.text() }),
+    () => ({ kind: "touch", key: source.text(), ttlMs: source.number() }),
     () => ({ kind: "deleteRange", range: rangeOf(source) }),
     () => ({ kind: "scan", range: rangeOf(source) }),
     () => ({ kind: "scan", range: rangeOf(source), limit: source.number(), reverse: true, keysOnly: source.isSet() }),

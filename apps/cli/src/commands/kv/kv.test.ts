@@ -220,6 +220,27 @@ describe("kv put", () => {
     expect((await host.run("kv", "get", "b")).output).not.toContain("LEASE");
   });
 
+  test("get and scan show the time that a key has left, and a previous entry its whole time", async () => {
+    const host = new MemoryHost();
+    await host.run("kv", "put", "a", "1", "--ttl", "30s");
+    await host.run("kv", "put", "b", "2");
+    host.nowMs = 10_000;
+    const expiry = { ttlMs: 30_000, deadlineMs: 30_000, remainingMs: 20_000 };
+    for (const command of [["get", "a", "b"], ["scan"]]) {
+      expect((await host.run("kv", ...command)).output.split("\n")).toEqual([
+        "KEY  VERSION  MODIFIED           TTL  VALUE",
+        "a          1         1  20 s of 30 s  1",
+        "b          1         2             -  2",
+        "",
+      ]);
+      const { entries } = JSON.parse((await host.run("kv", ...command, "-o", "json")).output);
+      expect(entries.map((entry) => entry.expiry)).toEqual([expiry, undefined]);
+    }
+    expect(JSON.parse((await host.run("kv", "get", "a", "-o", "json")).output).entry.expiry).toEqual(expiry);
+    const { previous } = JSON.parse((await host.run("kv", "put", "a", "3", "--prev", "-o", "json")).output);
+    expect(previous.expiry).toEqual({ ttlMs: 30_000, deadlineMs: 30_000 });
+  });
+
   test("arguments that start with a dash follow --", async () => {
     const host = new MemoryHost();
     expect(await host.run("kv", "put", "--", "-k", "-v")).toMatchObject({ exitCode: 0 });
@@ -378,7 +399,7 @@ describe("kv scan", () => {
     expect(JSON.parse(nothing.output)).toMatchObject({ entries: [], count: 0, isTruncated: false });
   });
 
-  test("the column for leases appears with the first page that needs it", async () => {
+  test("a column for lifetimes appears with the first page that needs it", async () => {
     const host = new MemoryHost();
     const pairs = Array.from({ length: 2_100 }, (_, position) => ({
       key: String(10_000 + position),
@@ -391,7 +412,7 @@ describe("kv scan", () => {
     const { output } = await host.run("kv", "scan", "--all", "--keys-only");
     const lines = output.split("\n");
     expect(lines[0]).toBe("KEY    VERSION  MODIFIED");
-    expect(lines.indexOf("KEY    VERSION  MODIFIED  LEASE")).toBe(1_001);
+    expect(lines.findIndex((line) => /^KEY +VERSION +MODIFIED +TTL$/.test(line))).toBe(1_001);
     expect(lines[2_050]).toMatch(/^12048 .* -$/);
     expect(lines.filter((line) => line.startsWith("KEY"))).toHaveLength(2);
   });
@@ -430,11 +451,12 @@ describe("kv cas", () => {
   test("gives the key a lifetime, which cas and put can keep", async () => {
     const host = new MemoryHost();
     await host.run("kv", "cas", "a", "--expect-absent", "--value", "1", "--ttl", "30s");
-    const leaseId = (await host.store.get({ key: "a" })).entry?.leaseId ?? 0;
-    expect((await host.store.getLease({ leaseId })).lease?.ttlMs).toBe(30_000);
+    const expiry = (await host.store.get({ key: "a" })).entry?.expiry;
+    expect(expiry?.ttlMs).toBe(30_000);
+    host.nowMs = 1_000;
     await host.run("kv", "cas", "a", "--expect", "1", "--value", "2", "--keep-lifetime");
     await host.run("kv", "put", "a", "3", "--keep-lifetime");
-    expect((await host.store.get({ key: "a" })).entry).toMatchObject({ version: 3, leaseId });
+    expect((await host.store.get({ key: "a" })).entry).toMatchObject({ version: 3, expiry });
     expect((await host.run("kv", "put", "a", "4", "--keep-lifetime", "--ttl", "1s")).exitCode).toBe(2);
   });
 

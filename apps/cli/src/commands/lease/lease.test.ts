@@ -118,16 +118,14 @@ describe("lease ttl", () => {
 });
 
 describe("lease list", () => {
-  test("lists all leases sorted by ID, including those of kv put --ttl", async () => {
+  test("lists all leases sorted by ID, and none for kv put --ttl", async () => {
     const host = await hostWithLease();
     await host.store.write({ kind: "leaseGrant", leaseId: 7, ttlMs: 500 });
     await host.run("kv", "put", "a", "1", "--ttl", "1h");
-    const own = (await host.store.get({ key: "a" })).entry?.leaseId;
-    const ids = [7, 12, own ?? 0].sort((first, second) => first - second);
-    expect((await host.run("lease", "list", "-o", "raw")).output).toBe(ids.map((id) => `${id}\n`).join(""));
+    expect((await host.run("lease", "list", "-o", "raw")).output).toBe("7\n12\n");
     const lines = (await host.run("lease", "list", "-o", "jsonl")).output.trimEnd().split("\n");
     expect(lines).toContain('{"leaseId":"12","ttlMs":30000,"remainingMs":30000}');
-    expect(lines).toHaveLength(3);
+    expect(lines).toHaveLength(2);
   });
 
   test("prints a table and a JSON document", async () => {
