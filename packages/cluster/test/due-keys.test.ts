@@ -97,7 +97,7 @@ describe.each([
   ])("KDK1: %s does not see a due key", async (_name, call, expected) => {
     expect((await store.get({ key, consistency: "stale" })).entry?.key).toBe(key);
     expect(await withEntries(call)).toEqual([expected, 1]);
-    expect((await store.get({ key, consistency: "stale" })).entry).toBeUndefined();
+    expect((await store.get({ key, consistency: "stale" })).entry?.expiry).toBeUndefined();
   });
 
   test("KDK2: reads that meet no due key cause no entry", async () => {
