@@ -118,7 +118,7 @@ describe("a data directory", () => {
     await writeFile(path, text.replace('"storeId"', '"shopId"'));
     await expect(open()).rejects.toMatchObject({ code: "corrupt" });
     await writeFile(path, text.replace('"version": 6', '"version": 7'));
-    const message = expect.stringMatching(/has format version 6; this release knows versions up to 5\. Run a release/);
+    const message = expect.stringMatching(/has format version 7; this release knows versions up to 6\. Run a release/);
     await expect(open()).rejects.toMatchObject({ code: "unsupported", message });
     await writeFile(path, text);
     await chmod(path, 0o644);
