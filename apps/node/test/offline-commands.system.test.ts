@@ -167,7 +167,7 @@ test("a restore is complete or absent at every step, with its own secret", { tim
 test.for([1, 2, 3, 4])("a start migrates a directory of version %i", async (version) => {
   const { data } = await createService(version);
   await expectWhole(data);
-  expect(JSON.parse(await readFile(join(data, "identity.json"), "utf8"))).toMatchObject({ version: 5 });
+  expect(JSON.parse(await readFile(join(data, "identity.json"), "utf8"))).toMatchObject({ version: 6 });
 });
 
 test("a killed recovery can be repeated, and an undo that was begun by hand is completed", async () => {

@@ -38,7 +38,7 @@ beforeEach(async () => {
   directory = join(root, "data");
   for (const folder of ["old", "state"]) await mkdir(join(directory, folder), { recursive: true });
   for (const [path, text] of Object.entries(OLD)) await writeFile(join(directory, path), String(text), { mode: 0o600 });
-  const identity = JSON.stringify({ version: 5, name: "x", kept: [1] });
+  const identity = JSON.stringify({ version: 6, name: "x", kept: [1] });
   await writeFile(join(directory, "identity.json"), identity);
 });
 
@@ -101,7 +101,7 @@ test("KD1, KD2: a commit that is killed at any point has changed nothing, or is 
       await start(later);
       expect(await contentOf(later), later).toEqual(isOld ? OLD : NEW);
       expect(await readdir(later)).not.toContain("upgrade");
-      expect(identityOf(later)).toEqual({ version: 5, name: isOld ? "x" : "y", kept: [1] });
+      expect(identityOf(later)).toEqual({ version: 6, name: isOld ? "x" : "y", kept: [1] });
     }
   }
   expect(seen.old).toBeGreaterThan(8);
@@ -124,7 +124,7 @@ test.for(EARLIER)("a migration of version $version that is killed at any point l
   expect(instants.length).toBeGreaterThan(4);
   for (const instant of [...instants, directory]) {
     await start(instant);
-    expect([identityOf(instant), await contentOf(instant)]).toEqual([{ version: 5, ...migrated }, OLD]);
+    expect([identityOf(instant), await contentOf(instant)]).toEqual([{ version: 6, ...migrated }, OLD]);
   }
 });
 
@@ -146,7 +146,7 @@ test("a migration that finds the disk full at any point says so, and loses nothi
     disk.onChange = undefined;
     await start(directory);
     expect([identityOf(directory), await contentOf(directory)]).toEqual([
-      { version: 5, ...FIELDS, logStore: "lmdb" },
+      { version: 6, ...FIELDS, logStore: "lmdb" },
       OLD,
     ]);
   }
@@ -160,7 +160,7 @@ test("an interrupted move of the log to segment files is completed, and the log 
   const pending = { replaced: ["log/new"], removed: [] };
   await writeFile(join(directory, "identity.json"), JSON.stringify({ version: 2, ...FIELDS, pending }));
   await start(directory);
-  expect(identityOf(directory)).toEqual({ version: 5, ...FIELDS });
+  expect(identityOf(directory)).toEqual({ version: 6, ...FIELDS });
   expect(await contentOf(directory)).toEqual({ ...OLD, "log/new": "log" });
 });
 
@@ -174,7 +174,7 @@ test("an identity of version 1 beside a log in segment files is not migrated", a
 test("KD3: a directory of a later version is `unsupported` and not changed, also during a commit", async () => {
   const identity = join(directory, "identity.json");
   for (const pending of [undefined, { replaced: ["state/data"], removed: ["old"] }]) {
-    await writeFile(identity, JSON.stringify({ version: 6, pending }));
+    await writeFile(identity, JSON.stringify({ version: 7, pending }));
     await cp(directory, join(root, "before"), { recursive: true });
     await expect(upgradeDirectory(directory, SILENT_LOGGER)).rejects.toMatchObject({ code: "unsupported" });
     expect(await contentOf(directory)).toEqual(await contentOf(join(root, "before")));
@@ -184,7 +184,7 @@ test("KD3: a directory of a later version is `unsupported` and not changed, also
 test("a commit never changes files outside of the data directory", async () => {
   for (const path of ["../data/old", "/etc/passwd", "old/../../x", "", "old//a", "a\\b"]) {
     const pending = { replaced: [], removed: [path] };
-    await writeFile(join(directory, "identity.json"), JSON.stringify({ version: 5, pending }));
+    await writeFile(join(directory, "identity.json"), JSON.stringify({ version: 6, pending }));
     await expect(upgradeDirectory(directory, SILENT_LOGGER)).rejects.toMatchObject({ code: "corrupt" });
   }
   expect(await contentOf(directory)).toEqual(OLD);

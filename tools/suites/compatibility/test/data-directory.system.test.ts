@@ -65,7 +65,7 @@ test.each([
     await client.close();
     await transport.stop();
     await node.stop();
-    expect(await examineDataDirectory({ directory: dataDirectory })).toMatchObject({ version: 5, findings: [] });
-    expect(readFileSync(join(dataDirectory, "state/state.sqlite")).readInt32BE(60), "the format of the state").toBe(6);
+    expect(await examineDataDirectory({ directory: dataDirectory })).toMatchObject({ version: 6, findings: [] });
+    expect(readFileSync(join(dataDirectory, "state/state.sqlite")).readInt32BE(60), "the format of the state").toBe(7);
   },
 );

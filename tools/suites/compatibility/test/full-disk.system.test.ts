@@ -31,7 +31,7 @@ test.skipIf(!canMount).for(["0.1.0", "next", "0.2.0"])(
       .trim()
       .split("\n")
       .map((line) => JSON.parse(line) as unknown);
-    const migrated = { ...identity, version: 5, ...(release === "0.1.0" && { logStore: "lmdb" }) };
+    const migrated = { ...identity, version: 6, ...(release === "0.1.0" && { logStore: "lmdb" }) };
     const whole = { identity: migrated, checksum: state.checksum };
     // SQLite reports some failed writes as I/O errors. A node names them `disk_full` after it has measured the disk.
     const refusal = expect.stringMatching(/^(disk_full|io_failed)$/) as string;

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { formatIdentityRecord, parseIdentityRecord, type IdentityRecord } from "./identity-record.ts";
 
 const RECORD: IdentityRecord = {
-  version: 5,
+  version: 6,
   nodeId: "7",
   clusterId: "c1",
   storeId: "00",
@@ -22,7 +22,7 @@ test.each(["null", "7", '"text"', "true"])("a file with the JSON value %s is `co
 
 test("a flipped bit never gives another identity", async () => {
   const record = {
-    version: 5,
+    version: 6,
     nodeId: "7",
     clusterId: "c1",
     storeId: "s1",

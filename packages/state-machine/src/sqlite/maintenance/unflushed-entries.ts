@@ -31,7 +31,7 @@ export function entriesWithUnflushed(database: Database, pieces: readonly RowPie
 
 function* merged(
   database: Database,
-  records: EntryRecords,
+  records: EntryRecords<RowMemory>,
   rows: ReadonlyMap<string, number>,
 ): Generator<KeyValueEntry> {
   // The built-in sort by UTF-16 is much faster, and leaves little to do for the second sort, by UTF-8.
