@@ -148,8 +148,9 @@ export const CANARIES: readonly SimulationCanary[] = [
     name: "state-depends-on-replica",
     why: "the effect of a command depends on when the replica was started",
     file: `${MACHINE}/replica-state.ts`,
-    find: "this.#revision = saved.revision;",
-    replace: "this.#revision = saved.revision + (saved.sessions.length > 3 ? 1 : 0);",
+    find: "new classes.ChangeHistory(saved.changes, saved.revision, limits)",
+    replace:
+      "new classes.ChangeHistory(...(saved.sessions.length > 3 ? [[], saved.revision + 1] : [saved.changes, saved.revision]), limits)",
   },
   {
     name: "version-forgotten-in-snapshot",
@@ -283,8 +284,8 @@ export const CANARIES: readonly SimulationCanary[] = [
     name: "lease-ended-unseen",
     why: "a lease expires although it was kept alive at the last moment",
     file: `${RULES}/leases/lease-actions.ts`,
-    find: "if (!leases.isDue(leaseId, logTimeMs)) continue;",
-    replace: "if (leases.find(leaseId) === undefined) continue;",
+    find: "if ((leases.status(leaseId)?.deadlineMs ?? Infinity) > logTimeMs) continue;",
+    replace: "if (leases.status(leaseId) === undefined) continue;",
   },
   {
     name: "lease-time-from-the-wall",

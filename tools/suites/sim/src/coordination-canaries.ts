@@ -45,9 +45,8 @@ export const COORDINATION_CANARIES: readonly (Canary & { readonly why: string })
     name: "counter-repeats-an-unknown-outcome",
     why: "an addition whose answer was lost is sent again as a new one",
     file: `${SOURCES}/numbers/counter.ts`,
-    find: "await addTo(context, { key, amount, ...bounds }, signal);",
-    replace:
-      "await addTo(context, { key, amount, ...bounds }, signal).catch(() => addTo(context, { key, amount, ...bounds }));",
+    find: "[await addTo(context, step, signal)]",
+    replace: "[await addTo(context, step, signal).catch(() => addTo(context, step))]",
   },
   {
     name: "sequence-blocks-overlap",

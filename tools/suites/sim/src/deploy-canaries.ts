@@ -197,8 +197,8 @@ export const RESTORE_CANARIES: readonly (Canary & { readonly why: string })[] = 
     name: "transaction-is-torn",
     why: "a file of changes lacks the deletions of a revision that also sets keys",
     file: `${CHANGES}/change-tail.ts`,
-    find: "{ revision, puts, deletedKeys }",
-    replace: "{ revision, puts, deletedKeys: puts.length > 0 ? [] : deletedKeys }",
+    find: "{ revision, puts, deletedKeys, touches }",
+    replace: "{ revision, puts, deletedKeys: puts.length > 0 ? [] : deletedKeys, touches }",
   },
   {
     name: "stop-stores-nothing",

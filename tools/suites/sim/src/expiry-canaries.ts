@@ -2,6 +2,7 @@
 import type { Canary } from "@aspenjs/canary";
 
 const FEATURES = "packages/cluster/src/features";
+const RULES = "packages/kv-rules/src";
 
 export const EXPIRY_CANARIES: readonly (Canary & { readonly why: string })[] = [
   {
@@ -12,39 +13,53 @@ export const EXPIRY_CANARIES: readonly (Canary & { readonly why: string })[] = [
     replace: "return appliedLogTimeMs;",
   },
   {
-    name: "batch-meets-overdue-keys",
-    why: "a write that arrives with others sees an overdue key",
-    file: `${FEATURES}/keys/accept-batch.ts`,
-    find: "if (!overdue.admits(command)) return false;",
-    replace: "",
-  },
-  {
-    name: "write-admitted-before-time-is-set",
-    why: "a new leader lets a write see the keys that have expired while there was no leader",
-    file: `${FEATURES}/expiry/overdue-keys.ts`,
-    find: "if (!gate.isServing()) return false;",
-    replace: "",
-  },
-  {
-    name: "count-includes-overdue-keys",
-    why: "a count includes keys that have expired",
+    name: "count-includes-due-keys",
+    why: "a count does not wait for log time, and includes keys that are due",
     file: `${FEATURES}/keys/read-handlers.ts`,
-    find: "isCount && overdue.mayHaveOverdue(consistency) ? undefined : machine.scan(query)",
-    replace: "machine.scan(query)",
+    find: "dueKeys.mayBeIn(query.range, page.count)",
+    replace: "false",
   },
   {
-    name: "keep-alive-revives-a-key",
+    name: "read-shares-an-earlier-entry",
+    why: "a read waits for an entry whose stamp is before the deadline of its key",
+    file: `${FEATURES}/expiry/due-keys.ts`,
+    find: "this.#entry.logTimeMs < neededMs",
+    replace: "false",
+  },
+  {
+    name: "later-page-takes-a-later-time",
+    why: "the pages of a scan skip keys by different log times",
+    file: `${FEATURES}/keys/read-handlers.ts`,
+    find: "logTimeMs: isPinned ? logTimeMs : undefined",
+    replace: "logTimeMs: undefined",
+  },
+  {
+    name: "stale-read-goes-back-in-time",
+    why: "a client sees a key again at a node that has the same revision, but an earlier log time",
+    file: "packages/client/src/sending/minimum-revision.ts",
+    find: "const atStartMs = isStale ? this.#logTimeMs : 0;",
+    replace: "const atStartMs = 0;",
+  },
+  {
+    name: "touch-revives-a-key",
     why: "a key that has expired gets its time to live again",
-    file: `${FEATURES}/keys/write-handlers.ts`,
-    find: "await overdue.prepareRenewal(leaseId);",
-    replace: "",
+    file: `${RULES}/commands/key-changes.ts`,
+    find: "const previous = this.keys.get(key);\n    if (previous?.expiry?.ttlMs !== ttlMs",
+    replace: "const previous = this.#context.table.get(key);\n    if (previous?.expiry?.ttlMs !== ttlMs",
   },
   {
-    name: "expiry-ignores-a-renewal",
-    why: "a key ends early if it is renewed while the entry that ends it is under way",
-    file: "packages/kv-rules/src/leases/all-leases.ts",
-    find: "return (this.status(leaseId)?.deadlineMs ?? Infinity) <= logTimeMs;",
-    replace: "return this.status(leaseId) !== undefined;",
+    name: "write-hides-an-expiry",
+    why: "a watch does not hear that a key had expired before it was written again",
+    file: `${RULES}/commands/write-interpreter.ts`,
+    find: "if (changes.overwritten.length === 0) {",
+    replace: "if (true) {",
+  },
+  {
+    name: "deletion-ignores-a-renewal",
+    why: "a key ends early if it is written again while the entry that deletes it is under way",
+    file: `${RULES}/expiry/expire-keys.ts`,
+    find: "deadlineOf(stored) <= expiredByMs",
+    replace: "deadlineOf(stored) < Infinity",
   },
   {
     name: "one-clock-measures-the-outage",
@@ -52,5 +67,19 @@ export const EXPIRY_CANARIES: readonly (Canary & { readonly why: string })[] = [
     file: `${FEATURES}/time/clock-offsets.ts`,
     find: "return { gapMs: ofMajority(known), gapMsMax: ofMajority(hoped) };",
     replace: "return { gapMs: Math.max(...known), gapMsMax: ofMajority(hoped) };",
+  },
+  {
+    name: "restorer-trusts-its-clock",
+    why: "keys end early if the instance that restores has a wall clock that is ahead",
+    file: `${FEATURES}/time/time-keeper.ts`,
+    find: "if (instanceCount === 1) return readings;",
+    replace: "return readings;",
+  },
+  {
+    name: "restore-drops-touches",
+    why: "a restored key has the deadline from before its last touch",
+    file: "packages/data-directory/src/backups/changes/replay.ts",
+    find: "for (const { key, deadlineMs } of touches) this.#touched.set(key, deadlineMs);",
+    replace: "",
   },
 ];

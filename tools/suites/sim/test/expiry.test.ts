@@ -4,7 +4,7 @@ import { CIRCUMSTANCES } from "../src/simulations/expiry/expiry-load.ts";
 import { simulateExpiry } from "../src/simulations/expiry/simulate-expiry.ts";
 import { findRun } from "../../../../packages/simulation/test/find-run.ts";
 
-test("KOV1, KOV3: no call sees an overdue key, none goes early, and a seed repeats exactly", async () => {
+test("KDK1, KDK3: no call sees an overdue key, none goes early, and a seed repeats exactly", async () => {
   const wanted = [CIRCUMSTANCES.backlog, CIRCUMSTANCES.follower, CIRCUMSTANCES.election].map(metOverdue);
   const { seed, report } = await findRun(simulateExpiry, ({ counts }) =>
     wanted.every((name) => (counts[name] ?? 0) > 0),

@@ -271,7 +271,9 @@ export class Lifetimes implements ClusterObserver {
       assert(action.kind === "setMulti" || step !== undefined, `${key} is set by a command that does not name it`);
       const lifetime = this.#lifetimeAfter(step, entry);
       const own = lifetime?.isOwnedByKey === true ? lifetime.deadlines.at(-1) : undefined;
-      const isRight = expiry?.deadlineMs === own?.deadlineMs && expiry?.ttlMs === own?.ttlMs;
+      // Below the write level of deadlines, the history of changes has only the key's lease.
+      const isRight =
+        !this.#state.skipsExpired || (expiry?.deadlineMs === own?.deadlineMs && expiry?.ttlMs === own?.ttlMs);
       if (!isRight) assert(false, `${key} gets ${JSON.stringify(expiry)} instead of ${JSON.stringify(own)}`);
       return lifetime;
     });
@@ -349,8 +351,10 @@ export class Lifetimes implements ClusterObserver {
     const versions = changes
       .filter((change) => !changedKey(change).startsWith(SYSTEM_KEY_PREFIX))
       .map((change): Version => {
-        const entry = change.kind === "put" ? change.entry : undefined;
-        return { key: changedKey(change), entry, revision, lifetime: entry && lifetimeOf(entry) };
+        if (change.kind === "delete") return { key: change.key, entry: undefined, revision, lifetime: undefined };
+        const lifetime = lifetimeOf(change.entry);
+        const expiry = lifetime?.isOwnedByKey === true ? lifetime.deadlines.at(-1) : undefined;
+        return { key: change.entry.key, entry: { ...change.entry, ...(expiry && { expiry }) }, revision, lifetime };
       });
     for (const version of versions) {
       const { key, lifetime } = version;

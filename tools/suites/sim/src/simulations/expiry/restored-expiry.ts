@@ -94,7 +94,7 @@ class TokenRun {
     await run.pass(random.below(8_000));
     const untouchedEndsMs = await this.#touchSome();
     if (isCrash) await run.pass(STORED_MS + run.latencyMs + run.backupLatencyMs);
-    await run.use("liveness", ({ client }) => this.#look(client));
+    await this.#use(({ client }) => this.#look(client));
     await service.loseDisks(isCrash ? random.pick(CRASHES) : "close");
     const lostMs = run.nowMs;
     await run.pass(offMs);
@@ -121,6 +121,14 @@ class TokenRun {
     machineClock.jumpWall(-wrongMs);
   }
 
+  #use<Value>(work: (running: Running) => Promise<Value>, instance = this.#anyInstance): Promise<Value> {
+    return this.#run.use("liveness", work, instance);
+  }
+
+  get #anyInstance(): Instance {
+    return this.#run.random.pick(this.#run.service.instances);
+  }
+
   get #isRaised(): boolean {
     const machine = this.#run.world.leader?.machine;
     return machine !== undefined && writeLevelIn(machine) >= WRITE_LEVELS.deadlines;
@@ -140,7 +148,7 @@ class TokenRun {
       const [key, ttlMs] = [PREFIX + (this.#tokens.length + place), 1_000 + run.random.below(2 * spanMs)];
       return { key, ttlMs, endMsMin: 0, endMsMax: Infinity, missedMs: Infinity };
     });
-    await run.use("liveness", ({ client }) =>
+    await this.#use(({ client }) =>
       Promise.all(tokens.map((token) => this.#start(token, () => client.put(token.key, "", { ttlMs: token.ttlMs })))),
     );
     this.#tokens.push(...tokens);
@@ -151,7 +159,7 @@ class TokenRun {
     const run = this.#run;
     const tokens = this.#tokens.filter(() => run.random.below(2) === 0);
     const endsMs = new Map(tokens.map((token) => [token, token.endMsMax]));
-    await run.use("liveness", ({ client }) =>
+    await this.#use(({ client }) =>
       Promise.all(tokens.map((token) => this.#start(token, () => client.touch(token.key)))),
     );
     return endsMs;
@@ -212,14 +220,15 @@ class TokenRun {
     const run = this.#run;
     const range = { kind: "prefix", prefix: PREFIX } as const;
     const heard = new Set<string>();
-    const { listed, watch } = await run.use("liveness", async ({ client: { store } }) => {
+    const instance = this.#anyInstance;
+    const { listed, watch } = await this.#use(async ({ client: { store } }) => {
       const { entries, revision } = await store.scan({ range });
       const opened = await store.watch({ filter: range, fromRevision: revision + 1 });
       void ignoreAspenErrors(async () => {
         for await (const { changes } of opened) for (const change of changes) this.#hear(change, heard);
       });
       return { listed: new Set(entries.map(({ key }) => key)), watch: opened };
-    });
+    }, instance);
     await run.pass(durationMs);
     const isDue = ({ key, endMsMax }: Token): boolean => listed.has(key) && endMsMax + LATE_MS_MAX < run.nowMs;
     const due = this.#tokens.filter(isDue);
@@ -227,7 +236,7 @@ class TokenRun {
       const unheard = due.find(({ key }) => !heard.has(key));
       return unheard && `no watch hears the end of ${unheard.key}`;
     });
-    await run.use("liveness", () => watch.close());
+    await this.#use(() => watch.close(), instance);
   }
 
   #hear(change: KeyChange, heard: Set<string>): void {

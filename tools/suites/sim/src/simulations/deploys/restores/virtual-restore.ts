@@ -4,6 +4,7 @@ import { MemoryDocumentFiles, MemoryStorage, type BackupParts } from "@aspenjs/c
 import { SharedDocument, type SortedRow } from "@aspenjs/docs-crdt";
 import { MemoryStore, mergeReplica } from "@aspenjs/docs-crdt/internal";
 import { compareKeys, decodeValueBlob, type KeyValueEntry } from "@aspenjs/kv";
+import { WRITE_LEVEL_KEY, WRITE_LEVELS } from "@aspenjs/kv/internal";
 import { createMemoryLogStore, MemoryDisk } from "@aspenjs/log-store/memory";
 import { readBackup, type BackupHead, type BackupLease, type ClusterSecret } from "@aspenjs/protocol";
 import { assert, sleep } from "@aspenjs/runtime/internal";
@@ -156,10 +157,29 @@ export async function unpack(
     machine.storage = storage;
     machine.membership = membership;
     machine.logDisk.copyFrom(log);
-    copy.stateDisk.found(restored, { lastApplied, membership, revision, logTimeMs, leases });
+    const granted = leases.filter(({ isOwnedByKey }) => !isOwnedByKey);
+    const state = { lastApplied, membership, revision, logTimeMs, leases: granted };
+    copy.stateDisk.found(withDeadlines(restored, leases, logTimeMs), state);
   };
   const missing = restored.filter((entry) => lacksContent(storage, entry)).map(({ key }) => key);
   return { entries: restored, logTimeMs, leases, missing, isWhole: replay.outcome.problem === undefined, install };
+}
+
+/** Returns the entries of a state at the write level of deadlines. The lease of a single key starts again as its expiry. */
+function withDeadlines(entries: readonly KeyValueEntry[], leases: readonly BackupLease[], logTimeMs: number) {
+  const ttlsMs = new Map(
+    leases.flatMap(({ leaseId, ttlMs, isOwnedByKey }) => (isOwnedByKey ? [[leaseId, ttlMs]] : [])),
+  );
+  const converted = entries.map((entry): KeyValueEntry => {
+    const { leaseId = 0, ...rest } = entry;
+    const ttlMs = ttlsMs.get(leaseId);
+    return ttlMs === undefined ? entry : { ...rest, expiry: { ttlMs, deadlineMs: logTimeMs + ttlMs } };
+  });
+  const value = Uint8Array.of(WRITE_LEVELS.deadlines);
+  return converted
+    .filter(({ key, expiry }) => key !== WRITE_LEVEL_KEY && (expiry?.deadlineMs ?? Infinity) > logTimeMs)
+    .concat({ key: WRITE_LEVEL_KEY, value, createRevision: 1, modRevision: 1, version: 1 })
+    .sort((left, right) => compareKeys(left.key, right.key));
 }
 
 /** Whether the entry has a large value, and the storage lacks its content. */
