@@ -27,8 +27,8 @@ vi.mock("node:fs/promises", async (importOriginal) => {
   return { ...original, ...observed };
 });
 
-const OLD = { "identity.json": 5, "old/a": "a", "old/b": "b", "state/data": "onlyonce", "state/data-wal": "tail" };
-const NEW = { "identity.json": 5, "state/data": "only", "state/more/data": "once" };
+const OLD = { "identity.json": 6, "old/a": "a", "old/b": "b", "state/data": "onlyonce", "state/data-wal": "tail" };
+const NEW = { "identity.json": 6, "state/data": "only", "state/more/data": "once" };
 
 let root: string;
 let directory: string;

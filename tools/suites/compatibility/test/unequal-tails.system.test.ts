@@ -54,7 +54,7 @@ test.for([
     const replicas = await Promise.all(first.map(start));
     const { store } = replicas[0]?.node ?? expect.fail("a node runs");
     await store.write({ kind: "set", key: "new", value: Uint8Array.of(1), ttlMs: 3_600_000 }, CALL);
-    expect(replicas[0]?.machine.get("\0write-level")?.value[0]).toBe(7);
+    expect(replicas[0]?.machine.get("\0write-level")?.value[0]).toBe(6);
     replicas.push(await start(last));
 
     const { entries } = await store.scan({ range: { kind: "prefix", prefix: "" } }, CALL);
