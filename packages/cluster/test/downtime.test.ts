@@ -33,8 +33,8 @@ const store = (nodeId = 1) => cluster.node(nodeId).store;
 const put = (key, ttlMs) => store().write({ kind: "set", key, value, ttlMs });
 
 async function hoursLeft(key, nodeId = 1) {
-  const { entry } = await store(nodeId).get({ key });
-  return entry && (await store(nodeId).getLease({ leaseId: entry.leaseId })).lease.remainingMs / HOUR_MS;
+  const { entry, logTimeMs, lagMs } = await store(nodeId).get({ key });
+  return entry && (entry.expiry.deadlineMs - logTimeMs - lagMs) / HOUR_MS;
 }
 
 test.each([[[1]], [[1, 2, 3]]])(
