@@ -42,7 +42,7 @@ async function start() {
 test("KWD1: every response of version 1 has a lease in place of an expiry, and no log time", async () => {
   const { old, leaseId, responseVersions } = await start();
   const { store } = old;
-  const range = { kind: "prefix", prefix: "" } as const;
+  const range = { kind: "prefix", prefix: "a" } as const;
   const conflict = { kind: "compareAndSwap", key: "a", value, expected: { kind: "absent" } } as const;
   const batch = await Promise.all([store.write(conflict), store.write(conflict)]);
   const entries = [
