@@ -1,9 +1,7 @@
 /** Keys with a time to live, between a node and a client of which one runs the last release. */
-import { createRequire } from "node:module";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { installRelease, LAST_RELEASE } from "../src/earlier-release.ts";
+import { LAST_RELEASE } from "../src/earlier-release.ts";
 import { connectBoth } from "./mixed-clients.ts";
 
 const TEST_MS_MAX = 900_000;
@@ -38,7 +36,7 @@ test(
     );
     expect([await old.get("a"), await old.getMany(["a", "short"])]).toEqual(["1", ["1", undefined]]);
     expect((await old.scan("")).map(({ key }) => key)).toEqual(["a", "end"]);
-    expect((await old.query("SELECT count(*) FROM kv")).rows).toEqual([[2]]);
+    expect((await old.sql.query({ sql: "SELECT count(*) FROM kv" })).rows).toEqual([[2]]);
 
     await expect(old.ttl("a")).rejects.toMatchObject(UPGRADE);
     await expect(old.touch("a")).rejects.toMatchObject(UPGRADE);
@@ -58,13 +56,10 @@ test(
     expect(await minutes.addWithTtl()).toEqual({ value: 1, ttlMs: 60_000 });
     await expect(old.counter("hours", { ttlMs: HOUR_MS }).addWithTtl()).rejects.toMatchObject(UPGRADE);
 
-    const { embedded } = await installRelease(LAST_RELEASE);
-    const { AspenStore } = createRequire(import.meta.url)(
-      join(embedded, "../../../adapters/src/express-session/index.ts"),
-    );
-    const sessions = new AspenStore(old);
-    await sessions.set("id", { cookie: { originalMaxAge: HOUR_MS, expires: new Date(Date.now() + HOUR_MS) } });
-    await expect(sessions.touch("id", await sessions.get("id"))).rejects.toMatchObject(UPGRADE);
+    // A session store renews the lease of the entry that it has read.
+    await old.put("session", "{}", { ttlMs: HOUR_MS });
+    const { entry } = await old.store.get({ key: "session" });
+    await expect(old.store.keepLeaseAlive(entry?.leaseId ?? 1)).rejects.toMatchObject(UPGRADE);
   },
   TEST_MS_MAX,
 );
