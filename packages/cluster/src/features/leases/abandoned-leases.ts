@@ -30,7 +30,7 @@ export async function endAbandonedLeases(
     return lease !== undefined && (!opening.isReachable || graceEndMs(lease, start, NO_RETURNS) <= start.readyMs);
   };
   while (!term.isOver) {
-    const due = machine.leasesDueBy(start.readyMs - limits.leaseGraceMs, apiLimits.leasesMax);
+    const due = machine.leasesDueBy(Math.max(0, start.readyMs - limits.leaseGraceMs), apiLimits.leasesMax);
     const leaseIds = due.filter(isOver).slice(0, limits.expiryBatchMax);
     if (leaseIds.length === 0) return;
     const result = await state.propose({ kind: "expireLeases", leaseIds });

@@ -325,7 +325,8 @@ export class LeaseKeeper {
 
   /** Returns a batch of leases that are due by this log time, each with the time from which it may be ended. */
   #endsOfDue(logTimeMs: number, start: TermStart): Map<LeaseId, number> {
-    const leaseIds = this.#deps.state.machine.leasesDueBy(logTimeMs - limits.leaseGraceMs, limits.expiryBatchMax);
+    const byMs = Math.max(0, logTimeMs - limits.leaseGraceMs);
+    const leaseIds = this.#deps.state.machine.leasesDueBy(byMs, limits.expiryBatchMax);
     return new Map(leaseIds.map((leaseId) => [leaseId, this.#endMs(leaseId, start)]));
   }
 
