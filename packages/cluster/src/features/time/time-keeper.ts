@@ -63,7 +63,8 @@ const MAJORITY_WAIT_MS = 10_000;
 /** A smaller jump of the wall clock is no suspend. The bound exceeds `AGREEMENT_MS`, so an unchanged clock disagrees. */
 const JUMP_MS_MIN = 2 * AGREEMENT_MS;
 const LARGE_GAP_MS = 60_000;
-const WRONG_CLOCK = "the instances disagree on the time since the backup, so keys may expire late; check the clocks";
+const WRONG_CLOCK =
+  "the instances disagree on the time since the backup; check their clocks. With only two, keys may expire late";
 /**
  * The leader reports its own wall clock as the date if that is this close to the majority's, because it is more exact
  * than the recorded offsets.
@@ -270,8 +271,9 @@ export class TimeKeeper {
       // While the node is alone, formation says more exactly who is missing.
       this.waitingFor = voters.length < 2 ? undefined : reason;
       if (reason === undefined) {
-        const fields = { gapsMs: voters.map((nodeId, position) => `${nodeId}: ${gapsMs[position]}`).join(", ") };
-        if (Math.max(...gapsMs) - Math.min(...gapsMs) >= LARGE_GAP_MS) logger.log("warn", WRONG_CLOCK, fields);
+        const offsetsMs = [...readings.values()].map(({ lowMs }) => lowMs);
+        const differenceMs = Math.max(...offsetsMs) - Math.min(...offsetsMs);
+        if (differenceMs >= LARGE_GAP_MS) logger.log("warn", WRONG_CLOCK, { clocks: voters.length, differenceMs });
         this.#instances = { voters, nodes: all.filter(({ nodeId }) => readings.has(nodeId)) };
         return readings;
       }
