@@ -29,6 +29,7 @@ export const checkIterable = matching(
   (value) => typeof value === "object" && value !== null && Symbol.iterator in value && !ArrayBuffer.isView(value),
 );
 const checkId = anInteger({ min: 1 });
+export const checkDeadline = anInteger({ min: 1 });
 
 export const checkScanQuery = anExactObject({
   range: tagged("kind", {
@@ -56,7 +57,7 @@ export const checkKeyValueEntry = anObject({
   modRevision: checkInteger,
   version: checkInteger,
   leaseId: optional(checkId),
-  expiry: optional(anObject({ ttlMs: checkId, deadlineMs: checkId })),
+  expiry: optional(anObject({ ttlMs: anInteger({ min: limits.leaseTtlMsMin, max: limits.leaseTtlMsMax }), deadlineMs: checkDeadline })),
 });
 
 export const checkSessionReference = anObject({

@@ -3,7 +3,7 @@ import { copyData, copyLogId, copyStoredMembership } from "@aspenjs/codec/intern
 import type { SnapshotMeta, SnapshotReader, SnapshotSink, SnapshotSource, StateMachine } from "@aspenjs/ports";
 import { anInteger } from "@aspenjs/runtime/internal";
 import { stateMachineLimits } from "../limits.ts";
-import { checkBytes, checkInteger, checkSnapshotMeta, checkText } from "./arguments.ts";
+import { checkBytes, checkSnapshotMeta, checkText } from "./arguments.ts";
 
 const checkLength = anInteger({ max: stateMachineLimits.snapshotReadBytesMax });
 
@@ -47,20 +47,12 @@ export function checkedSource(source: SnapshotSource): SnapshotSource {
 }
 
 export function checkedReader(reader: SnapshotReader): SnapshotReader {
-  const leasesAfter = reader.leasesAfter?.bind(reader);
   return {
     contents: copyData(reader.contents),
     async entriesAfter(key) {
       checkText(key, "key");
       return reader.entriesAfter(key);
     },
-    ...(leasesAfter && {
-      async leasesAfter(leaseId, limit) {
-        checkInteger(leaseId, "leaseId");
-        checkInteger(limit, "limit");
-        return copyData(await leasesAfter(leaseId, limit));
-      },
-    }),
     close: () => reader.close(),
   };
 }

@@ -1,6 +1,6 @@
 /** The public `SessionTable` and `ChangeHistory` (MU1, MU2). The backends of this package use the classes that they extend. */
 import { copyData } from "@aspenjs/codec/internal";
-import type { ChangePage, CommandResult, KeyChange, Revision } from "@aspenjs/kv";
+import type { ChangePage, CommandResult, KeyChange, KeyDeadline, Revision } from "@aspenjs/kv";
 import type { SessionReference } from "@aspenjs/protocol";
 import { anArray, anObject, optional, tagged } from "@aspenjs/runtime/internal";
 import { ChangeHistory as UncheckedHistory } from "../history/change-history.ts";
@@ -11,6 +11,7 @@ import type { SavedSession } from "../sessions/session-row.ts";
 import { SessionTable as UncheckedSessions } from "../sessions/session-table.ts";
 import {
   checkAmount,
+  checkDeadline,
   checkHistoryLimits,
   checkInteger,
   checkIterable,
@@ -30,6 +31,7 @@ const checkChanges = anArray(
     delete: anObject({ key: checkText, previous }),
   }),
 );
+const checkTouches = optional(anArray(anObject({ key: checkText, deadlineMs: checkDeadline })));
 const checkResult = anObject({ kind: checkText });
 
 /** Remembers the results of each client's latest writes, so that a retried write takes effect once. */
@@ -112,14 +114,15 @@ export class ChangeHistory extends UncheckedHistory {
     super.expire(logTimeMs);
   }
 
-  override record(revision: Revision, logTimeMs: number, changes: readonly KeyChange[]): void {
+  override record(revision: Revision, logTimeMs: number, changes: readonly KeyChange[], touches?: readonly KeyDeadline[]): void {
     checkInteger(revision, "revision");
     checkInteger(logTimeMs, "logTimeMs");
     checkChanges(changes, "changes");
+    checkTouches(touches, "touches");
     if (revision !== this.lastRevision + 1) {
       throw misfit(`the next revision is ${this.lastRevision + 1}, not ${revision}`);
     }
-    super.record(revision, logTimeMs, changes);
+    super.record(revision, logTimeMs, changes, touches);
   }
 
   override changesFrom(revision: Revision, bytesMax: number): ChangePage {

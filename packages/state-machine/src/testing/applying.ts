@@ -4,7 +4,7 @@ import type {
   KeyRange,
   KeyValueStateMachine,
   LeaseId,
-  RevisionChanges,
+  RecordedRevision,
   ScanQuery,
   StoredLease,
   WriteCommand,
@@ -81,8 +81,8 @@ export function leasesOf(
 }
 
 /** The whole history of a machine, read in small pages. */
-export function historyOf(machine: KeyValueStateMachine): readonly RevisionChanges[] {
-  const history: RevisionChanges[] = [];
+export function historyOf(machine: KeyValueStateMachine): readonly RecordedRevision[] {
+  const history: RecordedRevision[] = [];
   for (;;) {
     const from = machine.firstRevision + history.length;
     const page = machine.changesFrom(from, 1_000);

@@ -43,7 +43,7 @@ export function boundSet(key: string, leaseId: LeaseId): SetCommand {
   return { kind: "set", key, value: bytesOf("bound"), leaseId };
 }
 
-/** Returns a `set` with a time to live, which gives the key a lease of its own. */
+/** Returns a `set` with a time to live. Below write level 7, it gives the key a lease of its own. */
 export function timedSet(key: string, ttlMs = TTL_MS): SetCommand {
   return { kind: "set", key, value: bytesOf("timed"), ttlMs };
 }

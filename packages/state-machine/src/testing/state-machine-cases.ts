@@ -2,6 +2,7 @@ import type { AcceptanceCase } from "@aspenjs/ports/testing";
 import { durabilityCases } from "./durability-cases.ts";
 import { historyCases } from "./history/history-cases.ts";
 import { historyDurabilityCases } from "./history/history-durability-cases.ts";
+import { deadlineCases } from "./leases/deadline-cases.ts";
 import { leaseCases } from "./leases/lease-cases.ts";
 import { leaseDurabilityCases } from "./leases/lease-durability-cases.ts";
 import { leaseTimeCases } from "./leases/lease-time-cases.ts";
@@ -25,6 +26,7 @@ export const stateMachineCases: readonly AcceptanceCase<StateMachineSubject>[] =
   ...ownedLeaseCases,
   ...leaseTimeCases,
   ...leaseDurabilityCases,
+  ...deadlineCases,
   ...readCases,
   ...sessionCases,
   ...snapshotCases,

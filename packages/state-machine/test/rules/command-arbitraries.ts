@@ -74,6 +74,7 @@ export const compare: fc.Arbitrary<Compare> = fc.oneof(
 export const operation: fc.Arbitrary<TransactionOperation> = fc.oneof(
   { weight: 2, arbitrary: fc.record({ kind: fc.constant("get" as const), key, onlyTtl: fc.boolean() }) },
   { weight: 6, arbitrary: set },
+  { weight: 3, arbitrary: fc.record({ kind: fc.constant("touch" as const), key, ttlMs }) },
   { weight: 2, arbitrary: deletion },
   { weight: 1, arbitrary: rangeDeletion },
   {
@@ -153,6 +154,11 @@ export const write: fc.Arbitrary<WriteCommand> = fc.oneof(
 
 export const leaseAction: fc.Arbitrary<LogAction> = fc.oneof(
   { weight: 2, arbitrary: fc.constant({ kind: "raiseWriteLevel" as const, level: 2 }) },
+  { weight: 1, arbitrary: fc.constant({ kind: "raiseWriteLevel" as const, level: 7 }) },
+  {
+    weight: 2,
+    arbitrary: fc.record({ kind: fc.constant("expireKeys" as const), keys: fc.shuffledSubarray(KEYS, { minLength: 1 }) }),
+  },
   { weight: 2, arbitrary: fc.record({ kind: fc.constant("renewLeases" as const), leaseIds }) },
   { weight: 3, arbitrary: fc.record({ kind: fc.constant("expireLeases" as const), leaseIds }) },
   { weight: 1, arbitrary: fc.constant({ kind: "extendLeases" as const }) },
@@ -164,6 +170,7 @@ export const scanQuery: fc.Arbitrary<ScanQuery> = fc.record({
   reverse: fc.boolean(),
   keysOnly: fc.boolean(),
   after: fc.option(key, { nil: undefined }),
+  logTimeMs: fc.option(fc.nat({ max: 20_000 }), { nil: undefined, freq: 2 }),
 });
 
 export const batchSizes = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 5 });

@@ -1,5 +1,6 @@
 /** Properties of random logs, for a few seeds in the ordinary tests and for many in the searches. */
 import type { CommandResult, KeyValueStateMachine } from "@aspenjs/kv";
+import { WRITE_LEVELS } from "@aspenjs/kv/internal";
 import * as fc from "fast-check";
 import { expect } from "vitest";
 import { createMemoryStateMachine, MemoryStateDisk } from "../../src/memory/index.ts";
@@ -48,7 +49,8 @@ export async function backendsAgree(seed: number, numRuns: number): Promise<void
  */
 export async function plainSetsAreOrdinary(seed: number, numRuns: number): Promise<void> {
   const actions = fc.array(fc.tuple(fc.oneof(plainSet, write, leaseAction), waitMs), { maxLength: 60, size: "max" });
-  const property = fc.property(actions, async (chosen) => {
+  const property = fc.property(actions, async (later) => {
+    const chosen = [[{ kind: "raiseWriteLevel", level: WRITE_LEVELS.deadlines }, 0] as const, ...later];
     const [short, general] = [false, true].map((returnPrevious) => {
       const log = new LogScript();
       for (const [action, ms] of chosen) {

@@ -17,10 +17,14 @@ const OUTCOMES = [
   "nested: failed",
   "nested: nested: succeeded",
   "leases ended",
+  "moved a key with a deadline",
+  "restarted",
+  "not restarted",
 ];
 
 function outcomesOfStep(result: OperationResult, depth = ""): readonly string[] {
   if (result.kind === "add") return [result.isAdded ? "added" : "out of bounds"];
+  if (result.kind === "touch") return [result.isRestarted ? "restarted" : "not restarted"];
   if (result.kind === "transaction") {
     const own = `${depth}nested: ${result.succeeded ? "succeeded" : "failed"}`;
     return [own, ...result.results.flatMap((step) => outcomesOfStep(step, `${depth}nested: `))];
@@ -32,6 +36,7 @@ function outcomesOfStep(result: OperationResult, depth = ""): readonly string[] 
     isTruncated ? "moved some" : "moved all",
     ...(nextDueMs === undefined ? [] : ["passed over a key"]),
     ...(entries.some(({ leaseId }) => leaseId !== undefined) ? ["moved a key with a lease"] : []),
+    ...(entries.some(({ expiry }) => expiry !== undefined) ? ["moved a key with a deadline"] : []),
   ];
 }
 

@@ -3,16 +3,16 @@
  * and the machines flush, restart, lose power and install snapshots.
  */
 import assert from "node:assert/strict";
-import type { CommandResult, KeyValueStateMachine, LogAction, ScanQuery } from "@aspenjs/kv";
+import type { CommandResult, KeyValueStateMachine, ScanQuery } from "@aspenjs/kv";
 import { WRITE_LEVELS } from "@aspenjs/kv/internal";
 import * as fc from "fast-check";
 import { expect } from "vitest";
 import { createMemoryStateMachine, MemoryStateDisk } from "../../src/memory/index.ts";
-import { applied, historyOf, installFrom, leasesOf, prefix, takenSnapshot } from "../../src/testing/applying.ts";
-import { LogScript, type StateMachineReplica } from "../../src/testing/index.ts";
+import { historyOf, installFrom, prefix, takenSnapshot } from "../../src/testing/applying.ts";
+import type { StateMachineReplica } from "../../src/testing/index.ts";
 import { SqliteSubject } from "../sqlite/sqlite-subject.ts";
-import { leaseAction, waitMs, write } from "./command-arbitraries.ts";
-import { ReferenceModel } from "./reference-model.ts";
+import { KEYS, leaseAction, waitMs, write } from "./command-arbitraries.ts";
+import { assertModelled, ModelLog } from "./model-log.ts";
 import { LEASE_ID, LINES, transactionOfSteps } from "./step-arbitraries.ts";
 
 type Replica = Pick<StateMachineReplica, "machine" | "restart" | "restartAfterPowerCut">;
@@ -26,7 +26,7 @@ const QUERIES: readonly ScanQuery[] = [
 
 const round = fc.record({
   waitMs,
-  /** Proposes the end of all leases, as a leader does for those that are due. */
+  /** Proposes the end of all leases and keys, as a leader does for those that are due. */
   isExpiring: fc.constantFrom(false, false, true),
   action: fc.oneof(
     { weight: 12, arbitrary: transactionOfSteps },
@@ -41,42 +41,20 @@ const round = fc.record({
   ),
 });
 
-/** A log, and what the model has made of it. */
-class ModelLog {
-  readonly log = new LogScript();
-  readonly model = new ReferenceModel();
-  readonly actions: LogAction[] = [];
-  readonly results: CommandResult[] = [];
-
-  add(action: LogAction): void {
-    const { log } = this;
-    this.results.push(this.model.apply(action, { index: log.nextIndex, logTimeMs: log.logTimeMs }));
-    this.actions.push(action);
-    log.command(action);
-  }
-}
-
 /** Applies the entries that the machine lacks, and compares their results and the state with the model. */
 async function catchUp(machine: KeyValueStateMachine, name: string, run: ModelLog): Promise<void> {
-  const { log, model } = run;
-  const { index } = machine.appliedState.lastApplied;
-  const results = index === log.entries.length ? [] : await applied(machine, log.after(index));
-  for (const [offset, result] of results.entries()) {
-    const command = `${name}, entry ${index + offset + 1}: ${JSON.stringify(run.actions[index + offset])}`;
-    expect(result, command).toEqual(run.results[index + offset]);
-  }
-  for (const query of QUERIES) expect(machine.scan(query), name).toEqual(model.scan(query));
-  const leases = model.leases();
-  expect(leasesOf(machine), name).toEqual(leases);
-  const due = leases.filter(({ deadlineMs }) => deadlineMs <= model.logTimeMs).map(({ leaseId }) => leaseId);
-  expect(machine.leasesDueBy(model.logTimeMs, leases.length), name).toEqual(due);
+  await run.applyTo(machine, name);
+  const atOtherTimes = [0, run.model.logTimeMs + 1_000].flatMap((logTimeMs) =>
+    [0, 1_000].map((limit) => prefix("", { limit, logTimeMs })),
+  );
+  run.compare(machine, name, [...QUERIES, ...atOtherTimes], KEYS);
 }
 
 /** @returns all results */
 export async function stepsMatchModel(seed: number, numRuns: number): Promise<readonly CommandResult[]> {
   const subject = new SqliteSubject({ maintenance: "inline" });
   const all: CommandResult[] = [];
-  const level = fc.constantFrom(WRITE_LEVELS.expiryIndex, WRITE_LEVELS.expiryIndex, WRITE_LEVELS.coordination);
+  const level = fc.constantFrom(WRITE_LEVELS.deadlines, WRITE_LEVELS.expiryIndex, WRITE_LEVELS.coordination);
   const rounds = fc.array(round, { minLength: 50, maxLength: 60 });
   const property = fc.property(level, rounds, async (firstLevel, chosen) => {
     const run = new ModelLog();
@@ -88,15 +66,17 @@ export async function stepsMatchModel(seed: number, numRuns: number): Promise<re
     run.add({ kind: "raiseWriteLevel", level: firstLevel });
     for (const { waitMs: ms, isExpiring, action, event } of chosen) {
       log.logTimeMs += ms;
-      const leaseIds = model.leases().map(({ leaseId }) => leaseId);
+      const leaseIds = [...model.leases(), ...model.unlistedLeases()].map(({ leaseId }) => leaseId).sort((a, b) => a - b);
       if (!leaseIds.includes(LEASE_ID)) run.add({ kind: "leaseGrant", leaseId: LEASE_ID, ttlMs: 5_000 });
       if (isExpiring && leaseIds.length > 0) run.add({ kind: "expireLeases", leaseIds });
+      const keys = model.deadlines().map(({ key }) => key);
+      if (isExpiring && keys.length > 0) run.add({ kind: "expireKeys", keys });
       run.add(action);
       if (event !== "none") for (const backend of backends) await backend.undergo(event, run);
     }
     for (const { machine, name } of backends) {
       await catchUp(machine, name, run);
-      expect(historyOf(machine), name).toEqual(model.history);
+      assertModelled(historyOf(machine), model.history, 0, `${name}, the history`);
     }
     expect(await backends[0].machine.checksum()).toBe(await backends[1].machine.checksum());
     all.push(...run.results);

@@ -1,14 +1,12 @@
 /** Random commands against the reference model, for a few seeds in the ordinary tests and for many in the search. */
-import type { CommandResult, LogAction } from "@aspenjs/kv";
+import type { CommandResult } from "@aspenjs/kv";
 import * as fc from "fast-check";
 import { expect } from "vitest";
 import { createMemoryStateMachine } from "../../src/memory/index.ts";
-import { historyOf, leasesOf } from "../../src/testing/applying.ts";
-import { LogScript } from "../../src/testing/index.ts";
+import { historyOf } from "../../src/testing/applying.ts";
 import { SqliteSubject } from "../sqlite/sqlite-subject.ts";
-import { applyInBatches } from "./batches.ts";
 import { batchSizes, KEYS, leaseAction, scanQuery, transaction, waitMs, write } from "./command-arbitraries.ts";
-import { ReferenceModel } from "./reference-model.ts";
+import { assertModelled, ModelLog } from "./model-log.ts";
 
 const ROUNDS = { minLength: 40, maxLength: 50 };
 const WHOLE = {
@@ -26,32 +24,6 @@ const round = fc.record({
   transaction,
 });
 
-interface ModelRun {
-  readonly log: LogScript;
-  readonly actions: readonly LogAction[];
-  /** The results that the model returned. */
-  readonly results: readonly CommandResult[];
-  readonly model: ReferenceModel;
-}
-
-function runModel(
-  rounds: readonly { waitMs: number; before: readonly LogAction[]; transaction: LogAction }[],
-): ModelRun {
-  const log = new LogScript();
-  const model = new ReferenceModel();
-  const actions: LogAction[] = [];
-  const results: CommandResult[] = [];
-  for (const { waitMs: ms, before, transaction: last } of rounds) {
-    log.logTimeMs += ms;
-    for (const action of [...before, last]) {
-      results.push(model.apply(action, { index: log.nextIndex, logTimeMs: log.logTimeMs }));
-      log.command(action);
-      actions.push(action);
-    }
-  }
-  return { log, actions, results, model };
-}
-
 /** Both backends return the results of the model and have its state. @returns all results */
 export async function backendsMatchModel(seed: number, numRuns: number): Promise<readonly CommandResult[]> {
   const subject = new SqliteSubject({ maintenance: "inline" });
@@ -63,22 +35,25 @@ export async function backendsMatchModel(seed: number, numRuns: number): Promise
     batchSizes,
     queries,
     async (rounds, sqliteBatches, memoryBatches, scans) => {
-      const { log, actions, results, model } = runModel(rounds);
+      const run = new ModelLog();
+      for (const { waitMs: ms, before, transaction: last } of rounds) {
+        run.log.logTimeMs += ms;
+        for (const action of [...before, last]) run.add(action);
+      }
       const { machine: sqlite } = await subject.openReplica();
       const memory = createMemoryStateMachine();
-      const memoryResults = await applyInBatches(memory, log.entries, memoryBatches);
-      for (const [position, action] of actions.entries()) {
-        expect(memoryResults[position], JSON.stringify(action)).toEqual(results[position]);
-      }
-      expect(await applyInBatches(sqlite, log.entries, sqliteBatches)).toStrictEqual(memoryResults);
-      for (const machine of [memory, sqlite]) {
-        for (const query of [WHOLE, ...scans]) expect(machine.scan(query)).toEqual(model.scan(query));
-        expect(leasesOf(machine)).toEqual(model.leases());
-        expect(historyOf(machine)).toEqual(model.history);
-        expect([machine.revision, machine.logTimeMs]).toEqual([model.revision, model.logTimeMs]);
+      for (const [name, machine, sizes] of [
+        ["memory", memory, memoryBatches],
+        ["SQLite", sqlite, sqliteBatches],
+      ] as const) {
+        for (let batch = 0; machine.appliedState.lastApplied.index < run.actions.length; batch += 1) {
+          await run.applyTo(machine, name, sizes[batch % sizes.length]);
+        }
+        run.compare(machine, name, [WHOLE, ...scans], KEYS);
+        assertModelled(historyOf(machine), run.model.history, 0, `${name}, the history`);
       }
       expect(await memory.checksum()).toBe(await sqlite.checksum());
-      all.push(...results);
+      all.push(...run.results);
     },
   );
   await fc.assert(property, { seed, numRuns, plugins: [fc.afterEach(() => subject.dispose())] });

@@ -70,6 +70,8 @@ const set = fc
   )
   .map(([key, bytes, binding]) => ({ kind: "set" as const, key, value: bytes, ...binding }));
 
+const touch = fc.record({ kind: fc.constant("touch" as const), key: named, ttlMs: fc.constantFrom(100, 5_000) });
+
 const lineRange = lane.map((prefix) => ({ kind: "prefix" as const, prefix }));
 const scan = fc.record({
   kind: fc.constant("scan" as const),
@@ -93,7 +95,7 @@ function transactionOf(step: fc.Arbitrary<TransactionOperation>): fc.Arbitrary<T
   return fc.record({ kind: fc.constant("transaction" as const), compares, success: steps, failure: steps });
 }
 
-const flatStep = fc.oneof(operation, set, scan, append, append, append, append, move, move, add, drainingAdd);
+const flatStep = fc.oneof(operation, set, set, touch, scan, append, append, append, append, move, move, add, drainingAdd);
 
 function withNested(nested: fc.Arbitrary<TransactionCommand>): fc.Arbitrary<TransactionCommand> {
   return transactionOf(fc.oneof({ weight: 5, arbitrary: flatStep }, { weight: 1, arbitrary: nested }));

@@ -167,7 +167,6 @@ const SQLITE_CALLS = Object.fromEntries<Call<World>>([
       world.isClosed = true;
     },
   }),
-  method("reader", "leasesAfter", () => [0, 10]),
 ]);
 
 /** Only this subject starts threads and processes, which take long to start. */
@@ -414,8 +413,10 @@ const replica = subject({
           { kind: "put", entry: entry() },
           { kind: "delete", key: "d" },
         ],
+        [{ key: "e", deadlineMs: 2_000 }],
       ],
-      run: ({ state }, revision, timeMs, changes) => state.history.record(revision, timeMs, changes),
+      run: ({ state }, revision, timeMs, changes, touches) => state.history.record(revision, timeMs, changes, touches),
+      accepts: { "3": OMITTED },
       refused: () => [[9, 1, []]],
     },
     "ChangeHistory.changesFrom": {
