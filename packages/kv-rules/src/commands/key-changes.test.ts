@@ -16,37 +16,50 @@ const set = (key: string, previous: KeyValueEntry | undefined, text = ""): KeySt
 });
 const deletion = (key: string, previous: KeyValueEntry): KeyStep => ({ key, previous, entry: undefined });
 
+const changesOf = (steps: readonly KeyStep[]): readonly KeyChange[] => netChanges(steps).changes;
+
 describe("the changes of a command", () => {
   const old = entryOf("k", 3);
 
   test("are one change per key, from its entry before the command to that after it", () => {
     const between = entryOf("k", 9, "between");
-    expect(netChanges([set("k", old, "between"), set("k", between, "last")])).toStrictEqual([
+    expect(changesOf([set("k", old, "between"), set("k", between, "last")])).toStrictEqual([
       { kind: "put", entry: entryOf("k", 9, "last"), previous: old },
     ]);
-    expect(netChanges([set("k", old), deletion("k", between)])).toStrictEqual([
+    expect(changesOf([set("k", old), deletion("k", between)])).toStrictEqual([
       { kind: "delete", key: "k", previous: old },
     ]);
-    expect(netChanges([deletion("k", old), set("k", undefined, "again")])).toStrictEqual([
+    expect(changesOf([deletion("k", old), set("k", undefined, "again")])).toStrictEqual([
       { kind: "put", entry: entryOf("k", 9, "again"), previous: old },
     ]);
-    expect(netChanges([deletion("k", old), set("k", undefined), deletion("k", between)])).toStrictEqual([
+    expect(changesOf([deletion("k", old), set("k", undefined), deletion("k", between)])).toStrictEqual([
       { kind: "delete", key: "k", previous: old },
     ]);
   });
 
   test("leave out a key that the command creates and deletes", () => {
     const made = entryOf("k", 9);
-    expect(netChanges([set("k", undefined), deletion("k", made)])).toStrictEqual([]);
-    expect(netChanges([set("k", undefined), set("l", undefined), deletion("k", made)])).toStrictEqual([
+    expect(changesOf([set("k", undefined), deletion("k", made)])).toStrictEqual([]);
+    expect(changesOf([set("k", undefined), set("l", undefined), deletion("k", made)])).toStrictEqual([
       { kind: "put", entry: entryOf("l", 9) },
     ]);
-    expect(netChanges([])).toStrictEqual([]);
+    expect(changesOf([])).toStrictEqual([]);
+  });
+
+  test("have a key as touched only if nothing else has changed it", () => {
+    const entry = { ...old, expiry: { ttlMs: 100, deadlineMs: 500 } };
+    const touch = { key: "k", previous: old, entry, isTouch: true };
+    expect(netChanges([touch, touch])).toStrictEqual({ changes: [], touches: [{ key: "k", deadlineMs: 500 }] });
+    expect(netChanges([set("k", old), touch])).toStrictEqual({ changes: [{ kind: "put", entry, previous: old }], touches: [] });
+    expect(netChanges([touch, deletion("k", entry)])).toStrictEqual({
+      changes: [{ kind: "delete", key: "k", previous: old }],
+      touches: [],
+    });
   });
 
   test("are in the order of UTF-8", () => {
     const keys = ["b", "\u{10000}", "a", "\uFFFD", "aa"];
-    const changes = netChanges(keys.map((key) => set(key, undefined)));
+    const changes = changesOf(keys.map((key) => set(key, undefined)));
     expect(changes.map((change) => change.kind === "put" && change.entry.key)).toEqual([
       "a",
       "aa",

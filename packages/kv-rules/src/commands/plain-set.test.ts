@@ -28,22 +28,20 @@ const command = fc.oneof(
   fc.constantFrom({ kind: "delete", key: "a" }, { kind: "leaseGrant", leaseId: 1, ttlMs: 1_000 }),
 );
 
-/** The short path runs as on SQLite, where the expiry index keeps its newest block in memory during a batch. */
 function run(commands, level, isShort) {
   const [table, leases, recorded] = [new MemoryTable(), new LeaseTable({ leases: [], extendedAtMs: 0 }), []];
-  if (level > 0) raiseWriteLevel(level, table);
-  const history = { copiesChanges: isShort, record: (...given) => recorded.push(given) };
-  const apply = () =>
-    commands.map((each, position) =>
-      applyWrite(each, { table, leases, history, revision: recorded.length, index: position + 1, logTimeMs: position }),
-    );
-  const results = isShort ? leases.expiry.batch(table, apply) : apply();
+  if (level > 0) raiseWriteLevel(level, { table, leases });
+  const history = { copiesChanges: isShort, record: (revision, ms, changes) => recorded.push([revision, ms, changes]) };
+  const results = commands.map((each, position) => {
+    const place = { revision: recorded.length, index: position + 1, logTimeMs: 50 * position };
+    return applyWrite(each, { table, leases, history, ...place, hasDeadlines: level === 7 });
+  });
   return { results, recorded, entries: table.heldEntries(), leases: leases.saved() };
 }
 
-test("the short path of a set has the results, changes, entries and expiry index of the general rule", async () => {
+test("the short path of a set has the results, changes and entries of the general rule", async () => {
   await fc.assert(
-    fc.property(fc.array(command, { maxLength: 100, size: "max" }), fc.constantFrom(0, 2), (commands, level) => {
+    fc.property(fc.array(command, { maxLength: 100, size: "max" }), fc.constantFrom(0, 2, 7, 7), (commands, level) => {
       expect(run(commands, level, true)).toStrictEqual(run(commands, level, false));
     }),
   );

@@ -1,10 +1,13 @@
 import type { LogAction } from "@aspenjs/kv";
+import { WRITE_LEVELS } from "@aspenjs/kv/internal";
 import type { LogEntry } from "@aspenjs/ports";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { LogScript } from "../../src/testing/index.ts";
 import { bytesOf } from "../../src/testing/log-script.ts";
 
 const LENGTH = 6_000;
+/** From this entry on, keys expire by their deadlines. */
+const RAISED_AT = 1_000;
 const SEED = 1;
 
 /** Each of these is granted, bound to, renewed and ended again and again. */
@@ -22,7 +25,12 @@ export function crashLog(keyCount = 500): readonly LogEntry[] {
   while (log.entries.length < LENGTH) {
     const kind = random.below(20);
     log.logTimeMs += kind;
-    if (sessionId === 0 || random.below(500) === 0) {
+    const hasDeadlines = log.entries.length > RAISED_AT;
+    if (log.entries.length === RAISED_AT) {
+      log.command({ kind: "raiseWriteLevel", level: WRITE_LEVELS.deadlines });
+    } else if (hasDeadlines && kind === 7) {
+      log.command(randomDeadlineAction(random, keyCount));
+    } else if (sessionId === 0 || random.below(500) === 0) {
       sessionId = log.nextIndex;
       sequence = 0;
       log.command({ kind: "openSession" });
@@ -35,7 +43,7 @@ export function crashLog(keyCount = 500): readonly LogEntry[] {
       const reference = { sessionId, sequence, acknowledgedThrough: Math.max(0, sequence - 1 - random.below(30)) };
       const action = randomWrite(random, keyCount);
       log.command(action, reference);
-      if (kind === 17) log.command(action, reference);
+      if (kind === 17 && log.entries.length !== RAISED_AT) log.command(action, reference);
     } else if (kind === 18) log.membership([1, 2, ...(random.below(2) === 0 ? [] : [random.between(3, 9)])]);
     else log.blank();
   }
@@ -78,6 +86,16 @@ function randomWrite(random: SeededRandom, keyCount: number): LogAction {
     default:
       return { kind: "set", key, value, returnPrevious: random.below(2) === 0 };
   }
+}
+
+function randomDeadlineAction(random: SeededRandom, keyCount: number): LogAction {
+  const timed = Array.from({ length: 5 }, (_, item) => `timed/${10 * item + random.below(10)}`);
+  if (random.below(2) === 0) {
+    const success = timed.map((key) => ({ kind: "touch" as const, key, ttlMs: 1_000 }));
+    return { kind: "transaction", compares: [], success, failure: [] };
+  }
+  const others = Array.from({ length: 30 }, () => `key/${random.below((keyCount * 4) / 5)}`);
+  return { kind: "expireKeys", keys: [...timed, ...others] };
 }
 
 /** Names the keys' own leases too, whose numbers are log indexes. */

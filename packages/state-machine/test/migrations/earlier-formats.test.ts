@@ -1,6 +1,6 @@
 /** The migration of state files at open, and the formats of snapshots. */
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TAR } from "@aspenjs/helpers/windows";
 import BetterSqlite3 from "better-sqlite3";
@@ -13,6 +13,7 @@ import { applied, historyOf, installFrom, takenSnapshot } from "../../src/testin
 import { boundSet, grantOf, timedSet } from "../../src/testing/commands.ts";
 import { LogScript } from "../../src/testing/index.ts";
 import { newDirectory, openMachine } from "../sqlite/sqlite-subject.ts";
+import { fileIn, formatIn, killedMigrations, open } from "./killed-migrations.ts";
 
 const CORRUPT = expect.objectContaining({ code: "corrupt" });
 let root;
@@ -26,12 +27,6 @@ afterEach(() => {
   vi.restoreAllMocks();
   rmSync(root, { recursive: true });
 });
-
-const fileIn = (folder) => join(folder, "state.sqlite");
-const formatIn = (folder) => readFileSync(fileIn(folder)).readInt32BE(60);
-/** The log supplies no entry, so whatever a migration loses stays lost. */
-const EMPTY_LOG = { read: () => ({ kind: "purged", purged: { term: 1, index: 0 } }) };
-const open = (folder) => openMachine({ directory: folder, maintenance: "inline", log: EMPTY_LOG });
 
 function change(folder, work) {
   const database = new BetterSqlite3(fileIn(folder));
@@ -72,50 +67,15 @@ async function examinedChecksum(folder) {
   return examination.checksum ?? examination;
 }
 
-/**
- * Migrates the state, and returns the directories that a kill could have left: one from before each statement that
- * follows a change of the files, and one in which the last write to the WAL is torn.
- */
-async function killedMigrations() {
-  const instants = [];
-  let last = { files: "", walBytes: 0 };
-  const note = () => {
-    const [wal, index] = [`${fileIn(directory)}-wal`, `${fileIn(directory)}-shm`];
-    const walBytes = existsSync(wal) ? statSync(wal).size : 0;
-    // The head of the WAL's index changes with each commit and each checkpoint.
-    const head = existsSync(index) ? readFileSync(index).toString("hex", 0, 100) : "";
-    const now = { files: `${walBytes} ${head}`, walBytes };
-    if (now.files === last.files) return;
-    for (const isTorn of now.walBytes > last.walBytes ? [false, true] : [false]) {
-      const copy = join(root, `killed-${instants.length}`);
-      cpSync(directory, copy, { recursive: true });
-      if (isTorn) truncateSync(`${fileIn(copy)}-wal`, Math.floor((last.walBytes + now.walBytes) / 2));
-      instants.push(copy);
-    }
-    last = now;
-  };
-  for (const name of ["exec", "pragma", "prepare"]) {
-    const original = BetterSqlite3.prototype[name];
-    vi.spyOn(BetterSqlite3.prototype, name).mockImplementation(function (...given) {
-      note();
-      return original.apply(this, given);
-    });
-  }
-  const machine = await open(directory);
-  vi.restoreAllMocks();
-  await machine.close();
-  return instants;
-}
-
 async function expectNoKillLoses(checksum) {
-  const instants = await killedMigrations();
+  const instants = await killedMigrations(directory, root);
   expect(instants.length).toBeGreaterThan(4);
   for (const instant of [...instants, directory]) {
     expect(await examinedChecksum(instant), instant).toBe(checksum);
     const machine = await open(instant);
     expect(await machine.checksum(), instant).toBe(checksum);
     await machine.close();
-    expect(formatIn(instant)).toBe(6);
+    expect(formatIn(instant)).toBe(7);
     rmSync(instant, { recursive: true });
   }
 }
@@ -186,7 +146,7 @@ test("a file with a damaged index is not migrated, serves only system keys, and 
 test.for([
   { format: 3, kind: "installed" },
   { format: 4, kind: "rejected" },
-  { format: 6, kind: "installed" },
+  { format: 7, kind: "installed" },
 ])("a snapshot of format $format is $kind", async ({ format, kind }) => {
   const { log, checksum } = await writeState(format);
   change(directory, (database) => database.pragma("journal_mode = DELETE"));
