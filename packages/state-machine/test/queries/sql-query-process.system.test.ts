@@ -17,6 +17,8 @@ const KV_COLUMNS = [
   "mod_revision",
   "lease_id",
   "large_value",
+  "deadline_ms",
+  "remaining_ms",
 ];
 
 let directory: string;
