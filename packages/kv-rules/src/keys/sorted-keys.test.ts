@@ -65,6 +65,27 @@ describe("sorted keys", () => {
     }
   });
 
+  test("queries leave out the keys that have expired by their time, also after deadlines have changed", () => {
+    const random = new SeededRandom(1);
+    const anyKey = () => String(random.below(3_000)).padStart(4, "0");
+    const [keys, deadlines] = [new SortedKeys(), new Map<string, number>()];
+    for (let round = 0; round < 100; round += 1) {
+      for (const key of Array.from({ length: random.pick([1, 20, 500]) }, anyKey)) {
+        const deadlineMs = random.pick([Infinity, random.between(1, 9)]);
+        if (deadlines.has(key)) keys.setDeadline(key, deadlineMs);
+        else keys.add(key, deadlineMs);
+        deadlines.set(key, deadlineMs);
+        if (random.below(4) === 0 && deadlines.delete(key)) keys.delete(key);
+      }
+      const [lower = "", upper = ""] = [random.pick(["", anyKey()]), random.pick(["x", anyKey()])].sort();
+      const byMs = random.below(10);
+      const live = [...deadlines].flatMap(([key, ms]) => (key >= lower && key < upper && ms > byMs ? key : [])).sort();
+      expect(keys.count({ lower, upper }, byMs)).toBe(live.length);
+      expect([...keys.ascending({ lower, upper }, byMs)].join()).toBe(live.join());
+      expect([...keys.descending({ lower, upper }, byMs)].reverse().join()).toBe(live.join());
+    }
+  });
+
   test("a set can be used again after all keys were deleted", () => {
     const keys = new SortedKeys();
     const everything = { lower: "", upper: undefined };

@@ -252,7 +252,7 @@ describe("a history with a file", () => {
       const valueBytesMax = random.pick([10, 8_000, 8_000, 40_000]);
       for (let count = random.below(random.pick([3, 300, 900])); count > 0; count -= 1) {
         logTimeMs += random.below(400) === 0 ? 4_000 : 1;
-        const change = put(whole.lastRevision + 1, random.below(500) === 0 ? 1_200_000 : random.below(valueBytesMax));
+        const change = put(whole.lastRevision + 1, random.below(500) === 0 ? 1_048_576 : random.below(valueBytesMax));
         for (const history of [subject.history, whole]) history.record(history.lastRevision + 1, logTimeMs, [change]);
       }
       expect(digestsOf(subject.history)).toEqual(digestsOf(whole));

@@ -1,11 +1,12 @@
 import { DecodeError } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { limits } from "@aspenjs/kv";
+import { writeLevelEntry } from "@aspenjs/kv-rules/internal";
 import { canonicalChunks, readCanonicalState, type CanonicalState } from "../../src/snapshots/canonical-state.ts";
 import { ChangeHistory } from "../../src/history/change-history.ts";
 import { entryBindingProblem } from "../../src/snapshots/lease-bindings.ts";
 import { SAVED_STATE_EMPTY } from "../../src/replica-state.ts";
-import { membership, savedChanges, session } from "./saved-values.ts";
+import { expiry, membership, savedChanges, session } from "./saved-values.ts";
 
 const LENGTH_BYTES = 4;
 
@@ -39,6 +40,12 @@ const LEASE: CanonicalState = {
   state: { ...SAVED_STATE_EMPTY, leases: { leases: STATE.state.leases.leases.slice(0, 1), extendedAtMs: 0 } },
 };
 
+/** Below write level 7, the bytes have an index of the keys' times to live. From that level on, the entry has them. */
+const TIMED: readonly CanonicalState[] = [6, 7].map((level) => ({
+  entries: [writeLevelEntry(level), { ...STATE.entries[1], expiry, ...(level < 7 && { leaseId: 40 }) }],
+  state: { ...SAVED_STATE_EMPTY, revision: 300, logTimeMs: STATE.state.logTimeMs, changes: savedChanges },
+}));
+
 function bytesOfState({ entries, state }: CanonicalState): Uint8Array {
   return new Uint8Array(Buffer.concat([...canonicalChunks(entries, state)]));
 }
@@ -50,7 +57,7 @@ export const target = defineTarget<CanonicalState>({
   // A state has any length; inputs have up to this one.
   frameBytesMax: 1_048_576,
   amplification: { times: 200, reason: "sessions may hold as many cells as bytes: a row of one-byte cells costs each" },
-  seeds: () => [bytesOfState(STATE), bytesOfState(EMPTY), bytesOfState(LEASE)],
+  seeds: () => [STATE, EMPTY, LEASE, ...TIMED].map(bytesOfState),
   decode: throwing(readCanonicalState, DecodeError),
   encode: { form: "canonical", write: bytesOfState },
   check: ({ entries, state: { leases, changes, revision } }) => {

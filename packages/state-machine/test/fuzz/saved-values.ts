@@ -1,4 +1,4 @@
-import type { CommandResult, KeyChange } from "@aspenjs/kv";
+import type { CommandResult, KeyChange, KeyDeadline } from "@aspenjs/kv";
 import { encodeChanges, type SavedChanges } from "../../src/history/change-row.ts";
 import { encodeSessionResult, type SavedSession } from "../../src/sessions/session-row.ts";
 import { membershipOf } from "../../src/testing/log-script.ts";
@@ -40,7 +40,9 @@ export const membership = { logId: { term: 1, index: 1 }, membership: membership
 
 const before = { key: "b", value: Uint8Array.of(1, 2), createRevision: 5, modRevision: 5, version: 1, leaseId: 7 };
 
-/** Four keys at revision 300. */
+export const expiry = { ttlMs: 60_000, deadlineMs: 1_700_000_060_000 };
+
+/** Five keys at revision 300. */
 export const changes: readonly KeyChange[] = [
   { kind: "put", entry: { key: "a", value: Uint8Array.of(1), createRevision: 300, modRevision: 300, version: 1 } },
   {
@@ -50,6 +52,15 @@ export const changes: readonly KeyChange[] = [
   },
   { kind: "delete", key: "c", previous: { ...before, key: "c" } },
   { kind: "delete", key: "d" },
+  {
+    kind: "put",
+    entry: { key: "e", value: new Uint8Array(), createRevision: 300, modRevision: 300, version: 1, expiry },
+  },
+];
+
+export const touches: readonly KeyDeadline[] = [
+  { key: "f", deadlineMs: 1 },
+  { key: "g", deadlineMs: expiry.deadlineMs },
 ];
 
 export const savedChanges: readonly SavedChanges[] = [

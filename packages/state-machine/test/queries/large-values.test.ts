@@ -15,9 +15,9 @@ function rowsOf(sql: string, keyPrefixes: readonly string[], order: "by key" | "
   const database = openEmpty();
   try {
     createSchema(database);
-    const insert = database.prepare("INSERT INTO entries VALUES (?, 1, 1, 1, NULL, 0, ?)");
+    const insert = database.prepare("INSERT INTO entries VALUES (?, 1, 1, 1, NULL, 0, ?, NULL, NULL)");
     for (const entry of Object.entries(VALUES)) insert.run(...entry);
-    createViews(database, keyPrefixes, order);
+    createViews(database, { keyPrefixes, order, expiredByMs: 0, expiredFilter: "by row", nowMs: 0, searchesLeaseIds: false });
     return database.prepare(sql).pluck().all();
   } finally {
     database.close();

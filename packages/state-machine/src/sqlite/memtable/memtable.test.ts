@@ -9,6 +9,7 @@ const EMPTY_TABLE: TableBelow = {
   peek: () => undefined,
   count: () => 0,
   leaseKeys: () => [],
+  firstDeadlines: () => [],
   entriesIn: () => [],
 };
 
@@ -22,12 +23,14 @@ function randomKey(random: SeededRandom): string {
 
 function randomEntry(random: SeededRandom, revision: number): KeyValueEntry {
   const leaseId = random.pick(LEASES);
+  const deadlineMs = random.pick([undefined, random.between(1, 9)]);
   const entry = {
     key: randomKey(random),
     value: new Uint8Array([revision]),
     createRevision: 1,
     modRevision: revision,
     version: 1,
+    ...(deadlineMs && { expiry: { ttlMs: 100, deadlineMs } }),
   };
   return leaseId === undefined ? entry : { ...entry, leaseId };
 }
@@ -42,8 +45,12 @@ function expectSame(table: KeyValueTable, expected: KeyValueTable, random: Seede
   expect(table.peek?.(key)).toEqual(expected.get(key));
   expect(table.get(key)).toEqual(expected.get(key));
   const bounds = randomBounds(random);
-  expect(table.count(bounds)).toBe(expected.count(bounds));
-  const order = { reverse: random.below(2) === 0, keysOnly: random.below(2) === 0 };
+  const expiredByMs = random.between(-1, 9);
+  expect(table.count(bounds, expiredByMs)).toBe(expected.count(bounds, expiredByMs));
+  const countMax = random.between(1, 20);
+  const deadlinesIn = (each: KeyValueTable) => each.firstDeadlines(countMax, expiredByMs).map((one) => one.deadlineMs);
+  expect(deadlinesIn(table)).toEqual(deadlinesIn(expected));
+  const order = { reverse: random.below(2) === 0, keysOnly: random.below(2) === 0, expiredByMs };
   const entriesMax = random.between(0, 40);
   expect([...table.entriesIn(bounds, order, entriesMax)]).toEqual([...expected.entriesIn(bounds, order, entriesMax)]);
   const names = { ...order, keysOnly: true, namesOnly: true };
@@ -59,7 +66,9 @@ function tableBelow(stored: MemoryTable): TableBelow {
   return {
     get: (key) => stored.get(key),
     peek: (key) => stored.get(key),
-    count: (bounds) => stored.count(bounds),
+    count: (bounds, expiredByMs) => stored.count(bounds, expiredByMs),
+    firstDeadlines: (countMax, byMs, isReplaced) =>
+      stored.firstDeadlines(Infinity, byMs).filter(({ key }) => !isReplaced(key)).slice(0, countMax),
     leaseKeys: (leaseId, keysMax) => stored.leaseKeys(leaseId, keysMax),
     entriesIn: (bounds, order, entriesMax) => stored.entriesIn(bounds, order, entriesMax),
   };
@@ -114,6 +123,7 @@ test("MM3: the entry below a changed key is not read", () => {
     peek: () => old,
     count: () => 1,
     leaseKeys: () => [],
+    firstDeadlines: () => [],
     entriesIn: (_bounds, { isReplaced }) => {
       asked.push(isReplaced?.("a") === true, isReplaced?.("b") === true);
       return [old];
