@@ -1,8 +1,8 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { KeyValueStateMachine } from "@aspenjs/kv";
-import { leasePagesOf, writeLevelIn } from "@aspenjs/kv/internal";
-import { decodeBackupEntries } from "@aspenjs/protocol/internal";
+import { writeLevelIn } from "@aspenjs/kv/internal";
+import { decodeBackupEntries, decodeBackupLeases } from "@aspenjs/protocol/internal";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { examineSqliteState } from "../../src/sqlite/index.ts";
 import { applied } from "../../src/testing/applying.ts";
@@ -40,22 +40,22 @@ afterAll(async () => {
 
 test("a time to live is found by its deadline after a restart", () => {
   expect([writeLevelIn(machine), machine.revision]).toEqual([2, 2]);
-  expect(machine.leasesDueBy(log.logTimeMs + 1_000, 9)).toEqual([4]);
+  expect(machine.firstDeadlines(9, log.logTimeMs + 1_000)).toEqual([{ key: "b/1", deadlineMs: log.logTimeMs + 1_000 }]);
   expect(machine.leaseKeys(4, 9)).toEqual({ keyCount: 1, keys: ["b/1"] });
 });
 
-test("the view of leases has those of visible keys", async () => {
+test("the view of leases has only granted leases", async () => {
   const read = async (keyPrefixes: readonly string[]) => {
     const sql = "SELECT * FROM leases ORDER BY lease_id";
     return (await machine.sql?.read({ sql, parameters: [], keyPrefixes, appliedIndexMin: 0, deadlineMs: 30_000 }))
       ?.rows;
   };
   const row = (leaseId: number, ttlMs: number, keyCount: number) => [leaseId, ttlMs, log.logTimeMs + ttlMs, keyCount];
-  expect(await read([])).toEqual([row(2, 5_000, 1), row(3, 9_000, 0), row(4, 1_000, 1)]);
-  expect(await read(["b/"])).toEqual([row(4, 1_000, 1)]);
+  expect(await read([])).toEqual([row(3, 9_000, 0)]);
+  expect(await read(["b/"])).toEqual([]);
 });
 
-test("a backup has the index as leases", async () => {
+test("below write level 7, a backup has the times to live as leases", async () => {
   await machine.takeSnapshot();
   const source = await machine.openSnapshot();
   const reader = (await source?.openReader?.()) ?? expect.unreachable();
@@ -63,22 +63,21 @@ test("a backup has the index as leases", async () => {
     expect(reader.contents).toMatchObject({ entryCount: 2, keyCount: 2, leaseCount: 3 });
     const entries = decodeBackupEntries((await reader.entriesAfter(""))?.part ?? value);
     expect(entries.map(({ key }) => key)).toEqual(["a/1", "b/1"]);
-    const pages = [];
-    for await (const page of leasePagesOf(reader, 2)) pages.push(page.map((lease) => Object.values(lease).join()));
-    expect(pages).toEqual([["2,5000,true", "3,9000,false"], ["4,1000,true"]]);
+    const leases = reader.contents.leaseParts.flatMap((part) => decodeBackupLeases(part));
+    expect(leases.map((lease) => Object.values(lease).join())).toEqual(["2,5000,true", "3,9000,false", "4,1000,true"]);
   } finally {
     await reader.close();
     await source?.close();
   }
 });
 
-test("an examination counts them", async () => {
+test("an examination counts only granted leases", async () => {
   await machine.close();
   const found = await examineSqliteState({ directory: join(directory, "state"), scratchDirectory: directory });
-  expect(found).toMatchObject({ kind: "intact", entryCount: 2, leaseCount: 3 });
+  expect(found).toMatchObject({ kind: "intact", entryCount: 2, leaseCount: 1 });
 });
 
-test("AX3: the index does not depend on how commands are batched", async () => {
+test("the times to live do not depend on how commands are batched", async () => {
   const script = new LogScript();
   const entries = [script.command({ kind: "raiseWriteLevel", level: 2 })];
   for (let step = 0; step < 600; step += 1) {

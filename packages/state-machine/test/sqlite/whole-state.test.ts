@@ -66,11 +66,11 @@ async function readerOf(machine: KeyValueStateMachine): Promise<SnapshotReader> 
 /** As text, which is compared much faster than objects. */
 async function backupOf(machine: KeyValueStateMachine): Promise<string> {
   const reader = await readerOf(machine);
-  const { revision, entryCount, keyCount, entryBytes, leases } = reader.contents;
+  const { revision, entryCount, keyCount, entryBytes, leaseParts } = reader.contents;
   const entries = await entriesOf(reader);
   await reader.close();
   const rows = entries.map(({ value, ...rest }) => [rest, Buffer.from(value).toString("base64")]);
-  return JSON.stringify([revision, entryCount, keyCount, entryBytes, leases, rows]);
+  return JSON.stringify([revision, entryCount, keyCount, entryBytes, leaseParts, rows]);
 }
 
 test("a backup has what one of the memory backend has", async () => {
