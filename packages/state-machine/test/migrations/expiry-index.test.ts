@@ -10,7 +10,7 @@
  */
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TAR } from "@aspenjs/helpers/windows";
 import type { KeyValueStateMachine } from "@aspenjs/kv";
@@ -156,4 +156,27 @@ test.for([
   await installFrom(leader, machine);
   await expectRecordedState(machine);
   await Promise.all([leader.close(), machine.close()]);
+});
+
+test("a flipped bit in the index of leases gives no key a wrong deadline in the migration", async () => {
+  const file = new BetterSqlite3(fileIn(directory));
+  const start = file.prepare("SELECT pgoffset FROM dbstat WHERE name = 'entries_by_lease'").pluck().get() as number;
+  file.close();
+  const bytes = readFileSync(fileIn(directory));
+  const replay = await replayed();
+  const raise = { ...new LogScript().command({ kind: "raiseWriteLevel", level: 7 }), index: replay.appliedState.lastApplied.index + 1 };
+  await applied(replay, [raise]);
+  // The key of the row in the index becomes `z/timed/111`, which exists, and `z/timed/11p`, which does not.
+  for (const mask of [0x01, 0x40]) {
+    const at = bytes.indexOf("z/timed/110", start) + 10;
+    rmSync(directory, { recursive: true });
+    mkdirSync(directory);
+    writeFileSync(fileIn(directory), bytes.with(at, bytes[at] ^ mask));
+    const machine = await open(directory);
+    await machine.apply([raise]);
+    const [outcome] = await Promise.allSettled([(async () => machine.scan(ALL))()]);
+    await machine.close();
+    if (outcome.status === "rejected") expect(outcome.reason).toEqual(CORRUPT);
+    else expect(outcome.value.entries.map(({ key }) => key)).toEqual(replay.scan(ALL).entries.map(({ key }) => key));
+  }
 });

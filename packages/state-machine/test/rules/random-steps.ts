@@ -9,6 +9,7 @@ import * as fc from "fast-check";
 import { expect } from "vitest";
 import { createMemoryStateMachine, MemoryStateDisk } from "../../src/memory/index.ts";
 import { historyOf, installFrom, prefix, takenSnapshot } from "../../src/testing/applying.ts";
+import { transactionOf } from "../../src/testing/commands.ts";
 import type { StateMachineReplica } from "../../src/testing/index.ts";
 import { SqliteSubject } from "../sqlite/sqlite-subject.ts";
 import { KEYS, leaseAction, waitMs, write } from "./command-arbitraries.ts";
@@ -71,6 +72,9 @@ export async function stepsMatchModel(seed: number, numRuns: number): Promise<re
       if (isExpiring && leaseIds.length > 0) run.add({ kind: "expireLeases", leaseIds });
       const keys = model.deadlines().map(({ key }) => key);
       if (isExpiring && keys.length > 0) run.add({ kind: "expireKeys", keys });
+      // A random step seldom names both a key and its time to live.
+      const expiry = model.get(keys.at(-1) ?? "")?.expiry;
+      if (expiry !== undefined && ms === 99) run.add(transactionOf({ kind: "touch", key: keys.at(-1), ttlMs: expiry.ttlMs }));
       run.add(action);
       if (event !== "none") for (const backend of backends) await backend.undergo(event, run);
     }

@@ -91,7 +91,7 @@ export const deadlineCases: readonly AcceptanceCase<StateMachineSubject>[] = [
       const steps = transactionOf(
         { kind: "get", key: "b", onlyTtl: true },
         { kind: "touch", key: "b", ttlMs: TTL_MS },
-        rangeDeletion(prefixOf("b")),
+        { kind: "move", from: "b", limit: 9 },
       );
       const compares = [
         { key: "b", target: "version", operator: "=", number: 0 },
@@ -100,12 +100,13 @@ export const deadlineCases: readonly AcceptanceCase<StateMachineSubject>[] = [
       const results = [
         { kind: "get", entry: undefined },
         { kind: "touch", isRestarted: false },
-        { kind: "delete", deletedCount: 0 },
+        { kind: "move", entries: [], isTruncated: false, logTimeMs: log.logTimeMs },
       ];
       const expected = { kind: "transaction", revision: 3, succeeded: true, results };
       assert.deepEqual(await written(machine, log.write({ ...steps, compares })), expected);
-      const deleted = await written(machine, log.write({ kind: "delete", key: "b" }));
-      assert.deepEqual(deleted, { kind: "delete", revision: 3, deletedCount: 0 });
+      for (const deletion of [{ kind: "delete", key: "b" } as const, rangeDeletion(prefixOf("b"))]) {
+        assert.deepEqual(await written(machine, log.write(deletion)), { kind: "delete", revision: 3, deletedCount: 0 });
+      }
     },
   },
   {
