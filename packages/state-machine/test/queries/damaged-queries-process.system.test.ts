@@ -69,7 +69,7 @@ const DAMAGES = {
   "a lease": () => flip("leases", Uint8Array.of(0x12, 0x34, 0x56)),
   // The revision, 2,001.
   "the position": () => flip("applied", Uint8Array.of(0x07, 0xd1), 0x20),
-  "the schema": () => flip("sqlite_schema", bytesOf("  mod_revision")),
+  "the schema": () => flip("sqlite_schema", bytesOf("deadline_ms INTEGER) STRICT"), 0x40, 0),
 };
 
 test.each<[keyof typeof DAMAGES, string, string[]?]>([

@@ -162,7 +162,7 @@ describe("the files of the SQLite state machine", () => {
     const attempts: readonly (readonly [string, () => Promise<void> | void])[] = [
       ["NOTADB", () => writeFile(path, "not a database, but long enough to look like a header of one".repeat(20))],
       ["format 2", () => change(path, "PRAGMA user_version = 2")],
-      ["format 7", () => change(path, "PRAGMA user_version = 7")],
+      ["format 8", () => change(path, "PRAGMA user_version = 8")],
       ["not an Aspen state file", () => change(path, "PRAGMA application_id = 1")],
       ["schema", () => change(path, "CREATE TRIGGER t AFTER DELETE ON entries BEGIN DELETE FROM sessions; END")],
       ["position", () => change(path, "DELETE FROM applied")],

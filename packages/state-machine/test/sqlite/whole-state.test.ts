@@ -171,7 +171,7 @@ test("a state whose table has a row that is not in the index gives no snapshot",
   const sql = "SELECT pgoffset, pgsize FROM dbstat WHERE name = 'sqlite_autoindex_entries_1'";
   const pages = withDatabase(new BetterSqlite3(path), (database) => database.prepare(sql).raw().all());
   const before = readFileSync(path);
-  change(path, "INSERT INTO entries VALUES ('stray', 1, 1, 1, NULL, 0, x'00')");
+  change(path, "INSERT INTO entries VALUES ('stray', 1, 1, 1, NULL, 0, x'00', NULL, NULL)");
   const bytes = readFileSync(path);
   for (const [start, size] of pages) before.copy(bytes, start, start, start + size);
   writeFileSync(path, bytes);
@@ -234,7 +234,7 @@ test("a state that is built in several batches has all entries, and needs no upg
   for (const part of [entries.slice(0, 7), entries.slice(7)]) await builder.add(part);
   await builder.finish(BOOTSTRAP_STATE);
   const file = new BetterSqlite3(join(root, "built", "state.sqlite"));
-  expect(withDatabase(file, (database) => database.pragma("user_version", { simple: true }))).toBe(6);
+  expect(withDatabase(file, (database) => database.pragma("user_version", { simple: true }))).toBe(7);
   const machine = await openMachine({ directory: join(root, "built"), maintenance: "inline" });
   const reader = await readerOf(machine);
   const textOf = ({ value, ...rest }: KeyValueEntry) => `${JSON.stringify(rest)} ${value.byteLength} ${value.at(-1)}`;
