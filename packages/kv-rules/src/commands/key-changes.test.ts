@@ -50,7 +50,10 @@ describe("the changes of a command", () => {
     const entry = { ...old, expiry: { ttlMs: 100, deadlineMs: 500 } };
     const touch = { key: "k", previous: old, entry, isTouch: true };
     expect(netChanges([touch, touch])).toStrictEqual({ changes: [], touches: [{ key: "k", deadlineMs: 500 }] });
-    expect(netChanges([set("k", old), touch])).toStrictEqual({ changes: [{ kind: "put", entry, previous: old }], touches: [] });
+    expect(netChanges([set("k", old), touch])).toStrictEqual({
+      changes: [{ kind: "put", entry, previous: old }],
+      touches: [],
+    });
     expect(netChanges([touch, deletion("k", entry)])).toStrictEqual({
       changes: [{ kind: "delete", key: "k", previous: old }],
       touches: [],

@@ -44,5 +44,10 @@ test("AX2: a transaction that sets expired keys first deletes exactly those, in 
   const leases = new LeaseTable({ leases: [], extendedAtMs: 0 });
   applyWrite(command, { table, leases, history: { record }, revision: 1, index: 2, logTimeMs: DEADLINE_MS });
   expect(recorded).toEqual(["2: delete a/1, delete b/1", "3: put a/1"]);
-  expect(table.firstDeadlines(9, DEADLINE_MS).map(({ key }) => key).sort()).toEqual(["b/2", "c"]);
+  expect(
+    table
+      .firstDeadlines(9, DEADLINE_MS)
+      .map(({ key }) => key)
+      .sort(),
+  ).toEqual(["b/2", "c"]);
 });

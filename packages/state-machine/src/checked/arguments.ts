@@ -57,7 +57,9 @@ export const checkKeyValueEntry = anObject({
   modRevision: checkInteger,
   version: checkInteger,
   leaseId: optional(checkId),
-  expiry: optional(anObject({ ttlMs: anInteger({ min: limits.leaseTtlMsMin, max: limits.leaseTtlMsMax }), deadlineMs: checkDeadline })),
+  expiry: optional(
+    anObject({ ttlMs: anInteger({ min: limits.leaseTtlMsMin, max: limits.leaseTtlMsMax }), deadlineMs: checkDeadline }),
+  ),
 });
 
 export const checkSessionReference = anObject({

@@ -114,7 +114,12 @@ export class ChangeHistory extends UncheckedHistory {
     super.expire(logTimeMs);
   }
 
-  override record(revision: Revision, logTimeMs: number, changes: readonly KeyChange[], touches?: readonly KeyDeadline[]): void {
+  override record(
+    revision: Revision,
+    logTimeMs: number,
+    changes: readonly KeyChange[],
+    touches?: readonly KeyDeadline[],
+  ): void {
     checkInteger(revision, "revision");
     checkInteger(logTimeMs, "logTimeMs");
     checkChanges(changes, "changes");

@@ -22,11 +22,15 @@ export const target = defineTarget<RecordedRevision>({
   // A row has up to 24 MiB. Rows come from the local disk or from a verified snapshot, not from a peer.
   frameBytesMax: 65_536,
   amplification: { times: 200, reason: "changes may have as many cells as a transaction and its ranges have keys" },
-  seeds: () => [...[[], changes.slice(0, 1), changes.slice(2, 3), changes].map((some) => rowOf({ changes: some })), rowOf({ changes: changes.slice(3, 4), touches })],
+  seeds: () => [
+    ...[[], changes.slice(0, 1), changes.slice(2, 3), changes].map((some) => rowOf({ changes: some })),
+    rowOf({ changes: changes.slice(3, 4), touches }),
+  ],
   decode: throwing((bytes) => decodeRevision({ revision: REVISION, content: bytes }), DecodeError),
   encode: { form: "canonical", write: rowOf },
   check: ({ changes: value, touches: touched = [] }) => {
-    if (touched.some(({ key }, at) => at > 0 && compareKeys(touched[at - 1].key, key) >= 0)) throw new Error("out of order");
+    if (touched.some(({ key }, at) => at > 0 && compareKeys(touched[at - 1].key, key) >= 0))
+      throw new Error("out of order");
     for (const [position, change] of value.entries()) {
       const earlier = value[position - 1];
       const isInOrder = earlier === undefined || compareKeys(changedKey(earlier), changedKey(change)) < 0;

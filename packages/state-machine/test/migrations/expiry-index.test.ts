@@ -59,11 +59,16 @@ function digestOf(results: unknown): string {
     value?.constructor === Object
       ? Object.fromEntries(Object.entries(value).sort(([left], [right]) => (left < right ? -1 : 1)))
       : value;
-  return createHash("sha256").update(JSON.stringify(asEncoded(results), withSortedFields)).digest("hex");
+  return createHash("sha256")
+    .update(JSON.stringify(asEncoded(results), withSortedFields))
+    .digest("hex");
 }
 
 async function replayed(machine = createMemoryStateMachine()): Promise<KeyValueStateMachine> {
-  await applied(machine, rounds.flatMap(({ entries }) => entries));
+  await applied(
+    machine,
+    rounds.flatMap(({ entries }) => entries),
+  );
   return machine;
 }
 
@@ -73,7 +78,8 @@ async function expectRecordedState(machine: KeyValueStateMachine): Promise<void>
   expect(await machine.checksum()).toBe(rounds.at(-1)?.checksum);
   expect(machine.scan(ALL)).toEqual(replay.scan(ALL));
   const raise = new LogScript().command({ kind: "raiseWriteLevel", level: 7 });
-  for (const each of [machine, replay]) await applied(each, [{ ...raise, index: each.appliedState.lastApplied.index + 1 }]);
+  for (const each of [machine, replay])
+    await applied(each, [{ ...raise, index: each.appliedState.lastApplied.index + 1 }]);
   expect(machine.scan(prefix("z/timed/", { limit: 0 })).count).toBe(100);
   expect(machine.get("z/timed/1")?.expiry).toEqual({ ttlMs: 60_000, deadlineMs: machine.logTimeMs + 59_900 });
   expect(machine.get("z/level 1/0")?.expiry?.ttlMs).toBe(864_000_000);
@@ -92,14 +98,17 @@ function contentOf(path: string): unknown {
   return asEncoded({ format, schema, rows });
 }
 
-test.for(["memory", "SQLite"])("below write level 7, a log has the recorded results and checksums in %s", async (backend) => {
-  const machine = backend === "memory" ? createMemoryStateMachine() : await open(join(root, "new"));
-  for (const { entries, results, checksum } of rounds) {
-    const found = { results: digestOf(await applied(machine, entries)), checksum: await machine.checksum() };
-    expect(found, `from entry ${entries[0]?.index}`).toEqual({ results, checksum });
-  }
-  await machine.close();
-});
+test.for(["memory", "SQLite"])(
+  "below write level 7, a log has the recorded results and checksums in %s",
+  async (backend) => {
+    const machine = backend === "memory" ? createMemoryStateMachine() : await open(join(root, "new"));
+    for (const { entries, results, checksum } of rounds) {
+      const found = { results: digestOf(await applied(machine, entries)), checksum: await machine.checksum() };
+      expect(found, `from entry ${entries[0]?.index}`).toEqual({ results, checksum });
+    }
+    await machine.close();
+  },
+);
 
 test("a migration of format 6 moves the times into the entries, also if it is killed at any point", async () => {
   expect(formatIn(directory)).toBe(6);
@@ -127,23 +136,30 @@ test("a recorded snapshot is installed with its deadlines", async () => {
   await machine.close();
 });
 
-test.for(["migrated", "replayed"])("a %s state sends a snapshot with the schema and rows of the recorded one", async (how) => {
-  const machine = how === "migrated" ? await open(directory) : await replayed(await open(join(root, "new")));
-  await takenSnapshot(machine);
-  const source = await openedSnapshot(machine);
-  const chunks = [];
-  for (let offset = 0; offset < source.meta.byteLength; offset += 65_536) chunks.push(await readChunk(source, offset));
-  await source.close();
-  await machine.close();
-  writeFileSync(join(root, "sent.sqlite"), Buffer.concat(chunks));
-  expect(contentOf(join(root, "sent.sqlite"))).toEqual(contentOf(join(root, "snapshot.sqlite")));
-});
+test.for(["migrated", "replayed"])(
+  "a %s state sends a snapshot with the schema and rows of the recorded one",
+  async (how) => {
+    const machine = how === "migrated" ? await open(directory) : await replayed(await open(join(root, "new")));
+    await takenSnapshot(machine);
+    const source = await openedSnapshot(machine);
+    const chunks = [];
+    for (let offset = 0; offset < source.meta.byteLength; offset += 65_536)
+      chunks.push(await readChunk(source, offset));
+    await source.close();
+    await machine.close();
+    writeFileSync(join(root, "sent.sqlite"), Buffer.concat(chunks));
+    expect(contentOf(join(root, "sent.sqlite"))).toEqual(contentOf(join(root, "snapshot.sqlite")));
+  },
+);
 
 /** The last block of the index, which has the lease of `z/timed/199` as its last record. */
 const LAST_BLOCK = "key = (SELECT max(key) FROM entries WHERE key < char(0) || 'ttl/c')";
 
 test.for([
-  ["a changed deadline", `UPDATE entries SET value = CAST(substr(value, 1, length(value) - 1) || '7' AS BLOB) WHERE ${LAST_BLOCK}`],
+  [
+    "a changed deadline",
+    `UPDATE entries SET value = CAST(substr(value, 1, length(value) - 1) || '7' AS BLOB) WHERE ${LAST_BLOCK}`,
+  ],
   ["a lost block", `DELETE FROM entries WHERE ${LAST_BLOCK}`],
   ["a key that names another lease", "UPDATE entries SET lease_id = lease_id - 1 WHERE key = 'z/timed/199'"],
 ])("after %s, the migration gives the key no wrong deadline, and a snapshot repairs the state", async ([, sql]) => {
@@ -164,7 +180,10 @@ test("a flipped bit in the index of leases gives no key a wrong deadline in the 
   file.close();
   const bytes = readFileSync(fileIn(directory));
   const replay = await replayed();
-  const raise = { ...new LogScript().command({ kind: "raiseWriteLevel", level: 7 }), index: replay.appliedState.lastApplied.index + 1 };
+  const raise = {
+    ...new LogScript().command({ kind: "raiseWriteLevel", level: 7 }),
+    index: replay.appliedState.lastApplied.index + 1,
+  };
   await applied(replay, [raise]);
   // The key of the row in the index becomes `z/timed/111`, which exists, and `z/timed/11p`, which does not.
   for (const mask of [0x01, 0x40]) {

@@ -49,4 +49,3 @@ export async function killedMigrations(directory: string, root: string): Promise
   await machine.close();
   return instants;
 }
-

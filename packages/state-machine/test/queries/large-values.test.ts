@@ -17,7 +17,14 @@ function rowsOf(sql: string, keyPrefixes: readonly string[], order: "by key" | "
     createSchema(database);
     const insert = database.prepare("INSERT INTO entries VALUES (?, 1, 1, 1, NULL, 0, ?, NULL, NULL)");
     for (const entry of Object.entries(VALUES)) insert.run(...entry);
-    createViews(database, { keyPrefixes, order, expiredByMs: 0, expiredFilter: "by row", nowMs: 0, searchesLeaseIds: false });
+    createViews(database, {
+      keyPrefixes,
+      order,
+      expiredByMs: 0,
+      expiredFilter: "by row",
+      nowMs: 0,
+      searchesLeaseIds: false,
+    });
     return database.prepare(sql).pluck().all();
   } finally {
     database.close();

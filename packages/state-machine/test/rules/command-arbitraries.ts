@@ -157,7 +157,10 @@ export const leaseAction: fc.Arbitrary<LogAction> = fc.oneof(
   { weight: 1, arbitrary: fc.constant({ kind: "raiseWriteLevel" as const, level: 7 }) },
   {
     weight: 2,
-    arbitrary: fc.record({ kind: fc.constant("expireKeys" as const), keys: fc.shuffledSubarray(KEYS, { minLength: 1 }) }),
+    arbitrary: fc.record({
+      kind: fc.constant("expireKeys" as const),
+      keys: fc.shuffledSubarray(KEYS, { minLength: 1 }),
+    }),
   },
   { weight: 2, arbitrary: fc.record({ kind: fc.constant("renewLeases" as const), leaseIds }) },
   { weight: 3, arbitrary: fc.record({ kind: fc.constant("expireLeases" as const), leaseIds }) },

@@ -78,7 +78,10 @@ export class ModelLog {
       // Keys with the same deadline may come in any order.
       const [times, expectedTimes] = [first, expected].map((list) => list.map(({ deadlineMs }) => deadlineMs));
       same(times, expectedTimes, `the first ${countMax} deadlines`);
-      const stored = [...new Set(first.map(({ key }) => key))].map((key) => ({ key, deadlineMs: deadlineByKey.get(key) }));
+      const stored = [...new Set(first.map(({ key }) => key))].map((key) => ({
+        key,
+        deadlineMs: deadlineByKey.get(key),
+      }));
       same(first.toSorted(byDeadline), stored.toSorted(byDeadline), `the keys of the first ${countMax} deadlines`);
     }
   }

@@ -372,4 +372,3 @@ export class ModelState {
     return keysOnly ? { ...entry, value: new Uint8Array() } : entry;
   }
 }
-

@@ -100,7 +100,8 @@ class Machines {
 /** Compares the answers to SQL queries with the model. The file must have the whole log. */
 function compareQueries({ databasePath, disk }: Machines, { model }: ModelLog, random: SeededRandom): void {
   const keyPrefixes = random.pick([[], [], ["k/"], ["k/00", "k/1"]]);
-  const isVisible = (key: string): boolean => keyPrefixes.length === 0 || keyPrefixes.some((one) => key.startsWith(one));
+  const isVisible = (key: string): boolean =>
+    keyPrefixes.length === 0 || keyPrefixes.some((one) => key.startsWith(one));
   const live = model.scan(prefix("", { limit: 10_000 })).entries.filter(({ key }) => isVisible(key));
   const deadlines = new Map(model.deadlines().map(({ key, deadlineMs }) => [key, deadlineMs]));
   const { start, end } = someRange(random);
@@ -109,14 +110,20 @@ function compareQueries({ databasePath, disk }: Machines, { model }: ModelLog, r
   const expectations: [string, unknown[][]][] = [
     ["SELECT count(*) FROM kv", [[live.length]]],
     [`SELECT count(*) FROM kv WHERE key >= '${start}' AND key < '${end}'`, [[inRange.length]]],
-    [`SELECT key FROM kv WHERE lease_id = ${leaseId}`, live.flatMap((one) => (one.leaseId === leaseId ? [[one.key]] : []))],
+    [
+      `SELECT key FROM kv WHERE lease_id = ${leaseId}`,
+      live.flatMap((one) => (one.leaseId === leaseId ? [[one.key]] : [])),
+    ],
     [
       "SELECT key, lease_id, deadline_ms FROM kv",
       live.map((entry) => [entry.key, entry.leaseId ?? null, deadlines.get(entry.key) ?? null]),
     ],
   ];
   if (model.level >= 7 && keyPrefixes.length === 0) {
-    expectations.push(["SELECT lease_id, key_count FROM leases", model.leases().map((one) => [one.leaseId, one.keyCount])]);
+    expectations.push([
+      "SELECT lease_id, key_count FROM leases",
+      model.leases().map((one) => [one.leaseId, one.keyCount]),
+    ]);
   }
   const [gate, inMemory] = [new SqlStatementGate(), new MemoryQueries()];
   for (const [sql, rows] of expectations) {

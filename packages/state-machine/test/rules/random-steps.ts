@@ -67,14 +67,17 @@ export async function stepsMatchModel(seed: number, numRuns: number): Promise<re
     run.add({ kind: "raiseWriteLevel", level: firstLevel });
     for (const { waitMs: ms, isExpiring, action, event } of chosen) {
       log.logTimeMs += ms;
-      const leaseIds = [...model.leases(), ...model.unlistedLeases()].map(({ leaseId }) => leaseId).sort((a, b) => a - b);
+      const leaseIds = [...model.leases(), ...model.unlistedLeases()]
+        .map(({ leaseId }) => leaseId)
+        .sort((a, b) => a - b);
       if (!leaseIds.includes(LEASE_ID)) run.add({ kind: "leaseGrant", leaseId: LEASE_ID, ttlMs: 5_000 });
       if (isExpiring && leaseIds.length > 0) run.add({ kind: "expireLeases", leaseIds });
       const keys = model.deadlines().map(({ key }) => key);
       if (isExpiring && keys.length > 0) run.add({ kind: "expireKeys", keys });
       // A random step seldom names both a key and its time to live.
       const expiry = model.get(keys.at(-1) ?? "")?.expiry;
-      if (expiry !== undefined && ms === 99) run.add(transactionOf({ kind: "touch", key: keys.at(-1), ttlMs: expiry.ttlMs }));
+      if (expiry !== undefined && ms === 99)
+        run.add(transactionOf({ kind: "touch", key: keys.at(-1), ttlMs: expiry.ttlMs }));
       run.add(action);
       if (event !== "none") for (const backend of backends) await backend.undergo(event, run);
     }

@@ -95,7 +95,21 @@ function transactionOf(step: fc.Arbitrary<TransactionOperation>): fc.Arbitrary<T
   return fc.record({ kind: fc.constant("transaction" as const), compares, success: steps, failure: steps });
 }
 
-const flatStep = fc.oneof(operation, set, set, touch, scan, append, append, append, append, move, move, add, drainingAdd);
+const flatStep = fc.oneof(
+  operation,
+  set,
+  set,
+  touch,
+  scan,
+  append,
+  append,
+  append,
+  append,
+  move,
+  move,
+  add,
+  drainingAdd,
+);
 
 function withNested(nested: fc.Arbitrary<TransactionCommand>): fc.Arbitrary<TransactionCommand> {
   return transactionOf(fc.oneof({ weight: 5, arbitrary: flatStep }, { weight: 1, arbitrary: nested }));

@@ -89,7 +89,8 @@ test.each(["entries", "entries_by_deadline", "key_blocks"])(
   async (tree) => {
     const path = copy();
     const file = new BetterSqlite3(path);
-    const sql = "SELECT pgoffset + pgsize, pgsize - unused - 2 * ncell - 8 FROM dbstat WHERE name = ? AND pagetype = 'leaf'";
+    const sql =
+      "SELECT pgoffset + pgsize, pgsize - unused - 2 * ncell - 8 FROM dbstat WHERE name = ? AND pagetype = 'leaf'";
     const pages = file.prepare(sql).raw().all(tree) as [end: number, cellBytes: number][];
     file.close();
     const [bytes, random] = [readFileSync(path), new SeededRandom(1)];

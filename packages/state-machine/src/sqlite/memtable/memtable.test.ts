@@ -68,7 +68,10 @@ function tableBelow(stored: MemoryTable): TableBelow {
     peek: (key) => stored.get(key),
     count: (bounds, expiredByMs) => stored.count(bounds, expiredByMs),
     firstDeadlines: (countMax, byMs, isReplaced) =>
-      stored.firstDeadlines(Infinity, byMs).filter(({ key }) => !isReplaced(key)).slice(0, countMax),
+      stored
+        .firstDeadlines(Infinity, byMs)
+        .filter(({ key }) => !isReplaced(key))
+        .slice(0, countMax),
     leaseKeys: (leaseId, keysMax) => stored.leaseKeys(leaseId, keysMax),
     entriesIn: (bounds, order, entriesMax) => stored.entriesIn(bounds, order, entriesMax),
   };

@@ -51,7 +51,9 @@ async function withExpiredKey(subject: StateMachineSubject) {
 function changesOf(machine: KeyValueStateMachine, skipped: number): readonly string[] {
   return historyOf(machine)
     .slice(skipped)
-    .map(({ changes }) => changes.map((one) => (one.kind === "put" ? `put ${one.entry.key}` : `delete ${one.key}`)).join());
+    .map(({ changes }) =>
+      changes.map((one) => (one.kind === "put" ? `put ${one.entry.key}` : `delete ${one.key}`)).join(),
+    );
 }
 
 export const deadlineCases: readonly AcceptanceCase<StateMachineSubject>[] = [
@@ -145,11 +147,15 @@ export const deadlineCases: readonly AcceptanceCase<StateMachineSubject>[] = [
     name: "expireKeys deletes only the keys that have expired, once and in one revision",
     async run(subject) {
       const { machine, log } = await openEmpty(subject);
-      for (const action of [RAISE, timedSet("a"), timedSet("b"), timedSet("c", TTL_MS + 1), plainSet("d")]) log.command(action);
+      for (const action of [RAISE, timedSet("a"), timedSet("b"), timedSet("c", TTL_MS + 1), plainSet("d")])
+        log.command(action);
       log.logTimeMs += TTL_MS;
       await applied(machine, log.entries);
       for (let round = 0; round < 2; round += 1) {
-        const result = await resultOf(machine, log.command({ kind: "expireKeys", keys: ["d", "c", "b", "a", "b", "e"] }));
+        const result = await resultOf(
+          machine,
+          log.command({ kind: "expireKeys", keys: ["d", "c", "b", "a", "b", "e"] }),
+        );
         assert.deepEqual(result, { kind: "leasesTouched", revision: 5, leaseIds: [] });
       }
       assert.deepEqual([changesOf(machine, 4), scannedKeys(machine, prefix(""))], [["delete a,delete b"], ["c", "d"]]);
@@ -179,7 +185,10 @@ export const deadlineCases: readonly AcceptanceCase<StateMachineSubject>[] = [
       await applied(machine, log.entries);
       const before = machine.get("k");
       log.logTimeMs += TTL_MS - 1;
-      const misses = transactionOf({ kind: "touch", key: "k", ttlMs: 100 }, { kind: "touch", key: "bound", ttlMs: TTL_MS });
+      const misses = transactionOf(
+        { kind: "touch", key: "k", ttlMs: 100 },
+        { kind: "touch", key: "bound", ttlMs: TTL_MS },
+      );
       assert.equal((await written(machine, log.write(misses))).revision, 2);
       await applied(machine, [log.write(transactionOf({ kind: "touch", key: "k", ttlMs: TTL_MS }))]);
       const deadlineMs = log.logTimeMs + TTL_MS;
@@ -202,7 +211,8 @@ export const deadlineCases: readonly AcceptanceCase<StateMachineSubject>[] = [
       await applied(machine, log.entries);
       const leaseIds = keys.map((key) => machine.get(key)?.leaseId ?? assert.fail(`${key} has a lease`));
       log.command(RAISE);
-      for (const action of [renewOf(...leaseIds), expireOf(...leaseIds), ...leaseIds.map(revokeOf)]) log.command(action);
+      for (const action of [renewOf(...leaseIds), expireOf(...leaseIds), ...leaseIds.map(revokeOf)])
+        log.command(action);
       await applied(machine, log.after(machine.appliedState.lastApplied.index));
       const left = machine.scan(prefix("")).entries.map((entry) => [entry.key, entry.leaseId, entry.expiry]);
       assert.deepEqual(left, [
