@@ -117,8 +117,9 @@ test("KF4: a subscriber of version 1 gets no touch and no deletion of expired ke
   const [ofOld, ofNew] = await Promise.all(
     subscriptions.map(async (subscription) => {
       const records = [];
-      for await (const batch of subscription)
+      for await (const batch of subscription) {
         if (records.push(...batch.records) > 0 && records.at(-1).action.kind === "set") break;
+      }
       return records;
     }),
   );

@@ -77,8 +77,9 @@ export function changeWithoutDeadlines(change: KeyChange): KeyChange {
 export function recordWithoutDeadlines(record: LogRecord): LogRecord | undefined {
   if (record.kind !== "command") return record;
   if (record.action.kind === "expireKeys") return undefined;
-  if (record.action.kind !== "transaction" || !stepsOf(record.action).some(({ kind }) => kind === "touch"))
+  if (record.action.kind !== "transaction" || !stepsOf(record.action).some(({ kind }) => kind === "touch")) {
     return record;
+  }
   const action = withoutTouches(record.action);
   return namesKeys(action) ? { ...record, action, isPartial: true } : undefined;
 }

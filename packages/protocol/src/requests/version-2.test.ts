@@ -66,8 +66,8 @@ test("PE3: the header of a stream of the log has its golden bytes", () => {
   expect(() => decodeLogStreamRequest(fromHex("83f68001"))).toThrow(DecodeError);
 });
 
-test("every request is read as it was written", () => {
-  fc.assert(
+test("every request is read as it was written", async () => {
+  await fc.assert(
     fc.property(clientRequest, (request) => {
       const call = { deadlineMs: 1, request, knowsDeadlines: true };
       expect(decodeClientCall(encodeClientCall(call))).toStrictEqual(call);
@@ -98,8 +98,8 @@ test.each(
     listLeases: listLeasesResult,
     query: queryResult,
   }),
-)("the response to a %s keeps the times of its label", (kind, results) => {
-  fc.assert(
+)("the response to a %s keeps the times of its label", async (kind, results) => {
+  await fc.assert(
     fc.property(results, fc.maxSafeNat(), fc.nat(), (result, logTimeMs, lagMs) => {
       const answer = { ...result, logTimeMs, lagMs };
       expect(decodeClientAnswer(kind, encodeClientAnswer(kind, answer))).toStrictEqual(answer);

@@ -41,7 +41,7 @@ export class ChangeFeed {
     this.#request = request;
     this.#options = options;
     this.#revision = request.after;
-    this.#cancelTimer = this.#clock.setTimer(OPENING_DELAY_MS, () => (this.#opening ??= this.#open()));
+    this.#cancelTimer = this.#clock.setTimer(OPENING_DELAY_MS, () => void (this.#opening ??= this.#open()));
   }
 
   /** The revision up to which `onBatch` has received every change. It has received no later one. */

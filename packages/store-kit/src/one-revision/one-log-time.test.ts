@@ -21,8 +21,9 @@ const keysOf = (entries: readonly KeyValueEntry[]) => entries.map(({ key }) => k
 async function lazyStore(deadlines: Readonly<Record<string, number>>) {
   const parts = faultyStore();
   const { cluster, store, clock } = parts;
-  for (const [key, ttlMs] of Object.entries(deadlines))
+  for (const [key, ttlMs] of Object.entries(deadlines)) {
     await cluster.write({ kind: "set", key, value: new Uint8Array(), ttlMs });
+  }
   const startMs = clock.nowMs();
   const time = { logMs: 0, perScanMs: 0 };
   store.scan = async ({ limit = 1_000, continuation = "", logTimeMs: pinnedMs }: ScanRequest) => {

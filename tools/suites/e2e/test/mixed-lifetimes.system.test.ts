@@ -22,8 +22,11 @@ test(
     for await (const { changes } of watch) if (changes[0]?.kind === "delete") break;
     await aspen.put("end", "");
     for await (const { records } of subscription) {
-      if (records.some((record) => record.kind === "command" && "key" in record.action && record.action.key === "end"))
+      if (
+        records.some((record) => record.kind === "command" && "key" in record.action && record.action.key === "end")
+      ) {
         break;
+      }
     }
 
     const conflict = { kind: "compareAndSwap", key: "a", value, expected: { kind: "absent" } } as const;
