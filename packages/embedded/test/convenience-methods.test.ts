@@ -170,7 +170,8 @@ test.each([50_000, 2_000_000])(
     for (const ttlMs of [600_000, 60_000, Infinity]) {
       const calls = ["get", "getMulti", "write"].map((name) => vi.spyOn(aspen.store, name).mockClear());
       expect(await Promise.all([1, 2, 3, 4, 5].map(() => keys.touch("a", { ttlMs })))).not.toContain(false);
-      expect(calls.flatMap(({ mock }) => mock.calls)).toEqual([]);
+      const requests = calls.flatMap(({ mock }) => mock.calls.map(([request]) => request));
+      expect(requests.filter(({ success }) => success?.[0].kind !== "touch")).toEqual([]);
       expect((await keys.ttl("a")) / 60_000).toBeCloseTo(ttlMs / 60_000, 0);
       expect(await keys.get("a")).toHaveLength(size);
       expect(calls[0]).toHaveBeenCalled();

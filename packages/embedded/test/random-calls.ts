@@ -37,7 +37,7 @@ const CALLS = {
   "get at the client": ({ client, root, model, key }) => [client.get(root + key), model.value(key)],
   "get with a fallback": ({ view, model, key }) => [view.get(key, { fallback: "local" }), model.value(key)],
   "get of an entry": ({ view, model, key }) => [
-    view.get({ key }).then(({ entry }) => [textOf(entry), entry?.leaseId !== undefined]),
+    view.get({ key }).then(({ entry }) => [textOf(entry), (entry?.leaseId ?? entry?.expiry) !== undefined]),
     [model.value(key), Number.isFinite(model.get(key)?.hours)],
   ],
   getStream: ({ client, root, model, key }) => [

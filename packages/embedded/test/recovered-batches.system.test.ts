@@ -37,9 +37,9 @@ afterAll(() => rmSync(root, { recursive: true }));
 async function contentOf({ store }: AspenClient): Promise<ReadonlyMap<string, string>> {
   const { entries } = await store.scan({ range: { kind: "prefix", prefix: "" } });
   return new Map(
-    entries.map(({ key, value, version, leaseId }) => [
+    entries.map(({ key, value, version, leaseId, expiry }) => [
       key,
-      [Buffer.from(value), version, leaseId !== undefined].join(),
+      [Buffer.from(value), version, (leaseId ?? expiry) !== undefined].join(),
     ]),
   );
 }

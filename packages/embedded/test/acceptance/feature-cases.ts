@@ -50,8 +50,7 @@ const contentCases: readonly ClientCase[] = [
       await restoreBackup({ directory, source: aspen.backup() });
       await using restored = await open({ directory, callDeadlineMs: DEADLINE_MS });
       expect((await restored.get(name)) === LARGE).toBe(true);
-      const { leaseId = 0 } = (await restored.store.get({ key: name })).entry ?? {};
-      expect(await restored.store.getLease({ leaseId })).toMatchObject({ lease: { ttlMs: LONG_MS }, keyCount: 1 });
+      expect((await restored.store.get({ key: name })).entry?.expiry?.ttlMs).toBe(LONG_MS);
       expect((await restored.documents.open(name).get("title"))?.value).toEqual(bytesOf("Trees"));
     } finally {
       await rm(directory, { recursive: true });

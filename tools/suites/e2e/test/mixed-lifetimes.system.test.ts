@@ -80,6 +80,11 @@ test(
     const range = { kind: "prefix", prefix: "" } as const;
     expect(await Array.fromAsync(aspen.scanAll({ range, pageEntries: 1, atOneRevision: true }))).toHaveLength(3);
     expect(await aspen.get("a", { consistency: "stale" })).toBe("1");
+
+    await aspen.counter("hits").add();
+    const hits = aspen.counter("hits", { ttlMs: HOUR_MS });
+    const states = [await hits.addWithTtl(), await hits.addWithTtl()];
+    expect(states).toEqual([2, 3].map((count) => ({ value: count, ttlMs: expect.closeTo(HOUR_MS, -5) })));
   },
   TEST_MS_MAX,
 );

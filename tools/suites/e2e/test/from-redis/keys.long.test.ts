@@ -86,7 +86,7 @@ test("keys that expire during a copy into a directory do not become permanent", 
   expect(result).toMatchObject({ status: 0, lines: [] });
   const aspen = closedLater(await open({ directory }));
   expect(await aspen.get(`sessions/${ID}`)).toBe(SESSION);
-  expect((await aspen.scan("brief:")).filter(({ leaseId }) => leaseId === undefined)).toEqual([]);
+  expect((await aspen.scan("brief:")).filter(({ expiry }) => expiry === undefined)).toEqual([]);
 }, 300_000);
 
 test("a wrong address fails with one line, which has no password", async () => {
