@@ -58,7 +58,10 @@ export const checkKeyValueEntry = anObject({
   version: checkInteger,
   leaseId: optional(checkId),
   expiry: optional(
-    anObject({ ttlMs: anInteger({ min: limits.leaseTtlMsMin, max: limits.leaseTtlMsMax }), deadlineMs: checkDeadline }),
+    anExactObject({
+      ttlMs: anInteger({ min: limits.leaseTtlMsMin, max: limits.leaseTtlMsMax }),
+      deadlineMs: checkDeadline,
+    }),
   ),
 });
 

@@ -1,13 +1,14 @@
 /** The public `ReplicaState` (MU1, MU2). The backends of this package use the class that it extends. */
 import { copyData } from "@aspenjs/codec/internal";
 import type { CommandResult, LeaseId } from "@aspenjs/kv";
-import type { KeyValueTable } from "@aspenjs/kv-rules";
+import type { KeyValueTable, LiveKeys } from "@aspenjs/kv-rules";
 import type { LogId, StoredMembership } from "@aspenjs/ports";
 import { anArray, anObject, optional, tagged, withMethods, type ArgumentCheck } from "@aspenjs/runtime/internal";
 import type { DecodedEntry } from "../decoded-entry.ts";
 import type { StateLimits } from "../limits.ts";
 import { ReplicaState as UncheckedState, SAVED_STATE_EMPTY, type SavedState } from "../replica-state.ts";
 import {
+  checkAmount,
   checkInteger,
   checkIterable,
   checkSavedState,
@@ -82,6 +83,13 @@ export class ReplicaState extends UncheckedState {
   override saved(): SavedState {
     const { sessions, changes, ...others } = super.saved();
     return { ...copyData(others), sessions, changes };
+  }
+
+  /** Returns the keys of the table that have not expired by this log time, which is by default the applied one. */
+  override keysIn(table: KeyValueTable, logTimeMs?: number): LiveKeys {
+    checkTable(table, "table");
+    if (logTimeMs !== undefined) checkAmount(logTimeMs, "logTimeMs");
+    return super.keysIn(table, logTimeMs);
   }
 
   /** Applies the next entry that `decodeEntries` has returned. Returns the result of its command, if it has one. */

@@ -42,7 +42,18 @@ const LEASE: CanonicalState = {
 
 /** Below write level 7, the bytes have an index of the keys' times to live. From that level on, the entry has them. */
 const TIMED: readonly CanonicalState[] = [6, 7].map((level) => ({
-  entries: [writeLevelEntry(level), { ...STATE.entries[1], expiry, ...(level < 7 && { leaseId: 40 }) }],
+  entries: [
+    writeLevelEntry(level),
+    {
+      key: "a",
+      value: Uint8Array.of(1),
+      createRevision: 2,
+      modRevision: 300,
+      version: 4,
+      expiry,
+      ...(level < 7 && { leaseId: 40 }),
+    },
+  ],
   state: { ...SAVED_STATE_EMPTY, revision: 300, logTimeMs: STATE.state.logTimeMs, changes: savedChanges },
 }));
 

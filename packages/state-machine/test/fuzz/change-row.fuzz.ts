@@ -29,8 +29,9 @@ export const target = defineTarget<RecordedRevision>({
   decode: throwing((bytes) => decodeRevision({ revision: REVISION, content: bytes }), DecodeError),
   encode: { form: "canonical", write: rowOf },
   check: ({ changes: value, touches: touched = [] }) => {
-    if (touched.some(({ key }, at) => at > 0 && compareKeys(touched[at - 1].key, key) >= 0))
+    if (touched.some(({ key }, at) => at > 0 && compareKeys(touched[at - 1]?.key ?? "", key) >= 0)) {
       throw new Error("out of order");
+    }
     for (const [position, change] of value.entries()) {
       const earlier = value[position - 1];
       const isInOrder = earlier === undefined || compareKeys(changedKey(earlier), changedKey(change)) < 0;

@@ -78,8 +78,9 @@ async function expectRecordedState(machine: KeyValueStateMachine): Promise<void>
   expect(await machine.checksum()).toBe(rounds.at(-1)?.checksum);
   expect(machine.scan(ALL)).toEqual(replay.scan(ALL));
   const raise = new LogScript().command({ kind: "raiseWriteLevel", level: 7 });
-  for (const each of [machine, replay])
+  for (const each of [machine, replay]) {
     await applied(each, [{ ...raise, index: each.appliedState.lastApplied.index + 1 }]);
+  }
   expect(machine.scan(prefix("z/timed/", { limit: 0 })).count).toBe(100);
   expect(machine.get("z/timed/1")?.expiry).toEqual({ ttlMs: 60_000, deadlineMs: machine.logTimeMs + 59_900 });
   expect(machine.get("z/level 1/0")?.expiry?.ttlMs).toBe(864_000_000);
@@ -143,8 +144,9 @@ test.for(["migrated", "replayed"])(
     await takenSnapshot(machine);
     const source = await openedSnapshot(machine);
     const chunks = [];
-    for (let offset = 0; offset < source.meta.byteLength; offset += 65_536)
+    for (let offset = 0; offset < source.meta.byteLength; offset += 65_536) {
       chunks.push(await readChunk(source, offset));
+    }
     await source.close();
     await machine.close();
     writeFileSync(join(root, "sent.sqlite"), Buffer.concat(chunks));
@@ -158,7 +160,7 @@ const LAST_BLOCK = "key = (SELECT max(key) FROM entries WHERE key < char(0) || '
 test.for([
   [
     "a changed deadline",
-    `UPDATE entries SET value = CAST(substr(value, 1, length(value) - 1) || '7' AS BLOB) WHERE ${LAST_BLOCK}`,
+    `UPDATE entries SET value = CAST(substr(value, 1, length(value) - 1) || ((substr(value, -1) + 1) % 10) AS BLOB) WHERE ${LAST_BLOCK}`,
   ],
   ["a lost block", `DELETE FROM entries WHERE ${LAST_BLOCK}`],
   ["a key that names another lease", "UPDATE entries SET lease_id = lease_id - 1 WHERE key = 'z/timed/199'"],

@@ -6,7 +6,7 @@ import { vi } from "vitest";
 import { openMachine } from "../sqlite/sqlite-subject.ts";
 
 /** The log supplies no entry, so whatever a migration loses stays lost. */
-const EMPTY_LOG = { read: () => ({ kind: "purged", purged: { term: 1, index: 0 } }) } as const;
+const EMPTY_LOG = { read: () => ({ kind: "purged", purged: { term: 1, index: 0 } }) as const };
 
 export const fileIn = (folder: string): string => join(folder, "state.sqlite");
 export const formatIn = (folder: string): number => readFileSync(fileIn(folder)).readInt32BE(60);
@@ -37,9 +37,9 @@ export async function killedMigrations(directory: string, root: string): Promise
     }
     last = now;
   };
-  for (const name of ["exec", "pragma", "prepare"]) {
-    const original = BetterSqlite3.prototype[name];
-    vi.spyOn(BetterSqlite3.prototype, name).mockImplementation(function (...given) {
+  for (const name of ["exec", "pragma", "prepare"] as const) {
+    const original = BetterSqlite3.prototype[name] as (...given: unknown[]) => never;
+    vi.spyOn(BetterSqlite3.prototype, name).mockImplementation(function (this: unknown, ...given: unknown[]) {
       note();
       return original.apply(this, given);
     });

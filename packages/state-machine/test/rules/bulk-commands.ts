@@ -51,7 +51,7 @@ export function someAction(random: SeededRandom, model: ReferenceModel): LogActi
   const leaseIds = [...model.leases(), ...model.unlistedLeases()].map(({ leaseId }) => leaseId).sort((a, b) => a - b);
   const from = random.below(Math.max(1, leaseIds.length));
   const someIds = leaseIds.slice(from, from + random.pick([1, 40, 400]));
-  const lines = [0, 1].map(() => `${keyAt(random.below(KEY_COUNT)).slice(0, -2)}`);
+  const [line = "", otherLine = ""] = [0, 1].map(() => `${keyAt(random.below(KEY_COUNT)).slice(0, -2)}`);
   const makers: (() => LogAction)[] = [
     ...Array.from({ length: 6 }, () => () => transactionOf(...sets(random))),
     () => ({ kind: "set", key: start, value: bytesOf("1"), ttlMs: random.pick(TTLS_MS) }),
@@ -66,14 +66,14 @@ export function someAction(random: SeededRandom, model: ReferenceModel): LogActi
     () => grantOf(random.below(1_500) + 2, 500),
     () => revokeOf(random.pick([GRANTED_ID, random.below(1_500) + 1])),
   ];
-  if (model.level >= 1 && lines[0] !== lines[1]) {
-    makers.push(() => transactionOf({ kind: "move", from: lines[0], to: lines[1], limit: 100, keysOnly: true }));
+  if (model.level >= 1 && line !== otherLine) {
+    makers.push(() => transactionOf({ kind: "move", from: line, to: otherLine, limit: 100, keysOnly: true }));
   }
   if (someIds.length > 0) {
     makers.push(
       () => ({ kind: "renewLeases", leaseIds: someIds }),
       () => ({ kind: "expireLeases", leaseIds: someIds }),
-      () => transactionOf({ kind: "set", key: start, value: bytesOf("3"), leaseId: someIds[0] }),
+      () => transactionOf({ kind: "set", key: start, value: bytesOf("3"), leaseId: someIds[0] ?? GRANTED_ID }),
     );
   }
   if (model.level >= 7) {

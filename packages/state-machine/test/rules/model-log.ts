@@ -47,7 +47,7 @@ export class ModelLog {
     for (const [offset, result] of (await applied(machine, entries)).entries()) {
       const at = index + offset;
       const command = `${name}, entry ${at + 1}: ${JSON.stringify(asEncoded(this.actions[at])).slice(0, 2_000)}`;
-      assertModelled(result, this.results[at], this.#levels[at], command);
+      assertModelled(result, this.results[at], this.#levels[at] ?? 0, command);
     }
   }
 
@@ -72,7 +72,7 @@ export class ModelLog {
       [1, Number.MAX_SAFE_INTEGER],
       [7, model.logTimeMs + 100],
       [10_000, model.logTimeMs],
-    ]) {
+    ] as const) {
       const first = machine.firstDeadlines(countMax, byMs);
       const expected = deadlines.filter(({ deadlineMs }) => deadlineMs <= byMs).slice(0, countMax);
       // Keys with the same deadline may come in any order.
@@ -80,7 +80,7 @@ export class ModelLog {
       same(times, expectedTimes, `the first ${countMax} deadlines`);
       const stored = [...new Set(first.map(({ key }) => key))].map((key) => ({
         key,
-        deadlineMs: deadlineByKey.get(key),
+        deadlineMs: deadlineByKey.get(key) ?? 0,
       }));
       same(first.toSorted(byDeadline), stored.toSorted(byDeadline), `the keys of the first ${countMax} deadlines`);
     }

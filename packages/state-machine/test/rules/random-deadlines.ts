@@ -30,7 +30,7 @@ class Machines {
   readonly #checksums: Promise<string[]>[] = [];
   disk = new MemoryStateDisk();
   memory = createMemoryStateMachine({ disk: this.disk });
-  sqlite: KeyValueStateMachine;
+  sqlite!: KeyValueStateMachine;
 
   constructor(root: string) {
     this.#root = root;
@@ -89,7 +89,7 @@ class Machines {
     for (const [source, target] of [
       [sqlite, this.sqlite],
       [memory, this.memory],
-    ]) {
+    ] as const) {
       await takenSnapshot(source);
       await installFrom(source, target);
       await source.close();

@@ -75,9 +75,9 @@ export async function stepsMatchModel(seed: number, numRuns: number): Promise<re
       const keys = model.deadlines().map(({ key }) => key);
       if (isExpiring && keys.length > 0) run.add({ kind: "expireKeys", keys });
       // A random step seldom names both a key and its time to live.
-      const expiry = model.get(keys.at(-1) ?? "")?.expiry;
-      if (expiry !== undefined && ms === 99)
-        run.add(transactionOf({ kind: "touch", key: keys.at(-1), ttlMs: expiry.ttlMs }));
+      const last = keys.at(-1) ?? "";
+      const expiry = model.get(last)?.expiry;
+      if (expiry !== undefined && ms === 99) run.add(transactionOf({ kind: "touch", key: last, ttlMs: expiry.ttlMs }));
       run.add(action);
       if (event !== "none") for (const backend of backends) await backend.undergo(event, run);
     }

@@ -100,7 +100,8 @@ export function byDeadline(left: KeyDeadline, right: KeyDeadline): number {
 }
 
 function differences(earlier: ModelState, later: ModelState): RecordedRevision {
-  const [before, after] = [earlier, later].map((state) => new Map(state.stored().map((entry) => [entry.key, entry])));
+  const byKey = (state: ModelState) => new Map(state.stored().map((entry) => [entry.key, entry]));
+  const [before, after] = [byKey(earlier), byKey(later)];
   const keys = [...new Set([...before.keys(), ...after.keys()])].filter((key) => before.get(key) !== after.get(key));
   const changes: KeyChange[] = [];
   const touches: KeyDeadline[] = [];

@@ -147,8 +147,9 @@ export const deadlineCases: readonly AcceptanceCase<StateMachineSubject>[] = [
     name: "expireKeys deletes only the keys that have expired, once and in one revision",
     async run(subject) {
       const { machine, log } = await openEmpty(subject);
-      for (const action of [RAISE, timedSet("a"), timedSet("b"), timedSet("c", TTL_MS + 1), plainSet("d")])
+      for (const action of [RAISE, timedSet("a"), timedSet("b"), timedSet("c", TTL_MS + 1), plainSet("d")]) {
         log.command(action);
+      }
       log.logTimeMs += TTL_MS;
       await applied(machine, log.entries);
       for (let round = 0; round < 2; round += 1) {
@@ -211,8 +212,9 @@ export const deadlineCases: readonly AcceptanceCase<StateMachineSubject>[] = [
       await applied(machine, log.entries);
       const leaseIds = keys.map((key) => machine.get(key)?.leaseId ?? assert.fail(`${key} has a lease`));
       log.command(RAISE);
-      for (const action of [renewOf(...leaseIds), expireOf(...leaseIds), ...leaseIds.map(revokeOf)])
+      for (const action of [renewOf(...leaseIds), expireOf(...leaseIds), ...leaseIds.map(revokeOf)]) {
         log.command(action);
+      }
       await applied(machine, log.after(machine.appliedState.lastApplied.index));
       const left = machine.scan(prefix("")).entries.map((entry) => [entry.key, entry.leaseId, entry.expiry]);
       assert.deepEqual(left, [

@@ -314,6 +314,7 @@ const memoryDisk = subject({
 });
 
 const BYTES = (await filledDisk()).bytes();
+const keyCounts = (): [number, number][] => [5, 7].map((leaseId) => [leaseId, 1]);
 const canonical = () => readCanonicalState(BYTES);
 const entry = (): KeyValueEntry => ({
   key: "c",
@@ -335,7 +336,7 @@ function decodedNext(): unknown {
 const replica = subject({
   setUp: async () => {
     const disk = await filledDisk();
-    const state = new ReplicaState(canonical().state, [[7, 1]]);
+    const state = new ReplicaState(canonical().state, keyCounts());
     return { state, table: disk.contents.table, meta: must(disk.snapshot).meta };
   },
   stored: ({ state, table }, made?: object) => [
@@ -356,6 +357,7 @@ const replica = subject({
     canonicalChunks: {
       args: () => [[entry()], canonical().state],
       run: (_, entries, state) => canonicalChunks(entries, state),
+      accepts: { "0.*.expiry": OMITTED },
     },
     readCanonicalState: { args: () => [Buffer.from(BYTES)], run: (_, bytes) => readCanonicalState(bytes) },
     isSameSnapshot: {
@@ -363,11 +365,16 @@ const replica = subject({
       run: (_, left, right) => isSameSnapshot(left, right),
     },
     ReplicaState: {
-      args: () => [canonical().state, [[7, 1]], limitsOf()],
+      args: () => [canonical().state, keyCounts(), limitsOf()],
       run: (_, saved, counts, limits) => new ReplicaState(saved, counts, limits),
       accepts: { "0": OMITTED, "1": [...OMITTED, "empty"], ...limitsAt(2) },
     },
     "ReplicaState.saved": { args: () => [], run: ({ state }) => [state.saved(), state.lastApplied, state.membership] },
+    "ReplicaState.keysIn": {
+      args: ({ table }) => [table, 2_000],
+      run: ({ state }, table, logTimeMs) => state.keysIn(table, logTimeMs).get("b"),
+      accepts: { "1": [...OMITTED, ...AMOUNT] },
+    },
     "ReplicaState.apply": {
       args: ({ table }) => [decodedNext(), table],
       run: ({ state }, decoded, table) => state.apply(decoded, table),
@@ -416,7 +423,7 @@ const replica = subject({
         [{ key: "e", deadlineMs: 2_000 }],
       ],
       run: ({ state }, revision, timeMs, changes, touches) => state.history.record(revision, timeMs, changes, touches),
-      accepts: { "3": OMITTED },
+      accepts: { "2.*.entry.expiry": OMITTED, "3": OMITTED },
       refused: () => [[9, 1, []]],
     },
     "ChangeHistory.changesFrom": {
