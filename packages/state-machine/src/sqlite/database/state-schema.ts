@@ -75,7 +75,7 @@ const ADDED_COLUMNS = [
 const DEADLINE_INDEX =
   "CREATE INDEX entries_by_deadline ON entries (deadline_ms, lease_id) WHERE deadline_ms IS NOT NULL";
 const DEADLINE_VIEW = kvView(
-  "iif(deadline_ms IS NULL, lease_id) AS lease_id, deadline_ms",
+  "iif(deadline_ms IS NULL, lease_id, NULL) AS lease_id, deadline_ms",
   " AND (deadline_ms IS NULL OR deadline_ms > (SELECT log_time_ms FROM applied))",
 );
 

@@ -49,7 +49,9 @@ export async function verifyState(database: Database, stop: Int32Array = new Int
   const checksum = await canonicalChecksum(canonicalEntries(counted(), ownLeasesIn(database)), state);
   const table = new EntryTable(database);
   for (const [leaseId, count] of keyCounts) if (table.leaseKeys(leaseId, count).length !== count) throw damagedIndex();
-  const indexed = "SELECT count(*) FROM entries INDEXED BY entries_by_deadline WHERE deadline_ms IS NOT NULL";
-  if (deadlineCount > 0 && database.prepare(indexed).pluck().get() !== deadlineCount) throw damagedIndex();
+  const sums = "count(*), total(deadline_ms % 32749), total(rowid), total(lease_id % 32749)";
+  const sumsOf = (access: string): string =>
+    JSON.stringify(database.prepare(`SELECT ${sums} FROM entries ${access} WHERE deadline_ms IS NOT NULL`).raw().get());
+  if (deadlineCount > 0 && sumsOf("INDEXED BY entries_by_deadline") !== sumsOf("NOT INDEXED")) throw damagedIndex();
   return { state, entryCount, leaseCount: state.leases.leases.length, checksum };
 }

@@ -3,6 +3,7 @@ import { compareKeys, type LeaseId, type StoredLease } from "@aspenjs/kv";
 import { EXPIRY_INDEX, expiredByMsOf, leasesIn, NEVER } from "@aspenjs/kv-rules/internal";
 import type { Database } from "better-sqlite3";
 import { CRC32_RANGE, expiryChecksum, PRIME } from "../database/checksums.ts";
+import { ENTRIES_BY_INDEX } from "../database/entry-rows.ts";
 import { EntryTable } from "../database/entry-table.ts";
 import { KeyBlockWriter, type BlockChange } from "../database/entry-writer.ts";
 import { formatOf, STATE_FORMAT } from "../database/state-schema.ts";
@@ -18,8 +19,11 @@ const STEP_ENTRIES = 8_192;
  * @returns how many keys have got their deadlines
  */
 export function moveExpiryIndex(database: Database): number {
-  const select = "SELECT rowid, key, octet_length(key) + length(value) FROM entries WHERE lease_id = ? + 0";
-  const find = database.prepare<[LeaseId], [number, string, number]>(`${select} AND deadline_ms IS NULL`).raw();
+  // The row must agree with the index of leases. Otherwise a flipped bit there would give the deadline to another key.
+  const select =
+    `SELECT t.rowid, t.key, octet_length(t.key) + length(t.value) ${ENTRIES_BY_INDEX} ` +
+    "WHERE i.lease_id = ? + 0 AND +t.lease_id = +i.lease_id AND +t.key = +i.key AND t.deadline_ms IS NULL";
+  const find = database.prepare<[LeaseId], [number, string, number]>(select).raw();
   const checksum = `crc32 % ${CRC32_RANGE} + ${CRC32_RANGE} * ((crc32 / ${CRC32_RANGE} + ?) % ${PRIME})`;
   const update = database.prepare(
     `UPDATE entries SET ttl_ms = ?, deadline_ms = ?, crc32 = ${checksum} WHERE rowid = ?`,
