@@ -170,6 +170,7 @@ const ownAction: fc.Arbitrary<LogAction> = fc.oneof(
   fc.constant({ kind: "openSession" as const }),
   leaseIds.map((ids) => ({ kind: "renewLeases" as const, leaseIds: ids })),
   leaseIds.map((ids) => ({ kind: "expireLeases" as const, leaseIds: ids })),
+  fc.array(key, { maxLength: 4 }).map((keys) => ({ kind: "expireKeys" as const, keys })),
   fc.constant({ kind: "extendLeases" as const }),
   fc.constant({ kind: "raiseWriteLevel" as const, level: 2 }),
 );
@@ -186,6 +187,19 @@ const unbound = { key, value, createRevision: integer, modRevision: integer, ver
 export const keyValueEntry: fc.Arbitrary<KeyValueEntry> = fc.oneof(
   fc.record(unbound, plain),
   fc.record({ ...unbound, leaseId }, plain),
+  fc.record(
+    {
+      ...unbound,
+      expiry: fc.record(
+        {
+          ttlMs: fc.integer({ min: limits.leaseTtlMsMin, max: limits.leaseTtlMsMax }),
+          deadlineMs: fc.integer({ min: 1 }),
+        },
+        plain,
+      ),
+    },
+    plain,
+  ),
 );
 const entries = fc.array(keyValueEntry, { maxLength: 3 });
 const optionalEntry = fc.option(keyValueEntry, { nil: undefined });
