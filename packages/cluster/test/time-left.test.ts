@@ -7,16 +7,17 @@ test("ttl and touch count the time in which an idle cluster wrote nothing, at ev
   const cluster = new MemoryCluster();
   onTestFinished(() => cluster.close());
   await cluster.form(1, 2, 3);
+  const client = await cluster.connect();
   for (const nodeId of [1, 2, 3]) {
-    const client = await cluster.connectTo(nodeId);
+    const reader = await cluster.connectTo(nodeId);
     const { revision } = await client.put("a", "1", { ttlMs: TTL_MS });
     await cluster.pass(20_000);
-    expect(await client.ttl("a"), `node ${nodeId}`).toBeCloseTo(40_000, -3);
+    expect(await reader.ttl("a"), `node ${nodeId}`).toBeCloseTo(40_000, -3);
     expect(await client.touch("a")).toBe(true);
     await cluster.pass(50_000);
-    expect(await client.ttl("a"), `node ${nodeId}`).toBeCloseTo(10_000, -3);
+    expect(await reader.ttl("a"), `node ${nodeId}`).toBeCloseTo(10_000, -3);
     expect(await client.scan("a")).toMatchObject([{ modRevision: revision }]);
     await cluster.pass(11_000);
-    expect([await client.touch("a"), await client.ttl("a")]).toEqual([false, undefined]);
+    expect([await reader.ttl("a"), await client.touch("a")]).toEqual([undefined, false]);
   }
 });

@@ -6,8 +6,9 @@ import type { KeyValueEntry, WriteCommand } from "@aspenjs/kv";
  */
 export function withSpreadExpiry<Command extends WriteCommand>(given: Command): Command {
   const command: WriteCommand & Pick<KeyValueEntry, "expiry"> = given;
-  if (command.kind !== "compareAndSwap" || command.expiry === undefined || command.expected.kind === "absent")
+  if (command.kind !== "compareAndSwap" || command.expiry === undefined || command.expected.kind === "absent") {
     return given;
+  }
   const { leaseId, ttlMs, expiresAt, keepLifetime } = command;
   return (leaseId ?? ttlMs ?? expiresAt ?? keepLifetime) === undefined ? { ...given, keepLifetime: true } : given;
 }

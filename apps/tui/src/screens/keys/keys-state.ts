@@ -218,8 +218,9 @@ function readValueEffect(key: string): Effect<KeysState> {
       const result = await store.getMulti({ keys: [key], omitLargeValues: true, fallback: "local" }, options);
       const [entry] = result.entries;
       const leaseId = entry?.leaseId;
-      if (leaseId === undefined)
+      if (leaseId === undefined) {
         return { key, entry, remainingMs: entry?.expiry && remainingMsOf(entry.expiry, result) };
+      }
       const read = await store.getLease({ leaseId, fallback: "local" }, options).catch((error: unknown) => {
         // The value is shown without its lifetime if the lease also has keys that the ticket cannot read.
         if (!AspenError.isCode(error, "forbidden")) throw error;
