@@ -113,7 +113,7 @@ describe("a restored cluster", () => {
       const found = await store.scan({ range: { kind: "prefix", prefix: "" } });
       expect(found.entries).toEqual(entries);
       const leases = await store.listLeases();
-      expect(leases.leases).toHaveLength(2);
+      expect(leases.leases).toHaveLength(1);
       for (const { ttlMs, remainingMs } of leases.leases) expect(ttlMs - remainingMs).toBeLessThan(60_000);
       const written = await store.write({ kind: "set", key: "new", value: new Uint8Array() });
       expect(written.revision).toBeGreaterThan(restored.revision);

@@ -245,6 +245,6 @@ describe("a log with gets of a time to live", () => {
       await using aspen = await start(directory);
       expect(await ttlsOf(aspen)).toEqual([LEFT, LEFT, LEFT]);
     }
-    expect(JSON.parse(readFileSync(join(directory, file), "utf8")).version).toBe(5);
+    expect(JSON.parse(readFileSync(join(directory, file), "utf8")).version).toBe(6);
   });
 });

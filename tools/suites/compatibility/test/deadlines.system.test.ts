@@ -1,6 +1,7 @@
 /** Releases up to 0.8.0 store the time to live of a key as a lease. Each sample has the key `expiring`, which lives for a day. */
-import { createReadStream, readFileSync, writeFileSync } from "node:fs";
+import { createReadStream, globSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { createGunzip } from "node:zlib";
 import { prepareRecovery, restoreBackup } from "@aspenjs/data-directory/fs";
 import { open } from "@aspenjs/embedded";
@@ -35,4 +36,27 @@ describe.each(SAMPLES)("release $release", ({ release }) => {
       expect(await expiringIn(directory)).toEqual(expected);
     }
   });
+});
+
+test("release 0.8.0: its series continues with a touch, which a restore applies to the key of the old files", async () => {
+  const root = unpack("0.8.0", "destination.tar.gz");
+  const to = join(root, "backups");
+  const secret = readFileSync(join(root, "cluster.secret"), "utf8").trim();
+  const options = { secret, backups: { to, restore: "latest" as const }, onWaiting() {}, ...WITHOUT_DOWNTIME };
+  const series = globSync("*.json", { cwd: to })[0]?.slice("aspen-".length, -".json".length) ?? expect.fail();
+  // The heartbeat files of a killed node delay a restore by 75 s. A clean stop removes them.
+  for (const name of globSync(["*.marker", "*.serving"], { cwd: to })) rmSync(join(to, name));
+  const first = await open({ ...options, directory: join(root, "first"), callDeadlineMs: CALL_MS_MAX });
+  // Without the touch, a restore would count the time to live from the last change.
+  const isTouched = await first.touch("expiring");
+  await delay(20);
+  await first.put("later", "change");
+  const { entry } = await first.store.get({ key: "expiring" });
+  await first.close();
+  expect(isTouched).toBe(true);
+
+  // Without the restored cluster's own series, only the old full backup and the files after it are left.
+  for (const name of readdirSync(to)) if (!name.includes(series)) rmSync(join(to, name));
+  await using second = await open({ ...options, directory: join(root, "second"), callDeadlineMs: CALL_MS_MAX });
+  expect([await second.get("later"), (await second.store.get({ key: "expiring" })).entry]).toEqual(["change", entry]);
 });
