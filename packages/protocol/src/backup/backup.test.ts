@@ -123,7 +123,7 @@ describe("a backup", () => {
   });
 
   test("from write level 7 has format 2, and its entries keep their expiry", async () => {
-    const expiring = entries.map(({ leaseId: _, ...entry }) => ({ ...entry, expiry: { ttlMs: 500, deadlineMs: 7 } }));
+    const expiring = entries.map((entry) => ({ ...entry, leaseId: undefined, expiry: { ttlMs: 500, deadlineMs: 7 } }));
     const parts = PARTS.with(1, { kind: "entries", content: encodeBackupEntries(expiring) });
     const bytes = backupOf(parts, true);
     expect([whole, bytes].map((each) => each.toString("latin1", 0, 15))).toEqual([

@@ -42,8 +42,9 @@ export function backUp(
     if (entry === undefined) continue;
     const { key, value, leaseId, expiry } = entry;
     // Below write level 7, an entry with an expiry has a lease too, and its row has only that.
-    if (leaseId !== undefined && expiry !== undefined)
+    if (leaseId !== undefined && expiry !== undefined) {
       leases.push({ leaseId, ttlMs: expiry.ttlMs, isOwnedByKey: true });
+    }
     const blob = decodeValueBlob(value);
     if (blob !== undefined) blobs.set(blob.hash, blob);
     counts.entryCount += 1;

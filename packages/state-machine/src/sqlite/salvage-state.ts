@@ -221,10 +221,12 @@ function matchLeases(database: Database, leases: ReadonlyMap<LeaseId, SavedLease
     expiry: expiries.get(entry.leaseId as LeaseId) as KeyExpiry,
     ...entry,
   }));
-  const bound = "FROM entries WHERE lease_id IS NOT NULL AND deadline_ms IS NULL";
-  const unmatched = new Set(database.prepare<[], LeaseId>(`SELECT lease_id ${bound}`).pluck().all());
+  const bound = "SELECT lease_id FROM entries WHERE lease_id IS NOT NULL AND deadline_ms IS NULL";
+  const unmatched = new Set(database.prepare<[], LeaseId>(bound).pluck().all());
   const listed = [...leases.values()].filter(({ leaseId, isOwnedByKey }) => unmatched.delete(leaseId) || !isOwnedByKey);
-  const drop = database.prepare<[LeaseId], string>(`DELETE ${bound} AND lease_id = ? RETURNING key`).pluck();
+  const drop = database
+    .prepare<[LeaseId], string>("DELETE FROM entries WHERE lease_id = ? AND deadline_ms IS NULL RETURNING key")
+    .pluck();
   return { listed, unboundKeys: [...unmatched].flatMap((leaseId) => drop.all(leaseId)) };
 }
 
