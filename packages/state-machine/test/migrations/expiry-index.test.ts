@@ -65,10 +65,11 @@ function digestOf(results: unknown): string {
 }
 
 async function replayed(machine = createMemoryStateMachine()): Promise<KeyValueStateMachine> {
-  await applied(
-    machine,
-    rounds.flatMap(({ entries }) => entries),
-  );
+  for (const { entries } of rounds) {
+    await applied(machine, entries);
+    // Flushes decide which rows of the history a file still has, so they happen where they did in the recording.
+    await machine.flush();
+  }
   return machine;
 }
 
@@ -83,7 +84,7 @@ async function expectRecordedState(machine: KeyValueStateMachine): Promise<void>
   }
   expect(machine.scan(prefix("z/timed/", { limit: 0 })).count).toBe(100);
   expect(machine.get("z/timed/1")?.expiry).toEqual({ ttlMs: 60_000, deadlineMs: machine.logTimeMs + 59_900 });
-  expect(machine.get("z/level 1/0")?.expiry?.ttlMs).toBe(864_000_000);
+  expect(machine.get("z/level 1/2")?.expiry?.ttlMs).toBe(864_000_000);
   expect([machine.scan(ALL), await machine.checksum()]).toEqual([replay.scan(ALL), await replay.checksum()]);
 }
 

@@ -423,7 +423,7 @@ const replica = subject({
         [{ key: "e", deadlineMs: 2_000 }],
       ],
       run: ({ state }, revision, timeMs, changes, touches) => state.history.record(revision, timeMs, changes, touches),
-      accepts: { "2.*.entry.expiry": OMITTED, "3": OMITTED },
+      accepts: { "2.*.entry.expiry": OMITTED, "3": [...OMITTED, "empty"] },
       refused: () => [[9, 1, []]],
     },
     "ChangeHistory.changesFrom": {
