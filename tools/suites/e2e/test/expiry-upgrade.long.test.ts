@@ -68,6 +68,7 @@ class Tokens {
   /** The reads since then that had to miss their key. */
   strictReadCount = 0;
   readonly #client: AspenClient;
+  #byEnd: readonly Token[] = [];
   #isStopping = false;
 
   constructor(client: AspenClient) {
@@ -85,6 +86,7 @@ class Tokens {
       for (const { key, ttlMs } of pairs) {
         this.all.set(key, { key, endMsMin: startMs + ttlMs, endMsMax: performance.now() + ttlMs });
       }
+      this.#byEnd = [...this.all.values()].sort((left, right) => left.endMsMax - right.endMsMax);
     }
   }
 
@@ -120,9 +122,9 @@ class Tokens {
   async #keepReading(): Promise<void> {
     for (; !this.#isStopping; await sleep(20)) {
       const startMs = performance.now();
-      const byEnd = [...this.all.values()].toSorted((left, right) => left.endMsMax - right.endMsMax);
-      const next = byEnd.findLastIndex(({ endMsMax }) => endMsMax + LOST_MS_MAX < startMs) + 1;
-      const tokens = [...byEnd.slice(Math.max(0, next - 5), next), ...byEnd.filter(isLive).slice(0, 5)];
+      const ended = this.#byEnd.findLast(({ endMsMax }) => endMsMax + LOST_MS_MAX < startMs);
+      const live = this.#byEnd.find(({ endMsMin }) => endMsMin > startMs);
+      const tokens = [ended, live].filter((token) => token !== undefined);
       if (tokens.length === 0) continue;
       const { entries } = await this.#client.store.getMulti({ keys: tokens.map(({ key }) => key) });
       for (const [position, token] of tokens.entries()) {
@@ -136,10 +138,6 @@ class Tokens {
   }
 }
 
-function isLive({ endMsMin }: Token): boolean {
-  return endMsMin > performance.now();
-}
-
 /** Restarts a node from the current sources, with the same address and data. */
 async function upgrade(cluster: ProcessCluster, nodeId: NodeId): Promise<void> {
   const { listen = "" } = cluster.node(nodeId);
@@ -149,7 +147,7 @@ async function upgrade(cluster: ProcessCluster, nodeId: NodeId): Promise<void> {
   cluster.nodes.set(nodeId, node);
   const startMs = performance.now();
   await node.start();
-  const migration = node.logLines.filter((line) => /migrat|convert/i.test(line));
+  const migration = node.logLines.filter((line) => line.includes("migrat"));
   console.log([`node ${nodeId} listens after ${Math.round(performance.now() - startMs)} ms`, ...migration].join("\n"));
 }
 

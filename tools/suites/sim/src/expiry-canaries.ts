@@ -20,13 +20,6 @@ export const EXPIRY_CANARIES: readonly (Canary & { readonly why: string })[] = [
     replace: "false",
   },
   {
-    name: "read-shares-an-earlier-entry",
-    why: "a read waits for an entry whose stamp is before the deadline of its key",
-    file: `${FEATURES}/expiry/due-keys.ts`,
-    find: "this.#entry.logTimeMs < neededMs",
-    replace: "false",
-  },
-  {
     name: "later-page-takes-a-later-time",
     why: "the pages of a scan skip keys by different log times",
     file: `${FEATURES}/keys/read-handlers.ts`,

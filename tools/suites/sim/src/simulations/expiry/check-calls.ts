@@ -123,7 +123,7 @@ export class CallChecker {
   }
 
   /** The states that an answer may be of, by its label. */
-  #statesFor({ knownRevision, end }: AnsweredCall, answer: StateAnswer): readonly State[] {
+  #statesFor({ knownRevision, start, end }: AnsweredCall, answer: StateAnswer): readonly State[] {
     const { isChange, revision, appliedIndex } = answer;
     const lifetimes = this.#lifetimes;
     if (isChange === true) return [lifetimes.stateBefore(revision ?? 0) ?? []].flat();
@@ -131,8 +131,9 @@ export class CallChecker {
     if (appliedIndex !== undefined && appliedIndex > 0)
       return [lifetimes.stateAt(appliedIndex)].filter((at) => at.revision === revision);
     const applied = lifetimes.states.filter(({ index }) => index <= end.index);
-    if (revision !== undefined) return applied.filter((state) => state.revision === revision);
-    return applied.filter((state) => state.revision >= knownRevision);
+    if (revision === undefined) return applied.filter((state) => state.revision >= knownRevision);
+    // Such a call has an entry of its own.
+    return applied.filter((state) => state.revision === revision && state.index > start.index);
   }
 
   #floorOf({ client, knownRevision, answeredCount, answer }: AnsweredCall): Floor {

@@ -40,6 +40,8 @@ const TTL_MS_MAX = 400;
 const OPEN_CALLS_MAX = 12;
 /** Calls are frequent from just before a burst is due until its keys are gone, and rare otherwise. */
 const THINK_MS_MAX = { busy: 30, calm: 250 };
+/** One of this many calls is followed at once by a `stale` get of its key. */
+const STALE_SHARE = 5;
 const RETRY_MS = 100;
 const NAMES = Object.keys(CALLS) as (keyof typeof CALLS)[];
 const encoder = new TextEncoder();
@@ -142,8 +144,11 @@ export class ExpiryLoad {
     const ttlMs = random.between(limits.leaseTtlMsMin, TTL_MS_MAX);
     const sleep = (delayMs: number): Promise<void> => host.sleep(delayMs);
     const keys = { key, otherKey, prefix, leaseId, ownTtlMs: expiry?.ttlMs };
-    const call = CALLS[name]({ ...keys, client, random, sleep, value: this.#nextValue(), ttlMs });
+    const tools = { ...keys, client, random, sleep, value: this.#nextValue(), ttlMs };
+    const call = CALLS[name](tools);
     if (call !== undefined) await this.#record(actor, name, call, burst);
+    // The nearest node may not yet have applied what the leader has just answered.
+    if (random.below(STALE_SHARE) === 0) await this.#record(actor, "stale get", CALLS["stale get"](tools), burst);
   }
 
   async #writeBursts(actor: Actor): Promise<void> {
