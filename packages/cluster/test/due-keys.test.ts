@@ -244,6 +244,14 @@ test("KDK2: a read of a due key works in a read-only cluster", async () => {
   expect([(await store.get({ key: "k" })).entry, refusals.mock.calls]).toEqual([undefined, []]);
 });
 
+test("KL4: an idle leader records log time while keys have deadlines, so that stale reads skip them too", async () => {
+  vi.mocked(LeaseKeeper.prototype.beginTerm).mockRestore();
+  await form([1, 2, 3], "follower");
+  await setAll(["k"], TTL_MS);
+  await cluster.pass(TTL_MS + 1_500);
+  expect((await store.get({ key: "k", consistency: "stale" })).entry).toBeUndefined();
+});
+
 test("after a night, a node is ready without deleting its expired keys", async () => {
   await form([1], "leader");
   await setAll(numbered("other/", OTHER_COUNT), TTL_MS);

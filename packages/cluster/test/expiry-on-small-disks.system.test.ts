@@ -1,5 +1,5 @@
-import { randomBytes } from "node:crypto";
-import { rm, writeFile } from "node:fs/promises";
+import { randomBytes, randomUUID } from "node:crypto";
+import { appendFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { KeySweeper } from "../src/features/expiry/key-sweeper.ts";
@@ -37,9 +37,17 @@ test.for([
     const node = await disks.start(nodeCount);
     await vi.waitFor(() => node.store.get({ key: "greeting" }), { timeout: 30_000 });
     const other = join(disks.directory(nodeCount), "other");
-    await writeFile(other, new Uint8Array((await disks.availableBytes(nodeCount)) - 16 * MIB));
-    const put = () => store.write({ kind: "set", key: "probe", value: new Uint8Array(1) });
-    await vi.waitFor(() => expect(put()).rejects.toMatchObject({ code: "resource_exhausted" }), { timeout: 30_000 });
+    const put = () => store.write({ kind: "set", key: `probe/${randomUUID()}`, value: new Uint8Array(1) });
+    // Another program also takes the space that the node frees by shrinking its logs.
+    await vi.waitFor(
+      async () => {
+        const excessBytes = (await disks.availableBytes(nodeCount)) - 16 * MIB;
+        await appendFile(other, new Uint8Array(Math.max(0, excessBytes)));
+        await expect(put()).rejects.toMatchObject({ code: "resource_exhausted", retryable: false });
+        expect(excessBytes).toBeLessThan(MIB);
+      },
+      { timeout: 30_000, interval: 500 },
+    );
 
     held.mockRestore();
     const storedCount = async () => (await node.store.scan({ range, limit: 0, logTimeMs: 0 })).count;

@@ -63,10 +63,10 @@ test("after a stop in which many keys have expired, no kind of call sees one, an
   expect(await rowsOf("SELECT key FROM kv WHERE key LIKE 'pages/%'")).toEqual([]);
 
   const deleted = [];
-  const last = await aspen.put("pages/end", "");
+  let last;
   for await (const change of await aspen.watch("pages/", { fromRevision: revision })) {
-    if (change.revision === last.revision) break;
-    deleted.push(change.key);
+    if (change.revision === last?.revision) break;
+    if (deleted.push(change.key) === 20_000) last = await aspen.put("pages/end", "");
   }
   expect([deleted.length, new Set(deleted).size]).toEqual([20_000, 20_000]);
 });
