@@ -2,7 +2,7 @@
 import { copyData } from "@aspenjs/codec/internal";
 import type { ChangePage, CommandResult, KeyChange, KeyDeadline, Revision } from "@aspenjs/kv";
 import type { SessionReference } from "@aspenjs/protocol";
-import { anArray, anObject, optional, tagged } from "@aspenjs/runtime/internal";
+import { anArray, anExactObject, anObject, optional, tagged } from "@aspenjs/runtime/internal";
 import { ChangeHistory as UncheckedHistory } from "../history/change-history.ts";
 import type { SavedChanges } from "../history/change-row.ts";
 import type { SegmentPart } from "../history/change-segment.ts";
@@ -31,7 +31,7 @@ const checkChanges = anArray(
     delete: anObject({ key: checkText, previous }),
   }),
 );
-const checkTouches = optional(anArray(anObject({ key: checkText, deadlineMs: checkDeadline })));
+const checkTouches = optional(anArray(anExactObject({ key: checkText, deadlineMs: checkDeadline })));
 const checkResult = anObject({ kind: checkText });
 
 /** Remembers the results of each client's latest writes, so that a retried write takes effect once. */

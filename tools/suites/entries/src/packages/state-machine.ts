@@ -378,7 +378,10 @@ const replica = subject({
     "ReplicaState.apply": {
       args: ({ table }) => [decodedNext(), table],
       run: ({ state }, decoded, table) => state.apply(decoded, table),
-      refused: ({ table }) => [[{ term: 1, index: 9, payload: { kind: "blank" } }, table]],
+      refused: ({ table }) => [
+        [{ term: 1, index: 9, payload: { kind: "blank" } }, table],
+        [decodedNext(), Object.create(table, { firstDeadlines: { value: undefined } })],
+      ],
     },
     SessionTable: {
       args: () => [canonical().state.sessions, limitsOf("session")],
