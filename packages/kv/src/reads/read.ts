@@ -34,9 +34,9 @@ export interface ReadLabel {
   readonly appliedIndex: LogIndex;
   /** The store's revision when it answered. */
   readonly revision: Revision;
-  /** The log time of the read: it has skipped the keys whose deadlines are not after it. @internal */
+  /** The log time of the read: it has skipped the keys whose deadlines are not after it. `ttl` needs it. */
   readonly logTimeMs?: number;
-  /** How far the cluster's clock was ahead of `logTimeMs`, as far as the node knew. @internal */
+  /** How far the cluster's clock was ahead of `logTimeMs`, as far as the node knew. Default: 0. */
   readonly lagMs?: number;
 }
 

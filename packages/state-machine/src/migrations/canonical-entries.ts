@@ -29,12 +29,12 @@ export function storedEntriesOf(canonical: readonly KeyValueEntry[]): readonly K
   const reader = new IndexReader();
   const entries = canonical.flatMap((entry) => reader.resolve(entry) ?? []);
   const again = [...canonicalEntriesOf(entries)];
-  const isSame = ({ key, value, expiry }: KeyValueEntry, at: number): boolean => {
-    const ttlMs = expiry?.ttlMs ?? limits.leaseTtlMsMin;
-    const isValid = ttlMs >= limits.leaseTtlMsMin && ttlMs <= limits.leaseTtlMsMax;
-    return (
-      isValid && key === canonical[at]?.key && (value === canonical[at].value || equalBytes(value, canonical[at].value))
-    );
+  const numbersOf = ({ createRevision, modRevision, version, leaseId, expiry }: KeyValueEntry): string =>
+    [createRevision, modRevision, version, leaseId, leaseId ?? expiry?.ttlMs].join();
+  const isSame = (entry: KeyValueEntry, at: number): boolean => {
+    const [given, ttlMs] = [canonical[at], entry.expiry?.ttlMs ?? limits.leaseTtlMsMin];
+    if (ttlMs < limits.leaseTtlMsMin || ttlMs > limits.leaseTtlMsMax || entry.key !== given?.key) return false;
+    return entry === given || (numbersOf(entry) === numbersOf(given) && equalBytes(entry.value, given.value));
   };
   if (again.length === canonical.length && again.every(isSame)) return entries;
   throw new DecodeError("the keys with a time to live do not match the expiry index");
