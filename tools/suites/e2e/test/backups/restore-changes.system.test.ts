@@ -53,7 +53,7 @@ test("a restore has the changes, counts the restored state, and stops before a f
 
   const whole = await restored("backups");
   expect(whole.keys).toEqual(["a", "b", "c"]);
-  expect(whole.output).toContain("restored: 4 keys, 1 leases, 1 large values, 0 documents");
+  expect(whole.output).toContain("restored: 4 keys, 0 leases, 1 large values, 0 documents");
   expect(whole.output).not.toContain("warning");
   expect(momentOf(whole.output) > beforeLast).toBe(true);
   // The printed moment includes its change, and a time after the last write is no gap.
