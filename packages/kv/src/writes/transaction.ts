@@ -53,7 +53,7 @@ export type TransactionOperation =
   | {
       readonly kind: "get";
       readonly key: string;
-      /** Asks for `ttlMs` in place of the entry. @internal */
+      /** Asks for `ttlMs` in place of the entry. */
       readonly onlyTtl?: boolean;
     }
   | ({
@@ -105,7 +105,6 @@ export type OperationResult =
       /**
        * The response to `onlyTtl`: the whole milliseconds that the key has left, at least 1. It is `Infinity` for a key
        * without a lifetime, and missing if the key does not exist.
-       * @internal
        */
       readonly ttlMs?: number;
     }
