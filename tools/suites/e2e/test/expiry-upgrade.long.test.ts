@@ -94,8 +94,9 @@ class Tokens {
   async observe(): Promise<() => Promise<unknown>> {
     const watch = await this.#client.store.watch({ filter: { kind: "prefix", prefix: TOKENS } });
     const listen = async (): Promise<void> => {
-      for await (const { changes } of watch)
+      for await (const { changes } of watch) {
         for (const each of changes) if (each.kind === "delete") this.#hear(each.key);
+      }
     };
     const running = Promise.all([listen(), this.#keepReading()]);
     const ended = Promise.allSettled([running]);

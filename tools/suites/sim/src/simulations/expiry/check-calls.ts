@@ -128,8 +128,9 @@ export class CallChecker {
     const lifetimes = this.#lifetimes;
     if (isChange === true) return [lifetimes.stateBefore(revision ?? 0) ?? []].flat();
     // A read that has gone through the log has the index 0.
-    if (appliedIndex !== undefined && appliedIndex > 0)
+    if (appliedIndex !== undefined && appliedIndex > 0) {
       return [lifetimes.stateAt(appliedIndex)].filter((at) => at.revision === revision);
+    }
     const applied = lifetimes.states.filter(({ index }) => index <= end.index);
     if (revision === undefined) return applied.filter((state) => state.revision >= knownRevision);
     // Such a call has an entry of its own.
