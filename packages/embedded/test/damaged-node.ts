@@ -55,11 +55,12 @@ async function contentOf({ store, documents }: AspenClient, without: readonly st
   await Promise.all(
     entries.map(async ({ key }) => {
       const { entry } = without.includes(key) ? {} : await store.get({ key });
-      if (entry)
+      if (entry) {
         content.set(
           key,
           [entry.version, entry.leaseId, entry.expiry?.deadlineMs, Buffer.from(entry.value).toString("latin1")].join(),
         );
+      }
     }),
   );
   for (const { name } of await documents.list()) {

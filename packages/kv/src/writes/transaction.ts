@@ -1,7 +1,16 @@
 import type { KeyRange } from "../entries/key-range.ts";
 import type { KeyValueEntry, Revision } from "../entries/key-value-entry.ts";
 import type { LeaseBinding } from "../leases/lease.ts";
-import type { AddResult, AddStep, AppendResult, AppendStep, MoveResult, MoveStep, TouchResult, TouchStep } from "./coordination-steps.ts";
+import type {
+  AddResult,
+  AddStep,
+  AppendResult,
+  AppendStep,
+  MoveResult,
+  MoveStep,
+  TouchResult,
+  TouchStep,
+} from "./coordination-steps.ts";
 
 /** All values of {@link CompareOperator}. */
 export const COMPARE_OPERATORS = ["=", "!=", "<", ">"] as const;

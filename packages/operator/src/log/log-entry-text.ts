@@ -38,7 +38,7 @@ function actionText(action: LogAction, widthMax: number | undefined): string {
     case "expireLeases":
       return `expire leases ${action.leaseIds.join(" ")}`;
     case "expireKeys":
-      return `delete ${action.keys.length} expired keys`;
+      return `expire ${action.keys.length} keys`;
     case "extendLeases":
       return "extend all leases";
     case "raiseWriteLevel":

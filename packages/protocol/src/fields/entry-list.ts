@@ -29,7 +29,8 @@ export function encodeEntryList(
   writer.moveTo(bytes, 0);
   writer.copy(before);
   writer.list(entries.length);
-  for (let at = 0; at < entries.length; at += 1) writeEntry(writer, entries[at] as KeyValueEntry, keyLengths[at] as number);
+  for (let at = 0; at < entries.length; at += 1)
+    writeEntry(writer, entries[at] as KeyValueEntry, keyLengths[at] as number);
   writer.copy(after);
   assert(writer.offset === byteLength, "a row has the computed length");
   return bytes;
@@ -41,7 +42,9 @@ export function entryLength(entry: KeyValueEntry, keyLength: number): number {
   const valueLength = valueCell(entry.value).byteLength;
   const expiry = encodedExpiryOf(entry);
   const numbersLength =
-    (expiry === undefined ? 0 : headLength(leaseTtlCell(expiry.ttlMs)) + headLength(integerCell("a deadline", expiry.deadlineMs, 1))) +
+    (expiry === undefined
+      ? 0
+      : headLength(leaseTtlCell(expiry.ttlMs)) + headLength(integerCell("a deadline", expiry.deadlineMs, 1))) +
     headLength(integerCell("the revision of a creation", entry.createRevision, 1)) +
     headLength(integerCell("the revision of an entry", entry.modRevision, 1)) +
     headLength(integerCell("the version of an entry", entry.version, 1)) +
@@ -95,7 +98,8 @@ function readEntry(cells: CellParser): KeyValueEntry | undefined {
   if (hasExpiry) {
     const ttlMs = cells.cell();
     const deadlineMs = cells.cell();
-    const isValid = leaseId === null && isInteger(ttlMs, limits.leaseTtlMsMin, limits.leaseTtlMsMax) && isInteger(deadlineMs, 1);
+    const isValid =
+      leaseId === null && isInteger(ttlMs, limits.leaseTtlMsMin, limits.leaseTtlMsMax) && isInteger(deadlineMs, 1);
     return isValid ? { key, value, createRevision, modRevision, version, expiry: { ttlMs, deadlineMs } } : undefined;
   }
   if (leaseId === null) return { key, value, createRevision, modRevision, version };

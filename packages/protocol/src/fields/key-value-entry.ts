@@ -23,7 +23,9 @@ export function keyValueEntryRow(entry: KeyValueEntry): Row {
     integerCell("the version of an entry", entry.version, 1),
     entry.leaseId === undefined ? null : leaseIdCell(entry.leaseId),
   ];
-  return expiry === undefined ? row : [...row, leaseTtlCell(expiry.ttlMs), integerCell("a deadline", expiry.deadlineMs, 1)];
+  return expiry === undefined
+    ? row
+    : [...row, leaseTtlCell(expiry.ttlMs), integerCell("a deadline", expiry.deadlineMs, 1)];
 }
 
 /** Reads the row to its end. @throws DecodeError */

@@ -24,7 +24,7 @@ const DELETE = 1;
 const TOUCH = 2;
 const CHANGE_CELLS = 3;
 
-export const NO_TOUCHES: readonly KeyDeadline[] = [];
+const NO_TOUCHES: readonly KeyDeadline[] = [];
 
 /** The changes of one revision, encoded. */
 export interface SavedChanges {

@@ -56,7 +56,15 @@ test.each([
     "latest",
   ];
   const own = (n: number) => ["--data-dir", `${n}`, "--node-id", `${n + 1}`];
-  const words = (n: number) => [...own(n), "--listen", peers[n], "--ready-file", `ready-${n}`, ...shared, ...flags];
+  const words = (n: number) => [
+    ...own(n),
+    "--listen",
+    peers[n] ?? "",
+    "--ready-file",
+    `ready-${n}`,
+    ...shared,
+    ...flags,
+  ];
   if (how === "command") await expectSuccess(start("restore", "backups", "--secret-file", "secret", ...own(0)));
   // The node with the lowest id restores.
   const wrong = new NodeProgram(words(0), root, withClockAhead(hours * HOUR_MS));
@@ -67,7 +75,7 @@ test.each([
 
   await using aspen = await connect({ peers, secret: SECRET, deadlineMs: 60_000 });
   expect(await aspen.get("token")).toBeUndefined();
-  expect((await aspen.ttl("session")) / HOUR_MS).toBeCloseTo(1, 1);
+  expect(Number(await aspen.ttl("session")) / HOUR_MS).toBeCloseTo(1, 1);
   expect(await aspen.queue("reminders").counts()).toMatchObject({ delayed: 1, waiting: 0 });
   expect(wrong.log).toContain("the instances disagree on the time since the backup");
 });
@@ -98,7 +106,7 @@ test("after an export and an import, tokens end at their dates and a held lock i
   await run("new", "import", file);
   expect(await moved.getMany(["order", "token", "upload"])).toEqual(["paid", undefined, undefined]);
   const [oldMs, movedMs] = await Promise.all([old.ttl("session"), moved.ttl("session")]);
-  expect(Math.abs(oldMs - movedMs)).toBeLessThan(1_000);
+  expect(Math.abs(Number(oldMs) - Number(movedMs))).toBeLessThan(1_000);
   await using lock = await moved.tryLock("invoices");
   expect(lock).toBeDefined();
 });

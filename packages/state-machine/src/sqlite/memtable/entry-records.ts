@@ -175,7 +175,7 @@ export class EntryRecords<Memory extends RecordMemory> {
 }
 
 /** Returns the entry of the record that begins at this unit. */
-export function entryOfRecord(
+function entryOfRecord(
   { words, numbers }: { readonly words: Uint32Array; readonly numbers: Float64Array },
   unit: number,
   key: string,

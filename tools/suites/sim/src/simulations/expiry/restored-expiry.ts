@@ -31,7 +31,7 @@ interface Token {
   missedMs: number;
 }
 
-export const RESTORE_EVENTS = {
+const RESTORE_EVENTS = {
   ended: "restores: keys that ended while no instance ran",
   survived: "restores: keys that survived",
   touched: "restores: keys that survived only by a touch",
