@@ -163,7 +163,8 @@ export class MemoryHost {
       this.closedClients += 1;
     };
     return {
-      store: { ...this.blobs.store, clusterTime: async () => this.nowMs },
+      // Only the default store runs on the clock of this host.
+      store: { ...this.blobs.store, ...(this.#options.store === undefined && { clusterTime: async () => this.nowMs }) },
       blobs: this.blobs.client,
       documents: this.documents.client,
       sql: this.#options.sql ?? { query: () => Promise.reject(new AspenError("unsupported", "SQL is not supported")) },

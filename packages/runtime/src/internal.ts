@@ -17,6 +17,7 @@ export { concatBytes } from "./collections/concat-bytes.ts";
 export { firstWhere } from "./collections/first-where.ts";
 export { undoFlippedBit } from "./collections/flipped-bit.ts";
 export { expectDetachedBuffers, freeBytes } from "./collections/free-bytes.ts";
+export { MinHeap } from "./collections/min-heap.ts";
 export { NumberMap } from "./collections/number-map.ts";
 export { PriorityQueue } from "./collections/priority-queue.ts";
 export { TermRuns } from "./collections/term-runs.ts";

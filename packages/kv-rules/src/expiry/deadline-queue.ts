@@ -1,27 +1,24 @@
 import type { KeyDeadline } from "@aspenjs/kv";
+import { MinHeap } from "@aspenjs/runtime/internal";
 
 /**
- * Keys in the order of their deadlines, as a binary heap. A key that is deleted or gets another deadline is not searched
- * for: its item is dropped when it comes to the front.
+ * Keys in the order of their deadlines. A key that is deleted or gets another deadline is not searched for: its item is
+ * dropped when it comes to the front.
  */
 export class DeadlineQueue {
-  readonly #heap: KeyDeadline[] = [];
+  readonly #heap = new MinHeap<KeyDeadline>((left, right) => left.deadlineMs < right.deadlineMs);
 
   get size(): number {
-    return this.#heap.length;
+    return this.#heap.size;
   }
 
   /** No key of the queue has an earlier deadline. */
   get floorMs(): number {
-    return this.#deadlineAt(0);
+    return this.#heap.first?.deadlineMs ?? Infinity;
   }
 
   add(item: KeyDeadline): void {
-    let at = this.#heap.length;
-    for (; at > 0 && this.#deadlineAt((at - 1) >> 1) > item.deadlineMs; at = (at - 1) >> 1) {
-      this.#heap[at] = this.#heap[(at - 1) >> 1] as KeyDeadline;
-    }
-    this.#heap[at] = item;
+    this.#heap.add(item);
   }
 
   /**
@@ -30,31 +27,10 @@ export class DeadlineQueue {
    */
   first(countMax: number, byMs: number, isCurrent: (item: KeyDeadline) => boolean): KeyDeadline[] {
     const found = new Map<string, KeyDeadline>();
-    while (found.size < countMax && this.size > 0 && this.floorMs <= byMs) {
-      const item = this.#takeFirst();
+    for (const item of this.#heap.takeWhile(({ deadlineMs }) => found.size < countMax && deadlineMs <= byMs)) {
       if (isCurrent(item)) found.set(item.key, item);
     }
-    const items = [...found.values()];
-    for (const item of items) this.add(item);
-    return items;
-  }
-
-  #takeFirst(): KeyDeadline {
-    const first = this.#heap[0] as KeyDeadline;
-    const last = this.#heap.pop() as KeyDeadline;
-    if (this.size === 0) return first;
-    let at = 0;
-    for (let child = 1; ; child = 2 * at + 1) {
-      if (this.#deadlineAt(child + 1) < this.#deadlineAt(child)) child += 1;
-      if (this.#deadlineAt(child) >= last.deadlineMs) break;
-      this.#heap[at] = this.#heap[child] as KeyDeadline;
-      at = child;
-    }
-    this.#heap[at] = last;
-    return first;
-  }
-
-  #deadlineAt(position: number): number {
-    return this.#heap[position]?.deadlineMs ?? Infinity;
+    for (const item of found.values()) this.add(item);
+    return [...found.values()];
   }
 }

@@ -45,8 +45,8 @@ export const target = defineTarget<CommandResult>({
     {
       name: "cells after an entry",
       file: "packages/protocol/src/fields/key-value-entry.ts",
-      find: "  row.end();\n  return leaseId",
-      replace: "  return leaseId",
+      find: "  row.end();\n  if (expiry",
+      replace: "  if (expiry",
     },
     {
       name: "an entry that is bound to lease 0",

@@ -22,8 +22,8 @@ export const target = defineTarget<RestoreNote>({
     {
       name: "cells after the note",
       file: "packages/protocol/src/backup/change-cursor.ts",
-      find: "  row.end();\n",
-      replace: "",
+      find: "  row.end();\n  return value;",
+      replace: "  return value;",
     },
   ],
 });

@@ -17,7 +17,7 @@ import {
 } from "@aspenjs/kv";
 import { changedKey } from "@aspenjs/kv/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { KeyHeap } from "./key-heap.ts";
+import { MinHeap } from "@aspenjs/runtime/internal";
 import type { ScanStart } from "./later-page.ts";
 
 const EARLIER_BYTES_MAX = 256 * 1_048_576;
@@ -42,7 +42,8 @@ export class EarlierEntries {
   readonly #keysOnly: boolean;
   /** The changed keys that the scan has not reached. */
   readonly #ahead = new Map<string, Earlier>();
-  readonly #order = new KeyHeap((left, right) => this.#compare(left, right));
+  /** With a sorted array, the watch would fall behind the history while many keys expire. */
+  readonly #order = new MinHeap<string>((left, right) => this.#compare(left, right) < 0);
   #position: string | undefined;
   #bytes = 0;
 
@@ -82,7 +83,7 @@ export class EarlierEntries {
     const entries = page.entries.filter(({ modRevision }) => modRevision <= this.#revision);
     const end = page.continuation === undefined ? undefined : page.entries.at(-1)?.key;
     this.#position = end ?? this.#position;
-    const reached = this.#order.takeThrough(end);
+    const reached = [...this.#order.takeWhile((key) => end === undefined || this.#compare(key, end) <= 0)];
     if (reached.length === 0) return entries;
     const unchanged = new Set(entries.map(({ key }) => key));
     for (const key of reached) {

@@ -1,13 +1,11 @@
 import type { KeyValueEntry, ScanRequest } from "@aspenjs/kv";
 import { AspenError } from "@aspenjs/runtime";
-import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { collected } from "../../test/collected.ts";
 import { faultyStore } from "../../test/faulty-store.ts";
 import { text } from "../codecs/text-codec.ts";
 import { openMirror } from "../mirrors/open-mirror.ts";
 import { scanAll, scanPages } from "../views/scan-pages.ts";
-import { KeyHeap } from "./key-heap.ts";
 import { readRange } from "./read-range.ts";
 
 const range = { kind: "prefix", prefix: "" } as const;
@@ -92,21 +90,4 @@ test("a mirror ends with the right keys, and does not report the deletion of a k
   await mirror.close();
   expect([...mirror.keys()].join("")).toBe("abg");
   expect((await collected(changes)).map(({ kind, key }) => `${kind} ${key}`)).toEqual(["delete d", "delete f"]);
-});
-
-test("a heap of keys gives up exactly the keys through a bound", () => {
-  const random = new SeededRandom(1);
-  const heap = new KeyHeap((left, right) => Number(left) - Number(right));
-  let held: number[] = [];
-  for (let bound = 0; bound < 1_000; bound += 10) {
-    for (let count = 0; count < 20; count += 1) heap.add(`${held[held.push(random.below(1_100)) - 1]}`);
-    expect(heap.takeThrough(`${bound}`).toSorted()).toEqual(
-      held
-        .filter((key) => key <= bound)
-        .map(String)
-        .toSorted(),
-    );
-    held = held.filter((key) => key > bound);
-  }
-  expect(heap.takeThrough(undefined)).toHaveLength(held.length);
 });
