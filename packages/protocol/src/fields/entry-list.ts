@@ -29,8 +29,9 @@ export function encodeEntryList(
   writer.moveTo(bytes, 0);
   writer.copy(before);
   writer.list(entries.length);
-  for (let at = 0; at < entries.length; at += 1)
+  for (let at = 0; at < entries.length; at += 1) {
     writeEntry(writer, entries[at] as KeyValueEntry, keyLengths[at] as number);
+  }
   writer.copy(after);
   assert(writer.offset === byteLength, "a row has the computed length");
   return bytes;

@@ -1,5 +1,6 @@
 import type { KeyValueEntry, ReadConsistency } from "@aspenjs/kv";
 import type { CheckedStore } from "@aspenjs/operator/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 
 /**
@@ -21,9 +22,17 @@ export class DeadlineDates {
     return expiry && Math.round(expiry.deadlineMs + (this.#offsetMs ??= await this.#measureOffsetMs(key)));
   }
 
-  /** Returns the cluster's date. A `stale` export must work without a leader, so it uses the local clock. */
+  /**
+   * Returns the cluster's date, which only the leader knows. An export that is `stale`, or that `--endpoint` ties to a
+   * follower, must work without the leader, so it uses the local clock.
+   */
   async nowMs(): Promise<number> {
-    return (this.#consistency === "stale" ? undefined : await this.#store.clusterTime?.()) ?? Date.now();
+    try {
+      return (this.#consistency === "stale" ? undefined : await this.#store.clusterTime?.()) ?? Date.now();
+    } catch (error) {
+      if (!AspenError.isCode(error, "not_leader")) throw error;
+      return Date.now();
+    }
   }
 
   /** Reads a key for the current log time, because all pages of an export have the log time of the first. */

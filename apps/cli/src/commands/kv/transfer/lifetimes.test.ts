@@ -1,7 +1,9 @@
 import { limits as apiLimits } from "@aspenjs/kv";
+import { AspenError } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { exportText } from "../../../../test/export-text.ts";
 import { MemoryHost, storeWith, textBytes } from "../../../../test/memory-host.ts";
+import { DeadlineDates } from "./deadline-dates.ts";
 
 const HOUR_MS = 3_600_000;
 const START_MS = Date.parse("2030-01-31T09:00:00Z");
@@ -27,6 +29,19 @@ test("IJ7: an export has the date of a token, and leaves out the key of a lease"
   const { output, errors } = await host.run("kv", "export");
   expect(output).toBe(exportText(line("token", "2030-01-31T11:00:00.000Z")));
   expect(errors).toContain("left out because they would outlive their lease: 1 key;");
+});
+
+test("an export that is tied to a follower takes its dates from the local clock", async () => {
+  const datesAfter = (code) =>
+    new DeadlineDates(
+      { clusterTime: () => Promise.reject(new AspenError(code, "no")), get: async () => ({ logTimeMs: 5 }) },
+      "linearizable",
+    );
+  const entry = { key: "token", expiry: { ttlMs: HOUR_MS, deadlineMs: 5 + HOUR_MS } };
+  const startMs = Date.now();
+  expect(await datesAfter("not_leader").of(entry)).toBeGreaterThanOrEqual(startMs + HOUR_MS);
+  expect(await datesAfter("not_leader").of(entry)).toBeLessThanOrEqual(Date.now() + HOUR_MS);
+  await expect(datesAfter("timeout").of(entry)).rejects.toMatchObject({ code: "timeout" });
 });
 
 test("a time to live that a node sends as a lease does not become eternal", async () => {
