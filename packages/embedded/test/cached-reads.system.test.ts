@@ -53,7 +53,8 @@ test("ECR1: a hit has the same result as a request", async () => {
   await aspen.put("large", "x".repeat(2_000_000));
   const keys = ["key", "empty", "ключ", "passing", "large", "absent"];
   // A read with a fallback always asks the node. The node also writes by itself, which changes the label.
-  const label = { appliedIndex: expect.any(Number), revision: expect.any(Number) };
+  const number = expect.any(Number);
+  const label = { appliedIndex: number, revision: number, logTimeMs: number, lagMs: number };
   for (const consistency of ["linearizable", "lease", "stale"] as const) {
     const read = { consistency, omitLargeValues: true };
     for (const key of keys) {
