@@ -62,6 +62,8 @@ export function simulateRestoredExpiry(
 class TokenRun {
   readonly #run: RestoreRun;
   readonly #tokens: Token[] = [];
+  /** How many puts have begun. A count may find their keys before they are answered and become tokens. */
+  #putCount = 0;
 
   constructor(run: RestoreRun) {
     this.#run = run;
@@ -148,6 +150,7 @@ class TokenRun {
       const [key, ttlMs] = [PREFIX + (this.#tokens.length + place), 1_000 + run.random.below(2 * spanMs)];
       return { key, ttlMs, endMsMin: 0, endMsMax: Infinity, missedMs: Infinity };
     });
+    this.#putCount += tokens.length;
     await this.#use(({ client }) =>
       Promise.all(tokens.map((token) => this.#start(token, () => client.put(token.key, "", { ttlMs: token.ttlMs })))),
     );
@@ -198,9 +201,8 @@ class TokenRun {
     const countMin = tokens.filter(({ endMsMin }) => endMsMin - EARLY_MS_MAX > run.nowMs).length;
     run.expect("early", count >= countMin, `a count finds ${count} keys, although ${countMin} have time left`);
     const endedCount = tokens.filter(({ endMsMax }) => endMsMax + LATE_MS_MAX < startMs).length;
-    const countMax = this.#tokens.length - endedCount;
-    const isComplete = tokens.length === this.#tokens.length && tokens.every(({ endMsMax }) => endMsMax < Infinity);
-    run.expect("overdue", !isComplete || count <= countMax, `a count finds ${count} keys, and not ${countMax}`);
+    const countMax = this.#putCount - endedCount;
+    run.expect("overdue", count <= countMax, `a count finds ${count} keys, and not ${countMax}`);
   }
 
   #judge(token: Token, exists: boolean, startMs: number): void {
