@@ -1,6 +1,7 @@
 import { randomBytes, randomUUID } from "node:crypto";
 import { appendFile, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
 import { KeySweeper } from "../src/features/expiry/key-sweeper.ts";
 import { SmallDisks } from "./small-disks.ts";
@@ -51,11 +52,17 @@ test.for([
 
     held.mockRestore();
     const storedCount = async () => (await node.store.scan({ range, limit: 0, logTimeMs: 0 })).count;
-    await vi.waitFor(async () => expect([disks.failures, await storedCount()]).toEqual([[], 0]), {
-      timeout: 120_000,
-      interval: 500,
-    });
+    const deletedUntil = (countMax: number) =>
+      vi.waitFor(async () => expect([disks.failures, (await storedCount()) <= countMax]).toEqual([[], true]), {
+        timeout: 120_000,
+        interval: 500,
+      });
+    // Deleting all keys at once would have filled the disk with the flush that follows within this time. In small rounds,
+    // each of which waits for the WAL to be emptied, a fifth of the keys takes about as long.
+    await Promise.all([sleep(15_000), deletedUntil(KEY_COUNT * 0.8)]);
+    expect(disks.failures).toEqual([]);
     await rm(other);
+    await deletedUntil(0);
     await vi.waitFor(put, { timeout: 30_000 });
     expect(disks.failures).toEqual([]);
   },

@@ -77,7 +77,10 @@ export class OwnSpace {
     await this.#measure();
     const { reading } = this;
     if (this.#isStopped || reading === undefined || !isLow(reading.budget)) return;
-    if (reading.appliedIndex === this.#reclaimed?.index && this.#isSettled(reading.budget)) return;
+    // A reader may have kept the last attempt from emptying the WAL. At its floor, a follower takes no entry that would
+    // cause another attempt.
+    const isWalEmpty = reading.disk.walBytes <= SETTLED_BYTES_MAX;
+    if (isWalEmpty && reading.appliedIndex === this.#reclaimed?.index && this.#isSettled(reading.budget)) return;
     this.#reclaiming ??= this.#reclaim(reading.budget).finally(() => (this.#reclaiming = undefined));
   }
 
