@@ -27,7 +27,7 @@ export type SessionHead = Pick<KeyValueEntry, "key" | "modRevision" | "leaseId" 
 /** Starts a session's lifetime again, and returns its length, or `undefined` if that lifetime has ended. */
 type Restart = (head: SessionHead) => Promise<number | undefined>;
 
-/** Renews sessions, and skips those that this process has renewed recently and that nobody has written since. */
+/** Renews sessions, except unchanged ones that this process has renewed recently. */
 export class SessionRenewals {
   readonly #restart: Restart;
   readonly #clock: Pick<Clock, "nowMs" | "wallMs">;

@@ -4,10 +4,10 @@ import { assert } from "@aspenjs/runtime/internal";
 const KIB = 1_024;
 /** An upper bound on the CBOR headers and fixed fields of a message, without its payload. */
 const MESSAGE_OVERHEAD_BYTES_MAX = 4 * KIB;
-/** An upper bound on the CBOR headers, revisions, version and lease of one entry, without its key and value. */
+/** An upper bound on the CBOR headers, revisions, version and lease or expiry of one entry, without its key and value. */
 const ENTRY_OVERHEAD_BYTES_MAX = 56;
 /**
- * What one entry counts towards a decoder's cell limit: 1 for its list, 4 each for key and value, and 4 for its
+ * What one entry counts towards a decoder's cell limit: 1 for its list, 4 each for key and value, and 6 for its
  * numbers.
  */
 const ENTRY_CELLS = 15;

@@ -64,7 +64,7 @@ export interface KeyStep {
   readonly key: string;
   readonly previous: KeyValueEntry | undefined;
   readonly entry: KeyValueEntry | undefined;
-  /** Whether only the deadline has changed. */
+  /** Whether the step is a `touch`, which changes only the deadline, and which watches do not report. */
   readonly isTouch?: boolean;
 }
 

@@ -38,7 +38,7 @@ export class MemoryTable implements KeyValueTable {
     if (deadlineMs === Infinity) return;
     this.#deadlines.add({ key, deadlineMs });
     if (this.#deadlines.size <= 2 * this.#entries.size) return;
-    // Keys that are overwritten before they expire leave items behind, which reading the whole queue drops.
+    // Each overwrite leaves an outdated item in the queue. Reading the whole queue removes them, which bounds its memory.
     this.firstDeadlines(Infinity, Infinity);
   }
 

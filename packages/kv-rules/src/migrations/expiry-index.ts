@@ -63,7 +63,7 @@ export function* withExpiryIndex(
   }
 }
 
-/** Takes all entries of a state in key order, and moves the times of the index into the entries that they belong to. */
+/** Gives each key the deadline that the expiry index has for it. Pass it all entries in key order: the index comes first. */
 export class IndexReader {
   readonly #expiries = new Map<LeaseId, KeyExpiry>();
 
@@ -72,7 +72,7 @@ export class IndexReader {
     return this.#expiries.size;
   }
 
-  /** Returns the entry with its `expiry`, or `undefined` if it belongs to the index. */
+  /** Adds the `expiry` that the index has for this key. Returns `undefined` for the system entries that store the index. */
   resolve(entry: KeyValueEntry): KeyValueEntry | undefined {
     const { key, leaseId = 0 } = entry;
     if (key >= EXPIRY_INDEX.lower && key < EXPIRY_INDEX.upper) {

@@ -126,7 +126,7 @@ function fill(database: Database, records: () => Iterable<FoundRecord>): StateLo
 function copyEntries(database: Database, records: Iterable<FoundRecord>): string[] {
   database.exec("CREATE TEMP TABLE copied (id INTEGER PRIMARY KEY)");
   const note = database.prepare("INSERT OR IGNORE INTO copied VALUES (?)");
-  // A touch changes only the deadline, so that decides between two records of one revision.
+  // A touch keeps `modRevision`, so of two records with the same one, the later deadline is newer.
   const newer = database.prepare(
     "SELECT 1 FROM entries WHERE key = ? AND (mod_revision, ifnull(deadline_ms, 0)) >= (?, ?)",
   );

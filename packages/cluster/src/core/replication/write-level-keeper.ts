@@ -148,7 +148,7 @@ export class WriteLevelKeeper {
     if (isUpgrade) this.#deps.logger.log("info", message, { writeLevel: level });
   }
 
-  /** Returns the lowest level of the members. A node that has joined since they were asked counts as silent. */
+  /** Returns the write level that all members support. One that is missing from `levels` is taken to have `silentLevel`. */
   #lowest(levels: Levels, silentLevel: number): number {
     const { nodes } = this.#deps.raft.view.membership.membership;
     return Math.min(...nodes.map(({ peerId }) => levels.get(peerId) ?? silentLevel), this.#deps.levelMax);

@@ -17,7 +17,7 @@ export function storeMemtable(database: Database, pieces: readonly RowPiece[]): 
   const records = new EntryRecords(new RowMemory());
   for (const piece of pieces) records.memory.append(piece);
   const updated: Rows = new Map();
-  /** The keys that change their block: those that are added or deleted, or have a deadline before or after. */
+  /** The keys for which `key_blocks` must be updated: added and deleted ones, and those with an old or new deadline. */
   const listed: Rows = new Map();
   for (const row of records.memory.positions()) {
     if (!records.hasFlag(row, IS_LINKED)) continue;

@@ -36,7 +36,7 @@ export const IS_BELOW = 8;
 /** The flag of a memtable's record that is a tombstone for a deleted key. */
 export const IS_DELETED = 16;
 export const HAS_EXPIRY = 32;
-/** The flag of a memtable's record whose key counts as deleted from the table below, even if it was set again (MM2). */
+/** The flag of a memtable's record whose key is in `hidden`: counts and scans ignore its older entry (MM2). */
 export const IS_HIDING = 64;
 
 /** Stores entries as records in large buffers, and finds them by key through a hash index. */
