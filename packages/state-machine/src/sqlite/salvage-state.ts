@@ -31,7 +31,7 @@ import {
 import type { EntryRow } from "./database/entry-rows.ts";
 import { entryIn, hasNumbers } from "./database/entry-table.ts";
 import { entryCells, insertEntries } from "./database/entry-writer.ts";
-import { ABOVE_ALL_KEYS, blockRow, type KeyBlock } from "./database/key-blocks.ts";
+import { ABOVE_ALL_KEYS, blockIn, type BlockRow, type KeyBlock } from "./database/key-blocks.ts";
 import { openBeside, openBuilder } from "./database/open-database.ts";
 import { withDatabase } from "./database/state-files.ts";
 import { createSchema } from "./database/state-schema.ts";
@@ -175,11 +175,9 @@ function readOthers(database: Database, records: Iterable<FoundRecord>) {
       const chunk = { lastRevision: rowId, content };
       if (rowId > newest.revision && chunkCrc(chunk) === crc) newest = decodeChunk(chunk).at(-1) ?? newest;
       else if (contentOf(cells) && isSession(content, rowId)) run(["saveSession", rowId, content, crc]);
-    } else if (/^t[t-]nnnbn[b-]?$/.test(shape)) {
-      const [lower, upper, keyCount, keySum, revision, filter, crc, bytes] = cells as ReturnType<typeof blockRow>;
-      const deadlines = bytes ? new Float64Array(new Uint8Array(bytes).buffer, 0, bytes.byteLength >> 3) : undefined;
-      const block = { lower, upper: upper ?? undefined, keyCount, keySum, filter, deadlines };
-      if (blockRow(block, revision)[6] === crc) blocks.set(lower, block);
+    } else if (/^t[t-]nnnbn(nn|--)?$/.test(shape)) {
+      const block = blockIn(cells as BlockRow);
+      if (block !== undefined) blocks.set(block.lower, block);
     }
   }
   return { lost: [...lost].sort(compareKeys), applied, newest, leases, blocks: [...blocks.values()] };

@@ -84,7 +84,7 @@ test.each([
   expect((await refusals(set)).at(-1)).toBe(true);
 });
 
-test.each(["entries", "entries_by_deadline", "key_blocks"])(
+test.each(["entries", "entries_by_deadline", "key_blocks", "block_deadlines"])(
   "MQ9: a flipped bit in %s gives the right answers or a refusal",
   async (tree) => {
     const path = copy();

@@ -1,8 +1,19 @@
+import { crc32 } from "node:zlib";
 import { compareKeys, type KeyDeadline, type KeyValueEntry, type Revision } from "@aspenjs/kv";
+import type { KeyBounds } from "@aspenjs/kv-rules";
 import type { Database, Statement } from "better-sqlite3";
 import { entryChecksum } from "./checksums.ts";
 import { joinedColumns, readJoined, type Joined } from "./joined-columns.ts";
-import { ABOVE_ALL_KEYS, blockRow, damagedIndex, hashOf, isWithin, KeyBlocks, type KeyBlock } from "./key-blocks.ts";
+import {
+  ABOVE_ALL_KEYS,
+  blockRow,
+  damagedIndex,
+  hashOf,
+  isWithin,
+  KeyBlocks,
+  type KeyBlock,
+  type UpperBound,
+} from "./key-blocks.ts";
 import { addToFilter, emptyFilter, isCrowded, unionOf } from "./key-filter.ts";
 import type { Cell } from "./statements.ts";
 
@@ -56,6 +67,8 @@ export function insertRows<Row>(database: Database, rows: Iterable<Row>, cellsOf
   if (rowCount > 0) insert(rowCount).run(...cells);
 }
 
+type Totals = Pick<KeyBlock, "keyCount" | "keySum">;
+
 /** A key that was added (1) or deleted (-1), or has only got another deadline (0). A key without one has `Infinity`. */
 export interface BlockChange extends KeyDeadline {
   readonly sign: 1 | 0 | -1;
@@ -68,16 +81,22 @@ export interface BlockChange extends KeyDeadline {
 export class KeyBlockWriter {
   readonly #revision: Revision;
   readonly #blocks: KeyBlocks;
-  readonly #save: Statement<Cell[]>;
-  readonly #delete: Statement<[string]>;
+  readonly #saveBlock: Statement<Cell[]>;
+  readonly #deleteBlock: Statement<[string]>;
+  readonly #saveDeadlines: Statement<Cell[]>;
+  readonly #deleteDeadlines: Statement<[string]>;
   readonly #keys: Statement<Cell[], Joined>;
+  readonly #keyCount: Statement<[string, UpperBound], number>;
 
   /** The transaction must have stored its applied position already. */
   constructor(database: Database) {
     this.#revision = database.prepare<[], Revision>("SELECT revision FROM applied").pluck().get() ?? 0;
     this.#blocks = new KeyBlocks(database, this.#revision);
-    this.#save = database.prepare("INSERT OR REPLACE INTO key_blocks VALUES (?, ?, ?, ?, ?, ?, ?, ?)");
-    this.#delete = database.prepare("DELETE FROM key_blocks WHERE lower = ?");
+    this.#saveBlock = database.prepare("INSERT OR REPLACE INTO key_blocks VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)");
+    this.#deleteBlock = database.prepare("DELETE FROM key_blocks WHERE lower = ?");
+    this.#saveDeadlines = database.prepare("INSERT OR REPLACE INTO block_deadlines VALUES (?, ?)");
+    this.#deleteDeadlines = database.prepare("DELETE FROM block_deadlines WHERE lower = ?");
+    this.#keyCount = database.prepare<[], number>("SELECT count(*) FROM entries WHERE key >= ? AND key < ?").pluck();
     // With a plain parameter in a limit, SQLite compiles the statement again for each call.
     const keys = "SELECT key FROM entries WHERE key >= ? AND key < ? ORDER BY key LIMIT ? + 0";
     this.#keys = database.prepare<Cell[], Joined>(`SELECT ${joinedColumns(["key"])} FROM (${keys})`).raw();
@@ -89,7 +108,7 @@ export class KeyBlockWriter {
       let block = this.#blocks.at(lower);
       if (block.keyCount < BLOCK_KEYS_MIN && block.lower !== "") block = this.#joinWithPrevious(block);
       if (block.keyCount <= BLOCK_KEYS_MAX && !isCrowded(block.filter)) continue;
-      const found = this.divide(block);
+      const found = this.divide(block, this.#deadlinesOf(block));
       if (found.keyCount !== block.keyCount || found.keySum !== block.keySum) throw damagedIndex();
     }
   }
@@ -97,12 +116,7 @@ export class KeyBlockWriter {
   /**
    * Divides the table's keys in a range into blocks, and saves them. Returns the count and the hash sum of those keys.
    */
-  divide({
-    lower,
-    upper,
-    keyCount,
-    deadlines,
-  }: Omit<KeyBlock, "keySum" | "filter">): Pick<KeyBlock, "keyCount" | "keySum"> {
+  divide({ lower, upper, keyCount }: KeyBounds & Pick<KeyBlock, "keyCount">, deadlines?: Float64Array): Totals {
     const keysMax = keyCount > 0 ? Math.ceil(keyCount / Math.ceil(keyCount / BLOCK_KEYS)) : BLOCK_KEYS;
     const totals = { keyCount: 0, keySum: 0 };
     for (let start: string | undefined = lower; start !== undefined;) {
@@ -115,8 +129,7 @@ export class KeyBlockWriter {
         block.keySum = (block.keySum + hash) | 0;
         addToFilter(block.filter, hash);
       }
-      const own = deadlines?.subarray(totals.keyCount, totals.keyCount + keys.length);
-      this.#save.run(...blockRow({ ...block, deadlines: own }, this.#revision));
+      this.#save(block, deadlines?.subarray(totals.keyCount, totals.keyCount + keys.length));
       totals.keyCount += block.keyCount;
       totals.keySum = (totals.keySum + block.keySum) | 0;
       start = next;
@@ -133,7 +146,7 @@ export class KeyBlockWriter {
       const first = next;
       const block = this.#blocks.at((changes[next] as BlockChange).key);
       let { keyCount, keySum } = block;
-      let hasDeadlines = block.deadlines !== undefined;
+      let hasDeadlines = block.floorMs < Infinity;
       for (let change = changes[next]; change !== undefined && isWithin(change.key, block); change = changes[next]) {
         const hash = hashOf(change.key);
         keyCount += change.sign;
@@ -142,46 +155,63 @@ export class KeyBlockWriter {
         hasDeadlines ||= change.deadlineMs < Infinity;
         next += 1;
       }
-      const counted = { ...block, keyCount, keySum };
-      const deadlines = hasDeadlines
-        ? changedDeadlines(block.deadlines, changes.slice(first, next), this.#blocks.keysOf(counted))
-        : undefined;
-      this.#save.run(...blockRow({ ...counted, deadlines }, this.#revision));
+      const deadlines = hasDeadlines ? this.#changedDeadlines(block, changes.slice(first, next), keyCount) : undefined;
+      this.#save({ ...block, keyCount, keySum }, deadlines);
       if (keyCount < BLOCK_KEYS_MIN || keyCount > BLOCK_KEYS_MAX || isCrowded(block.filter)) yield block.lower;
     }
   }
 
   #joinWithPrevious(block: KeyBlock): KeyBlock {
-    const both = joined(this.#blocks.before(block.lower), block);
-    this.#delete.run(block.lower);
-    this.#save.run(...blockRow(both, this.#revision));
-    return both;
+    const previous = this.#blocks.before(block.lower);
+    const totals = { keyCount: previous.keyCount + block.keyCount, keySum: (previous.keySum + block.keySum) | 0 };
+    const deadlines = Float64Array.from([...this.#blocks.deadlinesOf(previous), ...this.#blocks.deadlinesOf(block)]);
+    this.#deleteBlock.run(block.lower);
+    this.#deleteDeadlines.run(block.lower);
+    const filter = unionOf(previous.filter, block.filter);
+    return this.#save({ lower: previous.lower, upper: block.upper, ...totals, filter }, deadlines);
   }
-}
 
-/** Returns the deadlines of a block's keys, given those that it had before the changes. */
-function changedDeadlines(
-  before: Float64Array | undefined,
-  changes: readonly BlockChange[],
-  keys: readonly string[],
-): Float64Array {
-  const deadlines = new Float64Array(keys.length);
-  for (let at = 0, old = 0, next = 0; at < keys.length;) {
-    const key = keys[at] as string;
-    const change = changes[next];
-    const isDeleted = change?.sign === -1 && compareKeys(change.key, key) < 0;
-    const isChanged = change?.key === key;
-    if (!isDeleted) deadlines[at++] = isChanged ? change.deadlineMs : (before?.[old] ?? Infinity);
-    if (!isChanged || change.sign === 0) old += 1;
-    if (isChanged || isDeleted) next += 1;
+  /**
+   * Returns the deadlines of a block's keys after the changes. It finds the place of each change by counting the unchanged keys
+   * before it, which is several times as fast as reading them.
+   * @param keyCount how many keys the block has after the changes
+   */
+  #changedDeadlines(block: KeyBlock, changes: readonly BlockChange[], keyCount: number): Float64Array {
+    const before = this.#blocks.deadlinesOf(block);
+    const hasUnchanged = changes.filter(({ sign }) => sign >= 0).length < keyCount;
+    const deadlines: number[] = [];
+    let old = 0;
+    let previous: BlockChange | undefined;
+    for (const change of [...changes, undefined]) {
+      if (hasUnchanged) {
+        const count =
+          this.#keyCount.get(previous?.key ?? block.lower, change?.key ?? block.upper ?? ABOVE_ALL_KEYS) ?? 0;
+        const end = old + count - Number(previous !== undefined && previous.sign >= 0);
+        while (old < end) deadlines.push(before[old++] as number);
+      }
+      if (change !== undefined && change.sign >= 0) deadlines.push(change.deadlineMs);
+      if (change !== undefined && change.sign <= 0) old += 1;
+      previous = change;
+    }
+    if (deadlines.length !== keyCount) throw damagedIndex();
+    return new Float64Array(deadlines);
   }
-  return deadlines;
-}
 
-function joined(block: KeyBlock, next: KeyBlock): KeyBlock {
-  const totals = { keyCount: block.keyCount + next.keyCount, keySum: (block.keySum + next.keySum) | 0 };
-  const deadlines = new Float64Array(totals.keyCount).fill(Infinity);
-  deadlines.set(block.deadlines ?? []);
-  deadlines.set(next.deadlines ?? [], block.keyCount);
-  return { lower: block.lower, upper: next.upper, ...totals, filter: unionOf(block.filter, next.filter), deadlines };
+  #deadlinesOf(block: KeyBlock): Float64Array | undefined {
+    return block.floorMs === Infinity ? undefined : this.#blocks.deadlinesOf(block);
+  }
+
+  /** @param deadlines may be left out if no key of the block has or had one */
+  #save(outline: Omit<KeyBlock, "floorMs" | "deadlinesCrc">, deadlines: Float64Array | undefined): KeyBlock {
+    const block = { ...outline, floorMs: Infinity, deadlinesCrc: 0 };
+    if (deadlines !== undefined) {
+      for (const deadlineMs of deadlines) block.floorMs = Math.min(block.floorMs, deadlineMs);
+      const bytes = new Uint8Array(deadlines.buffer, deadlines.byteOffset, deadlines.byteLength);
+      block.deadlinesCrc = crc32(bytes);
+      if (block.floorMs < Infinity) this.#saveDeadlines.run(block.lower, bytes);
+      else this.#deleteDeadlines.run(block.lower);
+    }
+    this.#saveBlock.run(...blockRow(block, this.#revision));
+    return block;
+  }
 }

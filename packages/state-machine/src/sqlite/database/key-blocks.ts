@@ -5,9 +5,11 @@
  * their hashes and a Bloom filter. A read compares the keys that SQLite finds with that row. A flush updates the row by
  * the keys that it adds and deletes, never by what it reads, so damage stays visible.
  *
- * The row also has the deadlines of its keys, so that counts and scans leave out expired keys without reading their rows.
+ * The row also has the earliest deadline of its keys, and the table `block_deadlines` has all of them. So counts and scans leave
+ * out expired keys without reading their rows. That table is separate, because every write of a new key reads a block.
  */
 import { Buffer } from "node:buffer";
+import { isUint8Array } from "node:util/types";
 import { crc32 } from "node:zlib";
 import { compareKeys, type Revision } from "@aspenjs/kv";
 import type { KeyBounds } from "@aspenjs/kv-rules";
@@ -15,31 +17,21 @@ import { NEVER } from "@aspenjs/kv-rules/internal";
 import { firstWhere } from "@aspenjs/runtime/internal";
 import type { Database, Statement } from "better-sqlite3";
 import { DamagedEntryError } from "../sqlite-fault.ts";
+import { BlockCounts, type DeadlineOutline } from "./block-counts.ts";
 import { plainBytes } from "./checksums.ts";
 import { mayContain } from "./key-filter.ts";
-import { formatOf, STATE_FORMAT } from "./state-schema.ts";
 
 export type UpperBound = string | Buffer;
 
 /** SQLite orders every blob after every text, so an empty blob is an upper bound above all keys. */
 export const ABOVE_ALL_KEYS: UpperBound = Buffer.alloc(0);
 
-export interface KeyBlock extends KeyBounds {
-  readonly keyCount: number;
+export interface KeyBlock extends KeyBounds, DeadlineOutline {
   readonly keySum: number;
   readonly filter: Uint8Array;
-  /** The deadline of each key in key order, with `Infinity` for none. It is `undefined` if no key has one. */
-  readonly deadlines: Float64Array | undefined;
 }
 
-/** What a count needs to know of all blocks. */
-interface Ranks {
-  /** For each block's lower bound, the number of keys below it. */
-  readonly byLower: ReadonlyMap<string, number>;
-  readonly expiring: readonly { readonly rank: number; readonly floorMs: number; readonly deadlines: Float64Array }[];
-}
-
-type BlockRow = [
+export type BlockRow = [
   lower: string,
   upper: string | null,
   keyCount: number,
@@ -47,12 +39,14 @@ type BlockRow = [
   revision: Revision,
   filter: Uint8Array,
   crc: number,
-  deadlines: Uint8Array | null,
+  floorMs?: number | null,
+  deadlinesCrc?: number | null,
 ];
 
 interface RecentBlock {
   readonly block: KeyBlock;
   keys?: readonly string[];
+  deadlines?: Float64Array;
 }
 
 /** The size of the cache of verified blocks. Reading a block's keys again takes as long as all the rest of a scan. */
@@ -60,30 +54,31 @@ const RECENT_BYTES_MAX = 4 * 1_048_576;
 /** About what a block and a key take in memory, besides their text. */
 const BLOCK_BYTES = 1_024;
 const KEY_BYTES = 32;
-const COLUMNS = "lower, upper, key_count, key_sum, revision, key_filter, crc32";
 
 export class KeyBlocks {
   readonly #database: Database;
   readonly #revision: Revision;
-  readonly #select: string;
   readonly #at: Statement<[string], BlockRow>;
   readonly #before: Statement<[UpperBound], BlockRow>;
   readonly #keys: Statement<[string, UpperBound], string>;
+  #deadlines: Statement<[string]> | undefined;
   /**
    * The cache of blocks, in key order. `at` and `before` bypass it, because a flush calls them while it changes blocks.
    */
   readonly #recent: RecentBlock[] = [];
   #recentBytes = 0;
-  /** With the ranks, counting a range does not visit its keys, which matters because one transaction may count 1,000 ranges. */
-  #ranks: Ranks | undefined;
+  readonly #counts = new BlockCounts(
+    (lower, upper) => this.#between(lower, upper),
+    (block) => this.deadlinesOf(block),
+  );
 
   /** @param revision the revision that the file has. A block with a later one counts as damaged. */
   constructor(database: Database, revision: Revision) {
     this.#database = database;
     this.#revision = revision;
-    this.#select = `SELECT ${COLUMNS}, ${formatOf(database) === STATE_FORMAT ? "deadlines" : "NULL"} FROM key_blocks`;
-    this.#at = database.prepare<[], BlockRow>(`${this.#select} WHERE lower <= ? ORDER BY lower DESC LIMIT 1`).raw();
-    this.#before = database.prepare<[], BlockRow>(`${this.#select} WHERE lower < ? ORDER BY lower DESC LIMIT 1`).raw();
+    const last = (test: string) => `SELECT * FROM key_blocks WHERE lower ${test} ? ORDER BY lower DESC LIMIT 1`;
+    this.#at = database.prepare<[], BlockRow>(last("<=")).raw();
+    this.#before = database.prepare<[], BlockRow>(last("<")).raw();
     this.#keys = database
       .prepare<[], string>("SELECT json_group_array(key) FROM entries WHERE key >= ? AND key < ?")
       .pluck();
@@ -137,17 +132,10 @@ export class KeyBlocks {
     const last = this.#recentBefore(bounds.upper);
     const within = (recent: RecentBlock): number => this.#keysWithin(recent, bounds, expiredByMs).length;
     if (first.block.lower === last.block.lower) return within(first);
-    const { byLower, expiring } = (this.#ranks ??= this.#readRanks());
-    const from = byLower.get(first.block.lower);
-    const to = byLower.get(last.block.lower);
-    if (from === undefined || to === undefined) throw damagedIndex();
-    const start = from + first.block.keyCount;
-    let count = within(first) + (to - start) + within(last);
-    for (const { rank, floorMs, deadlines } of expiring) {
-      if (floorMs > expiredByMs || rank < start || rank >= to) continue;
-      for (const deadlineMs of deadlines) if (deadlineMs <= expiredByMs) count -= 1;
-    }
-    return count;
+    const { upper } = first.block;
+    const between = upper === undefined ? NaN : this.#counts.between(upper, last.block.lower, expiredByMs);
+    if (!(between >= 0)) throw damagedIndex();
+    return within(first) + between + within(last);
   }
 
   #recentAt(key: string): RecentBlock {
@@ -169,7 +157,7 @@ export class KeyBlocks {
   }
 
   #keep(block: KeyBlock): RecentBlock {
-    this.#makeRoom(BLOCK_BYTES + block.lower.length + (block.upper?.length ?? 0) + (block.deadlines?.byteLength ?? 0));
+    this.#makeRoom(BLOCK_BYTES + block.lower.length + (block.upper?.length ?? 0));
     const recent = { block };
     this.#recent.splice(this.#placeOf(block.lower), 0, recent);
     return recent;
@@ -182,24 +170,21 @@ export class KeyBlocks {
     this.#recentBytes = byteLength;
   }
 
-  #readRanks(): Ranks {
-    const byLower = new Map<string, number>();
-    const expiring: Ranks["expiring"][number][] = [];
-    let next: string | undefined = "";
-    let rank = 0;
-    for (const row of this.#database.prepare<[], BlockRow>(`${this.#select} ORDER BY lower`).raw().iterate()) {
-      const { lower, upper, keyCount, deadlines } = this.#verified(row);
-      if (lower !== next) throw damagedIndex();
-      byLower.set(lower, rank);
-      if (deadlines !== undefined) expiring.push({ rank, floorMs: Math.min(...deadlines), deadlines });
-      rank += keyCount;
-      next = upper;
+  /** Yields the blocks from one lower bound to another. */
+  *#between(lower: string, upper: string): Generator<KeyBlock> {
+    const select = "SELECT * FROM key_blocks WHERE lower >= ? AND lower < ? ORDER BY lower";
+    let next: string | undefined = lower;
+    for (const row of this.#database.prepare<string[], BlockRow>(select).raw().iterate(lower, upper)) {
+      const block = this.#verified(row);
+      if (block.lower !== next) throw damagedIndex();
+      next = block.upper;
+      yield block;
     }
-    return { byLower, expiring };
+    if (next !== upper) throw damagedIndex();
   }
 
   #keysWithin(recent: RecentBlock, { lower, upper }: KeyBounds, expiredByMs: number): string[] {
-    const { deadlines } = recent.block;
+    const deadlines = recent.block.floorMs > expiredByMs ? undefined : this.#deadlinesOf(recent);
     if (deadlines?.every((deadlineMs) => deadlineMs <= expiredByMs) === true) return [];
     const keys = this.#keysOf(recent);
     const positionOf = (bound: string): number => firstWhere(keys, (key) => compareKeys(key, bound) >= 0);
@@ -210,13 +195,29 @@ export class KeyBlocks {
 
   #keysOf(recent: RecentBlock): readonly string[] {
     if (recent.keys !== undefined) return recent.keys;
-    const keys = this.keysOf(recent.block);
+    const keys = this.#readKeys(recent.block);
     this.#makeRoom(keys.reduce((sum, key) => sum + KEY_BYTES + key.length, 0));
     return (recent.keys = keys);
   }
 
+  #deadlinesOf(recent: RecentBlock): Float64Array {
+    if (recent.deadlines !== undefined) return recent.deadlines;
+    this.#makeRoom(Float64Array.BYTES_PER_ELEMENT * recent.block.keyCount);
+    return (recent.deadlines = this.deadlinesOf(recent.block));
+  }
+
+  /** Reads and verifies the deadline of each key of a block, in key order, with `Infinity` for none. */
+  deadlinesOf({ lower, keyCount, floorMs, deadlinesCrc }: DeadlineOutline): Float64Array {
+    if (floorMs === Infinity) return new Float64Array(keyCount).fill(Infinity);
+    this.#deadlines ??= this.#database.prepare("SELECT content FROM block_deadlines WHERE lower = ?").pluck();
+    const bytes = this.#deadlines.get(lower);
+    if (!isUint8Array(bytes) || crc32(bytes) !== deadlinesCrc) throw damagedIndex();
+    // The bytes are copied, because they may not be aligned.
+    return new Float64Array(new Uint8Array(bytes).buffer);
+  }
+
   /** Reads the keys in a block's range, in order, and verifies them by its count and sum. */
-  keysOf(block: KeyBlock): readonly string[] {
+  #readKeys(block: KeyBlock): readonly string[] {
     const keys = JSON.parse(this.#keys.get(block.lower, block.upper ?? ABOVE_ALL_KEYS) ?? "[]") as string[];
     const keySum = keys.reduce((sum, key) => (sum + hashOf(key)) | 0, 0);
     if (keys.length !== block.keyCount || keySum !== block.keySum) throw damagedIndex();
@@ -225,28 +226,39 @@ export class KeyBlocks {
   }
 
   #verified(row: BlockRow | undefined): KeyBlock {
-    if (row === undefined) throw damagedIndex();
-    const [lower, upper, keyCount, keySum, revision, filter, crc, bytes] = row;
-    if (bytes !== null && plainBytes(bytes).byteLength !== Float64Array.BYTES_PER_ELEMENT * keyCount) {
-      throw damagedIndex();
-    }
-    // The bytes are copied, because they may not be aligned.
-    const deadlines = bytes === null ? undefined : new Float64Array(new Uint8Array(bytes).buffer);
-    const block = { lower, upper: upper ?? undefined, keyCount, keySum, filter: plainBytes(filter), deadlines };
-    if (blockRow(block, revision)[6] !== crc || revision > this.#revision) throw damagedIndex();
+    const block = row && blockIn(row);
+    if (block === undefined || (row as BlockRow)[4] > this.#revision) throw damagedIndex();
     return block;
   }
 }
 
-export function blockRow(
-  { lower, upper, keyCount, keySum, filter, deadlines }: KeyBlock,
-  revision: Revision,
-): BlockRow {
+/** Returns the block in a row, or `undefined` if the row does not match its checksum. */
+export function blockIn(row: BlockRow): KeyBlock | undefined {
+  const [lower, upper, keyCount, keySum, revision, filter, crc, floorMs, deadlinesCrc] = row;
+  const block = {
+    lower,
+    upper: upper ?? undefined,
+    keyCount,
+    keySum,
+    filter: plainBytes(filter),
+    floorMs: floorMs ?? Infinity,
+    deadlinesCrc: deadlinesCrc ?? 0,
+  };
+  return blockRow(block, revision)[6] === crc ? block : undefined;
+}
+
+export function blockRow(block: KeyBlock, revision: Revision): Required<BlockRow> {
+  const { lower, upper, keyCount, keySum, filter, floorMs, deadlinesCrc } = block;
   const cells = [lower, upper ?? null, keyCount, keySum, revision] as const;
-  const crc = crc32(filter, crc32(JSON.stringify(cells)));
-  if (deadlines?.some((deadlineMs) => deadlineMs < Infinity) !== true) return [...cells, filter, crc, null];
-  const bytes = new Uint8Array(deadlines.buffer, deadlines.byteOffset, deadlines.byteLength);
-  return [...cells, filter, crc32(bytes, crc), bytes];
+  // A block without deadlines has the same checksum as in format 6.
+  if (floorMs === Infinity) return [...cells, filter, crc32(filter, crc32(JSON.stringify(cells))), null, null];
+  return [
+    ...cells,
+    filter,
+    crc32(filter, crc32(JSON.stringify([...cells, floorMs, deadlinesCrc]))),
+    floorMs,
+    deadlinesCrc,
+  ];
 }
 
 /** FNV-1a of the UTF-16 units, with its high bits mixed into the low ones. */

@@ -70,8 +70,11 @@ function kvView(lastColumns: string, condition: string): string {
 const ADDED_COLUMNS = [
   ["entries", "ttl_ms", "INTEGER"],
   ["entries", "deadline_ms", "INTEGER"],
-  ["key_blocks", "deadlines", "BLOB"],
+  ["key_blocks", "floor_ms", "INTEGER"],
+  ["key_blocks", "deadlines_crc32", "INTEGER"],
 ] as const;
+const DEADLINE_TABLE =
+  "CREATE TABLE block_deadlines (lower TEXT PRIMARY KEY, content BLOB NOT NULL) STRICT, WITHOUT ROWID";
 const DEADLINE_INDEX =
   "CREATE INDEX entries_by_deadline ON entries (deadline_ms, lease_id) WHERE deadline_ms IS NOT NULL";
 const DEADLINE_VIEW = kvView(
@@ -134,7 +137,7 @@ export function changeSchema(database: Database, format: StateFormat): void {
 }
 
 function tablesOf(format: StateFormat): Readonly<Record<string, string>> {
-  return ADDED_TABLES[format === 7 ? 6 : format];
+  return format === 7 ? { ...ADDED_TABLES[6], block_deadlines: DEADLINE_TABLE } : ADDED_TABLES[format];
 }
 
 /** Returns a statement of format 6 as SQLite stores it in format 7. */

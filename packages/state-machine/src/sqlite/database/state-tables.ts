@@ -142,7 +142,7 @@ export function sealState(database: Database): void {
   const summary = summaryOf(loadWith(database, keyCounts, loadOutlines), keyCounts);
   const keyCount = database.prepare<[], number>("SELECT count(*) FROM entries").pluck().get() ?? 0;
   database.transaction(() => {
-    new KeyBlockWriter(database).divide({ lower: "", upper: undefined, keyCount, deadlines: allDeadlines(database) });
+    new KeyBlockWriter(database).divide({ lower: "", upper: undefined, keyCount }, allDeadlines(database));
     statementRunner(database)(["saveSummary", summary]);
   })();
 }

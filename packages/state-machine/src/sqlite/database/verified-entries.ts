@@ -116,6 +116,7 @@ function* pagesOf(database: Database): Generator<ReturnType<typeof readJoined>> 
 class BlockAudit {
   readonly #blocks: KeyBlocks;
   #block: KeyBlock;
+  #deadlines: Float64Array | undefined;
   #keyCount = 0;
   #keySum = 0;
 
@@ -126,8 +127,8 @@ class BlockAudit {
 
   note(key: string, deadlineMs: number | undefined): void {
     while (this.#block.upper !== undefined && compareKeys(key, this.#block.upper) >= 0) this.#endBlock();
-    const listedMs = this.#block.deadlines?.[this.#keyCount] ?? Infinity;
-    if (deadlineMs !== undefined && deadlineMs !== listedMs) throw damagedIndex();
+    this.#deadlines ??= this.#blocks.deadlinesOf(this.#block);
+    if (deadlineMs !== undefined && deadlineMs !== this.#deadlines[this.#keyCount]) throw damagedIndex();
     this.#keyCount += 1;
     this.#keySum = (this.#keySum + hashOf(key)) | 0;
   }
@@ -142,6 +143,7 @@ class BlockAudit {
     if (keyCount !== this.#keyCount || keySum !== this.#keySum) throw damagedIndex();
     this.#keyCount = 0;
     this.#keySum = 0;
+    this.#deadlines = undefined;
     if (upper !== undefined) this.#block = this.#blocks.at(upper);
   }
 }
