@@ -175,7 +175,7 @@ function readOthers(database: Database, records: Iterable<FoundRecord>) {
       const chunk = { lastRevision: rowId, content };
       if (rowId > newest.revision && chunkCrc(chunk) === crc) newest = decodeChunk(chunk).at(-1) ?? newest;
       else if (contentOf(cells) && isSession(content, rowId)) run(["saveSession", rowId, content, crc]);
-    } else if (/^t[t-]nnnbn(nn|--)?$/.test(shape)) {
+    } else if (/^t[t-]nnnbn(nnn|--n)?$/.test(shape)) {
       const block = blockIn(cells as BlockRow);
       if (block !== undefined) blocks.set(block.lower, block);
     }

@@ -1,64 +1,102 @@
-import { compareKeys } from "@aspenjs/kv";
+/**
+ * Counts the keys of whole blocks (see `key-blocks.ts`). SQLite adds up their rows, which is twenty times as fast as
+ * verifying each. Instead, a row's `count_check` is chosen so that the sum over neighbouring rows depends only on their
+ * outer bounds. So a row that is damaged, missing or repeated changes that sum.
+ */
+import { crc32 } from "node:zlib";
+import { compareKeys, type Revision } from "@aspenjs/kv";
+import type { Database, Statement } from "better-sqlite3";
+import { DamagedEntryError } from "../sqlite-fault.ts";
+import { PRIME } from "./checksums.ts";
+import { readJoined, type Joined } from "./joined-columns.ts";
 
-/** What a block of keys (see `key-blocks.ts`) says about its deadlines. */
-export interface DeadlineOutline {
-  readonly lower: string;
-  readonly keyCount: number;
-  /** The earliest deadline of its keys, or `Infinity`. */
-  readonly floorMs: number;
-  /** The checksum of its row in `block_deadlines`, which it has unless `floorMs` is `Infinity`. */
-  readonly deadlinesCrc: number;
+/** The number of live keys in neighbouring blocks, which holds from one log time until another. */
+interface Part {
+  count: number;
+  sinceMs: number;
+  untilMs: number;
 }
 
-/**
- * Counts the keys of whole blocks, and reads each block at most once. One transaction may count 1,000 ranges. It reads only
- * the blocks from the lowest to the highest bound so far, so counting a queue costs little beside a million other keys.
- */
-export class BlockCounts {
-  readonly #read: (lower: string, upper: string) => Iterable<DeadlineOutline>;
-  readonly #deadlinesOf: (block: DeadlineOutline) => Float64Array;
-  #known: { lower: string; upper: string } | undefined;
-  /** For each known bound, how many more keys lie below it than below the first one that was asked for. */
-  readonly #ranks = new Map<string, number>();
-  readonly #expiring: (DeadlineOutline & { readonly rank: number; deadlines: Float64Array | undefined })[] = [];
+type Sums = [keyCount: number, check: number, revision: Revision, untilMs: number | null];
+type Columns = [Sums, keyCounts: number[], checksums: number[]];
 
-  /** @param read returns the blocks between two bounds, and throws unless they cover that range exactly */
-  constructor(
-    read: (lower: string, upper: string) => Iterable<DeadlineOutline>,
-    deadlinesOf: (block: DeadlineOutline) => Float64Array,
-  ) {
-    this.#read = read;
-    this.#deadlinesOf = deadlinesOf;
+/** Parts end at the same blocks for every range, about every 256th, so that the counts of overlapping ranges share them. */
+const END_SQL = "SELECT lower FROM key_blocks WHERE lower > ? AND lower < ? AND crc32 % 256 = 0 ORDER BY lower LIMIT 1";
+const IF_DUE = "FILTER (WHERE floor_ms <= @time)";
+const PART_SQL =
+  `SELECT json_array(json_array(total(key_count), total(count_check - key_count - ifnull(floor_ms, 0) % ${PRIME}), ` +
+  "max(revision), min(floor_ms) FILTER (WHERE floor_ms > @time)), " +
+  `json_group_array(key_count) ${IF_DUE}, json_group_array(deadlines_crc32) ${IF_DUE}), ` +
+  `CAST(group_concat((SELECT content FROM block_deadlines WHERE lower = b.lower), '') ${IF_DUE} AS BLOB) ` +
+  "FROM key_blocks AS b WHERE lower >= @lower AND lower < @upper";
+const CACHED_MAX = 8_192;
+
+export function countCheck(lower: string, upper: string | undefined, keyCount: number, floorMs: number): number {
+  return crc32(lower) - crc32(upper ?? "") + keyCount + (floorMs === Infinity ? 0 : floorMs % PRIME);
+}
+
+/** It remembers its results, because one transaction may count 1,000 ranges. The file must not change while it is used. */
+export class BlockCounts {
+  readonly #revision: Revision;
+  readonly #end: Statement<[string, string], string>;
+  readonly #part: Statement<[object], Joined>;
+  /** For the lower bound of a part, its upper bound. */
+  readonly #ends = new Map<string, string>();
+  readonly #parts = new Map<string, Part>();
+
+  constructor(database: Database, revision: Revision) {
+    this.#revision = revision;
+    this.#end = database.prepare<[string, string], string>(END_SQL).pluck();
+    this.#part = database.prepare<[object], Joined>(PART_SQL).raw();
   }
 
-  /** Counts the keys between the lower bounds of two blocks, without expired ones. For other bounds it returns `NaN`. */
+  /** Counts the keys between the lower bounds of two blocks, without expired ones. @throws DamagedEntryError */
   between(lower: string, upper: string, expiredByMs: number): number {
-    if (lower === upper) return 0;
-    const known = (this.#known ??= { lower, upper: lower });
-    if (compareKeys(lower, known.lower) < 0) known.lower = this.#extend(known.lower, lower);
-    if (compareKeys(upper, known.upper) > 0) known.upper = this.#extend(known.upper, upper);
-    const [start = NaN, end = NaN] = [this.#ranks.get(lower), this.#ranks.get(upper)];
-    let count = end - start;
-    for (const block of this.#expiring) {
-      if (block.floorMs > expiredByMs || block.rank < start || block.rank >= end) continue;
-      block.deadlines ??= this.#deadlinesOf(block);
-      for (const deadlineMs of block.deadlines) if (deadlineMs <= expiredByMs) count -= 1;
+    if (this.#parts.size > CACHED_MAX) for (const cache of [this.#ends, this.#parts]) cache.clear();
+    let count = 0;
+    for (let start = lower; start !== upper;) {
+      const end = this.#endOf(start, upper);
+      const name = `${start.length} ${start}${end}`;
+      let part = this.#parts.get(name);
+      if (part === undefined || expiredByMs < part.sinceMs || expiredByMs >= part.untilMs) {
+        this.#parts.set(name, (part = this.#read(start, end, expiredByMs)));
+      }
+      count += part.count;
+      start = end;
     }
     return count;
   }
 
-  /** Reads the blocks from an edge of the known range to a bound outside it, and returns that bound. */
-  #extend(edge: string, bound: string): string {
-    const isBelow = compareKeys(bound, edge) < 0;
-    const blocks = [...(isBelow ? this.#read(bound, edge) : this.#read(edge, bound))];
-    let rank = (this.#ranks.get(edge) ?? 0) - (isBelow ? blocks.reduce((sum, { keyCount }) => sum + keyCount, 0) : 0);
-    for (const { lower, keyCount, floorMs, deadlinesCrc } of blocks) {
-      this.#ranks.set(lower, rank);
-      if (floorMs < Infinity)
-        this.#expiring.push({ lower, keyCount, floorMs, deadlinesCrc, rank, deadlines: undefined });
-      rank += keyCount;
-    }
-    this.#ranks.set(isBelow ? edge : bound, rank);
-    return bound;
+  #endOf(start: string, upper: string): string {
+    const end = this.#ends.get(start) ?? this.#end.get(start, upper) ?? upper;
+    if (typeof end !== "string" || compareKeys(start, end) >= 0) throw damagedCounts();
+    if (compareKeys(end, upper) >= 0) return upper;
+    this.#ends.set(start, end);
+    return end;
   }
+
+  #read(lower: string, upper: string, time: number): Part {
+    const [columns, bytes] = readJoined(this.#part, { lower, upper, time });
+    const [[count, check, revision, untilMs], keyCounts, checksums] = columns as Columns;
+    if (check !== countCheck(lower, upper, 0, Infinity) || revision > this.#revision) throw damagedCounts();
+    const part = { count, sinceMs: -Infinity, untilMs: untilMs ?? Infinity };
+    let offset = 0;
+    for (const [at, keyCount] of keyCounts.entries()) {
+      const own = bytes.subarray(offset, (offset += Float64Array.BYTES_PER_ELEMENT * keyCount));
+      if (crc32(own) !== checksums[at]) throw damagedCounts();
+    }
+    // The bytes are copied, because they may not be aligned.
+    for (const deadlineMs of new Float64Array(bytes.slice(0, offset).buffer)) {
+      if (deadlineMs > time) part.untilMs = Math.min(part.untilMs, deadlineMs);
+      else {
+        part.count -= 1;
+        part.sinceMs = Math.max(part.sinceMs, deadlineMs);
+      }
+    }
+    return part;
+  }
+}
+
+function damagedCounts(): DamagedEntryError {
+  return new DamagedEntryError("the counts of keys do not match their checksums");
 }

@@ -95,7 +95,7 @@ export class EntryTable {
   }
 
   count(bounds: KeyBounds, expiredByMs?: number): number {
-    if (this.#blocks !== undefined) return this.#blocks.count(bounds, expiredByMs);
+    if (this.#blocks !== undefined && this.#format === STATE_FORMAT) return this.#blocks.count(bounds, expiredByMs);
     const count = this.#prepared("SELECT count(*) FROM entries WHERE key >= ? AND key < ?").pluck();
     return count.get(bounds.lower, bounds.upper ?? ABOVE_ALL_KEYS) as number;
   }

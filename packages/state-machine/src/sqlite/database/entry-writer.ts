@@ -92,7 +92,7 @@ export class KeyBlockWriter {
   constructor(database: Database) {
     this.#revision = database.prepare<[], Revision>("SELECT revision FROM applied").pluck().get() ?? 0;
     this.#blocks = new KeyBlocks(database, this.#revision);
-    this.#saveBlock = database.prepare("INSERT OR REPLACE INTO key_blocks VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)");
+    this.#saveBlock = database.prepare("INSERT OR REPLACE INTO key_blocks VALUES (?,?,?,?,?,?,?,?,?,?)");
     this.#deleteBlock = database.prepare("DELETE FROM key_blocks WHERE lower = ?");
     this.#saveDeadlines = database.prepare("INSERT OR REPLACE INTO block_deadlines VALUES (?, ?)");
     this.#deleteDeadlines = database.prepare("DELETE FROM block_deadlines WHERE lower = ?");

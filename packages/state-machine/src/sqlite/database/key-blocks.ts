@@ -17,7 +17,7 @@ import { NEVER } from "@aspenjs/kv-rules/internal";
 import { firstWhere } from "@aspenjs/runtime/internal";
 import type { Database, Statement } from "better-sqlite3";
 import { DamagedEntryError } from "../sqlite-fault.ts";
-import { BlockCounts, type DeadlineOutline } from "./block-counts.ts";
+import { BlockCounts, countCheck } from "./block-counts.ts";
 import { plainBytes } from "./checksums.ts";
 import { mayContain } from "./key-filter.ts";
 
@@ -26,11 +26,17 @@ export type UpperBound = string | Buffer;
 /** SQLite orders every blob after every text, so an empty blob is an upper bound above all keys. */
 export const ABOVE_ALL_KEYS: UpperBound = Buffer.alloc(0);
 
-export interface KeyBlock extends KeyBounds, DeadlineOutline {
+export interface KeyBlock extends KeyBounds {
+  readonly keyCount: number;
   readonly keySum: number;
   readonly filter: Uint8Array;
+  /** The earliest deadline of its keys, or `Infinity`. */
+  readonly floorMs: number;
+  /** The checksum of its row in `block_deadlines`, which it has unless `floorMs` is `Infinity`. */
+  readonly deadlinesCrc: number;
 }
 
+/** Format 6 lacks the last three cells. */
 export type BlockRow = [
   lower: string,
   upper: string | null,
@@ -41,6 +47,7 @@ export type BlockRow = [
   crc: number,
   floorMs?: number | null,
   deadlinesCrc?: number | null,
+  countCheck?: number,
 ];
 
 interface RecentBlock {
@@ -67,10 +74,7 @@ export class KeyBlocks {
    */
   readonly #recent: RecentBlock[] = [];
   #recentBytes = 0;
-  readonly #counts = new BlockCounts(
-    (lower, upper) => this.#between(lower, upper),
-    (block) => this.deadlinesOf(block),
-  );
+  #counts: BlockCounts | undefined;
 
   /** @param revision the revision that the file has. A block with a later one counts as damaged. */
   constructor(database: Database, revision: Revision) {
@@ -132,10 +136,9 @@ export class KeyBlocks {
     const last = this.#recentBefore(bounds.upper);
     const within = (recent: RecentBlock): number => this.#keysWithin(recent, bounds, expiredByMs).length;
     if (first.block.lower === last.block.lower) return within(first);
-    const { upper } = first.block;
-    const between = upper === undefined ? NaN : this.#counts.between(upper, last.block.lower, expiredByMs);
-    if (!(between >= 0)) throw damagedIndex();
-    return within(first) + between + within(last);
+    if (first.block.upper === undefined) throw damagedIndex();
+    this.#counts ??= new BlockCounts(this.#database, this.#revision);
+    return within(first) + this.#counts.between(first.block.upper, last.block.lower, expiredByMs) + within(last);
   }
 
   #recentAt(key: string): RecentBlock {
@@ -170,19 +173,6 @@ export class KeyBlocks {
     this.#recentBytes = byteLength;
   }
 
-  /** Yields the blocks from one lower bound to another. */
-  *#between(lower: string, upper: string): Generator<KeyBlock> {
-    const select = "SELECT * FROM key_blocks WHERE lower >= ? AND lower < ? ORDER BY lower";
-    let next: string | undefined = lower;
-    for (const row of this.#database.prepare<string[], BlockRow>(select).raw().iterate(lower, upper)) {
-      const block = this.#verified(row);
-      if (block.lower !== next) throw damagedIndex();
-      next = block.upper;
-      yield block;
-    }
-    if (next !== upper) throw damagedIndex();
-  }
-
   #keysWithin(recent: RecentBlock, { lower, upper }: KeyBounds, expiredByMs: number): string[] {
     const deadlines = recent.block.floorMs > expiredByMs ? undefined : this.#deadlinesOf(recent);
     if (deadlines?.every((deadlineMs) => deadlineMs <= expiredByMs) === true) return [];
@@ -207,7 +197,7 @@ export class KeyBlocks {
   }
 
   /** Reads and verifies the deadline of each key of a block, in key order, with `Infinity` for none. */
-  deadlinesOf({ lower, keyCount, floorMs, deadlinesCrc }: DeadlineOutline): Float64Array {
+  deadlinesOf({ lower, keyCount, floorMs, deadlinesCrc }: KeyBlock): Float64Array {
     if (floorMs === Infinity) return new Float64Array(keyCount).fill(Infinity);
     this.#deadlines ??= this.#database.prepare("SELECT content FROM block_deadlines WHERE lower = ?").pluck();
     const bytes = this.#deadlines.get(lower);
@@ -234,7 +224,8 @@ export class KeyBlocks {
 
 /** Returns the block in a row, or `undefined` if the row does not match its checksum. */
 export function blockIn(row: BlockRow): KeyBlock | undefined {
-  const [lower, upper, keyCount, keySum, revision, filter, crc, floorMs, deadlinesCrc] = row;
+  const [lower, upper, keyCount, keySum, revision, filter, crc, floorMs, deadlinesCrc, check] = row;
+  if (typeof lower !== "string" || typeof (upper ?? "") !== "string") return undefined;
   const block = {
     lower,
     upper: upper ?? undefined,
@@ -244,21 +235,17 @@ export function blockIn(row: BlockRow): KeyBlock | undefined {
     floorMs: floorMs ?? Infinity,
     deadlinesCrc: deadlinesCrc ?? 0,
   };
-  return blockRow(block, revision)[6] === crc ? block : undefined;
+  const expected = blockRow(block, revision);
+  return expected[6] === crc && (check === undefined || expected[9] === check) ? block : undefined;
 }
 
 export function blockRow(block: KeyBlock, revision: Revision): Required<BlockRow> {
   const { lower, upper, keyCount, keySum, filter, floorMs, deadlinesCrc } = block;
   const cells = [lower, upper ?? null, keyCount, keySum, revision] as const;
+  const added = floorMs === Infinity ? ([null, null] as const) : ([floorMs, deadlinesCrc] as const);
   // A block without deadlines has the same checksum as in format 6.
-  if (floorMs === Infinity) return [...cells, filter, crc32(filter, crc32(JSON.stringify(cells))), null, null];
-  return [
-    ...cells,
-    filter,
-    crc32(filter, crc32(JSON.stringify([...cells, floorMs, deadlinesCrc]))),
-    floorMs,
-    deadlinesCrc,
-  ];
+  const crc = crc32(filter, crc32(JSON.stringify(floorMs === Infinity ? cells : [...cells, ...added])));
+  return [...cells, filter, crc, ...added, countCheck(lower, upper, keyCount, floorMs)];
 }
 
 /** FNV-1a of the UTF-16 units, with its high bits mixed into the low ones. */

@@ -72,6 +72,7 @@ const ADDED_COLUMNS = [
   ["entries", "deadline_ms", "INTEGER"],
   ["key_blocks", "floor_ms", "INTEGER"],
   ["key_blocks", "deadlines_crc32", "INTEGER"],
+  ["key_blocks", "count_check", "INTEGER"],
 ] as const;
 const DEADLINE_TABLE =
   "CREATE TABLE block_deadlines (lower TEXT PRIMARY KEY, content BLOB NOT NULL) STRICT, WITHOUT ROWID";

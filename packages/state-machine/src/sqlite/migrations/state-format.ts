@@ -1,6 +1,8 @@
 /** Converts a state of format 3 to 6 to the current format. */
 import type { Database } from "better-sqlite3";
+import { countCheck } from "../database/block-counts.ts";
 import { CRC32_RANGE, NUMBERS_CHECKSUM } from "../database/checksums.ts";
+import { blockIn, type BlockRow } from "../database/key-blocks.ts";
 import { changeSchema, formatOf, STATE_FORMAT, VERIFIED_FORMAT } from "../database/state-schema.ts";
 import { sealState } from "../database/state-tables.ts";
 import { moveExpiryIndex } from "./own-leases.ts";
@@ -36,8 +38,13 @@ export function migrateCopy(database: Database): void {
 function completeFormat(database: Database): void {
   database.transaction(() => {
     const isSealed = formatOf(database) >= VERIFIED_FORMAT;
+    const blocks = isSealed ? database.prepare<[], BlockRow>("SELECT * FROM key_blocks").raw().all() : [];
     changeSchema(database, STATE_FORMAT);
     if (!isSealed) sealState(database);
+    const update = database.prepare("UPDATE key_blocks SET count_check = ? WHERE lower = ?");
+    // A damaged block gets no check, so counts find it too.
+    for (const row of blocks)
+      {if (blockIn(row)) update.run(countCheck(row[0], row[1] ?? undefined, row[2], Infinity), row[0]);}
   })();
 }
 
