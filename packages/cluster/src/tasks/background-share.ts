@@ -14,6 +14,7 @@ import { sleep } from "@aspenjs/runtime/internal";
  * have mostly waited for each other.
  */
 const REST_MS_MAX = 250;
+const SHARED_MS = 1_000;
 
 export class BackgroundShare {
   readonly #clock: Pick<Clock, "nowMs" | "setTimer">;
@@ -34,16 +35,17 @@ export class BackgroundShare {
   /**
    * Runs one slice of background work, after the rest that earlier slices have caused. A slice should take about 10 ms.
    * Slices of different tasks may overlap, so a task that hangs holds up no other.
+   * @param slice is told whether requests have arrived in the last second, so that more are likely to wait for it
    * @param signal ends the rest early. The slice runs all the same, and should check the signal itself.
    */
-  async run<Value>(slice: () => Value | Promise<Value>, signal?: AbortSignal): Promise<Value> {
+  async run<Value>(slice: (isShared: boolean) => Value | Promise<Value>, signal?: AbortSignal): Promise<Value> {
     const clock = this.#clock;
     const requestCount = this.#requestCountAtLastSlice;
     const restMs = this.#restUntilMs - clock.nowMs();
     if (restMs > 0) await sleep(clock, restMs, signal);
     const startMs = clock.nowMs();
     try {
-      return await slice();
+      return await slice(startMs < this.#restUntilMs + SHARED_MS);
     } finally {
       this.#endSlice(clock.nowMs() - startMs, requestCount);
     }

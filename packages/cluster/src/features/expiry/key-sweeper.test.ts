@@ -5,7 +5,7 @@ import { beforeEach, expect, test } from "vitest";
 import { LoneConsensus } from "../../../test/lone-consensus.ts";
 import { LeaderTerm } from "../../core/replication/leader-terms.ts";
 import { BackgroundShare } from "../../tasks/background-share.ts";
-import { DELAY_MS, KeySweeper, SLICE_KEYS } from "./key-sweeper.ts";
+import { DELAY_MS, KeySweeper, SHARED_SLICE_KEYS, SLICE_KEYS } from "./key-sweeper.ts";
 
 const COMMIT_MS = 10;
 
@@ -48,16 +48,17 @@ test("a key goes soon after its time, even if a later one was planned, and then 
 });
 
 test.each([
-  [false, 20],
-  [true, 11],
-])("KSW1: with requests (%s), %i slices go in the time of twenty", async (hasRequests, sliceCount) => {
+  [false, 20 * SLICE_KEYS],
+  // The second slice is the first that notices the requests.
+  [true, 2 * SLICE_KEYS + 9 * SHARED_SLICE_KEYS],
+])("KSW1: with requests (%s), %i keys go in the time of twenty slices", async (hasRequests, keyCount) => {
   for (let count = 0; count < 8; count += 1) await put(1_000, 1_000);
   await clock.advance(1_000 + DELAY_MS);
   for (let passedMs = 0; passedMs < 20 * COMMIT_MS; passedMs += 1) {
     if (hasRequests) background.noteRequest();
     await clock.advance(1);
   }
-  expect(8_000 - storedCount()).toBe(sliceCount * SLICE_KEYS);
+  expect(8_000 - storedCount()).toBe(keyCount);
 });
 
 test("KSW2: the deletion keeps up with a writer that is ten times as fast as its share", async () => {

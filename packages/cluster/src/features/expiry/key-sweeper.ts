@@ -21,6 +21,8 @@ interface KeySweeperDeps extends Needs<"state" | "logClock" | "background" | "cl
 }
 
 export const SLICE_KEYS = 256;
+/** A slice is smaller while requests arrive, because every node applies it before their writes and reads. */
+export const SHARED_SLICE_KEYS = 48;
 /** A deletion begins this long after the first deadline, so that keys that expire close together share an entry. */
 export const DELAY_MS = 15;
 const DELETIONS_PER_KEY = 2;
@@ -79,7 +81,7 @@ export class KeySweeper {
 
   async #sweep(term: LeaderTerm, timer: DeadlineTimer): Promise<void> {
     const { background, clock } = this.#deps;
-    const round = (): Promise<boolean> => this.#deleteSome(term);
+    const round = (isShared = false) => this.#deleteSome(term, isShared ? SHARED_SLICE_KEYS : SLICE_KEYS);
     this.#timer = undefined;
     this.#paidCount = 0;
     try {
@@ -101,11 +103,11 @@ export class KeySweeper {
    * @returns whether more may have expired
    * @throws AspenError as `deleteKeys` and `SpaceGuard.deletionsMax`
    */
-  async #deleteSome(term: LeaderTerm): Promise<boolean> {
+  async #deleteSome(term: LeaderTerm, sliceKeys: number): Promise<boolean> {
     const { state, space, logClock, logger } = this.#deps;
     if (term.isOver) return false;
     const keysPerEntry = this.#keysPerEntry;
-    const wanted = Math.max(Math.min(SLICE_KEYS, keysPerEntry), this.#paidCount);
+    const wanted = Math.max(Math.min(sliceKeys, keysPerEntry), this.#paidCount);
     const count = Math.min(wanted, space.deletionsMax(keysPerEntry));
     this.#paidCount = 0;
     const due = state.machine.firstDeadlines(count, logClock.nowMs());
