@@ -341,6 +341,17 @@ test("get says why a job does not run", async () => {
   expect(await why("limited")).toEqual({ kind: "paused" });
 });
 
+test("a rate limit whose key has lost its time to live, as in an import, is no reason to wait for ever", async () => {
+  const { world, client, queue } = setUp();
+  await world.settle(queue.addMany(["hangs", "behind"], (id) => ({ id })));
+  queue.work(never, { ...QUIET, concurrency: 1, rateLimit: { limit: 1, perMs: HOUR_MS, burst: 3 } });
+  await world.advance(100);
+  const { entries } = await world.settle(client.store.scan({ range: { kind: "prefix", prefix: "" } }));
+  const { key, value } = entries.find(({ expiry }) => expiry !== undefined);
+  await world.settle(client.store.write({ kind: "set", key, value }));
+  expect((await world.settle(queue.get("behind"))).waitsFor).toEqual({ kind: "busy" });
+});
+
 test("the error of a transaction that is too large names its number of jobs", async () => {
   const { world, client, queue } = setUp();
   const addAll = (tx) => {

@@ -66,7 +66,8 @@ async function waitMsOf(
 ): Promise<number> {
   if (bucket === undefined) return 0;
   const leftMs = (await withCodec(store, bytes()).ttl(bucket.key, options)) ?? 0;
-  return leftMs - (bucket.maxUs - bucket.startUs) / 1_000;
+  // An import can leave the key without a time to live. It gets one again at the next start.
+  return leftMs === Infinity ? 0 : leftMs - (bucket.maxUs - bucket.startUs) / 1_000;
 }
 
 /** The id of the job that is directly before this one in its group. */
