@@ -52,6 +52,18 @@ test.each([
   expect(run.output).toBe(value ?? "");
 });
 
+test("kv get of a revision finds a key that has expired since, and is not deleted yet", async () => {
+  const store = createMemoryKeyValueStore();
+  await store.write({ kind: "set", key: "a", value: textBytes("one"), ttlMs: 1_000 });
+  // The store has no clock and deletes nothing. These reads skip the key as those of a node do after its deadline.
+  const afterDeadline = storeWith(store, {
+    get: async (request) => ({ ...(await store.get(request)), entry: undefined }),
+    scan: async (request) => ({ ...(await store.scan(request)), ...(request.logTimeMs < 1_000 || { entries: [] }) }),
+  });
+  const host = new MemoryHost({ store: afterDeadline });
+  expect(await host.run("get", "a", "--rev", "1", "-o", "raw")).toMatchObject({ exitCode: 0, output: "one" });
+});
+
 test("kv get of a revision that is no longer kept names the oldest one", async () => {
   const host = await hostWithHistory(3);
   expect((await host.run("get", "a", "--rev", "2", "-o", "raw")).output).toBe("two");

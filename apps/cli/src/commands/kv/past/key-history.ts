@@ -1,5 +1,6 @@
 /** Reads the changes of a key from the history that the cluster keeps for watches. */
 import { limits, type KeyChange, type Revision } from "@aspenjs/kv";
+import { assertUserKey } from "@aspenjs/kv/internal";
 import type { Checked, CheckedEntry, CheckedStore } from "@aspenjs/operator/internal";
 import { AspenError } from "@aspenjs/runtime";
 
@@ -45,11 +46,15 @@ export async function readPastEntry(
   { key, revision }: { readonly key: string; readonly revision: Revision },
   signal: AbortSignal,
 ): Promise<CheckedEntry | undefined> {
-  const newest = await store.get({ key, omitLargeValues: true });
+  assertUserKey(key);
+  // At log time 0, the scan also finds a key that has expired. The history has no change for it until it is deleted.
+  const ofKey = { kind: "range", start: key, end: `${key}\u0000` } as const;
+  const newest = await store.scan({ range: ofKey, logTimeMs: 0, omitLargeValues: true });
+  const [stored] = newest.entries;
   if (revision > newest.revision) {
     throw new AspenError("not_found", `revision ${revision} does not exist yet; the newest is ${newest.revision}`);
   }
-  if (newest.entry !== undefined && newest.entry.modRevision <= revision) return newest.entry;
+  if (stored !== undefined && stored.modRevision <= revision) return stored;
   const range = { key, fromRevision: revision + 1, throughRevision: newest.revision, signal };
   const [next] = await changesOf(store, range).catch((error: unknown) => {
     if (!AspenError.isCode(error, "compacted")) throw error;
