@@ -1,5 +1,5 @@
 import { limits, type LeaseId } from "@aspenjs/kv";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, firstWhere } from "@aspenjs/runtime/internal";
 
 /**
  * The numbers of all leases, in one ascending array. A free number is found by binary search: a few large transactions
@@ -27,7 +27,7 @@ export class LeaseNumbers {
 
   /** The first `countMax` numbers above `after`. */
   above(after: LeaseId, countMax: number): readonly LeaseId[] {
-    const position = this.#lowest(0, (candidate) => this.#at(candidate) > after);
+    const position = firstWhere(this.#numbers, (number) => number > after);
     return this.#numbers.slice(position, position + countMax);
   }
 
@@ -39,31 +39,12 @@ export class LeaseNumbers {
   firstFree(first: LeaseId): LeaseId {
     const start = this.#positionOf(first);
     // Find the first gap: before it, each number exceeds `first` by exactly as much as its position exceeds `start`.
-    const end = this.#lowest(start, (candidate) => this.#at(candidate) - first > candidate - start);
+    const end = firstWhere(this.#numbers, (number, position) => position >= start && number - first > position - start);
     const free = first + (end - start);
     return free > limits.leaseIdMax ? this.firstFree(1) : free;
   }
 
   #positionOf(leaseId: LeaseId): number {
-    return this.#lowest(0, (candidate) => this.#at(candidate) >= leaseId);
-  }
-
-  #at(position: number): LeaseId {
-    return this.#numbers[position] ?? Infinity;
-  }
-
-  /**
-   * Binary search: returns the lowest position from `start` on for which `holds` is true, or the end of the array.
-   * `holds` must be true for all higher positions too.
-   */
-  #lowest(start: number, holds: (position: number) => boolean): number {
-    let low = start;
-    let high = this.#numbers.length;
-    while (low < high) {
-      const middle = Math.floor((low + high) / 2);
-      if (holds(middle)) high = middle;
-      else low = middle + 1;
-    }
-    return low;
+    return firstWhere(this.#numbers, (number) => number >= leaseId);
   }
 }

@@ -48,9 +48,7 @@ export type GrantOutcome =
   | { readonly kind: "granted"; readonly leaseId: LeaseId }
   | { readonly kind: "refused"; readonly reason: WriteRefusal };
 
-/**
- * The granted leases of a store, and how many keys each has. It runs on log time, so that all replicas agree.
- */
+/** The granted leases of a store, and how many keys each has. It runs on log time, so that all replicas agree. */
 export class LeaseTable {
   readonly #leases = new Map<LeaseId, SavedLease>();
   readonly #numbers: LeaseNumbers;
@@ -151,11 +149,6 @@ export class LeaseTable {
   extendAll(logTimeMs: number): void {
     assert(logTimeMs >= this.#extendedAtMs, "log time never goes back");
     this.#extendedAtMs = logTimeMs;
-  }
-
-  isDue(leaseId: LeaseId, logTimeMs: number): boolean {
-    const lease = this.#leases.get(leaseId);
-    return lease !== undefined && this.#deadlineOf(lease) <= logTimeMs;
   }
 
   /** Returns the leases that are due by this log time, in the order of their numbers. */

@@ -67,11 +67,6 @@ export function* withExpiryIndex(
 export class IndexReader {
   readonly #expiries = new Map<LeaseId, KeyExpiry>();
 
-  /** How many leases of the index have not met their key. */
-  get unusedCount(): number {
-    return this.#expiries.size;
-  }
-
   /** Adds the `expiry` that the index has for this key. Returns `undefined` for the system entries that store the index. */
   resolve(entry: KeyValueEntry): KeyValueEntry | undefined {
     const { key, leaseId = 0 } = entry;

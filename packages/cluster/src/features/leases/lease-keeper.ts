@@ -17,7 +17,7 @@
  * KL7  The leader does not end a lease whose keep-alive waits for its batch. After a long pause it reads its input
  *      first.
  */
-import type { LeaseId, LeaseStatus, LogAction, StoredLease } from "@aspenjs/kv";
+import { limits as apiLimits, type LeaseId, type LeaseStatus, type LogAction, type StoredLease } from "@aspenjs/kv";
 import { writeRefusalError } from "@aspenjs/kv/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 import { AspenError, type Clock, type Logger } from "@aspenjs/runtime";
@@ -141,11 +141,8 @@ export class LeaseKeeper {
     const { machine } = this.#deps.state;
     const nowMs = this.#nowMs();
     let earliestMs = machine.firstDeadlines(1, nowMs + withinMs)[0]?.deadlineMs ?? Infinity;
-    // Query again with an earlier bound while the batch is full, because one batch need not contain the earliest lease.
-    for (let byMs = nowMs + withinMs; ; byMs = earliestMs - 1) {
-      const leaseIds = machine.leasesDueBy(byMs, limits.expiryBatchMax + ignored.size).filter((id) => !ignored.has(id));
-      for (const leaseId of leaseIds) earliestMs = Math.min(earliestMs, machine.lease(leaseId)?.deadlineMs ?? byMs);
-      if (leaseIds.length < limits.expiryBatchMax) break;
+    for (const leaseId of machine.leasesDueBy(nowMs + withinMs, apiLimits.leasesMax)) {
+      if (!ignored.has(leaseId)) earliestMs = Math.min(earliestMs, machine.lease(leaseId)?.deadlineMs ?? Infinity);
     }
     return earliestMs === Infinity ? undefined : Math.max(0, earliestMs - nowMs);
   }
@@ -307,10 +304,7 @@ export class LeaseKeeper {
     const { state, logger } = this.#deps;
     const { machine } = state;
     const nowMs = this.#nowMs();
-    const due = [...this.#endsOfDue(nowMs, start)]
-      .filter(([, endMs]) => endMs <= nowMs)
-      .slice(0, limits.expiryBatchMax);
-    const leaseIds = due.map(([leaseId]) => leaseId).sort((left, right) => left - right);
+    const leaseIds = [...this.#endsOfDue(nowMs, start)].flatMap(([leaseId, endMs]) => (endMs <= nowMs ? leaseId : []));
     if (leaseIds.length > 0) {
       const ended = await this.#propose({ kind: "expireLeases", leaseIds });
       if (ended.length > 0) logger.log("debug", "leases expired", { count: ended.length });
@@ -323,7 +317,7 @@ export class LeaseKeeper {
     return Math.max(1, nextMs - this.#nowMs());
   }
 
-  /** Returns a batch of leases that are due by this log time, each with the time from which it may be ended. */
+  /** Returns a batch of leases that are due by this log time, in the order of their ids, each with the time from which it may be ended. */
   #endsOfDue(logTimeMs: number, start: TermStart): Map<LeaseId, number> {
     const byMs = Math.max(0, logTimeMs - limits.leaseGraceMs);
     const leaseIds = this.#deps.state.machine.leasesDueBy(byMs, limits.expiryBatchMax);
