@@ -1,6 +1,6 @@
 /** Operations that read keys, leases and query results, with the consistency that the client asks for. */
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
-import { limits, type GetResult, type KeyRange, type ReadConsistency, type SqlCell } from "@aspenjs/kv";
+import { limits, type GetResult, type ReadConsistency, type SqlCell } from "@aspenjs/kv";
 import type { NodeId, PeerId, Term } from "@aspenjs/ports";
 import { assert } from "@aspenjs/runtime/internal";
 import { keyRangeRow, readKeyRange } from "../fields/key-range.ts";
@@ -20,6 +20,7 @@ import {
   text,
   type Field,
   type Message,
+  type ValueOf,
 } from "../operations/field.ts";
 import { operation, ROUTING, scopeOfKeys } from "../operations/operation.ts";
 import {
@@ -41,18 +42,6 @@ export interface GetKeyRequest {
   readonly kind: "get";
   readonly key: string;
   readonly consistency: ReadConsistency;
-}
-
-export interface ScanPageRequest {
-  readonly kind: "scan";
-  readonly range: KeyRange;
-  readonly limit: number;
-  readonly reverse: boolean;
-  readonly keysOnly: boolean;
-  readonly consistency: ReadConsistency;
-  readonly continuation: string | undefined;
-  /** The log time at which the scan skips expired keys. Only a request of version 2 has a cell for it. */
-  readonly logTimeMs?: number;
 }
 
 export interface GetWitnessedRequest {
@@ -109,7 +98,7 @@ const TERM_ANSWER: Field<TermAnswer> = {
 const CONSISTENCY = cell(consistencyCell, readConsistency);
 const LIMIT = cell(limitCell, readLimit);
 const PARAMETER = cell<SqlCell>(sqlCell, (row) => readSqlCell(row, limits.sqlParameterBytesMax));
-const SCAN: Message<ScanPageRequest> = message("scan", {
+const SCAN_CELLS = message("scan", {
   range: nested(keyRangeRow, readKeyRange),
   limit: LIMIT,
   reverse: BOOLEAN,
@@ -117,6 +106,8 @@ const SCAN: Message<ScanPageRequest> = message("scan", {
   consistency: CONSISTENCY,
   continuation: optional(text(protocolLimits.continuationBytesMax)),
 });
+/** A scan skips the keys that have expired by `logTimeMs`. Only a request of version 2 has a cell for that. */
+const SCAN: Message<ValueOf<typeof SCAN_CELLS> & { readonly logTimeMs?: number }> = SCAN_CELLS;
 
 export const READ_OPERATIONS = [
   operation({

@@ -2,6 +2,7 @@ import type { SqlReading, SqlReadResult } from "@aspenjs/kv";
 import { expiredByMsOf } from "@aspenjs/kv-rules/internal";
 import type { Database } from "better-sqlite3";
 import type { MemoryContents } from "../../memory/memory-state-disk.ts";
+import { insertEntries } from "../database/entry-writer.ts";
 import { openEmpty } from "../database/open-database.ts";
 import { createSchema } from "../database/state-schema.ts";
 import { SqlStatementGate, statementProblem } from "./sql-statement-gate.ts";
@@ -54,21 +55,7 @@ function copyOf({ table, state }: MemoryContents): Database {
   database.pragma("temp_store = MEMORY");
   database.transaction(() => {
     createSchema(database);
-    const insertEntry = database.prepare(
-      "INSERT INTO entries (key, create_revision, mod_revision, version, lease_id, deadline_ms, crc32, value) " +
-        "VALUES (?, ?, ?, ?, ?, ?, 0, ?)",
-    );
-    for (const { key, createRevision, modRevision, version, leaseId, expiry, value } of table.heldEntries()) {
-      insertEntry.run(
-        key,
-        createRevision,
-        modRevision,
-        version,
-        leaseId ?? null,
-        expiry?.deadlineMs ?? null,
-        boundValue(value),
-      );
-    }
+    insertEntries(database, table.heldEntries());
     const insertLease = database.prepare("INSERT INTO leases VALUES (?, ?, ?, ?, 0)");
     const { leases, extendedAtMs } = state.leases.saved();
     for (const { leaseId, ttlMs, deadlineMs, isOwnedByKey } of leases) {

@@ -6,7 +6,7 @@
  */
 import type { SqlCell, SqlReading, SqlReadResult } from "@aspenjs/kv";
 import type { KeyBounds } from "@aspenjs/kv-rules";
-import { expiredByMsOf, NEVER } from "@aspenjs/kv-rules/internal";
+import { entryAt, expiredByMsOf, NEVER } from "@aspenjs/kv-rules/internal";
 import type { ColumnDefinition, Database } from "better-sqlite3";
 import {
   APPLIED_COLUMNS,
@@ -114,8 +114,7 @@ export class QueryVerifier {
       // Keys that the ticket may not see are not looked up, because the time of the lookup could reveal that they
       // exist.
       const entry = this.#visible.some((bounds) => isWithin(key, bounds)) ? this.#table.get(key) : undefined;
-      const isLive = entry !== undefined && (entry.expiry?.deadlineMs ?? Infinity) > this.expiredByMs;
-      if (!isLive && isPlain) throw damagedIndex();
+      if (isPlain && entryAt(entry, this.expiredByMs) === undefined) throw damagedIndex();
       byteLength += entry?.value.byteLength ?? 0;
     }
   }

@@ -95,7 +95,7 @@ function isEmptyForUsers(range: KeyRange): boolean {
   );
 }
 
-/** Removes `onlyTtl` from the `get` steps of a transaction. It is internal and changes no key, so no subscriber gets it. */
+/** Removes `onlyTtl` from the `get` steps of a transaction. It changes no key, so no subscriber gets it. */
 function withPlainGets(transaction: TransactionCommand): TransactionCommand {
   const plain = (step: TransactionOperation): TransactionOperation => {
     if (step.kind === "transaction") return withPlainGets(step);

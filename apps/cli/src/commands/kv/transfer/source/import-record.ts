@@ -17,12 +17,10 @@ export interface ValuePart extends DatedPair {
   readonly isDirectory?: true;
 }
 
-/** What a key had in the store that it was exported from, and loses in the import: Consul's flags. */
-type Loss = "flags";
-
 export type RecordOutcome =
   | { readonly kind: "part"; readonly part: ValuePart }
-  | { readonly kind: "pair"; readonly pair: DatedPair; readonly ttlMs?: number; readonly loss?: Loss }
+  /** With `hasFlags`, the key had flags in Consul, which it loses. */
+  | { readonly kind: "pair"; readonly pair: DatedPair; readonly ttlMs?: number; readonly hasFlags?: true }
   /** The value is not text, and the user has asked with `--other-types skip` to omit such values. */
   | { readonly kind: "skipped" }
   /** The key's time to live has ended. */
@@ -57,7 +55,7 @@ export type RecordPlace = Omit<ImportRecord, "outcome">;
  */
 export function pairOutcome(
   pair: DatedPair,
-  extra: { readonly ttlMs?: number; readonly loss?: Loss } = {},
+  extra: { readonly ttlMs?: number; readonly hasFlags?: true } = {},
 ): RecordOutcome {
   try {
     assertUserKey(pair.key);
@@ -84,9 +82,7 @@ export interface Tally {
 export const NOTHING_LOST: Tally = { skipped: 0, expired: 0, leased: 0, withoutFlags: 0 };
 
 export function tallied(tally: Tally, outcome: RecordOutcome): Tally {
-  if (outcome.kind === "skipped") return { ...tally, skipped: tally.skipped + 1 };
-  if (outcome.kind === "expired") return { ...tally, expired: tally.expired + 1 };
-  if (outcome.kind === "leased") return { ...tally, leased: tally.leased + 1 };
-  if (outcome.kind !== "pair" || outcome.loss === undefined) return tally;
-  return { ...tally, withoutFlags: tally.withoutFlags + 1 };
+  const { kind } = outcome;
+  if (kind === "skipped" || kind === "expired" || kind === "leased") return { ...tally, [kind]: tally[kind] + 1 };
+  return kind === "pair" && outcome.hasFlags === true ? { ...tally, withoutFlags: tally.withoutFlags + 1 } : tally;
 }

@@ -35,7 +35,7 @@ export function consulOutcomes(text: Uint8Array): readonly RecordOutcome[] {
   const value = base64Field(fields, valueName);
   if (typeof value === "string") return [badOutcome(value)];
   const hasFlags = typeof fields[flagsName] === "number" && fields[flagsName] !== 0;
-  return [pairOutcome({ key, value }, hasFlags ? { loss: "flags" } : {})];
+  return [pairOutcome({ key, value }, hasFlags ? { hasFlags } : {})];
 }
 
 /** Reads the lines of redis-dump, which must be of one database, or objects of names and values. */
