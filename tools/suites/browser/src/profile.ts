@@ -44,7 +44,7 @@ export class Profile {
     return this.#context;
   }
 
-  /** Opens a tab at a site, or at any address on loopback. */
+  /** Opens a tab at a site, or at any address on loopback. For a site, it resolves when the page script has run. */
   async open<Exports>(site: Site<Exports> | string): Promise<Tab<Exports>> {
     const page = await (await this.context()).newPage();
     page.on("pageerror", (error) => this.errors.push(error));
@@ -54,7 +54,10 @@ export class Profile {
       if (!message.text().startsWith("WebSocket connection to")) console.log(`page: ${message.text()}`);
     });
     await page.goto(typeof site === "string" ? site : site.url);
-    return new Tab(page);
+    const tab = new Tab<Exports>(page);
+    // Other pages may reload themselves, as those of Vite's development server do, which would fail the wait.
+    if (typeof site !== "string") await tab.whenImported();
+    return tab;
   }
 
   /** Breaks all WebSockets and refuses new ones, also after `quit`. Pages still load, as they would from a cache. */

@@ -16,6 +16,14 @@ export class Tab<Exports> {
   }
 
   /**
+   * Waits until the page script has run. The `load` event does not wait for `import()`, so a test that went offline
+   * directly after that event could abort the download of the script.
+   */
+  async whenImported(): Promise<void> {
+    await this.page.evaluate(async (global) => void (await Reflect.get(globalThis, global)), EXPORTS_GLOBAL);
+  }
+
+  /**
    * Calls an exported function in the page. Arguments and results are copied: JSON values, `undefined`, `bigint` and typed
    * arrays. An error arrives with its `name`, `message`, `code` and `stack`.
    */
@@ -28,8 +36,10 @@ export class Tab<Exports> {
     return outcome.value as ResultOf<Exports[Name]>;
   }
 
+  /** Resolves when the page script has run again. */
   async reload(): Promise<void> {
     await this.page.reload();
+    await this.whenImported();
   }
 
   async close(): Promise<void> {
