@@ -92,10 +92,9 @@ export class LocalClient {
   async route(address: string | undefined): Promise<LocalRoute> {
     const { transport, directory, issuer, forget, clock } = this.#deps;
     const { localPeerId } = transport;
-    const peerId =
-      address === undefined ? localPeerId : await transport.connect(address, { deadlineMs: limits.dialMs });
+    const peerId = address === undefined ? localPeerId : await this.#peerAt(address);
     // The caller sends its ticket to this peer without asking for a proof, so this node vouches for the peer.
-    if (address !== undefined && !directory.isNode(peerId)) {
+    if (address !== undefined && peerId !== localPeerId && !directory.isNode(peerId)) {
       const message = `the peer at ${withoutToken(address)} is not a member of this node's cluster; check the address`;
       throw new AspenError("unavailable", message);
     }
@@ -106,7 +105,7 @@ export class LocalClient {
     return {
       peerId,
       callerId,
-      handlers: address === undefined ? this.#handlers : new Map(forwarded),
+      handlers: peerId === localPeerId ? this.#handlers : new Map(forwarded),
       ticket: () => issuer.localTicket(),
       onLost: (listener) =>
         transport.onPeerEvent((event) => {
@@ -114,6 +113,17 @@ export class LocalClient {
         }),
       close: () => forget(callerId),
     };
+  }
+
+  /** Returns the peer at an address, which may be this node itself. @throws AspenError */
+  async #peerAt(address: string): Promise<PeerId> {
+    const { transport } = this.#deps;
+    try {
+      return await transport.connect(address, { deadlineMs: limits.dialMs });
+    } catch (error) {
+      if (error instanceof AspenError && error.details["isOwnAddress"] === true) return transport.localPeerId;
+      throw error;
+    }
   }
 
   /** Creates a further in-process client, which the caller closes. It connects when it is first used. */
