@@ -94,6 +94,21 @@ describe("the clock", () => {
     expect(aspen.clock.nowMs()).toBeGreaterThanOrEqual(99);
   });
 
+  test("with realTime, a watch hears of an expiry at the next tick, and not at a later poll", async () => {
+    const aspen = await opened({ realTime: true });
+    const changes = (await aspen.watch())[Symbol.asyncIterator]();
+    const delaysMs = [];
+    for (let round = 0; round < 5; round += 1) {
+      await aspen.put("a", "v", { ttlMs: 100 });
+      const startMs = aspen.clock.nowMs();
+      await changes.next();
+      await changes.next();
+      delaysMs.push(aspen.clock.nowMs() - startMs - 100);
+    }
+    // A busy machine delays some rounds, while the poll delays all by about 100 ms.
+    expect(Math.min(...delaysMs)).toBeLessThan(50);
+  });
+
   test.each([-1, Number.NaN, Infinity, "5", undefined])("refuses to advance by %s", async (durationMs) => {
     const aspen = await opened();
     await expect(aspen.clock.advance(durationMs as never)).rejects.toMatchObject({ code: "invalid_request" });

@@ -78,6 +78,7 @@ export class MemoryCluster {
     await node.start();
     await this.#hurry(node.controller.init([node.record]));
     this.#node = node;
+    if (this.#isRealTime) this.#expireEachTick();
     const client = await this.#connect({});
     let closing: Promise<void> | undefined;
     const close = (...given: unknown[]) => refusalOfOptions("close", given) ?? (closing ??= this.#close(node));
@@ -131,6 +132,13 @@ export class MemoryCluster {
       reconnect: () => this.#reconnect(peer),
       close: (...given: unknown[]) => refusalOfOptions("close", given) ?? peer.close(),
     });
+  }
+
+  /** Nobody advances a running clock, and the node's own poll would tell watches of an expiry too late. */
+  #expireEachTick(): void {
+    if (this.#node === undefined) return;
+    const expire = (): Promise<void> => this.#clockedStore().expireAllDue();
+    this.#background.nodeClock.setTimer(TICK_MS, () => void expire().then(() => this.#expireEachTick()));
   }
 
   /** Makes the clock stop when the ticket expires, because it must not skip the renewals that fail from then on. */
