@@ -66,7 +66,7 @@ export interface StreamUser {
   /** Whether the stream is still needed. */
   readonly isWanted: () => boolean;
   readonly header: (knowsDeadlines: boolean) => Uint8Array;
-  readonly onOpened: () => void;
+  readonly onOpened: (knowsDeadlines: boolean) => void;
   /** Handles one frame of the stream. @throws AspenError to make the stream continue on another node */
   readonly onFrame: (frame: Uint8Array) => void;
   /** Resolves when the consumer can take another chunk of the stream. Without it, there is no backpressure. */
@@ -232,7 +232,7 @@ export class ReconnectingStream {
     this.#heardMs = this.#openedMs;
     const timer: { cancel: CancelTimer } = { cancel: this.#armSilenceTimer(stream, endpoint, () => timer) };
     try {
-      if (isWanted()) onOpened();
+      if (isWanted()) onOpened(connection.knowsDeadlines);
       else this.stop();
       await this.#read(stream, connection);
       if (this.#stream === stream) throw new AspenError("unavailable", "the node ended the stream");

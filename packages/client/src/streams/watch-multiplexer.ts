@@ -43,6 +43,8 @@ export class WatchMultiplexer {
   #isWriting = false;
   /** Whether the node has opened a watch on the current stream. */
   #hasOpenedWatch = false;
+  /** Whether the current stream has version 2. */
+  #knowsDeadlines = false;
   /** How many progress notices have arrived since the client last had a watch. */
   #idleNotices = 0;
   readonly #options: WatchMultiplexerOptions;
@@ -63,7 +65,7 @@ export class WatchMultiplexer {
       frameBytesMax: protocolLimits.watchEventBytesMax,
       isWanted: () => this.#watches.size > 0,
       header: (knowsDeadlines) => Uint8Array.from(knowsDeadlines ? [DEADLINES_VERSION] : []),
-      onOpened: () => this.#onStreamOpened(),
+      onOpened: (knowsDeadlines) => this.#onStreamOpened(knowsDeadlines),
       onFrame: (frame) => this.#onEvent(decodeWatchStreamEvent(frame)),
       onLost: () => this.#onStreamLost(),
       onFull: (error) => {
@@ -119,7 +121,8 @@ export class WatchMultiplexer {
     throw new AspenError("resource_exhausted", message, { details: { max }, retryable: false });
   }
 
-  #onStreamOpened(): void {
+  #onStreamOpened(knowsDeadlines: boolean): void {
+    this.#knowsDeadlines = knowsDeadlines;
     this.#outbox = [];
     this.#hasOpenedWatch = false;
     for (const watch of this.#watches) if (!watch.isPaused) this.#openOnNode(watch);
@@ -183,9 +186,10 @@ export class WatchMultiplexer {
     this.#nextId += 1;
     this.#byId.set(watchId, watch);
     this.#ids.set(watch, watchId);
-    const { filter, withPrevious = false } = watch.request;
+    const { filter, withPrevious = false, omitExpiredValues = false } = watch.request;
+    const open = { kind: "open", watchId, filter, fromRevision: watch.nextRevision, withPrevious } as const;
     this.#send(
-      encodeWatchStreamRequest({ kind: "open", watchId, filter, fromRevision: watch.nextRevision, withPrevious }),
+      encodeWatchStreamRequest(omitExpiredValues && this.#knowsDeadlines ? { ...open, omitExpiredValues } : open),
     );
   }
 

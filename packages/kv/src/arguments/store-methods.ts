@@ -114,6 +114,7 @@ export const STORE_METHODS = {
       filter,
       fromRevision: amount,
       withPrevious: flag,
+      omitExpiredValues: flag,
       progressEveryMs: amount,
       omitLargeValues: nullableFlag,
     }),

@@ -17,6 +17,8 @@ export type KeyChange =
       readonly kind: "delete";
       readonly key: string;
       readonly previous?: KeyValueEntry;
+      /** Set if `omitExpiredValues` has emptied the value of `previous`. @internal */
+      readonly isValueOmitted?: true;
     };
 
 /** All changes of one revision, in key order. */
@@ -34,6 +36,8 @@ export interface WatchRequest extends ValueOptions {
   /** The first revision to report. Default: the next one after the watch has started. */
   readonly fromRevision?: Revision;
   readonly withPrevious?: boolean;
+  /** Lets the store leave out the previous value of a deleted key whose deadline has passed. @internal */
+  readonly omitExpiredValues?: boolean;
   /** How often to send a progress notice while no watched key changes. Default: never. */
   readonly progressEveryMs?: number;
 }

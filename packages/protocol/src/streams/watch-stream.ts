@@ -36,6 +36,8 @@ export interface OpenWatch {
   /** The first revision to report. `undefined` asks for the changes after the watch was opened. */
   readonly fromRevision: Revision | undefined;
   readonly withPrevious: boolean;
+  /** Only a stream of version 2 takes it. */
+  readonly omitExpiredValues?: true;
 }
 
 export interface CloseWatch {
@@ -91,7 +93,8 @@ export function encodeWatchStreamRequest(request: WatchStreamRequest): Uint8Arra
   const watchId = integerCell("a watch id", request.watchId, 1);
   if (request.kind === "close") return encodeRow([CLOSE, watchId]);
   const from = request.fromRevision === undefined ? null : integerCell("a revision", request.fromRevision, 1);
-  return encodeRow([OPEN, watchId, watchFilterRow(request.filter), from, request.withPrevious]);
+  const row = [OPEN, watchId, watchFilterRow(request.filter), from, request.withPrevious];
+  return encodeRow(request.omitExpiredValues ? [...row, true] : row);
 }
 
 /** @throws DecodeError on anything that `encodeWatchStreamRequest` does not write */
@@ -108,6 +111,7 @@ export function decodeWatchStreamRequest(bytes: Uint8Array): WatchStreamRequest 
           filter: readWatchFilter(row.row("filter")),
           fromRevision: row.optional((cells) => cells.integer("fromRevision", 1)),
           withPrevious: row.boolean("withPrevious"),
+          ...(readMark(row, "omitExpiredValues") && { omitExpiredValues: true }),
         };
   row.end();
   return request;
@@ -137,9 +141,9 @@ export function keyChangeBytes(change: KeyChange): number {
 
 function keyChangeRow(change: KeyChange): Row {
   const previous = optionalEntryCell(change.previous);
-  return change.kind === "put"
-    ? [PUT, keyValueEntryRow(change.entry), previous]
-    : [DELETE, keyCell(change.key), previous];
+  if (change.kind === "put") return [PUT, keyValueEntryRow(change.entry), previous];
+  const row = [DELETE, keyCell(change.key), previous];
+  return change.isValueOmitted ? [...row, true] : row;
 }
 
 /** Reads the row to its end. @throws DecodeError */
@@ -147,16 +151,26 @@ function readKeyChange(row: RowReader): KeyChange {
   if (row.integer("kind", PUT, DELETE) === PUT) {
     const entry = readKeyValueEntry(row.row("entry"));
     const previous = readPrevious(row, entry.key);
+    row.end();
     return previous === undefined ? { kind: "put", entry } : { kind: "put", entry, previous };
   }
   const key = readKey(row);
   const previous = readPrevious(row, key);
-  return previous === undefined ? { kind: "delete", key } : { kind: "delete", key, previous };
+  const isValueOmitted = previous !== undefined && readMark(row, "isValueOmitted");
+  row.end();
+  if (previous === undefined) return { kind: "delete", key };
+  return isValueOmitted ? { kind: "delete", key, previous, isValueOmitted } : { kind: "delete", key, previous };
+}
+
+/** Reads a last cell that is `true` or absent. @throws DecodeError */
+function readMark(row: RowReader, name: string): boolean {
+  if (row.remaining === 0) return false;
+  if (!row.boolean(name)) throw new DecodeError(`${name} is true or absent`);
+  return true;
 }
 
 function readPrevious(row: RowReader, key: string): KeyChange["previous"] {
   const previous = readOptionalEntry(row);
-  row.end();
   const isSameKey = previous === undefined || previous.key === key;
   if (!isSameKey) throw new DecodeError("the previous entry of a change has the same key");
   return previous;

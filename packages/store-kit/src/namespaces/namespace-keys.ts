@@ -82,7 +82,7 @@ export class NamespaceKeys {
     const before = change.previous === undefined ? {} : { previous: this.entryFromStore(change.previous) };
     return change.kind === "put"
       ? { kind: "put", entry: this.entryFromStore(change.entry), ...before }
-      : { kind: "delete", key: this.fromStore(change.key), ...before };
+      : { ...change, key: this.fromStore(change.key), ...before };
   }
 
   /** Returns those of the store's keys that are in the namespace, without the prefix. */

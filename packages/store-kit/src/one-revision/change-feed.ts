@@ -14,6 +14,7 @@ export interface ChangeFeedRequest {
   /** The feed reports the changes after this revision, which is that of the scan's first page. */
   readonly after: Revision;
   readonly withPrevious: boolean;
+  readonly omitExpiredValues?: boolean;
   readonly omitLargeValues: boolean;
   /** Called with the changes of each revision. If it throws, the feed fails. */
   readonly onBatch: (batch: WatchBatch) => void;
@@ -78,10 +79,13 @@ export class ChangeFeed {
 
   /** A failure is kept until the scan needs a change, which it never does if the store stays at its revision. */
   async #open(): Promise<Watch | undefined> {
-    const { range, after, withPrevious, omitLargeValues } = this.#request;
+    const { range, after, withPrevious, omitLargeValues, omitExpiredValues = false } = this.#request;
     try {
       const request = { ...watchWithProgress(range, after + 1), withPrevious, omitLargeValues };
-      const watch = await this.#store.watch(request, this.#options);
+      const watch = await this.#store.watch(
+        omitExpiredValues ? { ...request, omitExpiredValues } : request,
+        this.#options,
+      );
       void this.#read(watch);
       return watch;
     } catch (error) {

@@ -5,7 +5,7 @@
  * AVS2  The first change of a key after that revision carries the key's previous entry. An entry of a page that has not
  *       changed since that revision is correct as it is. If neither is known, the scan fails.
  * AVS5  A key that had expired by the scan's log time is in no page, even if it is deleted later. A key that expires
- *       later is in its page.
+ *       later is in its page, unless the scan has `mayOmitExpired` and the watch has omitted the key's value.
  */
 import {
   compareKeys,
@@ -28,14 +28,21 @@ const NO_BYTES = new Uint8Array();
 /** The reason why a scan fails when the history has omitted the previous entries of a large write. */
 export const PREVIOUS_OMITTED = "one write has replaced more than 1 MiB of entries";
 
-/** A key's entry at the scan's revision. It is `unknown` if the history did not keep the previous entry. */
-type Earlier = KeyValueEntry | "absent" | "unknown";
+/**
+ * A key's entry at the scan's revision. It is `unknown` if the history did not keep the previous entry, and `expired` if
+ * the key has expired since and may be left out.
+ */
+type Earlier = KeyValueEntry | "absent" | "unknown" | "expired";
 
-export function heldBytes(key: string, entry: KeyValueEntry | string): number {
+/** An expired key does not count, because no number of expiries may fail a scan that can leave them out. */
+export function heldBytes(key: string, entry: Earlier): number {
+  if (entry === "expired") return 0;
   return ENTRY_OVERHEAD_BYTES + key.length + (typeof entry === "string" ? 0 : entry.value.byteLength);
 }
 
 export class EarlierEntries {
+  /** How many keys `restore` has left out because they have expired during the scan. */
+  expiredCount = 0;
   readonly #revision: Revision;
   readonly #logTimeMs: number;
   readonly #direction: number;
@@ -62,8 +69,7 @@ export class EarlierEntries {
       const key = changedKey(change);
       if (this.#position !== undefined && this.#compare(key, this.#position) <= 0) continue;
       if (this.#ahead.has(key) || this.#hadExpired(change)) continue;
-      const entry =
-        change.previous === undefined ? (looksNew(change) ? "absent" : "unknown") : this.#kept(change.previous);
+      const entry = this.#before(change);
       this.#ahead.set(key, entry);
       this.#order.add(key);
       this.#bytes += heldBytes(key, entry);
@@ -92,7 +98,8 @@ export class EarlierEntries {
       this.#bytes -= heldBytes(key, entry);
       if (entry === "absent" || unchanged.has(key)) continue;
       if (entry === "unknown") throw scanOvertaken(this.#revision, PREVIOUS_OMITTED);
-      entries.push(entry);
+      if (entry === "expired") this.expiredCount += 1;
+      else entries.push(entry);
     }
     return entries.sort((left, right) => this.#compare(left.key, right.key));
   }
@@ -108,6 +115,12 @@ export class EarlierEntries {
 
   #compare(left: string, right: string): number {
     return this.#direction * compareKeys(left, right);
+  }
+
+  #before(change: KeyChange): Earlier {
+    if (change.previous === undefined) return looksNew(change) ? "absent" : "unknown";
+    const lacksValue = change.kind === "delete" && change.isValueOmitted === true && !this.#keysOnly;
+    return lacksValue ? "expired" : this.#kept(change.previous);
   }
 
   /** Copies the value, which may be a view of a much larger message. */

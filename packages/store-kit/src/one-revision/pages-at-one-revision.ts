@@ -18,11 +18,15 @@ import { readLaterPage, type ScanStart } from "./later-page.ts";
  */
 const READ_AHEAD_BYTES_MAX = 32 * 1_048_576;
 
-/** Yields the pages of a scan as of one revision at its start, by undoing the changes that are made later. */
+/**
+ * Yields the pages of a scan as of one revision at its start, by undoing the changes that are made later.
+ * @param mayOmitExpired whether keys that expire during the scan may be left out
+ */
 export async function* pagesAtOneRevision(
   store: KeyValueStore,
   request: ScanRequest,
   options: CallOptions,
+  mayOmitExpired = false,
 ): AsyncGenerator<ScanResult, void, void> {
   if (request.continuation !== undefined) {
     const message = "a scan at one revision cannot continue an earlier one; leave out continuation or atOneRevision";
@@ -35,11 +39,12 @@ export async function* pagesAtOneRevision(
   const label = { revision, appliedIndex, ...(logTimeMs === undefined ? {} : { logTimeMs, lagMs }) };
   let missingCount = start.count;
   const isFirstCurrent = first.revision === revision && first.logTimeMs === logTimeMs;
+  const pages = restoredPages(store, request, start, isFirstCurrent ? first : undefined, options, mayOmitExpired);
   try {
-    for await (const page of restoredPages(store, request, start, isFirstCurrent ? first : undefined, options)) {
+    for await (const { expiredCount, ...page } of pages) {
       missingCount -= page.entries.length;
       // At the end, the scan must have returned as many entries as the range had at its revision (AVS3).
-      if (!page.isTruncated && missingCount !== 0) throw scanOvertaken(revision, PREVIOUS_OMITTED);
+      if (!page.isTruncated && missingCount !== expiredCount) throw scanOvertaken(revision, PREVIOUS_OMITTED);
       if (page.entries.length === 0 && page.isTruncated) continue;
       yield { ...page, ...label, count: page.entries.length };
     }
@@ -50,7 +55,7 @@ export async function* pagesAtOneRevision(
 }
 
 /**
- * Yields the pages with all changes after `start` undone.
+ * Yields the pages with all changes after `start` undone, each with the number of expired keys that were left out so far.
  * @param first the first page, if it has been read at `start`
  */
 export async function* restoredPages(
@@ -59,7 +64,8 @@ export async function* restoredPages(
   start: ScanStart,
   first: ScanResult | undefined,
   options: CallOptions,
-): AsyncGenerator<ScanResult, void, void> {
+  mayOmitExpired = false,
+): AsyncGenerator<ScanResult & { readonly expiredCount: number }, void, void> {
   const earlier = new EarlierEntries(start, request);
   const feed = new ChangeFeed(
     store,
@@ -67,6 +73,7 @@ export async function* restoredPages(
       range: request.range,
       after: start.revision,
       withPrevious: true,
+      omitExpiredValues: mayOmitExpired || request.keysOnly === true,
       omitLargeValues: request.omitLargeValues === true,
       onBatch: (batch) => earlier.record(batch),
     },
@@ -96,7 +103,8 @@ export async function* restoredPages(
       await feed.reach(next.page.revision);
       unconfirmed.shift();
       unconfirmedBytes -= next.bytes;
-      yield { ...next.page, entries: earlier.restore(next.page) };
+      const entries = earlier.restore(next.page);
+      yield { ...next.page, entries, expiredCount: earlier.expiredCount };
     }
   } finally {
     await feed.close();

@@ -47,7 +47,7 @@ async function* storedPages(
 ): AsyncGenerator<ScanResult, void, void> {
   VIEW_SIGNATURES.store.check(store);
   VIEW_SIGNATURES.scanAll.check(request, options);
-  const { pageEntries: limit = limits.scanLimitDefault, atOneRevision = false, ...scan } = request;
+  const { pageEntries: limit = limits.scanLimitDefault, atOneRevision = false, mayOmitExpired, ...scan } = request;
   assertScanLimit(limit);
   if (limit === 0) throw new AspenError("invalid_request", "a page of a scan has at least one entry");
   throwIfAborted(options?.signal);
@@ -55,6 +55,7 @@ async function* storedPages(
     pin(keyspaceOf(store).store),
     { ...scan, limit },
     options ?? {},
+    mayOmitExpired,
   )) {
     throwIfAborted(options?.signal);
     yield page;

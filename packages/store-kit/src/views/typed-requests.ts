@@ -63,6 +63,8 @@ export interface ScanAllRequest extends Omit<ScanRequest, "limit"> {
    * with `lagged` if one write replaces more than 1 MiB of entries that it has not reached, or all writes together 256 MiB.
    */
   readonly atOneRevision?: boolean;
+  /** With `atOneRevision`, keys that expire during the scan may be left out, so that they cannot make it fail. @internal */
+  readonly mayOmitExpired?: boolean;
 }
 
 /** A {@link ScanAllRequest} without `keysOnly` and `omitLargeValues`, because empty values could not be decoded. */

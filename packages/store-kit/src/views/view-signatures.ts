@@ -28,7 +28,7 @@ export const VIEW_SIGNATURES = {
   store: signature("scanAll(client.store, request)", { store }),
   namespace: signature('namespace("users")', { name: is.string }),
   scanAll: requestSignature('scanAll({ range: { kind: "prefix", prefix: "a/" } }), or scan for a limit', {
-    request: request({ ...SCAN_FIELDS, pageEntries: amount, atOneRevision: flag }),
+    request: request({ ...SCAN_FIELDS, pageEntries: amount, atOneRevision: flag, mayOmitExpired: flag }),
   }),
   listNamespaces: requestSignature('listNamespaces(client.store, { within: "users" })', {
     request: is.optional(request({ ...READ_FIELDS, within: is.optional(is.string), counts: flag })),

@@ -21,6 +21,7 @@ export interface ChangeSource {
   readonly revision: Revision;
   /** The oldest revision whose changes are kept. */
   readonly firstRevision: Revision;
+  readonly logTimeMs: number;
   changesFrom(revision: Revision, bytesMax: number): ChangePage;
 }
 
@@ -56,6 +57,11 @@ export class WatchHub {
   /** Live watchers have been offered everything up to this revision. */
   get offered(): Revision {
     return this.#offered;
+  }
+
+  /** The log time that is applied. */
+  get logTimeMs(): number {
+    return this.#source.logTimeMs;
   }
 
   /**

@@ -63,6 +63,8 @@ type WatchState =
   | { readonly kind: "opening"; readonly ticketId: string }
   | { readonly kind: "open"; readonly ticketId: string; readonly watcher: Watcher };
 
+const NO_BYTES = new Uint8Array();
+
 export class WatchSender {
   readonly #deps: WatchSenderDeps;
   readonly #leaderWatchdog: LeaderWatchdog;
@@ -131,7 +133,7 @@ export class WatchSender {
 
   async #open(request: OpenWatch, opening: WatchState): Promise<void> {
     const { hub, freshRevision } = this.#deps;
-    const { watchId, filter, withPrevious } = request;
+    const { watchId, filter } = request;
     const fromRevision = request.fromRevision ?? (await freshRevision()) + 1;
     // A revision far ahead may come from before a restore, but this node may also just lag. So it catches up with the
     // leader before it rejects.
@@ -142,7 +144,7 @@ export class WatchSender {
       filter,
       fromRevision,
       accept: (revision, changes) => {
-        const isAccepted = this.#accept(watchId, revision, withPrevious ? changes : withoutPrevious(changes));
+        const isAccepted = this.#accept(watchId, revision, asRequested(changes, request, hub.logTimeMs));
         if (isAccepted || watcher.state === "ended") return isAccepted;
         this.#behind.add(watcher);
         this.#planCatchUp();
@@ -276,6 +278,17 @@ export class WatchSender {
       this.#deps.stream.abort(error);
     }
   }
+}
+
+function asRequested(changes: readonly KeyChange[], request: OpenWatch, logTimeMs: number): readonly KeyChange[] {
+  if (!request.withPrevious) return withoutPrevious(changes);
+  return request.omitExpiredValues ? changes.map((change) => withoutExpiredValue(change, logTimeMs)) : changes;
+}
+
+function withoutExpiredValue(change: KeyChange, logTimeMs: number): KeyChange {
+  if (change.kind === "put" || change.previous?.expiry === undefined) return change;
+  if (change.previous.expiry.deadlineMs > logTimeMs) return change;
+  return { ...change, previous: { ...change.previous, value: NO_BYTES }, isValueOmitted: true };
 }
 
 function withoutPrevious(changes: readonly KeyChange[]): readonly KeyChange[] {
