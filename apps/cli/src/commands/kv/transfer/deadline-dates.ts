@@ -1,7 +1,18 @@
-import type { KeyValueEntry, ReadConsistency } from "@aspenjs/kv";
+import type { KeyValueEntry, LeaseId, ReadConsistency } from "@aspenjs/kv";
 import type { CheckedStore } from "@aspenjs/operator/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
+
+/** How many leases are looked up at once. */
+const LOOK_UPS_MAX = 64;
+
+type Lifetime = Pick<KeyValueEntry, "key" | "leaseId" | "expiry">;
+
+/** A key, and when it expires. */
+interface DatedKey {
+  readonly key: string;
+  readonly expiresAt?: number;
+}
 
 /**
  * Turns the deadlines of keys, which are log times, into dates by the cluster's clocks. It measures the difference
@@ -10,16 +21,28 @@ import { assert } from "@aspenjs/runtime/internal";
 export class DeadlineDates {
   readonly #store: CheckedStore;
   readonly #consistency: ReadConsistency;
-  #offsetMs: number | undefined;
+  #offsetMs: Promise<number> | undefined;
+  /** The leases that are known to be granted ones. */
+  readonly #granted = new Set<LeaseId>();
 
   constructor(store: CheckedStore, consistency: ReadConsistency) {
     this.#store = store;
     this.#consistency = consistency;
   }
 
+  /** Returns each key with its date, or `undefined` in its place if it is bound to a granted lease (IJ7). */
+  async headsOf(entries: readonly Lifetime[]): Promise<readonly (DatedKey | undefined)[]> {
+    const heads = [];
+    for (let start = 0; start < entries.length; start += LOOK_UPS_MAX) {
+      const some = entries.slice(start, start + LOOK_UPS_MAX);
+      heads.push(...(await Promise.all(some.map((entry) => this.#headOf(entry)))));
+    }
+    return heads;
+  }
+
   /** Returns when the key expires, in milliseconds since 1970, or `undefined` if it has no time to live. */
   async of({ key, expiry }: Pick<KeyValueEntry, "key" | "expiry">): Promise<number | undefined> {
-    return expiry && Math.round(expiry.deadlineMs + (this.#offsetMs ??= await this.#measureOffsetMs(key)));
+    return expiry && Math.round(expiry.deadlineMs + (await (this.#offsetMs ??= this.#measureOffsetMs(key))));
   }
 
   /**
@@ -32,6 +55,41 @@ export class DeadlineDates {
     } catch (error) {
       if (!AspenError.isCode(error, "not_leader")) throw error;
       return Date.now();
+    }
+  }
+
+  async #headOf(entry: Lifetime): Promise<DatedKey | undefined> {
+    const { key, leaseId } = entry;
+    if (leaseId !== undefined && entry.expiry === undefined) return this.#leasedHeadOf(key, leaseId);
+    const expiresAt = await this.of(entry);
+    return expiresAt === undefined ? { key } : { key, expiresAt };
+  }
+
+  /** Below write level 7, a key with a time to live has a lease too. It gets the date at which that ends. */
+  async #leasedHeadOf(key: string, leaseId: LeaseId): Promise<DatedKey | undefined> {
+    const consistency = this.#consistency;
+    if (this.#granted.has(leaseId) || (await this.#isGranted(leaseId))) return void this.#granted.add(leaseId);
+    const { lease, keyCount } = await this.#store.getLease({ leaseId, consistency });
+    if (keyCount > 1) return void this.#granted.add(leaseId);
+    if (lease !== undefined) return { key, expiresAt: Math.round((await this.nowMs()) + lease.remainingMs) };
+    // The lease has ended since the scan: by a write of the key, by a raise of the level, or with the key.
+    const { entry } = await this.#store.get({ key, consistency, omitLargeValues: true });
+    const hasLifetime = entry !== undefined && (entry.expiry ?? entry.leaseId) !== undefined;
+    // Without a lifetime now, the exported value could be that of a granted lease, and must not become eternal.
+    return hasLifetime && entry.leaseId !== leaseId ? this.#headOf(entry) : undefined;
+  }
+
+  /**
+   * A node whose answers have a log time lists only granted leases. An older one lists all, and does not
+   * tell them apart. If the ticket may not list leases, the lease counts as granted.
+   */
+  async #isGranted(leaseId: LeaseId): Promise<boolean> {
+    try {
+      const page = await this.#store.listLeases({ after: leaseId - 1, limit: 1, consistency: this.#consistency });
+      return page.logTimeMs !== undefined && page.leases[0]?.leaseId === leaseId;
+    } catch (error) {
+      if (!AspenError.isCode(error, "forbidden")) throw error;
+      return true;
     }
   }
 

@@ -1,5 +1,5 @@
 import type { BlobClient, BlobContent } from "@aspenjs/client";
-import { limits as apiLimits, type KeyValueEntry, type KeyValueStore, type ReadConsistency } from "@aspenjs/kv";
+import { limits as apiLimits, type KeyValueStore, type ReadConsistency } from "@aspenjs/kv";
 import type { ValueBlob } from "@aspenjs/ports";
 import { AspenError } from "@aspenjs/runtime";
 import type { OutputFile } from "@aspenjs/runtime/internal/output";
@@ -57,7 +57,8 @@ export function kvExportCommand(): AspenCommand {
     .notes(`
 An export has the keys as they were at its start, whatever is written in the meantime. It fails if one write replaces more
 than 1 MiB of keys and values that it has not read yet. A value above 1 MiB takes several lines.
-A key with a time to live gets its deadline as a date. Keys that are bound to a lease, such as locks, are left out.
+A key with a time to live gets its deadline as a date, and may be left out if it expires during the export.
+Keys that are bound to a lease, such as locks, are left out.
 The first and the last line have the field "aspenExport" instead of a key, so that an import notices a file that was cut
 short. Only its owner can read the file.
 `)
@@ -156,7 +157,9 @@ export async function* exportRecords(
   { prefix, consistency, snapshot }: ExportOptions,
 ): AsyncGenerator<ExportChunk, void, void> {
   const range = { kind: "prefix", prefix } as const;
-  const request = { range, pageEntries: limits.exportPageEntries, consistency, atOneRevision: snapshot };
+  const pageEntries = limits.exportPageEntries;
+  // An import drops a key that has expired, so the export need not have it.
+  const request = { range, pageEntries, consistency, atOneRevision: snapshot, mayOmitExpired: true };
   const dates = new DeadlineDates(client.store, consistency);
   const reading = new AbortController();
   // The cast is safe, because a `CheckedStore` is a `KeyValueStore` with stricter types for large values.
@@ -168,16 +171,20 @@ export async function* exportRecords(
       // If the consumer stops early, the next page is never awaited: ignore its failure then.
       next.catch(() => undefined);
       let lines: string[] = [];
-      const entries = page.value.entries.filter((entry) => !isLeased(entry));
-      for (const entry of entries) {
+      let leased = 0;
+      const heads = await dates.headsOf(page.value.entries);
+      for (const [position, entry] of page.value.entries.entries()) {
+        const head = heads[position];
+        if (head === undefined) {
+          leased += 1;
+          continue;
+        }
         if (entry.blob === undefined) {
-          const pair = entry.expiry === undefined ? entry : { ...(await headOf(entry, dates)), value: entry.value };
-          lines.push(`${formatRecord(pair)}\n`);
+          lines.push(`${formatRecord({ ...head, value: entry.value })}\n`);
           continue;
         }
         yield { text: lines.join(""), pairs: lines.length };
         lines = [];
-        const head = await headOf(entry, dates);
         // The cluster may have removed the content of a key that has expired during the export, and no import needs it.
         if (head.expiresAt !== undefined && head.expiresAt <= (await dates.nowMs())) continue;
         if (entry.blob.format === "sequence") {
@@ -187,10 +194,13 @@ export async function* exportRecords(
         const current = await client.store.getStream({ key: entry.key, consistency });
         if (snapshot && current?.entry.modRevision !== entry.modRevision) {
           yield* exportContent(head, await earlierContent(client, entry.key, entry.blob));
-        } else if (current !== undefined && isLeased(current.entry)) yield { text: "", pairs: 0, leased: 1 };
-        else if (current !== undefined) yield* exportContent(await headOf(current.entry, dates), current);
+        } else if (current !== undefined) {
+          const [currentHead] = await dates.headsOf([current.entry]);
+          if (currentHead === undefined) leased += 1;
+          else yield* exportContent(currentHead, current);
+        }
       }
-      yield { text: lines.join(""), pairs: lines.length, leased: page.value.entries.length - entries.length };
+      yield { text: lines.join(""), pairs: lines.length, leased };
       page = await next;
     }
   } catch (error) {
@@ -201,19 +211,6 @@ export async function* exportRecords(
     reading.abort();
     await pages.return();
   }
-}
-
-/**
- * Whether the key is bound to a lease (IJ7). Below write level 7, a node sends a key with a time to live in the same way,
- * so that key is left out too.
- */
-function isLeased({ leaseId, expiry }: Pick<KeyValueEntry, "leaseId" | "expiry">): boolean {
-  return leaseId !== undefined && expiry === undefined;
-}
-
-async function headOf(entry: Pick<KeyValueEntry, "key" | "expiry">, dates: DeadlineDates): Promise<Head> {
-  const expiresAt = await dates.of(entry);
-  return expiresAt === undefined ? { key: entry.key } : { key: entry.key, expiresAt };
 }
 
 /**

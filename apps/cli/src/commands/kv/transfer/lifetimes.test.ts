@@ -44,19 +44,24 @@ test("an export that is tied to a follower takes its dates from the local clock"
   await expect(datesAfter("timeout").of(entry)).rejects.toMatchObject({ code: "timeout" });
 });
 
-test("a time to live that a node sends as a lease does not become eternal", async () => {
+test.each([
+  ["an upgraded node, which does not list it", { logTimeMs: 1, leases: [] }],
+  ["a node of 0.8.0", { leases: [{ leaseId: 7 }] }],
+])("a time to live gets its date if it is a lease at %s", async (_name, list) => {
   const withLeases = (store) =>
     storeWith(store, {
       async scan(request) {
         const page = await store.scan(request);
         return { ...page, entries: page.entries.map(({ expiry: _expiry, ...entry }) => ({ ...entry, leaseId: 7 })) };
       },
+      listLeases: async () => list,
+      getLease: async () => ({ lease: { remainingMs: HOUR_MS }, keyCount: 1 }),
     });
   const host = hostAt(START_MS, { wrapStore: withLeases });
   await host.store.write({ kind: "set", key: "token", value: textBytes("v"), ttlMs: HOUR_MS });
   expect(await host.run("kv", "export")).toMatchObject({
-    output: exportText(),
-    errors: expect.stringContaining("1 key;"),
+    output: exportText(line("token", "2030-01-31T10:00:00.000Z")),
+    errors: "1 keys exported\n",
   });
 });
 

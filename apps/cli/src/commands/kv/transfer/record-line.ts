@@ -12,6 +12,7 @@
  *      both lines has format 1.
  * IJ7  A key with a time to live has `"expiresAt"`, a date in ISO 8601, on each of its lines. A key of a granted lease
  *      has no line, because it would outlive its holder.
+ *      The exception is a node that cannot tell the two apart: there, the only key of a lease gets the date of that lease.
  */
 import { limits } from "@aspenjs/kv";
 import {
