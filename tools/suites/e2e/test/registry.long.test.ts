@@ -49,7 +49,7 @@ test("lists all nodes, one that is killed, all of them after a restart, and wher
   const run = await new CommandRun(["cluster", "nodes"], { ticket: formed.ticket() }).ended();
   expect(run).toMatchObject({ exitCode: 0, errors: "" });
   expect(run.output).toMatch(
-    new RegExp(`^3 +offline +[\\d.]+ +5 +\\d{4}-\\S+ \\S+Z +${three.listen ?? ""} +\\S+$`, "m"),
+    new RegExp(`^3 +offline +[\\d.]+ +6 +\\d{4}-\\S+ \\S+Z +${three.listen ?? ""} +\\S+$`, "m"),
   );
 
   await Promise.all([one.kill(), two.kill()]);
