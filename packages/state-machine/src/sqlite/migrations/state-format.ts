@@ -43,8 +43,9 @@ function completeFormat(database: Database): void {
     if (!isSealed) sealState(database);
     const update = database.prepare("UPDATE key_blocks SET count_check = ? WHERE lower = ?");
     // A damaged block gets no check, so counts find it too.
-    for (const row of blocks)
-      {if (blockIn(row)) update.run(countCheck(row[0], row[1] ?? undefined, row[2], Infinity), row[0]);}
+    for (const row of blocks) {
+      if (blockIn(row)) update.run(countCheck(row[0], row[1] ?? undefined, row[2], Infinity), row[0]);
+    }
   })();
 }
 
