@@ -45,8 +45,8 @@ export const target = defineTarget<WatchStreamEvent>({
     {
       name: "cells after a change",
       file: "packages/protocol/src/streams/watch-stream.ts",
-      find: "  const previous = readOptionalEntry(row);\n  row.end();\n",
-      replace: "  const previous = readOptionalEntry(row);\n",
+      find: "    const previous = readPrevious(row, entry.key);\n    row.end();\n",
+      replace: "    const previous = readPrevious(row, entry.key);\n",
     },
   ],
 });
