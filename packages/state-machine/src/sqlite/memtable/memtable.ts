@@ -6,11 +6,12 @@
  * MM1  A key has a row here exactly when its entry differs from the one below, or was set or deleted since.
  * MM2  The keys of this table are those below, without `hidden` and with `added`. Both sets know the deadlines of their
  *      keys, so a key that is deleted or has a deadline, here or below, is hidden below and added again. Counts and
- *      scans rely on it, so no key may change below while this table is in front of it.
+ *      scans rely on it, so no key may change below while this table is in front of it. A key whose deadline has only
+ *      become later joins the sets when a read reaches its deadline below. Until then, both deadlines give the same answer.
  * MM3  The entry below a row is never read: it may be damaged, and is about to be replaced.
  */
 import { compareKeys, type KeyDeadline, type KeyValueEntry, type LeaseId } from "@aspenjs/kv";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, MinHeap } from "@aspenjs/runtime/internal";
 import type { EntryOrder, KeyBounds, KeyValueTable } from "@aspenjs/kv-rules";
 import { deadlineOf, DeadlineQueue, NEVER, SortedKeys } from "@aspenjs/kv-rules/internal";
 import { DeletedRuns, type ScannedTables } from "./deleted-runs.ts";
@@ -49,6 +50,9 @@ export class Memtable implements KeyValueTable, TableBelow {
   replacedCount = 0;
   readonly #added = new SortedKeys();
   readonly #hidden = new SortedKeys();
+  /** The renewed keys that are not in the sets yet, with their deadlines below. Leaving them out makes a renewal much cheaper. */
+  readonly #renewed = new Map<string, number>();
+  readonly #renewedOrder = new MinHeap<KeyDeadline>((left, right) => left.deadlineMs < right.deadlineMs);
   readonly #deadlines = new DeadlineQueue();
   readonly #deletedRuns = new DeletedRuns();
   /**
@@ -112,12 +116,17 @@ export class Memtable implements KeyValueTable, TableBelow {
       if (row !== 0) this.#removeRow(row);
       this.#addRow(entry, row === 0 ? 1 : GROWTH_FACTOR, wasHiding);
     }
-    if (isHeld && (wasHiding || !this.#isReadBelow)) {
+    const renewedFromMs = wasHiding ? this.#renewed.get(key) : undefined;
+    if (renewedFromMs !== undefined) {
+      if (deadlineMs < renewedFromMs) this.#listRenewed(key);
+    } else if (isHeld && (wasHiding || !this.#isReadBelow)) {
       if (deadlineMs !== oldDeadlineMs) this.#added.setDeadline(key, deadlineMs);
     } else if (wasHiding || !this.#isReadBelow) this.#added.add(key, deadlineMs);
     else if (Math.min(deadlineMs, this.#belowDeadlineMs) < Infinity) {
-      this.#hide(key);
-      this.#added.add(key, deadlineMs);
+      this.#rows.setFlag(this.#readRow, IS_HIDING);
+      this.#renewed.set(key, this.#belowDeadlineMs);
+      if (deadlineMs < this.#belowDeadlineMs) this.#listRenewed(key);
+      else this.#renewedOrder.add({ key, deadlineMs: this.#belowDeadlineMs });
     }
     if (deadlineMs < Infinity && deadlineMs !== oldDeadlineMs) this.#deadlines.add({ key, deadlineMs });
     this.#bind(key, entry.leaseId);
@@ -135,14 +144,24 @@ export class Memtable implements KeyValueTable, TableBelow {
       return this.#added.delete(key);
     }
     if (row === 0) this.#addRow(nameOf(key), 1, false);
+    this.#listRenewed(key);
     if (this.#rows.hasFlag(this.#readRow, IS_HIDING)) this.#added.delete(key);
-    else this.#hide(key);
-    this.#rows.setFlag(this.#readRow, IS_DELETED);
+    else this.#hidden.add(key, this.#belowDeadlineMs);
+    this.#rows.setFlag(this.#readRow, IS_HIDING | IS_DELETED);
   }
 
-  #hide(key: string): void {
-    this.#rows.setFlag(this.#readRow, IS_HIDING);
-    this.#hidden.add(key, this.#belowDeadlineMs);
+  /** Moves a key from `renewed` into both sets, if it is there. */
+  #listRenewed(key: string): void {
+    const belowMs = this.#renewed.get(key);
+    if (belowMs === undefined) return;
+    this.#renewed.delete(key);
+    this.#hidden.add(key, belowMs);
+    this.#added.add(key, this.#rows.deadlineAt(this.#rows.find(key)));
+  }
+
+  #listRenewedBy(expiredByMs: number): void {
+    for (const { key } of this.#renewedOrder.takeWhile(({ deadlineMs }) => deadlineMs <= expiredByMs))
+      this.#listRenewed(key);
   }
 
   #noteBelow(key: string, entry: KeyValueEntry | undefined): KeyValueEntry | undefined {
@@ -179,14 +198,15 @@ export class Memtable implements KeyValueTable, TableBelow {
 
   #isHidden(key: string): boolean {
     const row = this.#rows.find(key);
-    return row !== 0 && this.#rows.hasFlag(row, IS_HIDING);
+    return row !== 0 && this.#rows.hasFlag(row, IS_HIDING) && !this.#renewed.has(key);
   }
 
   #has(key: string): boolean {
     return this.#rows.find(key) !== 0;
   }
 
-  count(bounds: KeyBounds, expiredByMs?: number): number {
+  count(bounds: KeyBounds, expiredByMs: number = NEVER): number {
+    this.#listRenewedBy(expiredByMs);
     const changeCount = this.#added.count(bounds, expiredByMs) - this.#hidden.count(bounds, expiredByMs);
     return this.#below.count(bounds, expiredByMs) + changeCount;
   }
@@ -205,6 +225,7 @@ export class Memtable implements KeyValueTable, TableBelow {
     let left = entriesMax;
     if (left === 0) return;
     const { reverse, keysOnly, namesOnly = false, isReplaced, expiredByMs = NEVER } = order;
+    this.#listRenewedBy(expiredByMs);
     const added = reverse ? this.#added.descending(bounds, expiredByMs) : this.#added.ascending(bounds, expiredByMs);
     let next = added.next();
     const orderBelow = {
