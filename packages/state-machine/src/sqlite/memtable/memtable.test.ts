@@ -118,6 +118,17 @@ test("a key that was added and deleted can be added again, without a read in bet
   expect([table.get("a"), table.rowCount]).toEqual([entry, 1]);
 });
 
+test("MM2: a key that is renewed, and then gets a deadline before its first one, ends at that deadline", () => {
+  const entry = { key: "a", value: new Uint8Array(), createRevision: 1, modRevision: 1, version: 1 };
+  const until = (deadlineMs: number) => ({ ...entry, expiry: { ttlMs: 100, deadlineMs } });
+  const file = new MemoryTable();
+  file.put(until(5));
+  const table = new Memtable(tableBelow(file));
+  table.put(until(9));
+  table.put(until(2));
+  expect([1, 2].map((timeMs) => table.count({ lower: "", upper: undefined }, timeMs))).toEqual([1, 0]);
+});
+
 test("MM3: the entry below a changed key is not read", () => {
   const old = { key: "a", value: new Uint8Array(), createRevision: 1, modRevision: 1, version: 1 };
   const asked: boolean[] = [];

@@ -160,8 +160,9 @@ export class Memtable implements KeyValueTable, TableBelow {
   }
 
   #listRenewedBy(expiredByMs: number): void {
-    for (const { key } of this.#renewedOrder.takeWhile(({ deadlineMs }) => deadlineMs <= expiredByMs))
+    for (const { key } of this.#renewedOrder.takeWhile(({ deadlineMs }) => deadlineMs <= expiredByMs)) {
       this.#listRenewed(key);
+    }
   }
 
   #noteBelow(key: string, entry: KeyValueEntry | undefined): KeyValueEntry | undefined {
