@@ -43,7 +43,7 @@ export class WatchMultiplexer {
   #isWriting = false;
   /** Whether the node has opened a watch on the current stream. */
   #hasOpenedWatch = false;
-  /** Whether the current stream has version 2. */
+  /** Whether the node speaks version 2 of the watch protocol, in which entries have deadlines. */
   #knowsDeadlines = false;
   /** How many progress notices have arrived since the client last had a watch. */
   #idleNotices = 0;

@@ -134,7 +134,7 @@ export class MemoryCluster {
     });
   }
 
-  /** Nobody advances a running clock, and the node's own poll would tell watches of an expiry too late. */
+  /** With `realTime`, deletes expired keys on each tick. The node's own poll would notify watches up to 100 ms late. */
   #expireEachTick(): void {
     if (this.#node === undefined) return;
     const expire = (): Promise<void> => this.#clockedStore().expireAllDue();

@@ -106,7 +106,7 @@ const SCAN_CELLS = message("scan", {
   consistency: CONSISTENCY,
   continuation: optional(text(protocolLimits.continuationBytesMax)),
 });
-/** A scan skips the keys that have expired by `logTimeMs`. Only a request of version 2 has a cell for that. */
+/** A scan skips the keys that have expired by `logTimeMs`. Requests of protocol version 1 lack that field. */
 const SCAN: Message<ValueOf<typeof SCAN_CELLS> & { readonly logTimeMs?: number }> = SCAN_CELLS;
 
 export const READ_OPERATIONS = [

@@ -1,7 +1,7 @@
 /**
- * Counts the keys of whole blocks (see `key-blocks.ts`). SQLite adds up their rows, which is twenty times as fast as
- * verifying each. Instead, a row's `count_check` is chosen so that the sum over neighbouring rows depends only on their
- * outer bounds. So a row that is damaged, missing or repeated changes that sum.
+ * Counts the keys of whole blocks (see `key-blocks.ts`). SQLite adds up their rows, which is much faster than verifying
+ * each row's checksum. To find damage, each row has a `count_check`, and their sum over neighbouring rows depends only on
+ * the outer bounds. So a row that is damaged, missing or repeated changes that sum.
  */
 import { crc32 } from "node:zlib";
 import { compareKeys, type Revision } from "@aspenjs/kv";
@@ -35,7 +35,7 @@ export function countCheck(lower: string, upper: string | undefined, keyCount: n
   return crc32(lower) - crc32(upper ?? "") + keyCount + (floorMs === Infinity ? 0 : floorMs % PRIME);
 }
 
-/** It remembers its results, because one transaction may count 1,000 ranges. The file must not change while it is used. */
+/** Caches the count of each part, because one transaction may count 1,000 ranges. The file must not change while it is used. */
 export class BlockCounts {
   readonly #revision: Revision;
   readonly #end: Statement<[string, string], string>;

@@ -30,13 +30,13 @@ export interface KeyBlock extends KeyBounds {
   readonly keyCount: number;
   readonly keySum: number;
   readonly filter: Uint8Array;
-  /** The earliest deadline of its keys, or `Infinity`. */
+  /** The earliest deadline of the block's keys, or `Infinity` if none has one. */
   readonly floorMs: number;
   /** The checksum of its row in `block_deadlines`, which it has unless `floorMs` is `Infinity`. */
   readonly deadlinesCrc: number;
 }
 
-/** Format 6 lacks the last three cells. */
+/** A row of the table `key_blocks`. A file of state format 6 lacks the last three columns. */
 export type BlockRow = [
   lower: string,
   upper: string | null,
@@ -222,7 +222,7 @@ export class KeyBlocks {
   }
 }
 
-/** Returns the block in a row, or `undefined` if the row does not match its checksum. */
+/** Decodes a row of `key_blocks`. Returns `undefined` if the row does not match its checksum. */
 export function blockIn(row: BlockRow): KeyBlock | undefined {
   const [lower, upper, keyCount, keySum, revision, filter, crc, floorMs, deadlinesCrc, check] = row;
   if (typeof lower !== "string" || typeof (upper ?? "") !== "string") return undefined;

@@ -36,7 +36,7 @@ export const IS_BELOW = 8;
 /** The flag of a memtable's record that is a tombstone for a deleted key. */
 export const IS_DELETED = 16;
 export const HAS_EXPIRY = 32;
-/** The flag of a memtable's record whose key is in `hidden`: counts and scans ignore its older entry (MM2). */
+/** Marks a record that deletes a stored key or changes its deadline, so a flush must update the key's block (MM2). */
 export const IS_HIDING = 64;
 
 /** Stores entries as records in large buffers, and finds them by key through a hash index. */

@@ -3,7 +3,7 @@ import type { CheckedStore } from "@aspenjs/operator/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 
-/** How many leases are looked up at once. */
+/** The most requests for leases that an export sends in parallel. */
 const LOOK_UPS_MAX = 64;
 
 type Lifetime = Pick<KeyValueEntry, "key" | "leaseId" | "expiry">;
@@ -22,7 +22,7 @@ export class DeadlineDates {
   readonly #store: CheckedStore;
   readonly #consistency: ReadConsistency;
   #offsetMs: Promise<number> | undefined;
-  /** The leases that are known to be granted ones. */
+  /** The ids of leases that a program has granted, as opposed to those that stand for a key's time to live. */
   readonly #granted = new Set<LeaseId>();
 
   constructor(store: CheckedStore, consistency: ReadConsistency) {
@@ -72,7 +72,7 @@ export class DeadlineDates {
     const { lease, keyCount } = await this.#store.getLease({ leaseId, consistency });
     if (keyCount > 1) return void this.#granted.add(leaseId);
     if (lease !== undefined) return { key, expiresAt: Math.round((await this.nowMs()) + lease.remainingMs) };
-    // The lease has ended since the scan: by a write of the key, by a raise of the level, or with the key.
+    // The lease is gone since the scan, because the key was rewritten or deleted, or the upgrade has finished.
     const { entry } = await this.#store.get({ key, consistency, omitLargeValues: true });
     const hasLifetime = entry !== undefined && (entry.expiry ?? entry.leaseId) !== undefined;
     // Without a lifetime now, the exported value could be that of a granted lease, and must not become eternal.

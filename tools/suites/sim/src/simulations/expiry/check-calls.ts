@@ -6,7 +6,7 @@
  *   but a deadline does not count while the leader has yet to apply the write that gives it: those calls are concurrent.
  *   `stale` reads are exempt, and so are calls that begin below the write level of deadlines.
  * - No key expires before its time to live has passed since its put or renewal began, by the simulation's own time.
- * - No expired key reappears: the state is as new, in revision and log time, as any that a client knew when the call began. For a
+ * - No expired key reappears: no answer has an older revision or log time than a client had seen when the call began. For a
  *   `stale` read, only its own client counts.
  */
 import type { KeyValueEntry, LeaseId, ReadLabel, Revision } from "@aspenjs/kv";

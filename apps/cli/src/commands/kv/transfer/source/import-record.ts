@@ -19,7 +19,7 @@ export interface ValuePart extends DatedPair {
 
 export type RecordOutcome =
   | { readonly kind: "part"; readonly part: ValuePart }
-  /** With `hasFlags`, the key had flags in Consul, which it loses. */
+  /** `hasFlags` marks a key from Consul that has flags. The import drops them. */
   | { readonly kind: "pair"; readonly pair: DatedPair; readonly ttlMs?: number; readonly hasFlags?: true }
   /** The value is not text, and the user has asked with `--other-types skip` to omit such values. */
   | { readonly kind: "skipped" }
